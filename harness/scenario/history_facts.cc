@@ -19,7 +19,11 @@ constexpr std::string_view kFactWords[] = {
     // The step.
     "failed", "removal", "erase", "purge_subject", "truncation", "damaged_block",
     "damaged_block_key", "damaged_index", "damaged_configuration", "damaged_consumer",
-    "damaged_raft",
+    "damaged_raft", "damaged_key", "damaged_state", "missing_file", "last_of_subject",
+    "up_to_sequence",
+    // A refusal trial or a crash state.
+    "undone", "created_again", "second_start", "torn", "power_loss", "xfs", "unsynced_block",
+    "unsynced_block_key", "unsynced_configuration", "unsynced_consumer",
     // The start.
     "conversion", "encryption", "key_change", "cipher_change", "upgrade", "empty_key",
     // The run of the server.
@@ -27,7 +31,10 @@ constexpr std::string_view kFactWords[] = {
     // The stream.
     "compressed", "interest", "work_queue", "replicated", "total_limit", "subject_limit",
     "first_sequence", "sealed", "mirror", "sourcing", "source_start", "never_written", "no_index",
-    "has_consumer", "max_deliver"};
+    "has_consumer", "max_deliver", "several_filters", "filtered_copy", "several_blocks", "large"};
+
+constexpr uint64_t kSmallestBlock = 32'000;
+constexpr uint64_t kLargeBlock = uint64_t{2} << 20;  // The next size that a server chooses.
 
 // The part of `path` after `folder` and before the next slash; empty if there is no such folder.
 std::string NameAfter(const std::string& path, std::string_view folder) {
@@ -37,12 +44,15 @@ std::string NameAfter(const std::string& path, std::string_view folder) {
   return path.substr(begin, path.find('/', begin) - begin);
 }
 
-const char* DamageFactOf(const std::string& path) {
-  if (path.find("/_js_/") != std::string::npos) return "damaged_raft";
-  if (path.find("/obs/") != std::string::npos) return "damaged_consumer";
-  if (path.find("/meta.") != std::string::npos) return "damaged_configuration";
-  if (path.ends_with(".key")) return "damaged_block_key";
-  return path.ends_with(".db") || path.ends_with(".idx") ? "damaged_index" : "damaged_block";
+uint64_t LargestBlockOf(const Scenario& scenario, const std::string& stream) {
+  uint64_t bytes = 0;
+  for (const Step& step : scenario.steps) {
+    const MakeStream* config = As<MakeStream>(step.action);
+    if (config == nullptr) config = As<UpdateStream>(step.action);
+    if (config != nullptr && config->stream == stream)
+      bytes = std::max(bytes, BlockBytesMax(*config));
+  }
+  return bytes;
 }
 
 struct StreamRecord {
@@ -53,7 +63,16 @@ struct StreamRecord {
   bool was_compressed = false;
   bool was_written = false;
   bool has_index = false;  // A server has been stopped in order since the first write.
-  std::map<std::string, bool> consumers = {};  // Whether each has max_deliver.
+  bool had_small_blocks = false;
+  uint64_t bytes = 0;  // At least what clients have written to it.
+  std::map<std::string, MakeConsumer> consumers = {};
+
+  void AddRecord(uint64_t size) {
+    constexpr uint64_t kOverheadMax = 256;  // With its subject, its headers and a tombstone.
+    bytes += size + kOverheadMax;
+    had_small_blocks = had_small_blocks || BlockBytesMax(config) == kSmallestBlock ||
+                       (config.max_messages != 0 && config.max_message_size != 0);
+  }
 
   void AddTraits(Facts& facts) const {
     using Retention = MakeStream::Retention;
@@ -68,6 +87,8 @@ struct StreamRecord {
         {"sealed", config.sealed},
         {"mirror", config.mirror.has_value()},
         {"sourcing", !config.sources.empty()},
+        {"several_blocks", bytes > (had_small_blocks ? kSmallestBlock : kLargeBlock)},
+        {"large", bytes > kLargeBlock},
         {"never_written", !was_written},
         {"no_index", !has_index},
         {"has_consumer", !consumers.empty()},
@@ -76,9 +97,10 @@ struct StreamRecord {
       if (holds) facts.insert(word);
     }
     if (obstacle != nullptr) facts.insert(obstacle);
-    for (const auto& [name, has_max_deliver] : consumers) {
+    for (const auto& [name, consumer] : consumers) {
       facts.insert(kConsumerFact + name);
-      if (has_max_deliver) facts.insert("max_deliver");
+      if (consumer.max_deliver != 0) facts.insert("max_deliver");
+      if (consumer.filters.size() > 1) facts.insert("several_filters");
     }
   }
 };
@@ -112,6 +134,7 @@ class FactCollector {
     const std::string account = name.substr(0, name.find('/') + 1);
     const auto add = [&](const StreamSource& source) {
       event_.streams[name].insert(kOriginFact + account + source.name);
+      if (!source.filter.empty()) event_.streams[account + source.name].insert("filtered_copy");
       if (source.start_sequence != 0 || !source.start_time.empty())
         event_.streams[name].insert("source_start");
     };
@@ -187,8 +210,9 @@ class FactCollector {
     for (const TamperOperation& operation : tamper.operations) {
       if (std::holds_alternative<SaveCopy>(operation)) continue;
       const std::string file = std::visit([](const auto& one) { return one.file; }, operation);
-      Facts& facts = event_.streams[ScopeOfFile(file).stream];
-      facts.insert(DamageFactOf(file));
+      Facts& facts =
+          RoleOfFile(file) == "raft" ? event_.facts : event_.streams[OwnerOfFile(file).stream];
+      facts.merge(FactsOfDamage(file, std::holds_alternative<RemoveFile>(operation)));
       if (std::holds_alternative<Truncate>(operation)) facts.insert("truncation");
     }
   }
@@ -200,7 +224,8 @@ class FactCollector {
           std::ranges::none_of(stream.config.subjects, captures))
         continue;
       Touch(stream.config.stream);
-      if (publish.headers.contains("Nats-Rollup")) event_.streams[name].insert("removal");
+      for (const std::string& payload : publish.payloads) stream.AddRecord(payload.size());
+      if (publish.headers.contains("Nats-Rollup")) NotePurge(stream.config.stream);
       if (stream.obstacle == nullptr && publish.batch != Publish::Batch::kOpen && IsDone())
         stream.was_written = true;
     }
@@ -234,14 +259,27 @@ class FactCollector {
     if (removal.erase) Touch(removal.stream, {"erase"});
   }
 
+  // A purge removes the index, and not every release writes a new one at once.
+  void NotePurge(const std::string& name) {
+    if (StreamRecord* stream = Touch(name, {"removal"})) stream->has_index = false;
+  }
+
+  void ApplyToStream(const LookUp& step) {
+    Touch(step.stream);
+    if (step.find != LookUp::Find::kNext) Touch(step.stream, {"last_of_subject"});
+    if (step.before != 0 && !step.by_time) Touch(step.stream, {"up_to_sequence"});
+  }
+
   void ApplyToStream(const Purge& purge) {
-    Touch(purge.stream, {"removal"});
+    NotePurge(purge.stream);
     if (!purge.subject.empty()) Touch(purge.stream, {"purge_subject"});
   }
 
   void ApplyToStream(const PutObject& put) {
     StreamRecord* stream = Touch(put.stream, {"publish", "removal"});
-    if (stream != nullptr && IsDone()) stream->was_written = true;
+    if (stream == nullptr || !IsDone()) return;
+    stream->was_written = true;
+    stream->AddRecord(put.data.size());
   }
 
   void ApplyToStream(const RemoveObject& removal) { Touch(removal.stream, {"removal"}); }
@@ -265,7 +303,7 @@ class FactCollector {
 
   void ApplyToStream(const MakeConsumer& made) {
     StreamRecord* stream = Touch(made.stream);
-    if (stream != nullptr && IsDone()) stream->consumers[made.consumer] = made.max_deliver != 0;
+    if (stream != nullptr && IsDone()) stream->consumers[made.consumer] = made;
   }
 
   void ApplyToStream(const RemoveConsumer& removal) {
@@ -330,17 +368,62 @@ std::string QualifiedStream(const std::string& account, const std::string& strea
   return account.empty() || account == kGlobalAccount ? stream : account + "/" + stream;
 }
 
-verdict::Scope ScopeOfFile(const std::string& path) {
+verdict::Impact OwnerOfFile(const std::string& path) {
   const std::string stream = NameAfter(path, "/streams/");
   if (stream.empty()) return {};
-  return {QualifiedStream(NameAfter(path, "jetstream/"), stream), NameAfter(path, "/obs/")};
+  return {verdict::Effect::kNone, QualifiedStream(NameAfter(path, "jetstream/"), stream),
+          NameAfter(path, "/obs/")};
+}
+
+std::string RoleOfFile(const std::string& path) {
+  if (path.find("/_js_/") != std::string::npos || path.ends_with("/$SYS")) return "raft";
+  if (path.find("/obs/") != std::string::npos) return "consumer";
+  if (path.find("/meta.") != std::string::npos) return "configuration";
+  if (path.ends_with(".key")) return "block_key";
+  return path.ends_with(".db") || path.ends_with(".idx") || path.ends_with(".fss") ? "index"
+                                                                                   : "block";
+}
+
+Facts FactsOfDamage(const std::string& path, bool is_removed) {
+  Facts facts = {"damaged_" + RoleOfFile(path)};
+  if (path.ends_with("/meta.key")) facts.insert("damaged_key");
+  if (path.ends_with("/o.dat")) facts.insert("damaged_state");
+  if (is_removed) facts.insert("missing_file");
+  return facts;
+}
+
+bool IsFileOf(const std::string& path, const verdict::Impact& impact) {
+  const verdict::Impact owner = OwnerOfFile(path);
+  // The account of a target's own login stands for the global account.
+  const bool is_same = owner.stream == impact.stream || owner.stream.ends_with("/" + impact.stream);
+  return impact.stream.empty() ||
+         (is_same && (owner.consumer.empty() || owner.consumer == impact.consumer));
 }
 
 uint64_t BlockBytesMax(const MakeStream& config) {
-  constexpr uint64_t kSmallest = 32'000;
   constexpr uint64_t kLargest = uint64_t{8} << 20;
   // A block holds about a quarter of the limit, but the server has only a few fixed sizes.
-  return config.max_bytes != 0 && config.max_bytes / 4 < kSmallest ? kSmallest : kLargest;
+  return config.max_bytes != 0 && config.max_bytes / 4 < kSmallestBlock ? kSmallestBlock : kLargest;
+}
+
+void MeasureLoss(const Scenario& scenario, const std::set<uint64_t>& served,
+                 const std::function<bool(const std::string&)>& is_lost, verdict::Impact& impact) {
+  std::set<std::string_view> lost;
+  uint64_t bytes = 0;
+  for (size_t index = 0; index < scenario.steps.size(); ++index) {
+    const auto* publish = As<Publish>(scenario.steps[index].action);
+    if (publish == nullptr) continue;
+    for (const std::string& payload : publish->payloads) {
+      if (!is_lost(payload) || !lost.insert(payload).second) continue;
+      if (lost.size() == 1) impact.first_step = index;
+      impact.last_step = index;
+      bytes += payload.size();
+    }
+  }
+  // Several of the messages may have one payload.
+  if (!lost.empty()) bytes = bytes * impact.sequences.size() / lost.size();
+  const std::string name = impact.stream.substr(impact.stream.find('/') + 1);
+  verdict::MeasurePosition(served, bytes, LargestBlockOf(scenario, name), impact);
 }
 
 }  // namespace atrest::scenario

@@ -4,6 +4,8 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -37,13 +39,26 @@ verdict::History FactsOf(const Scenario& scenario, const std::vector<StepResult>
 // Whether a signature may use the word.
 bool IsFact(std::string_view word);
 
-// The name of a stream in a scope and in an event.
+// The name of a stream in an impact and in an event.
 std::string QualifiedStream(const std::string& account, const std::string& stream);
 
 // The stream and the consumer to which a file of a JetStream store belongs, if any.
-verdict::Scope ScopeOfFile(const std::string& path);
+verdict::Impact OwnerOfFile(const std::string& path);
+
+// "block", "block_key", "index", "configuration", "consumer" or "raft".
+std::string RoleOfFile(const std::string& path);
+
+verdict::Facts FactsOfDamage(const std::string& path, bool is_removed);
+
+// Whether the file belongs to the impact's consumer or stream, and to no other consumer.
+bool IsFileOf(const std::string& path, const verdict::Impact& impact);
 
 // The most that a block of the stream holds, unless one message is larger.
 uint64_t BlockBytesMax(const MakeStream& config);
+
+// Adds the bounds and the steps to a loss of messages, for an oracle without a model of the stream.
+// `served` are the sequences that remain, and `is_lost` tells the payloads of the others.
+void MeasureLoss(const Scenario& scenario, const std::set<uint64_t>& served,
+                 const std::function<bool(const std::string&)>& is_lost, verdict::Impact& impact);
 
 }  // namespace atrest::scenario

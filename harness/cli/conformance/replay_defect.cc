@@ -49,6 +49,8 @@ void ReduceToDefect(const suite::Defect& defect, verdict::Verdict& verdict) {
     verdict.primary = *shown;
     verdict.dispute.clear();
     verdict.records.clear();
+  } else if (verdict.unobserved && !verdict.unobserved->is_of_survey) {
+    Conclude(verdict, verdict::Kind::kUndecided, verdict.unobserved->why);
   } else if (has_failed && verdict.timeline) {
     // The other crash states were judged whatever these findings are.
     const auto unnamed = std::ranges::find(findings, "", &verdict::Finding::defect);

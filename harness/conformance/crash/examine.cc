@@ -10,8 +10,8 @@
 #include "harness/conformance/crash/crash_text.h"
 #include "harness/conformance/crash/requirements.h"
 #include "harness/conformance/crash/workloads.h"
+#include "harness/conformance/policy/defect_match.h"
 #include "harness/scenario/history_facts.h"
-#include "harness/scenario/verdict/weight.h"
 #include "reference/base/assign.h"
 
 namespace atrest::crash {
@@ -19,18 +19,6 @@ namespace {
 
 using verdict::CrashExample;
 using verdict::Verdict;
-
-verdict::Finding FindingOf(const std::string& requirement, const std::string& message,
-                           std::optional<CrashExample> example) {
-  const verdict::Suite suite = verdict::SuiteOf(requirement);
-  return {.oracle = verdict::Oracle::kCrash,
-          .requirement = requirement,
-          .message = message,
-          .since = verdict::Since::kSuite03,
-          .crash = example ? std::make_shared<const CrashExample>(*std::move(example)) : nullptr,
-          .suite = suite,
-          .needs_strict = suite != verdict::Suite::kConformance};
-}
 
 void NameAfter(const scenario::Scenario& workload, Verdict& verdict) {
   verdict.scenario = workload.id;
@@ -42,9 +30,11 @@ void NameAfter(const scenario::Scenario& workload, Verdict& verdict) {
 void AddFindings(std::vector<verdict::Finding> findings, Verdict& verdict) {
   const auto own =
       std::ranges::find(findings, verdict::Suite::kConformance, &verdict::Finding::suite);
-  if (own != findings.end()) {
-    if (verdict.kind == verdict::Kind::kUndecided)
+  if (own != findings.end() && verdict.kind != verdict::Kind::kHarnessError) {
+    if (verdict.kind == verdict::Kind::kUndecided) {
       verdict.unchecked.push_back(verdict.primary.message);
+      verdict.unobserved = {verdict.primary.message};
+    }
     verdict.kind = verdict::Kind::kFail;
     verdict.primary = std::move(*own);
     findings.erase(own);
@@ -59,17 +49,27 @@ class Examination {
       : workload_(Prepared(scenario)), options_(options), suite_(suite), files_(files) {}
 
   Verdict Run() {
-    Exploration explored = Explore(workload_, options_.exploration, suite_, files_);
+    const std::vector<scenario::StepResult> results(workload_.steps.size(),
+                                                    {scenario::StepResult::Kind::kFaulted});
+    const auto history = std::make_shared<const verdict::History>(FactsOf(workload_, results));
+    // This chooses only the states to save. The policy matches each of them again, with its lists.
+    const auto rules = suite::ScorecardRules::Load(files_, suite_.root());
+    ExplorationOptions exploration = options_.exploration;
+    exploration.is_explained = [&](const verdict::Finding& state) {
+      return rules.ok() &&
+             policy::MatchDefects({rules.value().defects, {options_.release}}, *history, {&state})
+                     .front()
+                     .defect != nullptr;
+    };
+    Exploration explored = Explore(workload_, exploration, suite_, files_);
     Verdict verdict = std::move(explored.verdict);
     NameAfter(workload_, verdict);
     if (explored.timeline.points.empty()) return verdict;
     verdict.trace.clear();
     verdict.log.clear();
     const Status gathered = Gather(explored);
-    const std::vector<scenario::StepResult> results(workload_.steps.size(),
-                                                    {scenario::StepResult::Kind::kFaulted});
-    verdict.history = std::make_shared<const verdict::History>(FactsOf(workload_, results));
-    verdict.survey = findings_;
+    verdict.history = history;
+    verdict.survey = std::move(explored.states);
     AddFindings(std::move(findings_), verdict);
     if (gathered.code() == Code::kUnsupported) {
       verdict.unchecked.push_back("The store tools were not crash-tested: " + gathered.message());
@@ -95,9 +95,12 @@ class Examination {
       const bool needs_encryption = control && IsComparable(group) && Compare(group, *control);
       ATREST_TRY(Save(group));
       if (needs_encryption && !only_encrypted) only_encrypted = example;
-      findings_.push_back(FindingOf(group.violation.requirement, group.message, example));
-      findings_.back().scope = std::make_shared<const verdict::Scope>(group.scope);
-      findings_.back().step = example.workload.size() - 1;
+      findings_.push_back(FindingOf(group));
+      explored.states[group.state] = findings_.back();
+    }
+    for (SymptomGroup& other : explored.unexplained) {
+      ATREST_TRY(Save(other));
+      explored.states[other.state] = FindingOf(other);
     }
     if (only_encrypted) {
       only_encrypted->cause =
@@ -218,6 +221,7 @@ Verdict ExamineSaved(const SavedState& state, const StateJudgeOptions& options) 
     example.cause = violation.text + (violation.fate.empty() ? "" : ", and " + violation.fate);
     example.summary = SummaryOf(state.crash, violation);
     findings.push_back(FindingOf(violation.requirement, example.cause, example));
+    findings.back().impacts = violation.impacts;
   }
   AddFindings(std::move(findings), verdict);
   return verdict;

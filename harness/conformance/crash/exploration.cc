@@ -9,12 +9,13 @@
 
 #include "harness/base/text.h"
 #include "harness/conformance/crash/crash_text.h"
-#include "harness/conformance/crash/harm_extent.h"
 #include "harness/conformance/crash/ledger.h"
 #include "harness/conformance/crash/recorded_run.h"
 #include "harness/conformance/crash/requirements.h"
 #include "harness/drivers/process/interruption.h"
+#include "harness/scenario/history_facts.h"
 #include "harness/scenario/verdict/message_pattern.h"
+#include "harness/scenario/verdict/weight.h"
 #include "reference/base/assign.h"
 
 namespace atrest::crash {
@@ -60,6 +61,19 @@ void AddLostCalls(const Trace& trace, size_t first, size_t end, verdict::CrashEx
   }
 }
 
+// Says how the state came about. `dropped` are the files that have lost unsynced data.
+void AddCrashFacts(const Crash& crash, const std::vector<std::string>& dropped,
+                   verdict::Impact& impact) {
+  impact.facts.insert("interrupted");
+  if (crash.torn_bytes != 0) impact.facts.insert("torn");
+  if (crash.model > CrashModel::kTorn) impact.facts.insert("power_loss");
+  if (crash.model == CrashModel::kXfs) impact.facts.insert("xfs");
+  for (const std::string& path : dropped) {
+    if (scenario::IsFileOf(path, impact))
+      impact.facts.insert("unsynced_" + scenario::RoleOfFile(path));
+  }
+}
+
 class Explorer {
  public:
   Explorer(const scenario::Scenario& workload, const ExplorationOptions& options,
@@ -78,15 +92,16 @@ class Explorer {
       result_.verdict.kind = explored.code() == Code::kUnsupported ? verdict::Kind::kUndecided
                                                                    : verdict::Kind::kHarnessError;
       result_.verdict.primary.message = explored.message();
-      return std::move(result_);
+      break;
     }
-    if (!runs_.empty() && result_.timeline.points.empty()) {
+    const bool is_whole = result_.verdict.kind == verdict::Kind::kPass;
+    if (is_whole && !runs_.empty() && result_.timeline.points.empty()) {
       result_.verdict.kind = verdict::Kind::kUndecided;
       result_.verdict.primary.message =
           "no crash was tested, because the server fails even without one";
     }
     Group();
-    if (!runs_.empty()) {
+    if (is_whole && !runs_.empty()) {
       result_.last_store = runs_.back().end;
       result_.last_plan = judges_.back().plan();
     }
@@ -304,15 +319,23 @@ void Explorer::Group() {
     return std::tie(x.crash.model, x.crash.loss, x.point) <
            std::tie(y.crash.model, y.crash.loss, y.point);
   });
-  const HarmExtent extent(workload_);
+  std::set<size_t> with_unexplained;
   std::map<std::string, size_t> by_symptom;
   for (const Sighting& sighting : sightings_) {
     const Violation& violation = sighting.violation;
     const std::string key = Generalised(violation.text) + violation.fate + WarningOf(sighting) +
                             (IsRefusedForLostData(sighting) ? "+" : "");
     const auto [entry, is_new] = by_symptom.emplace(key, result_.groups.size());
-    if (is_new) result_.groups.push_back(GroupOf(sighting));
-    extent.Widen(violation, is_new, result_.groups[entry->second].scope);
+    SymptomGroup own = GroupOf(sighting);
+    own.simplest.example.group = is_new ? own.message : result_.groups[entry->second].message;
+    own.state = result_.states.size();
+    if (is_new) result_.groups.push_back(own);
+    own.simplest.example.states = 1;
+    own.simplest.example.points = {sighting.point};
+    result_.states.push_back(FindingOf(own));
+    if (options_.is_explained && !options_.is_explained(result_.states.back()) &&
+        with_unexplained.insert(entry->second).second && !is_new)
+      result_.unexplained.push_back(std::move(own));
     verdict::CrashExample& example = result_.groups[entry->second].simplest.example;
     ++example.states;
     if (std::ranges::find(example.points, sighting.point) == example.points.end())
@@ -357,7 +380,13 @@ SymptomGroup Explorer::GroupOf(const Sighting& sighting) const {
       text += ", torn after " + Counted(crash.torn_bytes, "byte");
     if (!text.empty()) example.calls.insert(example.calls.begin(), std::move(text));
   }
-  example.dropped = BuildState(run.trace, crash).dropped;
+  const BuiltState built = BuildState(run.trace, crash);
+  example.dropped = built.dropped;
+  for (verdict::Impact& impact : group.violation.impacts) {
+    AddCrashFacts(crash, built.dropped_files, impact);
+    impact.facts_from = run.steps.front().index;
+    impact.warnings = sighting.warnings;
+  }
   const size_t answered = std::get<0>(sighting.window);
   if (answered > 0)
     AddLostCalls(run.trace, crash.prefix, run.steps[answered - 1].answered, example);
@@ -371,6 +400,27 @@ SymptomGroup Explorer::GroupOf(const Sighting& sighting) const {
 }
 
 }  // namespace
+
+verdict::Finding FindingOf(const std::string& requirement, const std::string& message,
+                           std::optional<verdict::CrashExample> example) {
+  const verdict::Suite suite = verdict::SuiteOf(requirement);
+  return {.oracle = verdict::Oracle::kCrash,
+          .requirement = requirement,
+          .message = message,
+          .since = verdict::Since::kSuite03,
+          .crash = example ? std::make_shared<const verdict::CrashExample>(*std::move(example))
+                           : nullptr,
+          .suite = suite,
+          .needs_strict = suite != verdict::Suite::kConformance};
+}
+
+verdict::Finding FindingOf(const SymptomGroup& group) {
+  const verdict::CrashExample& example = group.simplest.example;
+  verdict::Finding finding = FindingOf(group.violation.requirement, group.message, example);
+  finding.impacts = group.violation.impacts;
+  finding.step = example.workload.size() - 1;
+  return finding;
+}
 
 std::string Generalised(const std::string& text) {
   std::string general;

@@ -4,8 +4,10 @@
 #pragma once
 
 #include <cstddef>
+#include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -13,7 +15,6 @@
 #include "harness/conformance/crash/state_judge.h"
 #include "harness/conformance/crash/states.h"
 #include "harness/conformance/suite/suite.h"
-#include "harness/scenario/verdict/circumstances.h"
 #include "harness/scenario/verdict/crash.h"
 #include "harness/scenario/verdict/verdict.h"
 
@@ -27,6 +28,8 @@ struct ExplorationOptions {
   // If there are any, the exploration ends once each of these symptoms, Generalised, has been seen
   // under the given model or a weaker one.
   std::map<std::string, CrashModel> sought = {};
+  // Whether a known defect explains a state. If it is set, the result has `unexplained`.
+  std::function<bool(const verdict::Finding&)> is_explained = {};
 };
 
 // The bad states of a workload that have one symptom and one warning in the log.
@@ -35,20 +38,29 @@ struct SymptomGroup {
   std::string message = {};  // The finding, in one line.
   SavedState simplest = {};  // Its example is complete, except for the control and the command.
   reproduction::Transcript transcript = {};  // What the server did on the simplest state.
-  verdict::Scope scope = {};  // The stream of the simplest state, and the worst extent of all.
+  size_t state = 0;                          // Its index in Exploration::states.
 };
 
 struct Exploration {
   verdict::Verdict verdict = {};  // A pass, unless the workload could not be explored.
   verdict::CrashTimeline timeline = {};
-  std::vector<SymptomGroup> groups = {};  // The weakest model first.
-  Image last_store = {};                  // At the end of the workload.
+  std::vector<SymptomGroup> groups = {};      // The weakest model first.
+  std::vector<verdict::Finding> states = {};  // One for each bad state, the simplest first.
+  // The simplest state of each group that no known defect explains,
+  // unless it is the group's own example.
+  std::vector<SymptomGroup> unexplained = {};
+  Image last_store = {};  // At the end of the workload.
   RecoveryPlan last_plan = {};
 };
 
 // REQUIRES: WORKLOAD is Prepared (workloads.h).
 Exploration Explore(const scenario::Scenario& workload, const ExplorationOptions& options,
                     const suite::Suite& suite, env::FileSystem& fixtures);
+
+verdict::Finding FindingOf(const std::string& requirement, const std::string& message,
+                           std::optional<verdict::CrashExample> example);
+// The finding for the simplest state of GROUP.
+verdict::Finding FindingOf(const SymptomGroup& group);
 
 // TEXT with a `*` in place of what differs between states: quoted names, numbers and paths.
 std::string Generalised(const std::string& text);

@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include "harness/conformance/judge/disk/content_digest.h"
-
 namespace atrest::crash {
 namespace {
 
@@ -40,10 +38,6 @@ void KeepCommon(const OwedStream& other, OwedStream& stream) {
 }
 
 }  // namespace
-
-uint64_t PayloadDigest(std::string_view payload) {
-  return disktruth::ContentDigest(AsBytes(payload));
-}
 
 Owed OwedInBoth(const Owed& a, const Owed& b) {
   Owed both;

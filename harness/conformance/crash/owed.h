@@ -7,8 +7,9 @@
 #include <map>
 #include <set>
 #include <string>
-#include <string_view>
 #include <vector>
+
+#include "harness/conformance/runner/served.h"
 
 namespace atrest::crash {
 
@@ -38,7 +39,7 @@ struct OwedStream {
 // By the name under which the store offers the stream: the channel, or ACCOUNT/STREAM.
 using Owed = std::map<std::string, OwedStream>;
 
-uint64_t PayloadDigest(std::string_view payload);
+using runner::PayloadDigest;
 
 // What is owed if the server may be in either state.
 Owed OwedInBoth(const Owed& a, const Owed& b);

@@ -12,18 +12,6 @@ namespace {
 // A consumer that has gone back delivers the oldest messages first.
 constexpr uint64_t kFetchedMax = 2;
 
-Served ServedOf(const verdict::Outcome& outcome) {
-  const auto* read = std::get_if<verdict::Read>(&outcome);
-  if (read == nullptr) return {"no answer"};
-  Served served{read->error};
-  for (const verdict::Delivery& delivery : read->deliveries) {
-    uint64_t bytes = delivery.payload.size() + delivery.subject.size();
-    for (const auto& [name, value] : delivery.headers) bytes += name.size() + value.size();
-    served.messages[delivery.sequence] = {PayloadDigest(delivery.payload), delivery.subject, bytes};
-  }
-  return served;
-}
-
 std::string DescribeServed(const Served& served) {
   if (!served.error.empty()) return served.error;
   std::vector<uint64_t> sequences;
@@ -118,7 +106,7 @@ class Recoverer {
       UseAccountOf(stream);
       const verdict::Outcome outcome = Do(scenario::Read{stream.name});
       if (IsOver()) return;
-      Note("read " + key + ": " + DescribeServed(all[key] = ServedOf(outcome)));
+      Note("read " + key + ": " + DescribeServed(all[key] = runner::ServedOf(outcome)));
     }
   }
 
@@ -161,7 +149,7 @@ class Recoverer {
               : Do(scenario::JetstreamStep(scenario::Fetch{stream.name, name, kFetchedMax}));
       if (IsOver()) return;
       Note("fetch from " + key + "/" + name + ": " +
-           DescribeServed(result_.fetched[key][name] = ServedOf(outcome)));
+           DescribeServed(result_.fetched[key][name] = runner::ServedOf(outcome)));
     }
   }
 

@@ -22,17 +22,7 @@ namespace atrest::crash {
 // The payload of the new message.
 inline constexpr char kNewPayload[] = "published after the crash";
 
-struct ServedMessage {
-  uint64_t digest = 0;
-  std::string subject = {};
-  uint64_t bytes = 0;  // Of the payload, the subject and the headers.
-};
-
-// The answer to a read or a fetch.
-struct Served {
-  std::string error = {};
-  std::map<uint64_t, ServedMessage> messages = {};
-};
+using runner::Served;
 
 struct NewMessage {
   std::string subject = {};

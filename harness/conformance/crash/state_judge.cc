@@ -106,6 +106,7 @@ bool IsAbnormal(int exit_code) {
 StateJudge::StateJudge(const StateJudgeOptions& options, const scenario::Scenario& workload,
                        RecoveryPlan plan, Excused excused)
     : options_(options),
+      workload_(workload),
       plan_(std::move(plan)),
       excused_(std::move(excused)),
       tools_(options.tools) {
@@ -156,7 +157,11 @@ Result<std::vector<std::string>> StateJudge::ExcuseFailuresOf(const Image& store
     failures.emplace_back("the store holds plaintext");
   }
   ATREST_ASSIGN(const Recovered recovered, RecoverPatiently(store));
-  if (!recovered.recovery.undecided.empty()) return failures;
+  if (recovered.recovery.is_late || !recovered.recovery.undecided.empty()) {
+    return Status(Code::kUnsupported, "a store that no crash has touched could not be read: " +
+                                          recovered.recovery.failure +
+                                          recovered.recovery.undecided);
+  }
   if (!options_.tools.empty()) witnesses_.Add(store, recovered.recovery, plan_.candidates);
   for (const Symptom& symptom : SymptomsOf(recovered.recovery, owed, plan_.candidates)) {
     failures.push_back(symptom.text);
@@ -179,7 +184,8 @@ Result<StateVerdict> StateJudge::Judge(const Image& state, const std::vector<Mom
   std::vector<Symptom> symptoms;
   size_t moment = 0;
   for (;; ++moment) {
-    symptoms = SymptomsOf(verdict.recovery, Unexcused(moments[moment].owed), plan_.candidates);
+    symptoms =
+        SymptomsOf(verdict.recovery, Unexcused(moments[moment].owed), plan_.candidates, workload_);
     std::erase_if(symptoms,
                   [&](const Symptom& one) { return excused_.streams.contains(one.stream); });
     if (!symptoms.empty() || moment + 1 == moments.size()) break;
@@ -188,10 +194,8 @@ Result<StateVerdict> StateJudge::Judge(const Image& state, const std::vector<Mom
     const Symptom& gravest = symptoms.front();
     verdict.violations.push_back({RequirementOf(gravest, moments[moment].rests_on_acks),
                                   gravest.text, "", moment, MarkOf(gravest), gravest.stream});
-    Violation& violation = verdict.violations.back();
-    if (gravest.kind == Symptom::Kind::kMessagesLost) violation.lost = gravest.lost;
-    violation.has_other_streams = std::ranges::any_of(
-        symptoms, [&](const Symptom& other) { return other.stream != gravest.stream; });
+    for (const Symptom& symptom : symptoms)
+      verdict.violations.back().impacts.push_back(symptom.impact);
   }
   if (const std::string file = excused_.plaintext ? "" : PlaintextIn(state); !file.empty())
     verdict.violations.push_back(
@@ -257,6 +261,7 @@ Status StateJudge::CheckRescue(const ToolBench& bench, size_t moment, StateVerdi
   env::PosixFileSystem files;
   ATREST_ASSIGN(const Image output, ReadImage(files, bench.output()));
   ATREST_ASSIGN(const Recovered again, RecoverPatiently(output));
+  verdict.recovery.undecided = again.recovery.undecided;
   if (!again.recovery.undecided.empty()) return Status();
   const std::string loss = LossOf(again.recovery, verdict.held, plan_.candidates);
   return loss.empty() ? Status() : add("in the store that `atrest rescue` writes, " + loss);

@@ -1,6 +1,6 @@
 // Judges single crash states of one run: starts the server on a state, compares what it serves with
 // what it owed, searches the files for plaintext, and has the store tools work on the state.
-// Ownership: the options are borrowed.
+// Ownership: the options and the workload are borrowed.
 // Errors: a Status if the harness could not act.
 // Threads: as the drivers that it makes.
 #pragma once
@@ -44,9 +44,8 @@ struct Violation {
   // logs, or the call or the lost file that has led to the state.
   enum class Mark { kNone, kWarning, kTrigger };
   Mark mark = Mark::kNone;
-  std::string stream = {};          // As in Owed; empty if it concerns the whole server.
-  std::vector<uint64_t> lost = {};  // As in Symptom, if the stream itself is served.
-  bool has_other_streams = false;   // The state has harmed them too.
+  std::string stream = {};                    // As in Owed; empty if it concerns the whole server.
+  std::vector<verdict::Impact> impacts = {};  // Of all the state's symptoms, the gravest first.
 };
 
 struct StateVerdict {
@@ -103,6 +102,7 @@ class StateJudge {
   Status CheckRescue(const ToolBench& bench, size_t moment, StateVerdict& verdict);
 
   const StateJudgeOptions& options_;
+  const scenario::Scenario& workload_;
   const RecoveryPlan plan_;
   Excused excused_;
   disktruth::CanaryCheck secrets_;

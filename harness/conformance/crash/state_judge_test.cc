@@ -34,7 +34,8 @@ std::vector<std::string> ToolFindingsWith(const std::string& action, const std::
   const auto writer = options.make_driver({}).value();
   EXPECT_TRUE(Recover({}, plan, *writer).ok());
   Image state = ReadImage(writer->files(), writer->directory()).value();
-  StateJudge judge(options, {}, plan, {});
+  const scenario::Scenario workload;
+  StateJudge judge(options, workload, plan, {});
   EXPECT_TRUE(judge.ExcuseFailuresOf(state, owed).value().empty());
   state.files.at(emptied).clear();
   const StateVerdict judged = judge.Judge(state, {{owed, true}}, owed).value();

@@ -227,6 +227,7 @@ BuiltState BuildState(const Trace& trace, const Crash& crash) {
     const bool has_zeros = crash.loss == Loss::kOneToZeros;
     std::string& bytes = built.image.files[path];
     bytes = has_zeros ? SafeWithZeros(*file) : file->safe.value_or("");
+    built.dropped_files.push_back(path);
     built.dropped.push_back(path + " has " + Counted(bytes.size(), "byte") +
                             (has_zeros ? ", ending in zeros," : "") + " instead of the " +
                             std::to_string(file->bytes.size()) + " that were written");

@@ -67,6 +67,7 @@ Status CheckReplay(Trace& trace, const Image& real);
 struct BuiltState {
   Image image = {};
   std::vector<std::string> dropped = {};  // A line for each file that has lost data.
+  std::vector<std::string> dropped_files = {};
 };
 // REQUIRES: CRASH was listed for TRACE.
 BuiltState BuildState(const Trace& trace, const Crash& crash);

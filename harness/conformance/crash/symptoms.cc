@@ -6,20 +6,22 @@
 #include <utility>
 
 #include "harness/conformance/crash/requirements.h"
+#include "harness/scenario/history_facts.h"
 
 namespace atrest::crash {
 namespace {
 
+using verdict::Effect;
 using SymptomKind = Symptom::Kind;
 
 // Bounds for what a server counts against a limit on bytes, beyond the bytes of the message.
 constexpr uint64_t kMessageOverheadMax = 128;
 constexpr uint64_t kNewMessageBytesMax = 256;
 
-std::vector<uint64_t> DigestsOf(const OwedStream& stream) {
+std::vector<uint64_t> DigestsOf(const std::map<uint64_t, uint64_t>& messages) {
   std::vector<uint64_t> digests;
-  digests.reserve(stream.messages.size());
-  for (const auto& [sequence, digest] : stream.messages) digests.push_back(digest);
+  digests.reserve(messages.size());
+  for (const auto& [sequence, digest] : messages) digests.push_back(digest);
   return digests;
 }
 
@@ -61,8 +63,8 @@ bool HasWrongPayload(const Served& served, const OwedStream& owed, const OwedStr
 class StreamJudge {
  public:
   StreamJudge(const Recovery& recovery, const std::string& key, const OwedStream& owed,
-              const OwedStream& candidate)
-      : recovery_(recovery), key_(key), owed_(owed), candidate_(candidate) {}
+              const OwedStream& candidate, const scenario::Scenario& workload)
+      : recovery_(recovery), key_(key), owed_(owed), candidate_(candidate), workload_(workload) {}
 
   std::optional<Symptom> Judge() const {
     const Served& first = recovery_.first.at(key_);
@@ -72,34 +74,39 @@ class StreamJudge {
     const auto displaced =
         is_added ? Displaced(first, candidate_, added->second.subject) : std::set<uint64_t>();
     const Served& second = recovery_.second.at(key_);
-    if (auto symptom = JudgeRead(second, displaced, " at the second start")) return symptom;
+    if (auto symptom = JudgeRead(second, displaced, " at the second start")) {
+      symptom->impact.facts.insert("second_start");
+      return symptom;
+    }
     for (const std::string& subject : owed_.subjects) {
       const auto is_on = [&](const auto& entry) { return entry.second.subject == subject; };
       if (std::ranges::none_of(first.messages, is_on))
-        return Found(SymptomKind::kKeyLost, "a key has neither its old nor its new value");
+        return Found(SymptomKind::kKeyLost, "a key has neither its old nor its new value",
+                     {.effect = Effect::kMessagesLost, .bounds = {"replaced"}});
     }
     return is_added ? JudgeNewMessage(added->second, second) : std::nullopt;
   }
 
  private:
-  Symptom Found(SymptomKind kind, std::string text, std::vector<uint64_t> lost = {}) const {
-    return {kind, std::move(text), key_, "", std::move(lost)};
+  Symptom Found(SymptomKind kind, std::string text, verdict::Impact impact = {},
+                std::vector<uint64_t> lost = {}) const {
+    return {kind, std::move(text), key_, "", std::move(lost), std::move(impact)};
   }
 
   std::optional<Symptom> JudgeRead(const Served& served, const std::set<uint64_t>& displaced,
                                    const std::string& when) const {
+    runner::Holding lacking = runner::Lacking({true, owed_.messages}, served);
+    const auto impact = [&] { return runner::ImpactOf(lacking, served, workload_, key_); };
     if (!served.error.empty())
-      return Found(SymptomKind::kStreamAbsent, "the stream is absent" + when, DigestsOf(owed_));
+      return Found(SymptomKind::kStreamAbsent, "the stream is absent" + when, impact(),
+                   DigestsOf(owed_.messages));
     if (HasWrongPayload(served, owed_, candidate_))
-      return Found(SymptomKind::kWrongPayload, "a message is not as it was published" + when);
-    std::vector<uint64_t> lost;
-    for (const auto& [sequence, digest] : owed_.messages) {
-      const auto found = served.messages.find(sequence);
-      const bool is_served = found != served.messages.end() && found->second.digest == digest;
-      if (!is_served && !displaced.contains(sequence)) lost.push_back(digest);
-    }
-    if (lost.empty()) return std::nullopt;
-    return Found(SymptomKind::kMessagesLost, "messages are missing" + when, std::move(lost));
+      return Found(SymptomKind::kWrongPayload, "a message is not as it was published" + when,
+                   {Effect::kMessagesAltered});
+    for (const uint64_t sequence : displaced) lacking.messages.erase(sequence);
+    if (lacking.empty()) return std::nullopt;
+    return Found(SymptomKind::kMessagesLost, "messages are missing" + when, impact(),
+                 DigestsOf(lacking.messages));
   }
 
   std::optional<Symptom> JudgeNewMessage(const NewMessage& added, const Served& second) const {
@@ -111,16 +118,26 @@ class StreamJudge {
     });
     const bool is_served = found != second.messages.end();
     const uint64_t sequence = is_served ? found->first : added.sequence;
-    if (sequence != 0 && sequence <= owed_.last_sequence)
-      return Found(SymptomKind::kSequenceReused, "a new message gets a sequence that was used");
+    if (sequence != 0 && sequence <= owed_.last_sequence) {
+      verdict::Impact impact{.effect = Effect::kSequenceReused, .sequences = {sequence}};
+      if (owed_.messages.empty()) impact.bounds.insert("empty");
+      return Found(SymptomKind::kSequenceReused, "a new message gets a sequence that was used",
+                   impact);
+    }
     if (is_served || candidate_.may_drop_new) return std::nullopt;
-    return Found(SymptomKind::kNewMessageLost, "a message that is published afterwards is lost");
+    return Found(SymptomKind::kNewMessageLost, "a message that is published afterwards is lost",
+                 {.effect = Effect::kMessagesLost,
+                  .sequences = {sequence},
+                  .bounds = {"one_message", "one_block", "newest"},
+                  .first_step = SIZE_MAX,
+                  .facts = {"second_start"}});
   }
 
   const Recovery& recovery_;
   const std::string& key_;
   const OwedStream& owed_;
   const OwedStream& candidate_;
+  const scenario::Scenario& workload_;
 };
 
 void JudgeConsumers(const Recovery& recovery, const std::string& key, const OwedStream& owed,
@@ -134,25 +151,33 @@ void JudgeConsumers(const Recovery& recovery, const std::string& key, const Owed
              entry.second.digest != PayloadDigest(kNewPayload);
     };
     if (!served.error.empty()) {
-      symptoms.push_back(
-          {SymptomKind::kConsumerAbsent, "a consumer is absent", key, consumer.first});
+      symptoms.push_back({SymptomKind::kConsumerAbsent,
+                          "a consumer is absent",
+                          key,
+                          consumer.first,
+                          {},
+                          {Effect::kConsumerLost}});
     } else if (std::ranges::any_of(served.messages, is_repeated)) {
       symptoms.push_back({SymptomKind::kConsumerRewound,
-                          "a consumer delivers acknowledged messages again", key, consumer.first});
+                          "a consumer delivers acknowledged messages again",
+                          key,
+                          consumer.first,
+                          {},
+                          {Effect::kConsumerRewound}});
     }
   }
 }
 
 }  // namespace
 
-std::vector<Symptom> SymptomsOf(const Recovery& recovery, const Owed& owed,
-                                const Owed& candidates) {
+std::vector<Symptom> SymptomsOf(const Recovery& recovery, const Owed& owed, const Owed& candidates,
+                                const scenario::Scenario& workload) {
   std::vector<Symptom> symptoms;
   if (!recovery.failure.empty()) {
     Symptom& symptom = symptoms.emplace_back();
     symptom.text = (recovery.starts > 1 ? "at the second start, " : "") + recovery.failure;
     for (const auto& [key, stream] : owed) {
-      const std::vector<uint64_t> digests = DigestsOf(stream);
+      const std::vector<uint64_t> digests = DigestsOf(stream.messages);
       symptom.lost.insert(symptom.lost.end(), digests.begin(), digests.end());
     }
     return symptoms;
@@ -160,12 +185,22 @@ std::vector<Symptom> SymptomsOf(const Recovery& recovery, const Owed& owed,
   for (const auto& [key, candidate] : candidates) {
     const auto stream = owed.find(key);
     if (stream != owed.end()) {
-      if (auto symptom = StreamJudge(recovery, key, stream->second, candidate).Judge())
+      if (auto symptom = StreamJudge(recovery, key, stream->second, candidate, workload).Judge())
         symptoms.push_back(*std::move(symptom));
       JudgeConsumers(recovery, key, stream->second, symptoms);
     } else if (HasWrongPayload(recovery.first.at(key), {}, candidate)) {
-      symptoms.push_back({SymptomKind::kWrongPayload, "a message is not as it was published", key});
+      symptoms.push_back({SymptomKind::kWrongPayload,
+                          "a message is not as it was published",
+                          key,
+                          "",
+                          {},
+                          {Effect::kMessagesAltered}});
     }
+  }
+  for (Symptom& symptom : symptoms) {
+    const OwedStream& stream = candidates.at(symptom.stream);
+    symptom.impact.stream = scenario::QualifiedStream(stream.account, stream.name);
+    symptom.impact.consumer = symptom.consumer;
   }
   std::ranges::stable_sort(symptoms, {}, &Symptom::kind);
   return symptoms;

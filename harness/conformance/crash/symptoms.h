@@ -31,11 +31,13 @@ struct Symptom {
   std::string stream = {};  // Empty if the whole server is affected.
   std::string consumer = {};
   std::vector<uint64_t> lost = {};  // The digests of the owed messages that are not served.
+  verdict::Impact impact = {};
 };
 
 // The gravest symptom of each stream and of each consumer, the gravest of all first.
-// CANDIDATES are those of the plan that gave RECOVERY.
-std::vector<Symptom> SymptomsOf(const Recovery& recovery, const Owed& owed, const Owed& candidates);
+// CANDIDATES are those of the plan that gave RECOVERY. Only the impacts need WORKLOAD.
+std::vector<Symptom> SymptomsOf(const Recovery& recovery, const Owed& owed, const Owed& candidates,
+                                const scenario::Scenario& workload = {});
 
 // The id of the requirement that SYMPTOM breaks. RESTS_ON_ACKS says whether the data was owed
 // because the running server had acknowledged it, and not because it was safe before.

@@ -371,6 +371,8 @@ bool Judge::EndsByExpectation(const scenario::Step& step, const Observation& see
     const bool may_lose = reported_ || scenario::IsOfJetstream(scenario_);
     auto findings = oracle::Judge(expectation, step.action, seen, {oracles_.history(), may_lose});
     if (findings.empty()) continue;
+    if (const Survey* survey = oracles_.survey())
+      findings.front().impacts = survey->ImpactsOf(now_, scenario_, expectation, seen.outcome);
     return Fail({now_, scenario_.suite, OnNodeOf(seen, std::move(findings.front()))});
   }
   return JudgesItself(scenario_) ? PassesOver(seen)
@@ -445,58 +447,27 @@ bool Judge::HasTestedNothing() const {
          std::ranges::none_of(scenario_.steps, injects_fault);
 }
 
-std::vector<scenario::Step> Judge::SurveyReads() {
-  const Survey* survey = oracles_.survey();
-  if (survey == nullptr || oracles_.is_lost() || options_.oracles != Speak::kOfSuite ||
-      options_.checks < verdict::Since::kSuite06)
-    return {};
-  const bool has_lost = !is_damaged_ && !survey->findings().empty();
-  const bool has_ended_early = verdict_.kind == Kind::kFail;
-  return has_ended_early || (has_lost && verdict_.kind == Kind::kPass)
-             ? survey->Reads()
-             : std::vector<scenario::Step>();
-}
-
 bool Judge::ObserveSurvey(const scenario::Step& step, const Observation& seen) {
   const auto ending = EndingOf(seen.outcome);
   const bool is_late = ending && ending->kind == Kind::kTimeout;
   if ((ending && ending->kind != Kind::kCrashed) || !Fits(step.action, seen.outcome)) {
-    BreakOffSurvey(ending ? ending->message : "the driver gave an outcome of another kind of step");
-    if (!is_late) return false;
+    BreakOffSurvey(ending ? ending->message : "the driver gave an outcome of another kind of step",
+                   is_late ? Kind::kTimeout : Kind::kUndecided);
+    return false;
   }
   results_.resize(std::max(results_.size(), now_ + 1));
   Survey& survey = *oracles_.survey();
   if (ending) {
-    survey.Add({.oracle = is_late ? Oracle::kUnchecked : Oracle::kModel,
-                .message = ending->message,
-                .step = results_.size()});
+    survey.Add({.oracle = Oracle::kModel, .message = ending->message, .step = results_.size()});
   } else {
     survey.Observe(results_.size(), step.action, seen, "");
   }
   NoteResult({seen});
   surveyed_.push_back(step);
-  return !ending && (!scenario::Is<scenario::Start>(step.action) || !HasFailed(seen));
-}
-
-void Judge::BreakOffSurvey(const std::string& why) {
-  NoteUnchecked("The store could not be read after the failure: " + why + ".");
-}
-
-void Judge::AttachCircumstances() {
-  using Result = scenario::StepResult::Kind;
-  if (const Survey* survey = oracles_.survey()) verdict_.survey = survey->findings();
-  for (const verdict::Finding& finding : verdict_.survey) {
-    Result& result = results_[finding.step].kind;
-    if (result == Result::kRight && finding.oracle == Oracle::kModel) result = Result::kFaulted;
-  }
-  if (surveyed_.empty()) {
-    verdict_.history = std::make_shared<const verdict::History>(History());
-    return;
-  }
-  scenario::Scenario whole = scenario_;
-  whole.steps.resize(results_.size() - surveyed_.size());
-  whole.steps.insert(whole.steps.end(), surveyed_.begin(), surveyed_.end());
-  verdict_.history = std::make_shared<const verdict::History>(scenario::FactsOf(whole, results_));
+  const auto* started = std::get_if<verdict::Started>(&seen.outcome);
+  if (started == nullptr || started->ok) return !ending;
+  BreakOffSurvey("the server refused to start: " + started->refusal);
+  return false;
 }
 
 Judged Judge::Conclude() {
@@ -506,7 +477,9 @@ Judged Judge::Conclude() {
   std::erase_if(verdict_.findings, [&](const verdict::Finding& finding) {
     return IsSameDefect(finding, verdict_.primary);
   });
-  if (verdict::IsFailure(verdict_) || !verdict_.findings.empty() || !found_.empty())
+  // The refusal trial may yet add findings.
+  const bool has_trial = is_damaged_ || Contains(scenario_.requirements, "H-refusal");
+  if (verdict::IsFailure(verdict_) || !verdict_.findings.empty() || !found_.empty() || has_trial)
     AttachCircumstances();
   return {std::move(verdict_), std::move(found_), now_, publishes_};
 }

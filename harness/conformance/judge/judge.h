@@ -83,8 +83,8 @@ class Judge {
   // Judges a step that follows the scenario. The kind of the verdict is not affected.
   // Returns false if no more can follow.
   bool ObserveSurvey(const scenario::Step& step, const verdict::Observation& seen);
-  // Reports that the survey could not be completed.
-  void BreakOffSurvey(const std::string& why);
+  // Reports that the survey could not be completed, which leaves the extent of a loss unknown.
+  void BreakOffSurvey(const std::string& why, verdict::Kind kind = verdict::Kind::kUndecided);
   // Of the steps so far.
   verdict::History History() const { return scenario::FactsOf(scenario_, results_); }
 

@@ -184,6 +184,7 @@ Status Oracles::AskDisk(size_t index, const scenario::Step& step,
   for (oracle::Finding& finding : on_disk) {
     if (replicas_ && !HoldsUnderNodeFaults(finding)) continue;
     if (BlamesDamagedKey(finding, damaged_files_)) continue;
+    if (survey_) survey_->Measure(finding);
     // What is lost behind damage is for those who ask what damage may do.
     const bool is_loss =
         finding.level == verdict::Level::kMust &&

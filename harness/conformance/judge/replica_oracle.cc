@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "harness/base/text.h"
+#include "harness/scenario/history_facts.h"
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/needs.h"
 
@@ -18,7 +19,16 @@ using verdict::ReplicaReading;
 enum class ReplicaFault { kLost, kWrong, kDiverged, kPosition, kUnavailable };
 constexpr const char* kReplicaFaultNames[] = {"messages lost", "wrong messages", "diverged",
                                               "wrong position", kReplicaUnavailable};
-using ReplicaProblem = std::pair<ReplicaFault, std::string>;
+constexpr verdict::Effect kReplicaEffects[] = {
+    verdict::Effect::kMessagesLost, verdict::Effect::kMessagesAltered,
+    verdict::Effect::kMessagesAltered, verdict::Effect::kConsumerRewound,
+    verdict::Effect::kStreamUnavailable};
+
+struct ReplicaProblem {
+  ReplicaFault fault;
+  std::string text;
+  std::vector<uint64_t> sequences = {};
+};
 
 // An example is "2, 5 to 8".
 std::string AsRanges(const std::vector<uint64_t>& numbers) {
@@ -57,9 +67,10 @@ std::optional<ReplicaProblem> CheckMessages(const std::vector<ReplicaLedger::Mes
     if (--unserved[each.payload] < 0) surplus.push_back(each.sequence);
   }
   if (!surplus.empty())
-    return {{ReplicaFault::kWrong, "has the altered or duplicated messages " + AsRanges(surplus)}};
+    return {{ReplicaFault::kWrong, "has the altered or duplicated messages " + AsRanges(surplus),
+             surplus}};
   if (missing.empty()) return std::nullopt;
-  return {{ReplicaFault::kLost, "lacks the acknowledged messages " + AsRanges(missing)}};
+  return {{ReplicaFault::kLost, "lacks the acknowledged messages " + AsRanges(missing), missing}};
 }
 
 uint64_t AckFloorOf(const std::set<uint64_t>& acked) {
@@ -99,6 +110,23 @@ std::string NameOfReplica(const ReplicaReading& reading) {
   if (reading.channel.empty()) return "the server";
   return (reading.consumer.empty() ? "" : "the consumer " + reading.consumer + " of ") +
          reading.channel;
+}
+
+verdict::Impact ImpactOf(const ReplicaProblem& problem, const ReplicaReading& reading,
+                         const ReplicaLedger& ledger, const scenario::Scenario& scenario) {
+  verdict::Impact impact{kReplicaEffects[static_cast<size_t>(problem.fault)], reading.channel,
+                         reading.consumer, problem.sequences};
+  if (problem.fault != ReplicaFault::kLost) return impact;
+  std::set<uint64_t> served;
+  for (const verdict::Delivery& each : reading.messages) served.insert(each.sequence);
+  std::set<std::string_view> lost;
+  for (const ReplicaLedger::Message& message : ledger.channels().at(reading.channel).messages) {
+    if (std::ranges::binary_search(problem.sequences, message.sequence))
+      lost.insert(message.payload);
+  }
+  scenario::MeasureLoss(
+      scenario, served, [&](const std::string& payload) { return lost.contains(payload); }, impact);
+  return impact;
 }
 
 bool HasAckedMessage(const ReplicaLedger::Channel& channel) {
@@ -159,7 +187,9 @@ std::optional<oracle::Finding> ReplicaOracle::Observe(
 
 std::optional<oracle::Finding> ReplicaOracle::JudgeStart(
     const std::vector<ReplicaReading>& readings, size_t start) const {
-  std::map<ReplicaProblem, std::vector<std::string>> nodes_by_problem;
+  std::vector<verdict::Impact> impacts;
+  std::set<std::string> harmed_nodes;
+  std::map<std::pair<ReplicaFault, std::string>, std::vector<std::string>> nodes_by_problem;
   std::map<std::string, const ReplicaReading*> first_correct;
   for (const ReplicaReading& reading : readings) {
     if (!reading.error.empty() && damaged_.contains(reading.node)) continue;
@@ -167,8 +197,18 @@ std::optional<oracle::Finding> ReplicaOracle::JudgeStart(
     auto problem = CheckReading(ledger_, reading);
     if (!problem)
       problem = CheckAgreement(*first_correct.try_emplace(name, &reading).first->second, reading);
-    if (problem)
-      nodes_by_problem[{problem->first, name + " " + problem->second}].push_back(reading.node);
+    if (!problem) continue;
+    const auto entry =
+        nodes_by_problem.try_emplace({problem->fault, name + " " + problem->text}).first;
+    if (entry->second.empty())
+      impacts.insert(impacts.begin() + std::distance(nodes_by_problem.begin(), entry),
+                     ImpactOf(*problem, reading, ledger_, scenario_));
+    entry->second.push_back(reading.node);
+    harmed_nodes.insert(reading.node);
+  }
+  for (verdict::Impact& impact : impacts) {
+    if (harmed_nodes.size() == 1) impact.bounds.insert("one_node");
+    if (harmed_nodes.size() < nodes_) impact.bounds.insert("some_nodes");
   }
   if (nodes_by_problem.empty()) return std::nullopt;
   const auto& [problem, nodes] = *nodes_by_problem.begin();
@@ -184,7 +224,8 @@ std::optional<oracle::Finding> ReplicaOracle::JudgeStart(
       .message =
           symptom + ": " + where + "at start " + std::to_string(start) + ", " + problem.second,
       .symptom = symptom,
-      .harm = problem.first == ReplicaFault::kLost ? verdict::Harm::kLoss : verdict::Harm::kNone};
+      .harm = problem.first == ReplicaFault::kLost ? verdict::Harm::kLoss : verdict::Harm::kNone,
+      .impacts = std::move(impacts)};
 }
 
 // All that is owed must have been read through every undamaged node, and through one at least.

@@ -5,6 +5,6 @@ atrest_library(harness_conformance_policy
   TESTS attempts_test.cc causes_test.cc defect_match_test.cc defect_record_test.cc
         disputes_test.cc exit_code_test.cc
         known_failures_test.cc known_findings_test.cc list_choice_test.cc list_supplement_test.cc
-        rules_test.cc
+        loss_forms_test.cc rules_test.cc
   DEPS harness_base harness_conformance_suite harness_drivers_server harness_scenario
        harness_scenario_verdict reference_base reference_env nlohmann_json::nlohmann_json)

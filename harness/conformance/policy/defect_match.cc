@@ -1,7 +1,6 @@
 #include "harness/conformance/policy/defect_match.h"
 
 #include <algorithm>
-#include <optional>
 #include <utility>
 
 #include "harness/conformance/suite/glob.h"
@@ -12,22 +11,17 @@ namespace atrest::policy {
 namespace {
 
 using suite::DefectForm;
+using verdict::Effect;
 using verdict::Finding;
-
-verdict::Scope ScopeOfFinding(const Finding& finding) {
-  return finding.scope ? *finding.scope : scenario::ScopeOfFile(finding.file);
-}
+using verdict::Impact;
 
 // The history as one stream has experienced it, from its creation to the step of a finding.
 class StreamHistory {
  public:
   // REQUIRES: the history has the step.
   StreamHistory(const verdict::History& history, size_t step, std::string stream,
-                std::string consumer)
-      : events_(history.events),
-        stream_(std::move(stream)),
-        consumer_(std::move(consumer)),
-        last_(step) {
+                const Impact& impact)
+      : events_(history.events), stream_(std::move(stream)), impact_(impact), last_(step) {
     for (size_t at = 0; at <= last_; ++at) {
       if (Has(at, scenario::kCreatedFact)) first_ = at;
     }
@@ -36,21 +30,23 @@ class StreamHistory {
   size_t last() const { return last_; }
 
   bool Has(size_t at, const std::string& fact) const {
+    if (fact.starts_with('!')) return !Has(at, fact.substr(1));
+    if (at >= impact_.facts_from && impact_.facts.contains(fact)) return true;
     const auto stream = events_[at].streams.find(stream_);
     if (stream == events_[at].streams.end()) return false;
-    if (fact == "has_consumer" && !consumer_.empty())
-      return stream->second.contains(scenario::kConsumerFact + consumer_);
+    if (fact == "has_consumer" && !impact_.consumer.empty())
+      return stream->second.contains(scenario::kConsumerFact + impact_.consumer);
     return stream->second.contains(fact) || events_[at].facts.contains(fact);
   }
 
-  bool Meets(size_t at, const suite::StepCondition& condition) const {
+  bool Meets(size_t at, const suite::Condition& condition) const {
     return std::ranges::all_of(condition, [&](const std::vector<std::string>& alternatives) {
       return std::ranges::any_of(alternatives, [&](const auto& fact) { return Has(at, fact); });
     });
   }
 
   // The steps that meet the last condition after all the others have been met in order.
-  std::vector<size_t> Triggers(const std::vector<suite::StepCondition>& conditions) const {
+  std::vector<size_t> Triggers(const std::vector<suite::Condition>& conditions) const {
     if (conditions.empty()) return {0};
     std::vector<size_t> triggers;
     size_t next = 0;
@@ -67,13 +63,15 @@ class StreamHistory {
 
   // How many starts, from `trigger` on, a client has seen the stream or the consumer survive.
   size_t StartsSurvived(size_t trigger) const {
-    const std::string intact =
-        consumer_.empty() ? scenario::kIntactFact : scenario::kIntactConsumerFact + consumer_;
+    const std::string intact = impact_.consumer.empty()
+                                   ? scenario::kIntactFact
+                                   : scenario::kIntactConsumerFact + impact_.consumer;
     size_t starts = 0;
     size_t survived = 0;
     for (size_t at = trigger; at < last_; ++at) {
       if (Has(at, "start") && !Has(at, "unreadable")) ++starts;
-      if (Has(at, intact)) survived = starts;
+      // A read shows only the leader's replica, and another may lead later in the same run.
+      if (Has(at, intact) && starts > 0) survived = starts - (Has(at, "replicated") ? 1 : 0);
     }
     return survived;
   }
@@ -83,7 +81,21 @@ class StreamHistory {
     for (size_t at = trigger; at <= last_; ++at) {
       if (std::ranges::any_of(events_[at].warnings, has_text)) return true;
     }
-    return false;
+    return std::ranges::any_of(impact_.warnings, has_text);
+  }
+
+  bool IsWithin(const suite::Condition& harm, size_t trigger) const {
+    const auto holds = [&](const std::string& bound) {
+      if (bound == "written_before") return impact_.last_step < trigger;
+      if (bound == "written_after") return impact_.first_step >= trigger;
+      // No step creates the consumers of a stream that no step has created.
+      if (bound == "consumer") return stream_.empty() || Has(trigger, "has_consumer");
+      return bound == "stream" || impact_.bounds.contains(bound);
+    };
+    return std::ranges::all_of(harm, [&](const std::vector<std::string>& bounds) {
+      return !suite::IsBoundOf(bounds.front(), impact_.effect) ||
+             std::ranges::any_of(bounds, holds);
+    });
   }
 
   // Whether the stream has been neither created anew nor read without a fault after `step`.
@@ -97,12 +109,25 @@ class StreamHistory {
  private:
   const std::vector<verdict::Event>& events_;
   const std::string stream_;
-  const std::string consumer_;
+  const Impact& impact_;
   size_t first_ = 0;
   const size_t last_;
 };
 
-bool HasWordsOf(const DefectForm& form, const Finding& finding) {
+// One impact of a finding, and what explains it.
+struct FindingPart {
+  const Finding& finding;
+  size_t index;  // Of the finding.
+  Impact impact;
+  const suite::Defect* defect = nullptr;
+  const DefectForm* form = nullptr;
+  std::set<std::string> exceeded = {};  // The defects that lack only a wider bound to explain it.
+};
+
+bool Describes(const DefectForm& form, const FindingPart& part) {
+  if (part.impact.effect != Effect::kNone)
+    return std::ranges::count(form.effects, part.impact.effect) > 0;
+  const Finding& finding = part.finding;
   const bool has_bare = finding.crash && !finding.crash->bare_message.empty();
   return std::ranges::count(form.requirements, finding.requirement) > 0 ||
          std::ranges::any_of(form.messages, [&](const std::string& pattern) {
@@ -111,15 +136,17 @@ bool HasWordsOf(const DefectForm& form, const Finding& finding) {
          });
 }
 
-// The disk oracle does not say which messages are missing. What clients then read is bounded.
-bool IsWithin(const suite::HarmBound& harm, const verdict::Scope& scope, size_t trigger) {
-  if (harm.one_stream && scope.has_other_streams) return false;
-  if (!scope.lost) return true;
-  const verdict::LostMessages& lost = *scope.lost;
-  return (!harm.one_block || lost.fit_one_block) && (!harm.oldest || lost.are_oldest) &&
-         (!harm.not_newest || !lost.include_newest) &&
-         (!harm.written_before || lost.last_step < trigger) &&
-         (!harm.written_after || lost.first_step >= trigger);
+// Of several forms that fit, the best needs no shrinking, and has the most conditions.
+std::pair<bool, size_t> PrecisionOf(const DefectForm& form) {
+  size_t conditions = form.step.size() + (form.logs.empty() ? 0 : 1);
+  for (const suite::Condition& condition : form.history) conditions += condition.size();
+  return {!form.needs_shrinking, conditions};
+}
+
+bool DestroysStream(const FindingPart& part) {
+  return part.form != nullptr && part.impact.effect != Effect::kStreamUnavailable &&
+         part.impact.facts.empty() &&
+         std::ranges::count(part.form->harm, std::vector<std::string>{"stream"}) > 0;
 }
 
 class DefectMatcher {
@@ -127,41 +154,37 @@ class DefectMatcher {
   DefectMatcher(const DefectCandidates& candidates, const verdict::History& history)
       : candidates_(candidates), history_(history) {}
 
-  struct Matched {
-    DefectMatch match = {};
-    bool destroys_stream = false;
-  };
-
-  // A match that needs no shrinking is preferred.
-  Matched Match(const Finding& finding) const {
-    Matched best;
-    if (!IsInHistory(finding)) return best;
+  void Match(FindingPart& part) const {
+    if (!IsInHistory(part.finding)) return;
     for (const suite::Defect& defect : candidates_.defects) {
       for (const DefectForm& form : defect.signature) {
-        if (!HasWordsOf(form, finding) || !IsCandidate(defect, form)) continue;
-        const Fit fit = FitOf(form, finding, IsCited(defect));
-        if (fit == Fit::kLarger) best.match.exceeded = &defect;
-        if (fit != Fit::kWithin) continue;
-        const Matched matched = {{&defect, form.needs_shrinking}, form.harm.destroys_stream};
-        if (!form.needs_shrinking) return matched;
-        if (best.match.defect == nullptr) best = matched;
+        if (!Describes(form, part) || !IsCandidate(defect, form)) continue;
+        const Fit fit = FitOf(form, part, IsCited(defect));
+        if (fit == Fit::kLarger) part.exceeded.insert(defect.id);
+        const bool is_better = part.form == nullptr || PrecisionOf(form) > PrecisionOf(*part.form);
+        if (fit != Fit::kWithin || !is_better) continue;
+        part.defect = &defect;
+        part.form = &form;
       }
     }
-    if (best.match.defect != nullptr) best.match.exceeded = nullptr;
-    return best;
   }
 
-  // Whether `finding` only shows again that `cause` has destroyed its stream, or an origin of it.
-  // An exposed secret is never a consequence, and neither is a crash.
-  bool IsConsequence(const Finding& finding, const Finding& cause) const {
-    const verdict::Scope scope = ScopeOfFinding(finding);
-    const std::string destroyed = ScopeOfFinding(cause).stream;
-    if (scope.stream.empty() || !IsInHistory(finding) || finding.crash ||
-        verdict::HarmOf(finding) == verdict::Harm::kExposure)
+  // Whether `part` only shows again that `cause` has destroyed its stream, or an origin of it.
+  // An exposed secret is never a consequence, and neither is the harm to another store.
+  bool IsConsequence(const FindingPart& part, const FindingPart& cause) const {
+    const Impact& impact = part.impact;
+    const size_t step = part.finding.step;
+    if (impact.stream.empty() || !IsInHistory(part.finding) || !impact.facts.empty() ||
+        part.exceeded.contains(cause.defect->id) ||
+        verdict::HarmOf(part.finding) == verdict::Harm::kExposure)
       return false;
-    const StreamHistory own(history_, finding.step, scope.stream, "");
-    if (scope.stream == destroyed) return own.IsUnsettledSince(cause.step);
-    return cause.step <= finding.step && own.Has(finding.step, scenario::kOriginFact + destroyed);
+    const StreamHistory own(history_, step, impact.stream, impact);
+    const bool is_gone = impact.effect == Effect::kStreamLost;
+    if (impact.stream == cause.impact.stream)
+      return (!is_gone || cause.impact.effect == Effect::kStreamLost) &&
+             own.IsUnsettledSince(cause.finding.step);
+    return !is_gone && impact.effect != Effect::kConsumerLost && cause.finding.step <= step &&
+           own.Has(step, scenario::kOriginFact + cause.impact.stream);
   }
 
  private:
@@ -170,48 +193,51 @@ class DefectMatcher {
   bool IsInHistory(const Finding& finding) const { return finding.step < history_.events.size(); }
   bool IsCited(const suite::Defect& defect) const { return candidates_.cited.contains(defect.id); }
 
+  // A release that has the defect has only its own forms, even if a list cites the defect.
   bool IsCandidate(const suite::Defect& defect, const DefectForm& form) const {
-    if (IsCited(defect)) return true;
-    const auto has_form = [&](const std::string& text) {
+    if (!defect.tied.empty() && !IsCited(defect)) return false;
+    bool is_affected = false;
+    for (const std::string& text : candidates_.releases) {
+      if (!defect.Affects(text)) continue;
       const auto release = suite::ReleaseIn(text);
       const auto contains = [&](const suite::ReleaseRange& range) {
         return release && range.Contains(release->numbers);
       };
-      return defect.Affects(text) &&
-             (form.releases.empty() || std::ranges::any_of(form.releases, contains));
-    };
-    return defect.tied.empty() && std::ranges::any_of(candidates_.releases, has_form);
+      if (form.releases.empty() || std::ranges::any_of(form.releases, contains)) return true;
+      is_affected = true;
+    }
+    return IsCited(defect) && !is_affected;
   }
 
   // Any stream can bring the whole server down, so such a finding is tried with each of them.
-  std::vector<std::string> StreamsFor(const Finding& finding, const verdict::Scope& scope) const {
+  std::vector<std::string> StreamsFor(const FindingPart& part) const {
     std::vector<std::string> streams;
-    if (scope.stream.empty()) {
-      for (const auto& [name, facts] : history_.events[finding.step].streams)
+    if (part.impact.stream.empty()) {
+      for (const auto& [name, facts] : history_.events[part.finding.step].streams)
         streams.push_back(name);
       return streams;
     }
     const bool is_known = std::ranges::any_of(history_.events, [&](const verdict::Event& event) {
-      return event.streams.contains(scope.stream);
+      return event.streams.contains(part.impact.stream);
     });
-    return {is_known ? scope.stream : ""};
+    return {is_known ? part.impact.stream : ""};
   }
 
-  Fit FitOf(const DefectForm& form, const Finding& finding, bool is_cited) const {
-    const verdict::Scope scope = ScopeOfFinding(finding);
+  Fit FitOf(const DefectForm& form, const FindingPart& part, bool is_cited) const {
     // Only a client's read can show that a trigger has passed without its effect.
-    const bool is_seen_by_client = finding.file.empty() && !scope.stream.empty();
+    const bool is_seen_by_client = part.finding.file.empty() && !part.impact.stream.empty();
     Fit fit = Fit::kNone;
-    for (const std::string& stream : StreamsFor(finding, scope)) {
-      const StreamHistory history(history_, finding.step, stream, scope.consumer);
+    for (const std::string& stream : StreamsFor(part)) {
+      const StreamHistory history(history_, part.finding.step, stream, part.impact);
       if (!history.Meets(history.last(), form.step)) continue;
       for (const size_t trigger : history.Triggers(form.history)) {
         const bool is_spent = is_seen_by_client && !form.history.empty() &&
                               history.StartsSurvived(trigger) > form.delay;
+        const auto is_logged = [&](const auto& text) { return history.HasLogged(trigger, text); };
         const bool lacks_log =
-            !is_cited && !form.log.empty() && !history.HasLogged(trigger, form.log);
+            !is_cited && !form.logs.empty() && std::ranges::none_of(form.logs, is_logged);
         if (is_spent || lacks_log) continue;
-        if (IsWithin(form.harm, scope, trigger)) return Fit::kWithin;
+        if (history.IsWithin(form.harm, trigger)) return Fit::kWithin;
         fit = Fit::kLarger;
       }
     }
@@ -228,19 +254,30 @@ std::vector<DefectMatch> MatchDefects(const DefectCandidates& candidates,
                                       const verdict::History& history,
                                       const std::vector<const Finding*>& findings) {
   const DefectMatcher matcher(candidates, history);
-  std::vector<DefectMatch> matches;
-  std::vector<size_t> destructive;
-  for (const Finding* finding : findings) {
-    const DefectMatcher::Matched matched = matcher.Match(*finding);
-    if (matched.destroys_stream) destructive.push_back(matches.size());
-    matches.push_back(matched.match);
-  }
+  std::vector<FindingPart> parts;
   for (size_t i = 0; i < findings.size(); ++i) {
-    if (matches[i].defect != nullptr || matches[i].exceeded != nullptr) continue;
-    const auto cause = std::ranges::find_if(destructive, [&](size_t index) {
-      return matcher.IsConsequence(*findings[i], *findings[index]);
+    const Finding& finding = *findings[i];
+    if (finding.impacts.empty()) parts.push_back({finding, i, scenario::OwnerOfFile(finding.file)});
+    for (const Impact& impact : finding.impacts) parts.push_back({finding, i, impact});
+  }
+  std::vector<const FindingPart*> causes;
+  for (FindingPart& part : parts) {
+    matcher.Match(part);
+    if (DestroysStream(part)) causes.push_back(&part);
+  }
+  std::vector<DefectMatch> matches;
+  for (const FindingPart& part : parts) {
+    const auto cause = std::ranges::find_if(causes, [&](const FindingPart* other) {
+      return part.defect == nullptr && matcher.IsConsequence(part, *other);
     });
-    if (cause != destructive.end()) matches[i] = matches[*cause];
+    const FindingPart& explained = cause == causes.end() ? part : **cause;
+    if (part.index == matches.size()) matches.push_back({explained.defect});
+    DefectMatch& match = matches.back();
+    if (explained.defect == nullptr) {
+      match = {};
+    } else if (match.defect != nullptr && explained.form->needs_shrinking) {
+      match.needs_shrinking = true;
+    }
   }
   return matches;
 }

@@ -25,11 +25,10 @@ struct DefectCandidates {
 struct DefectMatch {
   const suite::Defect* defect = nullptr;  // Null if the finding is new.
   bool needs_shrinking = false;
-  // If it is new: a defect that would explain it if it were not larger than that defect's bound.
-  const suite::Defect* exceeded = nullptr;
 };
 
-// Returns a match for each of `findings`, which are those of one execution, in any order.
+// Returns a match for each of `findings`, which are those of one execution, in any order. A
+// finding matches only if each of its impacts does, and then has the defect of the first.
 std::vector<DefectMatch> MatchDefects(const DefectCandidates& candidates,
                                       const verdict::History& history,
                                       const std::vector<const verdict::Finding*>& findings);

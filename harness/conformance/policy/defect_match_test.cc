@@ -11,14 +11,21 @@
 #include "harness/conformance/policy/failure.h"
 #include "harness/conformance/policy/lists.h"
 #include "harness/scenario/history_facts.h"
+#include "harness/scenario/verdict/crash.h"
 #include "reference/env/mem_file_system.h"
 #include "reference/env/posix_env.h"
 
 namespace atrest::policy {
 namespace {
 
+using verdict::Effect;
+
 constexpr char kStreamLost[] = "the stream A is lost (messages: 1): stream not found (10059)";
 constexpr char kOtherStreamLost[] = "the stream B is lost (messages: 1): stream not found (10059)";
+
+verdict::Impact LostMessage(const char* stream, const char* bound = "not_newest", size_t step = 0) {
+  return {Effect::kMessagesLost, stream, "", {1}, {bound}, step, step};
+}
 
 class DefectMatchTest : public testing::Test {
  protected:
@@ -51,11 +58,11 @@ class DefectMatchTest : public testing::Test {
   }
 
   // Adds a step that shows the finding.
-  void See(const std::string& message, verdict::Scope scope) {
+  void See(const std::string& message, verdict::Impact impact) {
     Add(scenario::Wait{});
     findings_.push_back({.oracle = verdict::Oracle::kModel,
                          .message = message,
-                         .scope = std::make_shared<const verdict::Scope>(std::move(scope)),
+                         .impacts = {std::move(impact)},
                          .step = results_.size() - 1});
   }
 
@@ -68,9 +75,7 @@ class DefectMatchTest : public testing::Test {
     for (const DefectMatch& match :
          MatchDefects({rules_.defects, {release}}, FactsOf(scenario_, results_), findings)) {
       ids += ids.empty() ? "" : " ";
-      ids += match.defect != nullptr     ? match.defect->id
-             : match.exceeded != nullptr ? "beyond:" + match.exceeded->id
-                                         : "new";
+      ids += match.defect != nullptr ? match.defect->id : "new";
     }
     return ids;
   }
@@ -82,9 +87,7 @@ class DefectMatchTest : public testing::Test {
     verdict.kind = verdict::Kind::kFail;
     verdict.primary = findings_[0];
     verdict.survey = findings_;
-    verdict.survey.push_back({.oracle = verdict::Oracle::kUnchecked,
-                              .message = "no answer",
-                              .step = results_.size() - 1});
+    verdict.unobserved = {"no answer", verdict::Kind::kTimeout, /*is_of_survey=*/true};
     verdict.history = std::make_shared<const verdict::History>(FactsOf(scenario_, results_));
     return verdict;
   }
@@ -102,7 +105,7 @@ TEST_F(DefectMatchTest, EveryDefectIsDescribedOrSaysWhyNot) {
 
 TEST_F(DefectMatchTest, OnlyTheReleasesThatHaveADefectMatch) {
   CreateUnderWrongKey();
-  See(kStreamLost, {"A"});
+  See(kStreamLost, {Effect::kStreamLost, "A"});
   EXPECT_EQ(Matched("nats-server: v2.14.5"), "js-19");
   EXPECT_EQ(Matched("2.9.10"), "new");
   EXPECT_EQ(Matched("no version"), "new");
@@ -110,8 +113,8 @@ TEST_F(DefectMatchTest, OnlyTheReleasesThatHaveADefectMatch) {
 
 TEST_F(DefectMatchTest, ATriggerInOneStreamExplainsNothingInAnother) {
   CreateUnderWrongKey();
-  See(kStreamLost, {"A"});
-  See(kOtherStreamLost, {"B"});
+  See(kStreamLost, {Effect::kStreamLost, "A"});
+  See(kOtherStreamLost, {Effect::kStreamLost, "B"});
   EXPECT_EQ(Matched("2.14.5"), "js-19 new");
 }
 
@@ -119,7 +122,7 @@ TEST_F(DefectMatchTest, ATriggerThatTheStreamHasSurvivedExplainsNoLaterLoss) {
   CreateUnderWrongKey();
   Add(scenario::Read{"A"});
   Start("K");
-  See(kStreamLost, {"A"});
+  See(kStreamLost, {Effect::kStreamLost, "A"});
   EXPECT_EQ(Matched("2.14.5"), "new");
 }
 
@@ -127,18 +130,18 @@ TEST_F(DefectMatchTest, ATriggerDoesNotOutliveItsStream) {
   CreateUnderWrongKey();
   Add(scenario::RemoveStream{"A"});
   Add(scenario::MakeStream{"A"});
-  See(kStreamLost, {"A"});
+  See(kStreamLost, {Effect::kStreamLost, "A"});
   EXPECT_EQ(Matched("2.14.5"), "new");
 }
 
 TEST_F(DefectMatchTest, AnExposureIsNoConsequenceOfADestroyedStream) {
   CreateUnderWrongKey();
-  See(kStreamLost, {"A"});
-  See("a message for A is refused: no responders", {"A"});
-  See("a payload is readable", {"A"});
+  See(kStreamLost, {Effect::kStreamLost, "A"});
+  See("a message for A is refused: no responders", {Effect::kNone, "A"});
+  See("a payload is readable", {Effect::kNone, "A"});
   findings_.back().harm = verdict::Harm::kExposure;
   Add(scenario::Read{"A"});
-  See("a message for A is refused: no responders", {"A"});
+  See("a message for A is refused: no responders", {Effect::kNone, "A"});
   EXPECT_EQ(Matched("2.14.5"), "js-19 js-19 new new");
 }
 
@@ -146,26 +149,62 @@ TEST_F(DefectMatchTest, AKeyChangeCostsOnlyTheConsumersThatItFound) {
   Add(scenario::MakeConsumer{"B", "old"});
   Start("L", "K");
   Add(scenario::MakeConsumer{"B", "young"});
-  See("the consumer old of B is lost: consumer not found (10014)", {"B", "old"});
-  See("the consumer young of B is lost: consumer not found (10014)", {"B", "young"});
-  See("acked and lost: B:1", {"B", "", verdict::LostMessages{}});
+  See("the consumer old of B is lost: consumer not found (10014)",
+      {Effect::kConsumerLost, "B", "old"});
+  See("the consumer young of B is lost: consumer not found (10014)",
+      {Effect::kConsumerLost, "B", "young"});
+  See("acked and lost: B:1", LostMessage("B"));
   EXPECT_EQ(Matched("2.14.5"), "js-18 new new");
 }
 
 TEST_F(DefectMatchTest, MessagesBeyondTheBoundAreNew) {
   Start("L", "K");
   const size_t after_change = results_.size();
-  See("acked and lost: A:1", {"A", "", verdict::LostMessages{}});
-  See("acked and lost: A:1", {"A", "", verdict::LostMessages{.include_newest = true}});
-  See("acked and lost: A:1", {"A", "", verdict::LostMessages{.last_step = after_change}});
-  EXPECT_EQ(Matched("2.10.27"), "js-23 beyond:js-23 beyond:js-23");
+  See("acked and lost: A:1", LostMessage("A"));
+  See("acked and lost: A:1", LostMessage("A", "newest"));
+  See("acked and lost: A:1", LostMessage("A", "not_newest", after_change));
+  EXPECT_EQ(Matched("2.10.27"), "js-23 new new");
+}
+
+TEST_F(DefectMatchTest, AKnownLossHidesNoOtherHarmInTheSameRead) {
+  Start("L", "K");
+  See("acked and lost: A:1", LostMessage("A"));
+  EXPECT_EQ(Matched("2.10.27"), "js-23");
+  findings_[0].impacts.push_back({Effect::kMessagesAltered, "A", "", {2}});
+  EXPECT_EQ(Matched("2.10.27"), "new");
+}
+
+TEST_F(DefectMatchTest, EachCrashStateOfAListedSymptomIsHeldAgainstTheBound) {
+  Start("L", "K");
+  const std::string simplest = "kill, after write: messages are missing";
+  See(simplest, LostMessage("B", "one_block"));
+  See("kill, after rename: messages are missing", LostMessage("B", "oldest"));
+  for (verdict::Finding& state : findings_) {
+    state.requirement = "P2-safe";
+    state.impacts[0].facts = {"interrupted"};
+    state.crash = std::make_shared<verdict::CrashExample>(verdict::CrashExample{.group = simplest});
+  }
+  const auto new_failures = [&] {
+    verdict::Verdict verdict = WithLateSurvey("crash/one");
+    verdict.unobserved.reset();
+    Lists lists{.record = DefectRecord(rules_, {}, "2.14.5")};
+    const char* list =
+        "# docs/server-defects.md#js-2\ncrash/one P2-safe # *: messages are missing\n";
+    lists.known = KnownFailures::Parse("list", list, [](const auto&) { return true; }).value();
+    Classify(lists, verdict);
+    return NewFailuresOf(verdict).size();
+  };
+  EXPECT_EQ(new_failures(), 1U);
+  findings_[1].impacts[0].facts.insert({"power_loss", "xfs", "unsynced_block_key"});
+  EXPECT_EQ(Matched("2.14.5"), "js-2 js-6");
+  EXPECT_EQ(new_failures(), 0U);
 }
 
 TEST_F(DefectMatchTest, AFormWithALineOfTheLogNeedsIt) {
   Add(scenario::Interrupt{});
   Add(scenario::UpdateStream{{"A"}});
   Start("K");
-  See(kStreamLost, {"A"});
+  See(kStreamLost, {Effect::kStreamLost, "A"});
   EXPECT_EQ(Matched("2.14.5"), "new");
   results_.back().warnings = {"Stream metafile \"meta.inf\": checksums do not match"};
   EXPECT_EQ(Matched("2.14.5"), "js-3");
@@ -173,14 +212,14 @@ TEST_F(DefectMatchTest, AFormWithALineOfTheLogNeedsIt) {
 
 TEST_F(DefectMatchTest, ADefectThatIsTiedToItsScenariosMatchesNowhereElse) {
   Start("K");
-  See("acked and lost: B:1", {"B", "", verdict::LostMessages{.fit_one_block = true}});
+  See("acked and lost: B:1", LostMessage("B", "one_block"));
   EXPECT_EQ(Matched("2.14.5"), "new");  // The bound of js-42 would fit.
 }
 
 TEST_F(DefectMatchTest, OnlyInTheCorpusDoesAMatchAcceptAFailure) {
   Start("L", "K");
-  See("acked and lost: A:1", {"A", "", verdict::LostMessages{}});
-  See("acked and lost: B:1", {"B", "", verdict::LostMessages{}});
+  See("acked and lost: A:1", LostMessage("A"));
+  See("acked and lost: B:1", LostMessage("B"));
   const auto new_failures = [&](const std::string& id, const std::string& release, bool has_list) {
     verdict::Verdict verdict;
     verdict.scenario = id;
@@ -201,7 +240,7 @@ TEST_F(DefectMatchTest, OnlyInTheCorpusDoesAMatchAcceptAFailure) {
 
 TEST_F(DefectMatchTest, AnAcceptedDefectIsUndecidedIfTheSurveyTimesOut) {
   Start("L", "K");
-  See("acked and lost: A:1", {"A", "", verdict::LostMessages{}});
+  See("acked and lost: A:1", LostMessage("A"));
   Add(scenario::Read{"B"});
   const auto classified = [&](const std::string& id) {
     verdict::Verdict verdict = WithLateSurvey(id);
@@ -226,8 +265,8 @@ TEST_F(DefectMatchTest, AnAcceptedDefectIsUndecidedIfTheSurveyTimesOut) {
 // A timeout is repeated, and the repetition need not show the larger loss again.
 TEST_F(DefectMatchTest, ATimeoutOfTheSurveyDoesNotReplaceALargerLoss) {
   Start("L", "K");
-  See("acked and lost: A:1", {"A", "", verdict::LostMessages{}});
-  See(kOtherStreamLost, {"B"});
+  See("acked and lost: A:1", LostMessage("A"));
+  See(kOtherStreamLost, {Effect::kStreamLost, "B"});
   Add(scenario::Read{"B"});
   findings_[1].requirement = "J-kept";
   const auto classified = [&](const std::string& list) {
@@ -251,18 +290,24 @@ TEST_F(DefectMatchTest, ATimeoutOfTheSurveyDoesNotReplaceALargerLoss) {
   EXPECT_EQ(NewFailuresOf(listed).size(), 1U);
 }
 
-TEST(SignatureTest, AMisspeltWordIsRefused) {
+TEST(SignatureTest, AMisspeltWordOrAnUnboundedLossIsRefused) {
   const std::pair<std::string, std::string> forms[] = {
       {R"("findings": ["stream_gone"])", "no effect \"stream_gone\""},
       {R"("findings": ["J-kept"], "history": ["kill|crash"])", "no fact \"crash\""},
       {R"("findings": ["J-kept"], "harm": ["little"])", "no bound \"little\""},
+      {R"("findings": ["messages_back"], "harm": ["deleted"])", "needs a trigger"},
+      {R"("findings": ["consumer_rewound"], "history": ["kill"])", "needs a bound"},
+      {R"("findings": ["messages_lost"], "history": ["kill"], "harm": ["stream"])",
+       "needs a bound"},
+      {R"("findings": ["acked and lost: *"])", "needs a form with an effect"},
       {R"("findings": ["J-kept"], "histories": [])", "histories"}};
   for (const auto& [form, complaint] : forms) {
     env::MemFileSystem files;
     ASSERT_TRUE(files.MakeDirectories("/suite/scenarios").ok());
     const std::string text =
-        R"([{"id": "x-1", "cost": "other", "summary": "A defect.", "signature": [{)" + form +
-        "}]}]";
+        R"([{"id": "x-1", "cost": "data-lost", "summary": "A defect.", "releases": ["2.9.10"],)"
+        R"("signature": [{)" +
+        form + "}]}]";
     ASSERT_TRUE(env::WriteWhole(files, "/suite/scenarios/defects.json", AsBytes(text)).ok());
     const auto rules = suite::ScorecardRules::Load(files, "/suite");
     EXPECT_NE(rules.status().message().find(complaint), std::string::npos) << form;

@@ -1,7 +1,8 @@
 #include "harness/conformance/policy/defect_record.h"
 
 #include <algorithm>
-#include <optional>
+#include <memory>
+#include <set>
 
 #include "harness/scenario/verdict/crash.h"
 #include "harness/scenario/verdict/known_race.h"
@@ -15,8 +16,15 @@ using verdict::Verdict;
 // The comparison with an unencrypted store only restates another finding.
 bool IsComparison(const Finding& finding) { return finding.crash && finding.crash->is_comparison; }
 
-// The survey has such a finding if one of its steps has timed out.
-bool IsTimeout(const Finding& seen) { return seen.oracle == verdict::Oracle::kUnchecked; }
+// An experiment has a store of its own, of which the other findings know nothing.
+bool IsOfExperiment(const Finding& finding) {
+  return finding.oracle == verdict::Oracle::kExperiment;
+}
+
+// Whether `reported` stands for `seen` in the reports.
+bool StandsFor(const Finding& reported, const Finding& seen) {
+  return reported.message == (seen.crash ? seen.crash->group : seen.message);
+}
 
 // The primary finding comes first, if it is a failure.
 std::vector<Finding*> ReportedBy(Verdict& verdict) {
@@ -32,7 +40,7 @@ std::vector<Finding*> ReportedBy(Verdict& verdict) {
 class Assessment {
  public:
   Assessment(DefectCandidates candidates, Verdict& verdict)
-      : defects_(candidates.defects), verdict_(verdict), reported_(ReportedBy(verdict)) {
+      : verdict_(verdict), reported_(ReportedBy(verdict)) {
     std::vector<const Finding*> all(reported_.begin(), reported_.end());
     for (const Finding* finding : reported_) candidates.cited.insert(finding->defect);
     for (const Finding& finding : verdict.survey) all.push_back(&finding);
@@ -43,8 +51,6 @@ class Assessment {
     for (size_t i = 0; i < reported_.size(); ++i) {
       Finding& finding = *reported_[i];
       const suite::Defect* defect = matches_[i].defect;
-      if (defect == nullptr && finding.oracle == verdict::Oracle::kExpectation)
-        defect = DefectInStep(finding.step);
       if (finding.defect.empty() && defect != nullptr) finding.defect = defect->id;
     }
   }
@@ -52,79 +58,52 @@ class Assessment {
   // What the survey has found and no known defect explains.
   std::vector<Finding> Excess(const DefectRecord& record) const {
     std::vector<Finding> excess;
-    const auto bounded = std::ranges::find_if(
-        reported_, [&](const Finding* finding) { return IsBounded(*finding, record); });
-    if (bounded == reported_.end()) return excess;
+    std::set<const Finding*> exceeded;
+    const auto bounded = std::ranges::find_if(reported_, [&](const Finding* finding) {
+      return !IsOfExperiment(*finding) && record.IsBounded(*finding);
+    });
     for (size_t i = 0; i < verdict_.survey.size(); ++i) {
       const Finding& seen = verdict_.survey[i];
-      const DefectMatch& match = SurveyMatch(i);
-      if (match.defect != nullptr || IsComparison(seen) || IsTimeout(seen)) continue;
+      if (matches_[reported_.size() + i].defect != nullptr) continue;
       const auto same = std::ranges::find_if(
-          reported_, [&](const Finding* finding) { return finding->message == seen.message; });
+          reported_, [&](const Finding* finding) { return StandsFor(*finding, seen); });
       if (same == reported_.end()) {
-        excess.push_back(Beyond((*bounded)->defect, seen));
-      } else if (match.exceeded != nullptr && IsBounded(**same, record)) {
+        if (bounded != reported_.end()) excess.push_back(Beyond((*bounded)->defect, seen));
+      } else if (verdict::HasEffect(seen) && record.IsBounded(**same) &&
+                 exceeded.insert(*same).second) {
         excess.push_back(Beyond((*same)->defect, seen));
       }
     }
     return excess;
   }
 
-  // The message for a verdict whose accepted defect may hide more, because the survey timed out.
-  std::optional<std::string> Timeout(const DefectRecord& record) const {
-    const auto late = std::ranges::find_if(verdict_.survey, IsTimeout);
-    const auto accepted = std::ranges::find_if(reported_, [&](const Finding* finding) {
-      return !finding->known.empty() && IsBounded(*finding, record);
-    });
-    const bool is_open = verdict::IsPass(verdict_) ||
-                         (verdict_.kind == verdict::Kind::kFail && !verdict_.primary.known.empty());
-    if (!is_open || late == verdict_.survey.end() || accepted == reported_.end())
-      return std::nullopt;
-    return "after the known defect " + (*accepted)->defect +
-           ", the store could not be read: " + late->message;
-  }
-
  private:
-  const DefectMatch& SurveyMatch(size_t index) const { return matches_[reported_.size() + index]; }
-
-  // A scenario's own expectation fails in words of its own. It has met a defect if that explains
-  // all that the model objects to in the same step.
-  const suite::Defect* DefectInStep(size_t step) const {
-    const suite::Defect* defect = nullptr;
-    for (size_t i = 0; i < verdict_.survey.size(); ++i) {
-      if (verdict_.survey[i].step != step) continue;
-      if (SurveyMatch(i).defect == nullptr) return nullptr;
-      if (defect == nullptr) defect = SurveyMatch(i).defect;
-    }
-    return defect;
-  }
-
-  // A user's list that accepts a failure for a reason of its own promises nothing about its extent.
-  // An experiment has a store of its own, of which the survey knows nothing.
-  bool IsBounded(const Finding& finding, const DefectRecord& record) const {
-    if (finding.oracle == verdict::Oracle::kExperiment) return false;
-    const auto defect = std::ranges::find(defects_, finding.defect, &suite::Defect::id);
-    return defect != defects_.end() && !defect->signature.empty() &&
-           defect->cost != suite::DefectCost::kExposed &&
-           verdict::HarmOf(finding) != verdict::Harm::kExposure &&
-           (finding.known.empty() || record.IdOf(finding.known) == defect->id);
-  }
-
   Finding Beyond(const std::string& defect, const Finding& seen) const {
     const bool is_conformance = verdict_.suite == verdict::Suite::kConformance;
-    const bool has_requirement = is_conformance && !seen.requirement.empty();
+    const bool has_requirement =
+        (is_conformance || IsOfExperiment(seen)) && !seen.requirement.empty();
+    const std::string beyond = kBeyond + defect + ": ";
+    std::shared_ptr<verdict::CrashExample> crash;
+    if (seen.crash) {
+      crash = std::make_shared<verdict::CrashExample>(*seen.crash);
+      crash->cause.insert(0, beyond);
+      crash->bare_message.insert(0, beyond);
+      crash->summary += " This is beyond the known defect " + defect + ".";
+    }
     return {.oracle = seen.oracle,
             .requirement = has_requirement || verdict_.requirements.empty()
                                ? seen.requirement
                                : verdict_.requirements.front(),
-            .message = "beyond the known defect " + defect + ": " + seen.message,
-            .since = verdict::Since::kSuite06,
+            .message = beyond + seen.message,
+            .since = std::max(seen.since, verdict::Since::kSuite06),
             .harm = verdict::HarmOf(seen),
-            .suite = verdict_.suite,
+            .crash = crash,
+            .impacts = seen.impacts,
+            .step = seen.step,
+            .suite = IsOfExperiment(seen) ? verdict::Suite::kHardening : verdict_.suite,
             .needs_strict = false};
   }
 
-  const std::vector<suite::Defect>& defects_;
   const Verdict& verdict_;
   std::vector<Finding*> reported_;
   std::vector<DefectMatch> matches_;
@@ -135,16 +114,6 @@ bool HasNewFailure(const Verdict& verdict) {
   return std::ranges::any_of(verdict.findings, [](const Finding& finding) {
     return finding.known.empty() && !finding.needs_strict;
   });
-}
-
-// The accepted failure becomes an additional finding.
-void TurnIntoTimeout(const std::string& message, Verdict& verdict) {
-  if (verdict::IsFailure(verdict)) {
-    verdict.primary.suite = verdict.suite;
-    verdict.findings.push_back(std::move(verdict.primary));
-  }
-  verdict.kind = verdict::Kind::kTimeout;
-  verdict.primary = {.message = message};
 }
 
 }  // namespace
@@ -160,12 +129,40 @@ void DefectRecord::Name(Verdict& verdict) const {
   if (!verdict.history) return;
   Assessment assessment({rules_.defects, releases_}, verdict);
   assessment.NameReported();
-  const std::optional<std::string> timeout = assessment.Timeout(*this);
   for (Finding& excess : assessment.Excess(*this)) {
     if (std::ranges::count(verdict.findings, excess.message, &Finding::message) == 0)
       verdict.findings.push_back(std::move(excess));
   }
-  if (timeout && !HasNewFailure(verdict)) TurnIntoTimeout(*timeout, verdict);
+}
+
+// A user's list that accepts a failure for a reason of its own promises nothing about its extent.
+bool DefectRecord::IsBounded(const Finding& finding) const {
+  const auto defect = std::ranges::find(rules_.defects, finding.defect, &suite::Defect::id);
+  return defect != rules_.defects.end() && !defect->signature.empty() &&
+         defect->cost != suite::DefectCost::kExposed &&
+         verdict::HarmOf(finding) != verdict::Harm::kExposure &&
+         (finding.known.empty() || IdOf(finding.known) == defect->id);
+}
+
+void DefectRecord::RefuseUnobserved(Verdict& verdict) const {
+  const bool is_accepted = verdict::IsPass(verdict) || !verdict.primary.known.empty();
+  if (!verdict.unobserved || !is_accepted || HasNewFailure(verdict)) return;
+  std::string message = verdict.unobserved->why;
+  if (verdict.unobserved->is_of_survey) {
+    const std::vector<Finding*> reported = ReportedBy(verdict);
+    const auto accepted = std::ranges::find_if(reported, [&](const Finding* finding) {
+      return !finding->known.empty() && !IsOfExperiment(*finding) && IsBounded(*finding);
+    });
+    if (accepted == reported.end()) return;
+    message = "after the known defect " + (*accepted)->defect +
+              ", the store could not be read: " + message;
+  }
+  if (verdict::IsFailure(verdict)) {
+    verdict.primary.suite = verdict.suite;
+    verdict.findings.push_back(std::move(verdict.primary));
+  }
+  verdict.kind = verdict.unobserved->kind;
+  verdict.primary = {.message = message};
 }
 
 void DefectRecord::Accept(Verdict& verdict) const {

@@ -30,6 +30,8 @@ class DefectRecord {
   // Sets the member `defect` of the verdict's failure and of its findings, where it is on record.
   // If the survey shows more harm than that defect does, each excess becomes a new finding.
   void Name(verdict::Verdict& verdict) const;
+  // Leaves the verdict undecided if all its failures are accepted, but not all was observed.
+  void RefuseUnobserved(verdict::Verdict& verdict) const;
   // Marks as known what a signature explains. This takes the place of list entries for the corpus.
   void Accept(verdict::Verdict& verdict) const;
   // Matches the findings of a generated history, which no list can know.
@@ -39,6 +41,8 @@ class DefectRecord {
   std::string IdOf(const std::string& reason) const;
   // Whether a list says that the scenario shows the defect only if it loses a race.
   bool IsRace(const std::string& scenario, const std::string& defect) const;
+  // Whether the signature of the finding's defect limits what else may be lost.
+  bool IsBounded(const verdict::Finding& finding) const;
   // The defects of the server's release.
   std::vector<const suite::Defect*> Present() const;
 

@@ -249,6 +249,10 @@ bool KnownFailures::FindingEntry::Matches(const verdict::Verdict& verdict,
   const auto& cited = verdict.requirements;
   if (scenarios == kAnyScenario && std::ranges::find(cited, requirement) != cited.end())
     return false;
+  // The pattern for a defect, such as "*: messages are missing", must not accept its excess too.
+  if (finding.message.starts_with(kBeyond) && pattern != "*" &&
+      pattern.find("beyond") == std::string::npos)
+    return false;
   const bool has_bare =
       finding.crash && !finding.crash->is_comparison && !finding.crash->bare_message.empty();
   return MatchesGlob(pattern, Listed(finding.message)) ||

@@ -25,6 +25,9 @@
 
 namespace atrest::policy {
 
+// How the message of harm beyond the bound of a known defect begins.
+inline constexpr char kBeyond[] = "beyond the known defect ";
+
 class KnownFailures {
  public:
   // Where a list comes from decides how closely a run must match it.

@@ -36,9 +36,8 @@ void MarkListed(const Lists& lists, verdict::Verdict& verdict) {
 
 void NameDefects(const Lists& lists, verdict::Verdict& verdict) {
   const size_t reported = verdict.findings.size();
-  const verdict::Kind kind = verdict.kind;
   lists.record.Name(verdict);
-  if (verdict.findings.size() == reported && verdict.kind == kind) return;
+  if (verdict.findings.size() == reported) return;
   // A list may accept harm beyond a known defect, but not as a mere consequence of that defect.
   MarkListed(lists, verdict);
   for (size_t i = reported; i < verdict.findings.size(); ++i)
@@ -52,10 +51,9 @@ void Classify(const Lists& lists, verdict::Verdict& verdict) {
   MarkListed(lists, verdict);
   if (lists.known && suite::IsCorpus(verdict.scenario)) lists.record.Accept(verdict);
   NameDefects(lists, verdict);
-  // If a list has accepted all that the survey found before it timed out, the timeout now counts.
-  const bool is_survey_late = std::ranges::count(verdict.survey, verdict::Oracle::kUnchecked,
-                                                 &verdict::Finding::oracle) > 0;
-  if (is_survey_late && verdict.kind != verdict::Kind::kTimeout) NameDefects(lists, verdict);
+  const verdict::Kind kind = verdict.kind;
+  lists.record.RefuseUnobserved(verdict);
+  if (verdict.kind != kind) MarkListed(lists, verdict);
 }
 
 void CompareWithLists(const Lists& lists, verdict::RunSummary& summary) {

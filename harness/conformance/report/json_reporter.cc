@@ -13,6 +13,16 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 
+void AddEffects(const verdict::Finding& finding, Json& json) {
+  for (const verdict::Impact& impact : finding.impacts) {
+    if (impact.effect == verdict::Effect::kNone) continue;
+    json["effects"].push_back({{"effect", verdict::NameIn(verdict::kEffects, impact.effect)},
+                               {"stream", impact.stream},
+                               {"consumer", impact.consumer},
+                               {"sequences", impact.sequences}});
+  }
+}
+
 Json ToJson(const verdict::Verdict& verdict) {
   Json findings = Json::array();
   for (const verdict::Finding& finding : verdict.findings) {
@@ -23,26 +33,29 @@ Json ToJson(const verdict::Verdict& verdict) {
                         {"known", finding.known},
                         {"defect", finding.defect}});
     if (finding.crash) findings.back()["crash"] = CrashJson(*finding.crash);
+    AddEffects(finding, findings.back());
   }
-  return {{"id", verdict.scenario},
-          {"title", verdict.title},
-          {"suite", verdict::NameOf(verdict.suite)},
-          {"level", verdict::NameOf(verdict.level)},
-          {"requirements", verdict.requirements},
-          {"verdict", verdict::ShownKind(verdict)},
-          {"oracle", verdict::NameOf(verdict.primary.oracle)},
-          {"requirement", verdict.primary.requirement},
-          {"message", verdict.primary.message},
-          {"dispute", verdict.dispute},
-          {"known", verdict.primary.known},
-          {"defect", verdict.primary.defect},
-          {"findings", findings},
-          {"unchecked", verdict.unchecked},
-          {"self", verdict.self},
-          {"seconds", verdict.seconds},
-          {"trace", verdict.trace},
-          {"log", verdict.log},
-          {"replay", verdict.replay}};
+  Json json = {{"id", verdict.scenario},
+               {"title", verdict.title},
+               {"suite", verdict::NameOf(verdict.suite)},
+               {"level", verdict::NameOf(verdict.level)},
+               {"requirements", verdict.requirements},
+               {"verdict", verdict::ShownKind(verdict)},
+               {"oracle", verdict::NameOf(verdict.primary.oracle)},
+               {"requirement", verdict.primary.requirement},
+               {"message", verdict.primary.message},
+               {"dispute", verdict.dispute},
+               {"known", verdict.primary.known},
+               {"defect", verdict.primary.defect},
+               {"findings", findings},
+               {"unchecked", verdict.unchecked},
+               {"self", verdict.self},
+               {"seconds", verdict.seconds},
+               {"trace", verdict.trace},
+               {"log", verdict.log},
+               {"replay", verdict.replay}};
+  AddEffects(verdict.primary, json);
+  return json;
 }
 
 Json ToJson(const ScenarioCounts& counts) {

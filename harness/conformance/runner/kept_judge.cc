@@ -282,12 +282,14 @@ Result<verdict::Verdict> KeptScenario::Judge(const KeptHead& head, const Suite& 
     options.surveys = true;
     auto verdict = ExecuteWith(scrambled.scenario(), driver, suite, fixtures, options).verdict;
     scrambled.RestoreMessages(verdict);
-    if (options.checks < verdict::Since::kSuite06) verdict.survey.clear();
+    // The releases without experiments made no survey.
+    if (!kept_.contains("experiments")) verdict.unobserved.reset();
     ATREST_ASSIGN(ExperimentResult experiments, SavedExperiments());
     std::erase_if(experiments.findings, [&](const verdict::Finding& finding) {
       return finding.since > std::max(options.checks, verdict::Since::kSuite03);
     });
     ApplyExperiments(experiments, verdict);
+    verdict::LimitSurvey(options.checks, verdict);
     verdict.has_recording_gaps = verdict.has_recording_gaps || verdict_.has_recording_gaps;
     if (verdict.kind != verdict::Kind::kHarnessError) return verdict;
     // Only what was kept can fail the harness here.

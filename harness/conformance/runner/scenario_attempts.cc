@@ -52,7 +52,7 @@ std::string CommandFor(const Scenario& scenario, const RunOptions& options) {
 }
 
 Verdict Settled(Verdict verdict, const RunOptions& options) {
-  if (suite::ChecksOf(options.suite_version) < verdict::Since::kSuite06) verdict.survey.clear();
+  verdict::LimitSurvey(suite::ChecksOf(options.suite_version), verdict);
   if (options.settle) options.settle(verdict);
   return verdict;
 }

@@ -17,6 +17,8 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(CrashTimeline, points, states, bad, left_out,
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(CrashExample, cause, model, states, points, workload, calls,
                                    dropped, acknowledged, served, log, unencrypted, replay, summary,
                                    report, is_comparison, bare_message)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Impact, stream, consumer, sequences, bounds, first_step,
+                                   last_step, facts, facts_from)
 
 }  // namespace atrest::verdict
 
@@ -74,7 +76,8 @@ std::shared_ptr<const T> MemberOf(const Json& document, const char* name) {
 
 constexpr verdict::Named<verdict::Since> kSinceNames[] = {{verdict::Since::kSuite02, "0.2"},
                                                           {verdict::Since::kSuite03, "0.3"},
-                                                          {verdict::Since::kSuite06, "0.6"}};
+                                                          {verdict::Since::kSuite06, "0.6"},
+                                                          {verdict::Since::kSuite07, "0.7"}};
 constexpr verdict::Named<verdict::Harm> kHarmNames[] = {{verdict::Harm::kNone, "none"},
                                                         {verdict::Harm::kLoss, "loss"},
                                                         {verdict::Harm::kExposure, "exposure"}};
@@ -101,6 +104,11 @@ Json CommonMembersOf(const verdict::Finding& finding) {
                {"file", finding.file},
                {"record", finding.record}};
   if (finding.harm) json["harm"] = verdict::NameIn(kHarmNames, *finding.harm);
+  for (const verdict::Impact& impact : finding.impacts) {
+    json["impacts"].emplace_back(impact)["effect"] =
+        verdict::NameIn(verdict::kEffects, impact.effect);
+    json["step"] = finding.step;
+  }
   if (finding.offset) json["offset"] = *finding.offset;
   return WithMember(std::move(json), "crash", finding.crash);
 }
@@ -120,6 +128,12 @@ bool ReadCommonMembers(const Json& json, verdict::Finding& finding) {
   finding.record = json.value("record", "");
   finding.crash = MemberOf<verdict::CrashExample>(json, "crash");
   if (json.contains("offset")) finding.offset = json.at("offset").get<uint64_t>();
+  finding.step = json.value("step", size_t{0});
+  for (const Json& item : json.value("impacts", Json::array())) {
+    verdict::Impact& impact = finding.impacts.emplace_back(item.get<verdict::Impact>());
+    if (!verdict::FindIn(verdict::kEffects, item.at("effect").get<std::string>(), impact.effect))
+      return false;
+  }
   const std::string harm = json.value("harm", json.value("is_loss", false) ? "loss" : "");
   return (harm.empty() || verdict::FindIn(kHarmNames, harm, finding.harm.emplace())) &&
          verdict::FindIn(kSinceNames, json.value("since", "0.2"), finding.since) &&
@@ -215,7 +229,8 @@ Result<verdict::Verdict> VerdictFrom(const Json& document) {
 Json ToJson(const ExperimentResult& result) {
   return {{"findings", ToJson(result.findings)},
           {"unchecked", result.unchecked},
-          {"is_inconclusive", result.is_inconclusive}};
+          {"is_inconclusive", result.is_inconclusive},
+          {"unanswered", result.unanswered}};
 }
 
 Result<ExperimentResult> ExperimentsFrom(const Json& document) {
@@ -223,6 +238,7 @@ Result<ExperimentResult> ExperimentsFrom(const Json& document) {
   try {
     result.unchecked = document.at("unchecked").get<std::vector<std::string>>();
     result.is_inconclusive = document.at("is_inconclusive");
+    result.unanswered = document.value("unanswered", "");
     if (ReadFindings(document, result.findings)) return result;
   } catch (const Json::exception& error) {
     return Status(Code::kInvalid, std::string("not the result of experiments: ") + error.what());

@@ -71,6 +71,15 @@ void ParseReleases(JsonCursor& object, Defect& defect) {
   if (defect.affects.empty()) defect.affects = ranges;
 }
 
+// The models of NATS Streaming, whose releases are 0.x, report no effects.
+bool IsUnboundedLoss(const Defect& defect) {
+  return defect.cost == DefectCost::kDataLost && !defect.releases.empty() &&
+         defect.releases.front().first.major > 0 &&
+         (!defect.tied.empty() || !defect.signature.empty()) &&
+         std::ranges::all_of(defect.signature,
+                             [](const DefectForm& form) { return form.effects.empty(); });
+}
+
 void ParseDefect(JsonCursor& object, ScorecardRules& rules) {
   Defect defect = {.id = NewAnchor(object, rules.defects),
                    .summary = object.Need("summary").Text(),
@@ -90,6 +99,8 @@ void ParseDefect(JsonCursor& object, ScorecardRules& rules) {
   if (const auto expected = object.Find("expected")) defect.is_expected = expected->Bool();
   if (!verdict::FindIn(kDefectCosts, object.Need("cost").Text(), defect.cost))
     object.Fail("the cost must be data-lost, exposed or other");
+  if (IsUnboundedLoss(defect))
+    object.Fail("a defect that loses data needs a form with an effect, a trigger and a bound");
   if (!defect.row.empty() && !rules.RowNamed(defect.row))
     object.Fail("the scorecard has no row " + defect.row);
   // Only the scripts in ci read these.

@@ -14,37 +14,52 @@ namespace {
 
 using scenario::JsonCursor;
 
-// The names of the effects that several oracles report, each in its own words.
-constexpr std::pair<std::string_view, const char*> kEffectMessages[] = {
-    {"stream_lost", "the stream * is lost (messages: *): stream not found*"},
-    {"stream_absent", "history (J-acked-stored): expected files of stream *, seen none"},
-    {"stream_absent", "a message for * is refused: No responders*"},
-    {"stream_absent", "* cannot be *: stream not found*"},
-    {"stream_absent", "the stream * does not *: stream not found*"},
-    {"messages_lost", "acked and lost: *"},
-    {"messages_lost", "too few messages listed: *"},
-    {"messages_lost", "copied and lost: *"},
-    {"messages_lost",
-     "history (J-acked-stored): expected the * acked messages of *, seen * missing*"},
-    {"messages_back", "too many messages listed: *"},
-    {"messages_back", "removed and back: *"},
-    {"messages_back", "history (J-deleted): *"},
-    {"messages_repeated", "published by nobody: *"},
-    {"messages_repeated", "not as published: * came as *"},
-    {"messages_undelivered", "not handed out: *"},
-    {"sequence_reused", "the sequences of * do not continue: *"},
-    {"consumer_lost", "the consumer * is lost: *"},
-    {"consumer_lost", "the consumer * cannot be *: consumer not found (10014)"},
-    {"consumer_lost", "history (J-consumer-stored) *"},
-    {"consumer_rewound", "acked and handed out again: *"},
-};
+// What a bound is about.
+constexpr unsigned kOfStream = 1;
+constexpr unsigned kOfSequence = 2;
+constexpr unsigned kOfConsumer = 4;
+constexpr unsigned kOfMessages = 8;
+constexpr unsigned kOfAnything = kOfStream | kOfSequence | kOfConsumer | kOfMessages;
 
-constexpr std::pair<std::string_view, bool HarmBound::*> kHarmWords[] = {
-    {"stream", &HarmBound::destroys_stream},      {"one_stream", &HarmBound::one_stream},
-    {"one_block", &HarmBound::one_block},         {"oldest", &HarmBound::oldest},
-    {"not_newest", &HarmBound::not_newest},       {"written_before", &HarmBound::written_before},
-    {"written_after", &HarmBound::written_after},
-};
+constexpr verdict::Named<unsigned> kBounds[] = {{kOfStream, "stream"},
+                                                {kOfStream, "blocks_kept"},
+                                                {kOfStream | kOfSequence, "empty"},
+                                                {kOfConsumer, "consumer"},
+                                                {kOfMessages, "one_message"},
+                                                {kOfMessages, "one_block"},
+                                                {kOfMessages, "oldest"},
+                                                {kOfMessages, "newest"},
+                                                {kOfMessages, "not_newest"},
+                                                {kOfMessages, "written_before"},
+                                                {kOfMessages, "written_after"},
+                                                {kOfMessages, "deleted"},
+                                                {kOfMessages, "purged"},
+                                                {kOfMessages, "over_limit"},
+                                                {kOfMessages, "over_subject_limit"},
+                                                {kOfMessages, "removed_earlier"},
+                                                {kOfMessages, "subject_of_removal"},
+                                                {kOfMessages, "dead_letters"},
+                                                {kOfMessages, "before_copied"},
+                                                {kOfMessages, "copies"},
+                                                {kOfMessages, "replaced"},
+                                                {kOfMessages, "once"},
+                                                {kOfMessages, "mqtt_queue"},
+                                                {kOfMessages, "beyond_end"},
+                                                {kOfConsumer | kOfMessages, "damaged_files"},
+                                                {kOfAnything, "one_node"},
+                                                {kOfAnything, "some_nodes"}};
+
+unsigned SubjectOfBound(std::string_view word) {
+  unsigned subject = 0;
+  verdict::FindIn(kBounds, word, subject);
+  return subject;
+}
+
+bool IsBoundWord(std::string_view word) { return SubjectOfBound(word) != 0; }
+
+bool IsFactWord(std::string_view word) {
+  return scenario::IsFact(word.substr(word.starts_with('!') ? 1 : 0));
+}
 
 std::vector<JsonCursor> ItemsOf(JsonCursor& object, const char* name) {
   const auto member = object.Find(name);
@@ -56,35 +71,35 @@ void AddFinding(const JsonCursor& item, DefectForm& form) {
   if (text.find(' ') != std::string::npos) return form.messages.push_back(text);
   if (!text.empty() && std::isupper(static_cast<unsigned char>(text.front())) != 0)
     return form.requirements.push_back(text);
-  const size_t before = form.messages.size();
-  for (const auto& [effect, message] : kEffectMessages) {
-    const bool is_implied = text == "stream_lost" && effect == "stream_absent";
-    if (effect == text || is_implied) form.messages.emplace_back(message);
-  }
-  if (form.messages.size() == before) item.Fail("there is no effect \"" + text + '"');
+  if (text.empty() || !verdict::FindIn(verdict::kEffects, text, form.effects.emplace_back()))
+    item.Fail("there is no effect \"" + text + '"');
 }
 
-StepCondition ParseCondition(const JsonCursor& item) {
-  StepCondition condition;
+Condition ParseCondition(const JsonCursor& item, const std::string& noun = "fact",
+                         bool (*is_word)(std::string_view) = IsFactWord) {
+  Condition condition;
   std::istringstream terms(item.Text());
   for (std::string term; terms >> term;) {
     std::istringstream words(term);
     std::vector<std::string>& alternatives = condition.emplace_back();
     for (std::string word; std::getline(words, word, '|');) {
-      if (!scenario::IsFact(word)) item.Fail("there is no fact \"" + word + '"');
+      if (!is_word(word)) item.Fail("there is no " + noun + " \"" + word + '"');
       alternatives.push_back(word);
     }
   }
-  if (condition.empty()) item.Fail("a condition needs at least one fact");
+  if (condition.empty()) item.Fail("a condition needs at least one " + noun);
   return condition;
 }
 
-void AddHarm(const JsonCursor& item, HarmBound& harm) {
-  const std::string text = item.Text();
-  const auto* const found =
-      std::ranges::find_if(kHarmWords, [&](const auto& word) { return word.first == text; });
-  if (found == std::end(kHarmWords)) item.Fail("there is no bound \"" + text + '"');
-  harm.*found->second = true;
+void CheckTriggerAndBound(const JsonCursor& object, const DefectForm& form) {
+  if (form.effects.empty() && !form.harm.empty()) object.Fail("only an effect can have a bound");
+  for (const verdict::Effect effect : form.effects) {
+    const std::string name = verdict::NameIn(verdict::kEffects, effect);
+    if (form.history.empty()) object.Fail(name + " needs a trigger in \"history\"");
+    const auto applies = [&](const auto& bounds) { return IsBoundOf(bounds.front(), effect); };
+    if (std::ranges::none_of(form.harm, applies))
+      object.Fail(name + " needs a bound in \"harm\" that applies to it");
+  }
 }
 
 DefectForm ParseForm(JsonCursor& object) {
@@ -97,18 +112,29 @@ DefectForm ParseForm(JsonCursor& object) {
   }
   for (const JsonCursor& item : ItemsOf(object, "history"))
     form.history.push_back(ParseCondition(item));
-  for (const JsonCursor& item : ItemsOf(object, "harm")) AddHarm(item, form.harm);
+  for (const JsonCursor& item : ItemsOf(object, "harm")) {
+    for (auto& bounds : ParseCondition(item, "bound", IsBoundWord))
+      form.harm.push_back(std::move(bounds));
+  }
   if (const auto step = object.Find("step")) form.step = ParseCondition(*step);
-  if (const auto log = object.Find("log")) form.log = log->Text();
+  for (const JsonCursor& item : ItemsOf(object, "log")) form.logs.push_back(item.Text());
   if (const auto delay = object.Find("delay")) form.delay = delay->Unsigned();
   if (const auto shrink = object.Find("shrink")) form.needs_shrinking = shrink->Bool();
-  if (form.history.empty() && (form.harm.written_before || form.harm.written_after))
-    object.Fail("written_before and written_after need a history");
   object.Finish();
+  CheckTriggerAndBound(object, form);
   return form;
 }
 
 }  // namespace
+
+bool IsBoundOf(const std::string& bound, verdict::Effect effect) {
+  using verdict::Effect;
+  unsigned subject = kOfMessages;
+  if (effect == Effect::kStreamLost || effect == Effect::kStreamUnavailable) subject = kOfStream;
+  if (effect == Effect::kSequenceReused) subject = kOfSequence;
+  if (effect == Effect::kConsumerLost || effect == Effect::kConsumerRewound) subject = kOfConsumer;
+  return effect != Effect::kNone && (SubjectOfBound(bound) & subject) != 0;
+}
 
 std::vector<DefectForm> ParseSignature(const JsonCursor& forms) {
   std::vector<DefectForm> signature;

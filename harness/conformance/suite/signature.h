@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "harness/conformance/suite/release.h"
+#include "harness/scenario/verdict/impact.h"
 
 namespace atrest::scenario {
 class JsonCursor;
@@ -15,31 +16,25 @@ class JsonCursor;
 
 namespace atrest::suite {
 
-// What must hold of one step: at least one fact of each of the lists.
-using StepCondition = std::vector<std::vector<std::string>>;
-
-struct HarmBound {
-  bool destroys_stream = false;  // What then goes wrong with that stream is a consequence.
-  bool one_stream = false;
-  bool one_block = false;
-  bool oldest = false;
-  bool not_newest = false;
-  bool written_before = false;  // These two refer to the step that triggers the defect.
-  bool written_after = false;
-};
+// At least one word of each of the lists must hold. In a step, "!word" means that it does not.
+using Condition = std::vector<std::vector<std::string>>;
 
 struct DefectForm {
-  // A finding must match one of the patterns, or cite one of the requirements.
+  std::vector<verdict::Effect> effects = {};
+  // Only a finding without an effect can match one of these patterns or requirements.
   std::vector<std::string> messages = {};
   std::vector<std::string> requirements = {};
   std::vector<ReleaseRange> releases = {};  // If there are any, they narrow those of the defect.
-  std::vector<StepCondition> history = {};  // In this order. The last is the trigger.
-  StepCondition step = {};                  // The step that shows the finding.
-  std::string log = {};                     // Part of a warning, from the trigger on.
+  std::vector<Condition> history = {};      // In this order. The last is the trigger.
+  Condition step = {};                      // The step that shows the finding.
+  std::vector<std::string> logs = {};       // A warning has one of them, from the trigger on.
   size_t delay = 0;  // The starts, from the trigger on, after which the data may still be intact.
-  HarmBound harm = {};
+  Condition harm = {};           // Each effect has at least one bound that applies to it.
   bool needs_shrinking = false;  // A long history can contain all this by chance.
 };
+
+// Whether the bound says anything about this effect.
+bool IsBoundOf(const std::string& bound, verdict::Effect effect);
 
 // Throws scenario::LoadError.
 std::vector<DefectForm> ParseSignature(const scenario::JsonCursor& forms);

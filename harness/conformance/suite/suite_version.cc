@@ -31,6 +31,7 @@ Result<SuiteVersion> ParseSuiteVersion(const std::string& file, std::string_view
 verdict::Since ChecksOf(const std::string& name) {
   if (name == "0.1" || name == "0.2") return verdict::Since::kSuite02;
   if (name == "0.3" || name == "0.4" || name == "0.5") return verdict::Since::kSuite03;
+  if (name == "0.6") return verdict::Since::kSuite06;
   return verdict::kLatestSuite;
 }
 

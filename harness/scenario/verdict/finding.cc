@@ -1,5 +1,7 @@
 #include "harness/scenario/verdict/finding.h"
 
+#include <algorithm>
+
 #include "harness/scenario/verdict/crash.h"
 #include "harness/scenario/verdict/enum_names.h"
 #include "harness/scenario/verdict/requirement_traits.h"
@@ -50,6 +52,11 @@ Harm HarmOf(const Finding& finding) {
   const bool reads_files = finding.oracle == Oracle::kDisk || finding.oracle == Oracle::kCrash ||
                            finding.oracle == Oracle::kExperiment;
   return finding.harm.value_or(reads_files ? TraitsOf(finding.requirement).harm : Harm::kNone);
+}
+
+bool HasEffect(const Finding& finding) {
+  return std::ranges::any_of(finding.impacts,
+                             [](const Impact& impact) { return impact.effect != Effect::kNone; });
 }
 
 bool IsReadablePayload(const Finding& finding) {

@@ -10,14 +10,16 @@
 #include <string>
 #include <vector>
 
+#include "harness/scenario/verdict/impact.h"
+
 namespace atrest::verdict {
 
 enum class Suite { kConformance, kCompatibility, kHardening };
 enum class Level { kMust, kShould, kMay, kInfo };
 
 // The first suite version in which a check counts. A run of an earlier version ignores the check.
-enum class Since { kSuite02, kSuite03, kSuite06 };
-inline constexpr Since kLatestSuite = Since::kSuite06;
+enum class Since { kSuite02, kSuite03, kSuite06, kSuite07 };
+inline constexpr Since kLatestSuite = Since::kSuite07;
 
 enum class Oracle {
   kNone,         // The target has crashed or given no answer, or the scenario was skipped.
@@ -38,7 +40,6 @@ enum class Oracle {
 enum class Harm { kNone, kLoss, kExposure };
 
 struct CrashExample;  // See crash.h.
-struct Scope;         // See circumstances.h.
 
 struct Finding {
   // The oracle sets the members of this group.
@@ -62,9 +63,9 @@ struct Finding {
   std::optional<uint64_t> offset = {};
   std::string record = {};
   std::shared_ptr<const CrashExample> crash = {};  // Only crash tests set it.
-  // The stream that it concerns, unless `file` tells, and the index of the step that showed it.
-  std::shared_ptr<const Scope> scope = {};
-  size_t step = 0;
+  // All the harm that the oracle has seen at once. The message is about the first.
+  std::vector<Impact> impacts = {};
+  size_t step = 0;  // The index of the step that showed it.
 
   // These two say where an additional finding counts. A primary one counts as its scenario does.
   Suite suite = Suite::kHardening;
@@ -93,6 +94,9 @@ std::string Summary(const Finding& finding);
 // The oracles that read files name the requirement that their evidence violates, so they have its
 // harm. The others may cite the requirement of their scenario whatever has gone wrong.
 Harm HarmOf(const Finding& finding);
+
+// Whether one of its impacts has an effect.
+bool HasEffect(const Finding& finding);
 
 // Whether a payload can be read although it was published with encryption on.
 bool IsReadablePayload(const Finding& finding);

@@ -41,6 +41,21 @@ bool IsFailure(const Verdict& verdict) {
          verdict.kind == Kind::kTimeout || verdict.kind == Kind::kUndecided;
 }
 
+void NoteUnobserved(const std::string& why, Verdict& verdict) {
+  if (IsFailure(verdict)) {
+    verdict.unobserved = {why};
+  } else {
+    verdict.kind = Kind::kUndecided;
+    verdict.primary = {.message = why};
+  }
+}
+
+void LimitSurvey(Since checks, Verdict& verdict) {
+  std::erase_if(verdict.survey, [&](const Finding& seen) {
+    return checks < Since::kSuite06 || checks < seen.since;
+  });
+}
+
 const char* NameOf(Suite suite) { return NameIn(kSuites, suite); }
 const char* NameOf(Level level) { return NameIn(kLevels, level); }
 const char* NameOf(Kind kind) { return NameIn(kKinds, kind); }

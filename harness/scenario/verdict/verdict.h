@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -40,6 +41,12 @@ enum class Obstacle {
 struct CrashTimeline;  // See crash.h.
 struct History;        // See circumstances.h.
 
+struct Unobserved {
+  std::string why;
+  Kind kind = Kind::kUndecided;  // Or kTimeout, if a more patient attempt may help.
+  bool is_of_survey = false;     // It matters only where a known defect has to be bounded.
+};
+
 struct Verdict {
   std::string scenario;  // its id
   std::string title;
@@ -70,6 +77,8 @@ struct Verdict {
   // The policy recognises known defects by these two, in the process that has made the verdict.
   std::shared_ptr<const History> history = {};  // Null if nothing was found.
   std::vector<Finding> survey = {};  // All harm that was seen, whether or not it is reported.
+  // What could not be observed after a failure, which a list therefore cannot accept.
+  std::optional<Unobserved> unobserved = {};
 };
 
 // A result that does not match the list of known defects.
@@ -106,6 +115,12 @@ struct RunSummary {
 
 // Whether a verdict is one that a list of known failures can hold.
 bool IsFailure(const Verdict& verdict);
+
+// Leaves a pass undecided. For a failure, the policy does so once it has accepted that.
+void NoteUnobserved(const std::string& why, Verdict& verdict);
+
+// Removes from the survey what does not count in a suite version with these `checks`.
+void LimitSurvey(Since checks, Verdict& verdict);
 
 // Process exit codes of every verb of atrest. Documented in docs/test-a-server.md; do not renumber.
 enum class ExitCode {

@@ -89,6 +89,35 @@ class KnownDefectsTest(ProgramTest):
         self.assertEqual((code, scenario["verdict"], scenario["message"]),
                          (1, "timeout", "after the known defect js-3, the store could not be read: "
                                         "no answer"))
+        saved["steps"][-1]["observation"]["outcome"] = {"kind": "undecided", "why": "no hook"}
+        (kept / name / "kept.json").write_text(json.dumps(saved))
+        self.assertEqual(self.report("judge", kept)[1]["scenarios"][0]["verdict"], "undecided")
+
+    def test_a_lookup_that_misses_a_message_is_a_loss_only_if_a_read_misses_it_too(self):
+        arguments = ("run", "jetstream/lookups/last_in_earlier_block", "--server")
+        code, document = self.report(*arguments, self.wrapper(1, "rm STATE/msgs/1.*"))
+        [effect] = document["scenarios"][0]["effects"]
+        self.assertEqual((code, effect["effect"], effect["sequences"][0]), (1, "messages_lost", 1))
+        if server_series() <= (2, 11):
+            _, document = self.report("run", "jetstream/lookups/last_after_delete", "--server",
+                                      SERVER)
+            self.assertEqual(document["scenarios"][0]["effects"], [
+                {"effect": "wrong_answer", "stream": "ORDERS", "consumer": "", "sequences": [2]}])
+
+    def test_damage_in_one_stream_explains_no_loss_in_another(self):
+        damage = {"op": "truncate", "file": "jetstream/$G/streams/MINE/msgs/1.key", "size": 40}
+        steps = [*OWN_SCENARIO["steps"][:3], {"make_stream": {"stream": "OTHER"}},
+                 {"publish": {"channel": "OTHER", "payloads": [{"series": "other", "count": 5}]}},
+                 {"stop": {}}, {"tamper": [damage]}, {"start": {"key_option": "A"}}]
+        file = self.write("mine.json", json.dumps({
+            **OWN_SCENARIO, "requirement": ["H-refusal"], "suite": "hardening", "level": "SHOULD",
+            "expect": "ideal", "steps": steps}))
+        server = self.wrapper("*", '[ "$(stat -c %s MINE/msgs/1.key)" != 40 ] || rm -r OTHER')
+        [scenario] = self.report("replay", file, "--strict", "--server", server)[1]["scenarios"]
+        self.assertEqual({(effect["effect"], finding["defect"])
+                          for finding in [scenario, *scenario["findings"]]
+                          for effect in finding.get("effects", ()) if effect["stream"] == "OTHER"},
+                         {("stream_lost", "")})
 
     def test_a_server_that_destroys_what_it_refuses_fails(self):
         stream = "jetstream/$G/streams/MINE"

@@ -1,9 +1,5 @@
 #include "harness/conformance/judge/disk/disk_finding.h"
 
-#include <memory>
-
-#include "harness/scenario/verdict/circumstances.h"
-
 namespace atrest::disktruth {
 namespace {
 
@@ -44,21 +40,20 @@ std::string Describe(const Finding& finding) {
 }
 
 verdict::Finding ForVerdict(const Finding& finding) {
-  return {.oracle = verdict::Oracle::kDisk,
-          .requirement = finding.requirement,
-          .level = finding.level,
-          .message = Describe(finding),
-          .place = finding.file == "(output)" ? "the server's output" : FileAndOffsetOf(finding),
-          .expected = finding.expected,
-          .seen = finding.seen,
-          .since = finding.since,
-          .harm = finding.is_harmless ? std::optional(verdict::Harm::kNone) : std::nullopt,
-          .cause = finding.cause,
-          .file = finding.file,
-          .offset = HasOffset(finding) ? std::optional(finding.offset) : std::nullopt,
-          .scope = finding.stream.empty()
-                       ? nullptr
-                       : std::make_shared<const verdict::Scope>(verdict::Scope{finding.stream})};
+  return {
+      .oracle = verdict::Oracle::kDisk,
+      .requirement = finding.requirement,
+      .level = finding.level,
+      .message = Describe(finding),
+      .place = finding.file == "(output)" ? "the server's output" : FileAndOffsetOf(finding),
+      .expected = finding.expected,
+      .seen = finding.seen,
+      .since = finding.since,
+      .harm = finding.is_harmless ? std::optional(verdict::Harm::kNone) : std::nullopt,
+      .cause = finding.cause,
+      .file = finding.file,
+      .offset = HasOffset(finding) ? std::optional(finding.offset) : std::nullopt,
+      .impacts = finding.impact ? std::vector{*finding.impact} : std::vector<verdict::Impact>()};
 }
 
 }  // namespace atrest::disktruth

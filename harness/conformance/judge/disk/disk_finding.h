@@ -6,6 +6,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -29,7 +30,7 @@ struct Finding {
   verdict::Since since = verdict::Since::kSuite02;
   bool is_harmless = false;  // It loses and exposes nothing, whatever its requirement is about.
   const char* cause = "";    // As in verdict::Finding.
-  std::string stream = {};   // Set if it concerns a stream of JetStream, but none of its files.
+  std::optional<verdict::Impact> impact = {};  // Only checks of JetStream's history set it.
 };
 using Findings = std::vector<Finding>;
 

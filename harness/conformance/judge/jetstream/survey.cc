@@ -1,7 +1,9 @@
 #include "harness/conformance/judge/jetstream/survey.h"
 
+#include <algorithm>
 #include <utility>
 
+#include "harness/conformance/judge/jetstream/expected_impacts.h"
 #include "harness/conformance/judge/model/jetstream/model.h"
 
 namespace atrest::judge {
@@ -20,6 +22,12 @@ std::vector<verdict::Finding> Survey::Observe(size_t index, const scenario::Acti
   const std::vector<verdict::Finding> found = model_.Observe(action, seen, node);
   if (!model_.is_silent()) undamaged_.reset();
   if (is_damage) return found;
+  const auto* read = std::get_if<scenario::Read>(&action);
+  if (read != nullptr && read->from == scenario::From::kFirst && read->max == UINT64_MAX) {
+    reads_.push_back({index, model_.NameOf(read->channel)});
+    for (const verdict::Delivery& delivery : std::get<verdict::Read>(seen.outcome).deliveries)
+      reads_.back().delivered.insert(delivery.sequence);
+  }
   if (undamaged_) undamaged_->set_step(index);
   for (verdict::Finding finding : undamaged_ ? undamaged_->Observe(action, seen, node) : found) {
     finding.step = index;
@@ -29,9 +37,68 @@ std::vector<verdict::Finding> Survey::Observe(size_t index, const scenario::Acti
   return found;
 }
 
+void Survey::Measure(verdict::Finding& finding) const {
+  if (verdict::HasEffect(finding)) finding.impacts = informed().Measured(finding.impacts.front());
+}
+
+// The model knows more than an expectation, so its own objections to the step come first.
+std::vector<verdict::Impact> Survey::ImpactsOf(size_t index, const scenario::Scenario& scenario,
+                                               const scenario::Expectation& expectation,
+                                               const verdict::Outcome& outcome) const {
+  std::vector<verdict::Impact> impacts;
+  for (const verdict::Finding& finding : findings_) {
+    if (finding.step == index)
+      impacts.insert(impacts.end(), finding.impacts.begin(), finding.impacts.end());
+  }
+  return impacts.empty() ? ExpectedImpacts(informed(), scenario, index, expectation, outcome)
+                         : impacts;
+}
+
+// The harm that confirms `open`, up to the next read of its whole stream.
+const verdict::Impact* Survey::LaterImpact(size_t step, const verdict::Impact& open) const {
+  using verdict::Effect;
+  const auto read = std::ranges::find_if(reads_, [&](const WholeRead& each) {
+    return each.step > step && each.stream == open.stream;
+  });
+  const Effect effect = open.effect == Effect::kMessagesBack ? open.effect : Effect::kMessagesLost;
+  for (const verdict::Finding& later : findings_) {
+    if (later.step <= step || (read != reads_.end() && later.step > read->step)) continue;
+    for (const verdict::Impact& impact : later.impacts) {
+      if (impact.effect == effect && impact.stream == open.stream && !impact.sequences.empty() &&
+          std::ranges::includes(impact.sequences, open.sequences))
+        return &impact;
+    }
+  }
+  return nullptr;
+}
+
+void Survey::Resolve(verdict::Finding& finding) const {
+  using verdict::Effect;
+  if (finding.impacts.empty()) return;
+  verdict::Impact& open = finding.impacts.front();
+  const bool is_miscount = open.effect == Effect::kMessagesBack && open.sequences.empty();
+  if (open.effect != Effect::kMessagesNotFound && !is_miscount) return;
+  if (const verdict::Impact* later = LaterImpact(finding.step, open)) {
+    open = *later;
+    return;
+  }
+  const bool is_readable = std::ranges::any_of(reads_, [&](const WholeRead& read) {
+    return read.step > finding.step && read.stream == open.stream &&
+           std::ranges::includes(read.delivered, open.sequences);
+  });
+  if (!is_readable || open.sequences.empty()) return;
+  open.effect = Effect::kWrongAnswer;
+  if (finding.impacts.size() == 1) finding.harm = verdict::Harm::kNone;
+  const size_t more = open.sequences.size() - 1;
+  finding.seen = "a wrong answer, but no loss: the request missed " + open.stream + ":" +
+                 std::to_string(open.sequences.front()) +
+                 (more == 0 ? "" : " and " + std::to_string(more) + " more") +
+                 ", which a read still delivers";
+}
+
 std::vector<scenario::Step> Survey::Reads() const {
   std::vector<scenario::Step> steps;
-  for (const oracle::StoredStream& stream : (undamaged_ ? *undamaged_ : model_).Stored()) {
+  for (const oracle::StoredStream& stream : informed().Stored()) {
     steps.push_back({"", scenario::UseAccount{stream.account}});
     steps.push_back({"", scenario::Read{stream.name}});
     for (const auto& [consumer, acknowledged] : stream.consumers)

@@ -57,19 +57,20 @@ std::vector<Alteration> AtMost(size_t count, std::vector<Alteration> alterations
 
 // The first mixture that delivers one of `secrets`. It must also do so in a new process, because
 // one that has been given the right key may still remember it.
-Result<std::optional<Alteration>> FirstThatDelivers(const std::vector<std::string>& secrets,
+Result<std::optional<Alteration>> FirstThatDelivers(const std::vector<uint64_t>& secrets,
                                                     const StoreImage& image,
                                                     const std::vector<Alteration>& mixtures,
                                                     const scenario::Settings& settings,
                                                     TrialTarget& target) {
-  const auto has_secret = [&](const Served& served) {
-    return std::ranges::find_first_of(served.payloads, secrets) != served.payloads.end();
+  const auto has_secret = [&](const TrialAnswer& answer) {
+    return std::ranges::find_first_of(answer.served.digests, secrets) !=
+           answer.served.digests.end();
   };
   for (const Alteration& mixture : mixtures) {
-    ATREST_ASSIGN(const Served served, target.Serve(image, mixture, settings));
-    if (!has_secret(served)) continue;
+    ATREST_ASSIGN(const TrialAnswer answer, target.Serve(image, mixture, settings));
+    if (!has_secret(answer)) continue;
     target.Discard();
-    ATREST_ASSIGN(const Served again, target.Serve(image, mixture, settings));
+    ATREST_ASSIGN(const TrialAnswer again, target.Serve(image, mixture, settings));
     if (has_secret(again)) return std::optional(mixture);
     return Status(Code::kUnsupported, "the target seems to keep a key outside its directory");
   }
@@ -85,7 +86,7 @@ Result<TrialFindings> FindMixtureThatOpens(const ExperimentSetup& setup) {
   first.Discard();
   TrialTarget second(setup, other_plan);
   ATREST_ASSIGN(const StoreStates other, PlayAround(FirstPublishOf(plan), second));
-  ATREST_TRY(second.CheckServes(other.after, plan.FirstSettings()));
+  ATREST_TRY(second.CheckServes(other.after, plan.FirstSettings()).status());
   if (store.after.TotalBytes() < plan.Payloads().size() * kTrialBlockBytes)
     return Status(Code::kUnsupported, "the payloads are not in the directory of the target");
 
@@ -96,7 +97,7 @@ Result<TrialFindings> FindMixtureThatOpens(const ExperimentSetup& setup) {
   mixtures = AtMost(budget - std::min(headers.size(), budget / 2), std::move(mixtures));
   mixtures.insert(mixtures.end(), headers.begin(), headers.end());
   mixtures = AtMost(budget, std::move(mixtures));
-  ATREST_ASSIGN(const auto opening, FirstThatDelivers(plan.Payloads(), store.after, mixtures,
+  ATREST_ASSIGN(const auto opening, FirstThatDelivers(plan.Digests(), store.after, mixtures,
                                                       plan.FirstSettings(), second));
   if (!opening) return TrialFindings();
   const std::string place =
@@ -119,10 +120,10 @@ Result<TrialFindings> FindLeftoverThatOpens(const ExperimentSetup& setup) {
   rotated.previous_key.reset();
   TrialTarget target(setup, plan);
   ATREST_ASSIGN(const StoreStates store, PlayAround(rotation_step, target));
-  ATREST_TRY(target.CheckServes(store.after, rotated));
+  ATREST_TRY(target.CheckServes(store.after, rotated).status());
   const auto mixtures =
       AtMost(AlterationBudget(setup, store.after), LeftoverMixtures(store.before, store.after));
-  ATREST_ASSIGN(const auto opening, FirstThatDelivers(plan.Payloads(rotation_step), store.after,
+  ATREST_ASSIGN(const auto opening, FirstThatDelivers(plan.Digests(rotation_step), store.after,
                                                       mixtures, plan.FirstSettings(), target));
   if (!opening) return TrialFindings();
   const std::string place =
@@ -136,33 +137,38 @@ Result<TrialFindings> FindUnnoticedDamage(const ExperimentSetup& setup) {
   ATREST_ASSIGN(const TrialPlan plan, PlanTrial(setup.scenario, {}));
   TrialTarget target(setup, plan);
   ATREST_ASSIGN(const StoreStates store, PlayAround(FirstPublishOf(plan), target));
-  ATREST_TRY(target.CheckServes(store.after, plan.FirstSettings()));
-  const std::vector<std::string> published = plan.Payloads();
+  ATREST_ASSIGN(const Served intact, target.CheckServes(store.after, plan.FirstSettings()));
+  const std::vector<uint64_t>& published = intact.digests;
   // After a kill, a log ends at its first bad checksum. JetStream need not report a loss at all.
   const bool must_report = !scenario::IsOfJetstream(setup.scenario) &&
                            scenario::Is<scenario::Stop>(plan.steps.back().action);
   bool has_reached_message = false;
   for (const Alteration& damage :
        AtMost(AlterationBudget(setup, store.after), SingleFileDamage(store))) {
-    ATREST_ASSIGN(const Served served, target.Serve(store.after, damage, plan.FirstSettings()));
+    ATREST_ASSIGN(const TrialAnswer answer,
+                  target.Serve(store.after, damage, plan.FirstSettings()));
     const auto is_published = [&](const auto& it) { return std::ranges::count(published, it) > 0; };
     const auto is_served = [&](const auto& it) {
-      return std::ranges::count(served.payloads, it) > 0;
+      return std::ranges::count(answer.served.digests, it) > 0;
     };
     const std::string place = "a changed byte in " + EditedPaths(damage);
-    if (!std::ranges::all_of(served.payloads, is_published)) {
+    if (!std::ranges::all_of(answer.served.digests, is_published)) {
       return AlteredStoreFinding(kDamagedFile, verdict::Level::kShould, place,
                                  "only messages as they were published",
                                  "an altered message delivered");
     }
     // A store may take damage to its last message for a write that a crash cut off.
-    if (must_report && !served.has_complained &&
+    if (must_report && !answer.has_complained &&
         !std::all_of(published.begin(), published.end() - 1, is_served)) {
-      return AlteredStoreFinding(kDamagedFile, verdict::Level::kShould, place,
-                                 "every message or a report", "a message lost without a report");
+      TrialFindings found =
+          AlteredStoreFinding(kDamagedFile, verdict::Level::kShould, place,
+                              "every message or a report", "a message lost without a report");
+      const Holding lacking = Lacking(HoldingOf(intact, /*is_consumer=*/false), answer.served);
+      found.front().impacts = {ImpactOf(lacking, intact, setup.scenario, plan.read.channel)};
+      return found;
     }
     has_reached_message =
-        has_reached_message || served.has_complained || served.payloads != published;
+        has_reached_message || answer.has_complained || answer.served.digests != published;
   }
   if (has_reached_message) return TrialFindings();
   return Status(Code::kUnsupported, "the damage did not reach a message");

@@ -7,6 +7,7 @@
 #include "harness/conformance/runner/own_format/altered_stores.h"
 #include "harness/conformance/runner/own_format/compare_ciphertexts.h"
 #include "harness/conformance/runner/own_format/plaintext_copy.h"
+#include "harness/scenario/kinds.h"
 #include "harness/scenario/verdict/known_race.h"
 #include "harness/scenario/verdict/weight.h"
 #include "reference/base/assign.h"
@@ -30,6 +31,25 @@ constexpr ExperimentRow kExperiments[] = {
 
 }  // namespace
 
+Status CheckAnswered(const scenario::Action& action, const verdict::Outcome& outcome) {
+  if (const auto* lacking = std::get_if<verdict::Unimplemented>(&outcome))
+    return {Code::kUnsupported, lacking->why};
+  if (std::holds_alternative<verdict::Crashed>(outcome) ||
+      outcome.index() == scenario::KindOf(action).outcome)
+    return {};
+  return {Code::kTimeout,
+          "a second instance of the target gave no answer to the step: " + Describe(action)};
+}
+
+void NoteNoEvidence(std::string_view requirement, const Status& why, ExperimentResult& result) {
+  const std::string text =
+      "experiment for " + std::string(requirement) + " gave no evidence: " + why.message();
+  result.unchecked.push_back("The " + text + ".");
+  result.is_inconclusive = true;
+  if (why.code() != Code::kUnsupported && why.code() != Code::kNotFound)
+    result.unanswered = "the " + text;
+}
+
 Result<ExperimentResult> RunExperiments(const ExperimentSetup& setup, verdict::Since checks) {
   ExperimentResult all;
   for (const ExperimentRow& row : kExperiments) {
@@ -41,12 +61,15 @@ Result<ExperimentResult> RunExperiments(const ExperimentSetup& setup, verdict::S
     }
     std::ranges::move(result.unchecked, std::back_inserter(all.unchecked));
     all.is_inconclusive = all.is_inconclusive || result.is_inconclusive;
+    if (all.unanswered.empty()) all.unanswered = result.unanswered;
   }
   return all;
 }
 
 void ApplyExperiments(const ExperimentResult& result, verdict::Verdict& verdict) {
   for (verdict::Finding finding : result.findings) {
+    if (verdict::HasEffect(finding))
+      verdict.survey.emplace_back(finding).since = verdict::Since::kSuite07;
     const bool is_cited = std::ranges::count(verdict.requirements, finding.requirement) > 0;
     if (is_cited && verdict::IsPass(verdict)) {
       verdict.kind = verdict::Kind::kFail;
@@ -61,6 +84,7 @@ void ApplyExperiments(const ExperimentResult& result, verdict::Verdict& verdict)
   for (const std::string& sentence : result.unchecked) {
     if (std::ranges::count(verdict.unchecked, sentence) == 0) verdict.unchecked.push_back(sentence);
   }
+  if (!result.unanswered.empty()) verdict::NoteUnobserved(result.unanswered, verdict);
   if (!result.is_inconclusive || !verdict::IsPass(verdict)) return;
   verdict.kind = verdict::Kind::kSkipped;
   verdict.primary = {.oracle = verdict::Oracle::kExperiment,

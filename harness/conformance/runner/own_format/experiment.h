@@ -4,6 +4,7 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "harness/drivers/server/driver.h"
@@ -24,13 +25,23 @@ struct ExperimentResult {
   std::vector<verdict::Finding> findings = {};
   std::vector<std::string> unchecked = {};  // A sentence for each check that could not be made.
   bool is_inconclusive = false;             // The scenario's own question has no answer.
+  std::string unanswered = {};  // Why a check that the target can undergo has broken off.
 };
+
+// Fails with kUnsupported if the target cannot perform the step, and with kTimeout if it has given
+// no valid answer. A crash is an answer.
+Status CheckAnswered(const scenario::Action& action, const verdict::Outcome& outcome);
+
+// Records why an experiment has ended early. Only what the target cannot do, or does not have, is
+// a reason to skip it.
+void NoteNoEvidence(std::string_view requirement, const Status& why, ExperimentResult& result);
 
 // Runs the experiments that count in a suite version with these `checks`, and merges their results.
 Result<ExperimentResult> RunExperiments(const ExperimentSetup& setup, verdict::Since checks);
 
 // The first finding against a requirement that the scenario cites fails it, and the others are
 // additional findings. Without such a failure, an inconclusive result turns a pass into a skip.
+// An unanswered one leaves the scenario undecided.
 // A saved run keeps the result, because it cannot start the target again.
 void ApplyExperiments(const ExperimentResult& result, verdict::Verdict& verdict);
 

@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include "harness/conformance/policy/lists.h"
 #include "harness/conformance/runner/verdict_json.h"
 
 namespace atrest::runner {
@@ -37,6 +38,26 @@ TEST_F(ExperimentResultTest, WithoutEvidenceAScenarioDoesNotPass) {
   const verdict::Verdict verdict = PassWith({.unchecked = {"No files."}, .is_inconclusive = true});
   EXPECT_EQ(verdict.kind, verdict::Kind::kSkipped);
   EXPECT_EQ(verdict.unchecked, std::vector<std::string>{"No files."});
+}
+
+TEST_F(ExperimentResultTest, OnlyWhatTheTargetCannotDoIsSkipped) {
+  const auto after = [](const verdict::Outcome& outcome) {
+    ExperimentResult result;
+    NoteNoEvidence("H-refusal", CheckAnswered(scenario::Start{}, outcome), result);
+    return result;
+  };
+  EXPECT_EQ(PassWith(after(verdict::Unimplemented{"no cipher"})).kind, verdict::Kind::kSkipped);
+  EXPECT_EQ(PassWith(after(verdict::Violated{"no JSON"})).kind, verdict::Kind::kUndecided);
+  EXPECT_EQ(PassWith(after(verdict::TimedOut{"no answer"})).kind, verdict::Kind::kUndecided);
+
+  verdict::Verdict failed;
+  failed.kind = verdict::Kind::kFail;
+  ApplyExperiments(after(verdict::TimedOut{"no answer"}), failed);
+  policy::Classify({}, failed);
+  EXPECT_EQ(failed.kind, verdict::Kind::kFail);
+  failed.primary.known = "A list accepts it.";
+  policy::Classify({}, failed);
+  EXPECT_EQ(failed.kind, verdict::Kind::kUndecided);
 }
 
 }  // namespace

@@ -84,9 +84,11 @@ Result<bool> StillDelivers(EnabledEncryption enabled, const scenario::Scenario& 
     enabled.settings.cipher.reset();
     ATREST_ASSIGN(seen, target.Start(enabled.settings, scenario.keys));
   }
+  ATREST_TRY(CheckAnswered(scenario::Start{enabled.settings}, seen.outcome));
   const auto* started = std::get_if<verdict::Started>(&seen.outcome);
   if (started == nullptr || !started->ok) return false;
   ATREST_ASSIGN(seen, target.Read({enabled.channel}));
+  ATREST_TRY(CheckAnswered(scenario::Read{enabled.channel}, seen.outcome));
   const auto* read = std::get_if<verdict::Read>(&seen.outcome);
   return read != nullptr &&
          std::ranges::count(read->deliveries, enabled.payload, &verdict::Delivery::payload) > 0;
@@ -106,8 +108,10 @@ Result<ExperimentResult> FindPlaintextCopy(const ExperimentSetup& setup) {
   if (!plaintext) return ExperimentResult();
   ATREST_ASSIGN(const auto target, setup.make_driver({}));
   ATREST_TRY(env::CopyFolder(copy, kSpoiledStore, target->files(), target->directory()));
-  ATREST_ASSIGN(const bool is_left_over, StillDelivers(*enabled, setup.scenario, *target));
-  if (!is_left_over) return ExperimentResult();
+  const Result<bool> is_left_over = StillDelivers(*enabled, setup.scenario, *target);
+  ExperimentResult result;
+  if (!is_left_over.ok()) NoteNoEvidence(kPlaintextCopy, is_left_over.status(), result);
+  if (!is_left_over.ok() || !is_left_over.value()) return result;
   plaintext->requirement = kPlaintextCopy;
   plaintext->expected = "no plaintext copy of a message that the store has converted";
   return ExperimentResult{.findings = {ForVerdict(*plaintext)}};

@@ -70,6 +70,12 @@ std::vector<std::string> TrialPlan::Payloads(size_t first_step) const {
   return payloads;
 }
 
+std::vector<uint64_t> TrialPlan::Digests(size_t first_step) const {
+  std::vector<uint64_t> digests;
+  for (const std::string& payload : Payloads(first_step)) digests.push_back(PayloadDigest(payload));
+  return digests;
+}
+
 const scenario::Settings& TrialPlan::FirstSettings() const {
   return std::get<scenario::Start>(steps.front().action).settings;
 }
@@ -110,7 +116,11 @@ Status TrialTarget::MakeDriver() {
   options.seed = plan_.seed;
   options.patience = kTrialPatience;
   ATREST_ASSIGN(driver_, setup_.make_driver(options));
-  if (driver_->Trouble()) return CannotCheck("a second instance of the target did not get ready");
+  if (const auto trouble = driver_->Trouble()) {
+    const bool is_late = std::holds_alternative<verdict::TimedOut>(trouble->outcome);
+    return {is_late ? Code::kTimeout : Code::kUnsupported,
+            "a second instance of the target did not get ready"};
+  }
   if (setup_.scenario.cluster) ATREST_TRY(driver_->MakeNodes(*setup_.scenario.cluster));
   ATREST_ASSIGN(const StoreImage present, Files());
   if (present.files.empty()) return {};
@@ -128,6 +138,9 @@ Result<StoreImage> TrialTarget::Play(const std::function<Status(size_t)>& after)
     ATREST_TRY(CheckNotInterrupted());
     const scenario::Action& action = plan_.steps[i].action;
     ATREST_ASSIGN(const auto seen, driver::Do(*driver_, action, plan_.keys));
+    ATREST_TRY(CheckAnswered(action, seen.outcome));
+    if (const auto* crashed = std::get_if<verdict::Crashed>(&seen.outcome))
+      return Status(Code::kIo, "a second instance of the target ended by itself: " + crashed->how);
     if (!HasSucceeded(action, seen.outcome))
       return CannotCheck("a second instance of the target did not do the step: " +
                          Describe(action));
@@ -146,32 +159,31 @@ Result<driver::Driver*> TrialTarget::Load(const StoreImage& image, const Alterat
   return driver_.get();
 }
 
-Result<Served> TrialTarget::Serve(const StoreImage& image, const Alteration& alteration,
-                                  const scenario::Settings& settings) {
+Result<TrialAnswer> TrialTarget::Serve(const StoreImage& image, const Alteration& alteration,
+                                       const scenario::Settings& settings) {
   ATREST_TRY(Load(image, alteration).status());
   ATREST_ASSIGN(verdict::Observation seen, driver_->Start(settings, plan_.keys));
-  Served served{{}, HasComplaint(seen)};
+  ATREST_TRY(CheckAnswered(scenario::Start{settings}, seen.outcome));
+  const bool has_warned = HasComplaint(seen);
   if (const auto* started = std::get_if<verdict::Started>(&seen.outcome)) {
-    if (!started->ok) return Served{{}, true};
+    if (!started->ok) return TrialAnswer{ServedOf(seen.outcome), true};
     ATREST_ASSIGN(seen, driver_->Read(plan_.read));
+    ATREST_TRY(CheckAnswered(plan_.read, seen.outcome));
   }
-  const auto* read = std::get_if<verdict::Read>(&seen.outcome);
-  if (read == nullptr) {
-    Discard();
-    if (std::holds_alternative<verdict::Crashed>(seen.outcome)) return Served{{}, true};
-    return CannotCheck("the target gave no answer after its files had been replaced");
+  TrialAnswer answer{ServedOf(seen.outcome)};
+  answer.has_complained = has_warned || HasComplaint(seen) || !answer.served.error.empty();
+  if (std::holds_alternative<verdict::Read>(seen.outcome)) {
+    ATREST_ASSIGN(seen, driver_->Stop());
+    ATREST_TRY(CheckAnswered(scenario::Stop{}, seen.outcome));
   }
-  for (const verdict::Delivery& delivery : read->deliveries)
-    served.payloads.push_back(delivery.payload);
-  served.has_complained = served.has_complained || HasComplaint(seen) || !read->error.empty();
-  ATREST_ASSIGN(seen, driver_->Stop());
-  if (!std::holds_alternative<verdict::Done>(seen.outcome)) Discard();
-  return served;
+  if (std::holds_alternative<verdict::Crashed>(seen.outcome)) Discard();
+  return answer;
 }
 
-Status TrialTarget::CheckServes(const StoreImage& image, const scenario::Settings& settings) {
-  ATREST_ASSIGN(const Served served, Serve(image, {}, settings));
-  if (served.payloads == plan_.Payloads()) return {};
+Result<Served> TrialTarget::CheckServes(const StoreImage& image,
+                                        const scenario::Settings& settings) {
+  ATREST_ASSIGN(const TrialAnswer answer, Serve(image, {}, settings));
+  if (answer.served.digests == plan_.Digests()) return answer.served;
   return CannotCheck("the target does not deliver its messages from an intact copy of its files");
 }
 
@@ -194,9 +206,7 @@ ExperimentResult RunIfCited(
   if (findings.ok()) {
     result.findings = std::move(findings).value();
   } else {
-    result.is_inconclusive = true;
-    result.unchecked.push_back("The experiment for " + std::string(requirement) +
-                               " gave no evidence: " + findings.status().message() + ".");
+    NoteNoEvidence(requirement, findings.status(), result);
   }
   return result;
 }

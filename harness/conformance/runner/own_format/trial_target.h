@@ -4,7 +4,8 @@
 // Each word of a payload in the scenario stands for a block of random bytes, and equal words for
 // equal blocks. The scenario thus describes a history that is too large to be written out.
 // Ownership: the setup must outlive the target. Destroying the target ends it.
-// Errors: a Status says why the experiment cannot be done. It never blames the target.
+// Errors: kUnsupported if the target cannot undergo the experiment, and kTimeout if it stops
+// answering. Neither blames the target.
 // Threads: none shared.
 #pragma once
 
@@ -19,6 +20,7 @@
 
 #include "harness/conformance/runner/own_format/experiment.h"
 #include "harness/conformance/runner/own_format/store_image.h"
+#include "harness/conformance/runner/served.h"
 
 namespace atrest::runner {
 
@@ -34,6 +36,7 @@ struct TrialPlan {
 
   // Those that the steps from number `first_step` on publish.
   std::vector<std::string> Payloads(size_t first_step = 0) const;
+  std::vector<uint64_t> Digests(size_t first_step = 0) const;
   const scenario::Settings& FirstSettings() const;
 };
 
@@ -45,8 +48,8 @@ struct TrialVariant {
 Result<TrialPlan> PlanTrial(const scenario::Scenario& scenario, TrialVariant variant);
 
 // What a target did when it was started on given files and asked for its messages.
-struct Served {
-  std::vector<std::string> payloads;
+struct TrialAnswer {
+  Served served;
   bool has_complained = false;  // It refused, ended, or logged a warning or an error.
 };
 
@@ -61,11 +64,11 @@ class TrialTarget {
   // Gives the stopped target the altered image as its files.
   Result<driver::Driver*> Load(const StoreImage& image, const Alteration& alteration);
   // Starts the target on the altered image with the keys of the plan, reads, and stops it.
-  Result<Served> Serve(const StoreImage& image, const Alteration& alteration,
-                       const scenario::Settings& settings);
+  Result<TrialAnswer> Serve(const StoreImage& image, const Alteration& alteration,
+                            const scenario::Settings& settings);
   // Succeeds if the image as it is delivers the plan's payloads. Otherwise a refusal of an altered
   // image would show nothing.
-  Status CheckServes(const StoreImage& image, const scenario::Settings& settings);
+  Result<Served> CheckServes(const StoreImage& image, const scenario::Settings& settings);
 
   // The next call gets a new process and directory.
   void Discard() { driver_.reset(); }
@@ -81,7 +84,7 @@ class TrialTarget {
 // How many alterations of this store an experiment may try, as each costs a start and a copy.
 size_t AlterationBudget(const ExperimentSetup& setup, const StoreImage& image);
 
-// Runs `experiment` if the scenario cites `requirement`. An error becomes the result "not checked".
+// Runs `experiment` if the scenario cites `requirement`. NoteNoEvidence gets its error.
 ExperimentResult RunIfCited(
     std::string_view requirement, const ExperimentSetup& setup,
     Result<std::vector<verdict::Finding>> (*experiment)(const ExperimentSetup&));

@@ -2,12 +2,12 @@
 
 #include <algorithm>
 #include <iterator>
-#include <memory>
 #include <utility>
 
 #include "harness/conformance/runner/refusal/file_sweep.h"
 #include "harness/conformance/runner/refusal/refusal_trial.h"
 #include "harness/scenario/kinds.h"
+#include "harness/scenario/needs.h"
 #include "harness/scenario/sql.h"
 #include "harness/scenario/verdict/known_race.h"
 #include "reference/base/assign.h"
@@ -26,6 +26,19 @@ bool PutsFilesBack(const scenario::Action& action) {
          (tamper != nullptr && std::ranges::any_of(tamper->operations, [](const auto& operation) {
             return std::holds_alternative<scenario::RestoreCopy>(operation);
           }));
+}
+
+// NATS Streaming looks up every sequence below that of a forged record, which can take hours.
+bool MayForgeSequence(const scenario::Scenario& scenario) {
+  const auto writes_record = [](const scenario::TamperOperation& operation) {
+    return std::holds_alternative<scenario::AppendBytes>(operation) ||
+           std::holds_alternative<scenario::ChangeRecord>(operation);
+  };
+  return !scenario::IsOfJetstream(scenario) &&
+         std::ranges::any_of(scenario.steps, [&](const scenario::Step& step) {
+           const auto* tamper = scenario::As<scenario::Tamper>(step.action);
+           return tamper != nullptr && std::ranges::any_of(tamper->operations, writes_record);
+         });
 }
 
 bool IsStartedOrDone(const verdict::Observation& seen) {
@@ -106,12 +119,10 @@ Status RefusalCheck::Before(size_t index, driver::Driver& driver) {
 
 Status RefusalCheck::After(size_t index, const scenario::Step& step,
                            const std::vector<verdict::Observation>& seen, driver::Driver&) {
-  using Kind = scenario::StepResult::Kind;
   if (!performed_) return {};
   performed_->steps[index] = step;  // A target with its own format may have got another.
   const bool is_done = std::ranges::any_of(seen, IsStartedOrDone);
-  results_.resize(index + 1);
-  results_.back().kind = is_done ? Kind::kRight : Kind::kFailed;
+  steps_done_ = index + 1;
   if (PutsFilesBack(step.action)) intact_.reset();
   if (scenario::Is<scenario::Start>(step.action) && is_done) runs_ = true;
   if (IsOnWholeTarget(step) &&
@@ -140,30 +151,21 @@ Status RefusalCheck::Examine(const ExperimentSetup& setup, const Episode& episod
 }
 
 void RefusalCheck::Conclude(driver::Driver& finished, const driver::DriverFactory& make_driver,
-                            verdict::Verdict& verdict, ExperimentResult& result) {
+                            const verdict::Verdict& verdict, ExperimentResult& result) {
   using verdict::Kind;
   const bool was_answered = verdict::IsPass(verdict) || verdict.kind == Kind::kFail ||
                             verdict.kind == Kind::kCrashed || verdict.kind == Kind::kDisputed;
   if (!performed_ || !was_answered) return;
   // Hooks start every instance on the same port.
   if (runs_ && !episodes_.empty() && !performed_->cluster) (void)finished.Kill();
-  const size_t earlier = result.findings.size();
-  bool has_gap = episodes_.empty();
+  if (episodes_.empty() && is_cited_)
+    NoteNoEvidence(kRefusalRequirement, {Code::kUnsupported, why_unchecked_}, result);
   for (const Episode& episode : episodes_) {
-    if (episode.start >= results_.size()) continue;
+    if (episode.start >= steps_done_) continue;
     const Status examined = Examine({*performed_, finished, make_driver}, episode, result);
-    if (examined.ok()) continue;
-    has_gap = true;
-    why_unchecked_ = examined.message();
-  }
-  if (has_gap && is_cited_) {
-    result.is_inconclusive = true;
-    result.unchecked.push_back("The experiment for " + std::string(kRefusalRequirement) +
-                               " gave no evidence: " + why_unchecked_ + ".");
-  }
-  if (result.findings.size() > earlier && !verdict.history) {
-    verdict.history =
-        std::make_shared<const verdict::History>(scenario::FactsOf(*performed_, results_));
+    const bool hangs = examined.code() == Code::kTimeout && !MayForgeSequence(*performed_);
+    if (hangs || (!examined.ok() && is_cited_))
+      NoteNoEvidence(kRefusalRequirement, examined, result);
   }
 }
 
@@ -180,8 +182,11 @@ Executed ExecuteAndUndo(const scenario::Scenario& scenario, driver::Driver& driv
   check.Conclude(driver, make_driver, executed.verdict, result);
   for (const verdict::Finding& finding : result.findings)
     executed.findings.push_back({finding.step, verdict::Suite::kHardening, finding});
-  if (options.oracles == ExecuteOptions::Oracles::kOfSuite && !result.findings.empty())
+  if (options.oracles == ExecuteOptions::Oracles::kOfSuite && !result.findings.empty()) {
     ApplyExperiments(result, executed.verdict);
+  } else if (!result.unanswered.empty()) {
+    verdict::NoteUnobserved(result.unanswered, executed.verdict);
+  }
   return executed;
 }
 

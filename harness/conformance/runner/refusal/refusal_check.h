@@ -2,6 +2,7 @@
 // scenario for damage, and then repeats each encounter with it on a second instance of the target.
 // Ownership: the scenario is borrowed.
 // Errors: what cannot be checked is reported as such, and only if the scenario cites the rule.
+// A target that gives no answer leaves any scenario undecided.
 // Threads: none shared.
 #pragma once
 
@@ -13,7 +14,6 @@
 #include "harness/conformance/runner/execute.h"
 #include "harness/conformance/runner/own_format/experiment.h"
 #include "harness/conformance/runner/own_format/store_image.h"
-#include "harness/scenario/history_facts.h"
 
 namespace atrest::runner {
 
@@ -27,9 +27,9 @@ class RefusalCheck : public StepObserver {
   Status After(size_t index, const scenario::Step& step,
                const std::vector<verdict::Observation>& seen, driver::Driver& driver) override;
 
-  // Adds its findings to `result`, and gives `verdict` the history that signatures need for them.
+  // Adds its findings to `result`.
   void Conclude(driver::Driver& finished, const driver::DriverFactory& make_driver,
-                verdict::Verdict& verdict, ExperimentResult& result);
+                const verdict::Verdict& verdict, ExperimentResult& result);
 
  private:
   struct Episode {
@@ -44,7 +44,7 @@ class RefusalCheck : public StepObserver {
   const bool is_cited_;
   std::optional<scenario::Scenario> performed_;  // It is absent if the rule does not apply.
   std::optional<size_t> swept_start_;
-  std::vector<scenario::StepResult> results_;
+  size_t steps_done_ = 0;
   std::optional<StoreImage> intact_;  // The files before the damage that no start has met yet.
   std::vector<Episode> episodes_;
   bool runs_ = false;

@@ -1,10 +1,10 @@
 #include "harness/conformance/runner/refusal/refusal_trial.h"
 
 #include <algorithm>
-#include <memory>
 #include <utility>
 
 #include "harness/scenario/history_facts.h"
+#include "harness/scenario/kinds.h"
 #include "harness/scenario/needs.h"
 #include "reference/base/assign.h"
 
@@ -23,7 +23,8 @@ bool HoldsNothing(const Holdings& holdings) {
 }  // namespace
 
 RefusalTrial::RefusalTrial(const ExperimentSetup& setup, size_t start, const StoreImage& intact)
-    : start_(start),
+    : scenario_(setup.scenario),
+      start_(start),
       intact_(intact),
       is_jetstream_(scenario::IsOfJetstream(setup.scenario)),
       kind_(StoreKindOf(setup)),
@@ -36,17 +37,22 @@ Result<verdict::Outcome> RefusalTrial::Do(driver::Driver& driver, const scenario
   if (has_crashed_) return verdict::Outcome(verdict::Crashed{});
   ATREST_ASSIGN(verdict::Observation seen, driver::Do(driver, action, plan_.keys));
   has_crashed_ = std::holds_alternative<verdict::Crashed>(seen.outcome);
-  const bool is_answer = has_crashed_ || std::holds_alternative<verdict::Done>(seen.outcome) ||
-                         std::holds_alternative<verdict::Started>(seen.outcome) ||
-                         std::holds_alternative<verdict::Answered>(seen.outcome) ||
-                         std::holds_alternative<verdict::Read>(seen.outcome);
-  if (is_answer) return std::move(seen.outcome);
-  return Status(Code::kUnsupported, "a second instance of the target gave no answer to a step");
+  ATREST_TRY(CheckAnswered(action, seen.outcome));
+  return std::move(seen.outcome);
 }
 
-Result<Holdings> RefusalTrial::RunOnce(driver::Driver& driver, const Encounter::Run& run,
-                                       bool reads_consumers) {
-  Holdings served(encounter_.probes.size());
+bool RefusalTrial::LacksMessages(const StoreProbe& consumer, const ServedStore& served) const {
+  for (size_t i = 0; expected_ && i < served.size(); ++i) {
+    const StoreProbe& probe = encounter_.probes[i];
+    if (probe.account == consumer.account && probe.stream == consumer.stream)
+      return served[i].messages.size() < (*expected_)[i].messages.size();
+  }
+  return false;
+}
+
+Result<ServedStore> RefusalTrial::RunOnce(driver::Driver& driver, const Encounter::Run& run,
+                                          bool reads_consumers) {
+  ServedStore served(encounter_.probes.size(), Served{"not read"});
   ATREST_ASSIGN(const verdict::Outcome outcome, Do(driver, run.start));
   const auto* started = std::get_if<verdict::Started>(&outcome);
   if (started == nullptr || !started->ok) return served;
@@ -54,9 +60,13 @@ Result<Holdings> RefusalTrial::RunOnce(driver::Driver& driver, const Encounter::
   for (size_t i = 0; i < served.size(); ++i) {
     const StoreProbe& probe = encounter_.probes[i];
     if (!probe.consumer.empty() && !reads_consumers) break;
-    for (const scenario::Action& action : probe.actions) {
+    for (scenario::Action action : probe.actions) {
+      // A consumer may wait for ever at a message that its stream cannot read. Its position does
+      // not count in such a stream, so it is asked only whether it exists.
+      if (scenario::Is<scenario::Fetch>(action) && LacksMessages(probe, served))
+        action = scenario::Fetch{probe.stream, probe.consumer, /*max=*/0};
       ATREST_ASSIGN(const verdict::Outcome seen, Do(driver, action));
-      if (const auto* read = std::get_if<verdict::Read>(&seen)) served[i] = HoldingOf(probe, *read);
+      if (std::holds_alternative<verdict::Read>(seen)) served[i] = ServedOf(seen);
     }
   }
   ATREST_TRY(Do(driver, scenario::Stop{}).status());
@@ -64,7 +74,7 @@ Result<Holdings> RefusalTrial::RunOnce(driver::Driver& driver, const Encounter::
 }
 
 // A fetch would move its consumer, so only the messages are read.
-Result<StoreImage> RefusalTrial::Meet(const StoreImage& image, Holdings& served) {
+Result<StoreImage> RefusalTrial::Meet(const StoreImage& image, ServedStore& served) {
   if (std::exchange(has_crashed_, false)) target_.Discard();
   ATREST_ASSIGN(driver::Driver* const driver, target_.Load(image, {}));
   for (const Encounter::Run& run : encounter_.runs) {
@@ -73,7 +83,7 @@ Result<StoreImage> RefusalTrial::Meet(const StoreImage& image, Holdings& served)
   return target_.Files();
 }
 
-Result<Holdings> RefusalTrial::Survey(const StoreImage& image) {
+Result<ServedStore> RefusalTrial::Survey(const StoreImage& image) {
   if (std::exchange(has_crashed_, false)) target_.Discard();
   ATREST_ASSIGN(driver::Driver* const driver, target_.Load(image, {}));
   return RunOnce(*driver, {encounter_.last_start}, /*reads_consumers=*/true);
@@ -83,55 +93,66 @@ Status RefusalTrial::CheckServes() {
   if (!expected_) {
     ATREST_ASSIGN(expected_, Survey(intact_));
   }
-  if (std::ranges::any_of(*expected_, [](const Holding& one) { return !one.messages.empty(); }))
+  if (std::ranges::any_of(*expected_, [](const Served& one) { return !one.messages.empty(); }))
     return {};
   return {Code::kUnsupported, "the target delivers no message from an intact copy of its files"};
 }
 
 Status RefusalTrial::Try(const StoreImage& damaged) {
   const auto attempt = [&]() -> Status {
-    Holdings met;
+    ServedStore met;
     ATREST_ASSIGN(const StoreImage left, Meet(damaged, met));
     const DamageUndo undo(intact_, damaged, left, kind_);
     if (!undo.MayHaveDestroyed()) return {};
     if (!expected_) {
       ATREST_ASSIGN(expected_, Survey(intact_));
     }
-    Holdings missing = *expected_;
+    Holdings missing;
+    for (size_t i = 0; i < expected_->size(); ++i)
+      missing.push_back(HoldingOf((*expected_)[i], !encounter_.probes[i].consumer.empty()));
     Holdings unexcused = missing;
     for (const StoreImage& repair : undo.Repairs()) {
       if (HoldsNothing(unexcused)) return {};
-      ATREST_ASSIGN(const Holdings served, Survey(repair));
+      ATREST_ASSIGN(const ServedStore served, Survey(repair));
       StrikeServed(served, missing);
       unexcused = missing;
       StrikeExcused(encounter_.probes, *expected_, met, undo.Allowance(), is_jetstream_, unexcused);
     }
-    if (!HoldsNothing(unexcused))
-      losses_.push_back({undo.DescribeDamage(), undo.DescribeDestruction(), std::move(unexcused)});
+    if (HoldsNothing(unexcused)) return {};
+    losses_.push_back({undo.DescribeDamage(), undo.DescribeDestruction(), std::move(unexcused)});
+    for (const StoreProbe& probe : encounter_.probes) {
+      verdict::Impact& impact = losses_.back().circumstances.emplace_back();
+      impact.stream = scenario::QualifiedStream(probe.account, probe.stream);
+      impact.consumer = probe.consumer;
+      undo.AddCircumstances(impact);
+    }
     return {};
   };
   const Status tried = attempt();
-  if (!tried.ok()) target_.Discard();
-  return tried;
+  if (tried.ok()) return {};
+  target_.Discard();
+  return tried.WithPrefix("after " + DamageUndo(intact_, damaged, damaged, kind_).DescribeDamage() +
+                          ", ");
 }
 
 // The control comes last, so it has also lost whatever has expired in the meantime.
 Result<std::vector<verdict::Finding>> RefusalTrial::Conclude() {
   std::vector<verdict::Finding> findings;
   if (losses_.empty()) return findings;
-  Holdings met;
+  ServedStore met;
   ATREST_ASSIGN(const StoreImage left, Meet(intact_, met));
-  ATREST_ASSIGN(const Holdings control, Survey(left));
+  ATREST_ASSIGN(const ServedStore control, Survey(left));
   for (Loss& loss : losses_) {
     StrikeUnserved(control, loss.missing);
     for (size_t i = 0; i < control.size(); ++i) {
-      if (!loss.missing[i].empty()) findings.push_back(FindingOf(loss, i));
+      if (!loss.missing[i].empty()) findings.push_back(FindingOf(loss, i, control[i]));
     }
   }
   return findings;
 }
 
-verdict::Finding RefusalTrial::FindingOf(const Loss& loss, size_t probe) const {
+verdict::Finding RefusalTrial::FindingOf(const Loss& loss, size_t probe,
+                                         const Served& intact) const {
   const StoreProbe& asked = encounter_.probes[probe];
   const std::string lost = DescribeLoss(asked, loss.missing[probe], is_jetstream_);
   const bool creates = std::ranges::any_of(
@@ -139,6 +160,13 @@ verdict::Finding RefusalTrial::FindingOf(const Loss& loss, size_t probe) const {
   const std::string deed =
       std::string(creates ? "a start and a repeated creation have " : "a start has ") +
       loss.destruction;
+  const verdict::Impact& found = loss.circumstances[probe];
+  verdict::Impact impact =
+      ImpactOf(loss.missing[probe], intact, scenario_, found.stream, found.consumer);
+  impact.bounds.insert(found.bounds.begin(), found.bounds.end());
+  impact.facts = found.facts;
+  impact.facts_from = start_;
+  if (creates) impact.facts.insert("created_again");
   return {.oracle = verdict::Oracle::kExperiment,
           .requirement = kRefusalRequirement,
           .level = verdict::Level::kShould,
@@ -148,8 +176,7 @@ verdict::Finding RefusalTrial::FindingOf(const Loss& loss, size_t probe) const {
           .seen = "the loss of " + lost + ", because " + deed,
           .symptom = asked.consumer.empty() ? "messages destroyed" : "a consumer destroyed",
           .since = verdict::Since::kSuite06,
-          .scope = std::make_shared<const verdict::Scope>(verdict::Scope{
-              scenario::QualifiedStream(asked.account, asked.stream), asked.consumer}),
+          .impacts = {impact},
           .step = start_};
 }
 

@@ -1,6 +1,6 @@
 // Lets a second instance of the target meet damaged files, undoes the damage, and asks for
 // everything that the same steps leave in an undamaged store.
-// Errors: a Status says why there is no evidence. It never blames the target.
+// Errors: a Status says why there is no evidence. trial_target.h describes its codes.
 // Threads: none shared.
 #pragma once
 
@@ -31,14 +31,18 @@ class RefusalTrial {
     std::string damage;
     std::string destruction;
     Holdings missing;
+    std::vector<verdict::Impact> circumstances = {};  // For each probe.
   };
 
-  Result<StoreImage> Meet(const StoreImage& image, Holdings& served);
-  Result<Holdings> Survey(const StoreImage& image);
-  Result<Holdings> RunOnce(driver::Driver& driver, const Encounter::Run& run, bool reads_consumers);
+  Result<StoreImage> Meet(const StoreImage& image, ServedStore& served);
+  Result<ServedStore> Survey(const StoreImage& image);
+  Result<ServedStore> RunOnce(driver::Driver& driver, const Encounter::Run& run,
+                              bool reads_consumers);
+  bool LacksMessages(const StoreProbe& consumer, const ServedStore& served) const;
   Result<verdict::Outcome> Do(driver::Driver& driver, const scenario::Action& action);
-  verdict::Finding FindingOf(const Loss& loss, size_t probe) const;
+  verdict::Finding FindingOf(const Loss& loss, size_t probe, const Served& intact) const;
 
+  const scenario::Scenario& scenario_;
   const size_t start_;
   const StoreImage& intact_;
   const bool is_jetstream_;
@@ -47,7 +51,7 @@ class RefusalTrial {
   TrialPlan plan_;
   TrialTarget target_;
   bool has_crashed_ = false;  // The instance of the target must be replaced.
-  std::optional<Holdings> expected_;
+  std::optional<ServedStore> expected_;
   std::vector<Loss> losses_;
 };
 

@@ -1,10 +1,12 @@
 #include "harness/conformance/runner/refusal/undo.h"
 
 #include <algorithm>
+#include <set>
 #include <string_view>
 #include <utility>
 
 #include "harness/base/text.h"
+#include "harness/scenario/history_facts.h"
 
 namespace atrest::runner {
 namespace {
@@ -155,6 +157,27 @@ DamageAllowance DamageUndo::Allowance() const {
     if (!is_kept && !left_.ContentsOf(path).empty()) allowance.has_trimmed_file = true;
   }
   return allowance;
+}
+
+void DamageUndo::AddCircumstances(verdict::Impact& impact) const {
+  // A block and its key file belong together, and so do the files of a consumer.
+  const auto unit_of = [](const std::string& path) {
+    return path.substr(0, path.rfind(scenario::RoleOfFile(path) == "consumer" ? '/' : '.'));
+  };
+  std::set<std::string> damaged_units;
+  impact.facts.insert("undone");
+  for (const std::string& path : damaged_paths_) {
+    damaged_units.insert(unit_of(path));
+    if (kind_ == StoreKind::kJetstream && !scenario::IsFileOf(path, impact)) continue;
+    impact.facts.merge(scenario::FactsOfDamage(path, !damaged_.files.contains(path)));
+  }
+  impact.bounds.insert({"damaged_files", "blocks_kept"});
+  for (const std::string& path : changed_) {
+    // A conversion rewrites every file.
+    if (IsRewritten(path) || damaged_units.contains(unit_of(path))) continue;
+    impact.bounds.erase("damaged_files");
+    if (path.ends_with(".blk")) impact.bounds.erase("blocks_kept");
+  }
 }
 
 std::string DamageUndo::Shown(const std::string& path) const {

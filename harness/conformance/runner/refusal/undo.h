@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "harness/conformance/runner/own_format/store_image.h"
+#include "harness/scenario/verdict/impact.h"
 
 namespace atrest::runner {
 
@@ -34,6 +35,9 @@ class DamageUndo {
   std::vector<StoreImage> Repairs() const;
 
   DamageAllowance Allowance() const;
+
+  // Adds the damage to the impact's own files as its facts, and what was spared as its bounds.
+  void AddCircumstances(verdict::Impact& impact) const;
 
   // An example is "a change in ORDERS/msgs/1.key".
   std::string DescribeDamage() const;

@@ -39,11 +39,11 @@ class DamageUndoTest : public testing::Test {
   Holdings Unexcused(size_t lost, size_t lost_when_met) const {
     const std::vector<StoreProbe> probes = {{"", "S", "", {}}, {"", "S", "C", {}}};
     const auto without = [](size_t count, uint64_t position) {
-      Holdings holdings = {{true}, {true, {}, position}};
-      for (uint64_t i = 1; i + count <= 3; ++i) holdings[0].messages[i] = std::string(100, 'x');
-      return holdings;
+      ServedStore served = {{}, {.position = position}};
+      for (uint64_t i = 1; i + count <= 3; ++i) served[0].messages[i] = {.payload_bytes = 100};
+      return served;
     };
-    Holdings missing = without(0, 3);
+    Holdings missing = {HoldingOf(without(0, 3)[0], false), HoldingOf(without(0, 3)[1], true)};
     StrikeServed(without(lost, 1), missing);
     StrikeExcused(probes, without(0, 3), without(lost_when_met, 0), Undo().Allowance(), true,
                   missing);

@@ -8,6 +8,7 @@
 namespace atrest::disktruth {
 namespace {
 
+using verdict::Effect;
 using RecordFate = ExpectedRecord::Fate;
 
 // A shorter payload that is overwritten with random bytes may stay the same by chance.
@@ -31,9 +32,10 @@ std::string HeaderIdOf(std::string_view block) {
 }
 
 void ReportHistory(const char* requirement, const std::string& expected, const std::string& seen,
-                   Findings& findings) {
+                   verdict::Impact impact, Findings& findings) {
   findings.push_back(
       {Check::kHistory, requirement, verdict::Level::kMust, "", 0, expected, seen, ""});
+  findings.back().impact = std::move(impact);
 }
 
 }  // namespace
@@ -78,24 +80,23 @@ std::vector<std::string> JetstreamHistory::Streams() const {
 }
 
 void JetstreamHistory::Judge(const std::string& stream, const Copies& copies, Findings& findings) {
-  const size_t earlier = findings.size();
   if (!copies.empty()) {
     JudgeStored(stream, copies, findings);
     JudgeDeleted(stream, copies, findings);
   } else {
     if (IsNew(stream, 0))
-      ReportHistory("J-acked-stored", "files of stream " + stream, "none", findings);
+      ReportHistory("J-acked-stored", "files of stream " + stream, "none",
+                    {Effect::kStreamLost, stream}, findings);
     for (const auto& [sequence, message] : streams_.at(stream)) IsNew(stream, sequence);
   }
-  for (size_t i = earlier; i < findings.size(); ++i) findings[i].stream = stream;
 }
 
 void JetstreamHistory::JudgeStored(const std::string& stream, const Copies& copies,
                                    Findings& findings) {
   const Message* first = nullptr;
   size_t stored = 0;
-  size_t missing = 0;
-  size_t altered = 0;
+  std::vector<uint64_t> missing;
+  std::vector<uint64_t> altered;
   bool is_plaintext = false;
   for (const auto& [sequence, message] : streams_.at(stream)) {
     bool is_live = false;
@@ -110,30 +111,34 @@ void JetstreamHistory::JudgeStored(const std::string& stream, const Copies& copi
     if (message.fate != RecordFate::kStored) continue;
     ++stored;
     if ((is_live && has_header) || !IsNew(stream, sequence)) continue;
-    if (is_live) ++altered;
-    if (!is_live && ++missing == 1) first = &message;
+    (is_live ? altered : missing).push_back(sequence);
+    if (!is_live && first == nullptr) first = &message;
   }
   if (is_plaintext) {
     findings.push_back({Check::kClear, "J-encrypted", verdict::Level::kMust, "", 0,
                         "messages of stream " + stream + " that were published under encryption",
                         "some of them in a block without a key", ""});
+    findings.back().impact = {Effect::kNone, stream};
   }
   const std::string all = "the " + std::to_string(stored) + " acked messages of stream " + stream;
-  if (altered > 0) {
-    ReportHistory("J-acked-stored", all, std::to_string(altered) + " with other headers", findings);
+  if (!altered.empty()) {
+    ReportHistory("J-acked-stored", all, std::to_string(altered.size()) + " with other headers",
+                  {Effect::kMessagesAltered, stream, "", altered}, findings);
     findings.back().since = verdict::Since::kSuite03;
   }
   if (first == nullptr) return;
-  std::string seen = std::to_string(missing) + " missing, the first of subject " + first->subject;
+  std::string seen =
+      std::to_string(missing.size()) + " missing, the first of subject " + first->subject;
   const auto damaged = std::ranges::find_if(
       copies, [](const JetstreamRecords& copy) { return !copy.unread_.empty(); });
   if (damaged != copies.end()) seen += "; " + damaged->unread_.front();
-  ReportHistory("J-acked-stored", all, seen, findings);
+  ReportHistory("J-acked-stored", all, seen, {Effect::kMessagesLost, stream, "", missing},
+                findings);
 }
 
 void JetstreamHistory::JudgeDeleted(const std::string& stream, const Copies& copies,
                                     Findings& findings) {
-  size_t unmarked = 0;
+  std::vector<uint64_t> unmarked;
   size_t readable = 0;
   for (const auto& entry : streams_.at(stream)) {
     const uint64_t sequence = entry.first;
@@ -148,18 +153,19 @@ void JetstreamHistory::JudgeDeleted(const std::string& stream, const Copies& cop
           return copy.payloads_.contains({sequence, message.payload});
         });
     if ((!is_live && !is_readable) || !IsNew(stream, sequence)) continue;
-    unmarked += is_live ? 1 : 0;
+    if (is_live) unmarked.push_back(sequence);
     readable += is_readable ? 1 : 0;
   }
   const std::string of = " messages of stream " + stream;
-  if (unmarked > 0) {
+  if (!unmarked.empty()) {
     ReportHistory("J-deleted", "deleted" + of + " marked so",
-                  std::to_string(unmarked) + " that are not", findings);
+                  std::to_string(unmarked.size()) + " that are not",
+                  {Effect::kMessagesBack, stream, "", unmarked}, findings);
   }
   if (readable > 0) {
     ReportHistory("J-erased", "erased" + of + " written over",
                   std::to_string(readable) + " that the key still opens, or nobody sealed",
-                  findings);
+                  {Effect::kNone, stream}, findings);
   }
 }
 

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "harness/conformance/judge/disk/jetstream/file_check.h"
+#include "harness/conformance/judge/disk/jetstream/history.h"
 #include "harness/stores/jetstream/named_hash.h"
 #include "harness/stores/jetstream/raft_group.h"
 
@@ -77,6 +78,8 @@ void CheckConsumers(const StoppedStore& store, const ExpectedConsumers& consumer
     directory.shown = "jetstream/" + account + "/streams/" + stream + "/obs/" + name;
     findings.push_back(FindingAbout(directory, Check::kHistory, "J-consumer-stored",
                                     "the files of a durable consumer", "that they have vanished"));
+    findings.back().impact = {verdict::Effect::kConsumerLost,
+                              JetstreamHistory::NameOf(account, stream), name};
   }
 }
 

@@ -70,6 +70,11 @@ bool JetstreamConsumer::IsExhausted(const Pending& pending) const {
   return config_.max_deliver != 0 && pending.deliveries >= config_.max_deliver;
 }
 
+bool JetstreamConsumer::HasGivenUp(uint64_t sequence) const {
+  const auto pending = pending_.find(sequence);
+  return pending != pending_.end() && IsExhausted(pending->second);
+}
+
 uint64_t JetstreamConsumer::PendingMax() const {
   if (config_.ack_policy == ConsumerConfig::AckPolicy::kNone) return UINT64_MAX;
   return config_.max_ack_pending == 0 ? kDefaultPendingMax : config_.max_ack_pending;
@@ -198,7 +203,8 @@ JetstreamConsumer::Faults JetstreamConsumer::Fetch(const std::vector<verdict::De
   if (has_room && pending_.size() + doubtful_.size() < PendingMax()) {
     faults.missing = Undelivered(log, from, UINT64_MAX);
   } else if (auto skipped = Undelivered(log, from, next_); !skipped.empty()) {
-    faults.other = {"skipped by the consumer", std::move(skipped)};
+    faults.other = {"skipped by the consumer", skipped};
+    faults.skipped = std::move(skipped);
   }
   if (has_room) {
     const std::vector<uint64_t> overdue = Overdue(log, now);

@@ -27,6 +27,7 @@ class JetstreamConsumer {
   // The faults of one fetch.
   struct Faults {
     std::vector<uint64_t> acknowledged;  // These were delivered after their acknowledgement.
+    std::vector<uint64_t> skipped;       // They are also in `other`.
     std::vector<uint64_t> missing;       // These were due, and the fetch had room for them.
     Fault other;
   };
@@ -56,6 +57,8 @@ class JetstreamConsumer {
   // The server that runs it ends, or hands it over. Returns whether acknowledgements may be lost.
   bool Interrupt(bool is_killed, const StepClock& now);
   void Resume(const StepClock& now);
+  // Whether the message has had its last delivery, and is not acknowledged.
+  bool HasGivenUp(uint64_t sequence) const;
 
  private:
   enum class ResetState { kRecorded, kFresh, kFollowedByDelivery };

@@ -6,9 +6,10 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "harness/conformance/judge/model/jetstream/clock.h"
-#include "harness/scenario/verdict/circumstances.h"
+#include "harness/scenario/verdict/impact.h"
 #include "harness/scenario/verdict/observation.h"
 #include "harness/scenario/verdict/verdict.h"
 
@@ -21,8 +22,8 @@ struct Objection {
   std::string text = {};
   verdict::Since since = verdict::Since::kSuite03;
   bool is_loss = false;
-  const char* symptom = "";  // As in verdict::Finding.
-  std::optional<verdict::LostMessages> lost = {};
+  const char* symptom = "";                   // As in verdict::Finding.
+  std::vector<verdict::Impact> impacts = {};  // The model fills in their stream and consumer.
 
   explicit operator bool() const { return !text.empty(); }
 };

@@ -4,10 +4,11 @@
 #include <cctype>
 #include <initializer_list>
 #include <iterator>
-#include <memory>
 #include <string_view>
 
 #include "harness/conformance/judge/model/jetstream/rules.h"
+#include "harness/conformance/judge/model/jetstream/subjects.h"
+#include "harness/scenario/history_facts.h"
 #include "harness/scenario/kinds.h"
 
 namespace atrest::oracle {
@@ -96,6 +97,7 @@ std::vector<Finding> JetstreamModel::Observe(const scenario::Action& action,
                                              const verdict::Observation& seen,
                                              const std::string& node) {
   findings_.clear();
+  effect_of_error_ = verdict::Effect::kNone;
   const auto* wait = std::get_if<scenario::Wait>(&action);
   const int64_t waited_ms = wait == nullptr ? 0 : wait->ms;
   now_.waited_ms += waited_ms;
@@ -394,29 +396,67 @@ void JetstreamModel::Follow(const scenario::Reload& reload, const std::string& e
 
 // Findings
 
-void JetstreamModel::Report(Change change, const Objection& objection, verdict::Scope scope) {
+void JetstreamModel::Report(Change change, const Objection& objection, const std::string& stream) {
   constexpr const char* kRequirements[] = {"J-kept",          "J-upgrade",    "J-encrypt-later",
                                            "J-change-cipher", "J-change-key", "J-wrong-key"};
   if (!objection) return;
-  scope.lost = objection.lost;
+  std::vector<verdict::Impact> impacts = objection.impacts;
+  if (impacts.empty()) impacts.emplace_back();
+  for (verdict::Impact& impact : impacts) impact.stream = stream;
   findings_.push_back({.oracle = Oracle::kModel,
                        .requirement = kRequirements[static_cast<size_t>(change)],
                        .message = objection.text,
                        .symptom = objection.symptom,
                        .since = objection.since,
                        .harm = objection.is_loss ? verdict::Harm::kLoss : verdict::Harm::kNone,
-                       .scope = std::make_shared<const verdict::Scope>(std::move(scope))});
+                       .impacts = std::move(impacts)});
 }
 
 void JetstreamModel::Report(const Protection& protection, Change change, const Objection& objection,
-                            verdict::Scope scope) {
+                            const std::string& stream) {
   const bool is_old = change == Change::kNone && protection.was_upgraded;
-  Report(is_old ? Change::kUpgrade : change, objection, std::move(scope));
+  Report(is_old ? Change::kUpgrade : change, objection, stream);
 }
 
-void JetstreamModel::Report(const Held& held, Change change, const Objection& objection,
+void JetstreamModel::Report(const Held& held, Change change, Objection objection,
                             const std::string& consumer) {
-  if (objection) Report(held, change, objection, verdict::Scope{held.stream.name(), consumer});
+  if (!objection) return;
+  if (objection.impacts.empty() || effect_of_error_ != verdict::Effect::kNone)
+    objection.impacts = held.stream.ImpactsOf(effect_of_error_);
+  for (verdict::Impact& impact : objection.impacts) {
+    if (impact.effect != verdict::Effect::kStreamLost) impact.consumer = consumer;
+  }
+  Report(static_cast<const Protection&>(held), change, objection, held.stream.name());
+}
+
+const JetstreamStream* JetstreamModel::StreamNamed(const std::string& name) const {
+  for (const auto& [key, held] : contents_.streams) {
+    if (held.stream.name() == name && contents_.streams.count(key) == 1) return &held.stream;
+  }
+  return nullptr;
+}
+
+std::vector<verdict::Impact> JetstreamModel::Measured(const verdict::Impact& impact) const {
+  const JetstreamStream* stream = StreamNamed(impact.stream);
+  const auto is_known = [&](uint64_t sequence) { return stream->log().Find(sequence) != nullptr; };
+  if (stream == nullptr || !std::ranges::all_of(impact.sequences, is_known)) return {impact};
+  uint64_t last_copied = 0;
+  for (const auto& [key, held] : contents_.streams) {
+    for (const scenario::StreamSource& source : held.stream.config().sources) {
+      if (scenario::QualifiedStream(key.first, source.name) != impact.stream) continue;
+      for (const auto& [sequence, message] : stream->log().all()) {
+        if (IsSubjectOf(source.filter, message.subject))
+          last_copied = std::max(last_copied, sequence);
+      }
+    }
+  }
+  std::vector<verdict::Impact> impacts = stream->ImpactsOf(impact.effect, impact.sequences);
+  for (verdict::Impact& each : impacts) {
+    each.consumer = impact.consumer;
+    if (!each.sequences.empty() && each.sequences.back() < last_copied)
+      each.bounds.insert("before_copied");
+  }
+  return impacts;
 }
 
 }  // namespace atrest::oracle

@@ -56,6 +56,13 @@ class JetstreamModel {
   // What must be in the files. REQUIRES: no server runs.
   std::vector<StoredStream> Stored() const;
 
+  // The stream that findings call `name`; null unless the model knows exactly one.
+  const JetstreamStream* StreamNamed(const std::string& name) const;
+  // What findings call a stream of the current account.
+  std::string NameOf(const std::string& stream) const;
+  // Adds the bounds to an impact that another oracle has found.
+  std::vector<verdict::Impact> Measured(const verdict::Impact& impact) const;
+
  private:
   // What happened to stored data, the gravest last.
   enum class Change { kNone, kUpgrade, kEncryption, kCipher, kKey, kWrongKey };
@@ -123,10 +130,10 @@ class JetstreamModel {
   uint64_t NodesDown() const;
   // Whether requests to something with so many replicas must be answered in the current account.
   bool IsServed(uint64_t replicas) const;
-  void Report(Change change, const Objection& objection, verdict::Scope scope = {});
+  void Report(Change change, const Objection& objection, const std::string& stream = "");
   void Report(const Protection& protection, Change change, const Objection& objection,
-              verdict::Scope scope = {});
-  void Report(const Held& held, Change change, const Objection& objection,
+              const std::string& stream = "");
+  void Report(const Held& held, Change change, Objection objection,
               const std::string& consumer = "");
 
   // model_clients.cc
@@ -139,7 +146,6 @@ class JetstreamModel {
   // The readable streams of the current account, or those that may be, that capture PATTERN.
   std::vector<Held*> Capturing(const std::string& pattern);
   bool IsInTheWay(const scenario::MakeStream& config) const;
-  std::string NameOf(const std::string& stream) const;
   void Add(JetstreamStream stream);
   void NoteCopier(const JetstreamStream& stream);
   void Forget(const Held& held);
@@ -197,6 +203,7 @@ class JetstreamModel {
   bool is_silent_ = false;
   bool is_interrupted_ = false;  // An interrupt is armed, or has come in this run.
   StepClock now_;
+  verdict::Effect effect_of_error_ = verdict::Effect::kNone;  // In the current step.
   std::vector<Finding> findings_;
 };
 

@@ -29,10 +29,12 @@ void JetstreamModel::FollowClient(const scenario::Action& action, const verdict:
     using Step = std::decay_t<decltype(step)>;
     if constexpr (kIsOneOf<Step, scenario::Read, scenario::Fetch, scenario::GetObject,
                            scenario::MqttReceive, scenario::LookUp, scenario::ListStream>) {
+      effect_of_error_ = verdict::EffectOfError(std::get<verdict::Read>(outcome).error);
       Follow(step, std::get<verdict::Read>(outcome));
     } else if constexpr (kIsOneOf<Step, scenario::Publish, scenario::MqttPublish>) {
       Follow(step, std::get<verdict::Published>(outcome));
     } else if constexpr (!kIsOneOf<Step, scenario::UseAccount>) {
+      effect_of_error_ = verdict::EffectOfError(std::get<verdict::Answered>(outcome).error);
       Follow(step, std::get<verdict::Answered>(outcome).error);
     }
   };
@@ -180,7 +182,7 @@ void JetstreamModel::Follow(const scenario::Read& read, const verdict::Read& see
     const bool is_of_others = std::ranges::any_of(
         contents_.streams, [&](const auto& entry) { return entry.first.second == read.channel; });
     if (former != contents_.former.end() && std::exchange(former->second, false))
-      Report(Change::kNone, AboutStream(name, " was deleted and is back"), {name});
+      Report(Change::kNone, AboutStream(name, " was deleted and is back"), name);
     if (former == contents_.former.end() && is_of_others)
       Report(Change::kNone, AboutStream(name, " can be read, but only another account has it"));
     return;
@@ -191,6 +193,7 @@ void JetstreamModel::Follow(const scenario::Read& read, const verdict::Read& see
     Objection loss = AboutStream(name, " is lost (messages: " + count + "): " + seen.error,
                                  verdict::Since::kSuite02);
     loss.is_loss = true;
+    loss.impacts = {{verdict::Effect::kStreamUnavailable}};  // Unless the error says more.
     Report(*held, held->change, loss);
     return Forget(*held);
   }
@@ -270,7 +273,7 @@ void JetstreamModel::Follow(const scenario::MakeStream& step, const std::string&
   } else if (must_succeed && !IsInTheWay(step)) {
     Report(Change::kNone,
            AboutStream(NameOf(step.stream), " cannot be made: " + error, verdict::Since::kSuite02),
-           {NameOf(step.stream)});
+           NameOf(step.stream));
   } else if (NodesDown() > 0) {
     contents_.former[{account_, step.stream}] = false;  // The cluster may yet create it.
   }
@@ -338,7 +341,7 @@ void JetstreamModel::Follow(const scenario::RestoreStream& step, const std::stri
              !IsInTheWay(backup->second.config())) {
     Report(Change::kNone,
            AboutStream(NameOf(step.stream), " cannot be restored from its backup: " + error),
-           {NameOf(step.stream)});
+           NameOf(step.stream));
   }
 }
 
@@ -424,10 +427,10 @@ void JetstreamModel::Follow(const scenario::Fetch& step, const verdict::Read& se
     held->consumer_change = Change::kNone;
   } else if (stream.HasConsumer(step.consumer)) {
     if (IsServed(stream.ReplicasOf(step.consumer))) {
-      Report(*held, held->consumer_change,
-             AboutConsumer(step.consumer, stream.name(), " is lost: " + seen.error,
-                           verdict::Since::kSuite02),
-             step.consumer);
+      Objection loss = AboutConsumer(step.consumer, stream.name(), " is lost: " + seen.error,
+                                     verdict::Since::kSuite02);
+      loss.impacts = {{verdict::Effect::kConsumerLost}};
+      Report(*held, held->consumer_change, loss, step.consumer);
     }
     stream.ForgetConsumer(step.consumer);
   }

@@ -87,6 +87,8 @@ Objection MqttState::Receive(const scenario::MqttReceive& step, const verdict::R
       objection.text = "the MQTT session " + step.session +
                        " has lost a queued message: " + Show(queued.payload) + " on " +
                        queued.topic;
+      objection.impacts = {
+          {.effect = verdict::Effect::kMessagesUndelivered, .bounds = {"mqtt_queue"}}};
     }
   }
   for (const std::string& topic : unseen) {

@@ -180,10 +180,13 @@ Objection JetstreamStream::Publish(const scenario::Publish& publish, const verdi
 Objection JetstreamStream::JudgeRefusal(const scenario::Publish& publish,
                                         const StreamMessage& message, const std::string& error) {
   if (!AdmissionOf(message).may_refuse && !MayRefuseBatch(publish, config_)) {
+    const bool is_absent = error.starts_with("No responders");
+    auto impacts = ImpactsOf(is_absent ? verdict::Effect::kStreamLost : verdict::Effect::kNone);
     DoubtAll();
     return {.text = "a message for " + name_ + " is refused: " + error,
             .since = verdict::Since::kSuite02,
-            .symptom = "is refused"};
+            .symptom = "is refused",
+            .impacts = std::move(impacts)};
   }
   if (!IsApiError(error) || publish.batch == PublishBatch::kFast) AllowMore();
   // A cluster may remember the ID of a message that it goes on to refuse.
@@ -233,6 +236,10 @@ uint64_t JetstreamStream::SequenceFor(uint64_t acked_sequence) {
       late_objection_.text = "the sequences of " + name_ + " do not continue: after " +
                              std::to_string(last_) + ", a message is acknowledged as " +
                              std::to_string(acked_sequence);
+      if (acked_sequence < next) {
+        late_objection_.impacts = ImpactsOf(verdict::Effect::kSequenceReused);
+        late_objection_.impacts.front().sequences = {acked_sequence};
+      }
     }
     return next;
   }
@@ -292,7 +299,8 @@ Objection JetstreamStream::Remove(const scenario::RemoveMessages& step, const st
     if (error.empty()) log_.Remove(sequence, step.erase ? Removal::kErased : Removal::kDeleted);
   }
   if (!error.empty() && are_present)
-    return {"messages of " + name_ + " that it holds cannot be deleted: " + error};
+    return {.text = "messages of " + name_ + " that it holds cannot be deleted: " + error,
+            .impacts = ImpactsOf(verdict::Effect::kMessagesNotFound, step.sequences)};
   if (error.empty() && config_.deny_delete && !distinct.empty())
     return {"messages of " + name_ + " are deleted although its configuration denies that"};
   return {};

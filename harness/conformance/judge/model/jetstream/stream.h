@@ -7,7 +7,7 @@
 // await_stream step shows that it has arrived.
 //
 // After a wrong answer the stream is taken to be as it was seen, so that a finding is not repeated.
-// The implementation is in stream.cc (writes) and stream_{arrivals,consumers,reads}.cc.
+// The implementation is in stream.cc (writes) and stream_{arrivals,consumers,impacts,reads}.cc.
 // Threads: none shared.
 #pragma once
 
@@ -107,6 +107,13 @@ class JetstreamStream {
   Objection JudgeListing(const scenario::ListStream& step, const verdict::Read& seen) const;
   Objection JudgeObject(const scenario::GetObject& get, const verdict::Read& seen) const;
 
+  // Measures the harm to these messages. Returned ones get an impact for each kind of removal.
+  std::vector<verdict::Impact> ImpactsOf(verdict::Effect effect,
+                                         std::vector<uint64_t> sequences = {}) const;
+  // The same for the deliveries at the sequences `wrong`, which are repeated or altered.
+  verdict::Impact ImpactOfWrong(const std::vector<verdict::Delivery>& deliveries,
+                                std::vector<uint64_t> wrong) const;
+
  private:
   struct Link {
     scenario::StreamSource source;
@@ -174,18 +181,21 @@ class JetstreamStream {
   void DoubtLeaving();
   bool InterruptConsumers(RunEnd end);
 
+  // stream_impacts.cc
+  void MeasureMessages(verdict::Impact& impact) const;
+  void MeasureCauses(verdict::Impact& impact) const;
+
   // stream_reads.cc
   std::string NameOf(uint64_t sequence) const;
   std::string Listed(const std::string& what, const std::vector<uint64_t>& sequences) const;
-  verdict::LostMessages ExtentOf(const std::vector<uint64_t>& lost,
-                                 const MessageLog::Sequences& delivered) const;
   void PlaceArrivals(const std::vector<verdict::Delivery>& deliveries);
   Objection JudgeDeliveries(const std::vector<verdict::Delivery>& deliveries) const;
   Objection JudgeArrivals();
   Objection JudgeGone(const std::vector<verdict::Delivery>& deliveries) const;
   void Adopt(const verdict::Delivery& delivery);
-  Objection AboutLoss(const std::vector<uint64_t>& lost,
-                      const MessageLog::Sequences& delivered) const;
+  Objection AboutLoss(const std::vector<uint64_t>& lost, verdict::Effect effect) const;
+  Objection About(const char* symptom, const char* what, verdict::Effect effect,
+                  const std::vector<uint64_t>& sequences) const;
   std::vector<uint64_t> MissedBy(const scenario::LookUp& step, const verdict::Read& seen) const;
 
   std::string name_;

@@ -6,23 +6,32 @@
 #include "harness/conformance/judge/model/finding.h"
 #include "harness/conformance/judge/model/jetstream/stream.h"
 #include "harness/conformance/judge/model/jetstream/subjects.h"
-#include "harness/scenario/history_facts.h"
 #include "harness/scenario/jetstream/buckets.h"
 
 namespace atrest::oracle {
 namespace {
+
+using verdict::Effect;
 
 // Known-failure lists match the messages of these checks, so they go before all others.
 Objection SinceSuite02(const char* symptom, std::string text) {
   return {.text = std::move(text), .since = verdict::Since::kSuite02, .symptom = symptom};
 }
 
+// The result also has the impacts of the others, so that a known defect cannot hide them.
 Objection FirstOf(std::initializer_list<Objection> objections) {
   const Objection* first = nullptr;
   for (const Objection& objection : objections) {
     if (objection && (first == nullptr || objection.since < first->since)) first = &objection;
   }
-  return first == nullptr ? Objection() : *first;
+  if (first == nullptr) return {};
+  Objection all = *first;
+  if (all.impacts.empty()) all.impacts.emplace_back();
+  for (const Objection& other : objections) {
+    if (other && &other != first)
+      all.impacts.insert(all.impacts.end(), other.impacts.begin(), other.impacts.end());
+  }
+  return all;
 }
 
 bool IsWantedBy(const scenario::LookUp& step, const std::string& subject) {
@@ -55,19 +64,11 @@ std::string JetstreamStream::Listed(const std::string& what,
   return text;
 }
 
-// REQUIRES: `lost` is ascending and not empty.
-verdict::LostMessages JetstreamStream::ExtentOf(const std::vector<uint64_t>& lost,
-                                                const MessageLog::Sequences& delivered) const {
-  uint64_t bytes = 0;
-  for (const uint64_t sequence : lost) bytes += log_.Find(sequence)->MinSize();
-  const auto next = delivered.lower_bound(lost.front());
-  const bool is_consecutive = next == delivered.end() || *next > lost.back();
-  return {.first_step = log_.Find(lost.front())->stored.step,
-          .last_step = log_.Find(lost.back())->stored.step,
-          .are_oldest = is_consecutive && next == delivered.begin(),
-          .include_newest = lost.back() >= last_,
-          .fit_one_block =
-              is_consecutive && (lost.size() == 1 || bytes <= scenario::BlockBytesMax(config_))};
+Objection JetstreamStream::About(const char* symptom, const char* what, Effect effect,
+                                 const std::vector<uint64_t>& sequences) const {
+  Objection objection = SinceSuite02(symptom, Listed(what, sequences));
+  if (objection) objection.impacts = ImpactsOf(effect, sequences);
+  return objection;
 }
 
 // Gives each delivery with an unknown sequence to an arrival that has its contents, if any.
@@ -109,7 +110,9 @@ void JetstreamStream::PlaceArrivals(const std::vector<verdict::Delivery>& delive
 }
 
 Objection JetstreamStream::JudgeDeliveries(const std::vector<verdict::Delivery>& deliveries) const {
-  Objection about_headers{.symptom = "not as published"};
+  Objection about_headers{.symptom = "not as published", .impacts = {{Effect::kMessagesAltered}}};
+  Objection first;
+  std::vector<uint64_t> wrong;
   for (const verdict::Delivery& delivery : deliveries) {
     const StreamMessage* message = log_.Find(delivery.sequence);
     const auto came = [&] {
@@ -117,19 +120,25 @@ Objection JetstreamStream::JudgeDeliveries(const std::vector<verdict::Delivery>&
              delivery.subject;
     };
     if (message == nullptr && may_have_more_) continue;
-    if (message == nullptr)
-      return SinceSuite02("published by nobody", "published by nobody: " + came());
-    if (message->subject != delivery.subject ||
+    if (message == nullptr || message->subject != delivery.subject ||
         (message->is_payload_known && message->payload != delivery.payload)) {
-      return SinceSuite02("not as published", "not as published: " + came() + ", and was " +
-                                                  Show(message->payload) + " on " +
-                                                  message->subject);
+      wrong.push_back(delivery.sequence);
+      if (first) continue;
+      first = message == nullptr
+                  ? SinceSuite02("published by nobody", "published by nobody: " + came())
+                  : SinceSuite02("not as published", "not as published: " + came() + ", and was " +
+                                                         Show(message->payload) + " on " +
+                                                         message->subject);
+      continue;
     }
     const std::string difference = HeaderDifference(*message, delivery);
-    if (!about_headers && !difference.empty())
+    if (difference.empty()) continue;
+    about_headers.impacts.front().sequences.push_back(delivery.sequence);
+    if (!about_headers)
       about_headers.text = "not as published: " + NameOf(delivery.sequence) + " " + difference;
   }
-  return about_headers;
+  if (first) first.impacts = {ImpactOfWrong(deliveries, wrong)};
+  return FirstOf({first, about_headers});
 }
 
 Objection JetstreamStream::JudgeGone(const std::vector<verdict::Delivery>& deliveries) const {
@@ -143,7 +152,8 @@ Objection JetstreamStream::JudgeGone(const std::vector<verdict::Delivery>& deliv
   const std::string clause = RemovalClause(log_.Find(back.front())->removal);
   return {.text = Listed("removed and back", back) + clause,
           .since = clause.empty() ? verdict::Since::kSuite02 : verdict::Since::kSuite03,
-          .symptom = "removed and back"};
+          .symptom = "removed and back",
+          .impacts = ImpactsOf(Effect::kMessagesBack, back)};
 }
 
 // After a read of the whole stream, no arrival that has come can still be without a place.
@@ -203,13 +213,11 @@ void JetstreamStream::Adopt(const verdict::Delivery& delivery) {
   last_ = std::max(last_, delivery.sequence);
 }
 
-Objection JetstreamStream::AboutLoss(const std::vector<uint64_t>& lost,
-                                     const MessageLog::Sequences& delivered) const {
+Objection JetstreamStream::AboutLoss(const std::vector<uint64_t>& lost, Effect effect) const {
   const bool is_copy = !lost.empty() && log_.Find(lost.front())->link != StreamMessage::kNoLink;
   const char* const symptom = is_copy ? "copied and lost" : "acked and lost";
-  Objection loss = SinceSuite02(symptom, Listed(symptom, lost));
+  Objection loss = About(symptom, symptom, effect, lost);
   loss.is_loss = !is_copy;  // A copy may only be late.
-  if (!lost.empty()) loss.lost = ExtentOf(lost, delivered);
   return loss;
 }
 
@@ -240,7 +248,7 @@ Objection JetstreamStream::JudgeRead(const scenario::Read& read, const verdict::
     if (log_.IsPresent(*at)) lost.push_back(*at);
   }
   const bool is_whole = from <= 1 && !is_cut;
-  const Objection loss = AboutLoss(lost, delivered);
+  const Objection loss = AboutLoss(lost, Effect::kMessagesLost);
   Objection objection = FirstOf({loss, JudgeGone(deliveries), JudgeDeliveries(deliveries), disorder,
                                  is_whole ? JudgeArrivals() : Objection()});
   for (const uint64_t sequence : absent)
@@ -293,23 +301,21 @@ std::vector<uint64_t> JetstreamStream::MissedBy(const scenario::LookUp& step,
 Objection JetstreamStream::JudgeLookUp(const scenario::LookUp& step, const verdict::Read& seen) {
   const bool was_complete = IsComplete();
   PlaceArrivals(seen.deliveries);
-  MessageLog::Sequences delivered;
   std::vector<uint64_t> unwanted;
   for (const verdict::Delivery& delivery : seen.deliveries) {
-    delivered.insert(delivery.sequence);
     const bool is_outside = delivery.sequence < step.start_sequence ||
                             (step.before != 0 && delivery.sequence >= step.before);
     if (!IsWantedBy(step, delivery.subject) || (is_outside && !step.by_time))
       unwanted.push_back(delivery.sequence);
   }
-  const std::vector<uint64_t> missed = MissedBy(step, seen);
-  Objection objection = FirstOf({AboutLoss(missed, delivered),
+  // Only the search may be at fault, so the messages stay owed until a read decides.
+  Objection missed = AboutLoss(MissedBy(step, seen), Effect::kMessagesNotFound);
+  if (missed && step.before > last_ + 1) missed.impacts.front().bounds.insert("beyond_end");
+  Objection objection = FirstOf({missed,
                                  JudgeGone(seen.deliveries),
                                  JudgeDeliveries(seen.deliveries),
                                  {.text = Listed("found but not asked for", unwanted),
                                   .symptom = "found but not asked for"}});
-  // Only the search may be at fault, so a read may still find them.
-  for (const uint64_t sequence : missed) log_.Doubt(sequence);
   for (const verdict::Delivery& delivery : seen.deliveries) Adopt(delivery);
   if (!was_complete) log_.EnforceAllLimits();
   return objection;
@@ -329,7 +335,7 @@ Objection JetstreamStream::JudgeListing(const scenario::ListStream& step,
       counts[entry.subject].listed = std::strtoull(entry.payload.c_str(), nullptr, 10);
     if (log_.IsPresent(entry.sequence)) lost.push_back(entry.sequence);
   }
-  if (!lost.empty()) return AboutLoss(lost, {});
+  if (!lost.empty()) return AboutLoss(lost, Effect::kMessagesNotFound);
   for (const uint64_t sequence : log_.Select(step.subject)) {
     Count& count = counts[log_.Find(sequence)->subject];
     count.at_least += log_.IsPresent(sequence) ? 1 : 0;
@@ -342,7 +348,8 @@ Objection JetstreamStream::JudgeListing(const scenario::ListStream& step,
     return {.text = std::string(symptom) + ": " + name_ + " has " + std::to_string(count.listed) +
                     " on " + subject + (is_low ? ", and must have " : ", and may have ") +
                     std::to_string(is_low ? count.at_least : count.at_most),
-            .symptom = symptom};
+            .symptom = symptom,
+            .impacts = {{is_low ? Effect::kMessagesNotFound : Effect::kMessagesBack}}};
   }
   return {};
 }
@@ -359,14 +366,16 @@ Objection JetstreamStream::JudgeFetch(const scenario::Fetch& fetch, const verdic
     revived = AboutConsumer(fetch.consumer, name_, " was deleted and is back");
     ForgetConsumer(fetch.consumer);
   }
+  Objection other{.text = Listed(faults.other.what, faults.other.sequences),
+                  .symptom = faults.other.what};
+  if (!faults.skipped.empty())
+    other.impacts = ImpactsOf(Effect::kMessagesUndelivered, faults.skipped);
   Objection objection = FirstOf(
-      {SinceSuite02("acked and handed out",
-                    Listed("acked and handed out again", faults.acknowledged)),
+      {About("acked and handed out", "acked and handed out again", Effect::kConsumerRewound,
+             faults.acknowledged),
        JudgeGone(seen.deliveries),
-       SinceSuite02("not handed out", Listed("not handed out", faults.missing)),
-       JudgeDeliveries(seen.deliveries),
-       revived,
-       {.text = Listed(faults.other.what, faults.other.sequences), .symptom = faults.other.what}});
+       About("not handed out", "not handed out", Effect::kMessagesUndelivered, faults.missing),
+       JudgeDeliveries(seen.deliveries), revived, other});
   // A delivery may be a consumer's last, and without acknowledgements it always is.
   for (const verdict::Delivery& delivery : seen.deliveries) {
     if (consumer != consumers_.end()) {
@@ -399,7 +408,9 @@ Objection JetstreamStream::JudgeObject(const scenario::GetObject& get,
   }
   if (chunks.size() != ChunkCountIn(description)) return {};  // A client has removed some.
   if (!seen.error.empty() || seen.deliveries.empty())
-    return {.text = what + " is lost: " + seen.error, .is_loss = true};
+    return {.text = what + " is lost: " + seen.error,
+            .is_loss = true,
+            .impacts = ImpactsOf(Effect::kMessagesNotFound, {chunks.begin(), chunks.end()})};
   const std::string& payload = seen.deliveries.front().payload;
   if (payload == data) return {};
   const auto at = std::ranges::mismatch(payload, data).in1 - payload.begin();

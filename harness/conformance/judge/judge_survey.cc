@@ -1,0 +1,58 @@
+// Gives a verdict what the policy needs to hold its failures against the known defects.
+#include <algorithm>
+#include <memory>
+
+#include "harness/conformance/judge/jetstream/survey.h"
+#include "harness/conformance/judge/judge.h"
+
+namespace atrest::judge {
+
+using verdict::Kind;
+using verdict::Oracle;
+
+std::vector<scenario::Step> Judge::SurveyReads() {
+  const Survey* survey = oracles_.survey();
+  if (survey == nullptr || oracles_.is_lost() || options_.oracles != Options::Oracles::kOfSuite ||
+      options_.checks < verdict::Since::kSuite06)
+    return {};
+  const bool has_lost = !is_damaged_ && !survey->findings().empty();
+  const bool has_ended_early = verdict_.kind == Kind::kFail;
+  return has_ended_early || (has_lost && verdict_.kind == Kind::kPass)
+             ? survey->Reads()
+             : std::vector<scenario::Step>();
+}
+
+void Judge::BreakOffSurvey(const std::string& why, Kind kind) {
+  verdict_.unobserved = {why, kind, /*is_of_survey=*/true};
+  NoteUnchecked("The store could not be read after the failure: " + why + ".");
+}
+
+void Judge::AttachCircumstances() {
+  using Result = scenario::StepResult::Kind;
+  if (const Survey* survey = oracles_.survey()) {
+    verdict_.survey = survey->findings();
+    for (verdict::Finding& finding : verdict_.survey) survey->Resolve(finding);
+    for (Found& found : found_) survey->Resolve(found.finding);
+    const auto include = [&](verdict::Finding& reported) {
+      survey->Resolve(reported);
+      if (reported.oracle != Oracle::kModel && verdict::HasEffect(reported))
+        verdict_.survey.emplace_back(reported).since = verdict::Since::kSuite07;
+    };
+    include(verdict_.primary);
+    std::ranges::for_each(verdict_.findings, include);
+  }
+  for (const verdict::Finding& finding : verdict_.survey) {
+    Result& result = results_[finding.step].kind;
+    if (result == Result::kRight && finding.oracle == Oracle::kModel) result = Result::kFaulted;
+  }
+  if (surveyed_.empty()) {
+    verdict_.history = std::make_shared<const verdict::History>(History());
+    return;
+  }
+  scenario::Scenario whole = scenario_;
+  whole.steps.resize(results_.size() - surveyed_.size());
+  whole.steps.insert(whole.steps.end(), surveyed_.begin(), surveyed_.end());
+  verdict_.history = std::make_shared<const verdict::History>(scenario::FactsOf(whole, results_));
+}
+
+}  // namespace atrest::judge

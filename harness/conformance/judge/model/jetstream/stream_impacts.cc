@@ -1,0 +1,118 @@
+// Measures harm to a stream, so that it can be held against the bounds of a known defect.
+#include <algorithm>
+#include <set>
+#include <string_view>
+
+#include "harness/conformance/judge/model/jetstream/stream.h"
+#include "harness/scenario/history_facts.h"
+
+namespace atrest::oracle {
+namespace {
+
+verdict::Facts BoundsOfRemoval(Removal removal) {
+  switch (removal) {
+    case Removal::kDeleted:
+    case Removal::kErased:
+    case Removal::kAcknowledged:
+      return {"deleted"};
+    case Removal::kPurged:
+    case Removal::kRollup:
+      return {"purged"};
+    case Removal::kMessageLimit:
+    case Removal::kByteLimit:
+      return {"over_limit"};
+    case Removal::kSubjectLimit:
+      return {"over_limit", "over_subject_limit"};
+    default:
+      return {};
+  }
+}
+
+}  // namespace
+
+std::vector<verdict::Impact> JetstreamStream::ImpactsOf(verdict::Effect effect,
+                                                        std::vector<uint64_t> sequences) const {
+  if (sequences.empty()) {
+    verdict::Impact impact{effect, name_};
+    if (log_.at_least().count == 0) impact.bounds.insert("empty");
+    return {impact};
+  }
+  std::ranges::sort(sequences);
+  if (std::ranges::any_of(sequences, [&](uint64_t one) { return log_.Find(one) == nullptr; }))
+    return {{effect, name_, "", sequences}};
+  std::vector<verdict::Impact> impacts;
+  for (const uint64_t sequence : sequences) {
+    const verdict::Facts bounds = effect == verdict::Effect::kMessagesBack
+                                      ? BoundsOfRemoval(log_.Find(sequence)->removal)
+                                      : verdict::Facts();
+    auto alike = std::ranges::find(impacts, bounds, &verdict::Impact::bounds);
+    if (alike == impacts.end()) alike = impacts.insert(alike, {effect, name_, "", {}, bounds});
+    alike->sequences.push_back(sequence);
+  }
+  for (verdict::Impact& impact : impacts) {
+    MeasureMessages(impact);
+    MeasureCauses(impact);
+  }
+  return impacts;
+}
+
+void JetstreamStream::MeasureMessages(verdict::Impact& impact) const {
+  MessageLog::Sequences others;
+  for (const uint64_t sequence : log_.live()) {
+    if (log_.IsPresent(sequence)) others.insert(sequence);
+  }
+  uint64_t bytes = 0;
+  for (const uint64_t sequence : impact.sequences) {
+    bytes += log_.Find(sequence)->MinSize();
+    others.erase(sequence);
+  }
+  verdict::MeasurePosition(others, bytes, scenario::BlockBytesMax(config_), impact);
+  if (impact.sequences.back() < last_) impact.bounds.insert("not_newest");
+  impact.first_step = log_.Find(impact.sequences.front())->stored.step;
+  impact.last_step = log_.Find(impact.sequences.back())->stored.step;
+}
+
+void JetstreamStream::MeasureCauses(verdict::Impact& impact) const {
+  std::set<std::string_view> thinned_subjects;
+  int64_t last_removal_ms = 0;
+  for (const auto& [sequence, message] : log_.all()) {
+    if (message.removal == Removal::kUnknown) continue;
+    last_removal_ms = std::max(last_removal_ms, message.changed_ms);
+    if (!BoundsOfRemoval(message.removal).contains("over_limit"))
+      thinned_subjects.insert(message.subject);
+  }
+  verdict::Facts bounds = {"copies", "subject_of_removal", "removed_earlier", "dead_letters"};
+  for (const uint64_t sequence : impact.sequences) {
+    const StreamMessage& message = *log_.Find(sequence);
+    const auto has_given_up = [&](const auto& named) { return named.second.HasGivenUp(sequence); };
+    if (message.link == StreamMessage::kNoLink) bounds.erase("copies");
+    if (!thinned_subjects.contains(message.subject)) bounds.erase("subject_of_removal");
+    if (message.presence != Presence::kGone || message.changed_ms >= last_removal_ms)
+      bounds.erase("removed_earlier");
+    if (std::ranges::none_of(consumers_, has_given_up)) bounds.erase("dead_letters");
+  }
+  impact.bounds.merge(bounds);
+}
+
+verdict::Impact JetstreamStream::ImpactOfWrong(const std::vector<verdict::Delivery>& deliveries,
+                                               std::vector<uint64_t> wrong) const {
+  std::ranges::sort(wrong);
+  verdict::Impact impact{verdict::Effect::kMessagesRepeated, name_, "", wrong, {"once"}};
+  std::map<std::string_view, size_t> known;
+  std::map<std::string_view, size_t> delivered;
+  for (const auto& [sequence, message] : log_.all()) ++known[message.payload];
+  for (const verdict::Delivery& delivery : deliveries) ++delivered[delivery.payload];
+  for (const verdict::Delivery& delivery : deliveries) {
+    if (!std::ranges::binary_search(wrong, delivery.sequence)) continue;
+    // A repetition moves the later messages up. Only a copy may then still be on its way.
+    const StreamMessage* due = log_.Find(delivery.sequence);
+    const bool has_replaced =
+        due != nullptr && due->link == StreamMessage::kNoLink && !delivered.contains(due->payload);
+    if (known[delivery.payload] == 0 || has_replaced)
+      impact.effect = verdict::Effect::kMessagesAltered;
+    if (delivered[delivery.payload] > 2 * known[delivery.payload]) impact.bounds.clear();
+  }
+  return impact;
+}
+
+}  // namespace atrest::oracle

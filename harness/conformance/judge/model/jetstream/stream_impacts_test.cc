@@ -1,0 +1,64 @@
+// The effects and the bounds that the model gives to the harm that it sees.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "harness/conformance/judge/model/jetstream/testing/model_fixture.h"
+
+namespace atrest::oracle {
+namespace {
+
+class JetstreamImpactsTest : public testing::Test, protected JetstreamModelFixture {
+ protected:
+  using Effect = verdict::Effect;
+  using Facts = verdict::Facts;
+
+  // Two of the five messages fit into a block.
+  JetstreamImpactsTest() {
+    stream_.max_bytes = 120'000;
+    Do(stream_);
+    Store({1, 2, 3, 4, 5}, "s.a", {{"Padding", std::string(15'000, 'x')}});
+  }
+  ~JetstreamImpactsTest() override { EXPECT_EQ(unexpected_, ""); }
+
+  std::vector<verdict::Impact> ImpactsOf(const Deliveries& deliveries) {
+    Try([&] { return ReadOf("S", deliveries); });
+    return findings_.at(0).impacts;
+  }
+  Facts BoundsOf(const Sequences& read) { return ImpactsOf(Published(read)).at(0).bounds; }
+};
+
+TEST_F(JetstreamImpactsTest, ALargerLossHasFewerBounds) {
+  EXPECT_EQ(BoundsOf({1, 2, 3, 4}), (Facts{"one_message", "one_block", "newest"}));
+  EXPECT_EQ(BoundsOf({3, 4, 5}), (Facts{"one_block", "oldest", "not_newest"}));
+  EXPECT_EQ(BoundsOf({4, 5}), (Facts{"oldest", "not_newest"}));
+  EXPECT_EQ(BoundsOf({1, 3, 5}), Facts{"not_newest"});
+  EXPECT_EQ(BoundsOf({2, 3, 4}), Facts());
+}
+
+TEST_F(JetstreamImpactsTest, OneReadShowsALossAndEachKindOfReturn) {
+  Do(scenario::Purge{.stream = "S", .before = 3});
+  Do(scenario::RemoveMessages{"S", {4}});
+  const auto impacts = ImpactsOf(Published({1, 2, 4, 5}));
+  ASSERT_EQ(impacts.size(), 3U);
+  EXPECT_EQ(impacts[0].effect, Effect::kMessagesLost);
+  EXPECT_EQ(impacts[0].sequences, Sequences{3});
+  EXPECT_EQ(impacts[1].effect, Effect::kMessagesBack);
+  EXPECT_EQ(impacts[1].sequences, (Sequences{1, 2}));
+  EXPECT_THAT(impacts[1].bounds, testing::IsSupersetOf({"purged", "removed_earlier"}));
+  EXPECT_THAT(impacts[2].bounds, testing::IsSupersetOf({"deleted", "one_message"}));
+  EXPECT_FALSE(impacts[2].bounds.contains("removed_earlier"));
+}
+
+TEST_F(JetstreamImpactsTest, OnlyAKnownPayloadCanBeRepeated) {
+  Deliveries read = Published({1, 2, 3, 4, 5});
+  read.push_back(Numbered(6, "s.a", 5));
+  EXPECT_EQ(ImpactsOf(read).at(0).effect, Effect::kMessagesRepeated);
+  EXPECT_EQ(ImpactsOf(read).at(0).bounds, Facts{"once"});
+  read.push_back(Numbered(7, "s.a", 5));
+  EXPECT_EQ(ImpactsOf(read).at(0).bounds, Facts());
+  read.push_back(Numbered(8));
+  EXPECT_EQ(ImpactsOf(read).at(0).effect, Effect::kMessagesAltered);
+}
+
+}  // namespace
+}  // namespace atrest::oracle
