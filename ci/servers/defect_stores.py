@@ -70,6 +70,7 @@ MOMENTS = {
     "upgrade/emptied_plaintext_stream": Moment(evicted=(1, 2)),
 }
 NOT_TRIED = {
+    "copies/filtered_source_of_queue",  # The running server does the harm, and not a start.
     "mqtt/qos2_restart",  # MQTT acknowledges no sequences.
     "purges/keep_after_last_deleted",  # The purge itself does the harm, and not a start.
 }
@@ -87,6 +88,10 @@ class Saved:
     stream_configs: list[Json] = dataclasses.field(default_factory=list)
     restarted: str = ""  # The name of a node, if only that one is about to start.
     of_backup: bool = False
+    intact_copy: pathlib.Path | None = None  # The harm is done, and this store is from before it.
+    # What each consumer of the stream has been delivered, and the last sequence of some subjects.
+    positions: dict[str, int] = dataclasses.field(default_factory=dict)
+    last_of_subjects: dict[str, int] = dataclasses.field(default_factory=dict)
 
 
 def setting(config: str, name: str) -> str:

@@ -6,7 +6,10 @@
 Each reproducer in scenarios/defects.json runs on the latest SERVER that has its defect, and the
 store is saved before the start that destroys it. `inspect --check` must not call that store safe.
 `rescue` then runs as the entry's `recover` says, and the real server must serve the result through
-two starts. These words of the advice decide what is done and what must hold:
+two starts. For the defects in damaged_stores.py, this is repeated after the harmful start, where
+`rescue` also gets a backup and must recover everything.
+
+These words of the advice decide what is done and what must hold:
 
     `atrest rescue`                      Every acknowledged message is served, and no removed one.
     ... and "needs a backup"             The same for some stores. Rescue reports each loss.
@@ -14,6 +17,7 @@ two starts. These words of the advice decide what is done and what must hold:
     `--single-server`, `--stream-config` Rescue gets that option.
     "another node"                       Rescue also gets the store of a peer.
     "an intact node alone"               Rescue gets only the node with the most stored messages.
+    "only the backup"                    Rescue does not get a store that has no files left.
     "later release"                      The latest SERVER serves the result.
     "only notes the return"              Removed messages may return, and the answer be SAFE.
 
@@ -34,11 +38,13 @@ import sys
 import time
 from typing import Any, Callable, Iterator
 
+import damaged_stores
 import defect_stores
 import jetstream_versions
 from defect_stores import ROOT, Json, Saved, setting
 
-sys.path.append(str(ROOT / "harness/tests"))
+sys.path += [str(ROOT / "harness/tests"), str(ROOT / "ci/data")]
+import release_ranges  # noqa: E402
 from support import raw_stan  # noqa: E402
 from support.launcher import NATS_READY, Process, ServerFailed, free_port  # noqa: E402
 
@@ -131,6 +137,20 @@ def differences(port: int, saved: Saved, stream: str, is_cluster: bool) -> set[s
     return wrong | {f"a replica of {stream} never leads"}
 
 
+def wrong_answers(port: int, saved: Saved, stream: str) -> set[str]:
+    """The consumers and the lookups by subject that differ from those in SAVED."""
+    wrong = set()
+    for consumer, position in saved.positions.items():
+        info = ask(port, f"$JS.API.CONSUMER.INFO.{stream}.{consumer}")
+        if info.get("delivered", {}).get("stream_seq") != position:
+            wrong.add(f"the position of {consumer} is lost")
+    for subject, sequence in saved.last_of_subjects.items():
+        found = ask(port, "$JS.API.STREAM.MSG.GET." + stream, {"last_by_subj": subject})
+        if found.get("message", {}).get("seq") != sequence:
+            wrong.add(f"the last message of {subject} is not found")
+    return wrong
+
+
 def publish_one(port: int, saved: Saved, stream: str) -> set[str]:
     """Some defects strike only after a new message. It must not evict an acknowledged one."""
     config = ask(port, "$JS.API.STREAM.INFO." + stream).get("config")
@@ -151,6 +171,7 @@ def served_wrongly(server: pathlib.Path, configs: list[pathlib.Path], saved: Sav
             with running(server, configs) as port:
                 for stream in saved.acknowledged:
                     wrong |= differences(port, saved, stream, len(configs) > 1)
+                    wrong |= wrong_answers(port, saved, stream)
                     wrong |= publish_one(port, saved, stream) if start == 1 else set()
     except ServerFailed:
         wrong.add("the server does not start")
@@ -227,11 +248,16 @@ class Trial:
                 path = self.folder / f"{config['name']}.json"
                 path.write_text(json.dumps(config))
                 more += ["--stream-config", path]
+        stores = [it / "store" for it in (node, *others)]
+        if self.saved.intact_copy:
+            is_left_out = "only the backup" in self.advice and not stored_bytes(node, "*")
+            stores = [*([] if is_left_out else stores), self.folder / "backup"]
+            self.tool("backup", self.saved.intact_copy, "--out", stores[-1])
         if any((node / "store").rglob("*.key")):
             (self.folder / "key").write_text(self.key_of(node))
             more += ["--new-key-file", self.folder / "key"]
-        return self.tool("rescue", *(it / "store" for it in (node, *others)), "--out",
-                         self.folder / node.name, "--server-version", version, *more)
+        return self.tool("rescue", *stores, "--out", self.folder / node.name,
+                         "--server-version", version, *more)
 
     def key_of(self, node: pathlib.Path) -> str:
         return setting((node / "server.conf").read_text(), "key") or "".join(self.saved.keys[:1])
@@ -239,11 +265,11 @@ class Trial:
     def run(self) -> Outcome:
         saved = self.saved
         name = f"{saved.name} on {self.version}"
-        if not any(stored_bytes(node, "*") for node in saved.nodes):
+        if not saved.intact_copy and not any(stored_bytes(node, "*") for node in saved.nodes):
             return Outcome(name, False, [], "the server has already deleted every file")
         inspected = self.inspect()
         may_return = "only notes the return" in self.advice
-        is_noticed = inspected in (1, 2) or (inspected == 0 and may_return)
+        is_noticed = inspected in (1, 2) or (inspected == 0 and may_return) or saved.intact_copy
         faults = [] if is_noticed else [f"inspect exits with {inspected}"]
         version = list(self.servers)[-1] if "later release" in self.advice else self.version
         is_single = "`--single-server`" in self.advice or len(saved.nodes) == 1
@@ -264,13 +290,17 @@ class Trial:
         wrong = {it for it in wrong if not (may_return and it.endswith("has returned"))}
         if max(codes) > 3 or (wrong and max(codes) == 0):
             faults.append(f"rescue exits with {max(codes)}")
+        if wrong and saved.intact_copy:
+            faults.append("a merge with a backup does not recover everything")
         remark = f"{', '.join(sorted(wrong)[:4])} ({len(wrong)} in all)" if wrong else "all served"
         return Outcome(name, not wrong, faults,
                        f"inspect {inspected}, rescue {max(codes)}, {remark}")
 
 
 def reproducers(defect: Json) -> list[str]:
-    """The scenarios of DEFECT, and "crash" for its workloads."""
+    """The scenarios of DEFECT, "crash" for its workloads, or "recipe"."""
+    if defect["id"] in damaged_stores.RECIPES:
+        return ["recipe"]
     names = [path.relative_to(ROOT / "scenarios").with_suffix("").as_posix()
              for path in sorted(ROOT.glob("scenarios/jetstream/**/*.json"))]
     return [name for pattern in defect.get("scenarios", [])
@@ -279,12 +309,24 @@ def reproducers(defect: Json) -> list[str]:
             ] + (["crash"] if "workloads" in defect else [])
 
 
+def harmed_stores(defect: str, server: pathlib.Path, folder: pathlib.Path) -> list[Saved]:
+    """The stores of the recipe for DEFECT, unless SERVER still serves everything from them."""
+    stores = damaged_stores.of_recipe(damaged_stores.RECIPES[defect], server, folder)
+    node = stores[-1].nodes[0]
+    control = shutil.copytree(node / "store", folder / "control")
+    config = write_config(node, control, damaged_stores.KEY, True)
+    return stores if served_wrongly(server, [config], stores[-1]) else []
+
+
 def outcomes_of(options: argparse.Namespace, defect: Json, name: str) -> list[Outcome]:
     outcomes: list[Outcome] = []
     for version, server in reversed(options.servers.items()):
         folder = options.keep / defect["id"] / version / name.replace("/", "-")
         stores = []
-        if name == "crash":
+        if name == "recipe":
+            if release_ranges.contains(defect["releases"], version):
+                stores = harmed_stores(defect["id"], server, folder)
+        elif name == "crash":
             if defect_stores.may_show(version, f"#{defect['id']}$", defect_stores.LISTS / "crash"):
                 stores = defect_stores.of_workloads(options.atrest, defect["id"],
                                                     defect["workloads"], server, folder)
@@ -328,7 +370,8 @@ def main() -> int:
     options.servers = dict(sorted(
         versions.items(), key=lambda it: [int(part) for part in re.findall(r"\d+", it[0])]))
     defects = [defect for defect in json.loads((ROOT / "scenarios/defects.json").read_text())
-               if defect["id"].startswith("js-") and defect["cost"] == "data-lost"
+               if defect["id"].startswith("js-")
+               and (defect["cost"] == "data-lost" or defect["id"] in damaged_stores.RECIPES)
                and any(fnmatch.fnmatch(defect["id"], pattern) for pattern in options.defects)]
     summary: dict[str, list[str]] = {"tried": [], "fully recovered": [], "failed": [],
                                      "not shown by these servers": []}
