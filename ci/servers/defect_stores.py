@@ -51,6 +51,7 @@ MOMENTS = {
     "cluster/killed_conversion": Moment(3),
     "cluster/later": Moment(3),
     "cluster/slow/gap_spreads": Moment(5),
+    "cluster/slow/log_behind_stream": Moment(3),
     "cluster/slow/new_block_on_all": Moment(3),
     "cluster/slow/rotation_undone": Moment(3),
     "conversions/full_disk_encrypted_later": Moment(3),

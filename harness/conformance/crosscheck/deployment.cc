@@ -1,5 +1,6 @@
 #include "harness/conformance/crosscheck/deployment.h"
 
+#include <algorithm>
 #include <chrono>
 #include <utility>
 
@@ -96,6 +97,19 @@ Result<std::vector<Served>> ReadEachReplica(const Setup& setup, const std::strin
       replicas.push_back(std::move(served).value());
   }
   return replicas;
+}
+
+Result<bool> RepeatsSource(const Setup& setup, const std::string& directory, const Served& before) {
+  constexpr int64_t kSourcesResumeMs = 15'000;
+  const auto copies = [](const auto& named) { return !named.second.copied.empty(); };
+  if (std::ranges::none_of(before.streams, copies)) return false;
+  ATREST_ASSIGN(const auto deployment, Deployment::Make(setup, directory));
+  ATREST_ASSIGN(const Served later, StartAndRead(*deployment, setup, kSourcesResumeMs));
+  return std::ranges::any_of(before.streams, [&](const auto& named) {
+    const Stream* const now = later.Find(named.first);
+    return copies(named) && now != nullptr && now->last > named.second.last &&
+           now->copied == named.second.copied;
+  });
 }
 
 int64_t NextSecond() { return env::SystemClock().NowNs() / 1'000'000'000 + 1; }

@@ -46,8 +46,10 @@ class Deployment {
   // Like Read, but it leaves the consumers alone and omits their positions. With `is_killed`, the
   // next step must be a kill.
   virtual Result<Served> ReadBeforeEnd(const scenario::Settings& settings, bool is_killed) = 0;
-  // Notes which sequences are removed now, for Stream::has_returned. It loads no message.
+  // Notes which sequences are removed now, for Message::has_returned. It loads no message.
   virtual Status NoteRemovals(const scenario::Settings& /*settings*/) { return {}; }
+  // A backup rightly brings removed messages back.
+  virtual void ForgetRemovals(const std::string& /*stream*/) {}
   virtual Status PublishToEach(const Served& served) = 0;
   // Publishes to each stream, and fetches with each consumer. NATS Streaming has no need for this,
   // because Read already receives from each durable subscription.
@@ -64,6 +66,10 @@ Result<Starts> RestartTwice(Deployment& deployment, const Setup& setup, Served f
 // Starts a cluster on the stores in `directory`, which it changes, and returns what it serves under
 // each node as the leader. A node that does not get elected in time is left out.
 Result<std::vector<Served>> ReadEachReplica(const Setup& setup, const std::string& directory);
+
+// Starts servers on the store in `directory`, which they change, and gives its sources time to
+// resume. Returns whether a stream then grows without getting further in any origin than `before`.
+Result<bool> RepeatsSource(const Setup& setup, const std::string& directory, const Served& before);
 
 // Describes a refused start or a crash; empty for any other outcome.
 std::string FailureIn(const verdict::Observation& seen);

@@ -105,6 +105,21 @@ class Examiner {
         Note(verb, (this->*check)());
     }
     if (!is_stan_) ExamineBackups(verbs);
+    return ConfirmFalseAlarms();
+  }
+
+  // The other starts are too short for sources to resume, so they cannot refute a repetition.
+  Status ConfirmFalseAlarms() {
+    const auto is_alarm = [](const Disagreement& it) {
+      return it.kind == Disagreement::Kind::kFalseAlarm;
+    };
+    if (std::ranges::none_of(result_.disagreements, is_alarm)) return {};
+    const std::string copy = scratch_.path() + "/sources";
+    ATREST_TRY(env::CopyFolder(files_, folder_ + "/store", files_, copy));
+    const Result<bool> repeats = RepeatsSource(setup_, copy, truth_.before);
+    if (!repeats.ok() || !repeats.value()) return {};
+    result_.is_served_in_full = false;
+    std::erase_if(result_.disagreements, is_alarm);
     return {};
   }
 

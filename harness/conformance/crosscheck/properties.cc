@@ -184,6 +184,13 @@ Changes ChangesInUse(const Truth& truth, const Starts& output) {
   return changes;
 }
 
+bool LacksReturned(const Truth& truth, const std::string& name, const Served& output) {
+  const Stream* const stream = truth.before.Find(name);
+  return stream != nullptr && std::ranges::any_of(stream->messages, [&](const auto& it) {
+           return it.second.has_returned && output.Find(name, it.first) == nullptr;
+         });
+}
+
 std::string PositionsOf(const Stream& stream) {
   std::multiset<std::string> positions;
   for (const auto& [name, position] : stream.consumers) positions.insert("[" + position + "]");
@@ -225,7 +232,9 @@ Changes Truth::Since(const Served& served) const {
     const bool is_consumed =
         stream.is_queue && !is_damaged && served.streams.at(change.stream).last >= stream.last;
     const Message* const kept = source.first.Find(change.stream, change.sequence);
-    if (kept == nullptr ? is_unwritten || is_consumed : kept->is_unneeded)
+    // Dropped() still requires a copy to keep or save a message that had returned.
+    if (stream.messages.at(change.sequence).has_returned ||
+        (kept == nullptr ? is_unwritten || is_consumed : kept->is_unneeded))
       change.kind = Effect::kUnclear;
   }
   return changes;
@@ -254,7 +263,8 @@ MessageIds Truth::Returned() const {
   MessageIds returned;
   for (const auto& [name, stream] : source.first.streams) {
     for (const auto& [sequence, message] : stream.messages) {
-      if (before.Find(name, sequence) == nullptr) returned.emplace(name, sequence);
+      const Message* const old = before.Find(name, sequence);
+      if (old == nullptr || old->has_returned) returned.emplace(name, sequence);
     }
   }
   return returned;
@@ -279,7 +289,9 @@ std::string Truth::ProvenFault(const Served& served) const {
 bool Truth::IsServedInFull() const {
   const auto is_sound = [](const auto& named) {
     return named.second.undelivered == 0 && !named.second.has_consumer_ahead &&
-           !named.second.hides_subject && !named.second.has_returned;
+           !named.second.hides_subject &&
+           std::ranges::none_of(named.second.messages,
+                                [](const auto& it) { return it.second.has_returned; });
   };
   return divided.empty() && Since(source.first).empty() && unserved.empty() &&
          source.at_second.empty() && source.at_third.empty() &&
@@ -395,7 +407,9 @@ Disagreements JudgeRewrite(const Truth& truth, const Rewritten& report, const St
     if (truth.undamaged.Find(change.stream) != nullptr && !Concerns(since_undamaged, change.stream))
       continue;
     // Messages that a repair brings back change what the consumers have left to deliver.
-    if (change.kind == Effect::kMoved && !Concerns(source, change.stream))
+    // So do returned messages that it sets aside.
+    if (change.kind == Effect::kMoved && !Concerns(source, change.stream) &&
+        !LacksReturned(truth, change.stream, output.first))
       require_named(change, Kind::kWrongMessage, at_first);
   }
   for (const Change& change : Returned(truth, output.first))

@@ -358,6 +358,17 @@ TEST(CrosscheckUseTest, ACopyMustAssignAndDeliverTheSequencesOfItsOriginal) {
   }
 }
 
+TEST(CrosscheckReturnTest, AMessageThatHadReturnedMayBeSetAsideButNotDropped) {
+  Truth truth = HealthyStore();
+  Rewritten report = WrittenWith(0);
+  report.saved = {ExportOf(ThreeOrders()).lines[1]};
+  EXPECT_THAT(KindsOf(JudgeRewrite(truth, report, {WithoutOrder(2)})), ElementsAre("false_safe"));
+  truth.before.streams[kOrders].messages[2].has_returned = true;
+  EXPECT_THAT(JudgeRewrite(truth, report, {WithoutOrder(2)}), IsEmpty());
+  report.saved.clear();
+  EXPECT_THAT(KindsOf(JudgeRewrite(truth, report, {WithoutOrder(2)})), ElementsAre("false_safe"));
+}
+
 TEST(CrosscheckBackupTest, OnlyAMessageThatHadReturnedMayBeMarkedWithDoubt) {
   Truth truth = HealthyStore();
   truth.returned_earlier = Truth{WithoutOrder(2), {ThreeOrders()}}.Returned();

@@ -13,10 +13,11 @@
 
 namespace atrest::crosscheck {
 
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Message, payload, envelope, time_ns, expires_s)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Message, payload, envelope, time_ns, expires_s,
+                                                has_returned)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Stream, messages, consumers, last, undelivered,
                                                 config, subject, appends, is_async, is_queue,
-                                                is_moving, has_consumer_ahead, has_returned,
+                                                is_moving, has_consumer_ahead, copied,
                                                 hides_subject)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Served, streams, refusal, read_at_s)
 

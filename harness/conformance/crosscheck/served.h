@@ -22,6 +22,7 @@ struct Message {
   int64_t time_ns = 0;        // 0 if unknown.
   int64_t expires_s = 0;      // From this time on, the stream's rules may remove it; 0 for never.
   bool is_unneeded = false;   // The stream is a queue, and none of its consumers waits for it.
+  bool has_returned = false;  // It had been removed, and an earlier start has brought it back.
 
   // Parts that one side does not know are not compared.
   bool IsSameAs(const Message& other) const;
@@ -43,9 +44,8 @@ struct Stream {
   bool is_queue = false;     // Messages are removed when consumers no longer need them.
   bool is_moving = false;    // It changed while it was being read.
   bool has_consumer_ahead = false;  // A consumer has delivered sequences beyond the last one.
-  bool has_returned = false;   // It has a message that had been removed before an earlier kill.
-  bool hides_subject = false;  // A search by subject misses a message that can be read.
-  bool expires_soon = false;   // Old or new messages can expire during a trial.
+  bool hides_subject = false;       // A search by subject misses a message that can be read.
+  bool expires_soon = false;        // Old or new messages can expire during a trial.
   // For a mirror or a sourcing stream: the sequence that its newest message from each origin had
   // there. An origin is named as in Served::streams.
   std::map<std::string, uint64_t> copied = {};

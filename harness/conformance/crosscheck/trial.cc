@@ -242,9 +242,11 @@ Result<Served> Record(Trial& trial, const Servers& servers, const std::string& d
       const bool is_killed = trial.IsKilled() && trial.StaleNode().empty();
       ATREST_ASSIGN(before, deployment->ReadBeforeEnd(setup.settings, is_killed));
     }
-    // A history may also kill a server that cannot answer. Its removals then excuse nothing.
-    if (at < end && setup.nodes == 0 && scenario::Is<scenario::Kill>(steps[at].action))
+    // A history may also end a server that cannot answer. Its removals then excuse nothing.
+    if (at < end && setup.nodes == 0 && IsEndOfAll(steps[at]))
       (void)deployment->NoteRemovals(setup.settings);
+    if (const auto* restored = scenario::As<scenario::RestoreStream>(steps[at].action))
+      deployment->ForgetRemovals(restored->stream);
     ATREST_TRY(Perform(driver, trial.scenario, steps[at]));
   }
   AwaitExpiry(before);

@@ -273,11 +273,12 @@ struct Removals {
   int64_t time_ns = 0;
   client::StreamState state = {};
 
-  bool AreUndoneIn(const Stream& stream) const {
-    return std::ranges::any_of(stream.messages, [&](const auto& it) {
-      return it.second.time_ns < time_ns &&
-             (it.first < state.first || std::ranges::count(state.deleted, it.first) > 0);
-    });
+  void MarkReturned(Stream& stream) const {
+    for (auto& [sequence, message] : stream.messages) {
+      message.has_returned |=
+          message.time_ns < time_ns &&
+          (sequence < state.first || std::ranges::count(state.deleted, sequence) > 0);
+    }
   }
 };
 
@@ -316,8 +317,7 @@ class JetstreamServers : public JetstreamDeployment {
       for (auto& [consumer, position] : stream.consumers) position.clear();
       stream.config.clear();
       stream.rules.clear();
-      for (const Removals& removals : removals_[name])
-        stream.has_returned |= removals.AreUndoneIn(stream);
+      for (const Removals& removals : removals_[name]) removals.MarkReturned(stream);
     }
     const auto tail = served.streams.find(account + "/" + kTailStream);
     if (has_tail && tail != served.streams.end()) ATREST_TRY(PublishTail(account, tail->second));
@@ -335,6 +335,10 @@ class JetstreamServers : public JetstreamDeployment {
       }
     }
     return {};
+  }
+
+  void ForgetRemovals(const std::string& stream) override {
+    std::erase_if(removals_, [&](const auto& it) { return it.first.ends_with("/" + stream); });
   }
 
   Status PublishToEach(const Served& served) override {
