@@ -3,7 +3,7 @@
 import unittest
 
 from support import program
-from support.jetstream_client import SERVER, server_version
+from support.jetstream_client import SERVER, server_series, server_version
 
 NEWER = "jetstream/config/empty_key"  # Since suite 0.3. It fails on every release.
 OLDER = "jetstream/disk/encrypted"
@@ -37,6 +37,32 @@ class OlderListsTest(program.ProgramTest):
     def test_an_empty_list_and_a_current_one_accept_nothing_more(self):
         self.run_with(1, self.write("empty.txt", ""))
         self.run_with(1, self.write("current.txt", "# Suite version: 0.3\n" + self.old.read_text()))
+
+
+@unittest.skipUnless(SERVER, "there is no nats-server")
+class StalledConsumerTest(program.ProgramTest):
+    """Release 0.6 ended a refusal trial at a stalled consumer, so its lists lack what follows."""
+
+    def setUp(self):
+        super().setUp()
+        self.old = program.ROOT / f"fixtures/promises/0.6.0/known_jetstream-{server_version()}.txt"
+        if server_series() != (2, 10) or not self.old.exists():
+            self.skipTest("this needs a release of 2.10 for which 0.6 has a list")
+
+    def run_with(self, known, *more):
+        code, document = self.report("run", "--strict", "jetstream/refusal/restart", "--server",
+                                     SERVER, "--known-failures", known, *more)
+        [scenario] = document["scenarios"]
+        return code, {finding["defect"] for finding in [scenario, *scenario.get("findings", ())]}
+
+    def test_the_shipped_list_accepts_the_later_losses(self):
+        code, defects = self.run_with(self.old)
+        self.assertEqual(code, 0)
+        self.assertIn("js-88", defects)
+
+    def test_suite_0_6_counts_only_the_earlier_loss(self):
+        code, defects = self.run_with(self.old, "--suite-version", "0.6")
+        self.assertEqual((code, defects & {"js-87", "js-88"}), (0, {"js-87"}))
 
 
 class UpdateTest(program.ProgramTest):

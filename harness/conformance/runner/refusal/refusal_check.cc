@@ -73,7 +73,7 @@ bool CitesRefusalRule(const scenario::Scenario& scenario) {
 
 RefusalCheck::RefusalCheck(const scenario::Scenario& scenario, verdict::Since checks,
                            bool may_sweep)
-    : is_cited_(CitesRefusalRule(scenario) && checks >= verdict::Since::kSuite06) {
+    : checks_(checks), is_cited_(CitesRefusalRule(scenario) && checks >= verdict::Since::kSuite06) {
   const bool tampers = std::ranges::any_of(scenario.steps, [](const scenario::Step& step) {
     return scenario::Is<scenario::Tamper>(step.action);
   });
@@ -146,8 +146,11 @@ Status RefusalCheck::Examine(const ExperimentSetup& setup, const Episode& episod
     }
   }
   ATREST_ASSIGN(auto findings, trial.Conclude());
+  const size_t newer = std::erase_if(
+      findings, [&](const verdict::Finding& finding) { return finding.since > checks_; });
   std::ranges::move(findings, std::back_inserter(result.findings));
-  return tried;
+  if (!tried.ok() || newer == 0) return tried;
+  return {Code::kUnsupported, "this suite version counts no loss after a consumer has stalled"};
 }
 
 void RefusalCheck::Conclude(driver::Driver& finished, const driver::DriverFactory& make_driver,

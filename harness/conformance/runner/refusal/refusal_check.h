@@ -41,6 +41,7 @@ class RefusalCheck : public StepObserver {
   std::optional<StoreImage> FilesOf(driver::Driver& driver);
   Status Examine(const ExperimentSetup& setup, const Episode& episode, ExperimentResult& result);
 
+  const verdict::Since checks_;
   const bool is_cited_;
   std::optional<scenario::Scenario> performed_;  // It is absent if the rule does not apply.
   std::optional<size_t> swept_start_;

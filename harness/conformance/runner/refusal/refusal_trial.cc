@@ -62,11 +62,14 @@ Result<ServedStore> RefusalTrial::RunOnce(driver::Driver& driver, const Encounte
     if (!probe.consumer.empty() && !reads_consumers) break;
     for (scenario::Action action : probe.actions) {
       // A consumer may wait for ever at a message that its stream cannot read. Its position does
-      // not count in such a stream, so it is asked only whether it exists.
-      if (scenario::Is<scenario::Fetch>(action) && LacksMessages(probe, served))
+      // not count in such a stream, so after one such wait it is asked only whether it exists.
+      const bool may_stall = scenario::Is<scenario::Fetch>(action) && LacksMessages(probe, served);
+      if (may_stall && has_stalled_)
         action = scenario::Fetch{probe.stream, probe.consumer, /*max=*/0};
-      ATREST_ASSIGN(const verdict::Outcome seen, Do(driver, action));
-      if (std::holds_alternative<verdict::Read>(seen)) served[i] = ServedOf(seen);
+      const Result<verdict::Outcome> seen = Do(driver, action);
+      if (may_stall && seen.status().code() == Code::kTimeout) has_stalled_ = true;
+      ATREST_TRY(seen.status());
+      if (std::holds_alternative<verdict::Read>(seen.value())) served[i] = ServedOf(seen.value());
     }
   }
   ATREST_TRY(Do(driver, scenario::Stop{}).status());
@@ -86,7 +89,12 @@ Result<StoreImage> RefusalTrial::Meet(const StoreImage& image, ServedStore& serv
 Result<ServedStore> RefusalTrial::Survey(const StoreImage& image) {
   if (std::exchange(has_crashed_, false)) target_.Discard();
   ATREST_ASSIGN(driver::Driver* const driver, target_.Load(image, {}));
-  return RunOnce(*driver, {encounter_.last_start}, /*reads_consumers=*/true);
+  const bool had_stalled = has_stalled_;
+  auto served = RunOnce(*driver, {encounter_.last_start}, /*reads_consumers=*/true);
+  if (has_stalled_ == had_stalled) return served;
+  // This is repeated only once, so a server that hangs as a whole still gives an error.
+  target_.Discard();
+  return Survey(image);
 }
 
 Status RefusalTrial::CheckServes() {
@@ -120,6 +128,7 @@ Status RefusalTrial::Try(const StoreImage& damaged) {
     }
     if (HoldsNothing(unexcused)) return {};
     losses_.push_back({undo.DescribeDamage(), undo.DescribeDestruction(), std::move(unexcused)});
+    if (has_stalled_) losses_.back().since = verdict::Since::kSuite07;
     for (const StoreProbe& probe : encounter_.probes) {
       verdict::Impact& impact = losses_.back().circumstances.emplace_back();
       impact.stream = scenario::QualifiedStream(probe.account, probe.stream);
@@ -175,7 +184,7 @@ verdict::Finding RefusalTrial::FindingOf(const Loss& loss, size_t probe,
           .expected = "everything back",
           .seen = "the loss of " + lost + ", because " + deed,
           .symptom = asked.consumer.empty() ? "messages destroyed" : "a consumer destroyed",
-          .since = verdict::Since::kSuite06,
+          .since = loss.since,
           .impacts = {impact},
           .step = start_};
 }

@@ -31,6 +31,7 @@ class RefusalTrial {
     std::string damage;
     std::string destruction;
     Holdings missing;
+    verdict::Since since = verdict::Since::kSuite06;
     std::vector<verdict::Impact> circumstances = {};  // For each probe.
   };
 
@@ -51,6 +52,8 @@ class RefusalTrial {
   TrialPlan plan_;
   TrialTarget target_;
   bool has_crashed_ = false;  // The instance of the target must be replaced.
+  // A consumer has waited in vain in a stream that lacks messages. Suite 0.6 ended the trial there.
+  bool has_stalled_ = false;
   std::optional<ServedStore> expected_;
   std::vector<Loss> losses_;
 };
