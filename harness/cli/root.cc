@@ -1,3 +1,5 @@
+#include "harness/cli/root.h"
+
 #include <sys/auxv.h>
 #include <unistd.h>
 
@@ -42,6 +44,11 @@ std::string PortableLauncher() {
 
 }  // namespace
 
+std::string OwnRoot() {
+  const std::string installed = Installed();
+  return installed.empty() && !OwnDirectory().empty() ? Upwards(OwnDirectory()) : installed;
+}
+
 std::string FindRoot(const std::string& given) {
   if (!given.empty()) {
     if (IsRoot(given)) return given;
@@ -49,8 +56,7 @@ std::string FindRoot(const std::string& given) {
   }
   std::error_code error;
   std::string found = Upwards(fs::current_path(error));
-  if (found.empty()) found = Installed();
-  if (found.empty() && !OwnDirectory().empty()) found = Upwards(OwnDirectory());
+  if (found.empty()) found = OwnRoot();
   if (found.empty()) {
     throw CommandError{
         verdict::ExitCode::kUsage,

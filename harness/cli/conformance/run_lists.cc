@@ -6,7 +6,9 @@
 #include <utility>
 
 #include "harness/base/printable.h"
+#include "harness/cli/root.h"
 #include "harness/conformance/suite/choose.h"
+#include "harness/conformance/suite/older_register.h"
 #include "harness/conformance/targets/registry.h"
 #include "reference/env/posix_env.h"
 
@@ -17,7 +19,8 @@ using verdict::ExitCode;
 policy::DefectRecord RecordOf(const suite::Suite& suite, const std::string& target,
                               const RunLists::Describe& describe) {
   env::PosixFileSystem files;
-  auto rules = ValueOr(suite::ScorecardRules::Load(files, suite.root()), ExitCode::kHarnessFailed);
+  auto rules = ValueOr(suite::LoadWithCurrentSignatures(files, suite.root(), OwnRoot()),
+                       ExitCode::kHarnessFailed);
   return ValueOr(
       policy::RecordOf({target, describe, driver::IsTargetFile}, std::move(rules), suite, files));
 }

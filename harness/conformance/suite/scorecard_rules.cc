@@ -1,8 +1,11 @@
 #include "harness/conformance/suite/scorecard_rules.h"
 
 #include <algorithm>
+#include <functional>
+#include <utility>
 
 #include "harness/conformance/suite/glob.h"
+#include "harness/conformance/suite/older_register.h"
 #include "harness/scenario/json_cursor.h"
 #include "harness/scenario/verdict/enum_names.h"
 #include "reference/base/assign.h"
@@ -80,7 +83,24 @@ bool IsUnboundedLoss(const Defect& defect) {
                              [](const DefectForm& form) { return form.effects.empty(); });
 }
 
-void ParseDefect(JsonCursor& object, ScorecardRules& rules) {
+// A register names no version. In that of 0.6, the `log` of a form is a text instead of a list. A
+// register that has both kinds is a current one with a mistake.
+bool HasOlderSignatures(std::vector<JsonCursor>& defects) {
+  bool has_text = false;
+  for (JsonCursor& defect : defects) {
+    const auto forms = defect.Find("signature");
+    if (!forms) continue;
+    for (JsonCursor& form : forms->Items()) {
+      const auto log = form.Find("log");
+      if (!log) continue;
+      if (!log->is_string()) return false;
+      has_text = true;
+    }
+  }
+  return has_text;
+}
+
+void ParseDefect(JsonCursor& object, bool is_older, ScorecardRules& rules) {
   Defect defect = {.id = NewAnchor(object, rules.defects),
                    .summary = object.Need("summary").Text(),
                    .details = OptionalText(object, "details"),
@@ -94,12 +114,13 @@ void ParseDefect(JsonCursor& object, ScorecardRules& rules) {
                    .no_reproducer = OptionalText(object, "no_reproducer"),
                    .backend = OptionalText(object, "backend")};
   ParseReleases(object, defect);
-  if (const auto forms = object.Find("signature")) defect.signature = ParseSignature(*forms);
+  if (const auto forms = object.Find("signature"); forms && !is_older)
+    defect.signature = ParseSignature(*forms);
   defect.tied = OptionalText(object, "tied");
   if (const auto expected = object.Find("expected")) defect.is_expected = expected->Bool();
   if (!verdict::FindIn(kDefectCosts, object.Need("cost").Text(), defect.cost))
     object.Fail("the cost must be data-lost, exposed or other");
-  if (IsUnboundedLoss(defect))
+  if (!is_older && IsUnboundedLoss(defect))
     object.Fail("a defect that loses data needs a form with an effect, a trigger and a bound");
   if (!defect.row.empty() && !rules.RowNamed(defect.row))
     object.Fail("the scorecard has no row " + defect.row);
@@ -109,19 +130,37 @@ void ParseDefect(JsonCursor& object, ScorecardRules& rules) {
 }
 
 Status LoadEntries(env::FileSystem& files, const std::string& path,
-                   void (*parse)(JsonCursor&, ScorecardRules&), ScorecardRules& rules) {
+                   const std::function<void(std::vector<JsonCursor>&)>& parse) {
   if (!files.Exists(path)) return {};
   ATREST_ASSIGN(const auto json, env::ReadWhole(files, path, kRulesFileMax));
   try {
     const auto document = scenario::ParseJson(path, AsText(json));
-    for (JsonCursor& item : JsonCursor(path, document).Items()) {
-      parse(item, rules);
-      item.Finish();
-    }
+    std::vector<JsonCursor> items = JsonCursor(path, document).Items();
+    parse(items);
+    for (const JsonCursor& item : items) item.Finish();
     return {};
   } catch (const scenario::LoadError& error) {
     return {Code::kInvalid, error.message};
   }
+}
+
+struct LoadedRules {
+  ScorecardRules rules;
+  bool is_older = false;  // The signatures were left out.
+};
+
+Result<LoadedRules> LoadRulesOfRoot(env::FileSystem& files, const std::string& root) {
+  LoadedRules loaded;
+  const auto parse_rows = [&](std::vector<JsonCursor>& rows) {
+    for (JsonCursor& row : rows) ParseScorecardRow(row, loaded.rules);
+  };
+  const auto parse_defects = [&](std::vector<JsonCursor>& defects) {
+    loaded.is_older = HasOlderSignatures(defects);
+    for (JsonCursor& defect : defects) ParseDefect(defect, loaded.is_older, loaded.rules);
+  };
+  ATREST_TRY(LoadEntries(files, root + "/scenarios/scorecard.json", parse_rows));
+  ATREST_TRY(LoadEntries(files, root + "/scenarios/defects.json", parse_defects));
+  return loaded;
 }
 
 std::string CitedAnchor(const std::string& reason) {
@@ -145,10 +184,31 @@ bool Defect::Affects(const std::string& release) const {
 }
 
 Result<ScorecardRules> ScorecardRules::Load(env::FileSystem& files, const std::string& root) {
-  ScorecardRules rules;
-  ATREST_TRY(LoadEntries(files, root + "/scenarios/scorecard.json", ParseScorecardRow, rules));
-  ATREST_TRY(LoadEntries(files, root + "/scenarios/defects.json", ParseDefect, rules));
-  return rules;
+  ATREST_ASSIGN(LoadedRules loaded, LoadRulesOfRoot(files, root));
+  return std::move(loaded.rules);
+}
+
+Result<ScorecardRules> LoadWithCurrentSignatures(env::FileSystem& files, const std::string& root,
+                                                 const std::string& own_root) {
+  ATREST_ASSIGN(LoadedRules loaded, LoadRulesOfRoot(files, root));
+  if (!loaded.is_older) return std::move(loaded.rules);
+  LoadedRules own;
+  if (!own_root.empty()) {
+    ATREST_ASSIGN(own, LoadRulesOfRoot(files, own_root));
+  }
+  // Without signatures, a listed defect would hide any larger loss.
+  if (own.is_older || own.rules.defects.empty()) {
+    return Status(Code::kNotFound, root +
+                                       "/scenarios/defects.json has the signatures of atrest 0.6, "
+                                       "and the current ones are not installed with this program");
+  }
+  for (Defect& defect : loaded.rules.defects) {
+    const auto current = std::ranges::find(own.rules.defects, defect.id, &Defect::id);
+    if (current == own.rules.defects.end()) continue;
+    defect.signature = current->signature;
+    defect.tied = current->tied;
+  }
+  return std::move(loaded.rules);
 }
 
 size_t ScorecardRules::RowOfScenario(const std::string& id,

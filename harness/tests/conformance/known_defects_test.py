@@ -2,10 +2,11 @@
 """Known defects are recognised anywhere, and hide only themselves: known_defects_test.py ATREST."""
 import json
 import shlex
+import shutil
 import unittest
 
 from support.jetstream_client import SERVER, server_series
-from support.program import ProgramTest, atrest
+from support.program import ROOT, ProgramTest, atrest
 
 # FAULT strikes before each start whose number, counted from 0, matches the pattern START.
 WRAPPER = r"""#!/bin/bash
@@ -66,6 +67,22 @@ class KnownDefectsTest(ProgramTest):
                 self.assertEqual((code, scenario["message"]), (1, stock["scenarios"][0]["message"]))
                 self.assertRegex(json.dumps(scenario["findings"]),
                                  f'beyond the known defect {defect}: [^"]*{failure}')
+
+    def test_a_register_of_release_0_6_gets_the_current_bounds(self):
+        root = self.folder / "root"
+        shutil.copytree(ROOT / "scenarios", root / "scenarios")
+        for name in ("docs", "fixtures", "harness"):
+            (root / name).symlink_to(ROOT / name)
+        register = root / "scenarios/defects.json"
+        defects = json.loads(register.read_text())
+        older = {"signature": [{"findings": ["stream_lost"], "log": "Error"}]}
+        arguments = ("run", "--ci", "jetstream/bystanders/update", "--root", root, "--server")
+        register.write_text(json.dumps([defect | older for defect in defects]))
+        self.ended(0, *arguments, SERVER)
+        self.assertIn("the stream OTHER is lost",
+                      self.ended(1, *arguments, self.wrapper(2, "rm -r OTHER")).stdout)
+        register.write_text(json.dumps([defects[0] | older, *defects[1:]]))
+        self.assertIn("log: an array is expected", self.ended(70, *arguments, SERVER).stderr)
 
     def test_a_crash_after_the_last_step_is_beyond_the_defect(self):
         if server_series() != (2, 10):
