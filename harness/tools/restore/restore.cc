@@ -292,7 +292,7 @@ Status Restorer::Send(Connection& connection, Job& job) {
                   "still running or was interrupted, or a node could not load it. Restore under "
                   "another name with --as. To free the name instead, run `atrest inspect` on the "
                   "store of each node. If one has that stream, " +
-                  advice::SaveAndDelete(name)};
+                  advice::SaveAndDelete(name) + ". If none has it, there is nothing to save"};
     }
     if (!request.ok()) {
       const Status refusal = request.refusal(kRefusedStream);
