@@ -11,14 +11,23 @@
 namespace atrest::restore {
 namespace {
 
-Result<MessageDifferences> WithoutDeleted(client::Connection& connection,
-                                          const backup::StreamImage& image,
-                                          MessageComparison& comparison) {
+Result<Sequences> RemovedOnServer(client::Connection& connection,
+                                  const backup::StreamImage& image) {
   ATREST_ASSIGN(client::StreamState state, client::StateOf(connection, image.name, true));
   const Sequences gaps = Sequences::Of(std::move(state.deleted));
   const Sequences before =
       image.source->contents.messages.Within({0, std::max<uint64_t>(state.first, 1) - 1});
-  return comparison.Finish(Sequences::UnionOf({&gaps, &before}));
+  return Sequences::UnionOf({&gaps, &before});
+}
+
+// 2.15 leaves a damaged message out of a snapshot, but goes on counting it.
+Result<bool> IsConclusive(client::Connection& connection, const backup::StreamImage& image,
+                          const SnapshotReader& reader, const MessageDifferences& found) {
+  if (found.unseen == 0) return true;
+  if (!reader.is_all_read()) return false;
+  if (found.missing.empty()) return true;
+  ATREST_ASSIGN(const Sequences removed, RemovedOnServer(connection, image));
+  return found.missing.Without(removed).empty();
 }
 
 }  // namespace
@@ -44,11 +53,13 @@ Result<ServerMessages> CompareWithServer(client::Connection& connection,
     if (is_stopped()) return ServerMessages{.has_conflict = true};
     ATREST_TRY(received);
     ATREST_TRY(reader.Finish());
-    ATREST_ASSIGN(MessageDifferences found,
-                  comparison.has_deleted_records() || !reader.is_all_read()
-                      ? WithoutDeleted(connection, image, comparison)
-                      : comparison.Finish({}));
-    if (reader.is_all_read() || found.unseen == 0)
+    Sequences removed;
+    if (comparison.has_deleted_records() || !reader.is_all_read()) {
+      ATREST_ASSIGN(removed, RemovedOnServer(connection, image));
+    }
+    ATREST_ASSIGN(MessageDifferences found, comparison.Finish(removed));
+    ATREST_ASSIGN(const bool is_conclusive, IsConclusive(connection, image, reader, found));
+    if (is_conclusive)
       return ServerMessages{std::move(found), comparison.has_conflict(), reader.block_starts()};
     for (const uint64_t sequence : reader.SequencesInUnreadBlocks()) {
       // The next snapshot shows whether the server could read the block.
