@@ -98,7 +98,8 @@ def fill(client: Client, recipe: Recipe) -> None:
                        "answer")
         client.next()
         if sequence <= CONSUMED:
-            client.pull(STREAM, CONSUMER, 1)
+            client.publish(f"$JS.API.CONSUMER.MSG.NEXT.{STREAM}.{CONSUMER}", b"1", "answer")
+            client.publish(client.next().reply, b"+ACK")
         if recipe.expires and sequence == 1:
             time.sleep(MAX_AGE_S * 0.9)
     for sequence in recipe.deleted:

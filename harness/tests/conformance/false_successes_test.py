@@ -108,14 +108,14 @@ class PlaintextTest(program.ProgramTest):
                       if finding["id"] in ("plaintext-block", "plaintext-leftover"))
 
     def test_closed_blocks_that_were_never_encrypted(self):
-        store = shutil.copytree(FIXTURES / "jetstream/2.10.27/blocks-aes/store", self.folder / "s")
+        store = shutil.copytree(FIXTURES / "jetstream/2.15.1/blocks-aes/store", self.folder / "s")
         key = ("--key", "golden-key-1")
         self.assertIn("The store is encrypted", self.ended(0, "inspect", store, *key).stdout)
         self.ended(0, "reseal", store, *key, "--decrypt", "--out", self.folder / "plain")
         block = min((self.folder / "plain").rglob("*.blk")).relative_to(self.folder / "plain")
         shutil.copy(self.folder / "plain" / block, store / block)
         (store / block).with_suffix(".key").unlink()
-        self.ended(0, "inspect", store, *key, "--check", "--server-version", "2.10.27")
+        self.ended(0, "inspect", store, *key, "--check", "--server-version", "2.15.1")
         for given in (key, ()):
             self.assertEqual(self.plaintext_files(store, *given), [str(block)])
 
