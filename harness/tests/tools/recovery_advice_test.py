@@ -175,11 +175,20 @@ class RecoveryAdviceTest(program.ProgramTest):
         self.check_removal("STREAM.UPDATE.S", **{**self.config, "max_msgs_per_subject": 2})
 
 
-class SubjectIndexTest(program.ProgramTest):
-    def test_rescue_repairs_an_index_that_hides_a_subject(self):
-        with tarfile.open(program.ROOT / "fixtures/jetstream/used"
-                          / "2.12.15-subject-misindexed.tar.xz") as archive:
+class RecordedStoreTest(program.ProgramTest):
+    def unpack(self, name):
+        with tarfile.open(program.ROOT / f"fixtures/jetstream/used/{name}.tar.xz") as archive:
             archive.extractall(self.folder)
+
+    def test_rescue_saves_a_message_that_an_unrecorded_deletion_displaces(self):
+        self.unpack("2.12.15-upgraded-and-killed")
+        self.ended(1, "rescue", self.folder / "store", "--key-file", self.folder / "key1.key",
+                   "--out", self.folder / "out")
+        saved = b"".join(program.contents(self.folder / "out.lost+found").values())
+        self.assertRegex(saved, rb'"sequence": ?70\b')
+
+    def test_rescue_repairs_an_index_that_hides_a_subject(self):
+        self.unpack("2.12.15-subject-misindexed")
         self.ended(1, "inspect", self.folder / "store", "--check")
         self.ended(0, "rescue", self.folder / "store", "--out", self.folder / "out")
         self.ended(0, "inspect", self.folder / "out", "--check")

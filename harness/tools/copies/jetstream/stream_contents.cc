@@ -4,6 +4,7 @@
 #include <iterator>
 #include <utility>
 
+#include "harness/nats/json_members.h"
 #include "harness/tools/copies/jetstream/cut_messages.h"
 
 namespace atrest::rescue {
@@ -18,6 +19,14 @@ using stores::jetstream::SequenceRange;
 using stores::jetstream::Sequences;
 using stores::jetstream::StreamFiles;
 using stores::jetstream::StreamScan;
+
+// 2.9 records deletions only in the indexes of its blocks, which a later release removes before it
+// writes its own. Of all releases, only 2.9 stores `mirror_direct` without `compression`.
+bool HasLostIndexesInUpgrade(const StreamFiles& files) {
+  if (files.has_index_file || !files.block_indexes.empty()) return false;
+  const nlohmann::json configuration = nats::JsonOf(files.meta.json);
+  return configuration.contains("mirror_direct") && !configuration.contains("compression");
+}
 
 // Sets what CONTENTS holds and the doubts about it. That is what a release that reads all indexes
 // would find if it did not stop at damage, and whatever else it would serve because it does stop.
@@ -34,6 +43,11 @@ Recovery FindHeld(const StreamFiles& files, const StreamScan& scan, LogUse log,
     for (BlockScan& block : undamaged.blocks) block.damage.reset();
     recovery = Recover(files, undamaged, {release, false, log});
   }
+  // If some removed messages are seen to return, unseen ones may have displaced those over a limit.
+  const auto over_limit = recovery.removed.find(stores::jetstream::Removal::kOverLimit);
+  if (over_limit != recovery.removed.end() && !recovery.returned.empty() &&
+      HasLostIndexesInUpgrade(files))
+    AddDoubt(Doubt::kLikelyEvicted, over_limit->second, recovery.doubts);
   const Sequences held = recovery.Held().With(AllIn(recovery.doubts));
   stores::jetstream::Doubts doubts = recovery.doubts;
   AddDoubt(Doubt::kRemoved, served.Without(held), doubts);
