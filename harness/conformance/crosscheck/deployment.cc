@@ -107,8 +107,14 @@ Result<bool> RepeatsSource(const Setup& setup, const std::string& directory, con
   ATREST_ASSIGN(const Served later, StartAndRead(*deployment, setup, kSourcesResumeMs));
   return std::ranges::any_of(before.streams, [&](const auto& named) {
     const Stream* const now = later.Find(named.first);
-    return copies(named) && now != nullptr && now->last > named.second.last &&
-           now->copied == named.second.copied;
+    if (!copies(named) || now == nullptr) return false;
+    uint64_t last_max = named.second.last;
+    for (const auto& [origin, sequence] : now->copied) {
+      const auto old = named.second.copied.find(origin);
+      last_max +=
+          sequence - (old == named.second.copied.end() ? 0 : std::min(sequence, old->second));
+    }
+    return now->last > last_max;
   });
 }
 

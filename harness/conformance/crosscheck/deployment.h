@@ -68,7 +68,8 @@ Result<Starts> RestartTwice(Deployment& deployment, const Setup& setup, Served f
 Result<std::vector<Served>> ReadEachReplica(const Setup& setup, const std::string& directory);
 
 // Starts servers on the store in `directory`, which they change, and gives its sources time to
-// resume. Returns whether a stream then grows without getting further in any origin than `before`.
+// resume. Returns whether a stream has grown more since `before` than it has advanced in its
+// origins.
 Result<bool> RepeatsSource(const Setup& setup, const std::string& directory, const Served& before);
 
 // Describes a refused start or a crash; empty for any other outcome.
