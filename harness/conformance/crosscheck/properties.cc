@@ -130,6 +130,11 @@ Changes Dropped(const Truth& truth, const Rewritten& report, const Served& outpu
   std::erase_if(changes, [&](const Change& change) {
     if (change.kind != Effect::kLost || change.sequence == 0) return true;
     const Message& message = *source.Find(change.stream, change.sequence);
+    // No API shows acknowledgements above the floor, but the old server had removed such a job.
+    const bool is_finished = source.Find(change.stream)->is_queue &&
+                             truth.before.Find(change.stream, change.sequence) == nullptr;
+    if (is_finished && report.is_for_other_server && report.named_streams.contains(change.stream))
+      return true;
     // A server may serve a damaged record, which the report then has to name as lost.
     return IsSaved(truth, report, change) || message.is_unneeded ||
            HasGrown(truth, change.stream) || (truth.is_damaged && report.exit_code != 0);

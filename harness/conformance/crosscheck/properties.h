@@ -110,6 +110,7 @@ struct Rewritten : Answer {
   // Its only objection is that sources will repeat. The starts of a trial do not wait for sources,
   // so they cannot refute that.
   bool warns_only_of_repeats = false;
+  bool is_for_other_server = false;  // The copy went to a cluster, possibly of a later release.
 };
 // `output` is what a server serves from the new store, if one was written.
 Disagreements JudgeRewrite(const Truth& truth, const Rewritten& report, const Starts& output);

@@ -369,6 +369,19 @@ TEST(CrosscheckReturnTest, AMessageThatHadReturnedMayBeSetAsideButNotDropped) {
   EXPECT_THAT(KindsOf(JudgeRewrite(truth, report, {WithoutOrder(2)})), ElementsAre("false_safe"));
 }
 
+TEST(CrosscheckReturnTest, AnotherServerMayRemoveOnlyAFinishedJobThatHasReturned) {
+  Truth truth = {WithoutOrder(2), {ThreeOrders()}};
+  Rewritten report = WrittenWith(1);
+  report.named_streams = {kOrders};
+  report.is_for_other_server = true;
+  EXPECT_FALSE(JudgeRewrite(truth, report, {WithoutOrder(2)}).empty());
+  truth.source.first.streams[kOrders].is_queue = true;
+  EXPECT_THAT(JudgeRewrite(truth, report, {WithoutOrder(2)}), IsEmpty());
+  EXPECT_FALSE(JudgeRewrite(truth, report, {WithoutOrder(3)}).empty());
+  report.is_for_other_server = false;
+  EXPECT_FALSE(JudgeRewrite(truth, report, {WithoutOrder(2)}).empty());
+}
+
 TEST(CrosscheckBackupTest, OnlyAMessageThatHadReturnedMayBeMarkedWithDoubt) {
   Truth truth = HealthyStore();
   truth.returned_earlier = Truth{WithoutOrder(2), {ThreeOrders()}}.Returned();

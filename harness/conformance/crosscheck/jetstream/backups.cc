@@ -122,6 +122,7 @@ Result<Disagreements> CheckBackupAndRestore(const Truth& truth, Words backup, co
   const std::string out = scratch + "/backup";
   backup.insert(backup.end(), {"--json", "--out", out});
   Rewritten report;
+  report.is_for_other_server = target.nodes != 0;
   std::map<std::string, std::string> folders;
   ATREST_TRY(call(backup, [&](const Printed& printed) {
     ATREST_TRY(AddRewrite(printed, report));
