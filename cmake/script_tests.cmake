@@ -158,6 +158,8 @@ atrest_python_test(ci_job ${ci_job_test} JetstreamTest LABELS nats-server)
 atrest_python_test(ci_job_reference ${ci_job_test} ReferenceTest)
 atrest_python_test(known_defects SCRIPT harness/tests/conformance/known_defects_test.py
   ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
+atrest_python_test(stan_bounds SCRIPT harness/tests/conformance/stan_bounds_test.py
+  ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(replay_defect SCRIPT harness/tests/conformance/replay_defect_test.py
   ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
 atrest_python_test(replay_answer SCRIPT harness/tests/conformance/replay_answer_test.py

@@ -26,6 +26,7 @@ constexpr std::string_view kFactWords[] = {
     "unsynced_block_key", "unsynced_configuration", "unsynced_consumer",
     // The start.
     "conversion", "encryption", "key_change", "cipher_change", "upgrade", "empty_key",
+    "other_limits", "other_caching", "lenient_sql", "no_autocommit",
     // The run of the server.
     "cluster", "encrypted", "unreadable", "wrong_key", "no_key", "interrupted", "full_disk",
     // The stream.
@@ -191,6 +192,20 @@ class FactCollector {
     if (!std::exchange(has_started_, true)) streams_[""] = {.key = key_, .cipher = cipher_};
     for (auto& [stream, record] : streams_)
       Open(record, bytes_of(settings.previous_key), event_.streams[stream]);
+    ApplyStoreSettings(settings);
+  }
+
+  void ApplyStoreSettings(const Settings& settings) {
+    const Settings* const previous = std::exchange(settings_, &settings);
+    const auto differs = [&](auto member) {
+      return previous && previous->*member != settings.*member;
+    };
+    if (differs(&Settings::max_messages) || differs(&Settings::max_age_ms))
+      event_.facts.insert("other_limits");
+    if (differs(&Settings::sql_no_caching)) event_.facts.insert("other_caching");
+    const std::string source = settings.sql_source.value_or("");
+    if (source.find("sql_mode=''") != std::string::npos) event_.facts.insert("lenient_sql");
+    if (source.find("autocommit=0") != std::string::npos) event_.facts.insert("no_autocommit");
   }
 
   void Open(StreamRecord& stream, const std::string& previous_key, Facts& facts) const {
@@ -339,7 +354,8 @@ class FactCollector {
   std::map<std::string, StreamRecord> streams_;
   std::map<std::string, StreamRecord> backups_;
   std::string account_ = kGlobalAccount;
-  std::string key_;  // These three are those of the latest start.
+  const Settings* settings_ = nullptr;  // These four are those of the latest start.
+  std::string key_;
   std::string cipher_;
   bool is_older_ = false;
   bool has_started_ = false;

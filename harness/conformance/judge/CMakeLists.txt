@@ -4,9 +4,10 @@ atrest_library(harness_conformance_judge
           jetstream/history_follower.cc jetstream/sent_texts.cc replica_ledger.cc replica_oracle.cc
           derived_keys.cc jetstream/survey.cc
           jetstream/expected_impacts.cc judge_survey.cc
+          stan/channel_ledger.cc stan/channel_survey.cc stan/stored_channels.cc
   TESTS disk_follower_test.cc disk_speed_test.cc trace_test.cc jetstream/follower_test.cc
-        jetstream/sent_texts_test.cc replica_oracle_test.cc
+        jetstream/sent_texts_test.cc replica_oracle_test.cc stan/channel_ledger_test.cc
   DEPS harness_base harness_conformance_judge_cluster harness_conformance_judge_disk
        harness_conformance_judge_model harness_drivers_server harness_scenario
-       harness_scenario_verdict harness_stores reference_base reference_env
+       harness_scenario_verdict harness_stores harness_stores_stan reference_base reference_env
   TEST_DEPS harness_conformance_suite harness_conformance_targets)

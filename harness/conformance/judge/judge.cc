@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <utility>
 
-#include "harness/conformance/judge/jetstream/survey.h"
 #include "harness/conformance/judge/model/expectation.h"
 #include "harness/conformance/judge/model/jetstream/rules.h"
 #include "harness/conformance/judge/replica_oracle.h"
+#include "harness/conformance/judge/survey.h"
 #include "harness/conformance/judge/trace.h"
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/needs.h"
@@ -159,6 +159,7 @@ bool Judge::EndsByOutcome(const Observation& seen) {
 
 bool Judge::CanDo(size_t index, const scenario::Step& step) {
   now_ = index;
+  if (options_.oracles != Speak::kNone) oracles_.Before(step);
   missed_kill_ = missed_kill_ || NeverCameToItsKill(step.action);
   if (!NeedsServer(step.action) || !(was_refused_ || refused_nodes_.contains(step.node)))
     return true;
@@ -346,7 +347,8 @@ bool Judge::Counts(const Found& found) const {
                          : verdict::CountsAmongAnswers(found.suite, finding.level, asked);
 }
 
-// The first of each kind. Of JetStream all are kept, because a known defect may explain only some.
+// A known defect may explain only some findings of a kind. All of JetStream are therefore kept, and
+// otherwise the first of each kind with each harm.
 void Judge::Gather(Found found) {
   constexpr size_t kGatheredMax = 2000;
   const verdict::Level level = found.finding.level;
@@ -354,9 +356,9 @@ void Judge::Gather(Found found) {
   const bool is_known = std::ranges::any_of(found_, [&](const Found& other) {
     return other.finding.oracle == found.finding.oracle &&
            other.finding.requirement == found.finding.requirement &&
-           other.disputed == found.disputed;
+           other.disputed == found.disputed && other.finding.impacts == found.finding.impacts;
   });
-  const bool keeps_all = oracles_.survey() != nullptr && found_.size() < kGatheredMax;
+  const bool keeps_all = oracles_.streams() != nullptr && found_.size() < kGatheredMax;
   if (!is_known || keeps_all) found_.push_back(std::move(found));
 }
 
@@ -371,8 +373,8 @@ bool Judge::EndsByExpectation(const scenario::Step& step, const Observation& see
     const bool may_lose = reported_ || scenario::IsOfJetstream(scenario_);
     auto findings = oracle::Judge(expectation, step.action, seen, {oracles_.history(), may_lose});
     if (findings.empty()) continue;
-    if (const Survey* survey = oracles_.survey())
-      findings.front().impacts = survey->ImpactsOf(now_, scenario_, expectation, seen.outcome);
+    findings.front().impacts =
+        oracles_.survey().ImpactsOf(now_, scenario_, expectation, seen.outcome);
     return Fail({now_, scenario_.suite, OnNodeOf(seen, std::move(findings.front()))});
   }
   return JudgesItself(scenario_) ? PassesOver(seen)
@@ -456,7 +458,7 @@ bool Judge::ObserveSurvey(const scenario::Step& step, const Observation& seen) {
     return false;
   }
   results_.resize(std::max(results_.size(), now_ + 1));
-  Survey& survey = *oracles_.survey();
+  Survey& survey = oracles_.survey();
   if (ending) {
     survey.Add({.oracle = Oracle::kModel, .message = ending->message, .step = results_.size()});
   } else {

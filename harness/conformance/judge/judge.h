@@ -40,8 +40,8 @@ struct Options {
 
 struct Judged {
   verdict::Verdict verdict;
-  // With Oracles::kAll all of JetStream, and otherwise the first of each oracle and requirement;
-  // else the one that the verdict is about, if there is one.
+  // With Oracles::kAll those that Judge::Gather keeps; else the one that the verdict is about, if
+  // there is one.
   std::vector<Found> findings;
   size_t last = 0;  // the step that the scenario ended with, an index
   PublishTally publishes = {};
@@ -78,8 +78,8 @@ class Judge {
   // Records that a check could not be made. SENTENCE appears in the reports.
   void NoteUnchecked(const std::string& sentence);
 
-  // The reads that show what remains after a failure; none if there is nothing to survey.
-  std::vector<scenario::Step> SurveyReads();
+  // The steps that show what remains after a failure; none if there is nothing to survey.
+  std::vector<scenario::Step> PlanSurvey();
   // Judges a step that follows the scenario. The kind of the verdict is not affected.
   // Returns false if no more can follow.
   bool ObserveSurvey(const scenario::Step& step, const verdict::Observation& seen);

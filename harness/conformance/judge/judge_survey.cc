@@ -10,15 +10,17 @@ namespace atrest::judge {
 using verdict::Kind;
 using verdict::Oracle;
 
-std::vector<scenario::Step> Judge::SurveyReads() {
-  const Survey* survey = oracles_.survey();
-  if (survey == nullptr || oracles_.is_lost() || options_.oracles != Options::Oracles::kOfSuite ||
-      options_.checks < verdict::Since::kSuite06)
+std::vector<scenario::Step> Judge::PlanSurvey() {
+  using verdict::Since;
+  const Survey& survey = oracles_.survey();
+  const bool has_streams = oracles_.streams() != nullptr;
+  if (oracles_.is_lost() || options_.oracles != Options::Oracles::kOfSuite ||
+      options_.checks < (has_streams ? Since::kSuite06 : Since::kSuite07))
     return {};
-  const bool has_lost = !is_damaged_ && !survey->findings().empty();
+  const bool has_lost = !is_damaged_ && !survey.findings().empty();
   const bool has_ended_early = verdict_.kind == Kind::kFail;
   return has_ended_early || (has_lost && verdict_.kind == Kind::kPass)
-             ? survey->Reads()
+             ? survey.Plan(scenario_, History())
              : std::vector<scenario::Step>();
 }
 
@@ -29,8 +31,8 @@ void Judge::BreakOffSurvey(const std::string& why, Kind kind) {
 
 void Judge::AttachCircumstances() {
   using Result = scenario::StepResult::Kind;
-  if (const Survey* survey = oracles_.survey()) {
-    verdict_.survey = survey->findings();
+  verdict_.survey = oracles_.survey().findings();
+  if (const StreamSurvey* survey = oracles_.streams()) {
     for (verdict::Finding& finding : verdict_.survey) survey->Resolve(finding);
     for (Found& found : found_) survey->Resolve(found.finding);
     const auto include = [&](verdict::Finding& reported) {

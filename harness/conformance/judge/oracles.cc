@@ -7,6 +7,7 @@
 #include "harness/conformance/judge/model/jetstream/model.h"
 #include "harness/conformance/judge/model/jetstream/rules.h"
 #include "harness/conformance/judge/replica_oracle.h"
+#include "harness/conformance/judge/stan/channel_survey.h"
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/needs.h"
 #include "harness/scenario/sql.h"
@@ -63,9 +64,10 @@ Oracles::Oracles(const scenario::Scenario& scenario, driver::Driver& target, boo
   if (scenario::IsOfJetstream(scenario)) {
     jetstream_ = std::make_unique<oracle::JetstreamModel>(
         scenario.keys, scenario.cluster ? scenario.cluster->nodes : 1);
-    survey_ = std::make_unique<Survey>(*jetstream_);
+    streams_ = std::make_unique<StreamSurvey>(*jetstream_);
     return;
   }
+  channels_ = std::make_unique<ChannelSurvey>(scenario, target);
   if (disk && scenario.cluster) nodes_.emplace(scenario, target);
   if (on_reference) reference_.emplace(scenario.keys, std::move(on_reference));
 }
@@ -82,7 +84,14 @@ void Oracles::Adopt(const std::vector<scenario::KnownMessage>& messages) {
   model_.Adopt(messages);
   ideal_.Adopt(messages);
   if (reference_) reference_->Adopt(messages);
+  if (channels_) channels_->Adopt(messages);
 }
+
+void Oracles::Before(const scenario::Step& step) {
+  if (channels_ && scenario::Is<scenario::Tamper>(step.action)) channels_->BeforeTampering();
+}
+
+Survey& Oracles::survey() { return streams_ ? static_cast<Survey&>(*streams_) : *channels_; }
 
 Result<std::vector<Found>> Oracles::Observe(size_t index, const scenario::Step& step,
                                             const std::vector<Observation>& seen, bool is_ending) {
@@ -126,7 +135,7 @@ void Oracles::AskReplicas(size_t index, const scenario::Step& step,
 void Oracles::AskJetstream(size_t index, const scenario::Action& action, const Observation& seen,
                            const std::string& node, std::vector<Found>& found) {
   const bool is_start = std::holds_alternative<scenario::Start>(action);
-  for (oracle::Finding& finding : survey_->Observe(index, action, seen, node)) {
+  for (oracle::Finding& finding : streams_->Observe(index, action, seen, node)) {
     found.push_back(
         {index, verdict::Suite::kConformance, std::move(finding), false, true, is_start});
   }
@@ -160,6 +169,10 @@ Status Oracles::AskClients(size_t index, const scenario::Action& action, const O
   }
   for (oracle::Finding& finding : ideal_.Observe(action, seen))
     found.push_back({index, verdict::Suite::kHardening, std::move(finding)});
+  channels_->Observe(index, action, seen, "");
+  for (Found& one : found) {
+    if (one.finding.impacts.empty()) one.finding.impacts = channels_->impacts();
+  }
   for (oracle::Finding& finding : differences)
     found.push_back({index, verdict::Suite::kCompatibility, std::move(finding)});
   return {};
@@ -184,14 +197,14 @@ Status Oracles::AskDisk(size_t index, const scenario::Step& step,
   for (oracle::Finding& finding : on_disk) {
     if (replicas_ && !HoldsUnderNodeFaults(finding)) continue;
     if (BlamesDamagedKey(finding, damaged_files_)) continue;
-    if (survey_) survey_->Measure(finding);
+    if (streams_) streams_->Measure(finding);
     // What is lost behind damage is for those who ask what damage may do.
     const bool is_loss =
         finding.level == verdict::Level::kMust &&
         (finding.requirement.empty() || verdict::TraitsOf(finding.requirement).any_store);
     if (tampered_ && is_loss) {
       finding.step = index;
-      if (survey_ && verdict::HarmOf(finding) == verdict::Harm::kLoss) survey_->Add(finding);
+      if (streams_ && verdict::HarmOf(finding) == verdict::Harm::kLoss) streams_->Add(finding);
       finding.requirement = "H-loss-reported";
       finding.level = verdict::Level::kShould;
     }

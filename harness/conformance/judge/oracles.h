@@ -27,7 +27,9 @@ class JetstreamModel;
 
 namespace atrest::judge {
 
+class ChannelSurvey;
 class ReplicaOracle;
+class StreamSurvey;
 class Survey;
 
 class Oracles {
@@ -38,6 +40,7 @@ class Oracles {
   ~Oracles();
 
   void Adopt(const std::vector<scenario::KnownMessage>& messages);
+  void Before(const scenario::Step& step);
 
   // What they have against what step number INDEX showed, the disk oracle's last. An outcome that
   // ends the scenario is for the disk oracle only.
@@ -53,8 +56,9 @@ class Oracles {
   bool has_missed() const { return has_missed_; }
   // Why the replica oracle cannot let the scenario pass; empty if it can.
   std::string WhyUndecided() const;
+  Survey& survey();
   // Null unless the scenario is of JetStream.
-  Survey* survey() { return survey_.get(); }
+  const StreamSurvey* streams() const { return streams_.get(); }
   // Whether the models have stopped following the steps, because the nodes are no longer alike.
   bool is_lost() const { return is_lost_; }
 
@@ -70,7 +74,8 @@ class Oracles {
 
   // Of JetStream it is the one that speaks, and those behind it are silent.
   std::unique_ptr<oracle::JetstreamModel> jetstream_;
-  std::unique_ptr<Survey> survey_;  // The steps reach that model through this.
+  std::unique_ptr<StreamSurvey> streams_;    // The steps reach that model through this.
+  std::unique_ptr<ChannelSurvey> channels_;  // It is null if `streams_` is not.
   oracle::Model model_;
   oracle::Ideal ideal_;
   std::optional<DiskFollower> disk_;

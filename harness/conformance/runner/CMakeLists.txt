@@ -2,7 +2,7 @@ atrest_library(harness_conformance_runner
   SOURCES calibrate.cc disk.cc execute.cc kept_judge.cc kept_run.cc observation_json.cc perform.cc
           profile.cc record_evidence.cc recording_file.cc run.cc summary.cc verdict_json.cc
           failure_recorder.cc failure_text.cc saved_secrets.cc scenario_attempts.cc
-          workspace.cc served.cc survey_plan.cc jetstream/account_paths.cc
+          workspace.cc served.cc jetstream/account_paths.cc
           own_format/adaptation.cc own_format/blind_damage.cc own_format/experiment.cc
           own_format/cipher_switch.cc
           own_format/plaintext_copy.cc own_format/alterations.cc own_format/altered_stores.cc

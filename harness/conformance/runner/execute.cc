@@ -6,7 +6,6 @@
 #include "harness/conformance/runner/own_format/adaptation.h"
 #include "harness/conformance/runner/own_format/cipher_switch.h"
 #include "harness/conformance/runner/perform.h"
-#include "harness/conformance/runner/survey_plan.h"
 #include "harness/drivers/process/setup_error.h"
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/needs.h"
@@ -140,11 +139,10 @@ class Execution {
 
   // A restart changes the store, so one that is to be saved gets its files back.
   Status Survey() {
-    std::vector<scenario::Step> reads = judge_.SurveyReads();
-    if (reads.empty()) return {};
-    const auto steps = PlanSurvey(scenario_, judge_.History(), std::move(reads));
+    const std::vector<scenario::Step> steps = judge_.PlanSurvey();
     const bool restores = options_.survey_keeper != nullptr && !steps.empty() &&
-                          scenario::Is<scenario::Start>(steps.front().action);
+                          scenario::Is<scenario::Start>(steps.front().action) &&
+                          scenario::DatabaseAmong(driver_.Info().capabilities).empty();
     if (!restores) return DoSurvey(steps);
     constexpr char kCopy[] = "/store";
     env::MemFileSystem memory;

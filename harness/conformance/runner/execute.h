@@ -39,7 +39,7 @@ struct ExecuteOptions : judge::Options {
   driver::Driver* reference = nullptr;
   StepObserver* observer = nullptr;
   bool record = true;  // The target's file system calls are recorded for the disk oracle.
-  // After a failure, further steps establish what remains (judge/jetstream/survey.h).
+  // After a failure, further steps establish what remains (judge/survey.h).
   bool surveys = false;
   // Is told of those steps, whose indices follow the scenario's. The files are then put back.
   StepObserver* survey_keeper = nullptr;

@@ -13,6 +13,7 @@
 #include "harness/conformance/runner/verdict_json.h"
 #include "harness/conformance/suite/suite_version.h"
 #include "harness/scenario/loader.h"
+#include "harness/scenario/needs.h"
 #include "harness/scenario/sql.h"
 #include "reference/base/assign.h"
 #include "reference/env/mem_file_system.h"
@@ -55,6 +56,8 @@ class KeptDriver : public driver::Driver {
     ATREST_TRY(LoadRecording());
     return inspects ? PutBack() : Status();
   }
+
+  bool Has(size_t step) const { return steps_.contains(step); }
 
   driver::TargetInfo Info() const override { return head_.info; }
   std::optional<Observation> Trouble() const override { return trouble_; }
@@ -279,7 +282,9 @@ Result<verdict::Verdict> KeptScenario::Judge(const KeptHead& head, const Suite& 
                        NeedsScrambling(scenario_, head.info, suite, options.checks));
     Prompter prompter(scrambled.scenario(), driver);
     options.observer = options.survey_keeper = &prompter;
-    options.surveys = true;
+    // Release 0.6 surveyed only JetStream. A survey that breaks off at once is undecided.
+    options.surveys = scenario::IsOfJetstream(scenario_) || driver.Has(scenario_.steps.size()) ||
+                      verdict_.kind == verdict::Kind::kUndecided;
     auto verdict = ExecuteWith(scrambled.scenario(), driver, suite, fixtures, options).verdict;
     scrambled.RestoreMessages(verdict);
     // The releases without experiments made no survey.

@@ -74,10 +74,8 @@ void ParseReleases(JsonCursor& object, Defect& defect) {
   if (defect.affects.empty()) defect.affects = ranges;
 }
 
-// The models of NATS Streaming, whose releases are 0.x, report no effects.
 bool IsUnboundedLoss(const Defect& defect) {
   return defect.cost == DefectCost::kDataLost && !defect.releases.empty() &&
-         defect.releases.front().first.major > 0 &&
          (!defect.tied.empty() || !defect.signature.empty()) &&
          std::ranges::all_of(defect.signature,
                              [](const DefectForm& form) { return form.effects.empty(); });

@@ -1,19 +1,21 @@
 #include "harness/conformance/judge/jetstream/survey.h"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "harness/conformance/judge/jetstream/expected_impacts.h"
 #include "harness/conformance/judge/model/jetstream/model.h"
+#include "harness/scenario/kinds.h"
 
 namespace atrest::judge {
 
-Survey::Survey(oracle::JetstreamModel& model) : model_(model) {}
-Survey::~Survey() = default;
+StreamSurvey::StreamSurvey(oracle::JetstreamModel& model) : model_(model) {}
+StreamSurvey::~StreamSurvey() = default;
 
-std::vector<verdict::Finding> Survey::Observe(size_t index, const scenario::Action& action,
-                                              const verdict::Observation& seen,
-                                              const std::string& node) {
+std::vector<verdict::Finding> StreamSurvey::Observe(size_t index, const scenario::Action& action,
+                                                    const verdict::Observation& seen,
+                                                    const std::string& node) {
   constexpr size_t kFindingsMax = 500;
   const bool is_damage = std::holds_alternative<scenario::Tamper>(action);
   if (is_damage && !model_.is_silent())
@@ -31,22 +33,23 @@ std::vector<verdict::Finding> Survey::Observe(size_t index, const scenario::Acti
   if (undamaged_) undamaged_->set_step(index);
   for (verdict::Finding finding : undamaged_ ? undamaged_->Observe(action, seen, node) : found) {
     finding.step = index;
-    if (finding.oracle == verdict::Oracle::kModel && findings_.size() < kFindingsMax)
-      findings_.push_back(std::move(finding));
+    if (finding.oracle == verdict::Oracle::kModel && findings().size() < kFindingsMax)
+      Add(std::move(finding));
   }
   return found;
 }
 
-void Survey::Measure(verdict::Finding& finding) const {
+void StreamSurvey::Measure(verdict::Finding& finding) const {
   if (verdict::HasEffect(finding)) finding.impacts = informed().Measured(finding.impacts.front());
 }
 
 // The model knows more than an expectation, so its own objections to the step come first.
-std::vector<verdict::Impact> Survey::ImpactsOf(size_t index, const scenario::Scenario& scenario,
-                                               const scenario::Expectation& expectation,
-                                               const verdict::Outcome& outcome) const {
+std::vector<verdict::Impact> StreamSurvey::ImpactsOf(size_t index,
+                                                     const scenario::Scenario& scenario,
+                                                     const scenario::Expectation& expectation,
+                                                     const verdict::Outcome& outcome) const {
   std::vector<verdict::Impact> impacts;
-  for (const verdict::Finding& finding : findings_) {
+  for (const verdict::Finding& finding : findings()) {
     if (finding.step == index)
       impacts.insert(impacts.end(), finding.impacts.begin(), finding.impacts.end());
   }
@@ -55,13 +58,13 @@ std::vector<verdict::Impact> Survey::ImpactsOf(size_t index, const scenario::Sce
 }
 
 // The harm that confirms `open`, up to the next read of its whole stream.
-const verdict::Impact* Survey::LaterImpact(size_t step, const verdict::Impact& open) const {
+const verdict::Impact* StreamSurvey::LaterImpact(size_t step, const verdict::Impact& open) const {
   using verdict::Effect;
   const auto read = std::ranges::find_if(reads_, [&](const WholeRead& each) {
     return each.step > step && each.stream == open.stream;
   });
   const Effect effect = open.effect == Effect::kMessagesBack ? open.effect : Effect::kMessagesLost;
-  for (const verdict::Finding& later : findings_) {
+  for (const verdict::Finding& later : findings()) {
     if (later.step <= step || (read != reads_.end() && later.step > read->step)) continue;
     for (const verdict::Impact& impact : later.impacts) {
       if (impact.effect == effect && impact.stream == open.stream && !impact.sequences.empty() &&
@@ -72,7 +75,7 @@ const verdict::Impact* Survey::LaterImpact(size_t step, const verdict::Impact& o
   return nullptr;
 }
 
-void Survey::Resolve(verdict::Finding& finding) const {
+void StreamSurvey::Resolve(verdict::Finding& finding) const {
   using verdict::Effect;
   if (finding.impacts.empty()) return;
   verdict::Impact& open = finding.impacts.front();
@@ -96,7 +99,7 @@ void Survey::Resolve(verdict::Finding& finding) const {
                  ", which a read still delivers";
 }
 
-std::vector<scenario::Step> Survey::Reads() const {
+std::vector<scenario::Step> StreamSurvey::Reads() const {
   std::vector<scenario::Step> steps;
   for (const oracle::StoredStream& stream : informed().Stored()) {
     steps.push_back({"", scenario::UseAccount{stream.account}});
@@ -104,6 +107,34 @@ std::vector<scenario::Step> Survey::Reads() const {
     for (const auto& [consumer, acknowledged] : stream.consumers)
       steps.push_back({"", scenario::Fetch{stream.name, consumer}});
   }
+  return steps;
+}
+
+std::vector<scenario::Step> StreamSurvey::Plan(const scenario::Scenario& scenario,
+                                               const verdict::History& history) const {
+  std::vector<scenario::Step> reads = Reads();
+  if (reads.empty()) return {};
+  const scenario::Step* right_start = nullptr;  // The latest start, if it could read every stream,
+  const scenario::Step* fallback = nullptr;     // and otherwise the latest that could.
+  bool runs = false;
+  for (size_t i = 0; i < history.events.size(); ++i) {
+    const verdict::Event& event = history.events[i];
+    const scenario::Step& step = scenario.steps[i];
+    if (scenario::Is<scenario::Stop, scenario::Kill>(step.action)) runs = false;
+    if (!scenario::Is<scenario::Start>(step.action)) continue;
+    runs = !event.facts.contains("failed");
+    const bool reads_all = std::ranges::none_of(
+        event.streams, [](const auto& stream) { return stream.second.contains("unreadable"); });
+    right_start = reads_all ? &step : nullptr;
+    if (reads_all) fallback = runs ? &step : nullptr;
+  }
+  if (runs && right_start != nullptr) return reads;
+  if (scenario.cluster || fallback == nullptr) return {};
+  std::vector<scenario::Step> steps;
+  if (runs) steps.push_back({"", scenario::Stop{}});
+  steps.push_back({"", fallback->action});
+  std::ranges::move(reads, std::back_inserter(steps));
+  steps.push_back({"", scenario::Stop{}});
   return steps;
 }
 

@@ -4,6 +4,7 @@
 #include <iterator>
 #include <utility>
 
+#include "harness/conformance/judge/stan/stored_channels.h"
 #include "harness/conformance/runner/refusal/file_sweep.h"
 #include "harness/conformance/runner/refusal/refusal_trial.h"
 #include "harness/scenario/kinds.h"
@@ -29,16 +30,12 @@ bool PutsFilesBack(const scenario::Action& action) {
 }
 
 // NATS Streaming looks up every sequence below that of a forged record, which can take hours.
-bool MayForgeSequence(const scenario::Scenario& scenario) {
-  const auto writes_record = [](const scenario::TamperOperation& operation) {
-    return std::holds_alternative<scenario::AppendBytes>(operation) ||
-           std::holds_alternative<scenario::ChangeRecord>(operation);
-  };
-  return !scenario::IsOfJetstream(scenario) &&
-         std::ranges::any_of(scenario.steps, [&](const scenario::Step& step) {
-           const auto* tamper = scenario::As<scenario::Tamper>(step.action);
-           return tamper != nullptr && std::ranges::any_of(tamper->operations, writes_record);
-         });
+bool HasDistantSequence(const StoreImage& image) {
+  constexpr uint64_t kGapMax = 1'000'000;
+  return std::ranges::any_of(judge::ChannelsIn(image.files), [](const auto& channel) {
+    const std::set<uint64_t>& listed = channel.second.listed;
+    return !listed.empty() && *listed.rbegin() - *listed.begin() > listed.size() + kGapMax;
+  });
 }
 
 bool IsStartedOrDone(const verdict::Observation& seen) {
@@ -165,8 +162,13 @@ void RefusalCheck::Conclude(driver::Driver& finished, const driver::DriverFactor
     NoteNoEvidence(kRefusalRequirement, {Code::kUnsupported, why_unchecked_}, result);
   for (const Episode& episode : episodes_) {
     if (episode.start >= steps_done_) continue;
+    if (!is_cited_ && episode.damaged && HasDistantSequence(*episode.damaged)) {
+      result.unchecked.emplace_back(
+          "The damage was not undone, because a forged sequence puts a whole read out of reach.");
+      continue;
+    }
     const Status examined = Examine({*performed_, finished, make_driver}, episode, result);
-    const bool hangs = examined.code() == Code::kTimeout && !MayForgeSequence(*performed_);
+    const bool hangs = examined.code() == Code::kTimeout;
     if (hangs || (!examined.ok() && is_cited_))
       NoteNoEvidence(kRefusalRequirement, examined, result);
   }
