@@ -143,7 +143,8 @@ constexpr VerbText kVerbs[] = {
     {"minimise", kReproducers,
      "Removes and simplifies the steps of a failing scenario for as long as it still fails in the "
      "same way. Writes the reduced scenario, and a copy of the store as it was before the last "
-     "step."},
+     "step. The limits apply to the reduction, whose first run always finishes. One more run "
+     "before it identifies the failure, and one after it saves the store."},
     {"capture", kReproducers,
      "Copies a NATS Streaming file store and replaces its payloads, keys and names, so that you "
      "can attach the copy to a bug report. The structure, sizes, timestamps, ciphers, nonces and "

@@ -219,11 +219,12 @@ void Append(std::vector<Change>& to, std::vector<Change> more) {
   to.insert(to.end(), std::make_move_iterator(more.begin()), std::make_move_iterator(more.end()));
 }
 
-// The names from the second on become each of those before it.
+// The names from the second on become each of the first few before it.
 void AppendMerges(std::vector<Change>& changes, const Scenario& scenario, Shared what) {
+  constexpr size_t kMergeTargetsMax = 8;
   const auto names = NamesOf(scenario, what);
   for (size_t i = 1; i < names.size(); ++i) {
-    for (size_t j = 0; j < i; ++j) {
+    for (size_t j = 0; j < std::min(i, kMergeTargetsMax); ++j) {
       changes.push_back([what, from = names[i], to = names[j]](Scenario& changed) {
         Rename(changed, what, {{from, to}});
       });

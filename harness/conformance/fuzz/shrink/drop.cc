@@ -76,10 +76,10 @@ std::vector<Change> StepDrops(const Scenario& scenario) {
 template <typename Kind, typename PartsOf>
 void AppendPartDrops(std::vector<Change>& drops, const Scenario& scenario, size_t at,
                      PartsOf parts_of) {
-  Scenario copy = scenario;
-  auto* kind = std::get_if<Kind>(&copy.steps[at].action);
+  const auto* kind = std::get_if<Kind>(&scenario.steps[at].action);
   if (kind == nullptr) return;
-  for (size_t index = parts_of(*kind).size(); index-- > 0;) {
+  Kind copy = *kind;
+  for (size_t index = parts_of(copy).size(); index-- > 0;) {
     drops.push_back([=](Scenario& changed) {
       if (at >= changed.steps.size()) return;
       if (auto* same = std::get_if<Kind>(&changed.steps[at].action))

@@ -177,6 +177,7 @@ void LowerTo(const std::function<bool(uint64_t)>& try_value, uint64_t least, uin
 void Lower(Search& search, const Number& number, size_t index, bool together) {
   LowerTo(
       [&](uint64_t lower) {
+        if (search.IsOver()) return false;
         Scenario candidate = search.best();
         auto numbers = Collector().Collect(candidate);
         for (size_t i = 0; i < numbers.size(); ++i) {
@@ -196,7 +197,7 @@ std::vector<Number> NumbersOf(const Scenario& scenario) {
 // Payloads that have not become any text: shorter, all equal ones at once.
 void ShortenPayloads(Search& search) {
   const size_t count = NamesOf(search.best(), Shared::kPayload).size();
-  for (size_t i = 0; i < count; ++i) {
+  for (size_t i = 0; i < count && !search.IsOver(); ++i) {
     const auto payloads = NamesOf(search.best(), Shared::kPayload);
     if (i >= payloads.size()) return;
     std::string payload = payloads[i];
@@ -205,6 +206,7 @@ void ShortenPayloads(Search& search) {
     if (!is_filled) continue;
     LowerTo(
         [&](uint64_t size) {
+          if (search.IsOver()) return false;
           Scenario candidate = search.best();
           const std::string shorter = payload.substr(0, size);
           Rename(candidate, Shared::kPayload, {{payload, shorter}});
@@ -221,7 +223,7 @@ void ShortenPayloads(Search& search) {
 void LowerNumbers(Search& search) {
   for (const bool together : {true, false}) {
     const size_t count = NumbersOf(search.best()).size();
-    for (size_t i = 0; i < count; ++i) {
+    for (size_t i = 0; i < count && !search.IsOver(); ++i) {
       const auto numbers = NumbersOf(search.best());
       if (i >= numbers.size()) return;
       Lower(search, numbers[i], i, together);

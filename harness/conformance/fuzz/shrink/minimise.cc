@@ -50,13 +50,15 @@ Minimum Minimise(const Scenario& scenario, const Fingerprint& failure, const Run
     if (search.best().cluster) search.TryMost(NodeChanges());
     if (is_jetstream) search.TryMost(OptionResets(search.best()));
     search.TryMost(BoldChanges());
+    if (search.IsOver()) break;
     DropParts(search);
     TryEach(search, JointChanges());
     DropSteps(search);
+    if (search.IsOver()) break;
     TryEach(search, SingleChanges(search.best()));
     LowerNumbers(search);
     PutInOrder(search);
-  } while (!search.is_over() && scenario::PrintScenario(search.best()) != before);
+  } while (!search.IsOver() && scenario::PrintScenario(search.best()) != before);
   return search.Finish();
 }
 

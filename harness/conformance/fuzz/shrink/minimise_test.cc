@@ -4,6 +4,7 @@
 
 #include <set>
 
+#include "harness/conformance/fuzz/shrink/search.h"
 #include "harness/scenario/print.h"
 #include "harness/scenario/sketch.h"
 #include "reference/env/fixed_env.h"
@@ -179,6 +180,41 @@ TEST(MinimiseTest, AFlakyFailureIsConfirmedByKOfN) {
   const Minimum minimum = Minimise(Long(), kFailure, run, limits, nullptr);
   EXPECT_TRUE(minimum.complete);
   EXPECT_EQ(Described(minimum.scenario), Described(Of({scenario::Start{}, Read{"foo"}})));
+}
+
+// Work for each pair of these steps would take hours.
+TEST(MinimiseTest, ALongHistoryIsLeftAloneOnceALimitIsReached) {
+  std::vector<Action> steps = {On("right")};
+  for (int i = 0; i < 2000; ++i) steps.emplace_back(Publish{"c" + std::to_string(i), {"text"}});
+  steps.emplace_back(Read{"c0"});
+  env::FixedClock clock(0);
+  const auto run = [&](const Scenario& scenario) {
+    clock.Advance(600 * kNsPerMs);
+    return scenario.steps.size() == steps.size() ? IndexOf<Read>(scenario, 1) : std::nullopt;
+  };
+  for (const Limits& limits :
+       {Limits{.executions_max = 2}, Limits{.time_ms = 1000, .clock = &clock}}) {
+    const Minimum minimum = Minimise(Of(steps), kFailure, run, limits, nullptr);
+    EXPECT_EQ(minimum.executions, 2u);
+    EXPECT_FALSE(minimum.complete);
+  }
+}
+
+TEST(MinimiseTest, TheTimeForPreparingCandidatesCounts) {
+  env::FixedClock clock(0);
+  const Limits limits{.time_ms = 1000, .clock = &clock};
+  const shrink::Run run = [](const Scenario& scenario) { return IndexOf<Read>(scenario, 1); };
+  const std::function<void(const Minimum&)> on_better;
+  Search search(kFailure, run, limits, on_better);
+  ASSERT_TRUE(search.Begin(Long()));
+  size_t prepared = 0;
+  const Change slow = [&](Scenario&) {
+    ++prepared;
+    clock.Advance(600 * kNsPerMs);
+  };
+  search.TryMost(std::vector<Change>(10, slow));
+  search.Try(slow);
+  EXPECT_EQ(prepared, 2u);
 }
 
 }  // namespace

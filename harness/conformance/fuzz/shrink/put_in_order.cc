@@ -15,6 +15,11 @@ scenario::Publish* PublishAt(Scenario& scenario, size_t at) {
                                     : nullptr;
 }
 
+template <typename Kind>
+bool IsAt(const Scenario& scenario, size_t at) {
+  return at < scenario.steps.size() && std::holds_alternative<Kind>(scenario.steps[at].action);
+}
+
 void MergePublishes(Scenario& scenario) {
   std::vector<Step> steps;
   for (Step& step : scenario.steps) {
@@ -58,14 +63,13 @@ void PublishEarlier(Search& search) {
 void KillAnother(Search& search) {
   const size_t count = search.best().steps.size();
   for (size_t start = 0; start + 1 < count; ++start) {
-    for (size_t stop = 0; stop < count; ++stop) {
+    for (size_t stop = 0; stop < count && !search.IsOver(); ++stop) {
+      if (!IsAt<scenario::Start>(search.best(), start) ||
+          !IsAt<scenario::Kill>(search.best(), start + 1))
+        break;
+      if (!IsAt<scenario::Stop>(search.best(), stop)) continue;
       search.Try([=](Scenario& changed) {
         auto& steps = changed.steps;
-        if (stop >= steps.size() || start + 1 >= steps.size()) return;
-        if (!std::holds_alternative<scenario::Start>(steps[start].action) ||
-            !std::holds_alternative<scenario::Kill>(steps[start + 1].action) ||
-            !std::holds_alternative<scenario::Stop>(steps[stop].action))
-          return;
         steps[stop].action = scenario::Kill{};
         steps.erase(steps.begin() + static_cast<ptrdiff_t>(start),
                     steps.begin() + static_cast<ptrdiff_t>(start) + 2);
@@ -88,7 +92,7 @@ void PublishInsteadOfRead(Search& search) {
 
 // Neighbours change places where the text is earlier in the alphabet then.
 void Swap(Search& search) {
-  for (size_t at = 0; at + 1 < search.best().steps.size(); ++at) {
+  for (size_t at = 0; at + 1 < search.best().steps.size() && !search.IsOver(); ++at) {
     Scenario candidate = search.best();
     if (PublishAt(candidate, at) == nullptr && PublishAt(candidate, at + 1) == nullptr) {
       const bool reads = std::holds_alternative<scenario::Read>(candidate.steps[at].action) &&

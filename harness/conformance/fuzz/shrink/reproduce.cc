@@ -46,6 +46,27 @@ class Snapshot : public runner::StepObserver {
   const std::string directory_;
 };
 
+// Ends an execution before its next step when the time for shrinking is over.
+class ShrinkDeadline : public runner::StepObserver {
+ public:
+  explicit ShrinkDeadline(const Limits& limits) : limits_(limits), began_ms_(NowMs()) {}
+
+  Status Before(size_t /*index*/, driver::Driver& /*driver*/) override {
+    has_passed_ = NowMs() - began_ms_ > limits_.time_ms;
+    return has_passed_ ? Status(Code::kInvalid, "the time for shrinking is over") : Status();
+  }
+  bool has_passed() const { return has_passed_; }
+
+ private:
+  int64_t NowMs() const {
+    return limits_.clock == nullptr ? 0 : limits_.clock->NowNs() / 1'000'000;
+  }
+
+  const Limits limits_;
+  const int64_t began_ms_;
+  bool has_passed_ = false;
+};
+
 // A finding that names no requirement is one of its scenario's first.
 bool IsSame(const Found& found, const Fingerprint& failure, const Scenario& scenario) {
   Fingerprint seen = FingerprintOf(found.suite, found.finding);
@@ -59,18 +80,21 @@ bool IsSame(const Found& found, const Fingerprint& failure, const Scenario& scen
 // What a failure looks like is decided by the oracle that found it.
 class Candidates {
  public:
-  Candidates(const Bench& bench, Fingerprint failure, const Scenario& original)
-      : bench_(bench), failure_(std::move(failure)) {
+  Candidates(const Bench& bench, Fingerprint failure, const Scenario& original,
+             const Limits& limits)
+      : bench_(bench), failure_(std::move(failure)), deadline_(limits) {
     must_hold_ = IsOfExpectations(failure_) && bench_.make_reference && Holds(original);
   }
 
-  std::optional<size_t> StepOfFailure(const Scenario& scenario) const {
+  std::optional<size_t> StepOfFailure(const Scenario& scenario) {
     const bool of_a_step = failure_.kind == verdict::NameOf(verdict::Kind::kFail);
-    auto executed = ExecuteOn(bench_, scenario, of_a_step && !IsOfExpectations(failure_));
-    if (!executed.ok()) return std::nullopt;
+    auto executed = ExecuteOn(bench_, scenario, of_a_step && !IsOfExpectations(failure_),
+                              has_failed_ ? &deadline_ : nullptr);
+    if (!executed.ok() || deadline_.has_passed()) return std::nullopt;
     if (bench_.sift) bench_.sift(executed.value());
     const auto step = of_a_step ? StepIn(executed.value(), scenario) : EndIn(executed.value());
     if (step && must_hold_ && !Holds(scenario)) return std::nullopt;
+    has_failed_ = has_failed_ || step.has_value();
     return step;
   }
 
@@ -98,7 +122,9 @@ class Candidates {
 
   Bench bench_;
   Fingerprint failure_;
+  ShrinkDeadline deadline_;
   bool must_hold_ = false;
+  bool has_failed_ = false;
 };
 
 Status WriteFile(env::FileSystem& files, const std::string& path, const std::string& text) {
@@ -139,8 +165,9 @@ Result<std::optional<Fingerprint>> FailureOf(const Bench& bench, const Scenario&
   return failure;
 }
 
-Run RunFor(const Bench& bench, const Fingerprint& failure, const Scenario& original) {
-  const auto candidates = std::make_shared<Candidates>(bench, failure, original);
+Run RunFor(const Bench& bench, const Fingerprint& failure, const Scenario& original,
+           const Limits& limits) {
+  const auto candidates = std::make_shared<Candidates>(bench, failure, original, limits);
   return [candidates](const Scenario& scenario) { return candidates->StepOfFailure(scenario); };
 }
 
@@ -151,7 +178,8 @@ Result<Minimum> Reproduce(const Bench& bench, const Scenario& scenario, const Fi
     if (!written.ok()) return;
     written = WriteFile(files, output.scenario, scenario::PrintScenario(minimum.scenario));
   };
-  Minimum minimum = Minimise(scenario, failure, RunFor(bench, failure, scenario), limits, write);
+  Minimum minimum =
+      Minimise(scenario, failure, RunFor(bench, failure, scenario, limits), limits, write);
   ATREST_TRY(written);
   if (!minimum.reproduced) return minimum;
   Snapshot snapshot(minimum.step, files, output.store_before);

@@ -41,8 +41,10 @@ Result<std::optional<Fingerprint>> FailureOf(const Bench& bench,
                                              const scenario::Scenario& scenario);
 
 // A Run for Minimise: where a candidate fails so. Candidates with expectations that the reference
-// breaks too, but did not in ORIGINAL, do not count: they have become wrong.
-Run RunFor(const Bench& bench, const Fingerprint& failure, const scenario::Scenario& original);
+// breaks too, but did not in ORIGINAL, do not count: they have become wrong. Once the failure has
+// been reproduced, an execution takes no further step after the time of LIMITS, counted from now.
+Run RunFor(const Bench& bench, const Fingerprint& failure, const scenario::Scenario& original,
+           const Limits& limits = {});
 
 struct Output {
   std::string scenario;      // a file

@@ -5,6 +5,7 @@
 #include "harness/conformance/targets/registry.h"
 #include "harness/scenario/loader.h"
 #include "harness/scenario/sketch.h"
+#include "reference/env/fixed_env.h"
 #include "reference/env/mem_file_system.h"
 #include "reference/env/posix_env.h"
 
@@ -127,6 +128,16 @@ TEST_F(ReproduceTest, OfACluster) {
   EXPECT_LT(minimum.value().scenario.steps.size(), 6u);
   EXPECT_EQ(minimum.value().scenario.expectations.size(), 1u);
   EXPECT_EQ(FailureOf(bench, minimum.value().scenario).value(), failure);
+}
+
+TEST_F(ReproduceTest, OnlyTheFirstReproductionMayOutlastTheTimeLimit) {
+  const Bench bench = On("canary:lazy-key");
+  const Fingerprint failure = FailureOf(bench, Twice()).value().value();
+  env::FixedClock clock(0);
+  const auto run = RunFor(bench, failure, Twice(), {.time_ms = 1, .clock = &clock});
+  clock.Advance(1'000'000'000);
+  EXPECT_TRUE(run(Twice()));
+  EXPECT_FALSE(run(Twice()));
 }
 
 }  // namespace

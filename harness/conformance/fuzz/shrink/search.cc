@@ -1,5 +1,6 @@
 #include "harness/conformance/fuzz/shrink/search.h"
 
+#include <string>
 #include <utility>
 
 #include "harness/conformance/fuzz/shrink/ingredients.h"
@@ -23,7 +24,7 @@ bool Search::Begin(const Scenario& scenario) {
   size_t step = 0;
   if (!Fails(scenario, step)) return false;
   minimum_.reproduced = true;
-  tried_.insert(scenario::PrintScenario(scenario));
+  MarkTried(scenario);
   Take(scenario, step);
   return true;
 }
@@ -33,17 +34,22 @@ Minimum Search::Finish() {
   return std::move(minimum_);
 }
 
-bool Search::MayRun() {
+bool Search::IsOver() {
   const bool late =
       limits_.clock != nullptr && limits_.clock->NowNs() - began_ns_ > limits_.time_ms * kNsPerMs;
   if (late || minimum_.executions >= limits_.executions_max) is_over_ = true;
-  return !is_over_;
+  return is_over_;
+}
+
+// Returns whether the candidate is new.
+bool Search::MarkTried(const Scenario& candidate) {
+  return tried_.insert(std::hash<std::string>()(scenario::PrintScenario(candidate))).second;
 }
 
 bool Search::Fails(const Scenario& candidate, size_t& step) {
   size_t failed = 0;
   for (size_t i = 0; i < limits_.confirm_of; ++i) {
-    if (failed + (limits_.confirm_of - i) < limits_.confirm_needed || !MayRun()) return false;
+    if (failed + (limits_.confirm_of - i) < limits_.confirm_needed || IsOver()) return false;
     ++minimum_.executions;
     if (const auto at = run_(candidate)) {
       step = *at;
@@ -58,7 +64,7 @@ void Search::Take(Scenario scenario, size_t step) {
   if (step + 1 < scenario.steps.size()) {
     scenario.steps.resize(step + 1);
     Repair(scenario);
-    tried_.insert(scenario::PrintScenario(scenario));
+    MarkTried(scenario);
   }
   minimum_.scenario = std::move(scenario);
   minimum_.step = step;
@@ -66,9 +72,9 @@ void Search::Take(Scenario scenario, size_t step) {
 }
 
 bool Search::Try(Scenario candidate) {
-  if (is_over_) return false;
+  if (IsOver()) return false;
   Repair(candidate);
-  if (!tried_.insert(scenario::PrintScenario(candidate)).second) return false;
+  if (!MarkTried(candidate)) return false;
   if (!CanFail(candidate, failure_)) return false;
   size_t step = 0;
   if (!Fails(candidate, step)) return false;
@@ -77,15 +83,19 @@ bool Search::Try(Scenario candidate) {
 }
 
 bool Search::Try(const Change& change) {
+  if (IsOver()) return false;
   Scenario candidate = best();
   change(candidate);
   return Try(std::move(candidate));
 }
 
 void Search::TryMost(const std::vector<Change>& changes) {
-  if (changes.empty() || is_over_) return;
+  if (changes.empty() || IsOver()) return;
   Scenario candidate = best();
-  for (const Change& change : changes) change(candidate);
+  for (const Change& change : changes) {
+    if (IsOver()) return;
+    change(candidate);
+  }
   if (Try(std::move(candidate)) || changes.size() == 1) return;
   const auto middle = changes.begin() + static_cast<ptrdiff_t>(changes.size() / 2);
   TryMost({changes.begin(), middle});

@@ -6,7 +6,6 @@
 
 #include <functional>
 #include <set>
-#include <string>
 #include <vector>
 
 #include "harness/conformance/fuzz/shrink/minimise.h"
@@ -25,8 +24,9 @@ class Search {
   bool Begin(const scenario::Scenario& scenario);
 
   const scenario::Scenario& best() const { return minimum_.scenario; }
-  // Whether a limit has ended it: nothing is tried any more.
-  bool is_over() const { return is_over_; }
+  // Whether a limit has been reached. Preparing a candidate takes time in proportion to the
+  // scenario, so every loop that does so must ask.
+  bool IsOver();
   Minimum Finish();
 
   // Takes CANDIDATE, cut behind the step that fails, for the best if it fails so.
@@ -37,7 +37,7 @@ class Search {
 
  private:
   bool Fails(const scenario::Scenario& candidate, size_t& step);
-  bool MayRun();
+  bool MarkTried(const scenario::Scenario& candidate);
   void Take(scenario::Scenario scenario, size_t step);
 
   const Fingerprint& failure_;
@@ -46,7 +46,7 @@ class Search {
   const std::function<void(const Minimum&)>& on_better_;
   int64_t began_ns_ = 0;
   Minimum minimum_;
-  std::set<std::string> tried_;  // as printed
+  std::set<size_t> tried_;  // Hashes, because a scenario can have many megabytes.
   bool is_over_ = false;
 };
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <set>
 
 #include "harness/conformance/fuzz/shrink/jetstream/streams.h"
 #include "harness/scenario/needs.h"
@@ -196,9 +197,10 @@ void RenamePayloadsElsewhere(Scenario& scenario, const Renaming& renaming) {
 
 std::vector<std::string> NamesOf(const Scenario& scenario, Shared what) {
   std::vector<std::string> names;
+  std::set<std::string> seen;
   for (Step step : scenario.steps) {
     VisitStep(scenario, step, what, [&](std::string& name) {
-      if (std::ranges::find(names, name) == names.end()) names.push_back(name);
+      if (seen.insert(name).second) names.push_back(name);
     });
   }
   return names;

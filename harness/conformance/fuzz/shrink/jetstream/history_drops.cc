@@ -24,9 +24,12 @@ using scenario::Step;
 // Removes each step but the last for whose index `is_chosen` holds.
 template <typename Predicate>
 void DropChosen(Scenario& scenario, Predicate is_chosen) {
-  for (size_t at = scenario.steps.size() - 1; at-- > 0;) {
-    if (is_chosen(at)) scenario.steps.erase(scenario.steps.begin() + static_cast<ptrdiff_t>(at));
+  std::vector<Step> kept;
+  for (size_t at = 0; at < scenario.steps.size(); ++at) {
+    if (at + 1 == scenario.steps.size() || !is_chosen(at))
+      kept.push_back(std::move(scenario.steps[at]));
   }
+  scenario.steps = std::move(kept);
 }
 
 std::vector<Change> WholeStreamDrops(const Scenario& scenario) {
