@@ -28,6 +28,19 @@ std::string FilterOf(const Json& origin) {
   return filter.empty() ? ">" : filter;
 }
 
+// A node announces the subject of a restore over the route of the system account, and its
+// subscription over another, so the first chunk can be sent before anybody is known to listen.
+// Such a chunk has reached nobody, and can safely be sent again.
+Result<std::string> AskOnceSubscribed(client::Connection& connection, const std::string& subject,
+                                      const std::string& chunk, client::Duration wait_max) {
+  const auto until = std::chrono::steady_clock::now() + wait_max;
+  for (;; client::Pause(kStreamPollInterval)) {
+    const bool is_last = std::chrono::steady_clock::now() >= until;
+    auto answer = connection.Ask(subject, chunk);
+    if (is_last || answer.status().code() != Code::kNotFound) return answer;
+  }
+}
+
 }  // namespace
 
 Status JetstreamClients::Perform(const scenario::MakeStream& step) {
@@ -160,8 +173,10 @@ Status JetstreamClients::Perform(const scenario::RestoreStream& step) {
                                       client::ReadAnswer(backup->second.request).body));
   ATREST_ASSIGN(client::Connection* const connection, Connection());
   const std::string subject = client::TextOf(begun, "deliver_subject");
+  client::Duration wait_max = answer_max_;
   for (const std::string& chunk : backup->second.chunks) {
-    ATREST_ASSIGN(const std::string answer, connection->Ask(subject, chunk));
+    ATREST_ASSIGN(const std::string answer,
+                  AskOnceSubscribed(*connection, subject, chunk, std::exchange(wait_max, {})));
     if (!answer.empty()) ATREST_TRY(client::ReadAnswer(answer).status());
   }
   ATREST_ASSIGN(const std::string result, connection->Ask(subject, ""));

@@ -1,12 +1,17 @@
 // A server that does not answer in time has timed out, with the limit that was asked for.
 #include <gtest/gtest.h>
 
+#include <atomic>
 #include <chrono>
 #include <memory>
+#include <nlohmann/json.hpp>
+#include <set>
 #include <string>
 #include <variant>
 
 #include "harness/conformance/targets/registry.h"
+#include "harness/drivers/client/testing/fake_nats.h"
+#include "harness/drivers/jetstream/clients.h"
 #include "harness/drivers/process/suspension.h"
 
 namespace atrest::driver {
@@ -24,6 +29,32 @@ TEST(SlowServerTest, AMissingAnswerIsATimeout) {
   const verdict::Outcome outcome = driver->ActOnStream(scenario::MakeStream{"s"}).value().outcome;
   ASSERT_TRUE(std::holds_alternative<verdict::TimedOut>(outcome));
   EXPECT_EQ(std::get<verdict::TimedOut>(outcome).why, "the server did not answer within 200 ms");
+}
+
+// Returns the error of a restore of two chunks. Nobody listens to the requests with these numbers.
+std::string RestoreWithUnheard(const std::set<int>& unheard) {
+  std::atomic<int> requests = 0;
+  const FakeNats server([&](FakeNats::Client& client, const FakeNats::Message& message) {
+    if (message.subject == "chunks") {
+      return !unheard.contains(++requests) &&
+             client.Deliver(message.reply, message.payload.empty() ? "{}" : "");
+    }
+    client.Deliver(message.reply, R"({"deliver_subject": "chunks"})");
+    if (message.subject.ends_with("SNAPSHOT.S")) {
+      const std::string inbox = nlohmann::json::parse(message.payload).at("deliver_subject");
+      for (const char* chunk : {"first", "second", ""}) client.Deliver(inbox, chunk);
+    }
+    return true;
+  });
+  JetstreamClients clients(std::chrono::seconds(30));
+  clients.Meet({server.port()});
+  EXPECT_TRUE(clients.Do(scenario::BackUpStream{"S", "copy"}).error.ok());
+  return clients.Do(scenario::RestoreStream{"S", "copy"}).error.message();
+}
+
+TEST(SlowServerTest, ARestoreWaitsForALateSubscriptionButNotForOneThatHasEnded) {
+  EXPECT_EQ(RestoreWithUnheard({1, 2}), "");
+  EXPECT_EQ(RestoreWithUnheard({2}), "No responders available for request");
 }
 
 }  // namespace
