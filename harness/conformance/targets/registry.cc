@@ -14,6 +14,7 @@
 #include "harness/drivers/jetstream/cluster_driver.h"
 #include "harness/drivers/jetstream/driver.h"
 #include "harness/drivers/jetstream/version.h"
+#include "harness/drivers/process/absolute_path.h"
 #include "harness/drivers/process/call_log.h"
 #include "harness/drivers/process/setup_error.h"
 #include "harness/drivers/server/fill_in.h"
@@ -268,9 +269,11 @@ Result<std::unique_ptr<Driver>> MakeDriver(const std::string& target, const Driv
   if (auto inproc = MakeInprocTarget(target, options)) return std::move(*inproc);
   const std::string file = TargetFileOf(target, options);
   if (!options.fault.empty() && file.empty()) return NoFaults(target);
+  DriverOptions resolved = options;
+  resolved.directory = AsAbsolutePath(options.directory);
   if (const SchemeRow* const scheme = SchemeOf(target))
-    return scheme->make(target.substr(std::string_view(scheme->prefix).size()), options, login);
-  return file.empty() ? NoSuchTarget(target) : MakeFromFile(file, options, login);
+    return scheme->make(target.substr(std::string_view(scheme->prefix).size()), resolved, login);
+  return file.empty() ? NoSuchTarget(target) : MakeFromFile(file, resolved, login);
 }
 
 Result<TargetFile> ProgramOf(const std::string& target, const DriverOptions& options,

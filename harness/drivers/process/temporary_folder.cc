@@ -6,15 +6,17 @@
 #include <filesystem>
 #include <system_error>
 
+#include "harness/drivers/process/absolute_path.h"
+
 namespace atrest::driver {
 
 std::string TemporaryParent() {
   const char* const given = std::getenv("TMPDIR");
-  return given == nullptr || *given == '\0' ? "/tmp" : given;
+  return given == nullptr || *given == '\0' ? "/tmp" : AsAbsolutePath(given);
 }
 
 Result<std::string> MakeTemporaryFolder(const std::string& parent) {
-  std::string path = parent + "/atrest-XXXXXX";
+  std::string path = AsAbsolutePath(parent) + "/atrest-XXXXXX";
   if (::mkdtemp(path.data()) == nullptr)
     return Status(Code::kIo, "cannot make a directory " + path + ": " + std::strerror(errno));
   return path;

@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <filesystem>
 #include <thread>
 #include <utility>
 
@@ -66,6 +67,14 @@ bool HasArrived(const std::string& wanted, std::string& end, const std::string& 
   return has_arrived;
 }
 
+// The name of an image can have a slash too, but is no file. A link to a program keeps its name.
+std::string ProgramForHooks(const std::string& program) {
+  std::error_code error;
+  if (program.find('/') == std::string::npos || !std::filesystem::is_regular_file(program, error))
+    return program;
+  return std::filesystem::absolute(program, error);
+}
+
 }  // namespace
 
 uint16_t FreePort() {
@@ -105,8 +114,8 @@ Status ServerProcess::Launch(const Place& place, const scenario::Settings& setti
   ChildProcess::Command command{target_.program, std::move(start.arguments),
                                 EnvironmentOf(target_, settings, keys)};
   std::vector<std::string> for_hooks = HookVariablesOf(place, endpoint_.host, port());
-  for_hooks.insert(for_hooks.end(),
-                   {"ATREST_CONFIG=" + config, "ATREST_PROGRAM=" + target_.program});
+  for_hooks.insert(for_hooks.end(), {"ATREST_CONFIG=" + config,
+                                     "ATREST_PROGRAM=" + ProgramForHooks(target_.program)});
   for_hooks.insert(for_hooks.begin(), command.environment.begin(), command.environment.end());
   if (has_hook) {
     log_file_ = place.scratch + "/" + kLogFile;

@@ -1,10 +1,10 @@
 #include "harness/drivers/stdio/driver.h"
 
 #include <algorithm>
-#include <filesystem>
 #include <iterator>
 #include <system_error>
 
+#include "harness/drivers/process/absolute_path.h"
 #include "harness/drivers/process/call_log.h"
 #include "harness/drivers/server/server_or_cluster.h"
 #include "harness/drivers/stdio/cluster_driver.h"
@@ -22,22 +22,14 @@ using Json = StdioAdapter::Json;
 // Of the lines of its standard error, which are no log of the target's.
 constexpr char kStderrLevel[] = "stderr";
 
-// An adapter, or a server that it starts, may have another working directory.
-std::string AsAbsolutePath(const std::string& path) {
-  if (path.starts_with('/')) return path;
-  std::error_code error;
-  const auto absolute = std::filesystem::weakly_canonical(std::filesystem::path(".") / path, error);
-  return error ? path : absolute.string();
-}
-
 }  // namespace
 
 StdioDriver::StdioDriver(std::string command, const DriverOptions& options, TemporaryFolder scratch)
     : command_(std::move(command)),
       options_(options),
       scratch_(std::move(scratch)),
-      store_(AsAbsolutePath(options.directory.empty() ? scratch_.path() + "/store"
-                                                      : options.directory)) {}
+      store_(options.directory.empty() ? scratch_.path() + "/store"
+                                       : AsAbsolutePath(options.directory)) {}
 
 std::string StdioDriver::KitFolder(const std::string& root) {
   return AsAbsolutePath(root + "/adapters/kit");

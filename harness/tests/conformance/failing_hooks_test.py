@@ -57,6 +57,14 @@ class JetstreamTest(HookTest):
     def once_used(self, command, stored="jetstream/?G/streams/*"):
         return super().once_used(command, stored)
 
+    def test_a_hook_may_change_its_directory(self):
+        (self.folder / "server").symlink_to(SERVER)
+        (self.folder / "elsewhere").mkdir()
+        target = self.target("nats-server", "./server", hooks=self.hooks(start="cd elsewhere"))
+        self.ended(0, "run", "jetstream/disk/encrypted", *target, "--keep", "kept", "--root",
+                   os.getcwd(), cwd=self.folder, TMPDIR=".")
+        self.assertEqual(os.listdir(self.folder / "elsewhere"), [])
+
     def test_a_start_hook_that_cannot_run(self):
         for command, reason in FAILURES.items():
             with self.subTest(command):
