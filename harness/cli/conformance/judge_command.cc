@@ -38,6 +38,15 @@ void Compare(const verdict::Verdict& now, const verdict::Verdict& then,
                         (then.primary.message.empty() ? "" : ": " + then.primary.message));
 }
 
+// A user's own scenario is repeated from its saved copy.
+std::string CommandToRepeat(const std::string& id, const std::string& directory,
+                            const suite::Suite& suite) {
+  if (suite.TextOf(id).ok()) return "atrest run " + id;
+  if (id.starts_with("stores/") || id.starts_with("damage/") || id.starts_with("transcripts/"))
+    return "atrest measured " + id;
+  return "atrest replay " + runner::Quoted(directory + "/" + id + "/scenario.json");
+}
+
 verdict::RunSummary Judge(const JudgeArguments& arguments, const runner::KeptHead& head,
                           const suite::Suite& suite, const std::string& root,
                           const runner::RunEvents& events, std::vector<std::string>& differences) {
@@ -79,9 +88,8 @@ verdict::RunSummary Judge(const JudgeArguments& arguments, const runner::KeptHea
     auto verdict = ValueOr(kept.Judge(head, suite, files, execute), ExitCode::kUsage);
     Compare(verdict, kept.verdict(), differences);
     verdict.seconds = runner::SecondsOf(clock.NowNs() - scenario_began);
-    const bool is_of_suite = suite.TextOf(id).ok();  // else it was measured
     verdict.replay =
-        (is_of_suite ? "atrest run " : "atrest measured ") + id + runner::TargetArguments(options);
+        CommandToRepeat(id, arguments.directory, suite) + runner::TargetArguments(options);
     lists.Settle(verdict);
     events.ended(verdict);
     if (policy::NeedsExplanation(verdict)) ++failed;

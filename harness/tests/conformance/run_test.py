@@ -393,6 +393,14 @@ class KeepTest(RunTest):
             count = run["scorecard"]["counts"]["scenarios"]
             self.assertIn(f"{count} of {count} verdicts are as they were", done.stdout)
 
+    def test_the_advised_command_repeats_a_users_scenario(self):
+        own, kept, judged = (self.folder / name for name in ("bug.json", "kept", "judged.json"))
+        shutil.copy("scenarios/crypto/round_trip/aes_restart.json", own)
+        atrest("replay", own, "--target", "canary:plain", "--keep", kept)
+        atrest("judge", kept, "--json", judged)
+        advised = json.loads(judged.read_text())["scenarios"][0]["replay"]
+        self.assertEqual(atrest(*advised.split()[1:]).returncode, 1, advised)
+
     def test_a_cluster_that_0_1_0_has_kept_is_undecided(self):
         name = "cluster/nodes/keys/same"
         kept = self.folder / "kept"
