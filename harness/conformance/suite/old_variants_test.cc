@@ -11,6 +11,8 @@
 #include "harness/conformance/suite/suite.h"
 #include "harness/scenario/loader.h"
 #include "harness/scenario/print.h"
+#include "reference/env/folders.h"
+#include "reference/env/mem_file_system.h"
 #include "reference/env/posix_env.h"
 
 namespace atrest::suite {
@@ -59,6 +61,18 @@ TEST_F(OldVariantsTest, TheTextOfAVariantLoadsAsThatVariant) {
       scenario::LoadScenario(id, id, suite_.TextOf(id).value(), suite_.requirements());
   EXPECT_EQ(scenario::PrintScenario(again.value()),
             scenario::PrintScenario(suite_.Load({id}).value().at(0)));
+}
+
+TEST_F(OldVariantsTest, SpaceAroundAListedIdDoesNotHideIt) {
+  env::MemFileSystem copy;
+  ASSERT_TRUE(copy.MakeDirectories("/tree/scenarios").ok());
+  ASSERT_TRUE(env::CopyFolder(files_, "scenarios", copy, "/tree/scenarios").ok());
+  const std::string id = "jetstream/keys/rotation";
+  for (const std::string& line : {id + "  \n", "\t" + id + " \r\n", "\xEF\xBB\xBF" + id}) {
+    ASSERT_TRUE(env::WriteWhole(copy, "/tree/scenarios/old_stores.txt", AsBytes(line)).ok());
+    EXPECT_THAT(Suite::Open(copy, "/tree").value().Ids().value(),
+                testing::Contains(OldVariantOf(id)));
+  }
 }
 
 }  // namespace

@@ -40,15 +40,17 @@ bool IsWanted(const std::string& id, const std::vector<std::string>& patterns) {
          });
 }
 
-// The lines of a file of ids, without comments. A missing file has none.
+// The first word of each line that is not a comment. A missing file has none.
 Result<std::set<std::string>> ReadIds(env::FileSystem& files, const std::string& path) {
+  constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
   std::set<std::string> ids;
   if (!files.Exists(path)) return ids;
   ATREST_ASSIGN(const auto text, env::ReadWhole(files, path, kJsonMax));
   std::istringstream lines{std::string(AsText(text))};
   for (std::string line; std::getline(lines, line);) {
-    if (line.ends_with('\r')) line.pop_back();
-    if (!line.empty() && line[0] != '#') ids.insert(line);
+    if (line.starts_with(kByteOrderMark)) line.erase(0, kByteOrderMark.size());
+    std::string id;
+    if (std::istringstream(line) >> id && id[0] != '#') ids.insert(id);
   }
   return ids;
 }
