@@ -24,6 +24,11 @@ ROOT = FOLDER.parent.parent
 ATREST, SERVER = sys.argv[1:3] if len(sys.argv) > 2 else ("", "")
 NATS_SERVER = shutil.which("nats-server", path=os.environ.get("PATH", "") + ":/usr/sbin")
 TIMEOUT_S = 500
+LOSES_BLOCKS = rf"""for word; do [ "$before" = -c ] && config=$word; before=$word; done
+store=$(env printf %b "$(sed -n 's/^ *store_dir: "\(.*\)"/\1/p' "${{config:-/dev/null}}")")
+[ -z "$store" ] || rm -f "$store"/jetstream/*/streams/*/msgs/*.blk
+exec '{NATS_SERVER}' "$@"
+"""
 
 
 def github(file="github.yml"):
@@ -97,7 +102,7 @@ class ExamplesTest(unittest.TestCase):
     def run_job(self, project, commands, variables, files):
         self.run_commands(project, commands, variables)
         self.assertLessEqual({"atrest.html", "atrest.xml"}, set(files))
-        for name in files:
+        for name in set(files) - {"atrest-failures"}:
             self.assertGreater((project / name).stat().st_size, 0, name)
         cases = ElementTree.parse(project / "atrest.xml").findall("testsuite/testcase")
         self.assertGreater(len(cases), 3)
@@ -108,6 +113,28 @@ class ExamplesTest(unittest.TestCase):
         summary = (self.home / "second/summary").read_text()
         self.assertIn("nats-server", summary)
         self.assertRegex(summary, r"(?i)\|.*payloads encrypted.*holds")
+        self.assertNotIn("atrest-run", github()[2])
+        self.assertFalse((self.home / "second/atrest-failures").exists())
+
+    def run_failing_job(self, commands, variables):
+        """Runs a GitHub job on a fork that loses its blocks, and returns the collected folder."""
+        *building, testing, collecting = commands
+        self.run_commands(self.home, building, variables)
+        self.write(self.home / "nats-server", LOSES_BLOCKS)
+        self.run_commands(self.home, [testing.strip() + " && exit 9 || [ $? = 1 ]", collecting],
+                          variables)
+        return self.home / "atrest-failures"
+
+    @unittest.skipUnless(NATS_SERVER, "there is no nats-server")
+    def test_github_uploads_only_new_failures(self):
+        commands, variables, files, _ = github()
+        failing = "jetstream/kill/without_encryption"
+        commands[-2] = commands[-2].replace("--ci", f"{failing} --ci")
+        folder = self.run_failing_job(commands, variables)
+        self.assertIn(folder.name, files)
+        self.assertTrue((folder / failing / "REPORT.md").exists())
+        self.assertTrue((self.home / "atrest-run/jetstream/disk/checksums").exists())
+        self.assertFalse((folder / "jetstream/disk/checksums").exists())
 
     @unittest.skipUnless(NATS_SERVER, "there is no nats-server")
     def test_github_nightly(self):

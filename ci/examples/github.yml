@@ -1,6 +1,6 @@
 # Tests the encryption at rest of a fork of nats-server on every push. Copy it to
 # .github/workflows/atrest.yml and change what is marked. The scorecard is in the job's summary,
-# failures are annotated, and the artifacts hold the full report and the files of each failure.
+# failures are annotated, and the artifacts hold the full report and the files of new failures.
 # atrest is built once for each revision. Later runs take its portable archive from the cache.
 name: encryption at rest
 on: [push, pull_request]
@@ -11,7 +11,7 @@ jobs:
     container: debian:13
     env:
       ATREST_REPOSITORY: https://example.org/atrest.git # yours
-      ATREST_REVISION: COMMIT # yours: a commit or a tag after release 0.4, but not a branch
+      ATREST_REVISION: COMMIT # yours: a commit or a tag after release 0.5, but not a branch
       ATREST_DOCS_URL: https://example.org/atrest/docs # yours; without it, defects have no links
     steps:
       - uses: actions/checkout@v4
@@ -47,9 +47,25 @@ jobs:
           path: .atrest
           key: ${{ steps.cache.outputs.cache-primary-key }}
       - name: Test the server
+        id: test
         run: |
-          .atrest/bin/atrest run --server ./nats-server --ci --keep atrest-run \
+          .atrest/bin/atrest run --server ./nats-server --ci --keep atrest-run --json-file atrest.json \
             --junit atrest.xml --html atrest.html --markdown "$GITHUB_STEP_SUMMARY"
+      # The saved run has every scenario, and takes hundreds of megabytes.
+      - name: Collect the files of new failures
+        if: failure() && steps.test.outcome == 'failure'
+        run: |
+          python3 - <<'END'
+          import json, os, shutil
+          report = json.load(open("atrest.json"))
+          names = {name for failure in report["scorecard"]["failures"] if failure["fails_run"]
+                   for name in failure["scenarios"]}
+          names |= {one["id"] for one in report["scenarios"] if not one["known"]
+                    and one["verdict"] in ("timeout", "undecided", "harness-error")}
+          for name in names:
+              if os.path.isdir(f"atrest-run/{name}"):
+                  shutil.copytree(f"atrest-run/{name}", f"atrest-failures/{name}", dirs_exist_ok=True)
+          END
       - uses: actions/upload-artifact@v4
         if: always()
         with:
@@ -57,4 +73,4 @@ jobs:
           path: |
             atrest.html
             atrest.xml
-            atrest-run
+            atrest-failures
