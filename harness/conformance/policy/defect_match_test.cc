@@ -314,5 +314,40 @@ TEST(SignatureTest, AMisspeltWordOrAnUnboundedLossIsRefused) {
   }
 }
 
+TEST_F(DefectMatchTest, AConversionCostsOnlyWhatTwoLimitsDisplace) {
+  scenario::MakeStream limited{"C"};
+  limited.max_messages = 3;
+  limited.max_messages_per_subject = 1;
+  Add(limited);
+  Add(scenario::Publish{"C", {"a payload"}});
+  Start("L", "K");
+  verdict::Impact lost = LostMessage("C", "oldest");
+  See("acked and lost: C:1", lost);
+  lost.bounds.insert("crowded_out");
+  See("acked and lost: C:1", lost);
+  EXPECT_EQ(Matched("2.14.5"), "new js-4");
+}
+
+TEST_F(DefectMatchTest, ACipherChangeCostsOnlyTheMqttSessionsOfAnUnwrittenStream) {
+  scenario::Settings settings;
+  settings.key_option = "K";
+  settings.cipher = "AES";
+  Add(scenario::Stop{});
+  Add(scenario::Start{settings});
+  const size_t after = results_.size();
+  const auto lose = [&](size_t subscribed, size_t written) {
+    See("the MQTT session has lost a queued message", {.effect = Effect::kMessagesUndelivered,
+                                                       .bounds = {"mqtt_queue"},
+                                                       .first_step = written,
+                                                       .facts = {"has_consumer"},
+                                                       .facts_from = subscribed});
+  };
+  lose(0, after);
+  lose(0, 0);
+  lose(after, after);
+  EXPECT_EQ(Matched("2.14.4"), "js-21 new new");
+  EXPECT_EQ(Matched("2.12.16"), "new new new");
+}
+
 }  // namespace
 }  // namespace atrest::policy

@@ -121,9 +121,9 @@ scenario::Scenario Generate(const Property& property, uint64_t seed,
     capabilities.erase(kFormat);
   }
   Story story(random, capabilities, options.steps);
-  // The rest still meet the known defects, so that one that has become worse is noticed.
+  // Risky stories meet the known defects, so that one that has become worse is noticed.
   constexpr uint64_t kStoriesPerRiskyOne = 5;
-  if (Random(~seed).Below(kStoriesPerRiskyOne) != 0) story.Avoid(options.defects);
+  story.SetDefects(options.defects, Random(~seed).Below(kStoriesPerRiskyOne) == 0);
   property.tell(story);
   story.MoveInto(scenario);
   if (is_spread) Spread(scenario, random);

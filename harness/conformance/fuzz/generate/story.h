@@ -63,9 +63,13 @@ class Story {
   // From now on names of channels that differ in case only are told as they are.
   void KeepNames() { keeps_names_ = true; }
 
-  // The story should not lead into the known defects with these ids.
-  void Avoid(std::set<std::string> defects) { avoided_ = std::move(defects); }
-  bool Avoids(const char* defect) const { return avoided_.contains(defect); }
+  // The server has the known defects with these ids. Only a risky story should lead into them.
+  void SetDefects(std::set<std::string> defects, bool is_risky) {
+    defects_ = std::move(defects);
+    is_risky_ = is_risky;
+  }
+  bool HasDefect(const char* defect) const { return defects_.contains(defect); }
+  bool Avoids(const char* defect) const { return !is_risky_ && HasDefect(defect); }
 
   // Verbs. Stopping what does not run does nothing; Start ends what runs first.
   void Start(scenario::Settings settings);
@@ -113,7 +117,8 @@ class Story {
   std::set<std::string> needs_;
   std::map<std::string, StoryChannel> channels_;
   std::set<std::string> copies_;
-  std::set<std::string> avoided_;
+  std::set<std::string> defects_;
+  bool is_risky_ = false;
   std::map<std::string, std::string> names_;  // of channels, by their capitals
   bool keeps_names_ = false;
   uint64_t texts_ = 0;

@@ -61,6 +61,8 @@ class Life {
   void Run() {
     do {
       Between();
+      // A destroyed stream begins its sequences again, so later messages could not be judged.
+      if (may_be_destroyed_) return;
       UseAll();
     } while (!story_.IsFull());
     Restart();
@@ -75,14 +77,19 @@ class Life {
       Mistake();
       Restart();
       // The applications begin as ever, until somebody notices.
-      if (Happens(70) && !story_.Avoids("js-19")) MakeAll();
+      if (Happens(70) && !story_.Avoids("js-19")) {
+        MakeAll();
+        may_be_destroyed_ = story_.HasDefect("js-19");
+      }
       settings_ = before;
     } else {
       Change();
-      if (settings_.previous_key && Happens(30)) TakeBack();
+      // This defect is recognised only in its own scenario, so even a risky story avoids it.
+      const bool may_take_back = !events_.cluster || !story_.HasDefect("js-65");
+      if (settings_.previous_key && Happens(30) && may_take_back) TakeBack();
     }
     Restart();
-    LookAtAll(/*is_last=*/events_.cluster);
+    LookAtAll(/*is_last=*/events_.cluster || may_be_destroyed_);
   }
 
   void DamageServer() {
@@ -308,6 +315,7 @@ class Life {
   std::vector<Application> applications_;
   Settings settings_;
   bool has_stopped_ = false;
+  bool may_be_destroyed_ = false;
   bool must_write_index_ = false;
 };
 

@@ -45,23 +45,23 @@ bool HasPlainIndex(const StreamState& stream) {
   return stream.is_old() && stream.plain_index == StreamState::PlainIndex::kYes;
 }
 
+// Without its index, a server counts superseded messages against the stream's other limits before
+// it removes them again, and so removes older messages that it should keep.
+bool OverflowsWithoutIndex(const StreamState& stream) {
+  const scenario::MakeStream& config = stream.config;
+  if (config.memory || stream.superseded == 0) return false;
+  return (config.max_bytes != 0 && stream.bytes + stream.superseded_bytes > config.max_bytes) ||
+         (config.max_messages != 0 &&
+          stream.messages.size() + stream.superseded > config.max_messages);
+}
+
 bool IsHarmedByConversion(const Draft& draft, const StreamState& stream) {
   if (stream.config.memory) return false;
   const bool loses_blocks = stream.was_compressed && HasDefect(draft.release(), "js-23");
   // A conversion rebuilds the index, which is the only record of what the limits have removed.
   const bool restores_messages =
       stream.has_regained_room || (stream.has_removals && draft.release() < Release{2, 11, 0});
-  return !stream.was_written || loses_blocks || restores_messages;
-}
-
-// After a kill, the server counts superseded messages against the stream's other limits before it
-// removes them again, and so removes older messages that it should keep.
-bool OverflowsAfterKill(const StreamState& stream) {
-  const scenario::MakeStream& config = stream.config;
-  if (config.memory || stream.superseded == 0) return false;
-  return (config.max_bytes != 0 && stream.bytes + stream.superseded_bytes > config.max_bytes) ||
-         (config.max_messages != 0 &&
-          stream.messages.size() + stream.superseded > config.max_messages);
+  return !stream.was_written || loses_blocks || restores_messages || OverflowsWithoutIndex(stream);
 }
 
 }  // namespace
@@ -96,7 +96,7 @@ bool MayRestore(const Draft& draft) {
 
 bool MayKill(const Draft& draft) {
   if (draft.options.known_defects) return true;
-  if (std::ranges::any_of(draft.streams, OverflowsAfterKill)) return false;
+  if (std::ranges::any_of(draft.streams, OverflowsWithoutIndex)) return false;
   // Before 2.14, the record of a delete is lost with a last block that another delete empties.
   if (!draft.IsAtLeast(14) && std::ranges::any_of(draft.streams, &StreamState::has_deleted_last))
     return false;

@@ -1,12 +1,15 @@
-// Holds the releases on which the generator avoids a defect to scenarios/defects.json.
+// Checks that the generator avoids known defects, on the releases that the register names.
 #include "harness/conformance/fuzz/generate/jetstream/known_defects.h"
 
 #include <gtest/gtest.h>
 
 #include <algorithm>
 #include <string>
+#include <vector>
 
+#include "harness/conformance/fuzz/generate/properties.h"
 #include "harness/conformance/suite/scorecard_rules.h"
+#include "harness/scenario/history_facts.h"
 #include "reference/env/posix_env.h"
 
 namespace atrest::generate::history {
@@ -34,6 +37,57 @@ TEST(AvoidedDefectsTest, TheReleasesAreThoseOfTheRegister) {
       EXPECT_FALSE(affects("js-91", name) && MayMixFilters(Draft(1, options))) << name;
     }
   }
+}
+
+TEST(AvoidedDefectsTest, AStreamThatWouldOverflowWithoutItsIndexIsNotConverted) {
+  const HistoryOptions options{.server = {2, 14, 5}};
+  Draft draft(1, options);
+  StreamState& stream = draft.streams.emplace_back("", scenario::MakeStream{"S"});
+  stream.was_written = true;
+  stream.config.max_messages = stream.superseded = 3;
+  EXPECT_TRUE(PrepareForConversion(draft, Feature::kCipherChanges));
+  ++stream.superseded;
+  EXPECT_FALSE(PrepareForConversion(draft, Feature::kCipherChanges));
+}
+
+// Counts the stories in which a step of the kind `trigger` meets an unreadable stream, and a step
+// of the kind `later` follows.
+size_t CountStories(const std::string& id, const std::string& defect, const char* trigger,
+                    const char* later) {
+  const auto property =
+      std::ranges::find_if(Properties(), [&](const Property& one) { return one.id == id; });
+  GenerateOptions options;
+  options.capabilities = {"jetstream", "file", "nodes"};
+  options.defects = {defect};
+  size_t count = 0;
+  for (uint64_t seed = 0; seed < 100; ++seed) {
+    const scenario::Scenario story = Generate(*property, seed, options);
+    const std::vector<scenario::StepResult> results(story.steps.size(),
+                                                    {scenario::StepResult::Kind::kRight});
+    bool is_triggered = false;
+    bool is_followed = false;
+    for (const verdict::Event& event : scenario::FactsOf(story, results).events) {
+      for (const auto& [name, facts] : event.streams) {
+        is_triggered = is_triggered || (facts.contains(trigger) && facts.contains("unreadable"));
+        is_followed = is_followed || (is_triggered && facts.contains(later));
+      }
+    }
+    count += is_followed ? 1 : 0;
+  }
+  return count;
+}
+
+TEST(AvoidedDefectsTest, AStreamThatAKnownDefectDestroysIsReadButNotWrittenAgain) {
+  const std::string id = "property/jetstream/mistakes";
+  EXPECT_GT(CountStories(id, "js-19", "make_stream", "read"), 0U);
+  EXPECT_EQ(CountStories(id, "js-19", "make_stream", "publish"), 0U);
+  EXPECT_GT(CountStories(id, "", "make_stream", "publish"), 0U);
+}
+
+TEST(AvoidedDefectsTest, NoStoryUndoesARotationInAClusterThatIsKnownToLoseItsStreams) {
+  const std::string id = "property/jetstream/cluster/changes";
+  EXPECT_EQ(CountStories(id, "js-65", "start", "read"), 0U);
+  EXPECT_GT(CountStories(id, "", "start", "read"), 0U);
 }
 
 }  // namespace

@@ -486,7 +486,7 @@ JetstreamModel::HeldMqtt* JetstreamModel::PrepareMqtt(const std::string& error) 
 
 void JetstreamModel::Follow(const scenario::MqttPublish& step, const verdict::Published& seen) {
   for (Held* held : Capturing(SubjectOfTopic(step.topic))) held->stream.AllowMore();
-  if (HeldMqtt* mqtt = PrepareMqtt(seen.error)) mqtt->state.Publish(step, seen);
+  if (HeldMqtt* mqtt = PrepareMqtt(seen.error)) mqtt->state.Publish(step, seen, now_);
 }
 
 void JetstreamModel::Follow(const scenario::MqttReceive& step, const verdict::Read& seen) {

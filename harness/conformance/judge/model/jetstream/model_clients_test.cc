@@ -106,6 +106,22 @@ TEST_F(JetstreamModelStepsTest, AnMqttSessionQueuesWhatItSubscribedTo) {
   EXPECT_NE(TryStep(receive, right), "") << "it was acknowledged";
 }
 
+TEST_F(JetstreamModelStepsTest, ALostMqttQueueSaysWhenItBeganAndHidesNoRetainedMessage) {
+  settings_.mqtt = true;
+  Restart();
+  model_.set_step(1);
+  PublishMqtt({"c", {"retained"}, 1, true});
+  model_.set_step(2);
+  See(scenario::JetstreamStep(scenario::MqttReceive{"id", "a/#"}), verdict::Read{});
+  model_.set_step(3);
+  PublishMqtt({"a/b", {"queued"}});
+  TryStep(scenario::MqttReceive{"id", "c", 1, 2}, {});
+  const std::vector<verdict::Impact>& impacts = findings_.at(0).impacts;
+  ASSERT_EQ(impacts.size(), 2U);
+  EXPECT_EQ(impacts[0].first_step, 1U);
+  EXPECT_EQ(impacts[0].facts_from, 2U);
+}
+
 TEST_F(JetstreamModelStepsTest, AStreamCreatedUnderAWrongKeyDisplacesNothing) {
   stream_.max_messages_per_subject = 1;
   Do(stream_);

@@ -8,8 +8,10 @@
 
 namespace atrest::oracle {
 
-void MqttState::Publish(const scenario::MqttPublish& step, const verdict::Published& seen) {
+void MqttState::Publish(const scenario::MqttPublish& step, const verdict::Published& seen,
+                        const StepClock& now) {
   if (step.qos == 2 && !step.release) return;
+  if (step.qos > 0) written_step_ = std::min(written_step_, now.step);
   // The first message that was not acknowledged may have been taken.
   const size_t sent = std::min<size_t>(step.payloads.size(), seen.acked + 1);
   for (size_t i = 0; i < sent; ++i) {
@@ -50,6 +52,7 @@ Objection MqttState::Receive(const scenario::MqttReceive& step, const verdict::R
   Session& session = step.session.empty() ? clean : sessions_[step.session];
   std::set<std::string> unseen;
   if (!step.filter.empty()) {
+    session.subscribed_step = std::min(session.subscribed_step, now.step);
     // A subscription with another QoS replaces the old one, and perhaps its queue.
     const auto [subscription, is_new] = session.subscriptions.try_emplace(step.filter, step.qos);
     if (std::exchange(subscription->second, step.qos) != step.qos) {
@@ -87,13 +90,19 @@ Objection MqttState::Receive(const scenario::MqttReceive& step, const verdict::R
       objection.text = "the MQTT session " + step.session +
                        " has lost a queued message: " + Show(queued.payload) + " on " +
                        queued.topic;
-      objection.impacts = {
-          {.effect = verdict::Effect::kMessagesUndelivered, .bounds = {"mqtt_queue"}}};
+      // The server keeps all queues in one stream, with a consumer for each subscription.
+      objection.impacts = {{.effect = verdict::Effect::kMessagesUndelivered,
+                            .bounds = {"mqtt_queue"},
+                            .first_step = written_step_,
+                            .facts = {"has_consumer"},
+                            .facts_from = session.subscribed_step}};
     }
   }
   for (const std::string& topic : unseen) {
     Retained& retained = retained_.at(topic);
     if (!has_waited || !retained.is_certain || retained.payload.empty()) continue;
+    // What explains a lost queue does not explain this loss.
+    if (!objection.impacts.empty()) objection.impacts.emplace_back();
     if (!objection)
       objection.text =
           "a retained MQTT message is lost: " + Show(retained.payload) + " on " + topic;

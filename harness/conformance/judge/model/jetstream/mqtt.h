@@ -18,7 +18,8 @@ namespace atrest::oracle {
 
 class MqttState {
  public:
-  void Publish(const scenario::MqttPublish& step, const verdict::Published& seen);
+  void Publish(const scenario::MqttPublish& step, const verdict::Published& seen,
+               const StepClock& now);
   // SEEN has no error. Afterwards the state is taken to be as it was seen.
   Objection Receive(const scenario::MqttReceive& step, const verdict::Read& seen,
                     const StepClock& now);
@@ -40,6 +41,7 @@ class MqttState {
   struct Session {
     std::map<std::string, uint64_t> subscriptions;  // The QoS of each filter.
     std::list<Queued> queue;
+    size_t subscribed_step = SIZE_MAX;  // The first step that has added a subscription.
   };
 
   void Enqueue(const scenario::MqttPublish& step, const std::string& payload, bool is_acked);
@@ -48,6 +50,7 @@ class MqttState {
 
   std::map<std::string, Retained> retained_;  // By topic.
   std::map<std::string, Session> sessions_;
+  size_t written_step_ = SIZE_MAX;  // The first step that has published with a QoS above 0.
 };
 
 }  // namespace atrest::oracle

@@ -28,6 +28,22 @@ verdict::Facts BoundsOfRemoval(Removal removal) {
   }
 }
 
+// Whether a total limit removes the message if it counts all later ones, of which the limit per
+// subject has removed some. A server that rebuilds its index applies the limits in that order.
+bool IsCrowdedOut(const MessageLog& log, uint64_t sequence) {
+  uint64_t count = 0;
+  uint64_t bytes = 0;
+  bool has_superseded = false;
+  for (auto at = log.all().lower_bound(sequence); at != log.all().end(); ++at) {
+    ++count;
+    bytes += at->second.MaxSize();
+    has_superseded = has_superseded || at->second.removal == Removal::kSubjectLimit;
+  }
+  const MessageLog::Limits& limits = log.limits();
+  return has_superseded && ((limits.messages != 0 && count > limits.messages) ||
+                            (limits.bytes != 0 && bytes > limits.bytes));
+}
+
 }  // namespace
 
 std::vector<verdict::Impact> JetstreamStream::ImpactsOf(verdict::Effect effect,
@@ -91,6 +107,7 @@ void JetstreamStream::MeasureCauses(verdict::Impact& impact) const {
       bounds.erase("removed_earlier");
     if (std::ranges::none_of(consumers_, has_given_up)) bounds.erase("dead_letters");
   }
+  if (IsCrowdedOut(log_, impact.sequences.back())) bounds.insert("crowded_out");
   impact.bounds.merge(bounds);
 }
 

@@ -60,5 +60,17 @@ TEST_F(JetstreamImpactsTest, OnlyAKnownPayloadCanBeRepeated) {
   EXPECT_EQ(ImpactsOf(read).at(0).effect, Effect::kMessagesAltered);
 }
 
+TEST_F(JetstreamImpactsTest, SupersededMessagesDisplaceOnlyWhatExceedsTheTotalLimit) {
+  Do(scenario::RemoveStream{"S"});
+  stream_.max_messages = 3;
+  stream_.max_messages_per_subject = 1;
+  Do(stream_);
+  Store({1}, "s.a");
+  Store({2}, "s.b");
+  Store({3, 4}, "s.c");
+  EXPECT_TRUE(BoundsOf({2, 4}).contains("crowded_out"));
+  EXPECT_FALSE(BoundsOf({4}).contains("crowded_out"));
+}
+
 }  // namespace
 }  // namespace atrest::oracle
