@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "harness/conformance/judge/disk/content_stamp.h"
+#include "harness/scenario/verdict/recording.h"
 #include "reference/base/assign.h"
 #include "reference/env/posix_env.h"
 
@@ -73,16 +74,6 @@ class EnvTree : public stores::Tree {
   std::string directory_;
 };
 
-// The times of a file do not show what the target writes through a memory mapping.
-void StampByContents(const std::string& directory, std::vector<TreeEntry>& entries) {
-  for (TreeEntry& entry : entries) {
-    if (entry.kind == TreeEntry::Kind::kOpen) entry.stamp = 0;
-    if (entry.kind != TreeEntry::Kind::kStored) continue;
-    const uint64_t contents = disktruth::ContentStamp(directory + "/" + entry.path);
-    entry.stamp = (entry.stamp + contents) | 1;
-  }
-}
-
 }  // namespace
 
 void DiskTree::Open() {
@@ -94,6 +85,27 @@ void DiskTree::Open() {
   } else {
     files_ = std::make_unique<EnvTree>(driver_.files(), driver_.directory());
   }
+}
+
+// The times of a file do not show what the target writes through a memory mapping.
+void DiskTree::StampByContents(std::vector<TreeEntry>& entries) {
+  for (TreeEntry& entry : entries) {
+    if (entry.kind == TreeEntry::Kind::kOpen) entry.stamp = 0;
+    if (entry.kind != TreeEntry::Kind::kStored) continue;
+    auto& [times, contents] = stamps_[entry.path];
+    if (!is_recorded_ || entry.stamp == 0 || entry.stamp != times)
+      contents = disktruth::ContentStamp(driver_.directory() + "/" + entry.path);
+    times = entry.stamp;
+    entry.stamp = (times + contents) | 1;
+  }
+}
+
+// A mapping is a gap in the recording. After a stop or tampering, every file is read anyway.
+void DiskTree::NoteWrites(const verdict::Observation& seen) {
+  has_gaps_ = has_gaps_ || !seen.recording || !seen.recording->gaps.empty();
+  is_recorded_ = !has_gaps_ && !std::holds_alternative<verdict::Done>(seen.outcome);
+  if (!is_recorded_) return stamps_.clear();
+  for (const verdict::FileCall& call : seen.recording->calls) stamps_.erase(call.path);
 }
 
 void DiskTree::AddOutput(const verdict::Observation& seen) {
@@ -116,7 +128,7 @@ Result<std::vector<TreeEntry>> DiskTree::List() {
              entry.path.find("/" + ignored_ + "/") != std::string::npos;
     });
   }
-  if (posix_ != nullptr) StampByContents(driver_.directory(), entries.value());
+  if (posix_ != nullptr) StampByContents(entries.value());
   if (!output_.empty()) {
     // It only grows: its size is all that changes.
     entries.value().push_back({kOutput, TreeEntry::Kind::kLog, output_.size(), output_.size(), 1});

@@ -4,6 +4,7 @@
 // Errors and threads: as stores/file_tree.h.
 #pragma once
 
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
@@ -22,18 +23,24 @@ class DiskTree : public stores::Tree {
 
   // More of the target's log and output.
   void AddOutput(const verdict::Observation& seen);
+  // If this is called after every step, files that no recorded call has changed are not read again.
+  void NoteWrites(const verdict::Observation& seen);
 
   Result<std::vector<stores::TreeEntry>> List() override;
   Result<Bytes> Read(const stores::TreeEntry& entry, uint64_t from) override;
 
  private:
   void Open();
+  void StampByContents(std::vector<stores::TreeEntry>& entries);
 
   driver::Driver& driver_;
   std::string ignored_;
   std::unique_ptr<stores::Tree> files_;  // from the first look on: a cluster has its nodes by then
   stores::PosixTree* posix_ = nullptr;   // files_, if they are on disk
   Bytes output_;
+  std::map<std::string, std::pair<uint64_t, uint64_t>> stamps_;  // Of the times and the contents.
+  bool is_recorded_ = false;
+  bool has_gaps_ = false;
 };
 
 }  // namespace atrest::judge

@@ -39,6 +39,8 @@ class Elements {
     out_.resize(at_);
     return is_right && at_ == end_;
   }
+  // Whether Read has stopped at an element that only lacked the room.
+  bool is_full() const { return is_full_; }
 
  private:
   // Most elements are short. Away from both ends they are copied in pieces of a fixed size, which
@@ -87,6 +89,7 @@ class Elements {
   bool Literal(uint64_t code) {
     constexpr uint64_t kInline = 60;
     const uint64_t length = 1 + (code < kInline ? code : from_.Le(code - kInline + 1));
+    is_full_ = length > end_ - at_ && length <= from_.left();
     if (length > end_ - at_) return false;
     const ByteView bytes = from_.Take(std::min<uint64_t>(length, from_.left()));
     std::ranges::copy(bytes, out_.data() + at_);
@@ -108,7 +111,8 @@ class Elements {
 
   bool Repeat(const Copy& copy) {
     if (from_.failed() || copy.offset == 0 || copy.offset > at_ - begin_) return false;
-    if (copy.length > end_ - at_) return false;
+    is_full_ = copy.length > end_ - at_;
+    if (is_full_) return false;
     // A copy may overlap its source, whose pattern then doubles with each round.
     const size_t source = at_ - copy.offset;
     for (const size_t end = at_ + copy.length; at_ < end;) {
@@ -126,6 +130,7 @@ class Elements {
   size_t at_;
   const size_t end_;
   uint64_t last_ = 0;
+  bool is_full_ = false;
 };
 
 uint32_t ChecksumOf(ByteView bytes) {
@@ -198,9 +203,14 @@ std::optional<Bytes> ReadS2Block(ByteView block, uint64_t max) {
   Cursor from(block);
   const uint64_t size = from.Uvarint();
   if (from.failed() || size > max) return std::nullopt;
-  Bytes bytes;
-  if (!Elements(from.rest(), bytes, static_cast<size_t>(size)).Read()) return std::nullopt;
-  return bytes;
+  // Ciphertext often claims megabytes and fails at once, so the room grows only as it is used.
+  constexpr uint64_t kGrowth = 16;
+  for (uint64_t room = kGrowth * kGrowth;; room *= kGrowth) {
+    Bytes bytes;
+    Elements elements(from.rest(), bytes, static_cast<size_t>(std::min(room, size)));
+    if (elements.Read() && room >= size) return bytes;
+    if (room >= size || !elements.is_full()) return std::nullopt;
+  }
 }
 
 }  // namespace atrest::stores::jetstream

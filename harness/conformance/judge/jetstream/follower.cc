@@ -94,6 +94,7 @@ Result<disktruth::Findings> JetstreamFollower::Observe(const scenario::Step& ste
                                                        const verdict::Observation& seen) {
   if (!truth_) return disktruth::Findings();
   tree_.AddOutput(seen);
+  tree_.NoteWrites(seen);
   if (!has_own_format_) history_follower_.Follow(step, seen, truth_->history());
   if (scenario::Is<scenario::UseGolden, scenario::Tamper>(step.action)) {
     ATREST_TRY(truth_->Adopt(tree_));

@@ -171,7 +171,10 @@ const DataKey* JetstreamAudit::SeeContents(const FileVersion& version, Findings&
   }
   if (inherited_.contains(IdentityOf(version))) return nullptr;
   const DataKey* key = check_.CheckEncrypted(version, findings);
-  if (IsSearched(version)) search_.SearchForTexts(version.file, version.bytes, findings);
+  // A text is known before it is sent, so bytes that were searched cannot come to hold one.
+  if (IsSearched(version) &&
+      searched_.emplace(version.file.shown, ContentDigest(version.bytes)).second)
+    search_.SearchForTexts(version.file, version.bytes, findings);
   if (version.file.kind == FileKind::kUnknown) CheckUnknownFile(version, findings);
   return key;
 }

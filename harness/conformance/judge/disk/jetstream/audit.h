@@ -69,7 +69,8 @@ class JetstreamAudit {
   std::map<std::string, uint64_t> stamps_;  // By path, as of the last look.
   std::map<std::string, uint64_t> stopped_stamps_;  // Of blocks that were checked in full.
   std::set<uint64_t> inherited_;  // Digests of contents that no server with a key wrote.
-  bool have_all_started_ = true;  // No start in modes_ was refused.
+  std::set<std::pair<std::string, uint64_t>> searched_;  // Paths with digests of their contents.
+  bool have_all_started_ = true;                         // No start in modes_ was refused.
   bool has_own_format_ = false;
   bool was_killed_ = false;
   bool is_restoring_ = false;

@@ -237,10 +237,16 @@ Status JetstreamTruth::CheckStopped(const stores::StoreToRead& store, const Fold
       continue;
     }
     const std::string account = has_one_account_ ? "" : folder.account;
-    JetstreamRecords& records =
-        copies[JetstreamHistory::NameOf(account, folder.stream)].emplace_back();
-    RecordsOf visitor(records);
-    ATREST_TRY(stores::jetstream::ReadFolder(store, folder, files, visitor));
+    Decrypted& last = decrypted_[folder.path];
+    Stamps stamps;
+    for (const auto& [path, entry] : folder.files) stamps.emplace(path, entry.stamp);
+    const auto is_unknown = [](const auto& stamp) { return stamp.second == 0; };
+    if (stamps != last.stamps || std::ranges::any_of(stamps, is_unknown)) {
+      last = {std::move(stamps), {}};
+      RecordsOf visitor(last.records);
+      ATREST_TRY(stores::jetstream::ReadFolder(store, folder, files, visitor));
+    }
+    copies[JetstreamHistory::NameOf(account, folder.stream)].push_back(last.records);
   }
   for (const std::string& stream : history_.Streams()) {
     history_.Judge(stream, copies[stream], findings);

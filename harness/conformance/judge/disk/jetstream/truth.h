@@ -76,6 +76,12 @@ class JetstreamTruth {
 
  private:
   using Folders = std::vector<stores::jetstream::StreamFolder>;
+  using Stamps = std::map<std::string, uint64_t>;
+  // What a stream's files held when they had these stamps.
+  struct Decrypted {
+    Stamps stamps;
+    JetstreamRecords records;
+  };
 
   bool IsSealing() const;
   Status CheckOutput(stores::Tree& tree, const stores::TreeEntry& entry, Target target,
@@ -108,6 +114,7 @@ class JetstreamTruth {
   std::set<std::string> subjects_;               // that were published to
   TextSearch names_;                             // those of them that may not stand in clear
   std::set<std::string> said_;
+  std::map<std::string, Decrypted> decrypted_;  // By folder.
 };
 
 }  // namespace atrest::disktruth
