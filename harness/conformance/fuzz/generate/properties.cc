@@ -84,7 +84,9 @@ HistoryOptions HistoryOptionsOf(const Property& property, const GenerateOptions&
   HistoryOptions history = options.history;
   history.cluster = Needs(property, kNodesNeed);
   history.known_defects = property.history == Property::History::kMeetsKnownDefects;
-  history.known_leaks = history.known_defects;
+  history.extremes = property.history == Property::History::kExtremes;
+  // A known leak ends no history, so it rules out no erasure or restore there.
+  history.known_leaks = history.known_defects || history.extremes;
   if (!options.capabilities.contains("kill")) history.features.erase(Feature::kKills);
   return history;
 }

@@ -32,7 +32,7 @@ struct Property {
   verdict::Level level = verdict::Level::kMust;
   bool is_wide = false;  // takes its turn more often than the others (Turns)
   // If this is not kNone, the scenarios come from GenerateHistory() and `tell` is null.
-  enum class History { kNone, kAvoidsKnownDefects, kMeetsKnownDefects };
+  enum class History { kNone, kAvoidsKnownDefects, kMeetsKnownDefects, kExtremes };
   History history = History::kNone;
   // If this is not kNone, the scenarios come from GenerateNodeFaults() and `tell` is null.
   NodeFaults node_faults = NodeFaults::kNone;

@@ -21,6 +21,9 @@ void RemoveUnlessOrigin(Draft& draft, StreamState& stream);
 void RemoveStream(Draft& draft, StreamState& stream);
 
 // message_actions.cc
+scenario::Publish ToAnySubject(Draft& draft, const StreamState& stream);
+// Publishes as many of the payloads as the stream accepts.
+void Send(Draft& draft, StreamState& stream, scenario::Publish publish);
 // Writes to the stream in the way that suits its kind.
 void Write(Draft& draft, StreamState& stream);
 // Publishes enough, on several subjects, to close two or three small blocks.
@@ -39,6 +42,23 @@ void ReadPart(Draft& draft, StreamState& stream);
 void ReadWhole(Draft& draft, StreamState& stream);
 // Waits until a mirror or a sourcing stream has caught up.
 void AwaitCopies(Draft& draft, StreamState& stream);
+
+// threshold_actions.cc
+// Chooses the number of subjects and the sizes of records for the whole history.
+void ChooseScale(Draft& draft);
+uint64_t AnyBlockCount(Draft& draft);
+uint64_t AnyFirstSequence(Draft& draft);
+// Returns a sequence at or beside an end of the stream or of one of its blocks.
+uint64_t AnyEdge(Draft& draft, const StreamState& stream);
+// Lets a stream with small blocks have any number of them.
+void LiftByteLimit(Draft& draft, StreamState& stream);
+void AddBlocks(Draft& draft, StreamState& stream, uint64_t count);
+void PublishAtThreshold(Draft& draft, StreamState& stream);
+void DeleteAtEdge(Draft& draft, StreamState& stream);
+void PurgeAtEdge(Draft& draft, StreamState& stream);
+// Lowers a limit to about what the stream holds.
+void LimitAtEdge(Draft& draft, StreamState& stream);
+void OutwaitTimer(Draft& draft);
 
 // lookup_actions.cc
 void LookUpMessages(Draft& draft, StreamState& stream);

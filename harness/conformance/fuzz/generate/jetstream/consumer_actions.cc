@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "harness/conformance/fuzz/generate/jetstream/actions.h"
+#include "harness/conformance/fuzz/generate/jetstream/thresholds.h"
 
 namespace atrest::generate::history {
 namespace {
@@ -14,7 +15,6 @@ using scenario::MakeConsumer;
 using Retention = scenario::MakeStream::Retention;
 
 constexpr size_t kConsumersMax = 3;
-constexpr uint64_t kDefaultMaxAckPending = 1000;
 constexpr uint64_t kFetchMax = 30;
 constexpr uint64_t kFetchEverything = 10'000;
 
@@ -33,7 +33,7 @@ void ChooseStart(Draft& draft, const StreamState& stream, MakeConsumer& made) {
 MakeConsumer AnyConsumer(Draft& draft, const StreamState& stream, const std::string& name) {
   MakeConsumer made{stream.config.stream, name, kAckWaitSeconds};
   if (stream.is_tracked && draft.Chance(30)) {
-    const uint64_t number = draft.Between(1, kSubjectsPerStream - 1);
+    const uint64_t number = draft.Between(1, draft.subjects - 1);
     made.filters = {stream.Filter(number)};
     if (draft.IsAtLeast(10) && draft.Chance(50)) made.filters.push_back(stream.Filter(number + 1));
   }
@@ -65,7 +65,8 @@ uint64_t SkippedBy(const StreamState& stream, const MakeConsumer& made) {
 void FetchSome(Draft& draft, StreamState& stream, ConsumerState& consumer) {
   const MakeConsumer& config = consumer.config;
   const bool is_uncertain = consumer.is_uncertain || stream.is_approximate;
-  const uint64_t max = is_uncertain ? kFetchEverything : draft.Between(1, kFetchMax);
+  const bool takes_all = is_uncertain || (draft.options.extremes && draft.Chance(30));
+  const uint64_t max = takes_all ? kFetchEverything : draft.Between(1, kFetchMax);
   draft.AddFor(stream, scenario::Fetch{config.stream, config.consumer, max});
   if (consumer.is_paused) return;
   uint64_t left = max;

@@ -21,7 +21,6 @@
 namespace atrest::generate::history {
 
 inline constexpr uint64_t kClusterNodes = 3;
-inline constexpr uint64_t kSubjectsPerStream = 6;
 inline constexpr int64_t kHourMs = 3'600'000;
 // No message is redelivered because of the time that a run takes.
 inline constexpr int64_t kAckWaitSeconds = 3600;
@@ -95,6 +94,13 @@ struct Draft {
   std::map<std::string, MqttState> mqtt;  // By account.
   uint64_t texts = 0;
   uint64_t payloads = 0;
+  uint64_t subjects = 6;  // Of each stream.
+
+  // The other members are for the option `extremes`.
+  std::vector<std::vector<uint64_t>> block_layouts;  // The sizes of the records of a block.
+  uint64_t extreme_bytes = 0;
+  bool stays_plaintext = false;
+  bool has_outwaited_cache = false;
 };
 
 }  // namespace atrest::generate::history

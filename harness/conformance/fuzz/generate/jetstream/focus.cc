@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "harness/conformance/fuzz/generate/jetstream/features.h"
+#include "harness/conformance/fuzz/generate/jetstream/record_damage.h"
 
 namespace atrest::generate::focus {
 namespace {
@@ -31,6 +32,7 @@ struct Application {
   // These two concern a stream that is old (features.h) when encryption is enabled.
   bool has_plain_blocks = false;
   bool has_plain_index = false;
+  std::vector<uint64_t> payload_bytes = {};
 
   bool is_old() const { return stream.duplicate_window_ms == kOldStoreWindowMs; }
 };
@@ -95,7 +97,7 @@ class Life {
   void DamageServer() {
     LetStreamsAge();
     story_.Stop();
-    story_.Tamper({Damage(AnyFileOfStream())});
+    story_.Tamper({DamageToStream()});
     story_.Start(settings_);
     LookAtAll();
   }
@@ -160,6 +162,15 @@ class Life {
     if (what < 70) return scenario::Truncate{file, {}, 1};
     if (what < 85) return scenario::RemoveFile{file};
     return scenario::FlipByte{file, static_cast<int64_t>(random_.Below(kShortest)), 1};
+  }
+
+  scenario::TamperOperation DamageToStream() {
+    const auto whole = std::ranges::find_if(applications_, [](const Application& each) {
+      return each.published != 0 && !each.may_have_removed;
+    });
+    if (whole == applications_.end() || !Happens(75)) return Damage(AnyFileOfStream());
+    return DamageRecordField(random_, "jetstream/$G/streams/" + whole->stream.stream + "/msgs/1.blk",
+                             whole->subject.size(), whole->payload_bytes);
   }
 
   bool Happens(uint64_t percent) { return random_.Below(100) < percent; }
@@ -291,6 +302,7 @@ class Life {
       std::string payload = story_.Text();
       // Three of these close a block of a stream with a limit.
       if (each.stream.max_bytes != 0) payload.resize(kLong, '.');
+      each.payload_bytes.push_back(payload.size());
       payloads.push_back(std::move(payload));
     }
     each.published += payloads.size();

@@ -1,5 +1,7 @@
 #include "harness/conformance/fuzz/generate/jetstream/history.h"
 
+#include <algorithm>
+#include <span>
 #include <string>
 #include <utility>
 #include <vector>
@@ -61,20 +63,53 @@ constexpr WeightedAction kWeightedActions[] = {
     {4, Feature::kOldStores, history::CloseBlocks},
 };
 
+void AddOneBlock(Draft& draft, StreamState& stream) { history::AddBlocks(draft, stream, 1); }
+
+void BackUpOrRestore(Draft& draft, StreamState& stream) {
+  if (draft.backups.empty() || draft.Chance(50)) return history::BackUp(draft, stream);
+  history::Restore(draft);
+}
+
+// For the option `extremes`. The weight is the percentage of the histories that have the action.
+constexpr WeightedAction kExtremeActions[] = {
+    {60, {}, history::Write},
+    {50, {}, AddOneBlock},
+    {15, {}, history::PublishAtThreshold},
+    {15, {}, history::ReadPart},
+    {55, Feature::kDeletes, history::DeleteAtEdge},
+    {15, Feature::kDeletes, history::DeleteMessages},
+    {15, Feature::kErasure, history::DeleteAtEdge},
+    {35, Feature::kPurges, history::PurgeAtEdge},
+    {10, Feature::kBuckets, history::DeleteKeyOrObject},
+    {10, Feature::kRollups, history::PublishRollup},
+    {10, Feature::kMessageTtl, history::PublishWithTtl},
+    {5, Feature::kSchedules, history::PublishSchedule},
+    {10, Feature::kLimits, history::LimitAtEdge},
+    {10, Feature::kUpdates, history::UpdateStream},
+    {10, Feature::kBackups, BackUpOrRestore},
+    {35, Feature::kConsumers, history::Consume},
+    {5, Feature::kResets, history::ResetConsumer},
+    {45, Feature::kLookUps, history::LookUpMessages},
+    {15, Feature::kLookUps, history::ListState},
+    {25, Feature::kConsumers, history::Browse},
+    {10, Feature::kRefusals, history::PublishOnCondition},
+    {20, Feature::kIdleTime, nullptr, history::OutwaitTimer},
+};
+
 // The mean number of steps between two restarts. A cluster takes seconds to start.
 constexpr uint64_t kStepsPerRun = 20;
 constexpr uint64_t kStepsPerClusterRun = 50;
 constexpr size_t kAttemptsPerStep = 50;
 
-void ActAtRandom(Draft& draft) {
+void ActAtRandom(Draft& draft, std::span<const WeightedAction> actions) {
   if (draft.streams.empty()) return history::CreateStream(draft);
   const auto weight_of = [&](const WeightedAction& action) {
     return !action.feature || draft.Has(*action.feature) ? action.weight : 0;
   };
   uint64_t total = 0;
-  for (const WeightedAction& action : kWeightedActions) total += weight_of(action);
+  for (const WeightedAction& action : actions) total += weight_of(action);
   uint64_t drawn = draft.random.Below(total);
-  for (const WeightedAction& action : kWeightedActions) {
+  for (const WeightedAction& action : actions) {
     if (drawn >= weight_of(action)) {
       drawn -= weight_of(action);
       continue;
@@ -99,13 +134,59 @@ Features SwarmOf(Draft& draft, const Features& usable) {
   return WithPrerequisites(std::move(chosen));
 }
 
-void WriteHistory(Draft& draft) {
+// Chooses the few actions of a history with the option `extremes`, and narrows its features.
+std::vector<WeightedAction> ChooseExtremes(Draft& draft) {
+  using enum Feature;
+  const Features usable = UsableFeatures(draft.options);
+  if (draft.options.swarm) {
+    // These add other streams or steps, and take no stream nearer to a threshold.
+    for (const Feature feature : {kAccounts, kMqtt, kMemory, kObjects, kCounters, kLargePayloads,
+                                  kExpiry, kBuckets, kErasure, kStreamRemovals})
+      draft.features.erase(feature);
+    if (usable.contains(kUpdates)) draft.features.insert(kUpdates);
+  }
+  std::vector<WeightedAction> actions = {{1, {}, history::Write}};
+  for (WeightedAction action : kExtremeActions) {
+    if (!draft.Chance(std::exchange(action.weight, draft.Between(1, 6)))) continue;
+    if (action.feature && !usable.contains(*action.feature)) continue;
+    if (action.feature) draft.features.insert(*action.feature);
+    actions.push_back(action);
+  }
+  draft.features = WithPrerequisites(std::move(draft.features));
+  // Most known defects need encryption, so whatever they rule out is possible without it.
+  draft.stays_plaintext = draft.Chance(25);
+  history::ChooseScale(draft);
+  return actions;
+}
+
+// The other actions come between the blocks, so that their records lie all over the stream.
+void GrowFirstStream(Draft& draft, std::span<const WeightedAction> actions) {
+  constexpr uint64_t kBlocksWithinLimit = 4;
+  constexpr uint64_t kPublishesMin = 6;
+  history::CreateStream(draft);
+  uint64_t left = history::AnyBlockCount(draft);
+  const uint64_t most = left / kPublishesMin + 1;
+  if (draft.Uses(Feature::kUpdates, left > kBlocksWithinLimit ? 100 : 30))
+    history::LiftByteLimit(draft, draft.streams.front());
+  while (left > 0) {
+    const uint64_t count = std::min(left, draft.Between(1, most));
+    history::AddBlocks(draft, draft.streams.front(), count);
+    left -= count;
+    ActAtRandom(draft, actions);
+  }
+}
+
+void WriteHistory(Draft& draft, std::span<const WeightedAction> actions) {
   const size_t steps = draft.options.steps;
   const bool restarts = draft.features.lower_bound(static_cast<Feature>(kFirstRestartFeature)) !=
                         draft.features.end();
   const uint64_t mean = draft.options.cluster ? kStepsPerClusterRun : kStepsPerRun;
   history::StartFirst(draft);
-  for (uint64_t left = draft.Between(1, 3); left > 0; --left) history::CreateStream(draft);
+  if (draft.options.extremes) {
+    GrowFirstStream(draft, actions);
+  } else {
+    for (uint64_t left = draft.Between(1, 3); left > 0; --left) history::CreateStream(draft);
+  }
   size_t next_restart = draft.Between(mean / 4, 2 * mean);
   for (size_t attempt = 0; draft.steps.size() < steps && attempt < kAttemptsPerStep * steps;
        ++attempt) {
@@ -113,7 +194,7 @@ void WriteHistory(Draft& draft) {
       history::Restart(draft);
       next_restart = draft.steps.size() + draft.Between(0, 2 * mean);
     } else {
-      ActAtRandom(draft);
+      ActAtRandom(draft, actions);
     }
   }
   if (restarts) history::Restart(draft);
@@ -143,7 +224,11 @@ scenario::Scenario GenerateHistory(uint64_t seed, const HistoryOptions& options)
   Draft draft(seed, options);
   draft.features = UsableFeatures(options);
   if (options.swarm) draft.features = SwarmOf(draft, draft.features);
-  WriteHistory(draft);
+  if (options.extremes) {
+    WriteHistory(draft, ChooseExtremes(draft));
+  } else {
+    WriteHistory(draft, kWeightedActions);
+  }
 
   scenario::Scenario made;
   made.id = "history";

@@ -35,6 +35,9 @@ struct HistoryOptions {
   bool known_leaks = false;
   Release server = kNewestRelease;
   std::optional<Release> older_server = {};  // Upgrades need it.
+  // The history leaves out most kinds of step, and repeats a few on one stream with values around
+  // the server's thresholds (thresholds.h). It needs the feature kUpdates to get many blocks.
+  bool extremes = false;
 };
 
 // These features take long or need a spare node, so not every user of histories can afford them.

@@ -16,7 +16,7 @@ using scenario::LookUp;
 std::vector<std::string> SomeFilters(Draft& draft, const StreamState& stream, uint64_t most) {
   std::set<uint64_t> numbers;
   for (uint64_t left = draft.Between(1, most); left > 0; --left)
-    numbers.insert(draft.Between(1, kSubjectsPerStream));
+    numbers.insert(draft.Between(1, draft.subjects));
   std::vector<std::string> filters;
   filters.reserve(numbers.size());
   const bool are_mixed = MayMixFilters(draft) && draft.Chance(15);
@@ -50,7 +50,8 @@ void LookUpMessages(Draft& draft, StreamState& stream) {
   } else if (choice >= 75 && MayFindLast(draft, stream)) {
     step.find = LookUp::Find::kLast;
   } else {
-    step.start_sequence = AnyPosition(draft, stream);
+    step.start_sequence =
+        draft.options.extremes ? AnyEdge(draft, stream) : AnyPosition(draft, stream);
     if (may_find_several && draft.Chance(75)) step.max = draft.Between(2, 30);
   }
   if (draft.Chance(75))
@@ -76,7 +77,8 @@ void Browse(Draft& draft, StreamState& stream) {
   scenario::MakeConsumer made{stream.config.stream, "browser", kAckWaitSeconds};
   made.filters = SomeFilters(draft, stream, draft.IsAtLeast(10) ? 4 : 1);
   if (!MayFindLast(draft, stream) || draft.Chance(65)) {
-    made.start_sequence = draft.AnyIn(stream.messages).first;
+    made.start_sequence =
+        draft.options.extremes ? AnyEdge(draft, stream) : draft.AnyIn(stream.messages).first;
   } else {
     made.deliver =
         draft.OneOf({Deliver::kLastPerSubject, Deliver::kLastPerSubject, Deliver::kLast});

@@ -18,23 +18,6 @@ constexpr uint64_t kLargeStreamBytesMax = 5'000'000;
 constexpr uint64_t kObjectsPerStore = 4;
 constexpr uint64_t kDeletesMax = 40;
 
-Publish ToAnySubject(Draft& draft, const StreamState& stream) {
-  return {stream.Subject(draft.Between(1, kSubjectsPerStream)), {}};
-}
-
-// Publishes as many of the payloads as the stream accepts.
-void Send(Draft& draft, StreamState& stream, Publish publish) {
-  size_t accepted = 0;
-  for (const std::string& payload : publish.payloads) {
-    if (!stream.Accepts(publish, payload)) break;
-    if (publish.batch != Publish::Batch::kOpen) stream.Store(publish, payload);
-    ++accepted;
-  }
-  if (accepted == 0) return;
-  publish.payloads.resize(accepted);
-  draft.AddFor(stream, std::move(publish));
-}
-
 void PublishBurst(Draft& draft, StreamState& stream) {
   const scenario::MakeStream& config = stream.config;
   Publish publish = ToAnySubject(draft, stream);
@@ -43,7 +26,10 @@ void PublishBurst(Draft& draft, StreamState& stream) {
   if (config.bucket) size = std::min<uint64_t>(size, 2000);
   const bool is_unlimited =
       config.max_bytes == 0 && config.max_messages_per_subject == 0 && !config.bucket;
-  if (is_unlimited && stream.bytes < kLargeStreamBytesMax && draft.Chance(70)) {
+  if (draft.options.extremes) {
+    count = draft.Between(1, 3);
+    size = 0;
+  } else if (is_unlimited && stream.bytes < kLargeStreamBytesMax && draft.Chance(70)) {
     count = draft.Between(1, 3);
     size = draft.Between(100'000, 900'000);
   } else if (config.max_bytes == kSmallBlocksLimit && draft.Uses(Feature::kLargePayloads, 8)) {
@@ -108,6 +94,22 @@ void RemoveSome(Draft& draft, StreamState& stream, bool erase) {
 }
 
 }  // namespace
+
+Publish ToAnySubject(Draft& draft, const StreamState& stream) {
+  return {stream.Subject(draft.Between(1, draft.subjects)), {}};
+}
+
+void Send(Draft& draft, StreamState& stream, Publish publish) {
+  size_t accepted = 0;
+  for (const std::string& payload : publish.payloads) {
+    if (!stream.Accepts(publish, payload)) break;
+    if (publish.batch != Publish::Batch::kOpen) stream.Store(publish, payload);
+    ++accepted;
+  }
+  if (accepted == 0) return;
+  publish.payloads.resize(accepted);
+  draft.AddFor(stream, std::move(publish));
+}
 
 void Write(Draft& draft, StreamState& stream) {
   if (stream.config.object_store) {
@@ -247,7 +249,7 @@ void EraseMessages(Draft& draft, StreamState& stream) {
 void PurgeMessages(Draft& draft, StreamState& stream) {
   if (stream.messages.empty() || stream.config.deny_purge || stream.config.sealed) return;
   scenario::Purge purge{stream.config.stream};
-  if (draft.Chance(40)) purge.subject = stream.Filter(draft.Between(1, kSubjectsPerStream));
+  if (draft.Chance(40)) purge.subject = stream.Filter(draft.Between(1, draft.subjects));
   const uint64_t choice = draft.random.Below(100);
   if (choice < 35) {
     purge.keep = draft.Between(1, stream.messages.size());

@@ -20,7 +20,7 @@ constexpr uint64_t kUnusedSequence = 1'000'000'000;
 void AddRefusedMessages(Draft& draft, const StreamState& stream, Requests& requests) {
   const MakeStream config = scenario::Resolved(stream.config);
   if (stream.copies() || config.object_store || !MayRefuseMessage(draft)) return;
-  const std::string subject = stream.Subject(draft.Between(1, kSubjectsPerStream));
+  const std::string subject = stream.Subject(draft.Between(1, draft.subjects));
   const Publish plain{subject, draft.Payloads("refused", 1, 0)};
   const auto with_header = [&](const char* name, const std::string& value) {
     Publish publish = plain;

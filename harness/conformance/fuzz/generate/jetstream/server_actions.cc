@@ -57,7 +57,7 @@ Settings NextSettings(Draft& draft) {
     return next;
   }
   std::vector<Feature> changes;
-  if (!next.key_option) changes.push_back(Feature::kLateEncryption);
+  if (!next.key_option && !draft.stays_plaintext) changes.push_back(Feature::kLateEncryption);
   if (next.key_option && draft.Has(Feature::kCipherChanges))
     changes.push_back(Feature::kCipherChanges);
   if (next.key_option && draft.Has(Feature::kKeyChanges)) changes.push_back(Feature::kKeyChanges);
@@ -140,7 +140,8 @@ void ChangeBehindStoppedNode(Draft& draft) {
 void StartFirst(Draft& draft) {
   Settings& settings = draft.settings;
   if (MayUpgrade(draft) && draft.Has(Feature::kUpgrades)) settings.server = "older";
-  if (!draft.Uses(Feature::kLateEncryption, 60)) settings.key_option = NewKey(draft);
+  if (!draft.stays_plaintext && !draft.Uses(Feature::kLateEncryption, 60))
+    settings.key_option = NewKey(draft);
   if (draft.Chance(70)) settings.cipher = draft.OneOf({"AES", "CHACHA"});
   if (draft.Has(Feature::kAccounts)) {
     // The global account has no JetStream beside other accounts.

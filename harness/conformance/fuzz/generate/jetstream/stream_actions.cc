@@ -86,7 +86,9 @@ void ChooseLimits(Draft& draft, MakeStream& made) {
 void ChoosePlainOptions(Draft& draft, MakeStream& made, const std::string& prefix) {
   if (draft.Uses(Feature::kLimits, 60)) ChooseLimits(draft, made);
   if (draft.Uses(Feature::kExpiry, 30)) made.max_age_ms = kHourMs;
-  if (draft.IsAtLeast(10) && draft.Chance(10)) made.first_sequence = draft.Between(2, 100'000);
+  if (draft.IsAtLeast(10) && draft.Chance(10))
+    made.first_sequence =
+        draft.options.extremes ? AnyFirstSequence(draft) : draft.Between(2, 100'000);
   made.allow_direct = draft.Chance(draft.Has(Feature::kLookUps) ? 75 : 20);
   made.memory = draft.Uses(Feature::kMemory, 25);
   if (draft.Uses(Feature::kTransforms, 40))
@@ -116,7 +118,7 @@ void ChooseBucketOptions(Draft& draft, MakeStream& made) {
 
 scenario::StreamSource AnySource(Draft& draft, const StreamState& origin) {
   scenario::StreamSource source{origin.config.stream};
-  if (draft.Chance(25)) source.filter = origin.Filter(draft.Between(1, kSubjectsPerStream));
+  if (draft.Chance(25)) source.filter = origin.Filter(draft.Between(1, draft.subjects));
   if (!origin.messages.empty() && draft.Chance(20)) {
     source.start_sequence = draft.AnyIn(origin.messages).first;
   } else if (draft.Uses(Feature::kRareOptions, 30)) {
@@ -142,7 +144,8 @@ void ChooseCommonOptions(Draft& draft, MakeStream& made) {
   if ((made.mirror || !made.sources.empty()) && !draft.IsAtLeast(12))
     made.allow_rollup = draft.Has(Feature::kRollups);
   // Without a second limit, such a stream is no obstacle to a kill (known_defects.h).
-  if ((made.bucket || made.max_messages_per_subject != 0) && draft.Uses(Feature::kKills, 60))
+  if ((made.bucket || made.max_messages_per_subject != 0) && !draft.options.extremes &&
+      draft.Uses(Feature::kKills, 60))
     made.max_bytes = 0;
   made.compressed = !made.memory && draft.Uses(Feature::kCompression, 60);
   if (draft.Chance(25)) made.description = draft.Text("stream description");
@@ -265,6 +268,7 @@ void CreateStream(Draft& draft) {
                           made.allow_counters || made.delete_marker_ms != 0;
   draft.AddFor(stream, made);
   if (made.retention != MakeStream::Retention::kLimits) CreateConsumer(draft, stream);
+  if (draft.options.extremes) return;
   if (draft.Chance(85)) Write(draft, stream);
   if (stream.is_old() && draft.Chance(85)) CloseBlocks(draft, stream);
 }

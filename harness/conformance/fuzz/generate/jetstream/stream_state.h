@@ -69,7 +69,8 @@ struct StreamState {
   uint64_t last = 0;
   std::map<std::string, ConsumerState> consumers;
   std::set<std::string> objects;
-  bool is_tracked = true;  // If false, `messages` is empty and `last` means nothing.
+  std::set<uint64_t> block_starts;  // The sequences with which AddBlocks meant to begin a block.
+  bool is_tracked = true;           // If false, `messages` is empty and `last` means nothing.
   // The server adds headers of unknown size, so it may hold older messages beside `messages`.
   bool is_approximate = false;
   // These say whether a known defect of the server can affect the stream.
