@@ -2,8 +2,9 @@
 """Extends the corpus of generated histories by the coverage of an instrumented nats-server.
 
 It measures what `atrest run --ci` executes, and then tries generated histories. One is kept only
-for branches that nothing else reaches, is shrunk while it reaches them, and must show nothing but
-known defects on every given release. The histories that are already in the corpus stay.
+for branches that nothing else reaches, or for states of the store that no other history does. It is
+shrunk while it reaches them, and must show nothing but known defects on every given release.
+The histories that are already in the corpus stay.
 
 The report gives the coverage, the functions that nothing reaches, and the histories that were left
 out because they failed, which may have found a new defect. Exit code: 0, or 1 after an error.
@@ -22,13 +23,15 @@ import textwrap
 from typing import Callable, Iterable, TypeVar
 
 import go_coverage
+import store_states
 from go_coverage import Branch, Source, statements_of
 from history_reduction import Json, reduced, text_of
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 FOLDER = "jetstream/corpus"
 # Clusters are left out, because the branches that they reach depend on elections.
-PROPERTIES = {"property/jetstream/history": 8, "property/jetstream/risky_history": 1,
+PROPERTIES = {"property/jetstream/extremes": 7, "property/jetstream/history": 1,
+              "property/jetstream/risky_history": 1,
               "property/jetstream/changes": 1}  # Each with its tenths of the candidates.
 LENGTHS = (40, 70)
 CI_MAX_S = 4 * 3600
@@ -92,8 +95,11 @@ def without_redundant(kept: list[Candidate], reached: set[Branch]) -> list[Candi
 
 
 def title_of(source: Source, branches: set[Branch]) -> str:
+    states = sorted(branches - source.functions.keys(), key=lambda it: (-it.statements, it.file))
+    if 2 * statements_of(set(states)) > statements_of(branches):
+        return f"A generated history reaches {states[0].file}"
     by_function: dict[str, int] = {}
-    for branch in sorted(branches):
+    for branch in sorted(branches & source.functions.keys()):
         name = source.functions[branch].rpartition(".")[2]
         by_function[name] = by_function.get(name, 0) + branch.statements
     names = sorted(by_function, key=lambda name: -by_function[name])
@@ -126,7 +132,10 @@ class Selection:
             go_coverage.source_in(folder)
             code, cpu_s = self.atrest(CI_MAX_S, folder, "run", "--ci", *server)
             print(f"`atrest run --ci` exited with {code} after {cpu_s:.0f} CPU seconds.")
-        return go_coverage.source_in(folder), go_coverage.reached_in(folder)
+        present = in_parallel(lambda path: self.measure(path.stem, json.loads(path.read_text())),
+                              sorted(self.corpus.glob("*.json")))
+        reached = go_coverage.reached_in(folder).union(*(each.reached for each in present))
+        return go_coverage.source_in(folder), reached
 
     def generate(self) -> dict[str, Json]:
         folder = pathlib.Path(tempfile.mkdtemp(dir=self.scratch))
@@ -148,13 +157,15 @@ class Selection:
             folder = pathlib.Path(made)
             file, report = folder / f"{name}.json", folder / "report.json"
             file.write_text(text_of(history))
-            _, cpu_s = self.atrest(HISTORY_MAX_S, folder, "replay", file,
+            _, cpu_s = self.atrest(HISTORY_MAX_S, folder, "replay", file, "--keep", folder / "run",
                                    "--server", self.options.server, "--json-file", report)
             try:
                 trouble = trouble_in(json.loads(report.read_text())["scenarios"][0])
             except (OSError, ValueError, LookupError):
                 trouble = "no verdict: " + (folder / "output.txt").read_text().strip()
-            reached = set() if trouble else go_coverage.reached_in(folder)
+            reached = set() if trouble else (
+                go_coverage.reached_in(folder)
+                | store_states.reached_in(folder / "run" / name, history))
             return Candidate(name, history, reached, cpu_s, trouble)
 
     def trouble_on_releases(self, candidate: Candidate) -> str:
@@ -193,7 +204,8 @@ class Selection:
 
         reduced(candidate.history, holds, self.options.trials)
         best.trouble = self.trouble_on_releases(best)
-        print(f"{best.name}: {statements_of(wanted)} statements, {len(best.history['steps'])} of "
+        print(f"{best.name}: {statements_of(wanted)} statements and states, "
+              f"{len(best.history['steps'])} of "
               f"{len(candidate.history['steps'])} steps. {best.trouble}".partition("\n")[0])
         return best
 
@@ -233,6 +245,8 @@ class Selection:
 
 
 def report(source: Source, before: set[Branch], after: set[Branch]) -> None:
+    print(f"\nStates of the store: {len(after - source.functions.keys())} reached, "
+          f"{len(before - source.functions.keys())} without the added histories.")
     for file, name in go_coverage.FILES.items():
         print(f"\nStatements of {name} ({file}): {source.share(file, after):.1f}% executed, "
               f"{source.share(file, before):.1f}% without the added histories.")

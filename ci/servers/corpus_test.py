@@ -1,4 +1,5 @@
 """The selection of the corpus: corpus_test.py ATREST"""
+import json
 import os
 import pathlib
 import subprocess
@@ -9,6 +10,7 @@ from unittest import mock
 
 import corpus
 import go_coverage
+import store_states
 from go_coverage import Branch
 from history_reduction import kind_of, reduced
 from support.jetstream_client import SERVER
@@ -63,6 +65,31 @@ class ReductionTest(unittest.TestCase):
         history = {"steps": [{"purge": {"stream": str(number)}} for number in range(20)]}
         self.assertEqual(reduced(history, holds, trials=3), history)
         self.assertEqual(holds.call_count, 3)
+
+
+class StatesTest(unittest.TestCase):
+    def test_a_state_pairs_the_files_with_the_next_step(self):
+        written = [("start", {}), ("publish", dict.fromkeys(range(1, 32), 90)),
+                   ("remove_messages", {32: 30}), ("publish", {33: 90}), ("kill", {}),
+                   ("start", {})]
+        with tempfile.TemporaryDirectory() as made:
+            folder, saved = pathlib.Path(made), []
+            for step, (_, blocks) in enumerate(written):
+                saved.append({"step": step, "changed": []})
+                for number, size in blocks.items():
+                    path = f"jetstream/$G/streams/A/msgs/{number}.blk"
+                    copy = folder / "files" / str(step) / path
+                    copy.parent.mkdir(parents=True, exist_ok=True)
+                    copy.write_bytes(bytes(size))
+                    saved[-1]["changed"].append({"path": path})
+            (folder / "kept.json").write_text(json.dumps({"steps": saved}))
+            states = store_states.reached_in(folder, {"steps": [{kind: {}} for kind, _ in written]})
+        self.assertEqual({state.file for state in states}, {
+            "remove_messages with several blocks and no index",
+            "publish with several blocks and no index",
+            "publish with several blocks and only tombstones in the last",
+            "a start after a kill with many blocks and no index",
+            "a start after a kill with many blocks and only tombstones in a closed one"})
 
 
 class CoverageTest(unittest.TestCase):
