@@ -5,7 +5,8 @@ Each run in fixtures/promises/0.5.0/judged.tar.xz is judged under each kind of l
 without --strict. fixtures/reports/judged_RUN.txt holds the exit codes, the console's text, and the
 JSON and JUnit reports, without the server's log. The first case of a run is given in full. A case
 with --strict shows how it differs from the case before it, and any other how it differs from the
-first: "+" marks a new line, and "-" the beginning of one that is gone.
+first: "+" marks a new line, and "-" the beginning of one that is gone. judged_commands.txt holds
+the decisions of `replay` and `fuzz` on the targets that run inside atrest.
 
 Unlike a promise, this output may change, but never unnoticed. A difference leaves a file for
 ci/data/approve.py, and --approve accepts all differences at once.
@@ -29,6 +30,18 @@ ARCHIVE = promises.PROMISES / "0.5.0" / "judged.tar.xz"
 APPROVED = promises.ROOT / "fixtures" / "reports"
 REASON = "# A reason of the user's: https://example.org/issues/1\n"
 MASKED_MEMBERS = ("seconds", "started_at", "harness", "log")
+DECIDED_MEMBERS = ("suite", "verdict", "kind", "requirement", "disputed", "defect", "known")
+QUESTIONS = (
+    "replay scenarios/crypto/round_trip/aes_restart.json",
+    "replay scenarios/crypto/round_trip/aes_restart.json --exit-code",
+    "replay scenarios/crypto/tampering/detect_swap.json",
+    "replay scenarios/crypto/tampering/detect_swap.json --exit-code",
+    "replay stan-7",
+    "fuzz --cases 3 --property property/crypto/round_trip",
+    "fuzz --cases 3 --property property/tamper/swap",
+)
+COMMANDS = [f"{question} --target {target}{mode}" for question in QUESTIONS
+            for target in ("inproc", "canary:plain") for mode in ("", " --strict")]
 LINE_MAX = 330
 GONE_MAX = 60
 MASKS = (
@@ -137,6 +150,21 @@ def outputs_of(atrest: str, run: pathlib.Path) -> str:
     return "\n\n".join(parts) + "\n"
 
 
+def decisions_of(atrest: str, command: str) -> str:
+    """The exit code of a command, and each failure with its defect and its reason."""
+    with tempfile.TemporaryDirectory(prefix="atrest.") as folder:
+        path = pathlib.Path(folder, "report.json")
+        done = subprocess.run([atrest, *command.split(), "--json-file", path], cwd=promises.ROOT,
+                              check=False, capture_output=True, timeout=promises.TIMEOUT_S)
+        report = json.loads(path.read_text("utf-8"))
+    failures = report.get("failures", [])
+    for scenario in report.get("scenarios", []):
+        failures += [scenario, *scenario["findings"]]
+    lines = {" ".join(str(failure[name]) for name in DECIDED_MEMBERS if failure.get(name))
+             for failure in failures}
+    return "\n".join([f"=== atrest {command}: exit code {done.returncode}", *sorted(lines), ""])
+
+
 def is_approved(name: str, received: str, approves: bool) -> bool:
     path = APPROVED / f"judged_{name}.txt"
     pending = path.with_name(path.name + ".received")
@@ -160,8 +188,10 @@ def main(arguments: list[str]) -> int:
             concurrent.futures.ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
         runs = sorted(calls.unpacked(ARCHIVE, pathlib.Path(folder)).iterdir())
         outputs = list(pool.map(lambda run: outputs_of(atrest, run), runs))
+        decisions = "\n".join(pool.map(lambda command: decisions_of(atrest, command), COMMANDS))
     results = [is_approved(run.name, text, len(arguments) > 1) for run, text in zip(runs, outputs)]
-    return 0 if results and all(results) else 1
+    results.append(is_approved("commands", decisions, len(arguments) > 1))
+    return 0 if runs and all(results) else 1
 
 
 if __name__ == "__main__":
