@@ -35,6 +35,9 @@ void AnswerPrinter::Evidence(verdict::RunSummary run, const verdict::Verdict& ve
 }
 
 void AnswerPrinter::Answers(const std::vector<verdict::RunSummary>& runs) const {
+  for (const verdict::RunSummary& run : runs) {
+    if (!is_quiet_ && style_.each) report::PrintRules(run, std::cout);
+  }
   if (!is_quiet_) std::cout << '\n';
   for (const verdict::RunSummary& run : runs) Answer(run);
 }

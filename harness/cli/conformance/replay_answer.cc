@@ -10,6 +10,7 @@
 #include "harness/conformance/answer/file_question.h"
 #include "harness/conformance/crash/examine.h"
 #include "harness/conformance/policy/exit_code.h"
+#include "harness/conformance/policy/question.h"
 #include "harness/conformance/report/explanation.h"
 #include "harness/conformance/runner/summary.h"
 #include "reference/env/posix_env.h"
@@ -30,12 +31,7 @@ class FileTrial {
         options_(std::move(options)),
         suite_(suite),
         files_(files),
-        control_(answer::TrialOn(options_.make_driver, suite, files)) {
-    options_.settle = [this, name_defects = options_.settle](verdict::Verdict& verdict) {
-      if (name_defects) name_defects(verdict);
-      answer::KeepToQuestion(question_.scenario, options_.strict, verdict);
-    };
-  }
+        control_(answer::TrialOn(options_.make_driver, suite, files)) {}
   FileTrial(const FileTrial&) = delete;
   FileTrial& operator=(const FileTrial&) = delete;
 
@@ -60,9 +56,7 @@ class FileTrial {
                              const runner::RunOptions& options) const {
     env::SystemClock clock;
     auto summary = ValueOr(runner::Run(suite_, {scenario}, options, {}, files_, clock));
-    // There are three answers, and a bug is present even if it is a mere difference.
-    summary.is_ci = true;
-    summary.has_own_format = false;
+    policy::ExitWithAnswer(summary);
     summary.verdicts.front().replay = options.command + runner::TargetArguments(options);
     return summary;
   }

@@ -41,13 +41,12 @@ void ShowSteps(const verdict::RunSummary& summary) {
   for (const std::string& line : verdict.log) std::cout << "    log   " << line << '\n';
 }
 
-// A recorded weakness that shows in passing has nothing to do with the user's scenario.
-void SetAsideRecordedFindings(const policy::DefectRecord& record, verdict::Verdict& verdict) {
-  record.Name(verdict);
-  for (verdict::Finding& finding : verdict.findings) {
-    if (finding.needs_strict && !finding.defect.empty())
-      finding.known = std::string("docs/") + suite::ScorecardRules::kPage + '#' + finding.defect;
-  }
+policy::Question QuestionAbout(const scenario::Scenario& scenario,
+                               const ReplayArguments& arguments) {
+  if (!arguments.wants_answer) return {.kind = policy::Question::Kind::kFile};
+  return {.kind = policy::Question::Kind::kBug,
+          .cited = scenario.requirements,
+          .is_strict = arguments.options.strict};
 }
 
 verdict::RunSummary ReplayFileOn(const TargetArguments& target, const ReplayArguments& arguments,
@@ -64,14 +63,14 @@ verdict::RunSummary ReplayFileOn(const TargetArguments& target, const ReplayArgu
   options.command = "atrest replay " + runner::Quoted(given.file);
   if (scenario.suite == verdict::Suite::kCompatibility && scenario.expectations.empty())
     options.make_reference = file.bench().make_reference;
-  std::optional<policy::DefectRecord> record;  // A scenario that passes does not need it.
+  std::optional<policy::Lists> lists;  // A scenario that passes does not need them.
   options.settle = [&](verdict::Verdict& verdict) {
-    if (!verdict::IsFailure(verdict) && verdict.findings.empty()) return;
-    if (!record) {
-      record = RecordOf(file.suite(), ListNameOf(target.name, target.store),
-                        [&] { return ValueOr(options.make_driver({}))->Info(); });
+    if (verdict.kind == verdict::Kind::kPass && verdict.findings.empty()) return;
+    if (!lists) {
+      lists = {.record = RecordOf(file.suite(), ListNameOf(target.name, target.store),
+                                  [&] { return ValueOr(options.make_driver({}))->Info(); })};
     }
-    SetAsideRecordedFindings(*record, verdict);
+    verdict = policy::Decide(verdict, *lists, QuestionAbout(scenario, arguments));
   };
   env::SystemClock clock;
   if (!arguments.wants_answer)

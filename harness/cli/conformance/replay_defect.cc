@@ -25,54 +25,6 @@ namespace {
 
 std::string DefectOfVerdict(const verdict::Verdict& verdict) { return verdict.primary.defect; }
 
-void Conclude(verdict::Verdict& verdict, verdict::Kind kind, const std::string& message) {
-  verdict.kind = kind;
-  verdict.primary = {.message = message};
-}
-
-// Leaves a failure only if it is the defect. A pass then speaks against the defect, a skipped
-// verdict says nothing about it, and an undecided one may be the defect in another form.
-void ReduceToDefect(const suite::Defect& defect, verdict::Verdict& verdict) {
-  const std::vector<verdict::Finding> findings = std::exchange(verdict.findings, {});
-  const auto shown = std::ranges::find(findings, defect.id, &verdict::Finding::defect);
-  const bool has_failed = verdict.kind == verdict::Kind::kFail;
-  if (defect.is_expected && verdict::IsPass(verdict)) {
-    Conclude(verdict, verdict::Kind::kFail, verdict.title);
-    verdict.primary.defect = defect.id;
-  } else if (verdict.primary.defect == defect.id) {
-    if (verdict.kind != verdict::Kind::kCrashed) verdict.kind = verdict::Kind::kFail;
-  } else if (shown != findings.end()) {
-    const policy::Failure failure(verdict, *shown);
-    verdict.suite = failure.suite();
-    verdict.replay = failure.replay();
-    verdict.kind = verdict::Kind::kFail;
-    verdict.primary = *shown;
-    verdict.dispute.clear();
-    verdict.records.clear();
-  } else if (verdict.unobserved && !verdict.unobserved->is_of_survey) {
-    Conclude(verdict, verdict::Kind::kUndecided, verdict.unobserved->why);
-  } else if (has_failed && verdict.timeline) {
-    // The other crash states were judged whatever these findings are.
-    const auto unnamed = std::ranges::find(findings, "", &verdict::Finding::defect);
-    if (!verdict.primary.defect.empty() && unnamed == findings.end())
-      return Conclude(verdict, verdict::Kind::kPass, "");
-    Conclude(verdict, verdict::Kind::kUndecided,
-             "a crash has an effect that is not on record: " +
-                 (verdict.primary.defect.empty() ? verdict.primary.message : unnamed->message));
-  } else if (has_failed &&
-             (defect.is_expected || (verdict.primary.oracle == verdict::Oracle::kDisk &&
-                                     !verdict.primary.defect.empty()))) {
-    // A finding on disk does not end a scenario, so the defect has had its chance.
-    Conclude(verdict, verdict::Kind::kPass, "");
-  } else if (!verdict.primary.defect.empty()) {
-    Conclude(verdict, verdict::Kind::kSkipped,
-             "the defect " + verdict.primary.defect + " ends the scenario first");
-  } else if (has_failed || verdict.kind == verdict::Kind::kCrashed) {
-    Conclude(verdict, verdict::Kind::kUndecided,
-             "the scenario fails in a way that is not on record: " + verdict.primary.message);
-  }
-}
-
 // Tries one defect on one target: first its scenarios, and then its workloads if necessary.
 class DefectTrial {
  public:
@@ -83,16 +35,16 @@ class DefectTrial {
         files_(files),
         target_(target),
         options_(std::move(options)),
-        record_(RecordOf(suite, ListNameOf(target.name, target.store),
-                         [&] { return ValueOr(options_.make_driver({}))->Info(); })) {
+        lists_{.record = RecordOf(suite, ListNameOf(target.name, target.store),
+                                  [&] { return ValueOr(options_.make_driver({}))->Info(); })} {
     options_.command = "atrest replay " + defect.id;
     options_.strict = true;
     options_.settle = [this](verdict::Verdict& verdict) {
-      record_.Name(verdict);
-      ReduceToDefect(defect_, verdict);
+      verdict = policy::Decide(verdict, lists_,
+                               {.kind = policy::Question::Kind::kDefect, .defect = &defect_});
     };
     options_.seeks_race = [this](const scenario::Scenario& scenario) {
-      return !suite::IsWorkload(scenario.id) && record_.IsRace(scenario.id, defect_.id);
+      return !suite::IsWorkload(scenario.id) && lists_.record.IsRace(scenario.id, defect_.id);
     };
   }
   DefectTrial(const DefectTrial&) = delete;
@@ -104,16 +56,14 @@ class DefectTrial {
     CheckThatServerStarts(scenarios);
     const bool has_passed_race =
         std::ranges::any_of(summary_.verdicts, [&](const verdict::Verdict& verdict) {
-          return verdict::IsPass(verdict) && record_.IsRace(verdict.scenario, defect_.id);
+          return verdict::IsPass(verdict) && lists_.record.IsRace(verdict.scenario, defect_.id);
         });
     if (!defect_.workloads.empty() && !IsOver()) AddWorkloadResults();
     if (has_passed_race && !IsOver()) {
       summary_.notices.push_back("The defect depends on a race, so it was tried " +
                                  std::to_string(policy::kRaceAttemptsMax) + " times.");
     }
-    // There are three answers, and a defect is present even if it is a mere difference.
-    summary_.is_ci = true;
-    summary_.has_own_format = false;
+    policy::ExitWithAnswer(summary_);
     return std::move(summary_);
   }
 
@@ -180,7 +130,7 @@ class DefectTrial {
   env::FileSystem& files_;
   const TargetArguments& target_;
   runner::RunOptions options_;
-  const policy::DefectRecord record_;
+  const policy::Lists lists_;
   verdict::RunSummary summary_;
 };
 

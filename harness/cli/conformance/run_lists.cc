@@ -7,7 +7,6 @@
 
 #include "harness/base/printable.h"
 #include "harness/cli/root.h"
-#include "harness/conformance/suite/choose.h"
 #include "harness/conformance/suite/older_register.h"
 #include "harness/conformance/targets/registry.h"
 #include "reference/env/posix_env.h"
@@ -60,13 +59,7 @@ Result<std::vector<std::string>> RunLists::Update(verdict::RunSummary& summary) 
   for (const std::string& line : updated.Unseen(summary.verdicts))
     changes.push_back("kept, but not seen in this run: " + line);
   known = updated;
-  for (verdict::Verdict& verdict : summary.verdicts) {
-    if (!suite::IsCorpus(verdict.scenario)) {
-      verdict.primary.known.clear();
-      for (verdict::Finding& finding : verdict.findings) finding.known.clear();
-    }
-    known.Mark(verdict);
-  }
+  for (verdict::Verdict& verdict : summary.verdicts) verdict = policy::Relisted(verdict, lists_);
   return changes;
 }
 

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "harness/cli/command.h"
+#include "harness/conformance/policy/decision.h"
 #include "harness/conformance/policy/list_choice.h"
 
 namespace atrest::cli {
@@ -25,7 +26,9 @@ class RunLists {
            const std::string& file, bool is_update = false, Of of = Of::kScenarios);
 
   // For runner::RunOptions::settle.
-  void Settle(verdict::Verdict& verdict) const { policy::Classify(lists_, verdict); }
+  void Settle(verdict::Verdict& verdict) const { verdict = policy::Decide(verdict, lists_); }
+  // The name of the list in use; empty if there is none.
+  std::string name() const { return lists_.known ? lists_.name : ""; }
   void Conclude(verdict::RunSummary& summary) const { policy::CompareWithLists(lists_, summary); }
   // Writes the list that SUMMARY, of all scenarios, agrees with, and takes it from now on. A line
   // for each change. Fails, the file as it was, where no list may be made of SUMMARY.

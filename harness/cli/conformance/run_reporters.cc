@@ -308,7 +308,8 @@ void AddReportOptions(options::Verb verb, ReportArguments& reports) {
   verb.Take("--json-file,--json", reports.json, "Write a JSON report to FILE");
   verb.Take("--html", reports.html, "Write a self-contained HTML report to FILE");
   verb.Take("--markdown", reports.markdown, "Write a Markdown summary for a CI job to FILE");
-  verb.Flag("--verbose", reports.each, "Print one line per scenario");
+  verb.Flag("--verbose", reports.each,
+            "Print one line per scenario, and the rule that decided each failure");
   verb.Flag("--quiet", reports.quiet, "Print only errors");
 }
 

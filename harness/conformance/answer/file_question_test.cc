@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include "harness/conformance/policy/decision.h"
 #include "harness/conformance/policy/exit_code.h"
 
 namespace atrest::answer {
@@ -14,8 +15,11 @@ class FileQuestionTest : public testing::Test {
 
   int Answer(bool is_strict = false) {
     verdict::RunSummary summary;
-    summary.is_ci = true;
-    KeepToQuestion(scenario_, is_strict, summary.verdicts.emplace_back(verdict_));
+    policy::ExitWithAnswer(summary);
+    const policy::Question question{.kind = policy::Question::Kind::kBug,
+                                    .cited = scenario_.requirements,
+                                    .is_strict = is_strict};
+    summary.verdicts = {policy::Decide(verdict_, {}, question)};
     return static_cast<int>(policy::ExitCodeOf(summary));
   }
 
@@ -50,13 +54,13 @@ TEST_F(FileQuestionTest, AWeaknessInPassingCountsOnlyIfItIsNewAndTheRunIsStrict)
   verdict_.findings = {{.oracle = verdict::Oracle::kDisk, .requirement = "H-js-keystream"}};
   EXPECT_EQ(Answer(), 0);
   EXPECT_EQ(Answer(/*is_strict=*/true), 1);
-  verdict_.findings.front().known = "js-30";
+  verdict_.findings.front().defect = "js-30";
   EXPECT_EQ(Answer(/*is_strict=*/true), 0);
 }
 
 TEST_F(FileQuestionTest, ACitedFindingCountsEvenIfTheScenarioDoesNotEnd) {
   verdict_.kind = verdict::Kind::kTimeout;
-  verdict_.findings = {{.requirement = "H-secret-in-log", .known = "js-34"}};
+  verdict_.findings = {{.requirement = "H-secret-in-log", .defect = "js-34"}};
   EXPECT_EQ(Answer(), 1);
 }
 

@@ -27,10 +27,11 @@ bool StandsFor(const Finding& reported, const Finding& seen) {
 }
 
 // The primary finding comes first, if it is a failure.
-std::vector<Finding*> ReportedBy(Verdict& verdict) {
-  std::vector<Finding*> reported;
+template <typename MaybeConstVerdict>
+auto ReportedBy(MaybeConstVerdict& verdict) {
+  std::vector<decltype(&verdict.primary)> reported;
   if (verdict::IsFailure(verdict)) reported.push_back(&verdict.primary);
-  for (Finding& finding : verdict.findings) {
+  for (auto& finding : verdict.findings) {
     if (!IsComparison(finding)) reported.push_back(&finding);
   }
   return reported;
@@ -144,16 +145,16 @@ bool DefectRecord::IsBounded(const Finding& finding) const {
          (finding.known.empty() || IdOf(finding.known) == defect->id);
 }
 
-void DefectRecord::RefuseUnobserved(Verdict& verdict) const {
+bool DefectRecord::RefuseUnobserved(Verdict& verdict) const {
   const bool is_accepted = verdict::IsPass(verdict) || !verdict.primary.known.empty();
-  if (!verdict.unobserved || !is_accepted || HasNewFailure(verdict)) return;
+  if (!verdict.unobserved || !is_accepted || HasNewFailure(verdict)) return false;
   std::string message = verdict.unobserved->why;
   if (verdict.unobserved->is_of_survey) {
     const std::vector<Finding*> reported = ReportedBy(verdict);
     const auto accepted = std::ranges::find_if(reported, [&](const Finding* finding) {
       return !finding->known.empty() && !IsOfExperiment(*finding) && IsBounded(*finding);
     });
-    if (accepted == reported.end()) return;
+    if (accepted == reported.end()) return false;
     message = "after the known defect " + (*accepted)->defect +
               ", the store could not be read: " + message;
   }
@@ -163,6 +164,8 @@ void DefectRecord::RefuseUnobserved(Verdict& verdict) const {
   }
   verdict.kind = verdict.unobserved->kind;
   verdict.primary = {.message = message};
+  verdict.unobserved.reset();
+  return true;
 }
 
 void DefectRecord::Accept(Verdict& verdict) const {
@@ -179,20 +182,11 @@ void DefectRecord::Accept(Verdict& verdict) const {
 }
 
 void DefectRecord::NameFromLists(Verdict& verdict) const {
-  const auto take_names = [&](const Verdict& marked) {
-    if (verdict::IsFailure(verdict) && verdict.primary.defect.empty())
-      verdict.primary.defect = IdOf(marked.primary.known);
-    for (size_t i = 0; i < verdict.findings.size(); ++i) {
-      Finding& finding = verdict.findings[i];
-      if (finding.defect.empty() && !IsComparison(finding))
-        finding.defect = IdOf(marked.findings[i].known);
+  for (Finding* finding : ReportedBy(verdict)) {
+    if (finding->defect.empty()) finding->defect = IdOf(finding->known);
+    for (const KnownFailures& list : lists_) {
+      if (finding->defect.empty()) finding->defect = IdOf(list.ReasonFor({verdict, *finding}));
     }
-  };
-  take_names(verdict);
-  Verdict marked = verdict;
-  for (const KnownFailures& list : lists_) {
-    list.Mark(marked);
-    take_names(marked);
   }
 }
 
@@ -201,12 +195,22 @@ std::vector<DefectMatch> DefectRecord::Match(const verdict::History& history,
   return MatchDefects({rules_.defects, releases_}, history, findings);
 }
 
+std::vector<std::pair<const Finding*, DefectMatch>> DefectRecord::Match(
+    const Verdict& verdict) const {
+  if (!verdict.history) return {};
+  const std::vector<const Finding*> reported = ReportedBy(verdict);
+  std::vector<std::pair<const Finding*, DefectMatch>> matches;
+  for (const DefectMatch& match :
+       MatchDefects({rules_.defects, releases_}, *verdict.history, reported))
+    matches.emplace_back(reported[matches.size()], match);
+  return matches;
+}
+
 bool DefectRecord::IsRace(const std::string& scenario, const std::string& defect) const {
   return std::ranges::any_of(lists_, [&](const KnownFailures& list) {
     Verdict passed;
     passed.scenario = scenario;
-    list.Mark(passed);
-    return IdOf(passed.primary.known) == defect;
+    return IdOf(list.ReasonFor(Failure(passed))) == defect;
   });
 }
 

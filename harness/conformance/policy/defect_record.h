@@ -31,12 +31,16 @@ class DefectRecord {
   // If the survey shows more harm than that defect does, each excess becomes a new finding.
   void Name(verdict::Verdict& verdict) const;
   // Leaves the verdict undecided if all its failures are accepted, but not all was observed.
-  void RefuseUnobserved(verdict::Verdict& verdict) const;
+  // Returns whether it has done so.
+  bool RefuseUnobserved(verdict::Verdict& verdict) const;
   // Marks as known what a signature explains. This takes the place of list entries for the corpus.
   void Accept(verdict::Verdict& verdict) const;
   // Matches the findings of a generated history, which no list can know.
   std::vector<DefectMatch> Match(const verdict::History& history,
                                  const std::vector<const verdict::Finding*>& findings) const;
+  // Matches the failures of a generated history, which no list can know.
+  std::vector<std::pair<const verdict::Finding*, DefectMatch>> Match(
+      const verdict::Verdict& verdict) const;
   // The id of the defect that a list's reason cites; "" if there is none.
   std::string IdOf(const std::string& reason) const;
   // Whether a list says that the scenario shows the defect only if it loses a race.

@@ -79,4 +79,14 @@ void Disputes::Settle(verdict::Verdict& verdict) const {
   for (verdict::Finding& finding : verdict.findings) finding.needs_strict = true;
 }
 
+std::string Disputes::Explaining(const verdict::Verdict& verdict) const {
+  const bool fails =
+      verdict.kind == verdict::Kind::kFail && verdict.suite == verdict::Suite::kConformance;
+  if (!fails && verdict.kind != verdict::Kind::kDisputed) return "";
+  const auto found = std::ranges::find_if(
+      all_, [&](const Dispute& dispute) { return Explains(dispute, verdict); });
+  if (found != all_.end()) return found->id;
+  return fails ? "" : kUnregistered;
+}
+
 }  // namespace atrest::policy

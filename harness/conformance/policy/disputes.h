@@ -36,6 +36,9 @@ class Disputes {
 
   // Makes a conformance failure that an entry explains a dispute.
   void Settle(verdict::Verdict& verdict) const;
+  // The id of the entry that explains a conformance failure. It is "unregistered" for a disputed
+  // verdict without one, and otherwise empty.
+  std::string Explaining(const verdict::Verdict& verdict) const;
 
   const std::vector<Dispute>& all() const { return all_; }
 

@@ -1,24 +1,12 @@
 #include "harness/conformance/policy/failure.h"
 
+#include "harness/conformance/policy/decision.h"
 #include "harness/scenario/verdict/crash.h"
 #include "harness/scenario/verdict/weight.h"
 
 namespace atrest::policy {
-namespace {
 
 using verdict::Kind;
-
-// Whoever lists a failure also accepts its consequences. A readable payload is a consequence only
-// of a failure of the same requirement.
-bool AdditionalNeedsStrict(const Failure& failure) {
-  const verdict::Finding& finding = failure.finding();
-  const verdict::Verdict& verdict = failure.verdict();
-  const bool is_accepted = (!verdict.primary.known.empty() || verdict.kind == Kind::kDisputed) &&
-                           verdict.primary.requirement == finding.requirement;
-  return finding.needs_strict && (is_accepted || !verdict::IsReadablePayload(finding));
-}
-
-}  // namespace
 
 Mode ModeOf(const verdict::RunSummary& summary) {
   return {.is_strict = summary.strict,
@@ -58,15 +46,7 @@ bool IsDifference(const Failure& failure, const Mode& mode) {
          verdict::SuiteOf(failure.finding().requirement) == verdict::Suite::kCompatibility;
 }
 
-bool FailsRun(const Failure& failure, const Mode& mode) {
-  if (!failure.is_new()) return false;
-  if (mode.is_ci) return !IsDifference(failure, mode);
-  if (mode.is_strict || !failure.is_violation()) return true;
-  if (!failure.is_primary()) return !AdditionalNeedsStrict(failure);
-  if (mode.has_list) return true;
-  return failure.kind() == Kind::kCrashed ? failure.suite() != verdict::Suite::kHardening
-                                          : failure.suite() == verdict::Suite::kConformance;
-}
+bool FailsRun(const Failure& failure, const Mode& mode) { return FailsRun(RuleOf(failure, mode)); }
 
 std::vector<const verdict::Verdict*> Applicable(const verdict::RunSummary& summary) {
   std::vector<const verdict::Verdict*> all;

@@ -17,6 +17,7 @@ struct Mode {
   bool is_ci = false;
   bool has_list = false;
   bool has_own_format = false;
+  bool is_campaign = false;  // The scenarios are the generated cases of `fuzz`.
 };
 Mode ModeOf(const verdict::RunSummary& summary);
 

@@ -316,6 +316,24 @@ void KnownFailures::Mark(verdict::Verdict& verdict) const {
   }
 }
 
+std::string KnownFailures::ReasonFor(const Failure& failure) const {
+  const verdict::Verdict& verdict = failure.verdict();
+  if (failure.is_primary()) {
+    const Entry* listed = FindFailure(verdict.scenario, verdict.primary.message);
+    if (listed != nullptr && verdict::IsFailure(verdict)) return InOneLine(listed->reason);
+    if (const FindingEntry* race = FindRace(verdict)) return InOneLine(race->reason);
+  }
+  if (failure.kind() != verdict::Kind::kFail) return "";
+  const FindingEntry* entry = FindFinding(verdict, failure.finding());
+  return entry == nullptr ? "" : InOneLine(entry->reason);
+}
+
+bool KnownFailures::Names(const verdict::Verdict& verdict) const {
+  return verdict::IsFailure(verdict) &&
+         (FindFailure(verdict.scenario, verdict.primary.message) != nullptr ||
+          FindRace(verdict) != nullptr);
+}
+
 bool KnownFailures::MayPass(const Entry& entry, const verdict::Verdict& verdict) const {
   // A shipped list knows nothing of the user's older server, wrapper or target file.
   const bool depends_on_user =

@@ -20,6 +20,7 @@
 #include <string_view>
 #include <vector>
 
+#include "harness/conformance/policy/failure.h"
 #include "harness/scenario/verdict/verdict.h"
 #include "reference/base/status.h"
 
@@ -60,7 +61,13 @@ class KnownFailures {
   // A scenario that may pass gets its reason even if it has passed.
   void Mark(verdict::Verdict& verdict) const;
 
-  // How VERDICT, which is marked, is not as the list says.
+  // The reason of the entry that matches; empty if there is none. A scenario that may pass gets its
+  // reason even if it has passed.
+  std::string ReasonFor(const Failure& failure) const;
+  // Whether an entry for this very scenario matches its failure.
+  bool Names(const verdict::Verdict& verdict) const;
+
+  // How VERDICT, which is decided, is not as the list says.
   std::optional<verdict::Departure> DepartureOf(const verdict::Verdict& verdict) const;
   // The scenarios that the list names although they are not among ALL.
   std::vector<verdict::Departure> UnknownScenarios(const std::set<std::string>& all) const;

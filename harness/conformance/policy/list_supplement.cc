@@ -81,4 +81,18 @@ void ListSupplement::Mark(verdict::Verdict& verdict) const {
   }
 }
 
+// A newer scenario that has passed gets a reason too, if its failure depends on a race.
+std::string ListSupplement::ReasonFor(const Failure& failure) const {
+  const verdict::Verdict& verdict = failure.verdict();
+  const bool is_newer = failure.is_primary() ? IsNewer(verdict) || HasNewerFailure(verdict)
+                                             : IsNewer(verdict, failure.finding());
+  return is_newer ? shipped_.ReasonFor(failure) : "";
+}
+
+bool ListSupplement::NamesCauseOf(const Failure& additional) const {
+  const verdict::Verdict& verdict = additional.verdict();
+  return HasNewerFailure(verdict) && IsNewer(verdict, additional.finding()) &&
+         shipped_.Names(verdict);
+}
+
 }  // namespace atrest::policy

@@ -2,12 +2,15 @@
 
 #include <algorithm>
 #include <iomanip>
+#include <map>
 #include <set>
+#include <utility>
 #include <vector>
 
 #include "harness/base/printable.h"
 #include "harness/base/text.h"
 #include "harness/conformance/policy/causes.h"
+#include "harness/conformance/policy/decision.h"
 #include "harness/conformance/policy/exit_code.h"
 #include "harness/conformance/report/console_scorecard.h"
 #include "harness/conformance/report/console_text.h"
@@ -200,6 +203,25 @@ void PrintNumbers(const RunSummary& summary, const ConsoleStyle& style, bool has
 
 }  // namespace
 
+void PrintRules(const RunSummary& summary, std::ostream& out) {
+  constexpr int kRuleWidth = 14;
+  const policy::Mode mode = policy::ModeOf(summary);
+  const char* heading = "\nthe rule that decided each failure:\n";
+  for (const Verdict& verdict : summary.verdicts) {
+    std::map<verdict::Rule, std::set<std::string>> subjects;
+    if (const auto rule = policy::RuleOf(verdict, mode)) {
+      const std::string& requirement = verdict.primary.requirement;
+      subjects[*rule].insert(requirement.empty() ? verdict::NameOf(verdict.kind) : requirement);
+    }
+    for (const verdict::Finding& finding : verdict.findings)
+      subjects[policy::RuleOf({verdict, finding}, mode)].insert(finding.requirement);
+    for (const auto& [rule, names] : subjects) {
+      out << std::exchange(heading, "") << "  " << std::left << std::setw(kRuleWidth)
+          << policy::NameOfRule(rule) << Printable(verdict.scenario + ": " + Join(names)) << '\n';
+    }
+  }
+}
+
 // What fails the run in full. The rest has a line each where nothing worse is told.
 void PrintCauses(const RunSummary& summary, const ConsoleStyle& style, std::ostream& out) {
   const auto causes = policy::CausesOf(summary);
@@ -294,6 +316,7 @@ void ConsoleReporter::RunEnded(const RunSummary& summary) {
        << Paragraph(WordOf(summary, style_) + ": ", headline.text, headline.word.size() + 2,
                     style_.is_terminal ? style_.width : 0);
   PrintCauses(summary, style_, out_);
+  if (style_.each) PrintRules(summary, out_);
   PrintRemarks(summary, style_, out_);
   if (style_.has_scorecard && !summary.verdicts.empty())
     PrintScorecards({ScorecardOf(summary, rules())}, rules(), style_, out_);

@@ -45,4 +45,7 @@ class ConsoleReporter : public Reporter {
   std::vector<double> done_at_ = {0};  // When each number of finished scenarios was reached.
 };
 
+// Names the rule that has decided each failure (policy/decision.h).
+void PrintRules(const verdict::RunSummary& summary, std::ostream& out);
+
 }  // namespace atrest::report

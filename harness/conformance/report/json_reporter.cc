@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include "harness/base/print_json.h"
+#include "harness/conformance/policy/decision.h"
 #include "harness/conformance/policy/exit_code.h"
 #include "harness/conformance/report/crash_report.h"
 #include "harness/conformance/report/explanation.h"
@@ -23,7 +24,8 @@ void AddEffects(const verdict::Finding& finding, Json& json) {
   }
 }
 
-Json ToJson(const verdict::Verdict& verdict) {
+Json ToJson(const verdict::Verdict& verdict, const policy::Mode& mode) {
+  const auto rule = policy::RuleOf(verdict, mode);
   Json findings = Json::array();
   for (const verdict::Finding& finding : verdict.findings) {
     findings.push_back({{"suite", verdict::NameOf(finding.suite)},
@@ -31,7 +33,8 @@ Json ToJson(const verdict::Verdict& verdict) {
                         {"requirement", finding.requirement},
                         {"message", finding.message},
                         {"known", finding.known},
-                        {"defect", finding.defect}});
+                        {"defect", finding.defect},
+                        {"rule", policy::NameOfRule(policy::RuleOf({verdict, finding}, mode))}});
     if (finding.crash) findings.back()["crash"] = CrashJson(*finding.crash);
     AddEffects(finding, findings.back());
   }
@@ -47,6 +50,7 @@ Json ToJson(const verdict::Verdict& verdict) {
                {"dispute", verdict.dispute},
                {"known", verdict.primary.known},
                {"defect", verdict.primary.defect},
+               {"rule", rule ? policy::NameOfRule(*rule) : ""},
                {"findings", findings},
                {"unchecked", verdict.unchecked},
                {"self", verdict.self},
@@ -139,7 +143,7 @@ nlohmann::ordered_json ToDocument(const verdict::RunSummary& summary, const Scor
                    {"scorecard", ToJson(ScorecardOf(summary, rules), rules)},
                    {"scenarios", Json::array()}};
   for (const verdict::Verdict& verdict : summary.verdicts) {
-    Json& entry = document["scenarios"].emplace_back(ToJson(verdict));
+    Json& entry = document["scenarios"].emplace_back(ToJson(verdict, policy::ModeOf(summary)));
     entry["for_other_server"] = verdict.is_for_other_server;
     if (!rules.rows.empty())
       entry["row"] = rules.rows[rules.RowOfScenario(verdict.scenario, verdict.requirements)].id;

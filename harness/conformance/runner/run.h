@@ -66,6 +66,9 @@ struct RunOptions {
   std::function<bool(const scenario::Scenario&)> is_examined;
   // New failures are tried again alone (policy/attempts.h), and the summary is marked `is_ci`.
   bool is_ci = false;
+  // If it is set, a scenario with a new failure also runs under these options, for comparison.
+  std::shared_ptr<const RunOptions> baseline;
+  std::string known_failures;  // The name of the list that `settle` applies; "" for none.
   // Whether a pass of the scenario is repeated, because the defect that is sought is a race.
   std::function<bool(const scenario::Scenario&)> seeks_race;
   // The command that repeats the run, without the target's options; "" for `atrest run ID`.

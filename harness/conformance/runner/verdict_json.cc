@@ -16,7 +16,10 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(CrashPoint, step, call, states, bad, weakest)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(CrashTimeline, points, states, bad, left_out, unencrypted)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(CrashExample, cause, model, states, points, workload, calls,
                                    dropped, acknowledged, served, log, unencrypted, replay, summary,
-                                   report, is_comparison, bare_message)
+                                   report, is_comparison, bare_message, group)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Recurrence, seen, attempts, baseline_seen, baseline_attempts,
+                                   is_outvoted)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Unobserved, why, kind, is_of_survey)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Impact, stream, consumer, sequences, bounds, first_step,
                                    last_step, facts, facts_from)
 
@@ -107,8 +110,13 @@ Json CommonMembersOf(const verdict::Finding& finding) {
   for (const verdict::Impact& impact : finding.impacts) {
     json["impacts"].emplace_back(impact)["effect"] =
         verdict::NameIn(verdict::kEffects, impact.effect);
-    json["step"] = finding.step;
   }
+  json["step"] = finding.step;
+  // A saved verdict has not been decided yet, so only a pipe carries these.
+  if (!finding.known.empty()) json["accepted_by"] = finding.accepted_by;
+  if (finding.recurrence.attempts > 0) json["recurrence"] = finding.recurrence;
+  if (!finding.beyond_baseline.empty()) json["beyond_baseline"] = finding.beyond_baseline;
+  if (finding.is_disputed) json["is_disputed"] = true;
   if (finding.offset) json["offset"] = *finding.offset;
   return WithMember(std::move(json), "crash", finding.crash);
 }
@@ -119,6 +127,10 @@ bool ReadCommonMembers(const Json& json, verdict::Finding& finding) {
   finding.message = json.at("message");
   finding.known = json.at("known");
   finding.defect = json.value("defect", "");
+  finding.accepted_by = json.value("accepted_by", verdict::Rule::kListed);
+  finding.recurrence = json.value("recurrence", verdict::Recurrence());
+  finding.beyond_baseline = json.value("beyond_baseline", "");
+  finding.is_disputed = json.value("is_disputed", false);
   finding.place = json.value("place", "");
   finding.expected = json.value("expected", "");
   finding.seen = json.value("seen", "");

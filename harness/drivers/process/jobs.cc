@@ -71,6 +71,8 @@ void Alarm(int64_t ms) {
   (void)::setitimer(ITIMER_REAL, &timer, nullptr);
 }
 
+int64_t own_piece_ms = 0;  // Of the worker that this process is.
+
 // The pieces that have been told of. They end about in their order, so that little is kept of many.
 class Told {
  public:
@@ -103,7 +105,10 @@ class Pool {
   Status Run() {
     workers_.resize(std::min<uint64_t>({jobs_.jobs, kJobsMax, jobs_.pieces}));
     for (size_t place = 0; place < workers_.size(); ++place) ATREST_TRY(Hire(place));
-    while (HasWorkers() && !IsStopped()) ATREST_TRY(Listen(kLookEveryMs));
+    while (HasWorkers() && !IsStopped()) {
+      ATREST_TRY(Listen(kLookEveryMs));
+      if (jobs_.waiting) jobs_.waiting();
+    }
     while (told_.first_untold() < jobs_.pieces && !IsStopped() && !IsOver()) {
       Tell(told_.first_untold(), std::nullopt,
            in_vain_ < kInVainMax ? "no word" : "no worker that lives");
@@ -171,12 +176,13 @@ class Pool {
     for (const Worker& other : workers_) {
       if (other.pid > 0) ::close(other.pipe);
     }
+    own_piece_ms = jobs_.piece_ms;
     if (jobs_.hired) jobs_.hired();
     while (!IsOver()) {
       const uint64_t piece = board_.next++;
       if (piece >= jobs_.pieces) break;
       board_.doing[place] = piece;
-      if (jobs_.piece_ms > 0) Alarm(jobs_.piece_ms);
+      RenewPieceTime();
       Answer(piece, answers);
       board_.doing[place] = kNothing;
     }
@@ -296,6 +302,10 @@ class Pool {
 };
 
 }  // namespace
+
+void RenewPieceTime() {
+  if (own_piece_ms > 0) Alarm(own_piece_ms);
+}
 
 void EndWith(pid_t parent) {
   ::prctl(PR_SET_PDEATHSIG, SIGKILL);

@@ -46,8 +46,13 @@ struct Jobs {
   int64_t piece_ms = 0;  // what a piece may take; 0 for no limit
   // Called once in each worker, before anything else: what limits it. May be empty.
   std::function<void()> hired = {};
+  // Called here about once a second, or more often, while workers are busy. May be empty.
+  std::function<void()> waiting = {};
 };
 Status DoInJobs(const Jobs& jobs);
+
+// Gives the current piece its whole time again. Does nothing outside a worker with a limit.
+void RenewPieceTime();
 
 // In a fork of the process PARENT: the fork ends when that does, however it does.
 void EndWith(pid_t parent);

@@ -59,7 +59,7 @@ struct CrashExample {
   // The finding's message without what the store tools have said about the data. A list's entry
   // may match either, so that it applies whether or not the tools were run.
   std::string bare_message = {};
-  // The message of the finding that reports this state. It does not leave the process.
+  // The message of the finding that reports this state.
   std::string group = {};
 };
 

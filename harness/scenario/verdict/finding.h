@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "harness/scenario/verdict/impact.h"
+#include "harness/scenario/verdict/rule.h"
 
 namespace atrest::verdict {
 
@@ -70,10 +71,15 @@ struct Finding {
   // These two say where an additional finding counts. A primary one counts as its scenario does.
   Suite suite = Suite::kHardening;
   bool needs_strict = true;
+  bool is_disputed = false;  // In a generated case, the reference shows it too.
 
-  // The policy sets these two.
-  std::string known = {};   // The reason that a list in use gives; empty if it is new.
+  // The policy sets the members of this group.
+  std::string known = {};   // The reason for which it is accepted; empty if it is new.
   std::string defect = {};  // Its id in the register of defects, whether or not it is listed.
+  Rule accepted_by = Rule::kListed;  // The rule that has given that reason.
+  Recurrence recurrence = {};
+  std::string beyond_baseline =
+      {};  // What else was harmed, if only that differs from the baseline.
 };
 
 // Findings that several oracles report, and that other code looks for.

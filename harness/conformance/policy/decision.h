@@ -1,0 +1,32 @@
+// Decides which failures count, for every command. The rules form one ordered table, in which the
+// first that applies wins. docs/reference/runs.md shows the same table.
+// Threads: pure functions.
+#pragma once
+
+#include <optional>
+
+#include "harness/conformance/policy/failure.h"
+#include "harness/conformance/policy/lists.h"
+#include "harness/conformance/policy/question.h"
+#include "harness/scenario/verdict/verdict.h"
+
+namespace atrest::policy {
+
+// Returns the verdict with its defects named, and with the rule and the reason of each failure that
+// is accepted. Harm beyond a known defect becomes a further finding. No other code accepts a failure.
+verdict::Verdict Decide(const verdict::Verdict& observed, const Lists& lists,
+                        const Question& question = {});
+
+// Decides a verdict of a run again, after the list in use has been rewritten.
+verdict::Verdict Relisted(verdict::Verdict verdict, const Lists& lists);
+
+// The rule for a failure of a decided verdict. The later rules depend on the mode of the run.
+verdict::Rule RuleOf(const Failure& failure, const Mode& mode);
+// The same for the verdict's own result. A skipped scenario and a plain pass have none.
+std::optional<verdict::Rule> RuleOf(const verdict::Verdict& verdict, const Mode& mode);
+
+// Whether a failure under this rule keeps the exit code from being 0.
+bool FailsRun(verdict::Rule rule);
+const char* NameOfRule(verdict::Rule rule);
+
+}  // namespace atrest::policy

@@ -1,0 +1,37 @@
+// What the policy records about a finding. The table of rules is in conformance/policy/decision.cc.
+// Threads: values.
+#pragma once
+
+#include <cstddef>
+
+namespace atrest::verdict {
+
+enum class Rule {
+  kDisputed,
+  kListed,
+  kKnownDefect,
+  kNotAsked,
+  kBaseline,
+  kFlaky,
+  kOwnFormat,
+  kNeedsStrict,
+  kUnanswered,
+  kRegression,
+  kNew,
+};
+
+// How often a failure has shown. All counts are 0 if nobody has compared attempts.
+struct Recurrence {
+  size_t seen = 0;
+  size_t attempts = 0;
+  size_t baseline_seen = 0;
+  size_t baseline_attempts = 0;
+  bool is_outvoted = false;  // The other attempts speak against it (conformance/policy/attempts.h).
+
+  bool is_race() const {
+    return is_outvoted || seen < attempts ||
+           (baseline_seen > 0 && baseline_seen < baseline_attempts);
+  }
+};
+
+}  // namespace atrest::verdict
