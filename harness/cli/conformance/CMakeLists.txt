@@ -1,7 +1,7 @@
 # The command `run`, without the crash workloads and the registry of targets.
 atrest_commands(harness_cli_run
   SOURCES run_command.cc run_lists.cc run_reporters.cc run_scorecard.cc saved_reports.cc
-          target_launcher.cc target_runs.cc
+          baseline_option.cc target_launcher.cc target_runs.cc
   DEPS harness_base harness_base_options harness_conformance_policy harness_conformance_report
        harness_conformance_runner
        harness_conformance_suite harness_drivers_process harness_drivers_server harness_drivers_stan

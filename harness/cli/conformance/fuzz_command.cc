@@ -1,3 +1,5 @@
+#include <unistd.h>
+
 #include <csignal>
 #include <iostream>
 #include <memory>
@@ -5,6 +7,7 @@
 
 #include "harness/base/text.h"
 #include "harness/cli/command.h"
+#include "harness/cli/conformance/baseline_option.h"
 #include "harness/cli/conformance/run_lists.h"
 #include "harness/cli/conformance/run_reporters.h"
 #include "harness/cli/conformance/run_scorecard.h"
@@ -12,8 +15,9 @@
 #include "harness/cli/conformance/target_launcher.h"
 #include "harness/cli/number_values.h"
 #include "harness/cli/output_file.h"
-#include "harness/conformance/fuzz/campaign/campaign_report.h"
+#include "harness/conformance/fuzz/campaign/campaign_log.h"
 #include "harness/conformance/runner/summary.h"
+#include "harness/conformance/targets/inproc/targets.h"
 #include "harness/drivers/process/interruption.h"
 #include "harness/drivers/process/setup_error.h"
 #include "harness/scenario/print.h"
@@ -28,7 +32,7 @@ using verdict::ExitCode;
 constexpr int64_t kMsPerSecond = 1000;
 constexpr int64_t kNanosecondsPerMs = 1'000'000;
 constexpr int64_t kJetstreamCaseFactor = 10;
-constexpr int64_t kNodeFaultCaseFactor = 30;  // Such a case may be repeated with doubled limits.
+constexpr int64_t kNodeFaultCaseFactor = 30;  // A repetition doubles the limits of its steps.
 constexpr char kReference[] = "inproc";
 
 struct FuzzArguments {
@@ -41,6 +45,8 @@ struct FuzzArguments {
   std::string json;
   std::string write_cases;
   std::string known;  // "none" makes every failure new.
+  std::string baseline;
+  int64_t case_ms = campaign::CaseOptions().case_ms;
   size_t steps = 20;
   uint64_t messages = 0;
   std::string features;
@@ -52,6 +58,7 @@ struct FuzzArguments {
   bool list = false;
   bool no_oracles = false;
   bool strict = false;
+  bool verbose = false;
 };
 
 void ParseShard(const std::string& text, campaign::JobOptions& jobs) {
@@ -99,8 +106,11 @@ void SayTarget(const FuzzArguments& arguments, campaign::Report& report) {
     report.fuzz_arguments += " --message-count " + std::to_string(arguments.messages);
   if (!arguments.features.empty()) report.fuzz_arguments += " --features " + arguments.features;
   if (!arguments.known.empty()) report.fuzz_arguments += " --known-failures none";
+  if (arguments.strict) report.fuzz_arguments += " --strict";
+  if (!arguments.baseline.empty())
+    report.fuzz_arguments += " --baseline " + runner::Quoted(arguments.baseline);
   if (arguments.has_case_time)
-    report.fuzz_arguments += " --case-time " + std::to_string(arguments.jobs.case_ms);
+    report.fuzz_arguments += " --case-time " + std::to_string(arguments.case_ms);
 }
 
 // Everything that a campaign is a function of.
@@ -144,26 +154,38 @@ void Reduce(const std::vector<size_t>& indices, const campaign::Cases& cases,
   }
 }
 
-// The known defects get only the time that the new failures leave.
+// Each group gets only the time that those before it leave. A case that is not on record is saved
+// even if none is left.
 void ReduceFailures(const FuzzArguments& arguments, const campaign::Cases& cases,
                     campaign::JobsOutcome& outcome, campaign::Report& report) {
-  if (arguments.keep.empty() || arguments.shrink_s <= 0 || outcome.interrupted) return;
-  std::vector<size_t> fresh;
-  std::vector<size_t> known;
-  for (const size_t index : campaign::InOrder(outcome.tally))
-    (outcome.tally.failure(index).is_new() ? fresh : known).push_back(index);
+  if (arguments.keep.empty()) return;
   campaign::ReduceOptions options;
   options.directory = arguments.keep;
+  options.has_baseline = report.has_baseline;
   options.launcher = *LauncherFor(arguments.target, FindRoot(arguments.root));
-  options.time_ms = arguments.shrink_s * kMsPerSecond;
   options.jobs = arguments.jobs.jobs;
-  options.grace_ms = std::max(options.grace_ms, arguments.jobs.case_ms);
+  options.grace_ms = std::max(options.grace_ms, cases.options().case_ms);
+  env::PosixFileSystem files;
+  std::vector<size_t> failing;
+  std::vector<size_t> others;
+  std::vector<size_t> known;
+  for (const size_t index : campaign::InOrder(outcome.tally)) {
+    const campaign::Failure& failure = outcome.tally.failure(index);
+    (!failure.is_new() ? known : failure.fails_run() ? failing : others).push_back(index);
+    if (!failure.is_new()) continue;
+    const auto saved = campaign::SaveCase(failure, cases, options, files);
+    if (outcome.failed.ok()) outcome.failed = saved.status();
+    if (saved.ok()) (report.reduced[index] = saved.value()).trouble = "there was no time for it";
+  }
+  if (arguments.shrink_s <= 0 || outcome.interrupted || outcome.tally.failure_count() == 0) return;
+  std::cout << "reducing the failures, for up to " << arguments.shrink_s << " s\n" << std::flush;
   env::SystemClock clock;
   const int64_t began = clock.NowNs();
-  Reduce(fresh, cases, options, outcome, report);
-  options.time_ms -= (clock.NowNs() - began) / kNanosecondsPerMs;
-  Reduce(known, cases, options, outcome, report);
-  env::PosixFileSystem files;
+  for (const std::vector<size_t>& group : {failing, others, known}) {
+    options.time_ms =
+        arguments.shrink_s * kMsPerSecond - (clock.NowNs() - began) / kNanosecondsPerMs;
+    Reduce(group, cases, options, outcome, report);
+  }
   const suite::ScorecardRules rules = DefectRulesOf(cases.suite());
   for (const auto& [index, reduced] : report.reduced)
     NameDefectInReport(reduced.report, outcome.tally.failure(index).defect.str(), rules, files);
@@ -226,15 +248,59 @@ void LearnKnownDefects(const FuzzArguments& arguments, const suite::Suite& suite
                        const driver::TargetInfo& info, campaign::CaseOptions& options,
                        campaign::Report& report) {
   if (!arguments.known.empty()) return;
-  report.excuses_known = !info.is_reference;
+  options.accepts_defects = !info.is_reference;
   const TargetArguments& target = arguments.target;
-  options.known = RecordOf(suite, ListNameOf(target.name, target.store), [&] { return info; });
+  options.known.record =
+      RecordOf(suite, ListNameOf(target.name, target.store), [&] { return info; });
   if (const auto older = options.generate.history.older_server)
-    options.known.AddRelease(older->ToString());
-  for (const suite::Defect* defect : options.known.Present()) {
+    options.known.record.AddRelease(older->ToString());
+  for (const suite::Defect* defect : options.known.record.Present()) {
     options.generate.defects.insert(defect->id);
     report.summaries[defect->id] = defect->summary;
   }
+}
+
+void SetCaseOptions(const FuzzArguments& arguments, const driver::TargetInfo& info,
+                    const std::string& root, campaign::CaseOptions& options) {
+  options.driver_seed = arguments.driver_seed;
+  options.oracles = !arguments.no_oracles;
+  options.is_strict = arguments.strict;
+  options.case_ms = arguments.case_ms;
+  options.generate.steps = arguments.steps;
+  options.generate.history = HistoryOptionsFor(arguments, info, root);
+  options.generate.capabilities = {info.capabilities.begin(), info.capabilities.end()};
+  options.generate.has_own_users = info.lacks.contains(verdict::kOwnAccounts);
+  options.properties = campaign::PropertiesFor(arguments.patterns, options.generate.capabilities);
+  // Each step on a cluster that has lost a stream waits for a leader that never comes.
+  const bool has_node_faults = std::ranges::any_of(options.properties, [](size_t index) {
+    return generate::Properties()[index].node_faults != generate::NodeFaults::kNone;
+  });
+  if ((has_node_faults || options.generate.capabilities.contains("jetstream")) &&
+      !arguments.has_case_time)
+    options.case_ms *= has_node_faults ? kNodeFaultCaseFactor : kJetstreamCaseFactor;
+  if (!info.is_reference && options.oracles) {
+    TargetArguments reference;
+    reference.store = arguments.target.store;
+    reference.name = reference.store.empty() ? kReference : "reference";
+    options.make_reference = FactoryFor(reference, root);
+  }
+  // A case of a target in this process is deterministic, and takes less time than a fork.
+  options.is_apart = std::ranges::none_of(
+      driver::InprocTargets(),
+      [&](const driver::TargetRow& row) { return arguments.target.name == row.name; });
+  if (arguments.keep.empty() || !options.is_apart) return;
+  // The shards of a campaign may share the folder.
+  options.stores = arguments.keep + "/.stores-" + std::to_string(::getpid());
+  options.secrets = LauncherFor(arguments.target, root)->secrets;
+}
+
+void AddBaseline(const FuzzArguments& arguments, campaign::CaseOptions& options,
+                 campaign::Report& report) {
+  const Baseline baseline = BaselineFor(arguments.baseline, arguments.target, arguments.root);
+  options.make_baseline = FactoryFor(baseline.target, FindRoot(arguments.root));
+  options.is_apart = true;
+  report.has_baseline = true;
+  report.options.emplace_back("baseline", baseline.release);
 }
 
 void WriteCases(const campaign::Cases& cases, const FuzzArguments& arguments) {
@@ -268,34 +334,16 @@ ExitCode Fuzz(FuzzArguments arguments) {
 
   campaign::CaseOptions options;
   options.make_driver = FactoryFor(arguments.target, root);
-  options.driver_seed = arguments.driver_seed;
-  options.oracles = !arguments.no_oracles;
   const auto info = Probe(options.make_driver);
-  options.generate.steps = arguments.steps;
-  options.generate.history = HistoryOptionsFor(arguments, info, root);
-  options.generate.capabilities = {info.capabilities.begin(), info.capabilities.end()};
-  options.generate.has_own_users = info.lacks.contains(verdict::kOwnAccounts);
-  options.properties = campaign::PropertiesFor(arguments.patterns, options.generate.capabilities);
-  // Each step on a cluster that has lost a stream waits for a leader that never comes.
-  const bool has_node_faults = std::ranges::any_of(options.properties, [](size_t index) {
-    return generate::Properties()[index].node_faults != generate::NodeFaults::kNone;
-  });
-  if ((has_node_faults || options.generate.capabilities.contains("jetstream")) &&
-      !arguments.has_case_time)
-    arguments.jobs.case_ms *= has_node_faults ? kNodeFaultCaseFactor : kJetstreamCaseFactor;
-  if (!info.is_reference && options.oracles) {
-    TargetArguments reference;
-    reference.store = arguments.target.store;
-    reference.name = reference.store.empty() ? kReference : "reference";
-    options.make_reference = FactoryFor(reference, root);
-  }
+  SetCaseOptions(arguments, info, root, options);
 
   campaign::Report report;
   LearnKnownDefects(arguments, suite, info, options, report);
   report.options = OptionsOf(arguments, info.version);
+  if (!arguments.baseline.empty()) AddBaseline(arguments, options, report);
   SayTarget(arguments, report);
   report.capabilities = options.generate.capabilities;
-  report.strict = arguments.strict;
+  report.is_verbose = arguments.verbose;
   report.steps = arguments.steps;
   report.history_steps = options.generate.history.steps;
   report.features = FeaturesOf(options);
@@ -313,15 +361,18 @@ ExitCode Fuzz(FuzzArguments arguments) {
     WriteCases(cases, arguments);
     return ExitCode::kAsExpected;
   }
-  const auto outcome = RunJobs(cases, arguments.jobs, clock);
+  campaign::CampaignLog log(report, std::cout);
+  const auto outcome =
+      RunJobs(cases, arguments.jobs, clock, [&](const auto& now) { log.Update(now); });
   report.outcome = outcome.get();
   if (driver::SetupError().ok()) ReduceFailures(arguments, cases, *outcome, report);
+  if (!options.stores.empty()) (void)files.RemoveAll(options.stores);
   Must(driver::SetupError());
-  campaign::PrintReport(report, std::cout);
   const auto order = campaign::InOrder(outcome->tally);
   const bool has_new = !order.empty() && outcome->tally.failure(order.front()).is_new();
   if (arguments.keep.empty() && arguments.shrink_s > 0 && has_new)
     std::cout << "With --keep DIR, each failure is reduced and saved with a report.\n";
+  campaign::PrintReport(report, std::cout);
   std::cout << std::flush;
   if (json.is_wanted()) json.Finish(campaign::JsonOf(report));
   // Ctrl-C asks for the report and its exit code; whoever sends another signal waits for its end.
@@ -346,6 +397,7 @@ void AddFuzzCommand(options::Verb program, RunVerb& chosen) {
   arguments->target.name = "inproc";
   AddTargetOptions(verb, arguments->target);
   verb.Of("--target").ShowDefault();
+  AddBaselineOption(verb, arguments->baseline, arguments->target);
   verb.Take("--seed", arguments->jobs.seed, "Seed of the first case; each later case adds 1")
       .ShowDefault();
   verb.Take("--cases", arguments->jobs.cases,
@@ -389,9 +441,9 @@ void AddFuzzCommand(options::Verb program, RunVerb& chosen) {
       .Called(kSeconds)
       .ShowDefault()
       .Within(0, 1'000'000);
-  verb.Take("--case-time", arguments->jobs.case_ms,
-            "Time limit for one case. Unless you set this option, JetStream targets get 10 times "
-            "the default, and faults of cluster nodes 30 times")
+  verb.Take("--case-time", arguments->case_ms,
+            "Time limit for one execution of a case. Unless you set this option, JetStream targets "
+            "get 10 times the default, and faults of cluster nodes 30 times")
       .Called(kMilliseconds)
       .ShowDefault()
       .Within(1, 10'000'000);
@@ -405,6 +457,8 @@ void AddFuzzCommand(options::Verb program, RunVerb& chosen) {
   verb.Flag("--strict", arguments->strict, "Also fail if a compatibility or hardening check fails");
   verb.Flag("--no-oracles", arguments->no_oracles,
             "Run the steps without checking the results, to measure how much time the checks take");
+  verb.Flag("--verbose", arguments->verbose,
+            "Name the rule that decided each failure, and do not shorten the summary");
   verb.Flag("--list", arguments->list, "List the properties and exit");
   verb.WhenChosen([verb, arguments, &chosen] {
     arguments->has_case_time = verb.Of("--case-time").IsGiven();

@@ -5,6 +5,7 @@
 #include <optional>
 
 #include "harness/cli/command.h"
+#include "harness/cli/conformance/baseline_option.h"
 #include "harness/cli/conformance/run_lists.h"
 #include "harness/cli/conformance/run_reporters.h"
 #include "harness/cli/conformance/run_scorecard.h"
@@ -39,6 +40,7 @@ struct RunArguments {
   std::optional<uint64_t> shuffle;
   std::string version;
   std::string known;
+  std::string baseline;
   bool update = false;
   std::string root;
   TargetChoice choice;
@@ -99,6 +101,8 @@ void CheckUsage(const RunArguments& arguments) {
                        "--update needs a list, so --known-failures cannot be none"};
   if (arguments.update && arguments.options.is_ci && arguments.known.empty())
     throw CommandError{ExitCode::kUsage, "with --ci, --update needs --known-failures FILE"};
+  if (arguments.update && !arguments.baseline.empty())
+    throw CommandError{ExitCode::kUsage, "--update lists every failure, so it takes no --baseline"};
   const bool is_filtered = !arguments.patterns.empty() || !arguments.suites.empty() ||
                            arguments.quick || !arguments.version.empty();
   if (arguments.update && is_filtered) {
@@ -171,6 +175,19 @@ void AddCiWorkloads(const RunArguments& arguments, const TargetArguments& target
     scenarios.push_back(std::move(workloads[i]));
 }
 
+// The baseline is judged as the target is, but without lists, and none of its files are saved.
+void AddBaseline(const RunArguments& arguments, const TargetArguments& target,
+                 const suite::Suite& suite, env::FileSystem& files, Scenarios scenarios,
+                 runner::RunOptions& options) {
+  const Baseline baseline = BaselineFor(arguments.baseline, target, arguments.root);
+  runner::RunOptions other = OptionsFor(arguments, baseline.target, suite.root());
+  other.keep.clear();
+  SettleFormat(scenarios, other);
+  if (other.is_ci) AddCiWorkloads(arguments, baseline.target, suite, files, other, scenarios);
+  options.baseline = std::make_shared<const runner::RunOptions>(std::move(other));
+  options.configuration["baseline"] = baseline.release;
+}
+
 // The scenarios that the arguments ask for, and which requirements count among OPTIONS.
 Scenarios Load(const RunArguments& arguments, const suite::Suite& suite,
                runner::RunOptions& options) {
@@ -209,6 +226,7 @@ ExitCode RunScenarios(RunArguments arguments) {
     const runner::Recognition recognition = SettleFormat(chosen, options);
     Scenarios scenarios = chosen;
     if (options.is_ci) AddCiWorkloads(arguments, target, suite, files, options, scenarios);
+    if (!arguments.baseline.empty()) AddBaseline(arguments, target, suite, files, chosen, options);
     const auto describe = [&] {
       return ValueOr(options.make_driver({}), ExitCode::kUsage)->Info();
     };
@@ -216,6 +234,7 @@ ExitCode RunScenarios(RunArguments arguments) {
                    arguments.update,
                    options.is_ci ? RunLists::Of::kBoth : RunLists::Of::kScenarios);
     options.settle = [&](verdict::Verdict& verdict) { lists.Settle(verdict); };
+    options.known_failures = lists.name();
     if (arguments.profile) options.profile = profile.get();
     auto summary =
         ValueOr(runner::Run(suite, scenarios, options, events, files, clock), ExitCode::kUsage);
@@ -271,6 +290,7 @@ void AddRunCommand(options::Verb program, RunVerb& chosen) {
       .Within(1, runner::kJobsMax);
   verb.Flag("--profile", arguments->profile, "Print a timing breakdown to standard error");
   AddTargetOptions(verb, arguments->choice);
+  AddBaselineOption(verb, arguments->baseline, arguments->choice.common);
   AddReportOptions(verb, arguments->reports);
   verb.Take(
       "--suite-version", arguments->version,

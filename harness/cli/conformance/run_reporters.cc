@@ -79,10 +79,7 @@ void AddDetailOptions(options::Verb verb, TargetArguments& target) {
       .Within(1, kAnswerMsMax);
   AddConnectionOptions(verb, target.login);
   verb.Of("--target").Converted([&target](const std::string& given) -> Result<std::string> {
-    std::string name = driver::WithoutUrlLogin(given);
-    if (name != given && given.starts_with(driver::kAttachPrefix))
-      target.urls[name] = given.substr(driver::kAttachPrefix.size());
-    return name;
+    return NameKeepingLogin(given, target);
   });
 }
 
@@ -192,6 +189,13 @@ void RunReporters::Finish(const verdict::RunSummary& summary) {
 
 Result<std::string> NameWithoutLogin(const std::string& given) {
   return driver::WithoutUrlLogin(given);
+}
+
+std::string NameKeepingLogin(const std::string& given, TargetArguments& target) {
+  std::string name = driver::WithoutUrlLogin(given);
+  if (name != given && given.starts_with(driver::kAttachPrefix))
+    target.urls[name] = given.substr(driver::kAttachPrefix.size());
+  return name;
 }
 
 void AddTargetOptions(options::Verb verb, TargetArguments& target) {

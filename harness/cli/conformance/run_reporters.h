@@ -70,6 +70,8 @@ struct TargetArguments {
 };
 // Converts the value of an option that names a target which atrest itself starts.
 Result<std::string> NameWithoutLogin(const std::string& given);
+// The same for any target. A login in its URL goes to `target.urls`.
+std::string NameKeepingLogin(const std::string& given, TargetArguments& target);
 // The command must call ResolveTarget, because --server can stand for --target.
 void AddTargetOptions(options::Verb verb, TargetArguments& target);
 // If only a server program is given, asks it which kind of target it is. ROOT is as it was given.

@@ -25,10 +25,9 @@ constexpr size_t kElectionRepeatsMax = 4;
 // The gravest comes last.
 enum class AttemptResult { kClean, kUnanswered, kFailed, kHarmed };
 
-// The new failures, except for the differences of a target with its own format.
 std::vector<Failure> DoubtfulFailuresOf(const verdict::Verdict& verdict, const Mode& mode) {
   std::vector<Failure> failures = NewFailuresOf(verdict);
-  std::erase_if(failures, [&](const Failure& failure) { return IsDifference(failure, mode); });
+  std::erase_if(failures, [&](const Failure& failure) { return !FailsRun(failure, mode); });
   return failures;
 }
 
@@ -73,9 +72,18 @@ class CountedAttempts {
     return Stays() ? Gravest() : IndexOf(std::ranges::min_element(results_));
   }
 
+  // Of the failures that do not stay.
+  verdict::Recurrence Outvoted() const {
+    const size_t count = results_.size() - Count(AttemptResult::kClean);
+    if (Stays() || count == 0) return {};
+    return {.seen = count, .attempts = results_.size(), .is_outvoted = true};
+  }
+
   // It is empty if only one attempt counts.
   std::string Sentence() const {
     if (results_.size() == 1) return "";
+    if (Count(AttemptResult::kClean) == results_.size())
+      return attempts_.front().verdict.scenario + " failed only as the baseline does.";
     const bool has_failed = std::ranges::max(results_) >= AttemptResult::kFailed;
     const size_t count = has_failed ? Count(AttemptResult::kFailed) + Count(AttemptResult::kHarmed)
                                     : Count(AttemptResult::kUnanswered);
@@ -109,13 +117,20 @@ class CountedAttempts {
   std::vector<AttemptResult> results_;
 };
 
+// A generated case goes on after a violation, so its primary finding says only how it has ended.
+Failure LeadingFailure(const verdict::Verdict& verdict, const Mode& mode) {
+  const std::vector<Failure> failures = DoubtfulFailuresOf(verdict, mode);
+  return mode.is_campaign && !failures.empty() ? failures.front() : Failure(verdict);
+}
+
 // A stalled machine costs a cluster its leader, and the exact expectations of compatibility are
 // those of a run without that. What the other suites ask for has to hold through any election.
 // In any suite, a new failure after a disturbance counts once it has been seen twice.
 Retry RetryForDisturbance(std::span<const Attempt> attempts, const Mode& mode) {
   const Attempt& last = attempts.back();
   const verdict::Verdict& verdict = last.verdict;
-  if (verdict.kind != Kind::kFail && verdict.kind != Kind::kUndecided) return Retry::kNone;
+  const Failure leading = LeadingFailure(verdict, mode);
+  if (leading.kind() != Kind::kFail && leading.kind() != Kind::kUndecided) return Retry::kNone;
   // The saved run then keeps the evidence.
   if (mode.is_ci && std::ranges::any_of(NewFailuresOf(verdict), IsExposure)) return Retry::kNone;
   size_t repeats = 0;
@@ -123,11 +138,12 @@ Retry RetryForDisturbance(std::span<const Attempt> attempts, const Mode& mode) {
   for (size_t at = attempts.size() - 1; at > 0; --at, ++repeats) {
     const Retry reason = attempts[at].reason;
     if (reason != Retry::kAfterElection && reason != Retry::kAfterDisturbance) break;
-    was_seen = was_seen || attempts[at - 1].verdict.primary.message == verdict.primary.message;
+    was_seen = was_seen || LeadingFailure(attempts[at - 1].verdict, mode).finding().message ==
+                               leading.finding().message;
   }
   if (last.lost_leader && verdict.suite == verdict::Suite::kCompatibility)
     return repeats < kElectionRepeatsMax ? Retry::kAfterElection : Retry::kNone;
-  const bool is_doubtful = !last.disturbance.empty() && !was_seen && verdict.primary.known.empty();
+  const bool is_doubtful = !last.disturbance.empty() && !was_seen && leading.is_new();
   return is_doubtful && repeats < kDisturbedRepeatsMax ? Retry::kAfterDisturbance : Retry::kNone;
 }
 
@@ -201,6 +217,7 @@ verdict::Verdict VerdictOfAttempts(std::span<const Attempt> attempts, const Atte
   const size_t deciding = counted.Deciding();
   verdict::Verdict verdict = attempts[deciding].verdict;
   verdict.attempts = counted.Sentence();
+  if (verdict::IsPass(verdict)) verdict.primary.recurrence = counted.Outvoted();
   for (size_t at = deciding; at > 0 && WasReplaced(attempts, at - 1); --at) {
     const std::string why = WhyReplaced(attempts[at - 1], attempts[at].reason);
     if (!why.empty()) verdict.trace.insert(verdict.trace.begin(), why);
@@ -209,6 +226,26 @@ verdict::Verdict VerdictOfAttempts(std::span<const Attempt> attempts, const Atte
     if (WasReplaced(attempts, at)) KeepExposures(attempts[at].verdict, verdict);
   }
   return verdict;
+}
+
+std::vector<verdict::Verdict> AllVerdicts(std::span<const Attempt> attempts,
+                                          const AttemptRules& rules) {
+  std::vector<verdict::Verdict> verdicts = {VerdictOfAttempts(attempts, rules)};
+  const size_t deciding = CountedAttempts(attempts, rules.mode).Deciding();
+  for (size_t at = 0; at < attempts.size(); ++at) {
+    if (at == deciding) continue;
+    verdict::Verdict& other = verdicts.emplace_back(attempts[at].verdict);
+    const auto outvote = [&](verdict::Finding& finding) {
+      const bool is_certain =
+          verdict::HarmOf(finding) != Harm::kNone ||
+          (finding.recurrence.seen > 1 && Failure(other, finding).is_violation());
+      finding.recurrence.is_outvoted =
+          FailsRun({other, finding}, rules.mode) && (WasReplaced(attempts, at) || !is_certain);
+    };
+    outvote(other.primary);
+    std::ranges::for_each(other.findings, outvote);
+  }
+  return verdicts;
 }
 
 void ConfirmFailures(const Confirm& confirm, verdict::RunSummary& summary) {

@@ -8,19 +8,28 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <vector>
 
 #include "harness/conformance/policy/failure.h"
 #include "harness/scenario/verdict/verdict.h"
 
 namespace atrest::policy {
 
-// Why an attempt is made. Each reason but kAlone makes it replace the attempt before it.
-enum class Retry { kNone, kAfterElection, kAfterDisturbance, kMorePatiently, kForRace, kAlone };
+// Why an attempt is made. The reasons before kAlone make it replace the attempt before it.
+enum class Retry {
+  kNone,
+  kAfterElection,
+  kAfterDisturbance,
+  kMorePatiently,
+  kForRace,
+  kAlone,
+  kOnBaseline
+};
 
 inline constexpr size_t kRaceAttemptsMax = 3;
 
 struct Attempt {
-  verdict::Verdict verdict;  // The lists have classified it.
+  verdict::Verdict verdict;  // It is decided.
   Retry reason = Retry::kNone;
   bool lost_leader = false;      // A leader lost its role although no step asked for that.
   std::string disturbance = {};  // What else the driver has noticed; empty if nothing.
@@ -30,7 +39,7 @@ struct AttemptRules {
   Mode mode = {};
   bool trusts_timeouts = false;  // More patience has not helped in another scenario.
   bool seeks_race = false;       // The run is for a defect that shows only if it loses a race.
-  bool is_alone = false;         // All scenarios have run, and this one is being confirmed.
+  bool is_alone = false;         // It is being confirmed, which a run does after all others.
 };
 
 // Returns kNone if the matter is settled, which it is after 15 attempts at the latest.
@@ -40,6 +49,11 @@ Retry NextAttempt(std::span<const Attempt> attempts, const AttemptRules& rules);
 // Of the attempts that were not replaced, a failure stays if it occurs twice, if it is a loss or an
 // exposure, or if none is clean. An exposure in a replaced attempt stays as an additional finding.
 verdict::Verdict VerdictOfAttempts(std::span<const Attempt> attempts, const AttemptRules& rules);
+
+// The same rule for a report that shows what every attempt has seen. The verdict of all attempts
+// comes first. In the others, each failure that does not count is marked as outvoted.
+std::vector<verdict::Verdict> AllVerdicts(std::span<const Attempt> attempts,
+                                          const AttemptRules& rules);
 
 // Makes the further attempts at the scenario of the verdict with this index, alone, and returns the
 // verdict of all of them. There is no result if the run must end.

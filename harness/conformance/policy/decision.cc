@@ -131,6 +131,7 @@ constexpr RuleRow kRuleTable[] = {
     {Rule::kRegression, "regression", true, nullptr, HasMetBaseline},
     {Rule::kNew, "new", true, nullptr, IsAnyFailure},
 };
+static_assert(std::ranges::is_sorted(kRuleTable, {}, &RuleRow::rule));
 
 const RuleRow& RowOfRule(Rule rule) { return *std::ranges::find(kRuleTable, rule, &RuleRow::rule); }
 

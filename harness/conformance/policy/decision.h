@@ -13,7 +13,7 @@
 namespace atrest::policy {
 
 // Returns the verdict with its defects named, and with the rule and the reason of each failure that
-// is accepted. Harm beyond a known defect becomes a further finding. No other code accepts a failure.
+// is accepted. Harm beyond a known defect becomes a further finding. Only this file accepts any.
 verdict::Verdict Decide(const verdict::Verdict& observed, const Lists& lists,
                         const Question& question = {});
 

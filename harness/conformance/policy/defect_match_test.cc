@@ -8,8 +8,8 @@
 #include <utility>
 #include <vector>
 
+#include "harness/conformance/policy/decision.h"
 #include "harness/conformance/policy/failure.h"
-#include "harness/conformance/policy/lists.h"
 #include "harness/scenario/history_facts.h"
 #include "harness/scenario/verdict/crash.h"
 #include "reference/env/mem_file_system.h"
@@ -191,7 +191,7 @@ TEST_F(DefectMatchTest, EachCrashStateOfAListedSymptomIsHeldAgainstTheBound) {
     const char* list =
         "# docs/server-defects.md#js-2\ncrash/one P2-safe # *: messages are missing\n";
     lists.known = KnownFailures::Parse("list", list, [](const auto&) { return true; }).value();
-    Classify(lists, verdict);
+    verdict = Decide(verdict, lists);
     return NewFailuresOf(verdict).size();
   };
   EXPECT_EQ(new_failures(), 1U);
@@ -229,7 +229,7 @@ TEST_F(DefectMatchTest, OnlyInTheCorpusDoesAMatchAcceptAFailure) {
     verdict.history = std::make_shared<const verdict::History>(FactsOf(scenario_, results_));
     Lists lists{.record = DefectRecord(rules_, {}, release)};
     if (has_list) lists.known.emplace();
-    Classify(lists, verdict);
+    verdict = Decide(verdict, lists);
     return NewFailuresOf(verdict).size();
   };
   EXPECT_EQ(new_failures("jetstream/corpus/1", "2.10.27", true), 1U);  // B is not compressed.
@@ -246,7 +246,7 @@ TEST_F(DefectMatchTest, AnAcceptedDefectIsUndecidedIfTheSurveyTimesOut) {
     verdict::Verdict verdict = WithLateSurvey(id);
     Lists lists{.record = DefectRecord(rules_, {}, "2.10.27")};
     lists.known.emplace();
-    Classify(lists, verdict);
+    verdict = Decide(verdict, lists);
     return verdict;
   };
   const verdict::Verdict accepted = classified("jetstream/corpus/1");
@@ -273,7 +273,7 @@ TEST_F(DefectMatchTest, ATimeoutOfTheSurveyDoesNotReplaceALargerLoss) {
     verdict::Verdict verdict = WithLateSurvey("jetstream/corpus/1");
     Lists lists{.record = DefectRecord(rules_, {}, "2.10.27")};
     lists.known = KnownFailures::Parse("list", list, [](const auto&) { return true; }).value();
-    Classify(lists, verdict);
+    verdict = Decide(verdict, lists);
     return verdict;
   };
   const verdict::Verdict unlisted = classified("");

@@ -48,11 +48,15 @@ class Assessment {
     matches_ = MatchDefects(candidates, *verdict.history, all);
   }
 
-  void NameReported() {
+  void NameFindings() {
     for (size_t i = 0; i < reported_.size(); ++i) {
       Finding& finding = *reported_[i];
       const suite::Defect* defect = matches_[i].defect;
       if (finding.defect.empty() && defect != nullptr) finding.defect = defect->id;
+    }
+    for (size_t i = 0; i < verdict_.survey.size(); ++i) {
+      const suite::Defect* defect = matches_[reported_.size() + i].defect;
+      if (defect != nullptr) verdict_.survey[i].defect = defect->id;
     }
   }
 
@@ -105,7 +109,7 @@ class Assessment {
             .needs_strict = false};
   }
 
-  const Verdict& verdict_;
+  Verdict& verdict_;
   std::vector<Finding*> reported_;
   std::vector<DefectMatch> matches_;
 };
@@ -129,7 +133,7 @@ void DefectRecord::Name(Verdict& verdict) const {
   NameFromLists(verdict);
   if (!verdict.history) return;
   Assessment assessment({rules_.defects, releases_}, verdict);
-  assessment.NameReported();
+  assessment.NameFindings();
   for (Finding& excess : assessment.Excess(*this)) {
     if (std::ranges::count(verdict.findings, excess.message, &Finding::message) == 0)
       verdict.findings.push_back(std::move(excess));
@@ -168,19 +172,6 @@ bool DefectRecord::RefuseUnobserved(Verdict& verdict) const {
   return true;
 }
 
-void DefectRecord::Accept(Verdict& verdict) const {
-  if (!verdict.history) return;
-  const std::vector<Finding*> reported = ReportedBy(verdict);
-  const std::vector<DefectMatch> matches =
-      Match(*verdict.history, {reported.begin(), reported.end()});
-  for (size_t i = 0; i < reported.size(); ++i) {
-    const suite::Defect* const defect = matches[i].defect;
-    if (defect == nullptr || matches[i].needs_shrinking || !reported[i]->known.empty()) continue;
-    reported[i]->known =
-        defect->summary + " docs/" + suite::ScorecardRules::kPage + "#" + defect->id;
-  }
-}
-
 void DefectRecord::NameFromLists(Verdict& verdict) const {
   for (Finding* finding : ReportedBy(verdict)) {
     if (finding->defect.empty()) finding->defect = IdOf(finding->known);
@@ -188,11 +179,6 @@ void DefectRecord::NameFromLists(Verdict& verdict) const {
       if (finding->defect.empty()) finding->defect = IdOf(list.ReasonFor({verdict, *finding}));
     }
   }
-}
-
-std::vector<DefectMatch> DefectRecord::Match(const verdict::History& history,
-                                             const std::vector<const Finding*>& findings) const {
-  return MatchDefects({rules_.defects, releases_}, history, findings);
 }
 
 std::vector<std::pair<const Finding*, DefectMatch>> DefectRecord::Match(

@@ -33,11 +33,6 @@ class DefectRecord {
   // Leaves the verdict undecided if all its failures are accepted, but not all was observed.
   // Returns whether it has done so.
   bool RefuseUnobserved(verdict::Verdict& verdict) const;
-  // Marks as known what a signature explains. This takes the place of list entries for the corpus.
-  void Accept(verdict::Verdict& verdict) const;
-  // Matches the findings of a generated history, which no list can know.
-  std::vector<DefectMatch> Match(const verdict::History& history,
-                                 const std::vector<const verdict::Finding*>& findings) const;
   // Matches the failures of a generated history, which no list can know.
   std::vector<std::pair<const verdict::Finding*, DefectMatch>> Match(
       const verdict::Verdict& verdict) const;

@@ -62,23 +62,6 @@ Result<Disputes> Disputes::Load(env::FileSystem& files, const std::string& root)
   return Parse(kFile, AsText(json));
 }
 
-void Disputes::Settle(verdict::Verdict& verdict) const {
-  const bool fails =
-      verdict.kind == verdict::Kind::kFail && verdict.suite == verdict::Suite::kConformance;
-  if (!fails && verdict.kind != verdict::Kind::kDisputed) return;
-  const auto found = std::ranges::find_if(
-      all_, [&](const Dispute& dispute) { return Explains(dispute, verdict); });
-  if (found != all_.end()) {
-    verdict.kind = verdict::Kind::kDisputed;
-    verdict.dispute = found->id;
-  } else if (verdict.kind == verdict::Kind::kDisputed) {
-    verdict.dispute = kUnregistered;
-  }
-  if (verdict.kind != verdict::Kind::kDisputed) return;
-  // They may be consequences of the disputed behaviour.
-  for (verdict::Finding& finding : verdict.findings) finding.needs_strict = true;
-}
-
 std::string Disputes::Explaining(const verdict::Verdict& verdict) const {
   const bool fails =
       verdict.kind == verdict::Kind::kFail && verdict.suite == verdict::Suite::kConformance;

@@ -34,8 +34,6 @@ class Disputes {
   // Those below ROOT; none where there is no such file.
   static Result<Disputes> Load(env::FileSystem& files, const std::string& root);
 
-  // Makes a conformance failure that an entry explains a dispute.
-  void Settle(verdict::Verdict& verdict) const;
   // The id of the entry that explains a conformance failure. It is "unregistered" for a disputed
   // verdict without one, and otherwise empty.
   std::string Explaining(const verdict::Verdict& verdict) const;

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "harness/conformance/policy/decision.h"
 #include "harness/conformance/suite/suite.h"
 #include "reference/env/posix_env.h"
 
@@ -25,8 +26,7 @@ verdict::Verdict Settled(Kind kind, verdict::Suite suite, const std::string& req
   verdict.suite = suite;
   verdict.primary.requirement = requirement;
   verdict.primary.message = message;
-  Disputes::Parse("register", kRegister).value().Settle(verdict);
-  return verdict;
+  return Decide(verdict, {Disputes::Parse("register", kRegister).value()});
 }
 
 TEST(DisputesTest, AFailureThatAnEntryExplainsIsADispute) {

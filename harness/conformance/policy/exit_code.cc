@@ -67,26 +67,34 @@ Counts CountsOf(const verdict::RunSummary& summary) {
   return counts;
 }
 
+ExitCode ExitCodeOf(const Totals& totals, const Mode& mode) {
+  const std::set<verdict::Suite>& failing = totals.failing;
+  if (mode.is_ci) {
+    if (!failing.empty() || totals.has_departures) return ExitCode::kConformanceFailed;
+    const bool is_open = totals.has_errors || totals.has_unanswered || totals.has_run_nothing;
+    return is_open ? ExitCode::kUndecided : ExitCode::kAsExpected;
+  }
+  if (totals.has_errors) return ExitCode::kHarnessFailed;
+  if (failing.contains(verdict::Suite::kConformance) || totals.has_departures ||
+      (!failing.empty() && mode.has_list))
+    return ExitCode::kConformanceFailed;
+  if (totals.has_unanswered) return ExitCode::kUndecided;
+  if (totals.has_run_nothing) return ExitCode::kNothingRun;
+  if (failing.contains(verdict::Suite::kCompatibility)) return ExitCode::kCompatibilityDiffers;
+  return failing.empty() ? ExitCode::kAsExpected : ExitCode::kHardeningFindings;
+}
+
 ExitCode ExitCodeOf(const verdict::RunSummary& summary) {
   if (summary.interrupted == SIGHUP) return ExitCode::kHungUp;
   if (summary.interrupted == SIGTERM) return ExitCode::kTerminated;
   if (summary.interrupted != 0) return ExitCode::kInterrupted;
   const Counts counts = CountsOf(summary);
-  const std::set<verdict::Suite> failing = FailingSuitesOf(summary);
-  const bool has_run_nothing = counts.skipped == summary.verdicts.size();
-  if (summary.is_ci) {
-    if (!failing.empty() || !summary.departures.empty()) return ExitCode::kConformanceFailed;
-    const bool is_open = counts.errors + counts.undecided > 0 || has_run_nothing;
-    return is_open ? ExitCode::kUndecided : ExitCode::kAsExpected;
-  }
-  if (counts.errors > 0) return ExitCode::kHarnessFailed;
-  if (failing.contains(verdict::Suite::kConformance) || !summary.departures.empty() ||
-      (!failing.empty() && !summary.known_failures.empty()))
-    return ExitCode::kConformanceFailed;
-  if (counts.undecided > 0) return ExitCode::kUndecided;
-  if (has_run_nothing) return ExitCode::kNothingRun;
-  if (failing.contains(verdict::Suite::kCompatibility)) return ExitCode::kCompatibilityDiffers;
-  return failing.empty() ? ExitCode::kAsExpected : ExitCode::kHardeningFindings;
+  const Totals totals{.failing = FailingSuitesOf(summary),
+                      .has_departures = !summary.departures.empty(),
+                      .has_errors = counts.errors > 0,
+                      .has_unanswered = counts.undecided > 0,
+                      .has_run_nothing = counts.skipped == summary.verdicts.size()};
+  return ExitCodeOf(totals, ModeOf(summary));
 }
 
 ExitCode ExitCodeOf(const std::vector<verdict::RunSummary>& runs) {

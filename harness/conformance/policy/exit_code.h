@@ -3,8 +3,10 @@
 #pragma once
 
 #include <cstddef>
+#include <set>
 #include <vector>
 
+#include "harness/conformance/policy/failure.h"
 #include "harness/scenario/verdict/verdict.h"
 
 namespace atrest::policy {
@@ -22,6 +24,16 @@ struct Counts {
   size_t errors = 0;
 };
 Counts CountsOf(const verdict::RunSummary& summary);
+
+// All that the exit code depends on, besides the mode.
+struct Totals {
+  std::set<verdict::Suite> failing = {};  // The suites of the violations that fail the run.
+  bool has_departures = false;
+  bool has_errors = false;
+  bool has_unanswered = false;
+  bool has_run_nothing = false;
+};
+verdict::ExitCode ExitCodeOf(const Totals& totals, const Mode& mode);
 
 // An interrupted run has the code of its signal. Under --ci, any failure that fails the run gives
 // 1, and otherwise any scenario without an answer gives 2. Without --ci the gravest wins: an error

@@ -295,27 +295,6 @@ const KnownFailures::FindingEntry* KnownFailures::FindFinding(
   return nullptr;
 }
 
-void KnownFailures::Mark(verdict::Verdict& verdict) const {
-  const Entry* listed = verdict::IsFailure(verdict)
-                            ? FindFailure(verdict.scenario, verdict.primary.message)
-                            : nullptr;
-  const FindingEntry* race = FindRace(verdict);
-  if (listed != nullptr) {
-    verdict.primary.known = InOneLine(listed->reason);
-  } else if (race != nullptr) {
-    verdict.primary.known = InOneLine(race->reason);
-  } else if (verdict.kind == verdict::Kind::kFail) {
-    if (const auto* entry = FindFinding(verdict, verdict.primary))
-      verdict.primary.known = InOneLine(entry->reason);
-  }
-  for (verdict::Finding& finding : verdict.findings) {
-    if (const auto* entry = FindFinding(verdict, finding)) finding.known = InOneLine(entry->reason);
-    // It may be a consequence of the listed failure, which the list's author has accepted.
-    if (listed != nullptr || (race != nullptr && verdict::IsFailure(verdict)))
-      finding.needs_strict = true;
-  }
-}
-
 std::string KnownFailures::ReasonFor(const Failure& failure) const {
   const verdict::Verdict& verdict = failure.verdict();
   if (failure.is_primary()) {

@@ -57,10 +57,6 @@ class KnownFailures {
   bool HasWorkloads() const;
   Origin origin() const { return origin_; }
 
-  // Gives VERDICT, and each of its further findings, the reason of the entry that it matches.
-  // A scenario that may pass gets its reason even if it has passed.
-  void Mark(verdict::Verdict& verdict) const;
-
   // The reason of the entry that matches; empty if there is none. A scenario that may pass gets its
   // reason even if it has passed.
   std::string ReasonFor(const Failure& failure) const;

@@ -44,13 +44,13 @@ std::string ErrorOf(const std::string& text) {
 std::vector<std::string> DeparturesOf(std::vector<verdict::Verdict> verdicts,
                                       const std::set<std::string>& all = {"a/one", "b/two", "c"}) {
   const KnownFailures known = Parsed(kList);
-  for (verdict::Verdict& verdict : verdicts) known.Mark(verdict);
+  for (verdict::Verdict& verdict : verdicts) Mark(known, verdict);
   return Departures(known, verdicts, all);
 }
 
 TEST(KnownFailuresTest, WhatFailsAsListedIsMarkedWithItsReason) {
   auto verdict = Of("a/one", Kind::kFail, "step \"all\": accepted # silently");
-  Parsed(kList).Mark(verdict);
+  Mark(Parsed(kList), verdict);
   EXPECT_EQ(verdict.primary.known, "It does not check the order: standalone.md 3.7");
   EXPECT_THAT(DeparturesOf({verdict, Of("c", Kind::kPass)}), IsEmpty());
 }
@@ -58,16 +58,16 @@ TEST(KnownFailuresTest, WhatFailsAsListedIsMarkedWithItsReason) {
 TEST(KnownFailuresTest, ALibraryMayAddDetailsToAListedMessage) {
   const KnownFailures known = Parsed("# x.md\na # refused: file size too small\n");
   auto reworded = Of("a", Kind::kFail, "refused: file size too small 4096");
-  known.Mark(reworded);
+  Mark(known, reworded);
   EXPECT_EQ(reworded.primary.known, "x.md");
   auto other = Of("a", Kind::kFail, "refused: invalid database");
-  known.Mark(other);
+  Mark(known, other);
   EXPECT_EQ(other.primary.known, "");
 }
 
 TEST(KnownFailuresTest, ControlCharactersOfAMessageAreEscaped) {
   auto verdict = Of("a", Kind::kCrashed, "two\nlines");
-  Parsed("# x.md\na # two\\x0alines\n").Mark(verdict);
+  Mark(Parsed("# x.md\na # two\\x0alines\n"), verdict);
   EXPECT_EQ(verdict.primary.known, "x.md");
 }
 
@@ -77,8 +77,8 @@ TEST(KnownFailuresTest, AListIsReadHoweverItWasSaved) {
     auto first = Of("a", Kind::kFail, "it refused: ");
     auto second = Of("b", Kind::kFail, "lost");
     const KnownFailures known = Parsed(text);
-    known.Mark(first);
-    known.Mark(second);
+    Mark(known, first);
+    Mark(known, second);
     return first.primary.known + " " + second.primary.known;
   };
   std::string crlf;

@@ -64,7 +64,7 @@ std::vector<Verdict> Several(int count, const std::string& requirement, const st
 }
 
 Verdict Marked(const KnownFailures& list, Verdict verdict) {
-  list.Mark(verdict);
+  Mark(list, verdict);
   return verdict;
 }
 
@@ -183,7 +183,7 @@ constexpr char kRaceList[] = "# Why: x.md\na may-pass # lost *\n";
 TEST(KnownRaceTest, AcceptsAPassAndTheListedFailureOnly) {
   const auto is_known = [](Verdict verdict, Kind kind) {
     verdict.kind = kind;
-    List(kRaceList).Mark(verdict);
+    Mark(List(kRaceList), verdict);
     EXPECT_EQ(Departures(List(kRaceList), {verdict}, {"a", "b"}).empty(),
               !verdict.primary.known.empty() || !verdict::IsFailure(verdict));
     return !verdict.primary.known.empty();
@@ -200,7 +200,7 @@ TEST(KnownRaceTest, AcceptsAPassAndTheListedFailureOnly) {
 TEST(KnownRaceTest, APassExcusesNoFurtherFinding) {
   Verdict verdict = With(Passing("a"), "J-kept", "lost 2");
   verdict.findings[0].needs_strict = false;
-  List(kRaceList).Mark(verdict);
+  Mark(List(kRaceList), verdict);
   EXPECT_EQ(verdict.findings[0].known, "");
   EXPECT_FALSE(verdict.findings[0].needs_strict);
 }

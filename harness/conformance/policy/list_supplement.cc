@@ -65,22 +65,6 @@ bool ListSupplement::Concerns(const verdict::Verdict& verdict) const {
          HasNewerFailure(verdict) || HasNewerFindings(verdict);
 }
 
-void ListSupplement::Mark(verdict::Verdict& verdict) const {
-  if (!IsNewer(verdict) && !HasNewerFailure(verdict) && !HasNewerFindings(verdict)) return;
-  verdict::Verdict marked = verdict;
-  shipped_.Mark(marked);
-  // The shipped list also marks a newer scenario that has passed, if its failure depends on a race.
-  const bool takes_failure =
-      (IsNewer(verdict) || HasNewerFailure(verdict)) && verdict.primary.known.empty();
-  if (takes_failure) verdict.primary.known = marked.primary.known;
-  for (size_t i = 0; i < verdict.findings.size(); ++i) {
-    verdict::Finding& finding = verdict.findings[i];
-    if (!IsNewer(verdict, finding)) continue;
-    if (finding.known.empty()) finding.known = marked.findings[i].known;
-    if (takes_failure) finding.needs_strict = marked.findings[i].needs_strict;
-  }
-}
-
 // A newer scenario that has passed gets a reason too, if its failure depends on a race.
 std::string ListSupplement::ReasonFor(const Failure& failure) const {
   const verdict::Verdict& verdict = failure.verdict();

@@ -26,9 +26,6 @@ class ListSupplement {
   ListSupplement(const KnownFailures& list, const suite::SuiteVersion& version,
                  KnownFailures shipped);
 
-  // Marks what is newer than the list in VERDICT, as far as the shipped list knows it. Call this
-  // after KnownFailures::Mark of the list itself.
-  void Mark(verdict::Verdict& verdict) const;
   // The reason that the shipped list gives for a failure that is newer than the list, or "".
   std::string ReasonFor(const Failure& failure) const;
   // Whether the finding is newer, and the shipped list names a newer failure of its scenario.

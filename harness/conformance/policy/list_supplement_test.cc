@@ -5,6 +5,7 @@
 
 #include <string>
 
+#include "harness/conformance/policy/decision.h"
 #include "reference/env/posix_env.h"
 
 namespace atrest::policy {
@@ -36,14 +37,14 @@ class ListSupplementTest : public testing::Test {
   }
 
   // VERDICT after a list of VERSION with the text OWN, and the shipped list, have marked it.
-  verdict::Verdict Marked(verdict::Verdict verdict, const std::string& version,
+  verdict::Verdict Marked(const verdict::Verdict& verdict, const std::string& version,
                           const std::string& own = "") const {
     const KnownFailures list = ListOf(own);
     const KnownFailures shipped =
         ListOf(Naming(kOf02) + Naming(kOf03) + "* J-kept # *\n* H-names # subjects\n");
-    list.Mark(verdict);
-    ListSupplement(list, suite_.Version(version).value(), shipped).Mark(verdict);
-    return verdict;
+    return Decide(verdict,
+                  {.known = list,
+                   .supplement = ListSupplement(list, suite_.Version(version).value(), shipped)});
   }
 
   env::PosixFileSystem files_;

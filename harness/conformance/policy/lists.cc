@@ -28,33 +28,7 @@ bool IsComparedInCi(const verdict::Verdict& verdict, bool is_users_list, const M
   return primary.is_violation() && !IsDifference(primary, mode);
 }
 
-void MarkListed(const Lists& lists, verdict::Verdict& verdict) {
-  if (lists.known) lists.known->Mark(verdict);
-  if (lists.supplement) lists.supplement->Mark(verdict);
-  if (lists.of_workloads && suite::IsWorkload(verdict.scenario)) lists.of_workloads->Mark(verdict);
-}
-
-void NameDefects(const Lists& lists, verdict::Verdict& verdict) {
-  const size_t reported = verdict.findings.size();
-  lists.record.Name(verdict);
-  if (verdict.findings.size() == reported) return;
-  // A list may accept harm beyond a known defect, but not as a mere consequence of that defect.
-  MarkListed(lists, verdict);
-  for (size_t i = reported; i < verdict.findings.size(); ++i)
-    verdict.findings[i].needs_strict = false;
-}
-
 }  // namespace
-
-void Classify(const Lists& lists, verdict::Verdict& verdict) {
-  lists.disputes.Settle(verdict);
-  MarkListed(lists, verdict);
-  if (lists.known && suite::IsCorpus(verdict.scenario)) lists.record.Accept(verdict);
-  NameDefects(lists, verdict);
-  const verdict::Kind kind = verdict.kind;
-  lists.record.RefuseUnobserved(verdict);
-  if (verdict.kind != kind) MarkListed(lists, verdict);
-}
 
 void CompareWithLists(const Lists& lists, verdict::RunSummary& summary) {
   if (!lists.notice.empty()) summary.notices.push_back(lists.notice);

@@ -31,10 +31,7 @@ struct Lists {
   std::vector<KnownFailures> related = {};         // Where --update looks for reasons.
 };
 
-// Says of each finding whether it is disputed, known or new, and which defect it is.
-void Classify(const Lists& lists, verdict::Verdict& verdict);
-
-// Gives a run of classified verdicts the name of its list, its departures from it, and notices.
+// Gives a run of decided verdicts the name of its list, its departures from it, and notices.
 // Under --ci, a supplied list adds nothing to what fails a row.
 void CompareWithLists(const Lists& lists, verdict::RunSummary& summary);
 

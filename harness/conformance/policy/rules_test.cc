@@ -183,130 +183,17 @@ RC_GTEST_PROP(PolicyRules, ARowThatFailsCountsWithStrict, ()) {
   RC_ASSERT(!run.HasFailingRow() || run.Exit() != 0);
 }
 
-// The functions that Decide replaces are its oracle.
-// Whoever lists a failure also accepts its consequences. A readable payload is a consequence only
-// of a failure of the same requirement.
-bool OldAdditional(const Failure& failure) {
-  const verdict::Finding& finding = failure.finding();
-  const verdict::Verdict& verdict = failure.verdict();
-  const bool is_accepted = (!verdict.primary.known.empty() || verdict.kind == Kind::kDisputed) &&
-                           verdict.primary.requirement == finding.requirement;
-  return finding.needs_strict && (is_accepted || !verdict::IsReadablePayload(finding));
-}
-
-bool OldFailsRun(const Failure& failure, const Mode& mode) {
-  if (!failure.is_new()) return false;
-  if (mode.is_ci) return !IsDifference(failure, mode);
-  if (mode.is_strict || !failure.is_violation()) return true;
-  if (!failure.is_primary()) return !OldAdditional(failure);
-  if (mode.has_list) return true;
-  return failure.kind() == Kind::kCrashed ? failure.suite() != verdict::Suite::kHardening
-                                          : failure.suite() == verdict::Suite::kConformance;
-}
-
-// A recorded weakness that shows in passing has nothing to do with the user's scenario.
-void SetAsideRecordedFindings(const policy::DefectRecord& record, verdict::Verdict& verdict) {
-  record.Name(verdict);
-  for (verdict::Finding& finding : verdict.findings) {
-    if (finding.needs_strict && !finding.defect.empty())
-      finding.known = std::string("docs/") + suite::ScorecardRules::kPage + '#' + finding.defect;
+TEST(RuleTableTest, TheManualShowsTheRulesInTheirOrder) {
+  env::PosixFileSystem files;
+  const std::string page(AsText(env::ReadWhole(files, "docs/reference/runs.md", 1U << 20).value()));
+  size_t at = page.find("|---", page.find("| rule |"));
+  for (int number = 0; number <= static_cast<int>(verdict::Rule::kNew); ++number) {
+    const auto rule = static_cast<verdict::Rule>(number);
+    const std::string row =
+        std::string("| `") + NameOfRule(rule) + (FailsRun(rule) ? "` | yes |" : "` | no |");
+    at = page.find('\n', at) + 1;
+    EXPECT_EQ(page.substr(at, row.size()), row);
   }
-}
-
-void KeepToQuestion(const verdict::Verdict& scenario, bool is_strict, verdict::Verdict& verdict) {
-  // A busy machine can cause a timeout, so only a hang that is on record counts.
-  if (verdict.kind == verdict::Kind::kTimeout && !verdict.primary.defect.empty())
-    verdict.kind = verdict::Kind::kFail;
-  if (verdict.kind == verdict::Kind::kDisputed) {
-    verdict.kind = verdict::Kind::kUndecided;
-    verdict.primary = {.message = "the right behaviour is disputed: " + verdict.primary.message};
-  }
-  for (verdict::Finding& finding : verdict.findings) {
-    // The rule about refusals adds steps of its own, so even a strict run does not ask about it.
-    const bool counts_if_strict = is_strict && finding.requirement != "H-refusal";
-    if (std::ranges::count(scenario.requirements, finding.requirement) > 0) {
-      finding.known.clear();
-    } else if (finding.known.empty() &&
-               !OldFailsRun({verdict, finding}, {.is_strict = counts_if_strict})) {
-      finding.known = "The scenario does not ask about " + finding.requirement;
-    }
-  }
-}
-
-KnownFailures AnyList(const std::string& id) {
-  std::string text;
-  const auto add = [&](const std::string& entry) {
-    text += AnyOf({"# docs/server-defects.md#js-1\n", "# https://example.org/1\n"}) + entry + "\n";
-  };
-  if (AnyTruth()) add(id + AnyOf({" # it is listed", " may-pass # it is *", " # no answer"}));
-  if (AnyTruth())
-    add(std::string("* ") + AnyOf({"D-01", "D-14"}) + AnyOf({" # *", " # it is new"}));
-  return KnownFailures::Parse("list", text, nullptr).value();
-}
-
-std::string Digest(const verdict::Verdict& verdict, const Mode& mode, bool is_old) {
-  std::string text = verdict::NameOf(verdict.kind) + verdict.dispute;
-  for (const Failure& failure : FailuresOf(verdict)) {
-    const verdict::Finding& finding = failure.finding();
-    text += "\n" + finding.message + (failure.is_new() ? "|" : "|known|") + finding.defect +
-            ((is_old ? OldFailsRun(failure, mode) : FailsRun(failure, mode)) ? "|fails" : "|");
-  }
-  return text;
-}
-
-RC_GTEST_PROP(PolicyRules, DecideAgreesWithTheFunctionsThatItReplaces, ()) {
-  const auto any_finding = [] {
-    verdict::Finding finding = AnyFinding();
-    finding.since = static_cast<verdict::Since>(Below(4));
-    return finding;
-  };
-  verdict::Verdict raw = AnyVerdict(0);
-  raw.scenario = AnyOf({"s0", "crash/s0", "jetstream/corpus/s0"});
-  raw.requirements.emplace_back(AnyOf({"D-02", "D-14"}));
-  raw.kind = AnyTruth() ? Kind::kFail : static_cast<Kind>(Below(9));
-  raw.primary = any_finding();
-  for (size_t count = Below(3); count > 0; --count) raw.findings.push_back(any_finding());
-  if (AnyTruth()) raw.survey.push_back(any_finding());
-  if (raw.kind == Kind::kFail && Below(3) == 0)
-    raw.unobserved = {"no answer", Kind::kTimeout, AnyTruth()};
-  verdict::History history;
-  history.events.emplace_back().streams[""];
-  raw.history = std::make_shared<verdict::History>(history);
-
-  static const suite::Defect kDefect = [] {
-    env::PosixFileSystem files;
-    return *suite::ScorecardRules::Load(files, ".").value().DefectOf("docs/server-defects.md#js-1");
-  }();
-  suite::ScorecardRules rules;
-  auto& signature = rules.defects.emplace_back(kDefect).signature;
-  signature.assign(1, {});
-  signature[0].requirements = {"D-14", "J-acked-stored"};
-  signature[0].needs_shrinking = Below(4) == 0;
-  Lists lists{.record = DefectRecord(rules, {AnyList(raw.scenario)}, "2.10.27")};
-  Question question{.kind = AnyOf({Question::Kind::kRun, Question::Kind::kRun,
-                                   Question::Kind::kFile, Question::Kind::kBug})};
-  verdict::Verdict old = raw;
-  if (question.kind == Question::Kind::kRun) {
-    lists.disputes = Disputes::Parse("", R"([{"id": "X", "claim": "D-01", "document": "d",
-      "server": "s", "source": "e", "scenarios": ["s0"], "message": "it *"}])")
-                         .value();
-    if (Below(4) > 0) lists.known = AnyList(raw.scenario);
-    suite::SuiteVersion version;
-    version.version = "0.3";
-    if (lists.known && AnyTruth())
-      lists.supplement.emplace(*lists.known, version, AnyList(raw.scenario));
-    if (lists.known && AnyTruth()) lists.of_workloads = AnyList(raw.scenario);
-    Classify(lists, old);
-  } else {
-    SetAsideRecordedFindings(lists.record, old);
-  }
-  if (question.kind == Question::Kind::kBug) {
-    question.cited = raw.requirements;
-    question.is_strict = AnyTruth();
-    KeepToQuestion(raw, question.is_strict, old);
-  }
-  const Mode mode{Below(4) == 0, Below(4) == 0, lists.known.has_value(), AnyTruth()};
-  RC_ASSERT(Digest(Decide(raw, lists, question), mode, false) == Digest(old, mode, true));
 }
 
 }  // namespace

@@ -9,6 +9,7 @@
 
 #include "harness/base/printable.h"
 #include "harness/base/text.h"
+#include "harness/conformance/policy/baseline.h"
 #include "harness/conformance/policy/causes.h"
 #include "harness/conformance/policy/decision.h"
 #include "harness/conformance/policy/exit_code.h"
@@ -100,6 +101,9 @@ class CausePrinter {
     if (!finding.place.empty()) Line("where", finding.place);
     if (!finding.expected.empty()) Line("expected", finding.expected);
     Line(finding.expected.empty() ? "why" : "seen", verdict::SeenOf(finding));
+    if (finding.recurrence.baseline_attempts > 0)
+      Line("regression", policy::CountsText(finding.recurrence));
+    if (!finding.beyond_baseline.empty()) Line("only here", finding.beyond_baseline);
     if (finding.crash) return Crash(cause.example);
     if (!shown_.insert(&verdict).second) return Line("steps", "as above for " + verdict.scenario);
     const size_t first =

@@ -83,6 +83,8 @@ Headline Failed(const RunSummary& summary, const Counts& counts) {
   const size_t failures = CountCauses(summary, [](const policy::Cause& cause) {
     return cause.example.is_violation() && cause.fails_run;
   });
+  if (summary.configuration.contains("baseline") && failures > 0)
+    return {Mood::kBad, "FAILED", "the run found " + Counted(failures, "regression")};
   if (summary.is_ci && failures > 0) {
     const char* const noun = summary.known_failures.empty() ? "failure" : "new failure";
     return {Mood::kBad, "FAILED", "the run found " + Counted(failures, noun)};
@@ -146,7 +148,8 @@ std::string CircumstancesOfRun(const RunSummary& summary) {
   constexpr std::pair<const char*, const char*> kWithValue[] = {
       {"judged again from", "as saved in "}, {"suite version", "with suite version "},
       {"store", "with the backend "},        {"model", "under the crash model "},
-      {"shuffle", "in the random order "},   {"seed", "with the seed "}};
+      {"shuffle", "in the random order "},   {"seed", "with the seed "},
+      {"baseline", "against the baseline "}};
   std::map<std::string, std::string> settings = summary.configuration;
   if (settings["seed"] == "1") settings["seed"].clear();
   std::vector<std::string> parts;
@@ -292,6 +295,7 @@ std::string VerdictLabel(const verdict::Verdict& verdict) {
 std::string VerdictLabel(const policy::Failure& failure) {
   if (failure.is_primary() && verdict::PassedDespiteRace(failure.verdict()))
     return "pass (known race)";
+  if (failure.finding().accepted_by == verdict::Rule::kBaseline) return "also in the baseline";
   if (!failure.is_new()) return "known defect";
   const std::string kind = verdict::NameOf(failure.kind());
   if (failure.kind() != verdict::Kind::kFail || failure.suite() == verdict::Suite::kConformance)

@@ -14,7 +14,9 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 
-void AddEffects(const verdict::Finding& finding, Json& json) {
+void AddOptionalMembers(const verdict::Finding& finding, Json& json) {
+  if (finding.recurrence.attempts > 0) json["recurrence"] = RecurrenceJson(finding.recurrence);
+  if (!finding.beyond_baseline.empty()) json["beyond_baseline"] = finding.beyond_baseline;
   for (const verdict::Impact& impact : finding.impacts) {
     if (impact.effect == verdict::Effect::kNone) continue;
     json["effects"].push_back({{"effect", verdict::NameIn(verdict::kEffects, impact.effect)},
@@ -36,7 +38,7 @@ Json ToJson(const verdict::Verdict& verdict, const policy::Mode& mode) {
                         {"defect", finding.defect},
                         {"rule", policy::NameOfRule(policy::RuleOf({verdict, finding}, mode))}});
     if (finding.crash) findings.back()["crash"] = CrashJson(*finding.crash);
-    AddEffects(finding, findings.back());
+    AddOptionalMembers(finding, findings.back());
   }
   Json json = {{"id", verdict.scenario},
                {"title", verdict.title},
@@ -58,7 +60,7 @@ Json ToJson(const verdict::Verdict& verdict, const policy::Mode& mode) {
                {"trace", verdict.trace},
                {"log", verdict.log},
                {"replay", verdict.replay}};
-  AddEffects(verdict.primary, json);
+  AddOptionalMembers(verdict.primary, json);
   return json;
 }
 
@@ -111,6 +113,14 @@ Json ToJson(const Scorecard& card, const ScorecardRules& rules) {
 }
 
 }  // namespace
+
+nlohmann::ordered_json RecurrenceJson(const verdict::Recurrence& recurrence) {
+  return {{"flaky", recurrence.is_race()},
+          {"seen", recurrence.seen},
+          {"attempts", recurrence.attempts},
+          {"baseline_seen", recurrence.baseline_seen},
+          {"baseline_attempts", recurrence.baseline_attempts}};
+}
 
 nlohmann::ordered_json ToDocument(const verdict::RunSummary& summary, const ScorecardRules& rules) {
   const policy::Counts counts = policy::CountsOf(summary);

@@ -20,4 +20,7 @@ class JsonReporter : public Reporter {
 nlohmann::ordered_json ToDocument(const verdict::RunSummary& summary,
                                   const suite::ScorecardRules& rules);
 
+// The member `recurrence`, which the report of `fuzz` has too.
+nlohmann::ordered_json RecurrenceJson(const verdict::Recurrence& recurrence);
+
 }  // namespace atrest::report

@@ -4,7 +4,7 @@
 
 #include <utility>
 
-#include "harness/conformance/policy/disputes.h"
+#include "harness/conformance/policy/decision.h"
 #include "harness/conformance/runner/execute.h"
 #include "harness/conformance/targets/inproc/driver.h"
 #include "reference/env/mem_file_system.h"
@@ -36,7 +36,7 @@ std::string VerdictOn(const std::string& platform, Fault fault, const std::strin
   const auto suite = Suite::Open(files, ".").value();
   Elsewhere target(platform, fault);
   auto verdict = Execute(suite.Load({id}).value().front(), target, suite, files);
-  policy::Disputes::Load(files, ".").value().Settle(verdict);
+  verdict = policy::Decide(verdict, {policy::Disputes::Load(files, ".").value()});
   return verdict::NameOf(verdict.kind);
 }
 

@@ -6,7 +6,7 @@
 #include <optional>
 #include <utility>
 
-#include "harness/conformance/policy/attempts.h"
+#include "harness/conformance/policy/baseline.h"
 #include "harness/conformance/reproduction/failure_folder.h"
 #include "harness/conformance/runner/calibrate.h"
 #include "harness/conformance/runner/failure_text.h"
@@ -95,7 +95,10 @@ Status RunInJobs(const std::vector<Scenario>& scenarios, const RunContext& conte
   jobs.pieces = scenarios.size();
   jobs.is_stopped = [] { return Interruption::Signal() != 0; };
   jobs.is_urgent = Interruption::IsUrgent;
-  jobs.work = [&](size_t piece) { return Packed(RunScenario(scenarios[order[piece]], context)); };
+  jobs.work = [&](size_t piece) {
+    const Verdict verdict = RunScenario(scenarios[order[piece]], context);
+    return Packed(verdict, context.options.baseline && !policy::NewFailuresOf(verdict).empty());
+  };
   jobs.done = [&](size_t piece, const std::optional<std::string>& answer, const std::string& how) {
     const size_t index = order[piece];
     const auto verdict = answer ? Unpacked(*answer) : Status(Code::kIo, how);
@@ -138,12 +141,15 @@ Status RunAndConfirm(const std::vector<Scenario>& scenarios, const RunContext& c
       verdicts.Announce(kNoClusterNotice);
   }));
   summary.verdicts = verdicts.Take();
-  if (!context.options.is_ci || summary.verdicts.size() < scenarios.size()) return {};
+  const bool confirms = context.options.is_ci || context.options.baseline;
+  if (!confirms || summary.verdicts.size() < scenarios.size()) return {};
   const auto confirm = [&](size_t index) {
     verdicts.Announce("Trying " + scenarios[index].id + " again, alone.");
     return ConfirmAlone(scenarios[index], summary.verdicts[index], context);
   };
   policy::ConfirmFailures(confirm, summary);
+  for (std::string& notice : policy::BaselineNotices(summary))
+    summary.notices.push_back(std::move(notice));
   summary.interrupted = Interruption::Signal();
   return driver::SetupError();
 }

@@ -2,11 +2,13 @@
 
 #include <algorithm>
 #include <array>
+#include <iterator>
 #include <optional>
+#include <set>
 #include <utility>
 #include <vector>
 
-#include "harness/conformance/policy/attempts.h"
+#include "harness/conformance/policy/baseline.h"
 #include "harness/conformance/runner/failure_recorder.h"
 #include "harness/conformance/runner/kept_run.h"
 #include "harness/conformance/runner/own_format/experiment.h"
@@ -214,6 +216,41 @@ bool LacksCluster(const Scenario& scenario, const RunContext& context) {
   return scenario.cluster && context.lessons.FormsNoCluster();
 }
 
+// A verdict has only the first exposure of each kind, and an own format is not surveyed after its
+// first failure. A comparison needs the rest too, so the scenario is executed again to its end.
+void CompleteSurvey(const Scenario& written, const RunContext& context, int patience,
+                    Verdict& verdict) {
+  std::set<std::string> exposed;
+  for (const policy::Failure& failure : policy::NewFailuresOf(verdict)) {
+    if (verdict::HarmOf(failure.finding()) == verdict::Harm::kExposure)
+      exposed.insert(failure.finding().requirement);
+  }
+  const bool is_unsurveyed = context.mode.has_own_format && verdict.kind == verdict::Kind::kFail &&
+                             verdict.primary.known.empty();
+  if (exposed.empty() && !is_unsurveyed) return;
+  driver::DriverOptions made;
+  made.seed = context.options.seed;
+  made.patience = patience;
+  const auto target = context.options.make_driver(made);
+  if (!target.ok()) return verdict::NoteUnobserved(target.status().message(), verdict);
+  ExecuteOptions execute;
+  execute.oracles = ExecuteOptions::Oracles::kAll;
+  execute.record = context.record;
+  execute.checks = suite::ChecksOf(context.options.suite_version);
+  const ScrambledScenario scrambled(
+      written, NeedsScrambling(written, target.value()->Info(), context.suite, execute.checks));
+  const Executed whole =
+      ExecuteWith(scrambled.scenario(), *target.value(), context.suite, context.files, execute);
+  for (const Found& found : whole.findings) {
+    if (exposed.contains(found.finding.requirement)) verdict.survey.push_back(found.finding);
+  }
+  if (!is_unsurveyed) return;
+  std::ranges::copy(whole.verdict.survey, std::back_inserter(verdict.survey));
+  if (whole.verdict.kind == verdict::Kind::kCrashed ||
+      whole.verdict.kind == verdict::Kind::kTimeout)
+    verdict.survey.push_back(whole.verdict.primary);
+}
+
 Attempt MakeAttempt(const Scenario& scenario, const RunContext& context, int patience) {
   const RunOptions& options = context.options;
   if (IsExamined(scenario, options))
@@ -223,7 +260,18 @@ Attempt MakeAttempt(const Scenario& scenario, const RunContext& context, int pat
                         : TryOne(scenario, context, patience);
   attempt.verdict.replay = CommandFor(scenario, options);
   attempt.verdict = Settled(std::move(attempt.verdict), options);
+  if (options.baseline) CompleteSurvey(scenario, context, patience, attempt.verdict);
   return attempt;
+}
+
+// What the run has learned about the target does not apply to the baseline, nor the reverse.
+Verdict TryOnBaseline(const Scenario& scenario, const RunContext& own, int patience) {
+  Lessons lessons;
+  const RunContext context{own.suite, *own.options.baseline, own.files, own.clock, lessons,
+                           own.mode,  own.patience,          own.record};
+  Verdict verdict = MakeAttempt(scenario, context, patience).verdict;
+  if (!IsExamined(scenario, context.options)) CompleteSurvey(scenario, context, patience, verdict);
+  return verdict;
 }
 
 // Whoever examines a scenario has a patience of its own.
@@ -248,12 +296,22 @@ Verdict RunScenario(const Scenario& scenario, const RunContext& context) {
   std::vector<Attempt> attempts = {context.doubtful != nullptr
                                        ? Attempt{*context.doubtful}
                                        : MakeAttempt(scenario, context, patience)};
+  std::vector<Verdict> baseline;
+  const auto compared = [&] { return policy::Compared(attempts, baseline, context.mode); };
   while (Interruption::Signal() == 0) {
-    const Retry reason = policy::NextAttempt(attempts, RulesFor(scenario, context));
+    const policy::AttemptRules rules = RulesFor(scenario, context);
+    const Retry reason = context.options.baseline
+                             ? policy::NextWithBaseline(compared(), baseline, rules)
+                             : policy::NextAttempt(attempts, rules);
     if (reason == Retry::kNone) break;
     if (reason == Retry::kMorePatiently) patience *= kConfirmingPatience;
-    attempts.emplace_back(MakeAttempt(scenario, context, patience)).reason = reason;
+    if (reason == Retry::kOnBaseline) {
+      baseline.push_back(TryOnBaseline(scenario, context, patience));
+    } else {
+      attempts.emplace_back(MakeAttempt(scenario, context, patience)).reason = reason;
+    }
   }
+  if (context.options.baseline) attempts = compared();
   Verdict verdict = policy::VerdictOfAttempts(attempts, RulesFor(scenario, context));
   if (verdict.kind == verdict::Kind::kTimeout && patience != context.patience)
     context.lessons.has_blamed = true;

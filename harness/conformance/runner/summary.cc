@@ -76,6 +76,7 @@ verdict::RunSummary BeginSummary(const RunOptions& options, const driver::Target
   summary.configuration["strict"] = options.strict ? "yes" : "no";
   summary.started_at = Rfc3339(clock.NowNs() / kNsPerSecondInt);
   summary.strict = options.strict;
+  summary.known_failures = options.known_failures;
   summary.is_ci = options.is_ci;
   summary.has_own_format = summary.configuration.contains("format");
   return summary;

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "harness/base/packed_json.h"
+#include "harness/scenario/verdict/circumstances.h"
 #include "harness/scenario/verdict/crash.h"
 
 namespace atrest::verdict {
@@ -22,6 +23,8 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Recurrence, seen, attempts, baseline_seen, ba
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Unobserved, why, kind, is_of_survey)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Impact, stream, consumer, sequences, bounds, first_step,
                                    last_step, facts, facts_from)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Event, facts, streams, warnings)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(History, events)
 
 }  // namespace atrest::verdict
 
@@ -65,7 +68,7 @@ verdict::ShownRecord RecordFrom(const Json& document) {
   return record;
 }
 
-// Only the verdicts of crash tests have such members, and they are never saved.
+// Such members are never saved.
 template <typename T>
 Json WithMember(Json document, const char* name, const std::shared_ptr<const T>& value) {
   if (value) document[name] = *value;
@@ -110,6 +113,7 @@ Json CommonMembersOf(const verdict::Finding& finding) {
   for (const verdict::Impact& impact : finding.impacts) {
     json["impacts"].emplace_back(impact)["effect"] =
         verdict::NameIn(verdict::kEffects, impact.effect);
+    if (!impact.warnings.empty()) json["impacts"].back()["warnings"] = impact.warnings;
   }
   json["step"] = finding.step;
   // A saved verdict has not been decided yet, so only a pipe carries these.
@@ -143,6 +147,7 @@ bool ReadCommonMembers(const Json& json, verdict::Finding& finding) {
   finding.step = json.value("step", size_t{0});
   for (const Json& item : json.value("impacts", Json::array())) {
     verdict::Impact& impact = finding.impacts.emplace_back(item.get<verdict::Impact>());
+    impact.warnings = item.value("warnings", std::vector<std::string>());
     if (!verdict::FindIn(verdict::kEffects, item.at("effect").get<std::string>(), impact.effect))
       return false;
   }
@@ -221,6 +226,9 @@ Result<verdict::Verdict> VerdictFrom(const Json& document) {
     verdict.feature = document.value("feature", "");
     verdict.attempts = document.value("attempts", "");
     verdict.timeline = MemberOf<verdict::CrashTimeline>(document, "timeline");
+    verdict.history = MemberOf<verdict::History>(document, "history");
+    if (document.contains("unobserved"))
+      verdict.unobserved = document.at("unobserved").get<verdict::Unobserved>();
     for (const Json& record : document.value("records", Json::array()))
       verdict.records.push_back(RecordFrom(record));
     verdict.replay = document.at("replay");
@@ -230,7 +238,8 @@ Result<verdict::Verdict> VerdictFrom(const Json& document) {
         verdict::Parse(document.at("level"), verdict.level) &&
         ParseKind(document.at("kind"), verdict.kind) &&
         verdict::FindIn(kObstacleNames, document.value("obstacle", ""), verdict.obstacle) &&
-        ReadCommonMembers(document, verdict.primary) && ReadFindings(document, verdict.findings))
+        ReadCommonMembers(document, verdict.primary) && ReadFindings(document, verdict.findings) &&
+        ReadFindings(document.value("survey", Json::object()), verdict.survey))
       return verdict;
   } catch (const Json::exception& error) {
     return Status(Code::kInvalid, std::string("not a verdict: ") + error.what());
@@ -258,7 +267,13 @@ Result<ExperimentResult> ExperimentsFrom(const Json& document) {
   return Status(Code::kInvalid, "not the result of experiments: an unknown suite or oracle");
 }
 
-std::string Packed(const verdict::Verdict& verdict) { return PackedJson(ToJson(verdict)); }
+std::string Packed(const verdict::Verdict& verdict, bool has_survey) {
+  Json document = ToJson(verdict);
+  if (!has_survey) return PackedJson(document);
+  document["survey"]["findings"] = ToJson(verdict.survey);
+  if (verdict.unobserved) document["unobserved"] = *verdict.unobserved;
+  return PackedJson(WithMember(std::move(document), "history", verdict.history));
+}
 
 Result<verdict::Verdict> Unpacked(const std::string& bytes) {
   const Json document = UnpackedJson(bytes);

@@ -21,8 +21,9 @@ Result<verdict::Verdict> VerdictFrom(const nlohmann::json& document);
 nlohmann::json ToJson(const ExperimentResult& result);
 Result<ExperimentResult> ExperimentsFrom(const nlohmann::json& document);
 
-// As bytes, for a pipe.
-std::string Packed(const verdict::Verdict& verdict);
+// As bytes, for a pipe. With `has_survey`, they include all that is needed to decide the verdict
+// or to compare it with another.
+std::string Packed(const verdict::Verdict& verdict, bool has_survey = false);
 Result<verdict::Verdict> Unpacked(const std::string& bytes);
 
 }  // namespace atrest::runner

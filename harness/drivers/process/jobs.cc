@@ -303,6 +303,22 @@ class Pool {
 
 }  // namespace
 
+Result<std::string> DoApart(int64_t limit_ms, const std::function<std::string()>& work) {
+  Result<std::string> result = Status(Code::kIo, "no word");
+  Jobs jobs;
+  jobs.pieces = 1;
+  jobs.piece_ms = limit_ms;
+  jobs.work = [&](size_t /*piece*/) { return work(); };
+  jobs.done = [&](size_t /*piece*/, std::optional<std::string> answer, const std::string& how) {
+    result = answer ? Result<std::string>(*std::move(answer)) : Status(Code::kIo, how);
+  };
+  if (own_piece_ms > 0) Alarm(0);
+  const Status done = DoInJobs(jobs);
+  RenewPieceTime();
+  ATREST_TRY(done);
+  return result;
+}
+
 void RenewPieceTime() {
   if (own_piece_ms > 0) Alarm(own_piece_ms);
 }

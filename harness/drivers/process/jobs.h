@@ -51,6 +51,10 @@ struct Jobs {
 };
 Status DoInJobs(const Jobs& jobs);
 
+// Does one piece of work in a process of its own, within `limit_ms`. If there is no answer, the
+// error says how the process has ended. A worker that calls this is not timed meanwhile.
+Result<std::string> DoApart(int64_t limit_ms, const std::function<std::string()>& work);
+
 // Gives the current piece its whole time again. Does nothing outside a worker with a limit.
 void RenewPieceTime();
 

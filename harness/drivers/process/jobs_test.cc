@@ -216,6 +216,20 @@ TEST(JobsTest, ASetupErrorOfAWorkerEndsAllWorkAndIsReturned) {
   EXPECT_EQ(::waitpid(-1, nullptr, WNOHANG), -1) << "a worker is left";
 }
 
+TEST(JobsTest, WorkApartHasItsOwnLimitAndCostsThePieceNoTime) {
+  ToldPieces told;
+  Jobs jobs;
+  jobs.pieces = 1;
+  jobs.piece_ms = 1000;
+  const auto hang = []() -> std::string {
+    for (;;) ::pause();
+  };
+  jobs.work = [&](size_t) { return "apart: " + DoApart(1100, hang).status().message(); };
+  jobs.done = NoteIn(told);
+  EXPECT_TRUE(DoInJobs(jobs).ok());
+  EXPECT_EQ(told[0], std::string("apart: ") + kTookTooLong);
+}
+
 TEST(JobsTest, NothingToDoIsDone) { EXPECT_TRUE(Told(4, 0, nullptr).empty()); }
 
 }  // namespace

@@ -28,7 +28,7 @@ def deaf():
 
 
 def without_times(text):
-    return re.sub(r" in [\d.]+ s \(\d+ cases a second\)", "", text)
+    return re.sub(r" in [\d.]+ s \(\d+ cases a second\)|after \d+ s: .*\n", "", text)
 
 
 class FuzzTest(ProgramTest):
@@ -94,6 +94,22 @@ class FuzzTest(ProgramTest):
     def test_the_coverage_is_told(self):
         done = fuzz("--target", "inproc", "--cases", "3", "--shrink-time", "0")
         self.assertRegex(done.stdout, r"coverage: \d+ of \d+ pairs\n  not seen: ")
+
+    def test_the_summary_fits_one_screen_unless_it_is_verbose(self):
+        def height(*more):
+            log = fuzz("--target", "canary:plain", "--cases", 20, *more).stdout
+            return log[log.index("\nsummary\n"):].count("\n")
+        self.assertLessEqual(height(), 24)
+        self.assertGreater(height("--verbose"), 24)
+
+    def test_a_failure_and_the_progress_are_logged_before_the_end(self):
+        with subprocess.Popen(
+                [ATREST, "fuzz", "--root", str(ROOT), "--target", "canary:plain", "--cases",
+                 "100000000", "--time", "100"], stdout=subprocess.PIPE, text=True) as running:
+            for start in ("  again: atrest fuzz ", "after "):
+                self.assertTrue(any(line.startswith(start) for line in running.stdout), start)
+            running.send_signal(signal.SIGINT)
+            self.assertIn("; interrupted", running.stdout.read())
 
     def test_what_cannot_be_run_is_said(self):
         done = fuzz("--target", "inproc", "--property", "nothing")

@@ -24,12 +24,16 @@ class Campaign {
   Campaign(const Cases& cases, const JobOptions& options)
       : cases_(cases), options_(options), outcome_(std::make_unique<JobsOutcome>()) {}
 
-  std::unique_ptr<JobsOutcome> Run(env::Clock& clock) {
+  std::unique_ptr<JobsOutcome> Run(env::Clock& clock, const Watch& watch) {
     const int64_t began = clock.NowNs();
     runner::Jobs jobs;
     jobs.jobs = options_.jobs;
     jobs.pieces = CasesOfShard(options_);
-    jobs.piece_ms = options_.case_ms;
+    if (!cases_.options().is_apart) jobs.piece_ms = cases_.options().case_ms;
+    jobs.waiting = [&] {
+      outcome_->seconds = static_cast<double>(clock.NowNs() - began) / kNsPerSecond;
+      if (watch) watch(*outcome_);
+    };
 #ifndef ATREST_SANITIZED
     jobs.hired = [&] { driver::LimitOwnAddresses(options_.memory_max); };
 #endif
@@ -47,7 +51,7 @@ class Campaign {
     const Status ran = runner::DoInJobs(jobs);
     if (outcome_->failed.ok()) outcome_->failed = ran;
     outcome_->interrupted = runner::Interruption::Signal() != 0;
-    outcome_->seconds = static_cast<double>(clock.NowNs() - began) / kNsPerSecond;
+    jobs.waiting();
     return std::move(outcome_);
   }
 
@@ -64,25 +68,10 @@ class Campaign {
   }
 
   void Lose(uint64_t seed, const std::string& how) {
-    const std::string ended = "the process of a job ended by itself: ";
-    if (how == runner::kTookTooLong) {
-      Note(seed, verdict::NameOf(verdict::Kind::kTimeout),
-           "a case took more than " + std::to_string(options_.case_ms) + " ms");
-    } else if (how.starts_with(runner::kThrew)) {
-      Note(seed, ended + "exception", how.substr(std::string(runner::kThrew).size()));
-    } else if (how.starts_with(runner::kSignalled)) {
-      Note(seed, ended + how, ended + how);
-    } else if (outcome_->failed.ok()) {
-      outcome_->failed = Status(Code::kIo, "a job ended without a word: " + how);
-    }
+    const Status noted = cases_.NoteLost(seed, how, outcome_->tally);
+    if (outcome_->failed.ok()) outcome_->failed = noted;
     if (++lost_ >= kLostMax && outcome_->failed.ok())
       outcome_->failed = Status(Code::kIo, "too many jobs ended by themselves");
-  }
-
-  void Note(uint64_t seed, const std::string& kind, const std::string& message) {
-    const shrink::Fingerprint fingerprint{verdict::Suite::kConformance, kind, {}, "", ""};
-    outcome_->tally.Note(fingerprint, false, message, seed, cases_.PropertyOf(seed), 0);
-    ++outcome_->tally.cases;
   }
 
   const Cases& cases_;
@@ -99,8 +88,8 @@ uint64_t CasesOfShard(const JobOptions& options) {
 }
 
 std::unique_ptr<JobsOutcome> RunJobs(const Cases& cases, const JobOptions& options,
-                                     env::Clock& clock) {
-  return Campaign(cases, options).Run(clock);
+                                     env::Clock& clock, const Watch& watch) {
+  return Campaign(cases, options).Run(clock, watch);
 }
 
 }  // namespace atrest::campaign

@@ -10,6 +10,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 
 #include "harness/conformance/fuzz/campaign/cases.h"
@@ -28,7 +29,6 @@ struct JobOptions {
   uint64_t shard = 0;  // of SHARDS, from 0
   uint64_t shards = 1;
   int64_t time_ms = 0;  // of all cases; 0 for no limit
-  int64_t case_ms = 60'000;
   uint64_t memory_max = uint64_t{8} << 30;  // of a process, bytes
 };
 
@@ -45,8 +45,10 @@ inline uint64_t SeedOf(const JobOptions& options, uint64_t number) {
   return options.seed + options.shard + options.shards * number;
 }
 
-// An outcome is larger than a stack frame should be.
+// An outcome is larger than a stack frame should be. `watch` sees it after each case, and about
+// once a second.
+using Watch = std::function<void(const JobsOutcome&)>;
 std::unique_ptr<JobsOutcome> RunJobs(const Cases& cases, const JobOptions& options,
-                                     env::Clock& clock);
+                                     env::Clock& clock, const Watch& watch = {});
 
 }  // namespace atrest::campaign

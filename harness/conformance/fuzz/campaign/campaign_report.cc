@@ -4,10 +4,14 @@
 #include <functional>
 #include <iomanip>
 #include <nlohmann/json.hpp>
+#include <sstream>
 
 #include "harness/base/print_json.h"
+#include "harness/base/printable.h"
 #include "harness/base/text.h"
+#include "harness/conformance/policy/baseline.h"
 #include "harness/conformance/policy/exit_code.h"
+#include "harness/conformance/report/json_reporter.h"
 #include "harness/conformance/runner/summary.h"
 
 namespace atrest::campaign {
@@ -18,15 +22,6 @@ using verdict::Kind;
 
 const generate::Property& PropertyOf(const Failure& failure) {
   return generate::Properties()[failure.property];
-}
-
-// The case as it was generated.
-std::string AgainCommand(const Report& report, const Failure& failure) {
-  const bool is_history = PropertyOf(failure).history != generate::Property::History::kNone;
-  return "atrest fuzz --target " + runner::Quoted(report.target) + report.more_arguments +
-         report.fuzz_arguments + " --property " + PropertyOf(failure).id + " --seed " +
-         std::to_string(failure.seed) + " --cases 1 --steps " +
-         std::to_string(is_history ? report.history_steps : report.steps);
 }
 
 std::string ReplayCommand(const Report& report, const Reduced& reduced) {
@@ -45,7 +40,9 @@ Json ToJson(const Report& report, size_t index) {
                {"oracle", NameOf(failure.oracle)},
                {"requirement", failure.requirement.str()},
                {"about", failure.about.str()},
-               {"disputed", failure.disputed},
+               {"disputed", failure.disputed()},
+               {"rule", policy::NameOfRule(failure.rule)},
+               {"fails_run", failure.fails_run()},
                {"defect", failure.defect.str()},
                {"count", failure.count},
                {"first_seed", failure.seed},
@@ -53,6 +50,8 @@ Json ToJson(const Report& report, size_t index) {
                {"step", failure.step},
                {"message", failure.message.str()},
                {"again", AgainCommand(report, failure)}};
+  if (failure.recurrence.attempts > 0)
+    json["recurrence"] = report::RecurrenceJson(failure.recurrence);
   const auto reduced = report.reduced.find(index);
   if (reduced == report.reduced.end()) return json;
   if (!reduced->second.trouble.empty()) json["trouble"] = reduced->second.trouble;
@@ -122,15 +121,20 @@ Json CoverageOf(const Report& report) {
 
 void PrintFailure(const Report& report, size_t index, std::ostream& out) {
   const Failure& failure = report.outcome->tally.failure(index);
-  out << (failure.disputed ? "disputed, " : "") << shrink::Show(failure.fingerprint()) << ": "
-      << failure.count << (failure.count == 1 ? " case" : " cases") << ", first seed "
-      << failure.seed << " of " << PropertyOf(failure).id << "\n  " << failure.message.str()
-      << "\n  again: " << AgainCommand(report, failure) << '\n';
+  out << '\n'
+      << HeadingOf(failure) << ": " << failure.count << (failure.count == 1 ? " case" : " cases")
+      << ", first seed " << failure.seed << " of " << PropertyOf(failure).id << "\n  "
+      << report::Printable(failure.message.str()) << '\n';
+  if (failure.recurrence.attempts > 0)
+    out << "  " << policy::CountsText(failure.recurrence) << '\n';
+  if (report.is_verbose) out << "  rule: " << policy::NameOfRule(failure.rule) << '\n';
+  out << "  again: " << AgainCommand(report, failure) << '\n';
   const auto found = report.reduced.find(index);
   if (found == report.reduced.end()) return;
   const Reduced& reduced = found->second;
   if (!reduced.trouble.empty()) {
-    out << "  not reduced: " << reduced.trouble << '\n';
+    out << "  not reduced: " << reduced.trouble << "\n  replay: " << ReplayCommand(report, reduced)
+        << '\n';
     return;
   }
   out << "  " << reduced.steps << " steps"
@@ -142,20 +146,29 @@ void PrintFailure(const Report& report, size_t index, std::ostream& out) {
   if (!reduced.report.empty()) out << "  report: " << reduced.report << '\n';
 }
 
-void PrintKnownDefects(const Report& report, std::ostream& out) {
-  const auto counts = DefectCountsOf(report.outcome->tally);
-  if (!counts.empty()) out << "known defects:\n";
-  for (const auto& [id, cases] : counts)
-    out << "  " << id << " in " << Counted(cases, "case") << ": " << SummaryOf(report, id) << '\n';
-  for (const auto& [index, reduced] : report.reduced) {
-    const Failure& failure = report.outcome->tally.failure(index);
-    if (failure.is_new()) continue;
-    out << failure.defect.str() << ", ";
-    PrintFailure(report, index, out);
+// Prints the first lines of `text`, each within the width of a screen.
+void PrintFirstLines(const Report& report, const std::string& text, size_t lines_max,
+                     std::ostream& out) {
+  constexpr size_t kColumns = 100;
+  std::istringstream lines(text);
+  size_t count = 0;
+  for (std::string line; std::getline(lines, line); ++count) {
+    if (!report.is_verbose && line.size() > kColumns)
+      line = line.substr(0, line.rfind(' ', kColumns - 4)) + " ...";
+    if (report.is_verbose || count < lines_max) out << line << '\n';
   }
+  if (!report.is_verbose && count > lines_max)
+    out << "  and " << count - lines_max << " more, which --verbose shows\n";
 }
 
-void PrintProperties(const Tally& tally, std::ostream& out) {
+std::string KnownDefectsText(const Report& report) {
+  std::string text;
+  for (const auto& [id, cases] : DefectCountsOf(report.outcome->tally))
+    text += "  " + id + " in " + Counted(cases, "case") + ": " + SummaryOf(report, id) + '\n';
+  return text.empty() ? "" : "known defects:\n" + text;
+}
+
+std::string BrokenPropertiesText(const Tally& tally) {
   const auto& all = generate::Properties();
   size_t asked = 0;
   std::string broken;
@@ -168,26 +181,62 @@ void PrintProperties(const Tally& tally, std::ostream& out) {
     broken += std::string("  ") + all[i].id + ": " + std::to_string(seen.broken) + " of " +
               std::to_string(seen.cases) + " cases\n";
   }
-  out << "properties: " << asked - broken_count << " of " << asked << " hold\n" << broken;
+  return "properties: " + std::to_string(asked - broken_count) + " of " + std::to_string(asked) +
+         " have no new failure\n" + broken;
 }
 
-verdict::Verdict VerdictOf(const Failure& failure) {
-  verdict::Verdict verdict;
-  verdict.suite = failure.suite;
-  verdict.kind = Kind::kFail;
-  if (failure.disputed) verdict.kind = Kind::kDisputed;
-  const std::string kind = failure.kind.str();
-  if (kind == verdict::NameOf(Kind::kTimeout)) verdict.kind = Kind::kTimeout;
-  if (kind == verdict::NameOf(Kind::kHarnessError)) verdict.kind = Kind::kHarnessError;
-  return verdict;
-}
-
-// A dispute decides nothing, and blames nobody.
-bool Counts(const Failure& failure, const Report& report) {
-  return !failure.disputed && (failure.is_new() || !report.excuses_known);
+std::string ResultText(const Report& report) {
+  using verdict::ExitCode;
+  const Tally& tally = report.outcome->tally;
+  const ExitCode code = ExitCodeOf(report);
+  const bool is_open = code == ExitCode::kUndecided || code == ExitCode::kNothingRun ||
+                       code == ExitCode::kHarnessFailed;
+  std::string text = code == ExitCode::kAsExpected ? "passed" : is_open ? "UNDECIDED" : "FAILED";
+  text +=
+      ", exit " + std::to_string(static_cast<int>(code)) + ": " + KindsText(report, tally) + '\n';
+  for (const size_t index : InOrder(tally)) {
+    const Failure& failure = tally.failure(index);
+    if (failure.fails_run())
+      text += "  seed " + std::to_string(failure.seed) + ": " + HeadingOf(failure) + '\n';
+  }
+  return text;
 }
 
 }  // namespace
+
+std::string AgainCommand(const Report& report, const Failure& failure) {
+  const bool is_history = PropertyOf(failure).history != generate::Property::History::kNone;
+  return "atrest fuzz --target " + runner::Quoted(report.target) + report.more_arguments +
+         report.fuzz_arguments + " --property " + PropertyOf(failure).id + " --seed " +
+         std::to_string(failure.seed) + " --cases 1 --steps " +
+         std::to_string(is_history ? report.history_steps : report.steps);
+}
+
+std::string HeadingOf(const Failure& failure) {
+  using verdict::Rule;
+  std::string heading = failure.is_new() ? "" : failure.defect.str() + ", ";
+  if (failure.rule == Rule::kBaseline) heading += "also in the baseline, ";
+  if (failure.disputed() || failure.rule == Rule::kFlaky || failure.rule == Rule::kRegression)
+    heading += policy::NameOfRule(failure.rule) + std::string(", ");
+  return heading + report::Printable(shrink::Show(failure.fingerprint()));
+}
+
+std::string KindsText(const Report& report, const Tally& tally) {
+  using verdict::Rule;
+  constexpr std::pair<Rule, const char*> kOthers[] = {
+      {Rule::kUnanswered, " without an answer"},
+      {Rule::kBaseline, " also in the baseline"},
+      {Rule::kFlaky, " flaky"},
+      {Rule::kNeedsStrict, " that only --strict counts"}};
+  std::map<Rule, size_t> kinds;
+  for (size_t i = 0; i < tally.failure_count(); ++i) ++kinds[tally.failure(i).rule];
+  std::string text = Counted(kinds[Rule::kNew] + kinds[Rule::kRegression],
+                             report.has_baseline ? "regression" : "new failure");
+  for (const auto& [rule, words] : kOthers) {
+    if (kinds[rule] > 0) text += ", " + std::to_string(kinds[rule]) + words;
+  }
+  return text;
+}
 
 std::vector<size_t> InOrder(const Tally& tally) {
   std::vector<size_t> order(tally.failure_count());
@@ -196,9 +245,10 @@ std::vector<size_t> InOrder(const Tally& tally) {
     const Failure& first = tally.failure(a);
     const Failure& second = tally.failure(b);
     const auto key = [](const Failure& failure) {
-      return std::tuple(failure.defect.str(), failure.disputed, failure.suite,
-                        failure.requirement.str(), std::string(NameOf(failure.oracle)),
-                        failure.kind.str(), failure.about.str());
+      return std::tuple(failure.defect.str(), !failure.fails_run(), failure.is_cleared(),
+                        failure.disputed(), failure.suite, failure.requirement.str(),
+                        std::string(NameOf(failure.oracle)), failure.kind.str(),
+                        failure.about.str(), failure.rule);
     };
     return key(first) < key(second);
   });
@@ -210,14 +260,17 @@ void PrintReport(const Report& report, std::ostream& out) {
   const Tally& tally = outcome.tally;
   size_t new_kinds = 0;
   for (const size_t index : InOrder(tally)) {
-    if (!tally.failure(index).is_new()) continue;
-    PrintFailure(report, index, out);
-    ++new_kinds;
+    const Failure& failure = tally.failure(index);
+    if (failure.is_new()) ++new_kinds;
+    if (failure.is_new() || report.is_verbose || report.reduced.contains(index))
+      PrintFailure(report, index, out);
   }
-  PrintKnownDefects(report, out);
-  PrintProperties(tally, out);
+  out << "\nsummary\n";
+  PrintFirstLines(report, KnownDefectsText(report), 6, out);
+  PrintFirstLines(report, BrokenPropertiesText(tally), 3, out);
   const auto pairs = tally.coverage.Pairs(report.capabilities, report.features);
-  if (!pairs.empty() && !HasOnlyNodeFaults(tally)) out << generate::CoverageText(pairs);
+  if (!pairs.empty() && !HasOnlyNodeFaults(tally))
+    PrintFirstLines(report, generate::CoverageText(pairs), 2, out);
   out << tally.cases << " cases, " << tally.steps << " steps in " << std::fixed
       << std::setprecision(1) << outcome.seconds << " s (" << std::setprecision(0)
       << CasesPerSecond(outcome) << " cases a second); " << new_kinds << " kinds of failures, "
@@ -227,6 +280,7 @@ void PrintReport(const Report& report, std::ostream& out) {
   if (tally.undecided > 0) out << "undecided, for one: " << tally.undecided_why.str() << '\n';
   if (!outcome.failed.ok()) out << "ended early: " << outcome.failed.message() << '\n';
   if (tally.dropped > 0) out << tally.dropped << " failures of further kinds\n";
+  PrintFirstLines(report, ResultText(report), 4, out);
 }
 
 std::string JsonOf(const Report& report) {
@@ -258,20 +312,24 @@ std::string JsonOf(const Report& report) {
 verdict::ExitCode ExitCodeOf(const Report& report) {
   const Tally& tally = report.outcome->tally;
   if (!report.outcome->failed.ok()) return verdict::ExitCode::kHarnessFailed;
-  verdict::RunSummary summary;
-  summary.strict = report.strict;
+  const bool has_no_answer = tally.cases == tally.undecided + tally.skipped;
+  policy::Totals totals{.has_unanswered = has_no_answer && tally.undecided > 0,
+                        .has_run_nothing = has_no_answer};
   // Nobody knows of which suite those are for which there was no room: the gravest.
-  if (tally.dropped > 0) summary.verdicts.push_back(VerdictOf(Failure()));
+  if (tally.dropped > 0) totals.failing.insert(verdict::Suite::kConformance);
   for (size_t i = 0; i < tally.failure_count(); ++i) {
-    if (Counts(tally.failure(i), report)) summary.verdicts.push_back(VerdictOf(tally.failure(i)));
+    const Failure& failure = tally.failure(i);
+    if (!failure.fails_run()) continue;
+    totals.has_run_nothing = false;
+    if (failure.kind == verdict::NameOf(Kind::kHarnessError)) {
+      totals.has_errors = true;
+    } else if (failure.rule == verdict::Rule::kUnanswered) {
+      totals.has_unanswered = true;
+    } else {
+      totals.failing.insert(failure.suite);
+    }
   }
-  const uint64_t nothing = tally.undecided + tally.skipped;
-  if (tally.cases > nothing) summary.verdicts.emplace_back();
-  if (tally.undecided > 0 && tally.cases == nothing) {
-    summary.verdicts.emplace_back();
-    summary.verdicts.back().kind = Kind::kUndecided;
-  }
-  return policy::ExitCodeOf(summary);
+  return policy::ExitCodeOf(totals, {});
 }
 
 }  // namespace atrest::campaign

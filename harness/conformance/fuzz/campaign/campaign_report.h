@@ -1,5 +1,5 @@
-// What a campaign found, for people and as JSON, and as the summary of a run from which the exit
-// code follows (verdict.h). Layout of the JSON: an object with "options", "cases", "failures" (each
+// What a campaign found, for people, as JSON and as the exit code that follows from the rules of
+// its failures. Layout of the JSON: an object with "options", "cases", "failures" (each
 // with its fingerprint, how often and from which seed on it came, the file of its reproduction and
 // the commands that repeat it), "known_defects", "properties" and "coverage".
 // Threads: pure functions.
@@ -27,9 +27,8 @@ struct Report {
   std::string replay_arguments;
   const JobsOutcome* outcome = nullptr;
   std::set<std::string> capabilities;
-  bool strict = false;
-  // The reference has the weaknesses of NATS Streaming on purpose, so they are only named.
-  bool excuses_known = true;
+  bool has_baseline = false;
+  bool is_verbose = false;  // Otherwise the summary fits one screen.
   size_t steps = 20;
   size_t history_steps = 0;
   generate::Features features;  // Those that the campaign's histories can use.
@@ -38,9 +37,17 @@ struct Report {
   std::map<size_t, Reduced> reduced;
 };
 
-// Indices of the tally's failures, the new ones first, and among those the gravest.
+// Indices of the tally's failures. New ones that fail the run come first, the gravest at the top.
 std::vector<size_t> InOrder(const Tally& tally);
 
+// For example "regression, conformance: fail J-kept (model)".
+std::string HeadingOf(const Failure& failure);
+// For example "2 regressions, 1 also in the baseline", which counts kinds of failure.
+std::string KindsText(const Report& report, const Tally& tally);
+// The command that runs the case as it was generated.
+std::string AgainCommand(const Report& report, const Failure& failure);
+
+// Prints each failure in full, and then the summary.
 void PrintReport(const Report& report, std::ostream& out);
 std::string JsonOf(const Report& report);
 verdict::ExitCode ExitCodeOf(const Report& report);

@@ -19,15 +19,16 @@ namespace atrest::campaign {
 namespace {
 
 using shrink::Fingerprint;
+using verdict::Rule;
 using verdict::Suite;
 
 TEST(TallyTest, FailuresAreCountedByFingerprint) {
   Tally tally;
   const Fingerprint swap{Suite::kHardening, "fail", verdict::Oracle::kIdeal, "H-swap", ""};
-  tally.Note(swap, false, "first", 7, 3, 5);
-  tally.Note(swap, false, "second", 8, 4, 6);
-  tally.Note({Suite::kHardening, "fail", verdict::Oracle::kIdeal, "H-forge", ""}, false, "third", 9,
-             3, 5);
+  tally.Note(Failure::Of(swap, Rule::kNew, "first", 7));
+  tally.Note(Failure::Of(swap, Rule::kNew, "second", 8));
+  tally.Note(Failure::Of({Suite::kHardening, "fail", verdict::Oracle::kIdeal, "H-forge", ""},
+                         Rule::kNew, "third", 9));
   ASSERT_EQ(tally.failure_count(), 2u);
   EXPECT_EQ(tally.failure(0).count, 2u);
   EXPECT_EQ(tally.failure(0).seed, 7u);
@@ -38,25 +39,26 @@ TEST(TallyTest, FailuresAreCountedByFingerprint) {
 TEST(TallyTest, TwoAddUpToTheLowestSeed) {
   const Fingerprint swap{Suite::kHardening, "fail", verdict::Oracle::kIdeal, "H-swap", ""};
   Tally one;
-  one.Note(swap, false, "late", 9, 3, 5);
+  one.Note(Failure::Of(swap, Rule::kNew, "late", 9));
   one.cases = 4;
   Tally two;
-  two.Note(swap, false, "early", 2, 1, 1);
-  two.Note(swap, true, "disputed", 3, 1, 1);
+  two.Note(Failure::Of(swap, Rule::kNew, "early", 2));
+  two.Note(Failure::Of(swap, Rule::kDisputed, "disputed", 3));
   two.cases = 3;
   one.Add(two);
   ASSERT_EQ(one.failure_count(), 2u);
   EXPECT_EQ(one.failure(0).count, 2u);
   EXPECT_EQ(one.failure(0).message.str(), "early");
-  EXPECT_TRUE(one.failure(1).disputed);
+  EXPECT_TRUE(one.failure(1).disputed());
   EXPECT_EQ(one.cases, 7u);
 }
 
 TEST(TallyTest, WhatThereIsNoRoomForIsCounted) {
   Tally tally;
   for (size_t i = 0; i < Tally::kFailuresMax + 5; ++i) {
-    tally.Note({Suite::kHardening, "fail", verdict::Oracle::kIdeal, "H-" + std::to_string(i), ""},
-               false, "", i, 0, 0);
+    tally.Note(Failure::Of(
+        {Suite::kHardening, "fail", verdict::Oracle::kIdeal, "H-" + std::to_string(i), ""},
+        Rule::kNew, "", i));
   }
   EXPECT_EQ(tally.failure_count(), Tally::kFailuresMax);
   EXPECT_EQ(tally.dropped, 5u);
@@ -66,8 +68,8 @@ TEST(TallyTest, AKindThatIsTooLongForItsRoomIsStillOneKind) {
   Tally tally;
   const Fingerprint wordy{Suite::kHardening, std::string(500, 'k'), verdict::Oracle::kNone, "",
                           std::string(500, 'a')};
-  tally.Note(wordy, false, "first", 7, 3, 5);
-  tally.Note(wordy, false, "second", 8, 4, 6);
+  tally.Note(Failure::Of(wordy, Rule::kNew, "first", 7));
+  tally.Note(Failure::Of(wordy, Rule::kNew, "second", 8));
   ASSERT_EQ(tally.failure_count(), 1u);
   EXPECT_EQ(tally.failure(0).count, 2u);
 }
@@ -235,9 +237,8 @@ TEST_F(CampaignTest, ACaseThatHangsIsEnded) {
       while (true) pause();
     }));
   };
-  JobOptions jobs = Of(2);
-  jobs.case_ms = 30;
-  const JobsOutcome outcome = Jobs(On(make, {"property/crypto/round_trip"}), jobs);
+  options_.case_ms = 30;
+  const JobsOutcome outcome = Jobs(On(make, {"property/crypto/round_trip"}), Of(2));
   ASSERT_EQ(outcome.tally.failure_count(), 1u);
   EXPECT_EQ(outcome.tally.failure(0).kind.str(), "timeout");
   EXPECT_EQ(outcome.tally.failure(0).count, 2u);
@@ -279,27 +280,27 @@ class CampaignReportTest : public testing::Test {
     report_.capabilities = {"file"};
     outcome_.tally.cases = 10;
   }
-  void Fail(Suite suite, const std::string& requirement, bool disputed = false,
+  void Fail(Suite suite, const std::string& requirement, Rule rule = Rule::kNew,
             const std::string& kind = "fail") {
-    outcome_.tally.Note({suite, kind, verdict::Oracle::kIdeal, requirement, ""}, disputed,
-                        "what was seen", 4, 0, 2);
+    outcome_.tally.Note(Failure::Of({suite, kind, verdict::Oracle::kIdeal, requirement, ""}, rule,
+                                    "what was seen", 4));
   }
 
   JobsOutcome outcome_;
   Report report_;
 };
 
-TEST_F(CampaignReportTest, OnlyConformanceFailsUnlessStrict) {
+TEST_F(CampaignReportTest, TheGravestFailureThatCountsGivesTheExitCode) {
+  EXPECT_EQ(ExitCodeOf(report_), verdict::ExitCode::kAsExpected);
+  Fail(Suite::kHardening, "H-swap", Rule::kNeedsStrict);
   EXPECT_EQ(ExitCodeOf(report_), verdict::ExitCode::kAsExpected);
   Fail(Suite::kHardening, "H-swap");
-  EXPECT_EQ(ExitCodeOf(report_), verdict::ExitCode::kAsExpected);
-  report_.strict = true;
   EXPECT_EQ(ExitCodeOf(report_), verdict::ExitCode::kHardeningFindings);
-  Fail(Suite::kConformance, "D-14", true);
+  Fail(Suite::kConformance, "D-14", Rule::kDisputed);
   EXPECT_EQ(ExitCodeOf(report_), verdict::ExitCode::kHardeningFindings) << "a dispute";
   Fail(Suite::kConformance, "D-14");
   EXPECT_EQ(ExitCodeOf(report_), verdict::ExitCode::kConformanceFailed);
-  Fail(Suite::kConformance, "", false, "harness-error");
+  Fail(Suite::kConformance, "", Rule::kUnanswered, "harness-error");
   EXPECT_EQ(ExitCodeOf(report_), verdict::ExitCode::kHarnessFailed);
 }
 
@@ -348,7 +349,7 @@ TEST_F(CampaignReportTest, AFailureIsShownWithItsCommands) {
 
 TEST_F(CampaignReportTest, TheGravestComesFirst) {
   Fail(Suite::kHardening, "H-swap");
-  Fail(Suite::kConformance, "D-14", true);
+  Fail(Suite::kConformance, "D-14", Rule::kDisputed);
   Fail(Suite::kConformance, "D-01");
   const auto order = InOrder(outcome_.tally);
   EXPECT_EQ(order, (std::vector<size_t>{2, 0, 1}));

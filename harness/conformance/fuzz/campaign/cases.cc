@@ -2,29 +2,27 @@
 
 #include <algorithm>
 
+#include "harness/conformance/fuzz/campaign/case_attempts.h"
 #include "harness/conformance/fuzz/campaign/recognition.h"
-#include "harness/conformance/judge/replica_oracle.h"
-#include "harness/conformance/runner/refusal/refusal_check.h"
 #include "reference/base/assign.h"
+#include "reference/env/posix_env.h"
 
 namespace atrest::campaign {
 namespace {
 
 using verdict::Kind;
 
-bool Breaks(const generate::Property& property, const runner::Found& found) {
-  if (found.disputed) return false;
-  return property.is_mixed || found.suite == verdict::Suite::kConformance ||
-         std::ranges::find(property.requirements, found.finding.requirement) !=
-             property.requirements.end();
+bool Breaks(const generate::Property& property, const Failure& failure) {
+  if (failure.disputed() || !failure.is_new() || failure.is_cleared()) return false;
+  return property.is_mixed || failure.suite == verdict::Suite::kConformance ||
+         std::ranges::count(property.requirements, failure.requirement.str()) > 0;
 }
 
-// Whether a busy machine could be the cause of what a case with node faults has shown.
-bool RestsOnTimeLimit(const runner::Executed& executed) {
-  return executed.verdict.kind == Kind::kTimeout ||
-         std::ranges::any_of(executed.findings, [](const runner::Found& found) {
-           return found.by_model || found.finding.symptom.starts_with(judge::kReplicaUnavailable);
-         });
+// A hang that the baseline shares fails nothing, but the case has not been checked either.
+bool IsUndecidedCase(const verdict::Verdict& verdict) {
+  const bool is_unanswered = !policy::Failure(verdict).is_violation() || IsLostCase(verdict);
+  return verdict.kind == Kind::kUndecided ||
+         (is_unanswered && verdict.primary.accepted_by == verdict::Rule::kBaseline);
 }
 
 }  // namespace
@@ -54,78 +52,86 @@ bool Cases::HasReference(const scenario::Scenario& scenario) const {
   return options_.make_reference && !scenario.cluster;
 }
 
-Result<runner::Executed> Cases::Execute(const scenario::Scenario& scenario, int patience) const {
-  driver::DriverOptions made;
-  made.seed = options_.driver_seed;
-  made.patience = patience;
-  auto driver = options_.make_driver(made);
-  if (!driver.ok()) return driver.status();
-  runner::ExecuteOptions how;
-  how.oracles = options_.oracles ? runner::ExecuteOptions::Oracles::kAll
-                                 : runner::ExecuteOptions::Oracles::kNone;
-  how.trace = false;
-  std::unique_ptr<driver::Driver> reference;
-  if (HasReference(scenario)) {
-    ATREST_ASSIGN(reference, options_.make_reference(made));
-    how.reference = reference.get();
-  }
-  return runner::ExecuteAndUndo(scenario, *driver.value(), options_.make_driver, suite_, fixtures_,
-                                how);
+std::vector<policy::Failure> Cases::FailuresOf(const verdict::Verdict& verdict) const {
+  std::vector<policy::Failure> failures = policy::FailuresOf(verdict);
+  std::erase_if(failures, [&](const policy::Failure& failure) {
+    return failure.kind() == Kind::kUndecided && !(options_.make_baseline && failure.is_new());
+  });
+  return failures;
 }
 
 Status Cases::Run(uint64_t seed, Tally& tally) const { return Run(seed, ScenarioOf(seed), tally); }
 
 Status Cases::Run(uint64_t seed, scenario::Scenario scenario, Tally& tally) const {
-  const size_t index = PropertyOf(seed);
-  const generate::Property& property = generate::Properties()[index];
   // All oracles speak anyway; a comparison alone would need somebody to compare with.
   if (!HasReference(scenario) && scenario.suite == verdict::Suite::kCompatibility)
     scenario.suite = verdict::Suite::kHardening;
-  ATREST_ASSIGN(auto executed, Execute(scenario));
-  if (judge::ChecksReplicas(scenario) && RestsOnTimeLimit(executed)) {
-    ATREST_ASSIGN(executed, Execute(scenario, /*patience=*/2));
-    // The first result may have been a race in the server, so the case does not count as passed.
-    if (executed.verdict.kind == Kind::kPass && executed.findings.empty()) {
-      executed.verdict.kind = Kind::kUndecided;
-      executed.verdict.primary.message = "the cluster was unavailable in only one of two attempts";
+  ATREST_ASSIGN(const auto verdicts, AttemptCase(*this, seed, scenario, confirmed_));
+  tally.coverage.Note(scenario);
+  Note(seed, scenario.steps.size(), verdicts, tally);
+  return Status();
+}
+
+Status Cases::NoteLost(uint64_t seed, const std::string& how, Tally& tally) const {
+  ATREST_ASSIGN(const auto lost, VerdictOfLostCase(how, options_.case_ms));
+  Note(seed, 0, {lost}, tally);
+  return Status();
+}
+
+// The first failure of each kind.
+std::vector<Failure> Cases::KindsOf(uint64_t seed, size_t steps,
+                                    const std::vector<verdict::Verdict>& verdicts) const {
+  std::vector<Failure> kinds;
+  for (const verdict::Verdict& verdict : verdicts) {
+    for (const policy::Failure& failure : FailuresOf(verdict)) {
+      const verdict::Finding& finding = failure.finding();
+      const shrink::Fingerprint fingerprint = FingerprintOf(failure);
+      const verdict::Rule rule = RuleOf(failure, mode());
+      const auto is_same = [&](const Failure& earlier) {
+        return earlier.Is(fingerprint) && earlier.defect == finding.defect &&
+               (earlier.rule == rule || (earlier.fails_run() && rule == verdict::Rule::kFlaky));
+      };
+      if (std::ranges::any_of(kinds, is_same)) continue;
+      std::string message = finding.message;
+      if (!finding.beyond_baseline.empty()) message += "; only here: " + finding.beyond_baseline;
+      Failure& kind = kinds.emplace_back(Failure::Of(fingerprint, rule, message, seed));
+      kind.defect = finding.defect;
+      kind.property = PropertyOf(seed);
+      kind.step = failure.is_primary() ? steps : finding.step;
+      kind.recurrence = finding.recurrence;
     }
   }
-  verdict::Verdict& verdict = executed.verdict;
-  // Only an oracle can tell that it was right to refuse a start.
-  if (!options_.oracles && verdict.kind == Kind::kRejectedAsExpected &&
-      !executed.publishes.has_stored()) {
-    verdict.kind = Kind::kUndecided;
-    verdict.primary.message = executed.publishes.WhyNothingWasTested();
-  }
+  return kinds;
+}
+
+void Cases::Note(uint64_t seed, size_t steps, const std::vector<verdict::Verdict>& verdicts,
+                 Tally& tally) const {
+  const generate::Property& property = generate::Properties()[PropertyOf(seed)];
+  const verdict::Verdict& verdict = verdicts.front();
   ++tally.cases;
-  tally.steps += scenario.steps.size();
-  tally.coverage.Note(scenario);
-  if (verdict.kind == Kind::kUndecided) {
+  tally.steps += steps;
+  if (IsUndecidedCase(verdict)) {
     ++tally.undecided;
     tally.undecided_why =
         std::string(property.id) + " seed " + std::to_string(seed) + ": " + verdict.primary.message;
   }
   if (verdict.kind == Kind::kSkipped) ++tally.skipped;
   if (verdict.kind == Kind::kHarnessError) ++tally.harness_errors;
-  std::vector<CaseFailure> failures = FailuresOfCase(executed, options_.known);
-  ConfirmByShrinking(BenchFor(), scenario, options_.known, failures);
-  bool broken = false;
+  bool is_broken = false;
+  bool has_race = false;
   std::set<std::string> defects;
-  for (auto failure = failures.begin(); failure != failures.end(); ++failure) {
-    const std::string defect = failure->defect();
-    const auto is_same = [&](const CaseFailure& earlier) {
-      return earlier.fingerprint == failure->fingerprint && earlier.defect() == defect;
-    };
-    if (std::any_of(failures.begin(), failure, is_same)) continue;
-    const runner::Found* found = failure->found;
-    tally.Note(failure->fingerprint, found != nullptr && found->disputed, failure->message, seed,
-               index, found != nullptr ? failure->step : scenario.steps.size(), defect);
-    if (!defect.empty() && defects.insert(defect).second) tally.CountDefect(defect, 1);
-    broken = broken || (defect.empty() && (found == nullptr || Breaks(property, *found)));
+  for (const Failure& failure : KindsOf(seed, steps, verdicts)) {
+    tally.Note(failure);
+    if (!failure.is_new()) defects.insert(failure.defect.str());
+    if (failure.fails_run() && std::ranges::count(confirmed_, failure.fingerprint()) == 0)
+      confirmed_.push_back(failure.fingerprint());
+    is_broken = is_broken || Breaks(property, failure);
+    has_race = has_race || failure.recurrence.is_race();
   }
-  ++tally.properties[index].cases;
-  if (broken) ++tally.properties[index].broken;
-  return Status();
+  for (const std::string& defect : defects) tally.CountDefect(defect, 1);
+  ++tally.properties[PropertyOf(seed)].cases;
+  if (is_broken) ++tally.properties[PropertyOf(seed)].broken;
+  if (!options_.stores.empty() && !has_race) (void)env::PosixFileSystem().RemoveAll(StoreOf(seed));
 }
 
 }  // namespace atrest::campaign

@@ -12,10 +12,11 @@
 #include <string>
 #include <vector>
 
+#include "harness/base/redactor.h"
 #include "harness/conformance/fuzz/campaign/tally.h"
 #include "harness/conformance/fuzz/generate/properties.h"
 #include "harness/conformance/fuzz/shrink/reproduce.h"
-#include "harness/conformance/policy/defect_record.h"
+#include "harness/conformance/policy/decision.h"
 #include "harness/conformance/runner/execute.h"
 #include "harness/conformance/suite/suite.h"
 #include "harness/drivers/server/driver.h"
@@ -32,7 +33,15 @@ struct CaseOptions {
   bool oracles = true;             // else the steps are only done
   std::vector<size_t> properties;  // PropertiesFor, at least one
   generate::GenerateOptions generate;
-  policy::DefectRecord known = {};  // By default, every failure is new.
+  policy::Lists known = {};     // Only its record applies. By default, every failure is new.
+  bool accepts_defects = true;  // As in policy::Question.
+  bool is_strict = false;
+  driver::DriverFactory make_baseline = {};  // Null if there is no baseline.
+  int64_t case_ms = 60'000;                  // For each execution.
+  // Each execution has a process of its own, so that a case which overruns can be repeated.
+  bool is_apart = false;
+  std::string stores = {};  // If it is set, this folder gets the store of each case with a race.
+  Redactor secrets = {};    // Those of the target, which a saved store must not have.
 };
 
 // The properties that match one of PATTERNS (suite::MatchesPattern; none: all) and are for a
@@ -55,6 +64,9 @@ class Cases {
   // The same with a given scenario in place of the generated one.
   Status Run(uint64_t seed, scenario::Scenario scenario, Tally& tally) const;
 
+  // Notes a case whose process has ended in this way (drivers/process/jobs.h).
+  Status NoteLost(uint64_t seed, const std::string& how, Tally& tally) const;
+
   // What the scenarios are executed with, for reproducing one. The reference compares with itself.
   shrink::Bench BenchFor() const {
     const auto& reference =
@@ -63,15 +75,29 @@ class Cases {
   }
 
   const suite::Suite& suite() const { return suite_; }
-  const policy::DefectRecord& known() const { return options_.known; }
+  env::FileSystem& fixtures() const { return fixtures_; }
+  const CaseOptions& options() const { return options_; }
+  policy::Mode mode() const { return {.is_strict = options_.is_strict, .is_campaign = true}; }
+  policy::Question question() const {
+    return {policy::Question::Kind::kCase, options_.accepts_defects};
+  }
+  std::string StoreOf(uint64_t seed) const { return options_.stores + "/" + std::to_string(seed); }
+  bool HasReference(const scenario::Scenario& scenario) const;
+  // The generator cannot promise that a case is decidable, so only a baseline makes it a failure
+  // to leave one undecided.
+  std::vector<policy::Failure> FailuresOf(const verdict::Verdict& verdict) const;
 
  private:
-  Result<runner::Executed> Execute(const scenario::Scenario& scenario, int patience = 1) const;
-  bool HasReference(const scenario::Scenario& scenario) const;
+  std::vector<Failure> KindsOf(uint64_t seed, size_t steps,
+                               const std::vector<verdict::Verdict>& verdicts) const;
+  void Note(uint64_t seed, size_t steps, const std::vector<verdict::Verdict>& verdicts,
+            Tally& tally) const;
 
   const suite::Suite& suite_;
   env::FileSystem& fixtures_;
   const CaseOptions& options_;
+  // The kinds of failure that have failed the campaign, as far as this process knows.
+  mutable std::vector<shrink::Fingerprint> confirmed_;
 };
 
 }  // namespace atrest::campaign

@@ -56,7 +56,7 @@ bool BreaksTheProperty(const Tally& tally) {
 bool BreaksConformance(const Tally& tally) {
   for (size_t i = 0; i < tally.failure_count(); ++i) {
     const Failure& failure = tally.failure(i);
-    if (failure.suite == verdict::Suite::kConformance && !failure.disputed) return true;
+    if (failure.suite == verdict::Suite::kConformance && !failure.disputed()) return true;
   }
   return false;
 }

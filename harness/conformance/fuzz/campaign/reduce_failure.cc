@@ -4,7 +4,7 @@
 #include <optional>
 #include <sstream>
 
-#include "harness/conformance/fuzz/campaign/recognition.h"
+#include "harness/conformance/fuzz/campaign/sought_failure.h"
 #include "harness/conformance/fuzz/shrink/reproduce.h"
 #include "harness/conformance/runner/failure_recorder.h"
 #include "harness/conformance/runner/refusal/refusal_check.h"
@@ -13,6 +13,7 @@
 #include "harness/drivers/process/jobs.h"
 #include "harness/scenario/print.h"
 #include "reference/base/assign.h"
+#include "reference/env/folders.h"
 
 namespace atrest::campaign {
 namespace {
@@ -28,18 +29,21 @@ bool AreOf(verdict::Suite suite, const std::vector<std::string>& ids,
   });
 }
 
-std::string ReportFolderOf(const Failure& failure, const ReduceOptions& options) {
-  return options.directory + "/" + NameOf(failure);
+// With a baseline, a job can upload the folder "new" alone.
+std::string FolderOf(const Failure& failure, const ReduceOptions& options) {
+  if (failure.is_cleared()) return options.directory + "/" + policy::NameOfRule(failure.rule);
+  if (!options.has_baseline) return options.directory;
+  return options.directory + (failure.fails_run() ? "/new" : "/accepted");
 }
 
-shrink::Bench BenchFor(const Failure& failure, const Cases& cases) {
-  return LookingFor(failure.defect.str(), cases.known(), cases.BenchFor());
+std::string ReportFolderOf(const Failure& failure, const ReduceOptions& options) {
+  return FolderOf(failure, options) + "/" + NameOf(failure);
 }
 
 // Executes the reduced scenario once more, and saves a report if it fails in the same way.
 Status SaveReport(const Failure& failure, const scenario::Scenario& scenario, const Cases& cases,
                   const ReduceOptions& options, env::FileSystem& files) {
-  const shrink::Bench bench = BenchFor(failure, cases);
+  const shrink::Bench bench = LookingFor(failure, cases);
   driver::DriverOptions made;
   made.seed = bench.seed;
   ATREST_ASSIGN(const auto target, bench.make_driver(made));
@@ -55,7 +59,7 @@ Status SaveReport(const Failure& failure, const scenario::Scenario& scenario, co
   auto executed = runner::ExecuteAndUndo(scenario, *target, bench.make_driver, bench.suite,
                                          bench.fixtures, how);
   verdict::Verdict& verdict = executed.verdict;
-  bench.sift(executed);
+  bench.sift(scenario, executed);
   const auto found = std::ranges::find_if(executed.findings, [&](const runner::Found& one) {
     return shrink::FingerprintOf(failure.suite, one.finding) == failure.fingerprint();
   });
@@ -87,20 +91,16 @@ Status ReduceHere(const Failure& failure, const Cases& cases, const ReduceOption
   // reference does so too is not asked again.
   if (fingerprint.requirement.empty() && fingerprint.oracle != verdict::Oracle::kNone)
     fingerprint.requirement = given.requirements.front();
-  if (failure.disputed) fingerprint.kind = verdict::NameOf(verdict::Kind::kFail);
-  ATREST_TRY(files.MakeDirectories(options.directory));
-  ATREST_TRY(reproduction::RemoveFailure(files, ReportFolderOf(failure, options)));
+  if (failure.disputed()) fingerprint.kind = verdict::NameOf(verdict::Kind::kFail);
   // What never comes again is kept as it was.
-  const std::string text = scenario::PrintScenario(given);
-  ATREST_TRY(env::WriteWhole(files, reduced.file, AsBytes(text)));
-  reduced.steps = given.steps.size();
+  ATREST_ASSIGN(reduced, SaveCase(failure, cases, options, files));
   shrink::Limits limits;
   // A long history takes more executions to reduce.
   limits.executions_max = std::max<uint64_t>(options.executions_max, 2 * given.steps.size());
   limits.time_ms = options.time_ms;
   limits.clock = &clock;
   const auto minimum =
-      shrink::Reproduce(BenchFor(failure, cases), given, fingerprint, limits, files,
+      shrink::Reproduce(LookingFor(failure, cases), given, fingerprint, limits, files,
                         {reduced.file, shrink::StoreBeforeOf(reduced.file)});
   if (!minimum.ok()) return minimum.status();
   ATREST_TRY(runner::SavedSecrets(options.launcher.secrets, minimum.value().scenario)
@@ -113,7 +113,7 @@ Status ReduceHere(const Failure& failure, const Cases& cases, const ReduceOption
   const scenario::Scenario smallest =
       Citing(failure, minimum.value().scenario, cases.suite().requirements());
   ATREST_TRY(env::WriteWhole(files, reduced.file, AsBytes(scenario::PrintScenario(smallest))));
-  return failure.disputed ? Status() : SaveReport(failure, smallest, cases, options, files);
+  return failure.disputed() ? Status() : SaveReport(failure, smallest, cases, options, files);
 }
 
 // What the process that reduces says: the figures, and behind them the text of an error.
@@ -140,7 +140,7 @@ std::string NameOf(const Failure& failure) {
   for (const std::string& part :
        {failure.requirement.str(), std::string(NameOf(failure.oracle)), failure.about.str(),
         failure.requirement.str().empty() ? failure.kind.str() : std::string(),
-        failure.disputed ? std::string("disputed") : std::string(), failure.defect.str()}) {
+        failure.disputed() ? std::string("disputed") : std::string(), failure.defect.str()}) {
     if (!part.empty()) name += "-" + part;
   }
   constexpr char kPlain[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-";
@@ -172,6 +172,27 @@ scenario::Scenario Citing(const Failure& failure, scenario::Scenario scenario,
   return scenario;
 }
 
+Result<Reduced> SaveCase(const Failure& failure, const Cases& cases, const ReduceOptions& options,
+                         env::FileSystem& files) {
+  const scenario::Scenario given =
+      Citing(failure, cases.ScenarioOf(failure.seed), cases.suite().requirements());
+  const std::string stem = ReportFolderOf(failure, options);
+  Reduced saved;
+  saved.file = stem + ".json";
+  saved.steps = given.steps.size();
+  ATREST_TRY(files.MakeDirectories(FolderOf(failure, options)));
+  ATREST_TRY(reproduction::RemoveFailure(files, stem));
+  ATREST_TRY(env::WriteWhole(files, saved.file, AsBytes(scenario::PrintScenario(given))));
+  const std::string store = cases.StoreOf(failure.seed);
+  const std::string copy = stem + ".store-after";
+  ATREST_TRY(files.RemoveAll(copy));
+  if (cases.options().stores.empty() || !failure.recurrence.is_race() || !files.Exists(store))
+    return saved;
+  ATREST_TRY(files.MakeDirectories(copy));
+  ATREST_TRY(env::CopyFolder(files, store, files, copy));
+  return saved;
+}
+
 std::vector<Result<Reduced>> ReduceAll(const std::vector<Failure>& failures, const Cases& cases,
                                        const ReduceOptions& options, env::FileSystem& files,
                                        env::Clock& clock) {
@@ -179,7 +200,7 @@ std::vector<Result<Reduced>> ReduceAll(const std::vector<Failure>& failures, con
   const auto left_ms = [&] { return until_ms - clock.NowNs() / kNsInMs; };
   const auto unreduced = [&](size_t piece) {
     Reduced reduced;
-    reduced.file = options.directory + "/" + NameOf(failures[piece]) + ".json";
+    reduced.file = ReportFolderOf(failures[piece], options) + ".json";
     return reduced;
   };
   std::vector<Result<Reduced>> all(failures.size(), Reduced());

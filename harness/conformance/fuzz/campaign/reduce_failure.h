@@ -33,10 +33,15 @@ struct ReduceOptions {
   uint64_t jobs = 1;
   int64_t grace_ms = 60'000;  // for the last execution, which may hang
   reproduction::Launcher launcher = {};
+  bool has_baseline = false;
 };
 
 // The name of FAILURE's file: "hardening-H-swap-ideal".
 std::string NameOf(const Failure& failure);
+
+// Saves the failure's case as it was generated, and for a race also the store that it has left.
+Result<Reduced> SaveCase(const Failure& failure, const Cases& cases, const ReduceOptions& options,
+                         env::FileSystem& files);
 
 // One for each failure, which has its share of the time that is left when it is taken up. Those for
 // which none is left have no file.

@@ -4,35 +4,15 @@
 #include <memory>
 #include <type_traits>
 
+#include "harness/conformance/policy/decision.h"
 #include "reference/base/check.h"
 
 namespace atrest::campaign {
 
 static_assert(std::is_trivially_copyable_v<Tally>);
 
-// A known defect for which there is no room is still counted by its id.
-void Tally::Merge(const Failure& failure) {
-  const std::string defect = failure.defect.str();
-  const shrink::Fingerprint fingerprint = failure.fingerprint();
-  for (size_t i = 0; i < failure_count_; ++i) {
-    Failure& ours = failures_[i];
-    if (ours.disputed != failure.disputed || !(ours.defect == defect) || !ours.Is(fingerprint))
-      continue;
-    const uint64_t count = ours.count + failure.count;
-    if (failure.seed < ours.seed) ours = failure;
-    ours.count = count;
-    return;
-  }
-  if ((defect.empty() ? failure_count_ - known_count_ : known_count_) == kFailuresMax) {
-    if (defect.empty()) dropped += failure.count;
-    return;
-  }
-  failures_[failure_count_++] = failure;
-  if (!defect.empty()) ++known_count_;
-}
-
-void Tally::Note(const shrink::Fingerprint& fingerprint, bool disputed, const std::string& message,
-                 uint64_t seed, size_t property, size_t step, const std::string& defect) {
+Failure Failure::Of(const shrink::Fingerprint& fingerprint, verdict::Rule rule,
+                    const std::string& message, uint64_t seed) {
   Failure failure{};
   failure.suite = fingerprint.suite;
   failure.kind = fingerprint.kind;
@@ -40,13 +20,32 @@ void Tally::Note(const shrink::Fingerprint& fingerprint, bool disputed, const st
   failure.requirement = fingerprint.requirement;
   failure.about = fingerprint.about;
   failure.message = message;
-  failure.defect = defect;
   failure.count = 1;
   failure.seed = seed;
-  failure.property = property;
-  failure.step = step;
-  failure.disputed = disputed;
-  Merge(failure);
+  failure.rule = rule;
+  return failure;
+}
+
+bool Failure::fails_run() const { return policy::FailsRun(rule); }
+
+// A known defect for which there is no room is still counted by its id.
+void Tally::Note(const Failure& failure) {
+  const std::string defect = failure.defect.str();
+  const shrink::Fingerprint fingerprint = failure.fingerprint();
+  for (size_t i = 0; i < failure_count_; ++i) {
+    Failure& ours = failures_[i];
+    if (ours.rule != failure.rule || !(ours.defect == defect) || !ours.Is(fingerprint)) continue;
+    const uint64_t count = ours.count + failure.count;
+    if (failure.seed < ours.seed) ours = failure;
+    ours.count = count;
+    return;
+  }
+  if ((failure.fails_run() ? failure_count_ - other_count_ : other_count_) == kFailuresMax) {
+    if (failure.fails_run()) dropped += failure.count;
+    return;
+  }
+  failures_[failure_count_++] = failure;
+  if (!failure.fails_run()) ++other_count_;
 }
 
 void Tally::CountDefect(const std::string& id, uint64_t more) {
@@ -67,7 +66,7 @@ std::map<std::string, uint64_t> Tally::defects() const {
 }
 
 void Tally::Add(const Tally& other) {
-  for (size_t i = 0; i < other.failure_count_; ++i) Merge(other.failures_[i]);
+  for (size_t i = 0; i < other.failure_count_; ++i) Note(other.failures_[i]);
   for (const auto& [id, count] : other.defects()) CountDefect(id, count);
   dropped += other.dropped;
   cases += other.cases;

@@ -47,8 +47,19 @@ struct Failure {
   uint64_t seed = 0;    // of the first case
   size_t property = 0;  // of that case, an index of generate::Properties()
   size_t step = 0;      // of that case, an index
-  bool disputed = false;
+  verdict::Rule rule = verdict::Rule::kNew;
+  verdict::Recurrence recurrence;  // In that case.
 
+  // One occurrence, of which the caller sets the other members.
+  static Failure Of(const shrink::Fingerprint& fingerprint, verdict::Rule rule,
+                    const std::string& message, uint64_t seed);
+
+  bool disputed() const { return rule == verdict::Rule::kDisputed; }
+  bool fails_run() const;
+  // Whether the attempts at its case have shown that it does not count.
+  bool is_cleared() const {
+    return rule == verdict::Rule::kBaseline || rule == verdict::Rule::kFlaky;
+  }
   bool is_new() const { return defect == ""; }
   // Whether it is of FINGERPRINT, as far as there is room for that.
   bool Is(const shrink::Fingerprint& of) const {
@@ -62,13 +73,12 @@ struct Failure {
 
 class Tally {
  public:
-  // So many kinds of new failures are kept, and so many of known defects besides.
+  // So many kinds of failures that fail the run are kept, and so many others besides.
   static constexpr size_t kFailuresMax = 128;
   static constexpr size_t kPropertiesMax = 128;
 
-  // A failure of the case SEED of PROPERTY; the first of a fingerprint is kept.
-  void Note(const shrink::Fingerprint& fingerprint, bool disputed, const std::string& message,
-            uint64_t seed, size_t property, size_t step, const std::string& defect = "");
+  // Of the failures with one fingerprint, rule and defect, that of the lowest seed is kept.
+  void Note(const Failure& failure);
   // So many more cases have met a known defect.
   void CountDefect(const std::string& id, uint64_t more);
   // What another job found. The lowest seed of a fingerprint is kept.
@@ -104,11 +114,9 @@ class Tally {
     uint64_t cases = 0;
   };
 
-  void Merge(const Failure& failure);
-
   std::array<DefectCount, kFailuresMax> defects_{};  // Those in use come first.
   size_t failure_count_ = 0;
-  size_t known_count_ = 0;                            // Of the failures.
+  size_t other_count_ = 0;                            // Of the failures.
   std::array<Failure, 2 * kFailuresMax> failures_{};  // last: only those that are there are packed
 };
 

@@ -91,7 +91,7 @@ class Candidates {
     auto executed = ExecuteOn(bench_, scenario, of_a_step && !IsOfExpectations(failure_),
                               has_failed_ ? &deadline_ : nullptr);
     if (!executed.ok() || deadline_.has_passed()) return std::nullopt;
-    if (bench_.sift) bench_.sift(executed.value());
+    if (bench_.sift) bench_.sift(scenario, executed.value());
     const auto step = of_a_step ? StepIn(executed.value(), scenario) : EndIn(executed.value());
     if (step && must_hold_ && !Holds(scenario)) return std::nullopt;
     has_failed_ = has_failed_ || step.has_value();

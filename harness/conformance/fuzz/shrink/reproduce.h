@@ -29,7 +29,7 @@ struct Bench {
   driver::DriverFactory make_reference;
   uint64_t seed = 1;  // of the target's entropy
   // If it is set, it removes from a candidate's result the failures that are not looked for.
-  std::function<void(runner::Executed&)> sift = {};
+  std::function<void(const scenario::Scenario&, runner::Executed&)> sift = {};
 };
 
 // Executes SCENARIO on a fresh target. With ALL_ORACLES every oracle speaks whatever the suite.

@@ -1,13 +1,17 @@
-// For tests: how verdicts depart from one list.
+// For tests: what one list accepts, and how verdicts depart from it.
 #pragma once
 
 #include <set>
 #include <string>
 #include <vector>
 
-#include "harness/conformance/policy/lists.h"
+#include "harness/conformance/policy/decision.h"
 
 namespace atrest::policy {
+
+inline void Mark(const KnownFailures& list, verdict::Verdict& verdict) {
+  verdict = Decide(verdict, {.known = list});
+}
 
 // `all` has the ids of every scenario that there is.
 inline std::vector<std::string> Departures(const KnownFailures& list,

@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "harness/conformance/policy/lists.h"
+#include "harness/conformance/policy/decision.h"
 #include "harness/conformance/runner/verdict_json.h"
 
 namespace atrest::runner {
@@ -53,10 +53,10 @@ TEST_F(ExperimentResultTest, OnlyWhatTheTargetCannotDoIsSkipped) {
   verdict::Verdict failed;
   failed.kind = verdict::Kind::kFail;
   ApplyExperiments(after(verdict::TimedOut{"no answer"}), failed);
-  policy::Classify({}, failed);
+  failed = policy::Decide(failed, {});
   EXPECT_EQ(failed.kind, verdict::Kind::kFail);
   failed.primary.known = "A list accepts it.";
-  policy::Classify({}, failed);
+  failed = policy::Decide(failed, {});
   EXPECT_EQ(failed.kind, verdict::Kind::kUndecided);
 }
 

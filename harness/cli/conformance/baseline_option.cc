@@ -1,0 +1,124 @@
+#include "harness/cli/conformance/baseline_option.h"
+
+#include <unistd.h>
+
+#include <algorithm>
+#include <variant>
+
+#include "harness/conformance/runner/failure_text.h"
+#include "harness/conformance/targets/registry.h"
+#include "harness/scenario/needs.h"
+
+namespace atrest::cli {
+namespace {
+
+[[noreturn]] void RefuseBaseline(const std::string& why) {
+  throw CommandError{verdict::ExitCode::kUsage, why};
+}
+
+bool IsValueOfTarget(const std::string& given) {
+  const bool is_data = ::access(given.c_str(), F_OK) == 0 && ::access(given.c_str(), X_OK) != 0;
+  return given.starts_with("stdio:") || given.starts_with(driver::kAttachPrefix) ||
+         given.ends_with(".json") || (is_data && driver::IsTargetFile(given)) ||
+         std::ranges::any_of(driver::Targets(), [&](const auto& row) { return given == row.name; });
+}
+
+// A program is started as the target's own is. A target brings its own program and hooks.
+TargetArguments BaselineArguments(const std::string& given, TargetArguments target,
+                                  const std::string& root) {
+  target.fault.clear();
+  if (IsValueOfTarget(given)) {
+    target.name = given;
+    target.server.clear();
+    if (!given.starts_with(driver::kAttachPrefix)) target.hooks = {};
+    return target;
+  }
+  driver::DriverOptions options;
+  options.targets = FindRoot(root) + "/harness/targets";
+  options.hooks = target.hooks;
+  const auto file = driver::ProgramOf(target.name, options, target.login);
+  target.server = given;
+  if (!file.ok()) {
+    target.name.clear();
+    target.hooks = {};
+    ResolveTarget(target, root);
+    return target;
+  }
+  // The hook would start the build under test, which would then excuse all its own failures.
+  const std::string& hook = file.value().hooks.start;
+  if (!hook.empty() && hook.find("ATREST_PROGRAM") == std::string::npos) {
+    RefuseBaseline(
+        "the start hook does not mention $ATREST_PROGRAM, so it may not start the baseline; use "
+        "that variable, or give the baseline a target file of its own");
+  }
+  return target;
+}
+
+bool HasCapability(const driver::TargetInfo& info, const std::string& name) {
+  return std::ranges::count(info.capabilities, name) > 0;
+}
+
+std::string WhyNotStarted(const verdict::Outcome& outcome) {
+  if (const auto* started = std::get_if<verdict::Started>(&outcome))
+    return started->ok ? "" : "it refused: " + started->refusal;
+  if (const auto* crashed = std::get_if<verdict::Crashed>(&outcome))
+    return "it ended by itself: " + crashed->how;
+  if (const auto* late = std::get_if<verdict::TimedOut>(&outcome)) return late->why;
+  if (const auto* open = std::get_if<verdict::Undecided>(&outcome)) return open->why;
+  return "it gave no valid answer";
+}
+
+// Some stores take their key in only one way, so the start is tried in both.
+void RequireStart(const driver::DriverFactory& make) {
+  std::string why;
+  for (const bool is_option : {true, false}) {
+    const auto baseline = ValueOr(make({}));
+    const driver::TargetInfo info = baseline->Info();
+    const auto trouble = baseline->Trouble();
+    const bool has_files = HasCapability(info, "file");
+    if (!trouble && !has_files && !HasCapability(info, "memory")) return;  // It has only clusters.
+    scenario::Settings settings;
+    settings.store = has_files ? "file" : "memory";
+    (is_option ? settings.key_option : settings.key_variable) = "trial";
+    if (!HasCapability(info, scenario::kNeedsJetstream)) settings.encrypt = true;
+    const verdict::Observation seen =
+        trouble ? *trouble : ValueOr(baseline->Start(settings, {{"trial", "the key of a trial"}}));
+    why = WhyNotStarted(seen.outcome);
+    if (why.empty()) return;
+    if (std::holds_alternative<verdict::TimedOut>(seen.outcome)) break;
+  }
+  RefuseBaseline("the server does not start: " + why);
+}
+
+}  // namespace
+
+void AddBaselineOption(options::Verb verb, std::string& given, TargetArguments& target) {
+  verb.Take("--baseline", given,
+            "The server from which your build was derived, as an executable or as any value of "
+            "--target. A new failure is tried there too, and does not count if the baseline fails "
+            "in the same place with no less harm")
+      .Called("PROGRAM")
+      .Converted([&target](const std::string& value) -> Result<std::string> {
+        if (value.empty()) return Status(Code::kInvalid, "a program or a target is expected");
+        return NameKeepingLogin(value, target);
+      });
+}
+
+Baseline BaselineFor(const std::string& given, const TargetArguments& target,
+                     const std::string& root) {
+  const auto own = ValueOr(FactoryFor(target, FindRoot(root))({}))->Info();
+  try {
+    const TargetArguments baseline = BaselineArguments(given, target, root);
+    const driver::DriverFactory make = FactoryFor(baseline, FindRoot(root));
+    RequireStart(make);
+    const driver::TargetInfo info = ValueOr(make({}))->Info();
+    if (HasCapability(info, scenario::kNeedsJetstream) !=
+        HasCapability(own, scenario::kNeedsJetstream))
+      RefuseBaseline("both the baseline and the target must be JetStream servers, or neither");
+    return {baseline, runner::ReleaseOf(info)};
+  } catch (const CommandError& error) {
+    RefuseBaseline("--baseline: " + error.message);
+  }
+}
+
+}  // namespace atrest::cli

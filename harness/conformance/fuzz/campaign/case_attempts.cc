@@ -1,0 +1,179 @@
+#include "harness/conformance/fuzz/campaign/case_attempts.h"
+
+#include <algorithm>
+#include <memory>
+#include <string_view>
+#include <utility>
+
+#include "harness/base/packed_json.h"
+#include "harness/conformance/fuzz/campaign/recognition.h"
+#include "harness/conformance/policy/baseline.h"
+#include "harness/conformance/runner/refusal/refusal_check.h"
+#include "harness/conformance/runner/saved_secrets.h"
+#include "harness/conformance/runner/verdict_json.h"
+#include "harness/drivers/process/jobs.h"
+#include "reference/base/assign.h"
+#include "reference/env/folders.h"
+#include "reference/env/posix_env.h"
+
+namespace atrest::campaign {
+namespace {
+
+using policy::Attempt;
+using policy::Retry;
+using verdict::Kind;
+using verdict::Verdict;
+
+constexpr char kLostProcess[] = "the process of a job ended by itself: ";
+// A busy machine may have caused the first failure, so the later attempts wait longer.
+constexpr int kRepeatingPatience = 2;
+
+std::string PackedAttempt(const Result<Attempt>& attempt) {
+  if (!attempt.ok()) return PackedJson({{"error", attempt.status().message()}});
+  return PackedJson({{"verdict", runner::Packed(attempt.value().verdict, /*has_survey=*/true)},
+                     {"disturbance", attempt.value().disturbance}});
+}
+
+Result<Attempt> UnpackedAttempt(const std::string& packed) {
+  const nlohmann::json json = UnpackedJson(packed);
+  if (json.contains("error")) return Status(Code::kIo, json.at("error").get<std::string>());
+  ATREST_ASSIGN(Verdict verdict, runner::Unpacked(json.at("verdict")));
+  return Attempt{.verdict = std::move(verdict), .disturbance = json.at("disturbance")};
+}
+
+class CaseAttempts {
+ public:
+  CaseAttempts(const Cases& cases, uint64_t seed, const scenario::Scenario& scenario)
+      : cases_(cases), options_(cases.options()), seed_(seed), scenario_(scenario) {}
+
+  Result<std::vector<Verdict>> Run(const std::vector<shrink::Fingerprint>& confirmed) {
+    ATREST_TRY(Add(Retry::kNone));
+    const std::vector<policy::Failure> doubtful = Doubtful(own_.front().verdict);
+    if (doubtful.empty()) return std::vector{std::move(own_.front().verdict)};
+    const bool is_confirmed = std::ranges::all_of(doubtful, [&](const policy::Failure& failure) {
+      return std::ranges::count(confirmed, FingerprintOf(failure)) > 0;
+    });
+    const policy::AttemptRules rules{
+        .mode = cases_.mode(), .trusts_timeouts = true, .is_alone = !is_confirmed};
+    for (;;) {
+      const std::vector<Attempt> compared = policy::Compared(own_, baseline_, rules.mode);
+      const Retry next = options_.make_baseline
+                             ? policy::NextWithBaseline(compared, baseline_, rules)
+                             : policy::NextAttempt(compared, rules);
+      if (next == Retry::kNone) return policy::AllVerdicts(compared, rules);
+      ATREST_TRY(Add(next));
+    }
+  }
+
+ private:
+  std::vector<policy::Failure> Doubtful(const Verdict& verdict) const {
+    std::vector<policy::Failure> failures = cases_.FailuresOf(verdict);
+    std::erase_if(failures, [&](const auto& one) { return !FailsRun(one, cases_.mode()); });
+    return failures;
+  }
+
+  Status Add(Retry reason) {
+    runner::RenewPieceTime();
+    ATREST_ASSIGN(Attempt attempt, options_.is_apart ? ExecuteApart(reason) : Execute(reason));
+    if (reason == Retry::kOnBaseline) {
+      baseline_.push_back(std::move(attempt.verdict));
+      return {};
+    }
+    ConfirmByShrinking(cases_.BenchFor(), scenario_, attempt.verdict, options_.known.record,
+                       options_.case_ms, question_);
+    attempt.verdict = policy::Decide(attempt.verdict, options_.known, question_);
+    attempt.reason = reason;
+    own_.push_back(std::move(attempt));
+    return {};
+  }
+
+  Result<Attempt> ExecuteApart(Retry reason) const {
+    const auto answer =
+        runner::DoApart(options_.case_ms, [&] { return PackedAttempt(Execute(reason)); });
+    if (answer.ok()) return UnpackedAttempt(answer.value());
+    ATREST_ASSIGN(Verdict lost, VerdictOfLostCase(answer.status().message(), options_.case_ms));
+    return Attempt{std::move(lost)};
+  }
+
+  Result<Attempt> Execute(Retry reason) const {
+    using Oracles = runner::ExecuteOptions::Oracles;
+    const bool is_own = reason != Retry::kOnBaseline;
+    const driver::DriverFactory& make = is_own ? options_.make_driver : options_.make_baseline;
+    driver::DriverOptions made;
+    made.seed = options_.driver_seed;
+    made.patience = reason == Retry::kNone ? 1 : kRepeatingPatience;
+    ATREST_ASSIGN(const auto target, make(made));
+    runner::ExecuteOptions how;
+    how.oracles = options_.oracles ? Oracles::kAll : Oracles::kNone;
+    how.trace = false;
+    std::unique_ptr<driver::Driver> reference;
+    if (cases_.HasReference(scenario_)) {
+      ATREST_ASSIGN(reference, options_.make_reference(made));
+      how.reference = reference.get();
+    }
+    const runner::Executed executed =
+        runner::ExecuteAndUndo(scenario_, *target, make, cases_.suite(), cases_.fixtures(), how);
+    Verdict verdict = VerdictOfCase(executed);
+    // Only an oracle can tell that it was right to refuse a start.
+    if (!options_.oracles && verdict.kind == Kind::kRejectedAsExpected &&
+        !executed.publishes.has_stored()) {
+      verdict.kind = Kind::kUndecided;
+      verdict.primary.message = executed.publishes.WhyNothingWasTested();
+    }
+    if (is_own && !options_.stores.empty()) SaveStore(verdict, *target);
+    return Attempt{.verdict = std::move(verdict), .disturbance = target->Disturbance()};
+  }
+
+  // A race may never show again, so its store is the only evidence. A server that still runs can
+  // make the copy fail, which must not cost the verdict.
+  void SaveStore(const Verdict& observed, driver::Driver& target) const {
+    env::PosixFileSystem files;
+    const std::string folder = cases_.StoreOf(seed_);
+    const Verdict decided = policy::Decide(observed, options_.known, question_);
+    if (Doubtful(decided).empty() || files.Exists(folder)) return;
+    const bool is_saved =
+        files.MakeDirectories(folder).ok() &&
+        env::CopyFolder(target.files(), target.directory(), files, folder).ok() &&
+        runner::SavedSecrets(options_.secrets, scenario_).HideInStore(files, folder).ok();
+    if (!is_saved) (void)files.RemoveAll(folder);
+  }
+
+  const Cases& cases_;
+  const CaseOptions& options_;
+  const uint64_t seed_;
+  const scenario::Scenario& scenario_;
+  policy::Question question_ = cases_.question();
+  std::vector<Attempt> own_;
+  std::vector<Verdict> baseline_;
+};
+
+}  // namespace
+
+Result<std::vector<Verdict>> AttemptCase(const Cases& cases, uint64_t seed,
+                                         const scenario::Scenario& scenario,
+                                         const std::vector<shrink::Fingerprint>& confirmed) {
+  return CaseAttempts(cases, seed, scenario).Run(confirmed);
+}
+
+Result<Verdict> VerdictOfLostCase(const std::string& how, int64_t case_ms) {
+  Verdict verdict;
+  verdict.kind = Kind::kCrashed;
+  if (how == runner::kTookTooLong) {
+    verdict.kind = Kind::kTimeout;
+    verdict.primary.message = "a case took more than " + std::to_string(case_ms) + " ms";
+  } else if (how.starts_with(runner::kThrew)) {
+    verdict.primary.message = how.substr(std::string_view(runner::kThrew).size());
+    verdict.primary.symptom = std::string(kLostProcess) + "exception";
+  } else if (how.starts_with(runner::kSignalled)) {
+    verdict.primary.message = verdict.primary.symptom = kLostProcess + how;
+  } else {
+    return Status(Code::kIo, "a job ended without a word: " + how);
+  }
+  return verdict;
+}
+
+bool IsLostCase(const Verdict& verdict) {
+  return verdict.primary.symptom.starts_with(kLostProcess);
+}
+
+}  // namespace atrest::campaign

@@ -1,0 +1,29 @@
+// Compares the attempts at a scenario with each other, and with those on a baseline: the server
+// from which the build under test was derived.
+// Threads: pure functions.
+#pragma once
+
+#include <span>
+#include <string>
+#include <vector>
+
+#include "harness/conformance/policy/attempts.h"
+
+namespace atrest::policy {
+
+// Returns the attempts with the recurrence of each new failure, and decided again in its light.
+std::vector<Attempt> Compared(std::span<const Attempt> attempts,
+                              std::span<const verdict::Verdict> baseline, const Mode& mode);
+
+// NextAttempt for a run that has a baseline. That gets one attempt unless `rules.is_alone`, and
+// otherwise up to 20, the more the rarer the failure is. `compared` is the result of Compared.
+Retry NextWithBaseline(std::span<const Attempt> compared,
+                       std::span<const verdict::Verdict> baseline, const AttemptRules& rules);
+
+// For example "flaky: 1 of 3 here, 1 of 12 on the baseline". It is empty if nothing was compared.
+std::string CountsText(const verdict::Recurrence& recurrence);
+
+// A sentence for each scenario with a race that the baseline shares, and one for all the others.
+std::vector<std::string> BaselineNotices(const verdict::RunSummary& summary);
+
+}  // namespace atrest::policy

@@ -1,0 +1,159 @@
+// What a baseline excuses, and how many attempts each side gets.
+#include "harness/conformance/policy/baseline.h"
+
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <memory>
+#include <utility>
+
+#include "harness/conformance/policy/decision.h"
+#include "harness/scenario/verdict/crash.h"
+
+namespace atrest::policy {
+namespace {
+
+using verdict::Effect;
+using verdict::Finding;
+using verdict::Kind;
+using verdict::Verdict;
+
+class BaselineTest : public testing::Test {
+ protected:
+  static Finding Failing(const std::string& message, size_t step = 5) {
+    return {.oracle = verdict::Oracle::kModel,
+            .message = message,
+            .step = step,
+            .suite = verdict::Suite::kConformance,
+            .needs_strict = false};
+  }
+  static Finding Lost(std::vector<uint64_t> sequences, const char* stream = "A", size_t step = 5) {
+    Finding finding = Failing("acked and lost", step);
+    finding.harm = verdict::Harm::kLoss;
+    finding.impacts = {{Effect::kMessagesLost, stream, "", std::move(sequences)}};
+    return finding;
+  }
+  static Verdict With(std::vector<Finding> findings, std::vector<Finding> survey = {}) {
+    Verdict verdict;
+    verdict.findings = std::move(findings);
+    verdict.survey = std::move(survey);
+    return verdict;
+  }
+  static Verdict Hang(size_t step) {
+    Verdict verdict;
+    verdict.kind = Kind::kTimeout;
+    verdict.primary = {.message = "no answer", .step = step};
+    return verdict;
+  }
+
+  // The rule and the counts of the first failure. Each side repeats its last verdict.
+  std::string Outcome(const std::vector<Verdict>& own, const std::vector<Verdict>& other) const {
+    std::vector<Attempt> attempts = {{own.front()}};
+    std::vector<Verdict> baseline;
+    while (attempts.size() + baseline.size() < 100) {
+      const std::vector<Attempt> compared = Compared(attempts, baseline, rules_.mode);
+      const Retry next = NextWithBaseline(compared, baseline, rules_);
+      if (next == Retry::kNone) return FirstOf(AllVerdicts(compared, rules_));
+      if (next == Retry::kOnBaseline) {
+        baseline.push_back(other[std::min(baseline.size(), other.size() - 1)]);
+      } else {
+        attempts.push_back({own[std::min(attempts.size(), own.size() - 1)], next});
+      }
+    }
+    return "no end";
+  }
+  std::string FirstOf(const std::vector<Verdict>& verdicts) const {
+    for (const Verdict& verdict : verdicts) {
+      const std::vector<Failure> failures = FailuresOf(verdict);
+      if (failures.empty()) continue;
+      return NameOfRule(RuleOf(failures[0], rules_.mode)) +
+             (", " + CountsText(failures[0].finding().recurrence));
+    }
+    return "no failure";
+  }
+  bool Excuses(const Verdict& baseline, const Verdict& own) const {
+    return Outcome({own}, {baseline}).starts_with("baseline");
+  }
+
+  AttemptRules rules_{.mode = {.is_campaign = true}, .is_alone = true};
+  const Verdict pass_ = {};
+  const Verdict loss_ = With({Lost({2, 3})});
+};
+
+TEST_F(BaselineTest, OnlyTheSameEffectInTheSamePlaceWithNoLessHarmExcuses) {
+  EXPECT_TRUE(Excuses(loss_, loss_));
+  EXPECT_TRUE(Excuses(With({Lost({1, 2, 3})}), loss_));
+  EXPECT_FALSE(Excuses(With({Lost({2})}), loss_));
+  EXPECT_FALSE(Excuses(With({Lost({3, 4, 5})}), loss_));
+  EXPECT_FALSE(Excuses(With({Lost({2, 3}, "B")}), loss_));
+  EXPECT_FALSE(Excuses(With({Lost({2, 3}, "A", 6)}), loss_));
+  EXPECT_FALSE(Excuses(With({Lost({2, 3}, "A", 4), Lost({2, 3})}), loss_));
+  Verdict other = loss_;
+  other.findings[0].impacts[0].effect = Effect::kMessagesBack;
+  EXPECT_FALSE(Excuses(other, loss_));
+  other = loss_;
+  other.findings[0].impacts[0].bounds = {"one_node"};
+  EXPECT_FALSE(Excuses(other, loss_));
+  EXPECT_TRUE(Excuses(loss_, other));
+}
+
+TEST_F(BaselineTest, AFailureStandsForAllThatItsSurveyHasFound) {
+  Verdict wider = With(loss_.findings, {Lost({1}, "B", 9)});
+  EXPECT_TRUE(Excuses(wider, wider));
+  EXPECT_FALSE(Excuses(loss_, wider));
+  wider = loss_;
+  wider.unobserved = {"no answer", Kind::kTimeout, /*is_of_survey=*/true};
+  EXPECT_FALSE(Excuses(loss_, wider));
+}
+
+TEST_F(BaselineTest, AFailureWithoutAnEffectMustKeepItsNamesAndCounts) {
+  const Verdict own = With({Failing("node a: 3 messages of A from port 40123")});
+  EXPECT_TRUE(Excuses(With({Failing("node b: 3 messages of A from port 51000")}), own));
+  EXPECT_FALSE(Excuses(With({Failing("node a: 4 messages of A from port 40123")}), own));
+  EXPECT_FALSE(Excuses(With({Failing("node a: 3 messages of B from port 40123")}), own));
+}
+
+TEST_F(BaselineTest, ALossAtAPowerFailureExcusesNoneAtAKill) {
+  const auto under = [&](verdict::CrashModel model) {
+    Verdict verdict = loss_;
+    verdict.findings[0].crash =
+        std::make_shared<verdict::CrashExample>(verdict::CrashExample{.model = model});
+    return verdict;
+  };
+  EXPECT_TRUE(Excuses(under(verdict::CrashModel::kKill), under(verdict::CrashModel::kXfs)));
+  EXPECT_FALSE(Excuses(under(verdict::CrashModel::kXfs), under(verdict::CrashModel::kKill)));
+}
+
+TEST_F(BaselineTest, TheRarerAFailureIsTheMoreAttemptsTheBaselineGets) {
+  EXPECT_EQ(Outcome({loss_}, {loss_}), "baseline, 2 of 2 here, 1 of 1 on the baseline");
+  EXPECT_EQ(Outcome({loss_}, {pass_}), "regression, 3 of 3 here, 0 of 5 on the baseline");
+  EXPECT_EQ(Outcome({loss_, pass_, loss_}, {pass_}),
+            "regression, flaky: 2 of 3 here, 0 of 10 on the baseline");
+  EXPECT_EQ(Outcome({loss_, pass_}, {pass_}),
+            "regression, flaky: 1 of 3 here, 0 of 20 on the baseline");
+  EXPECT_EQ(Outcome({loss_, pass_}, {pass_, pass_, loss_}),
+            "baseline, flaky: 1 of 3 here, 1 of 3 on the baseline");
+  EXPECT_EQ(Outcome({loss_, pass_}, {Hang(1)}),
+            "regression, flaky: 1 of 3 here, 0 of 3 on the baseline");
+}
+
+TEST_F(BaselineTest, ALargerLossInARepetitionCounts) {
+  EXPECT_EQ(Outcome({loss_, With({Lost({1, 2, 3})}), loss_}, {loss_}),
+            "regression, flaky: 1 of 3 here, 0 of 20 on the baseline");
+}
+
+TEST_F(BaselineTest, AHarmlessFailureThatShowsOnceNeedsNoBaseline) {
+  EXPECT_EQ(Outcome({With({Failing("late")}), pass_}, {pass_}), "flaky, flaky: 1 of 3 here");
+  EXPECT_EQ(Outcome({Hang(3), pass_}, {pass_}), "flaky, flaky: 1 of 2 here");
+}
+
+TEST_F(BaselineTest, OnlyACampaignAcceptsAHangAndOnlyInTheSameStep) {
+  EXPECT_EQ(Outcome({Hang(3)}, {pass_}), "unanswered, 2 of 2 here, 0 of 10 on the baseline");
+  EXPECT_FALSE(Excuses(Hang(2), Hang(3)));
+  EXPECT_TRUE(Excuses(Hang(3), Hang(3)));
+  rules_.mode.is_campaign = false;
+  EXPECT_EQ(Outcome({Hang(3)}, {Hang(3)}), "unanswered, 2 of 2 here");
+}
+
+}  // namespace
+}  // namespace atrest::policy
