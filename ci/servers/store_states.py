@@ -15,7 +15,7 @@ from history_reduction import ENDS, Json, kind_of
 
 FILE = re.compile(r"(.*/streams/[^/]+)/msgs/(?:(\d+)\.blk|index\.db)")
 LINEAR_SEARCH_BLOCKS = 32
-REMOVALS = {"remove_messages", "purge", "ack"}
+REMOVALS = {"remove_messages", "purge", "ack_fetched"}
 # The steps that count, each with the members that select another path through the server.
 EVENTS = {"publish": (), "read": (), "fetch": (), "list_stream": (), "update_stream": (),
           "backup": (), "wait": (), "remove_messages": ("erase",),
