@@ -116,21 +116,18 @@ class ExamplesTest(unittest.TestCase):
         self.assertNotIn("atrest-run", github()[2])
         self.assertFalse((self.home / "second/atrest-failures").exists())
 
-    def run_failing_job(self, commands, variables):
-        """Runs a GitHub job on a fork that loses its blocks, and returns the collected folder."""
-        *building, testing, collecting = commands
-        self.run_commands(self.home, building, variables)
+    def fail_on_faulty_fork(self, command, variables):
         self.write(self.home / "nats-server", LOSES_BLOCKS)
-        self.run_commands(self.home, [testing.strip() + " && exit 9 || [ $? = 1 ]", collecting],
-                          variables)
-        return self.home / "atrest-failures"
+        self.run_commands(self.home, [command.strip() + " && exit 9 || [ $? = 1 ]"], variables)
 
     @unittest.skipUnless(NATS_SERVER, "there is no nats-server")
     def test_github_uploads_only_new_failures(self):
-        commands, variables, files, _ = github()
+        (*building, testing, collecting), variables, files, _ = github()
         failing = "jetstream/kill/without_encryption"
-        commands[-2] = commands[-2].replace("--ci", f"{failing} --ci")
-        folder = self.run_failing_job(commands, variables)
+        self.run_commands(self.home, building, variables)
+        self.fail_on_faulty_fork(testing.replace("--ci", f"{failing} --ci"), variables)
+        self.run_commands(self.home, [collecting], variables)
+        folder = self.home / "atrest-failures"
         self.assertIn(folder.name, files)
         self.assertTrue((folder / failing / "REPORT.md").exists())
         self.assertTrue((self.home / "atrest-run/jetstream/disk/checksums").exists())
@@ -145,9 +142,13 @@ class ExamplesTest(unittest.TestCase):
                    "--property property/jetstream/restarts")
         with tarfile.open(self.home / "archive", "w:gz") as archive:
             archive.add(self.home / "short", "atrest-1.0.0-amd64/bin/atrest")
-        self.run_commands(self.home, commands, {**variables, "GITHUB_RUN_NUMBER": "7"})
-        self.assertIn("atrest.json", files)
+        variables["GITHUB_RUN_NUMBER"] = "7"
+        self.run_commands(self.home, commands, variables)
+        self.assertEqual([name for name in files if (self.home / name).exists()], ["atrest.json"])
         self.assertIn('"seed": "700000"', (self.home / "atrest.json").read_text())
+        self.fail_on_faulty_fork(commands[-1], variables)
+        self.assertIn('"rule": "regression"', (self.home / "atrest.json").read_text())
+        self.assertTrue(list((self.home / files[-1]).glob("*.json")))
 
     def test_github_has_zstd_before_it_looks_for_the_cache(self):
         # actions/cache makes its compression a part of the key, and building atrest installs zstd.

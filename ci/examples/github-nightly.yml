@@ -1,7 +1,10 @@
 # Tests a fork of nats-server with new random histories every night. Copy it to
-# .github/workflows/atrest-nightly.yml and change what is marked. The known defects of the release
-# that the server reports are only counted. A new failure fails the job, and the artifacts then hold
-# a small scenario and a report for it. The job shares the cache of github.yml.
+# .github/workflows/atrest-nightly.yml and change what is marked. Known defects, and failures that
+# the upstream release has too, are only reported. A regression fails the job, and the artifacts
+# then hold a small scenario and a report for it. The job shares the cache of github.yml.
+#
+# GitHub disables scheduled workflows in a new fork, and in a public repository after 60 days
+# without activity. Enable this one in the Actions tab. It runs only from the default branch.
 name: encryption at rest, nightly
 on:
   schedule:
@@ -15,7 +18,9 @@ jobs:
     timeout-minutes: 180
     env:
       ATREST_REPOSITORY: https://example.org/atrest.git # yours
-      ATREST_REVISION: COMMIT # yours: a commit or a tag after release 0.5, but not a branch
+      ATREST_REVISION: COMMIT # yours: a commit or a tag after release 0.6, but not a branch
+      BASELINE_REPOSITORY: https://example.org/upstream.git # yours: what you have forked
+      BASELINE_REVISION: TAG # yours: the upstream release that you last merged
     steps:
       - uses: actions/checkout@v4
       # The cache is found only if zstd is installed both when it is restored and when it is saved.
@@ -28,6 +33,13 @@ jobs:
           go-version-file: go.mod
       - name: Build the server
         run: go build -buildvcs=false -o nats-server . # yours
+      - name: Build the baseline
+        run: |
+          source=$(mktemp -d)
+          git clone --no-checkout "$BASELINE_REPOSITORY" "$source"
+          git -C "$source" checkout "$BASELINE_REVISION"
+          (cd "$source" && go build -buildvcs=false -o nats-server .) # yours
+          mv "$source/nats-server" nats-server-baseline
       - uses: actions/cache/restore@v4
         id: cache
         with:
@@ -52,12 +64,13 @@ jobs:
       # Each case adds 1 to the seed, so no two runs share a case.
       - name: Test the server
         run: |
-          .atrest/bin/atrest fuzz --server ./nats-server --strict --seed "${GITHUB_RUN_NUMBER}00000" \
-            --cases 100000 --time 1h --keep atrest-run --shrink-time 20m --json-file atrest.json
+          .atrest/bin/atrest fuzz --server ./nats-server --baseline ./nats-server-baseline --strict \
+            --seed "${GITHUB_RUN_NUMBER}00000" --cases 100000 --time 1h \
+            --keep atrest-run --shrink-time 20m --json-file atrest.json
       - uses: actions/upload-artifact@v4
         if: always()
         with:
           name: atrest
           path: |
             atrest.json
-            atrest-run
+            atrest-run/new
