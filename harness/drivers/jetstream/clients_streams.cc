@@ -16,8 +16,18 @@ namespace {
 using Json = nlohmann::json;
 
 constexpr client::Duration kStreamPollInterval(15);
+// After a restart of a cluster, a copy may ask its origin before that has a leader. The server then
+// waits 30 seconds for the answer, and up to 10 more before it asks again.
+constexpr std::chrono::seconds kOriginRetry(40);
 constexpr uint64_t kBackupChunkSize = uint64_t{64} * 1024;
 constexpr size_t kBackupChunksMax = 65'536;
+
+// A single server may name a leader too, but no cluster.
+bool IsCopyInCluster(const Json& info) {
+  const Json& config = client::PartOf(info, "config");
+  return (config.contains("mirror") || config.contains("sources")) &&
+         client::PartOf(info, "cluster").contains("name");
+}
 
 // The filter of a mirror or a source. Steps give it at most one transform.
 std::string FilterOf(const Json& origin) {
@@ -84,7 +94,7 @@ Status JetstreamClients::Perform(const scenario::AwaitStream& step) {
   const auto until = std::chrono::steady_clock::now() + answer_max_;
   for (;; client::Pause(kStreamPollInterval)) {
     // The last look begins after the time is over, so that a slow answer decides nothing.
-    const bool is_last = std::chrono::steady_clock::now() >= until;
+    const auto began = std::chrono::steady_clock::now();
     ATREST_ASSIGN(const Json info, Ask("STREAM.INFO." + step.stream, nullptr));
     const client::StreamState state = client::StateIn(info);
     bool is_reached = state.messages == step.messages.value_or(state.messages) &&
@@ -93,7 +103,7 @@ Status JetstreamClients::Perform(const scenario::AwaitStream& step) {
       ATREST_ASSIGN(is_reached, HasCaughtUp(step.stream, info));
     }
     if (is_reached) return Status();
-    if (!is_last) continue;
+    if (began < (IsCopyInCluster(info) ? until + kOriginRetry : until)) continue;
     return Status(Code::kInvalid, "the stream stays at " + std::to_string(state.messages) +
                                       " messages and the last sequence " +
                                       std::to_string(state.last));

@@ -57,5 +57,21 @@ TEST(SlowServerTest, ARestoreWaitsForALateSubscriptionButNotForOneThatHasEnded) 
   EXPECT_EQ(RestoreWithUnheard({2}), "No responders available for request");
 }
 
+TEST(SlowServerTest, ACopyInAClusterGetsTheTimeThatTheServerTakesToAskItsOriginAgain) {
+  // The pauses between so many polls alone exceed the time for an answer.
+  constexpr int kPolls = 150;
+  std::atomic<int> polls = 0;
+  const FakeNats server([&](FakeNats::Client& client, const FakeNats::Message& message) {
+    auto info = nlohmann::json::parse(R"({"config": {"mirror": {}}, "cluster": {"name": "C"}})");
+    info["state"]["last_seq"] = ++polls;
+    return client.Deliver(message.reply, info.dump());
+  });
+  JetstreamClients clients(std::chrono::seconds(2));
+  clients.Meet({server.port()});
+  scenario::AwaitStream step{"S"};
+  step.last_sequence = kPolls;
+  EXPECT_EQ(clients.Do(step).error.message(), "");
+}
+
 }  // namespace
 }  // namespace atrest::driver
