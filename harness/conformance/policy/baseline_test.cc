@@ -113,6 +113,17 @@ TEST_F(BaselineTest, AFailureWithoutAnEffectMustKeepItsNamesAndCounts) {
   EXPECT_FALSE(Excuses(With({Failing("node a: 3 messages of B from port 40123")}), own));
 }
 
+TEST_F(BaselineTest, WhatAServerMakesUpMayDiffer) {
+  const auto are_same = [&](const char* one, const char* other) {
+    return Excuses(With({Failing(one)}), With({Failing(other)}));
+  };
+  EXPECT_TRUE(are_same("obs/$MQTT_rmsgs_I982ozSBKAR0KBgEjwhWuZ/meta.key",
+                       "obs/$MQTT_rmsgs_q7LmT0aaXc41PzzEjwh9Qe/meta.key"));
+  EXPECT_FALSE(are_same("obs/shipping/meta.key", "obs/auditing/meta.key"));
+  EXPECT_TRUE(are_same(R"("a" is "\x01 \"b")", R"("a" is "c\x9f")"));
+  EXPECT_FALSE(are_same(R"("a#000001" is "\x01")", R"("a#000002" is "\x01")"));
+}
+
 TEST_F(BaselineTest, ALossAtAPowerFailureExcusesNoneAtAKill) {
   const auto under = [&](verdict::CrashModel model) {
     Verdict verdict = loss_;

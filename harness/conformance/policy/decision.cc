@@ -112,24 +112,24 @@ bool IsAnyFailure(const Failure& /*failure*/, const Mode& /*mode*/) { return tru
 // where the verdict is made, so Decide records its result. An empty reason accepts nothing.
 struct RuleRow {
   Rule rule;
-  const char* name;
   bool fails_run;
+  const char* name;
   std::string (*reason)(const Failure&, const Grounds&);
   bool (*applies)(const Failure&, const Mode&);
 };
 
 constexpr RuleRow kRuleTable[] = {
-    {Rule::kDisputed, "disputed", false, nullptr, IsDisputed},
-    {Rule::kListed, "listed", false, ReasonOfList, nullptr},
-    {Rule::kKnownDefect, "known-defect", false, ReasonOfDefect, nullptr},
-    {Rule::kNotAsked, "not-asked", false, ReasonOfQuestion, nullptr},
-    {Rule::kBaseline, "baseline", false, ReasonOfBaseline, nullptr},
-    {Rule::kFlaky, "flaky", false, nullptr, IsOutvoted},
-    {Rule::kOwnFormat, "own-format", false, nullptr, IsAllowedDifference},
-    {Rule::kNeedsStrict, "needs-strict", false, nullptr, NeedsStrict},
-    {Rule::kUnanswered, "unanswered", true, nullptr, IsUnanswered},
-    {Rule::kRegression, "regression", true, nullptr, HasMetBaseline},
-    {Rule::kNew, "new", true, nullptr, IsAnyFailure},
+    {Rule::kDisputed, false, "disputed", nullptr, IsDisputed},
+    {Rule::kListed, false, "listed", ReasonOfList, nullptr},
+    {Rule::kKnownDefect, false, "known-defect", ReasonOfDefect, nullptr},
+    {Rule::kNotAsked, false, "not-asked", ReasonOfQuestion, nullptr},
+    {Rule::kBaseline, false, "baseline", ReasonOfBaseline, nullptr},
+    {Rule::kFlaky, false, "flaky", nullptr, IsOutvoted},
+    {Rule::kOwnFormat, false, "own-format", nullptr, IsAllowedDifference},
+    {Rule::kNeedsStrict, false, "needs-strict", nullptr, NeedsStrict},
+    {Rule::kUnanswered, true, "unanswered", nullptr, IsUnanswered},
+    {Rule::kRegression, true, "regression", nullptr, HasMetBaseline},
+    {Rule::kNew, true, "new", nullptr, IsAnyFailure},
 };
 static_assert(std::ranges::is_sorted(kRuleTable, {}, &RuleRow::rule));
 

@@ -1,6 +1,7 @@
 #include "harness/conformance/policy/same_failure.h"
 
 #include <algorithm>
+#include <cctype>
 #include <sstream>
 #include <string_view>
 #include <utility>
@@ -21,17 +22,46 @@ using verdict::Impact;
 constexpr std::string_view kMildBounds[] = {"one_node", "some_nodes", "once", "blocks_kept",
                                             "damaged_files"};
 
-// Ports, times, checksums and nonces are long, whereas counts and sequences are short.
-std::string WithoutLongNumbers(const std::string& word) {
-  constexpr size_t kLongDigits = 5;
+// Ports, times, checksums and nonces are long, whereas counts and sequences are short. The names
+// that a server makes up, as for the consumers of MQTT, are long and mix both cases.
+bool LooksRandom(std::string_view token) {
+  constexpr size_t kNumberMin = 5;
+  constexpr size_t kNameMin = 8;
+  if (token.starts_with("0x")) token.remove_prefix(2);
+  if (token.find_first_not_of("0123456789abcdef") == token.npos) return token.size() >= kNumberMin;
+  const auto is_small = [](char c) { return c >= 'a' && c <= 'z'; };
+  const auto is_capital = [](char c) { return c >= 'A' && c <= 'Z'; };
+  const auto digits =
+      static_cast<size_t>(std::ranges::count_if(token, [](char c) { return c <= '9'; }));
+  return token.size() >= kNameMin &&
+         (digits >= kNumberMin || (std::ranges::any_of(token, is_small) &&
+                                   std::ranges::any_of(token.substr(1), is_capital)));
+}
+
+std::string WithoutRandomTokens(std::string_view word) {
+  const auto is_part = [](char c) { return std::isalnum(static_cast<unsigned char>(c)) != 0; };
   std::string kept;
-  for (size_t at = 0; at < word.size();) {
-    const size_t end = std::min(word.find_first_not_of("0123456789abcdef", at), word.size());
-    const size_t size = std::max<size_t>(end - at, 1);
-    kept += size >= kLongDigits ? "*" : word.substr(at, size);
-    at += size;
+  while (!word.empty()) {
+    const auto size = static_cast<size_t>(std::ranges::find_if_not(word, is_part) - word.begin());
+    const std::string_view token = word.substr(0, std::max<size_t>(size, 1));
+    // The payloads of a series end in their number.
+    kept += LooksRandom(token) && !kept.ends_with('#') ? "*" : token;
+    word.remove_prefix(token.size());
   }
   return kept;
+}
+
+// Quoted bytes that are not text, such as a ciphertext.
+void EraseQuotedBytes(std::string& message) {
+  for (size_t open = message.find('"'); open != std::string::npos;) {
+    size_t close = open + 1;
+    while (close < message.size() && message[close] != '"') close += message[close] == '\\' ? 2 : 1;
+    if (message.find("\\x", open) < close) {
+      message.erase(open + 1, close - open - 1);
+      close = open + 1;
+    }
+    open = message.find('"', close + 1);
+  }
 }
 
 // Any node may lead, and Raft groups have random names.
@@ -39,7 +69,7 @@ std::string StableWord(const std::string& previous, const std::string& word, boo
   if (previous == "node" || (is_on_disk && previous == "at")) return "*";
   if (word.find("/_js_/") != std::string::npos) return verdict::MessagePattern(word);
   const size_t store = word.find("/jetstream/");
-  return WithoutLongNumbers(store == std::string::npos ? word : word.substr(store));
+  return WithoutRandomTokens(store == std::string::npos ? word : word.substr(store));
 }
 
 // The message without what differs between two executions of one server. Names, counts and
@@ -49,6 +79,7 @@ std::string StableTextOf(const Finding& finding) {
   if (message.starts_with(kBeyond)) message.erase(0, message.find(": ") + 2);
   // The words before a crash's symptom name the last call, which varies with the server's threads.
   if (finding.crash) message.erase(0, message.find(": ") + 1);
+  EraseQuotedBytes(message);
   std::istringstream words(message);
   std::string text;
   for (std::string previous, word; words >> word; previous = word)
@@ -97,7 +128,7 @@ FailureComparison::Parts FailureComparison::PartsOf(const Finding& finding) {
   Parts parts;
   for (const Impact& impact : finding.impacts) {
     std::string key = verdict::NameIn(verdict::kEffects, impact.effect);
-    key += '\n' + impact.stream + '\n' + impact.consumer + '\n';
+    key += '\n' + impact.stream + '\n' + WithoutRandomTokens(impact.consumer) + '\n';
     // The trials of one step differ in the damage that they do.
     if (!finding.crash) key += Join(impact.facts);
     if (impact.effect == Effect::kNone) {
