@@ -84,7 +84,7 @@ std::optional<AckSubject> ParseAckSubject(std::string_view subject) {
   }
   const auto [deliveries, sequence, consumer_sequence, time, pending] = numbers;
   if (!deliveries || !sequence || !pending) return std::nullopt;
-  return AckSubject{*deliveries, *sequence, *pending};
+  return AckSubject{*deliveries, *sequence, *pending, consumer_sequence.value_or(0)};
 }
 
 }  // namespace atrest::nats

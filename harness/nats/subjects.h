@@ -34,6 +34,7 @@ struct AckSubject {
   uint64_t deliveries = 0;  // Including this one.
   uint64_t sequence = 0;    // In the stream.
   uint64_t pending = 0;     // The number of messages that follow.
+  uint64_t consumer_sequence = 0;
 };
 // Returns nothing for any other subject.
 std::optional<AckSubject> ParseAckSubject(std::string_view subject);

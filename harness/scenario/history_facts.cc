@@ -32,7 +32,8 @@ constexpr std::string_view kFactWords[] = {
     // The stream.
     "compressed", "interest", "work_queue", "replicated", "total_limit", "subject_limit",
     "first_sequence", "sealed", "mirror", "sourcing", "source_start", "never_written", "no_index",
-    "has_consumer", "max_deliver", "several_filters", "filtered_copy", "several_blocks", "large"};
+    "has_consumer", "max_deliver", "several_filters", "filtered_copy", "several_blocks", "large",
+    "max_age", "ack_all"};
 
 constexpr uint64_t kSmallestBlock = 32'000;
 constexpr uint64_t kLargeBlock = uint64_t{2} << 20;  // The next size that a server chooses.
@@ -85,6 +86,7 @@ struct StreamRecord {
         {"total_limit", config.max_messages != 0 || config.max_bytes != 0},
         {"subject_limit", config.max_messages_per_subject != 0},
         {"first_sequence", config.first_sequence != 0},
+        {"max_age", config.max_age_ms != 0},
         {"sealed", config.sealed},
         {"mirror", config.mirror.has_value()},
         {"sourcing", !config.sources.empty()},
@@ -101,6 +103,7 @@ struct StreamRecord {
     for (const auto& [name, consumer] : consumers) {
       facts.insert(kConsumerFact + name);
       if (consumer.max_deliver != 0) facts.insert("max_deliver");
+      if (consumer.ack_policy == MakeConsumer::AckPolicy::kAll) facts.insert("ack_all");
       if (consumer.filters.size() > 1) facts.insert("several_filters");
     }
   }

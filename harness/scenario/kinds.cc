@@ -110,6 +110,7 @@ constexpr Row kRows[] = {
     OfClient<LookUp, verdict::Read>("look_up", kNeedsJetstream),
     OfClient<ListStream, verdict::Read>("list_stream", kNeedsJetstream),
     OfClient<ResetConsumer, verdict::Answered>("reset_consumer", kNeedsJetstream),
+    OfClient<CheckState, verdict::Answered>("check_state", kNeedsJetstream),
     OfClient<Connect, verdict::Answered>("connect"),
     OfClient<Disconnect, verdict::Answered>("disconnect"),
     OfClient<Vanish, verdict::Answered>("vanish"),

@@ -9,6 +9,7 @@
 #include "harness/conformance/runner/failure_text.h"
 #include "harness/conformance/runner/summary.h"
 #include "harness/conformance/suite/choose.h"
+#include "harness/conformance/suite/suite_version.h"
 #include "harness/scenario/needs.h"
 
 namespace atrest::cli {
@@ -60,6 +61,7 @@ void ExamineAsWorkloads(const TargetArguments& target, verdict::CrashModel model
   examine.exploration.model = model;
   examine.exploration.judge.make_driver = options.make_driver;
   examine.exploration.judge.seed = options.seed;
+  examine.exploration.judge.checks = suite::ChecksOf(options.suite_version);
   options.is_examined = [](const scenario::Scenario& one) { return suite::IsWorkload(one.id); };
   options.examine = [=, &suite, &files](const scenario::Scenario& workload, bool is_first) {
     if (obstacle) {

@@ -77,8 +77,11 @@ reproduction::Failure FailureOf(const SymptomGroup& group,
                                 .keys = group.simplest.workload.keys,
                                 .transcript = group.transcript,
                                 .first_store = "store"};
+  const bool is_of_numbers = !violation.impacts.empty() &&
+                             violation.impacts.front().effect == verdict::Effect::kWrongNumber;
+  const bool shows_in_answers = violation.requirement != kNoPlaintext && !is_of_numbers;
   for (reproduction::Exchange& step : failure.transcript)
-    step.shows_failure = violation.requirement != kNoPlaintext && step.answer.front() != "ok";
+    step.shows_failure = shows_in_answers && step.answer.front() != "ok";
   const auto add = [](std::vector<reproduction::Passage>& to, const char* text,
                       const std::vector<std::string>& lines) {
     if (!lines.empty()) to.push_back({text, lines});

@@ -418,6 +418,7 @@ verdict::Finding FindingOf(const SymptomGroup& group) {
   const verdict::CrashExample& example = group.simplest.example;
   verdict::Finding finding = FindingOf(group.violation.requirement, group.message, example);
   finding.impacts = group.violation.impacts;
+  finding.since = group.violation.since;
   finding.step = example.workload.size() - 1;
   return finding;
 }

@@ -3,6 +3,7 @@
 #include <set>
 #include <utility>
 
+#include "harness/conformance/judge/model/jetstream/state_rules.h"
 #include "harness/conformance/runner/perform.h"
 #include "reference/base/assign.h"
 
@@ -57,6 +58,7 @@ class Recoverer {
     }
     result_.transcript.push_back(reproduction::ExchangeOf(action, {seen}));
     NoteFailure(seen.outcome);
+    state_ = seen.state;
     return std::move(seen.outcome);
   }
 
@@ -107,6 +109,10 @@ class Recoverer {
       const verdict::Outcome outcome = Do(scenario::Read{stream.name});
       if (IsOver()) return;
       Note("read " + key + ": " + DescribeServed(all[key] = runner::ServedOf(outcome)));
+      if (!state_ || !state_->streams.front().error.empty()) continue;
+      const auto& reading = result_.readings[key].emplace_back(state_->streams.front());
+      for (const oracle::Objection& wrong : oracle::ContradictionsIn(reading, key))
+        Note(wrong.text);
     }
   }
 
@@ -142,11 +148,12 @@ class Recoverer {
   void FetchAll(const std::string& key, const OwedStream& stream) {
     if (IsOver() || !result_.second.at(key).error.empty()) return;
     UseAccountOf(stream);
+    const uint64_t max = result_.readings.contains(key) ? kBacklogMax : kFetchedMax;
     for (const auto& [name, acknowledged] : stream.consumers) {
       const verdict::Outcome outcome =
           stream.account.empty()
               ? Resume(stream.name, name)
-              : Do(scenario::JetstreamStep(scenario::Fetch{stream.name, name, kFetchedMax}));
+              : Do(scenario::JetstreamStep(scenario::Fetch{stream.name, name, max}));
       if (IsOver()) return;
       Note("fetch from " + key + "/" + name + ": " +
            DescribeServed(result_.fetched[key][name] = runner::ServedOf(outcome)));
@@ -159,6 +166,7 @@ class Recoverer {
   std::string account_ = scenario::kGlobalAccount;
   Recovery result_;
   Status status_;
+  std::shared_ptr<const verdict::ServerState> state_;  // Of the last step.
 };
 
 }  // namespace

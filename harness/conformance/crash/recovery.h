@@ -15,6 +15,7 @@
 #include "harness/conformance/reproduction/transcript.h"
 #include "harness/drivers/server/driver.h"
 #include "harness/scenario/scenario.h"
+#include "harness/scenario/verdict/server_state.h"
 #include "reference/base/status.h"
 
 namespace atrest::crash {
@@ -30,6 +31,9 @@ struct NewMessage {
   uint64_t sequence = 0;  // 0 if the acknowledgement does not tell.
 };
 
+// If the state is watched, a consumer is asked for this many messages, to reach the new one.
+inline constexpr uint64_t kBacklogMax = 1000;
+
 // Streams are named as in Owed. What the server did not get to do is absent.
 struct Recovery {
   int starts = 0;            // How many were attempted.
@@ -43,6 +47,8 @@ struct Recovery {
   std::vector<std::string> trace = {};                                // A line for each step.
   std::vector<std::string> warnings = {};
   reproduction::Transcript transcript = {};
+  // What came with the reads of each stream, if the driver watches the state.
+  std::map<std::string, std::vector<verdict::StreamReading>> readings = {};
 };
 
 // How the server is started, and what is looked for (AddCandidates in owed.h).

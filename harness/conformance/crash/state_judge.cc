@@ -91,7 +91,8 @@ std::string LossOf(const Recovery& recovery, const Owed& held, const Owed& candi
   for (const auto& [key, stream] : held)
     owed.emplace(key, stream).first->second.open_subject = candidates.at(key).open_subject;
   for (const Symptom& symptom : SymptomsOf(recovery, owed, candidates)) {
-    if (symptom.kind != Symptom::Kind::kNewMessageRefused) return symptom.text;
+    if (symptom.kind != Symptom::Kind::kNewMessageRefused && !symptom.is_of_state())
+      return symptom.text;
   }
   return "";
 }
@@ -122,6 +123,7 @@ Result<StateJudge::Recovered> StateJudge::RecoverPatiently(const Image& state) c
     // A Go server starts with less CPU if it has no idle threads.
     made.environment = {{"GOMAXPROCS", "1"}};
     ATREST_ASSIGN(recovered.driver, options_.make_driver(made));
+    if (options_.checks >= verdict::Since::kSuite07) recovered.driver->WatchState();
     ATREST_ASSIGN(recovered.recovery, Recover(state, plan_, *recovered.driver));
     if (!recovered.recovery.is_late && recovered.recovery.undecided.empty()) break;
   }
@@ -164,6 +166,7 @@ Result<std::vector<std::string>> StateJudge::ExcuseFailuresOf(const Image& store
   }
   if (!options_.tools.empty()) witnesses_.Add(store, recovered.recovery, plan_.candidates);
   for (const Symptom& symptom : SymptomsOf(recovered.recovery, owed, plan_.candidates)) {
+    if (symptom.is_of_state()) continue;  // It must not excuse a loss.
     failures.push_back(symptom.text);
     if (symptom.stream.empty()) {
       excused_.everything = true;
@@ -188,12 +191,14 @@ Result<StateVerdict> StateJudge::Judge(const Image& state, const std::vector<Mom
         SymptomsOf(verdict.recovery, Unexcused(moments[moment].owed), plan_.candidates, workload_);
     std::erase_if(symptoms,
                   [&](const Symptom& one) { return excused_.streams.contains(one.stream); });
-    if (!symptoms.empty() || moment + 1 == moments.size()) break;
+    const bool is_harmed = !symptoms.empty() && !symptoms.front().is_of_state();
+    if (is_harmed || moment + 1 == moments.size()) break;
   }
   if (!symptoms.empty()) {
     const Symptom& gravest = symptoms.front();
     verdict.violations.push_back({RequirementOf(gravest, moments[moment].rests_on_acks),
                                   gravest.text, "", moment, MarkOf(gravest), gravest.stream});
+    if (gravest.is_of_state()) verdict.violations.back().since = verdict::Since::kSuite07;
     for (const Symptom& symptom : symptoms)
       verdict.violations.back().impacts.push_back(symptom.impact);
   }

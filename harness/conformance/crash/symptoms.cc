@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "harness/conformance/crash/requirements.h"
+#include "harness/conformance/judge/model/jetstream/state_rules.h"
 #include "harness/scenario/history_facts.h"
 
 namespace atrest::crash {
@@ -168,6 +169,51 @@ void JudgeConsumers(const Recovery& recovery, const std::string& key, const Owed
   }
 }
 
+// Whatever the crash has cost, a consumer that is still there must deliver the new message.
+void JudgeDelivery(const Recovery& recovery, const std::string& key,
+                   std::vector<Symptom>& symptoms) {
+  const auto added = recovery.added.find(key);
+  const auto fetched = recovery.fetched.find(key);
+  if (added == recovery.added.end() || fetched == recovery.fetched.end()) return;
+  const uint64_t sequence = added->second.sequence;
+  if (!recovery.second.at(key).messages.contains(sequence)) return;
+  // A consumer stops at a message that cannot be read, which is a symptom of its own.
+  const verdict::StreamReading& reading = recovery.readings.at(key).back();
+  if (reading.is_whole && reading.counters.messages > reading.messages.size()) return;
+  for (const verdict::ConsumerReading& consumer : reading.consumers) {
+    const auto served = fetched->second.find(consumer.name);
+    if (served == fetched->second.end() || !served->second.error.empty() ||
+        served->second.messages.contains(sequence) ||
+        served->second.digests.size() >= kBacklogMax || consumer.holds_back ||
+        sequence < consumer.start_sequence ||
+        !oracle::MatchesAny(consumer.filters, added->second.subject))
+      continue;
+    symptoms.push_back({SymptomKind::kNewMessageUndelivered,
+                        "a consumer does not deliver a new message",
+                        key,
+                        consumer.name,
+                        {},
+                        oracle::ImpactOfUndelivered(consumer, sequence)});
+  }
+}
+
+// Only the first wrong number counts, and none of a stream that has another symptom.
+void JudgeNumbers(const Recovery& recovery, const std::string& key,
+                  std::vector<Symptom>& symptoms) {
+  for (const verdict::StreamReading& reading : recovery.readings.at(key)) {
+    if (!reading.is_whole || std::ranges::count(symptoms, key, &Symptom::stream) > 0) continue;
+    const std::vector<oracle::Objection> found = oracle::ContradictionsIn(reading, key);
+    if (found.empty()) continue;
+    const verdict::Impact& impact = found.front().impacts.front();
+    symptoms.push_back({SymptomKind::kWrongNumber,
+                        std::string("the server reports a wrong ") + found.front().symptom,
+                        key,
+                        impact.consumer,
+                        {},
+                        impact});
+  }
+}
+
 }  // namespace
 
 std::vector<Symptom> SymptomsOf(const Recovery& recovery, const Owed& owed, const Owed& candidates,
@@ -196,6 +242,9 @@ std::vector<Symptom> SymptomsOf(const Recovery& recovery, const Owed& owed, cons
                           {},
                           {Effect::kMessagesAltered}});
     }
+    if (!recovery.readings.contains(key)) continue;
+    if (!candidate.may_drop_new) JudgeDelivery(recovery, key, symptoms);
+    JudgeNumbers(recovery, key, symptoms);
   }
   for (Symptom& symptom : symptoms) {
     const OwedStream& stream = candidates.at(symptom.stream);

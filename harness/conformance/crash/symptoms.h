@@ -24,6 +24,8 @@ struct Symptom {
     kConsumerRewound,
     kNewMessageRefused,
     kNewMessageLost,
+    kNewMessageUndelivered,
+    kWrongNumber,
   };
 
   Kind kind = Kind::kNoService;
@@ -32,6 +34,9 @@ struct Symptom {
   std::string consumer = {};
   std::vector<uint64_t> lost = {};  // The digests of the owed messages that are not served.
   verdict::Impact impact = {};
+
+  // Whether it rests on Recovery::readings, and not on what was owed.
+  bool is_of_state() const { return kind >= Kind::kNewMessageUndelivered; }
 };
 
 // The gravest symptom of each stream and of each consumer, the gravest of all first.

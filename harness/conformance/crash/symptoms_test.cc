@@ -51,6 +51,22 @@ TEST_F(CrashSymptomsTest, TheMessageInFlightMayBeThereOrNot) {
   EXPECT_EQ(Gravest(), "a message is not as it was published");
 }
 
+TEST_F(CrashSymptomsTest, AConsumerWhoseFilterMatchesDeliversTheNewMessage) {
+  verdict::ConsumerReading& consumer =
+      recovery_.readings["S"].emplace_back().consumers.emplace_back();
+  consumer = {"C", {"other"}};
+  EXPECT_EQ(Gravest(), "");
+  consumer.filters.clear();
+  EXPECT_EQ(Gravest(), "a consumer does not deliver a new message");
+  fetched_.messages[3] = second_.messages[3];
+  EXPECT_EQ(Gravest(), "");
+}
+
+TEST_F(CrashSymptomsTest, TheCountersAgreeWithTheMessages) {
+  recovery_.readings["S"] = {{.counters = {.messages = 1}, .is_whole = true}};
+  EXPECT_EQ(Gravest(), "the server reports a wrong message_count");
+}
+
 TEST_F(CrashSymptomsTest, ALossMayShowOnlyAtTheSecondStart) {
   second_.messages.erase(1);
   EXPECT_EQ(Gravest(), "messages are missing at the second start");

@@ -3,7 +3,7 @@ atrest_library(harness_conformance_judge
           reference_follower.cc recording_follower.cc trace.cc jetstream/follower.cc
           jetstream/history_follower.cc jetstream/sent_texts.cc replica_ledger.cc replica_oracle.cc
           derived_keys.cc jetstream/survey.cc
-          jetstream/expected_impacts.cc judge_survey.cc
+          jetstream/expected_impacts.cc judge_survey.cc judge_state.cc jetstream/state_findings.cc
           stan/channel_ledger.cc stan/channel_survey.cc stan/stored_channels.cc
   TESTS disk_follower_test.cc disk_speed_test.cc trace_test.cc jetstream/follower_test.cc
         jetstream/sent_texts_test.cc replica_oracle_test.cc stan/channel_ledger_test.cc

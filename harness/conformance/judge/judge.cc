@@ -279,6 +279,11 @@ bool Judge::Weigh(std::vector<Found> all, bool is_ending) {
     }
     must_start_ = must_start_ || (found.by_model && found.about_start);
     if (!IsAskedFor(found.finding)) continue;
+    if (StateFindings::Takes(found.finding)) {
+      state_findings_.Add(std::move(found));
+      continue;
+    }
+    state_findings_.NoteOther(found.finding);
     if (options_.oracles == Speak::kAll) {
       Gather(std::move(found));
       continue;
@@ -310,7 +315,8 @@ void Judge::NoteFurther(const Found& found) {
   const bool applies_anywhere = IsOnDisk(found)
                                     ? (is_must || finding.level == verdict::Level::kShould) &&
                                           finding.requirement != "H-loss-reported"
-                                    : found.by_model && is_modelled && is_must && !is_damaged_;
+                                    : found.by_model && is_modelled && is_must &&
+                                          (!is_damaged_ || StateFindings::Takes(finding));
   const bool is_provoked = is_damaged_ && found.suite == verdict::Suite::kCompatibility;
   const bool is_noted = options_.checks >= verdict::Since::kSuite03 && !is_provoked &&
                         (applies_anywhere || Counts(found));
@@ -459,16 +465,20 @@ bool Judge::ObserveSurvey(const scenario::Step& step, const Observation& seen) {
   }
   results_.resize(std::max(results_.size(), now_ + 1));
   Survey& survey = oracles_.survey();
+  std::vector<verdict::Finding> found;
   if (ending) {
-    survey.Add({.oracle = Oracle::kModel, .message = ending->message, .step = results_.size()});
+    found = {{.oracle = Oracle::kModel, .message = ending->message, .step = results_.size()}};
+    survey.Add(found.front());
   } else {
-    survey.Observe(results_.size(), step.action, seen, "");
+    found = survey.Observe(results_.size(), step.action, seen, "");
   }
+  if (is_checking_finally_) NoteFinalCheck(step, seen, std::move(found));
   NoteResult({seen});
   surveyed_.push_back(step);
   const auto* started = std::get_if<verdict::Started>(&seen.outcome);
   if (started == nullptr || started->ok) return !ending;
-  BreakOffSurvey("the server refused to start: " + started->refusal);
+  // In a final check, the model has judged the refusal.
+  if (!is_checking_finally_) BreakOffSurvey("the server refused to start: " + started->refusal);
   return false;
 }
 
@@ -489,6 +499,7 @@ Judged Judge::Conclude() {
 // The scenario's own question is answered first: what else is wrong on disk fails only what would
 // pass otherwise.
 void Judge::ConcludeWhatPassed() {
+  ConcludeState();
   if (on_disk_) {
     Fail(std::move(*on_disk_));
   } else if (disputed_) {
@@ -518,7 +529,7 @@ void Judge::ConcludeWhatPassed() {
 }
 
 bool Judge::Fail(Found found) {
-  found.finding.step = found.step;
+  found.finding.step = std::max(found.finding.step, found.step);  // A final check comes later.
   Blame(found.finding);
   if (found.disputed) verdict_.kind = Kind::kDisputed;
   found_ = {std::move(found)};

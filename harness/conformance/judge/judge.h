@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "harness/conformance/judge/found.h"
+#include "harness/conformance/judge/jetstream/state_findings.h"
 #include "harness/conformance/judge/oracles.h"
 #include "harness/conformance/judge/publish_tally.h"
 #include "harness/drivers/server/driver.h"
@@ -80,7 +81,9 @@ class Judge {
 
   // The steps that show what remains after a failure; none if there is nothing to survey.
   std::vector<scenario::Step> PlanSurvey();
-  // Judges a step that follows the scenario. The kind of the verdict is not affected.
+  // The steps that check the state of a single JetStream server, if it has recovered and passed.
+  std::vector<scenario::Step> PlanFinalCheck();
+  // Judges a step of either plan. Those of a survey do not affect the kind of the verdict.
   // Returns false if no more can follow.
   bool ObserveSurvey(const scenario::Step& step, const verdict::Observation& seen);
   // Reports that the survey could not be completed, which leaves the extent of a loss unknown.
@@ -111,6 +114,9 @@ class Judge {
   bool EndUnseen(const std::string& refusal);
   bool IsAwaitedBehind() const;
   bool HasTestedNothing() const;
+  void NoteFinalCheck(const scenario::Step& step, const verdict::Observation& seen,
+                      std::vector<verdict::Finding> findings);
+  void ConcludeState();
   void ConcludeWhatPassed();
   bool Fail(Found found);
   bool FailByRefusal(const verdict::Observation& seen, const std::string& refusal);
@@ -124,7 +130,7 @@ class Judge {
   size_t now_ = 0;    // the step that is done, an index
   size_t noted_ = 0;  // steps that the trace tells of
   std::vector<Found> found_;
-  std::optional<Found> on_disk_;   // the first of the disk oracle that counts
+  std::optional<Found> on_disk_;   // the first of the disk oracle or the state that counts
   std::optional<Found> disputed_;  // the first that counts and that the reference shows, too
   bool must_start_ = false;        // by the model, in the step that is judged
   bool awaits_kill_ = false;       // by an interrupt of this run
@@ -135,6 +141,9 @@ class Judge {
   std::string refusal_;
   std::set<std::string> refused_nodes_;  // whose last start was refused, as `may_refuse` allows
   PublishTally publishes_;
+  StateFindings state_findings_;
+  bool is_checking_finally_ = false;
+  std::vector<std::string> final_trace_;  // Reports show it only with a finding.
   std::vector<scenario::StepResult> results_;  // By the index of the step.
   std::vector<scenario::Step> surveyed_;       // The steps that have followed the scenario.
   bool is_unseen_ = false;  // steps behind a start that was refused for its settings alone

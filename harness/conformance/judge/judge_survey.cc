@@ -25,6 +25,7 @@ std::vector<scenario::Step> Judge::PlanSurvey() {
 }
 
 void Judge::BreakOffSurvey(const std::string& why, Kind kind) {
+  if (is_checking_finally_) return void(End(kind, "the final check broke off: " + why));
   verdict_.unobserved = {why, kind, /*is_of_survey=*/true};
   NoteUnchecked("The store could not be read after the failure: " + why + ".");
 }

@@ -106,6 +106,7 @@ bool ReplicaLedger::FollowJetstream(const scenario::Action& action, bool is_acce
     NoteAcks(ack->sequences, is_accepted, channel->second.consumers[ack->consumer]);
     return ack->reply == scenario::AckFetched::Reply::kAck;
   }
+  if (const auto* check = scenario::As<scenario::CheckState>(action)) return !check->write;
   return scenario::Is<scenario::Fetch, scenario::StepDown, scenario::AwaitStream,
                       scenario::Monitor>(action);
 }

@@ -81,6 +81,8 @@ std::string StreamCommands(const scenario::Action& action) {
                         step->messages ? to_string(*step->messages) : "any",
                         to_string(step->last_sequence.value_or(0))});
   }
+  if (const auto* step = As<scenario::CheckState>(action); step != nullptr && !step->write)
+    return BashCommand({"show", "The script does not check the numbers that the server reports."});
   if (const auto* step = As<scenario::UseAccount>(action)) {
     const client::Login login = driver::LoginOf(step->account);
     return BashCommand({"log_in", login.user, login.password});

@@ -37,6 +37,9 @@ class Execution {
     if (!IsInTrouble() && !LacksSomething() && HasNodes()) {
       if (options_.record && options_.disk && options_.oracles != ExecuteOptions::Oracles::kNone)
         driver_.StartRecording();
+      if (options_.oracles != ExecuteOptions::Oracles::kNone &&
+          options_.checks >= verdict::Since::kSuite07)
+        driver_.WatchState();
       for (size_t i = 0; i < scenario_.steps.size() && !EndsWith(i); ++i) {
       }
       const Status surveyed = options_.surveys && adaptation_ == nullptr ? Survey() : Status();
@@ -139,7 +142,8 @@ class Execution {
 
   // A restart changes the store, so one that is to be saved gets its files back.
   Status Survey() {
-    const std::vector<scenario::Step> steps = judge_.PlanSurvey();
+    std::vector<scenario::Step> steps = judge_.PlanSurvey();
+    if (steps.empty() && options_.checks_finally) steps = judge_.PlanFinalCheck();
     const bool restores = options_.survey_keeper != nullptr && !steps.empty() &&
                           scenario::Is<scenario::Start>(steps.front().action) &&
                           scenario::DatabaseAmong(driver_.Info().capabilities).empty();

@@ -41,6 +41,8 @@ struct ExecuteOptions : judge::Options {
   bool record = true;  // The target's file system calls are recorded for the disk oracle.
   // After a failure, further steps establish what remains (judge/survey.h).
   bool surveys = false;
+  // Without a failure, they check the state of a server that has recovered.
+  bool checks_finally = false;
   // Is told of those steps, whose indices follow the scenario's. The files are then put back.
   StepObserver* survey_keeper = nullptr;
 };

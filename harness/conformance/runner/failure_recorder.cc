@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "harness/conformance/judge/model/jetstream/state_rules.h"
 #include "harness/conformance/reproduction/server_commands.h"
 #include "harness/conformance/reproduction/shell_text.h"
 #include "harness/conformance/runner/failure_text.h"
@@ -103,6 +104,9 @@ Status FailureRecorder::After(size_t index, const scenario::Step& step,
 
 // A script compares sequences, subjects, payloads and error codes, but no files and no wording.
 bool FailureRecorder::ShowsInAnswer(const verdict::Finding& finding, size_t step) const {
+  // It does not read the server's state either.
+  if (finding.step >= scenario_.steps.size() || finding.place == oracle::kReportedState)
+    return false;
   const scenario::Step& failed = scenario_.steps[step];
   if (finding.oracle == Oracle::kNone) return true;  // The server has crashed or hangs.
   if (finding.oracle == Oracle::kDisk || finding.oracle == Oracle::kReference ||

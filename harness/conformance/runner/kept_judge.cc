@@ -285,6 +285,7 @@ Result<verdict::Verdict> KeptScenario::Judge(const KeptHead& head, const Suite& 
     // Release 0.6 surveyed only JetStream. A survey that breaks off at once is undecided.
     options.surveys = scenario::IsOfJetstream(scenario_) || driver.Has(scenario_.steps.size()) ||
                       verdict_.kind == verdict::Kind::kUndecided;
+    options.checks_finally = driver.Has(scenario_.steps.size());
     auto verdict = ExecuteWith(scrambled.scenario(), driver, suite, fixtures, options).verdict;
     scrambled.RestoreMessages(verdict);
     // The releases without experiments made no survey.

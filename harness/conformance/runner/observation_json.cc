@@ -2,8 +2,27 @@
 
 #include <stdexcept>
 
+#include "harness/scenario/verdict/server_state.h"
 #include "reference/base/bytes.h"
 #include "reference/base/utf8.h"
+
+namespace atrest::verdict {
+
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(DeliveryNumbers, pending, previous, count, consumer_sequence)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(StreamCounters, messages, bytes, first, last, deleted, subjects,
+                                   first_time, last_time)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ListedMessage, sequence, subject, bytes, time)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ConsumerReading, name, filters, start_sequence, may_skip,
+                                   holds_back, delivered, ack_floor, consumer_sequence, pending,
+                                   unacknowledged, redelivered)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(PendingCount, filters, from, is_direct, count)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(WriteProbe, consumer, origin, error, sequence, has_arrived)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(StreamReading, stream, error, counters, consumer_count,
+                                   consumers, has_deleted, deleted, is_whole, messages, subjects,
+                                   has_all_subjects, counts, probes)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ServerState, streams)
+
+}  // namespace atrest::verdict
 
 namespace atrest::runner {
 namespace {
@@ -39,11 +58,14 @@ struct Shower {
                             {"payload", BytesToJson(delivery.payload)},
                             {"subject", BytesToJson(delivery.subject)},
                             {"redelivered", delivery.redelivered}});
+      if (delivery.numbers) deliveries.back()["numbers"] = *delivery.numbers;
       for (const auto& [name, value] : delivery.headers)
         deliveries.back()["headers"].push_back(
             Json::array({BytesToJson(name), BytesToJson(value)}));
     }
-    return {{"kind", "read"}, {"deliveries", deliveries}, {"error", BytesToJson(r.error)}};
+    Json json = {{"kind", "read"}, {"deliveries", deliveries}, {"error", BytesToJson(r.error)}};
+    if (r.batch_end) json["batch_end"] = *r.batch_end;
+    return json;
   }
   Json operator()(const verdict::Replicas& replicas) const {
     Json starts = Json::array();
@@ -89,9 +111,12 @@ verdict::Read ReadFrom(const Json& json) {
   for (const Json& item : json.at("deliveries")) {
     read.deliveries.push_back({item.at("sequence"), BytesFrom(item.at("payload")),
                                BytesFrom(item.at("subject")), item.at("redelivered")});
+    if (item.contains("numbers"))
+      item.at("numbers").get_to(read.deliveries.back().numbers.emplace());
     for (const Json& header : item.value("headers", Json::array()))
       read.deliveries.back().headers[BytesFrom(header.at(0))] = BytesFrom(header.at(1));
   }
+  if (json.contains("batch_end")) json.at("batch_end").get_to(read.batch_end.emplace());
   read.error = BytesFrom(json.at("error"));
   return read;
 }
@@ -153,6 +178,7 @@ Json ToJson(const verdict::Observation& seen) {
   for (const verdict::LogLine& line : seen.log)
     json["log"].push_back({BytesToJson(line.level), BytesToJson(line.text)});
   for (const std::string& key : seen.derived_keys) json["derived_keys"].push_back(BytesToJson(key));
+  if (seen.state) json["state"] = *seen.state;
   return json;
 }
 
@@ -164,6 +190,10 @@ Result<verdict::Observation> ObservationFrom(const Json& document) {
       seen.log.push_back({BytesFrom(line.at(0)), BytesFrom(line.at(1))});
     for (const Json& key : document.value("derived_keys", Json::array()))
       seen.derived_keys.push_back(BytesFrom(key));
+    if (document.contains("state")) {
+      seen.state = std::make_shared<const verdict::ServerState>(
+          document.at("state").get<verdict::ServerState>());
+    }
     return seen;
   } catch (const std::exception& error) {
     return Status(Code::kInvalid, std::string("not an observation: ") + error.what());

@@ -144,6 +144,9 @@ Verdict JudgeOn(driver::Driver& driver, const Scenario& written, const RunContex
                       recorder ? &*recorder : nullptr, &refusal});
   execute.observer = &observer;
   execute.surveys = true;
+  // A file that is replayed asks about its own steps only.
+  execute.checks_finally =
+      suite::IsOldVariant(scenario.id) || context.suite.TextOf(scenario.id).ok();
   execute.survey_keeper = keeper ? &*keeper : nullptr;
   Executed executed = ExecuteWith(scenario, driver, context.suite, context.files, execute);
   Verdict& verdict = executed.verdict;

@@ -19,6 +19,7 @@ constexpr unsigned kOfStream = 1;
 constexpr unsigned kOfSequence = 2;
 constexpr unsigned kOfConsumer = 4;
 constexpr unsigned kOfMessages = 8;
+constexpr unsigned kOfNumber = 16;
 constexpr unsigned kOfAnything = kOfStream | kOfSequence | kOfConsumer | kOfMessages;
 
 constexpr verdict::Named<unsigned> kBounds[] = {{kOfStream, "stream"},
@@ -54,6 +55,25 @@ constexpr verdict::Named<unsigned> kBounds[] = {{kOfStream, "stream"},
                                                 {kOfMessages, "oversized"},
                                                 {kOfMessages, "non_ascii_name"},
                                                 {kOfSequence | kOfMessages, "displaced"},
+                                                {kOfMessages, "behind_consumer"},
+                                                {kOfMessages, "no_ack_floor"},
+                                                {kOfNumber, "message_count"},
+                                                {kOfNumber, "byte_count"},
+                                                {kOfNumber, "first_sequence"},
+                                                {kOfNumber, "last_sequence"},
+                                                {kOfNumber, "first_time"},
+                                                {kOfNumber, "last_time"},
+                                                {kOfNumber, "deleted_count"},
+                                                {kOfNumber, "deleted_list"},
+                                                {kOfNumber, "subject_counts"},
+                                                {kOfNumber, "consumer_count"},
+                                                {kOfNumber, "pending_count"},
+                                                {kOfNumber, "consumer_position"},
+                                                {kOfNumber, "ack_floor"},
+                                                {kOfNumber, "unacknowledged_count"},
+                                                {kOfNumber, "redelivered_count"},
+                                                {kOfNumber, "delivery_count"},
+                                                {kOfNumber, "consumer_sequence"},
                                                 {kOfAnything, "tampered"},
                                                 {kOfAnything, "one_node"},
                                                 {kOfAnything, "some_nodes"}};
@@ -140,6 +160,7 @@ bool IsBoundOf(const std::string& bound, verdict::Effect effect) {
   using verdict::Effect;
   unsigned subject = kOfMessages;
   if (effect == Effect::kStreamLost || effect == Effect::kStreamUnavailable) subject = kOfStream;
+  if (effect == Effect::kWrongNumber) subject = kOfNumber;
   if (effect == Effect::kSequenceReused) subject = kOfSequence;
   if (effect == Effect::kConsumerLost || effect == Effect::kConsumerRewound) subject = kOfConsumer;
   return effect != Effect::kNone && (SubjectOfBound(bound) & subject) != 0;

@@ -65,6 +65,9 @@ JetstreamClients::Answer JetstreamClients::Do(const scenario::Publish& publish) 
 }
 
 JetstreamClients::Answer JetstreamClients::Do(const scenario::Read& read) {
+  if (is_watching_ && !read.channel.empty() && read.from == scenario::From::kFirst &&
+      read.max == UINT64_MAX)
+    return ReadWithState(read.channel);
   verdict::Read seen;
   const Status status = ReadStream(read, seen.deliveries);
   return AnswerOf(std::move(seen), status);
@@ -84,11 +87,23 @@ JetstreamClients::Answer JetstreamClients::Do(const scenario::JetstreamStep& ste
       verdict::Read read;
       const Status status = this->Perform(each, read);
       return AnswerOf(std::move(read), status);
+    } else if constexpr (std::is_same_v<Kind, scenario::CheckState>) {
+      return this->Check(each);
     } else {
       return AnswerOf(verdict::Answered(), this->Perform(each));
     }
   };
-  return std::visit(perform, step);
+  Answer answer = std::visit(perform, step);
+  if (!answer.error.ok()) return answer;
+  std::set<std::string>& streams = streams_[account_];
+  if (const auto* made = std::get_if<scenario::MakeStream>(&step)) streams.insert(made->stream);
+  if (const auto* gone = std::get_if<scenario::RemoveStream>(&step)) streams.erase(gone->stream);
+  const auto* restored = std::get_if<scenario::RestoreStream>(&step);
+  if (restored != nullptr) streams.insert(restored->stream);
+  if (!traits_.is_cluster &&
+      (restored != nullptr || std::holds_alternative<scenario::BackUpStream>(step)))
+    answer.state = WatchedCounters();
+  return answer;
 }
 
 // The client library does not tell the server's version, so it is read from a new greeting.

@@ -8,9 +8,11 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <nlohmann/json_fwd.hpp>
+#include <set>
 #include <string>
 #include <tuple>
 #include <vector>
@@ -25,12 +27,22 @@ namespace atrest::client {
 class MqttClient;
 }
 
+namespace atrest::verdict {
+struct ListedMessage;
+}
+
 namespace atrest::driver {
+
+struct ServerTraits {
+  bool has_own_format = false;
+  bool is_cluster = false;
+};
 
 class JetstreamClients {
  public:
   // `answer_max` limits the wait for each answer.
-  explicit JetstreamClients(client::Duration answer_max) : answer_max_(answer_max) {}
+  explicit JetstreamClients(client::Duration answer_max, ServerTraits traits = {})
+      : answer_max_(answer_max), traits_(traits) {}
 
   // `mqtt_port` is on the loopback interface, or 0 if the server has none.
   void Meet(const client::Endpoint& server, uint16_t mqtt_port = 0);
@@ -38,22 +50,32 @@ class JetstreamClients {
   void Forget();
   void SetAnswerMax(client::Duration answer_max);
   const std::string& account() const { return account_; }
+  bool is_connected() const { return connection_ != nullptr; }
 
   // A trouble is not an answer of the server: the connection broke, or no answer came.
   struct Answer {
     verdict::Outcome outcome;
     Status trouble = {};
     Status error = {};  // What the outcome has as text: a trouble, or an error of the server.
+    std::shared_ptr<const verdict::ServerState> state = {};
   };
   Answer Do(const scenario::Publish& publish);
   Answer Do(const scenario::Read& read);
   Answer Do(const scenario::JetstreamStep& step);
+
+  // While this is on, whole reads, backups and restores also return the server's state.
+  void Watch(bool is_on) { is_watching_ = is_on; }
+  // The counters of the streams that steps have created in the account; null unless watching.
+  std::shared_ptr<const verdict::ServerState> WatchedCounters();
 
   // Returns the server's answer to an API request, or kInvalid with its error. `subject` lacks the
   // prefix of the API.
   Result<nlohmann::json> Ask(const std::string& subject, const nlohmann::json& request);
 
  private:
+  friend class StateReader;
+  friend class WriteProber;
+
   using Deliveries = std::vector<verdict::Delivery>;
   struct Backup {
     std::string request;  // The stream's configuration and state, as a restore needs them.
@@ -97,9 +119,10 @@ class JetstreamClients {
   Status PublishEach(const scenario::Publish& step, verdict::Published& published);
   Status PublishAtomically(const scenario::Publish& step, verdict::Published& published);
   Status PublishFast(const scenario::Publish& step, verdict::Published& published);
-  Status ReadStream(const scenario::Read& read, Deliveries& deliveries);
+  Status ReadStream(const scenario::Read& read, Deliveries& deliveries,
+                    std::vector<verdict::ListedMessage>* listing = nullptr);
   Result<uint64_t> ReadRun(const std::string& stream, uint64_t first, uint64_t count,
-                           Deliveries& deliveries);
+                           const std::function<Result<uint64_t>(const nlohmann::json&)>& add);
   Status Perform(const scenario::PutObject& step);
   Status Perform(const scenario::RemoveObject& step);
   Status Perform(const scenario::GetObject& step, verdict::Read& read);
@@ -110,8 +133,7 @@ class JetstreamClients {
   Status Perform(const scenario::ListStream& step, verdict::Read& read);
   Result<nlohmann::json> RequestFor(const scenario::LookUp& step);
   Result<std::string> TimeFrom(const std::string& stream, uint64_t sequence);
-  Status GetDirectly(const std::string& stream, const nlohmann::json& request,
-                     Deliveries& deliveries);
+  Status GetDirectly(const std::string& stream, const nlohmann::json& request, verdict::Read& read);
 
   // clients_consumers.cc
   Status Perform(const scenario::MakeConsumer& step);
@@ -123,6 +145,15 @@ class JetstreamClients {
   Result<std::vector<client::Received>> Pull(const scenario::Fetch& step);
   Status AwaitWithdrawal(const std::string& consumer);
 
+  // clients_state.cc
+  Answer Check(const scenario::CheckState& step);
+  Answer ReadWithState(const std::string& stream);
+  std::shared_ptr<verdict::ServerState> EmptyReadings(const std::string& stream);
+  // Returns whether the condition came to hold in time.
+  static Result<bool> Await(client::Duration limit, const std::function<Result<bool>()>& is_done);
+  // How long a server may take to tell a consumer of a change to its stream.
+  client::Duration settling_max() const { return answer_max_ / 4; }
+
   // clients_mqtt.cc
   Status Perform(const scenario::MqttPublish& step, verdict::Published& published);
   Status Perform(const scenario::MqttReceive& step, verdict::Read& read);
@@ -130,6 +161,9 @@ class JetstreamClients {
   void AwaitMqttAcks();
 
   client::Duration answer_max_;
+  ServerTraits traits_;
+  bool is_watching_ = false;
+  std::map<std::string, std::set<std::string>> streams_;  // Those that steps have made, by account.
   client::Endpoint server_;
   uint16_t mqtt_port_ = 0;
   std::string account_ = scenario::kGlobalAccount;

@@ -109,6 +109,7 @@ Status JetstreamClients::Perform(const scenario::Fetch& step, verdict::Read& rea
     read.deliveries.push_back({ack->sequence, std::move(message.payload),
                                std::move(message.subject), ack->deliveries > 1,
                                std::move(message.headers)});
+    read.deliveries.back().numbers = {ack->pending, 0, ack->deliveries, ack->consumer_sequence};
   }
   return Status();
 }

@@ -31,14 +31,20 @@ std::string TakeAddedHeader(std::map<std::string, std::string>& headers, const c
   return added;
 }
 
+verdict::DeliveryNumbers TakeBatchNumbers(std::map<std::string, std::string>& headers) {
+  const auto take = [&](const char* name) -> uint64_t {
+    return std::strtoull(TakeAddedHeader(headers, name).c_str(), nullptr, 10);
+  };
+  return {take("Nats-Num-Pending"), take("Nats-Last-Sequence")};
+}
+
 verdict::Delivery DirectDelivery(client::Received answer, bool is_of_batch) {
   verdict::Delivery delivery{0, std::move(answer.payload), "", false, std::move(answer.headers)};
   const auto take = [&](const char* name) { return TakeAddedHeader(delivery.headers, name); };
   delivery.sequence = std::strtoull(take("Nats-Sequence").c_str(), nullptr, 10);
   delivery.subject = take("Nats-Subject");
   for (const char* name : {"Nats-Stream", "Nats-Time-Stamp"}) take(name);
-  if (!is_of_batch) return delivery;
-  for (const char* name : {"Nats-Num-Pending", "Nats-Last-Sequence"}) take(name);
+  if (is_of_batch) delivery.numbers = TakeBatchNumbers(delivery.headers);
   return delivery;
 }
 
@@ -53,7 +59,7 @@ Status JetstreamClients::Perform(const scenario::LookUp& step, verdict::Read& re
   if (step.max > 1 || step.find == scenario::LookUp::Find::kLastPerSubject)
     ATREST_TRY(Require({"lookups of several messages", 11}));
   ATREST_ASSIGN(const Json request, RequestFor(step));
-  if (step.direct) return GetDirectly(step.stream, request, read.deliveries);
+  if (step.direct) return GetDirectly(step.stream, request, read);
   const auto answer = Ask("STREAM.MSG.GET." + step.stream, request);
   if (answer.status().peer_code() == client::kMessageNotFound) return Status();
   ATREST_TRY(answer.status());
@@ -97,7 +103,8 @@ Result<std::string> JetstreamClients::TimeFrom(const std::string& stream, uint64
 
 // A batch ends with the status 204, and 404 means that nothing matches.
 Status JetstreamClients::GetDirectly(const std::string& stream, const Json& request,
-                                     Deliveries& deliveries) {
+                                     verdict::Read& read) {
+  Deliveries& deliveries = read.deliveries;
   ATREST_ASSIGN(client::Connection* const connection, Connection());
   ATREST_ASSIGN(const auto inbox, connection->Listen());
   // Clients of buckets name the key in the subject of the request.
@@ -111,6 +118,7 @@ Status JetstreamClients::GetDirectly(const std::string& stream, const Json& requ
   for (uint64_t bytes = 0; bytes < kLookUpBytesMax && deliveries.size() < kLookUpMessagesMax;) {
     ATREST_ASSIGN(client::Received answer, inbox->Require(answer_max_));
     if (!answer.headers.contains("Nats-Sequence")) {
+      if (answer.status == "204") read.batch_end = TakeBatchNumbers(answer.headers);
       if (answer.status == "204" || answer.status == "404") return Status();
       if (answer.status == "413") break;
       return Status(Code::kInvalid, "the lookup ended with the status " + answer.status);

@@ -6,6 +6,7 @@
 #include "harness/base/print_json.h"
 #include "harness/drivers/client/jetstream/api.h"
 #include "harness/drivers/jetstream/clients.h"
+#include "harness/scenario/verdict/server_state.h"
 #include "reference/base/assign.h"
 
 namespace atrest::driver {
@@ -37,6 +38,17 @@ Status CountAck(const client::Answered& ack, uint64_t count, verdict::Published&
   published.acked += count;
   if (client::PartOf(ack.body, "duplicate") == true) ++published.duplicates;
   return Status();
+}
+
+// What nats-server counts for a message (fileStoreMsgSize and memStoreMsgSize).
+uint64_t CountedBytes(const verdict::Delivery& message, const std::string& base64_headers,
+                      bool is_in_memory) {
+  constexpr uint64_t kInMemory = 16;
+  constexpr uint64_t kInFile = 30;
+  constexpr uint64_t kHeaderLength = 4;
+  const uint64_t headers = (base64_headers.find_last_not_of('=') + 1) * 3 / 4;
+  const uint64_t overhead = is_in_memory ? kInMemory : kInFile + (headers == 0 ? 0 : kHeaderLength);
+  return message.subject.size() + headers + message.payload.size() + overhead;
 }
 
 Status UnaskedMessage() { return Status(Code::kIo, "a message came that was not asked for"); }
@@ -124,7 +136,8 @@ Status JetstreamClients::PublishFast(const scenario::Publish& step, verdict::Pub
 
 // The server is asked for the next message. If it has none although the stream goes on, a message
 // is unreadable, and each sequence is asked for until one can be read.
-Status JetstreamClients::ReadStream(const scenario::Read& read, Deliveries& deliveries) {
+Status JetstreamClients::ReadStream(const scenario::Read& read, Deliveries& deliveries,
+                                    std::vector<verdict::ListedMessage>* listing) {
   using From = scenario::From;
   ATREST_ASSIGN(const Json info, Ask("STREAM.INFO." + read.channel, nullptr));
   const uint64_t last = client::StateIn(info).last;
@@ -135,12 +148,23 @@ Status JetstreamClients::ReadStream(const scenario::Read& read, Deliveries& deli
       is_small ? kRunMax : kBytesInFlightMax / std::max<uint64_t>(connection_->payload_max(), 1);
   uint64_t next = read.from == From::kSequence ? std::max<uint64_t>(read.sequence, 1) : 1;
   if (read.from == From::kLast) next = last;
+  const bool is_in_memory = client::TextOf(client::PartOf(info, "config"), "storage") == "memory";
+  const auto add = [&](const Json& answer) -> Result<uint64_t> {
+    ATREST_ASSIGN(verdict::Delivery delivery, DeliveryIn(answer));
+    if (listing != nullptr) {
+      const Json& message = client::PartOf(answer, "message");
+      const uint64_t bytes = CountedBytes(delivery, client::TextOf(message, "hdrs"), is_in_memory);
+      listing->push_back({delivery.sequence, delivery.subject, traits_.has_own_format ? 0 : bytes,
+                          client::TextOf(message, "time")});
+    }
+    return deliveries.emplace_back(std::move(delivery)).sequence;
+  };
   bool asks_for_each = false;
   uint64_t run = 0;
   for (uint64_t holes = 0; next <= last && deliveries.size() < read.max && holes < kHolesMax;) {
     const uint64_t count = std::min({run, run_max, last - next + 1, read.max - deliveries.size()});
     if (run >= kRunMin && count > 1) {
-      ATREST_ASSIGN(const uint64_t got, ReadRun(read.channel, next, count, deliveries));
+      ATREST_ASSIGN(const uint64_t got, ReadRun(read.channel, next, count, add));
       next += got;
       run = got == count ? run + got : 0;
       continue;
@@ -159,18 +183,19 @@ Status JetstreamClients::ReadStream(const scenario::Read& read, Deliveries& deli
       continue;
     }
     asks_for_each = false;
-    ATREST_ASSIGN(verdict::Delivery delivery, DeliveryIn(answer.value()));
-    if (delivery.sequence < next) return UnaskedMessage();
-    run = delivery.sequence == next ? run + 1 : 0;
-    next = delivery.sequence + 1;
-    deliveries.push_back(std::move(delivery));
+    ATREST_ASSIGN(const uint64_t sequence, add(answer.value()));
+    if (sequence < next) return UnaskedMessage();
+    run = sequence == next ? run + 1 : 0;
+    next = sequence + 1;
   }
   return Status();
 }
 
-// Reads consecutive sequences up to the first that is missing, and returns their number.
-Result<uint64_t> JetstreamClients::ReadRun(const std::string& stream, uint64_t first,
-                                           uint64_t count, Deliveries& deliveries) {
+// Reads consecutive sequences up to the first that is missing, and returns their number. `add`
+// takes each answer, and returns the sequence in it.
+Result<uint64_t> JetstreamClients::ReadRun(
+    const std::string& stream, uint64_t first, uint64_t count,
+    const std::function<Result<uint64_t>(const Json&)>& add) {
   std::vector<std::string> requests;
   requests.reserve(count);
   for (uint64_t i = 0; i < count; ++i) requests.push_back(JsonText(Json{{"seq", first + i}}));
@@ -180,9 +205,8 @@ Result<uint64_t> JetstreamClients::ReadRun(const std::string& stream, uint64_t f
   for (uint64_t i = 0; i < count; ++i) {
     const client::Answered answer = client::ReadAnswer(answers[i]);
     if (!answer.ok()) return i;
-    ATREST_ASSIGN(verdict::Delivery delivery, DeliveryIn(answer.body));
-    if (delivery.sequence != first + i) return UnaskedMessage();
-    deliveries.push_back(std::move(delivery));
+    ATREST_ASSIGN(const uint64_t sequence, add(answer.body));
+    if (sequence != first + i) return UnaskedMessage();
   }
   return count;
 }

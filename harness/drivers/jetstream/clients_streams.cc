@@ -8,6 +8,7 @@
 #include "harness/base/print_json.h"
 #include "harness/drivers/client/jetstream/api.h"
 #include "harness/drivers/jetstream/clients.h"
+#include "harness/drivers/jetstream/origin_retry.h"
 #include "reference/base/assign.h"
 
 namespace atrest::driver {
@@ -16,9 +17,6 @@ namespace {
 using Json = nlohmann::json;
 
 constexpr client::Duration kStreamPollInterval(15);
-// After a restart of a cluster, a copy may ask its origin before that has a leader. The server then
-// waits 30 seconds for the answer, and up to 10 more before it asks again.
-constexpr std::chrono::seconds kOriginRetry(40);
 constexpr uint64_t kBackupChunkSize = uint64_t{64} * 1024;
 constexpr size_t kBackupChunksMax = 65'536;
 
@@ -27,15 +25,6 @@ bool IsCopyInCluster(const Json& info) {
   const Json& config = client::PartOf(info, "config");
   return (config.contains("mirror") || config.contains("sources")) &&
          client::PartOf(info, "cluster").contains("name");
-}
-
-// The filter of a mirror or a source. Steps give it at most one transform.
-std::string FilterOf(const Json& origin) {
-  const Json& transforms = client::PartOf(origin, "subject_transforms");
-  const std::string filter = transforms.is_array() && !transforms.empty()
-                                 ? client::TextOf(transforms[0], "src")
-                                 : client::TextOf(origin, "filter_subject");
-  return filter.empty() ? ">" : filter;
 }
 
 // A node announces the subject of a restore over the route of the system account, and its
@@ -127,8 +116,8 @@ Result<bool> JetstreamClients::HasCaughtUp(const std::string& stream, const Json
 
 // Returns the sequence of the last message that is to be copied from `origin`, or 0.
 Result<uint64_t> JetstreamClients::LastToCopy(const Json& origin) {
-  const auto last =
-      Ask("STREAM.MSG.GET." + client::TextOf(origin, "name"), {{"last_by_subj", FilterOf(origin)}});
+  const auto last = Ask("STREAM.MSG.GET." + client::TextOf(origin, "name"),
+                        {{"last_by_subj", FilterOfOrigin(origin)}});
   if (!last.ok() && !IsAnswer(last.status())) return last.status();
   const uint64_t sequence =
       last.ok() ? client::NumberOf(client::PartOf(last.value(), "message"), "seq") : 0;

@@ -14,6 +14,7 @@
 #include "harness/drivers/process/setup_error.h"
 #include "harness/drivers/server/slow_answer.h"
 #include "harness/drivers/server/target_security.h"
+#include "harness/scenario/needs.h"
 #include "harness/scenario/settings.h"
 #include "reference/base/assign.h"
 
@@ -114,7 +115,8 @@ JetstreamClusterDriver::JetstreamClusterDriver(TargetFile target, const std::str
       target_(AsNode(target)),
       older_(AsNode(WithProgram(std::move(target), older))),
       scratch_(std::move(scratch)),
-      clients_(target_.answer_max * patience),
+      clients_(target_.answer_max * patience,
+               {scenario::HasOwnFormat(target_.capabilities), /*is_cluster=*/true}),
       poller_(kLookMax * patience),
       leader_probe_(kLookMax * patience),
       route_password_(NewRoutePassword()) {}
@@ -374,6 +376,7 @@ verdict::Observation JetstreamClusterDriver::AtRest(const Step& step) {
   const bool was_at_rest = Settle();  // a stream whose leader has ended takes nothing
   const ClusterState before = state_;
   if (FirstRunning() == nullptr) return Seen(verdict::Undecided{"no node runs"});
+  clients_.Watch(is_watching_ && was_at_rest && AllRun() && !HasActiveFault());
   JetstreamClients::Answer answer = {verdict::Answered{""}};
   // A leader that was elected just now has not heard of all nodes yet.
   const auto is_placed = [&] {
@@ -395,7 +398,9 @@ verdict::Observation JetstreamClusterDriver::AtRest(const Step& step) {
   if (IsTransient(answer.error)) NoteDisturbance("the cluster answered: " + error);
   if (state_.HasOtherLeadersThan(before) && !MovesLeaders(step))
     NoteDisturbance("a stream or a consumer changed its leader during a step");
-  return Seen(std::move(answer.outcome));
+  verdict::Observation seen = Seen(std::move(answer.outcome));
+  if (was_at_rest && !state_.HasOtherLeadersThan(before)) seen.state = std::move(answer.state);
+  return seen;
 }
 
 Result<verdict::Observation> JetstreamClusterDriver::Publish(const scenario::Publish& publish) {

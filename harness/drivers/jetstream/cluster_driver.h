@@ -43,6 +43,7 @@ class JetstreamClusterDriver : public ServerNodes {
   Result<verdict::Observation> Publish(const scenario::Publish& publish) override;
   Result<verdict::Observation> Read(const scenario::Read& read) override;
   Result<verdict::Observation> ActOnStream(const scenario::JetstreamStep& step) override;
+  void WatchState() override { is_watching_ = true; }
   // The client port of a node that runs; 0 if none does.
   uint16_t port();
   // Suspends all nodes at once, so that none writes anything more. The next step must be Kill.
@@ -111,6 +112,7 @@ class JetstreamClusterDriver : public ServerNodes {
   JetstreamClients clients_;
   ClusterPoller poller_;
   LeaderProbe leader_probe_;
+  bool is_watching_ = false;
   bool logs_elections_ = false;
   std::chrono::steady_clock::time_point next_probe_ = std::chrono::steady_clock::time_point::max();
   ClusterState state_;              // by the last poll

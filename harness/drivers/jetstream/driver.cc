@@ -5,6 +5,7 @@
 #include <thread>
 #include <utility>
 
+#include "harness/drivers/jetstream/configuration.h"
 #include "harness/drivers/jetstream/start.h"
 #include "harness/drivers/jetstream/version.h"
 #include "harness/drivers/server/fill_in.h"
@@ -87,7 +88,7 @@ JetstreamDriver::JetstreamDriver(TargetFile target, const std::string& older,
                                  TemporaryFolder scratch, Place place)
     : LoneServer(std::move(target), std::move(scratch)),
       older_(older),
-      clients_(target_.answer_max * place.patience),
+      clients_(target_.answer_max * place.patience, {scenario::HasOwnFormat(target_.capabilities)}),
       node_(target_, place, WithOlderServer(WithProgram(target_, older), JetstreamStarter([] {
                                               return std::string();
                                             }))) {}
@@ -108,7 +109,9 @@ void JetstreamDriver::LimitAnswers() {
 verdict::Observation JetstreamDriver::Seen(JetstreamClients::Answer answer) {
   // A server that cannot store a message may leave the client without an answer.
   if (node_.disk_is_full() && answer.trouble.code() == Code::kTimeout) answer.trouble = Status();
-  return Heard(node_.Seen(std::move(answer.outcome), answer.trouble));
+  verdict::Observation seen = Heard(node_.Seen(std::move(answer.outcome), answer.trouble));
+  seen.state = std::move(answer.state);
+  return seen;
 }
 
 verdict::Observation JetstreamDriver::Heard(verdict::Observation seen) {
@@ -124,7 +127,12 @@ Result<verdict::Observation> JetstreamDriver::Start(
   auto seen = node_.Start(settings, keys);
   if (!seen.ok()) return seen;
   LimitAnswers();
-  if (node_.runs()) clients_.Meet(node_.server().endpoint(), MqttPortOf(node_));
+  clients_.Watch(is_watching_ && !is_interrupt_armed_);
+  if (node_.runs()) {
+    clients_.Meet(node_.server().endpoint(), MqttPortOf(node_));
+    if (std::ranges::count(JetstreamAccountsOf(settings), clients_.account()) > 0)
+      seen.value().state = clients_.WatchedCounters();
+  }
   return Heard(std::move(seen).value());
 }
 
@@ -157,16 +165,23 @@ Result<verdict::Observation> JetstreamDriver::ActOnStream(const scenario::Jetstr
 
 Result<verdict::Observation> JetstreamDriver::Interrupt(const scenario::Interrupt& interrupt) {
   ATREST_TRY(node_.Interrupt(interrupt));
+  is_interrupt_armed_ = true;
+  clients_.Watch(false);
   LimitAnswers();
   return Seen({verdict::Done{}});
 }
 
 Result<verdict::Observation> JetstreamDriver::Stop() {
+  auto state = clients_.is_connected() ? clients_.WatchedCounters() : nullptr;
+  is_interrupt_armed_ = false;
   clients_.Forget();
-  return Heard(node_.Stop());
+  verdict::Observation seen = Heard(node_.Stop());
+  seen.state = std::move(state);
+  return seen;
 }
 
 Result<verdict::Observation> JetstreamDriver::Kill() {
+  is_interrupt_armed_ = false;
   clients_.Forget();
   return node_.Kill();
 }

@@ -36,6 +36,7 @@ class JetstreamDriver : public LoneServer {
   Result<verdict::Observation> Interrupt(const scenario::Interrupt& interrupt) override;
   bool InterruptCame() const override { return node_.InterruptCame(); }
   std::string TakeOutput() override;
+  void WatchState() override { is_watching_ = true; }
 
  private:
   const Node& node() const override { return node_; }
@@ -54,6 +55,8 @@ class JetstreamDriver : public LoneServer {
   JetstreamClients clients_;
   std::string output_;  // since it was taken
   std::string disturbance_;
+  bool is_watching_ = false;
+  bool is_interrupt_armed_ = false;  // Nothing is watched then, so that the steps set it off.
   Node node_;
 };
 

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "harness/drivers/client/jetstream/api.h"
+#include "harness/nats/json_members.h"
 #include "harness/nats/release.h"
 #include "harness/scenario/jetstream/buckets.h"
 
@@ -163,6 +164,14 @@ std::vector<JetstreamFeature> FeaturesIn(const Json& config) {
   if (client::TextOf(config, "ack_policy") == "none")
     features.push_back({"pull consumers without acknowledgements", 10, "ack_policy"});
   return features;
+}
+
+std::string FilterOfOrigin(const Json& origin) {
+  const Json& transforms = nats::PartOf(origin, "subject_transforms");
+  const std::string filter = transforms.is_array() && !transforms.empty()
+                                 ? nats::TextOf(transforms[0], "src")
+                                 : nats::TextOf(origin, "filter_subject");
+  return filter.empty() ? ">" : filter;
 }
 
 bool HasAllOf(const Json& actual, const Json& wanted) {

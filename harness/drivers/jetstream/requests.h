@@ -35,6 +35,9 @@ struct JetstreamFeature {
 // Returns the features that the configuration of a stream or a consumer uses.
 std::vector<JetstreamFeature> FeaturesIn(const nlohmann::json& config);
 
+// The filter of a mirror or a source. Steps give it at most one transform.
+std::string FilterOfOrigin(const nlohmann::json& origin);
+
 // Whether `actual` has all that `wanted` has. Its objects may have further members.
 bool HasAllOf(const nlohmann::json& actual, const nlohmann::json& wanted);
 

@@ -159,6 +159,9 @@ class Driver {
   virtual std::optional<int> process() const { return std::nullopt; }
   // What a target that is a program wrote to its output streams since the last call, as it is.
   virtual std::string TakeOutput() { return ""; }
+  // From now on, a JetStream server is asked for its numbers where that loads nothing new
+  // (Observation::state). REQUIRES: nodes have been made.
+  virtual void WatchState() {}
   // Records the file system calls of the processes that the target starts from now on. If that is
   // not possible, the recording says why. REQUIRES: nodes have been made, and no step was done.
   virtual void StartRecording() {}

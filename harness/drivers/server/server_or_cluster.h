@@ -72,6 +72,7 @@ class ServerOrCluster : public Driver {
   std::string directory() const override { return now_->directory(); }
   std::optional<int> process() const override { return now_->process(); }
   std::string TakeOutput() override { return now_->TakeOutput(); }
+  void WatchState() override { now_->WatchState(); }
   void StartRecording() override { now_->StartRecording(); }
   Status StartCrashRecording() override { return now_->StartCrashRecording(); }
   std::shared_ptr<const verdict::Recording> TakeRecording() override {

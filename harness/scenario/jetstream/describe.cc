@@ -120,6 +120,10 @@ struct JetstreamDescriber {
     return "list the subjects and deleted messages of " + s.stream +
            (s.subject.empty() ? "" : ", for " + s.subject);
   }
+  std::string operator()(const CheckState& s) const {
+    return "check the state of " + (s.stream.empty() ? "every stream" : s.stream) +
+           (s.write ? ", and that new messages arrive" : "");
+  }
   std::string operator()(const ResetConsumer& s) const {
     return "reset consumer " + s.consumer + " of " + s.stream + " to sequence " +
            std::to_string(s.start_sequence);

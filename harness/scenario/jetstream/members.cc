@@ -164,6 +164,11 @@ void StepMembers(LookUp& s, Form& form) {
 
 void StepMembers(ListStream& s, Form& form) { form.May("subject", s.subject, kText); }
 
+void StepMembers(CheckState& s, Form& form) {
+  form.May("stream", s.stream, kText);
+  form.May("write", s.write, kFlag);
+}
+
 void StepMembers(BackUpStream& s, Form& form) {
   form.NeedName("copy", s.copy);
   form.May("consumers", s.consumers, kFlag, true);
@@ -307,6 +312,7 @@ void AddressMembers(Kind& step, Form& form) {
     form.NeedName("object", step.object);
   }
 }
+void AddressMembers(CheckState&, Form&) {}
 void AddressMembers(StepDown&, Form&) {}
 void AddressMembers(RemovePeer&, Form&) {}
 

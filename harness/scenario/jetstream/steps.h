@@ -141,6 +141,15 @@ struct ListStream {
   std::string subject = {};  // Empty for all subjects; it may have wildcards.
 };
 
+// Reads all that the server reports about a stream and its consumers, and then its messages. The
+// readings are in verdict::Observation::state.
+struct CheckState {
+  std::string stream = {};  // Empty for each stream that steps have created in the account.
+  // New messages are then published, which each consumer, mirror and source must receive. The model
+  // does not follow the stream any further.
+  bool write = false;
+};
+
 // Takes a snapshot of a stream through the API. The driver keeps it in memory as `copy`.
 struct BackUpStream {
   std::string stream;
@@ -301,6 +310,6 @@ using JetstreamStep =
                  Reload, UpdateStream, AwaitStream, BackUpStream, RestoreStream, RemoveConsumer,
                  PauseConsumer, PutObject, GetObject, RemoveObject, UseAccount, MqttPublish,
                  MqttReceive, StepDown, Monitor, RemovePeer, MoveStream, LookUp, ListStream,
-                 ResetConsumer>;
+                 ResetConsumer, CheckState>;
 
 }  // namespace atrest::scenario

@@ -28,6 +28,7 @@ enum class Effect {
   kMessagesUndelivered,  // By one consumer.
   kMessagesNotFound,     // A request has missed them, and no read has shown whether they are gone.
   kWrongAnswer,          // A request has missed them, but a read has delivered them.
+  kWrongNumber,          // The bound says which of the numbers that a server reports is wrong.
 };
 inline constexpr Named<Effect> kEffects[] = {{Effect::kNone, ""},
                                              {Effect::kStreamLost, "stream_lost"},
@@ -41,7 +42,8 @@ inline constexpr Named<Effect> kEffects[] = {{Effect::kNone, ""},
                                              {Effect::kMessagesAltered, "messages_altered"},
                                              {Effect::kMessagesUndelivered, "messages_undelivered"},
                                              {Effect::kMessagesNotFound, "messages_not_found"},
-                                             {Effect::kWrongAnswer, "wrong_answer"}};
+                                             {Effect::kWrongAnswer, "wrong_answer"},
+                                             {Effect::kWrongNumber, "wrong_number"}};
 
 // Words such as "key_change" (scenario/history_facts.h) or "one_block" (suite/signature.cc).
 using Facts = std::set<std::string, std::less<>>;

@@ -39,6 +39,14 @@ struct Published {
   uint64_t duplicates = 0;
 };
 
+// The numbers that JetStream sends with a message of a fetch or of a direct batch.
+struct DeliveryNumbers {
+  uint64_t pending = 0;            // How many matching messages follow.
+  uint64_t previous = 0;           // In a batch, the sequence of the message before.
+  uint64_t count = 0;              // In a fetch, how often the message has been delivered,
+  uint64_t consumer_sequence = 0;  // and how many deliveries the consumer has made.
+};
+
 struct Delivery {
   uint64_t sequence = 0;
   std::string payload;
@@ -46,12 +54,14 @@ struct Delivery {
   bool redelivered = false;
   // Only JetStream has headers. The values of a name that occurs twice are joined by ", ".
   std::map<std::string, std::string> headers = {};
+  std::optional<DeliveryNumbers> numbers = {};
 };
 
 // What a subscription received until nothing more came.
 struct Read {
   std::vector<Delivery> deliveries;
   std::string error;  // of the subscription request; "" when it was accepted
+  std::optional<DeliveryNumbers> batch_end = {};  // What ended a direct batch.
 };
 
 // What one node served, as leader, of a channel or stream, or of one of its consumers.
@@ -177,7 +187,8 @@ struct Outcome : OutcomeVariant {
   ~Outcome();
 };
 
-struct Recording;  // See recording.h.
+struct Recording;    // See recording.h.
+struct ServerState;  // See server_state.h.
 
 // One step's outcome and what the target logged meanwhile.
 struct Observation {
@@ -189,6 +200,8 @@ struct Observation {
   std::shared_ptr<const Recording> recording = {};
   // The keys that the target says it has derived. They are searched for, and never printed.
   std::vector<std::string> derived_keys = {};
+  // What a JetStream server reported after the step, or before a stop. It may be null.
+  std::shared_ptr<const ServerState> state = {};
 };
 
 }  // namespace atrest::verdict

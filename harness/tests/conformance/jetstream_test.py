@@ -49,6 +49,26 @@ class JetstreamTest(ProgramTest):
         self.assertEqual(document["coverage"]["possible"], 5)
         self.assertGreaterEqual(document["coverage"]["seen"], 3)
 
+    def test_a_wrong_number_fails_a_run_and_its_saved_copy(self):
+        """Every release has the defect js-112."""
+        saved = self.folder / "saved"
+        done = self.ended(1, "run", "jetstream/state/removal_with_ack_all", "--target", "jetstream",
+                          "--known-failures", "none", "--keep", saved)
+        self.assertIn("the number of unacknowledged messages is 1", done.stdout)
+        self.assertIn("1 of 1 verdicts are as they were", atrest("judge", saved).stdout)
+
+    def test_only_a_run_that_is_not_pinned_reads_the_state_and_publishes_at_the_end(self):
+        scenario = "jetstream/purges/keep"
+        for name, pin in (("latest", []), ("pinned", ["--suite-version", "0.6"])):
+            self.ended(0, "run", scenario, "--target", "jetstream", "--keep", self.folder / name,
+                       *pin)
+            steps = json.loads((self.folder / name / scenario / "kept.json").read_text())["steps"]
+            states = [one["observation"]["state"] for one in steps if "state" in one["observation"]]
+            if pin:
+                self.assertEqual(states, [])
+            else:
+                self.assertTrue(states[-1]["streams"][0]["probes"][0]["has_arrived"])
+
     def test_an_unknown_feature_is_refused(self):
         done = atrest("fuzz", "--target", "jetstream", "--features", "headers,bukets")
         self.assertEqual(done.returncode, 64)

@@ -7,6 +7,7 @@
 #include "harness/conformance/fuzz/compare/allowed_differences.h"
 #include "harness/conformance/fuzz/compare/settling.h"
 #include "harness/conformance/fuzz/compare/side.h"
+#include "harness/conformance/fuzz/compare/state_facts.h"
 #include "harness/conformance/judge/publish_tally.h"
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/needs.h"
@@ -206,7 +207,9 @@ class PairRun {
   void Compare(size_t index, const Step& step, const Side::Seen& left, const Side::Seen& right) {
     const std::string channel = ChannelOf(step.action);
     const Facts facts = left_.FactsOf(left, channel);
-    const auto mismatch = FirstMismatch(facts, right_.FactsOf(right, channel));
+    auto mismatch = FirstMismatch(facts, right_.FactsOf(right, channel));
+    if (!mismatch && left.front().state && right.front().state)
+      mismatch = StateMismatch(*left.front().state, *right.front().state);
     outcome_.trace.push_back(std::to_string(index) + ". " + scenario::Describe(step.action) +
                              " -> " + Joined(facts));
     const std::string unobserved = WhyUnobserved(left.front().outcome);
@@ -291,6 +294,7 @@ Result<Side> Make(const Case& one, const Pair& pair, const Target& target) {
   if (one.scenario.cluster) options.seed = pair.left.options.seed;
   ATREST_ASSIGN(auto driver, target.make(options));
   if (one.scenario.cluster) ATREST_TRY(driver->MakeNodes(*one.scenario.cluster));
+  driver->WatchState();
   return Side(one.scenario, std::move(driver), pair.suite, pair.fixtures);
 }
 

@@ -70,12 +70,17 @@ Facts ResultFacts::OfRead(const verdict::Read& read) const {
     std::string text = "sequence " + std::to_string(delivery.sequence) + ", subject " +
                        delivery.subject + (delivery.redelivered ? ", redelivered" : "") + ", " +
                        PayloadText(delivery.payload);
+    if (delivery.numbers && delivery.numbers->count != 0) {
+      text += ", delivery count " + std::to_string(delivery.numbers->count) +
+              ", consumer sequence " + std::to_string(delivery.numbers->consumer_sequence);
+    }
     // The server's own headers hold times and random names.
     for (const auto& [name, value] : delivery.headers) {
       if (!name.starts_with("Nats-")) text += ", " + name + ": " + Show(AsBytes(value));
     }
     facts.push_back({"delivery " + std::to_string(++number), std::move(text)});
   }
+  if (read.batch_end) facts.push_back({"pending", std::to_string(read.batch_end->pending)});
   facts.push_back({"outcome", std::to_string(number) + " delivered"});
   return facts;
 }

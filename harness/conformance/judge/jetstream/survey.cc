@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "harness/conformance/judge/jetstream/expected_impacts.h"
+#include "harness/conformance/judge/jetstream/state_findings.h"
 #include "harness/conformance/judge/model/jetstream/model.h"
 #include "harness/scenario/kinds.h"
 
@@ -33,6 +34,7 @@ std::vector<verdict::Finding> StreamSurvey::Observe(size_t index, const scenario
   if (undamaged_) undamaged_->set_step(index);
   for (verdict::Finding finding : undamaged_ ? undamaged_->Observe(action, seen, node) : found) {
     finding.step = index;
+    if (StateFindings::Takes(finding)) continue;  // The judge adds those that it reports.
     if (finding.oracle == verdict::Oracle::kModel && findings().size() < kFindingsMax)
       Add(std::move(finding));
   }

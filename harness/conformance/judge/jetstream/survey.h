@@ -1,5 +1,5 @@
-// The survey of a JetStream store. The model gives up when files are tampered with, so the survey
-// keeps a copy that goes on as if nothing had been damaged.
+// The survey of a JetStream store. The model gives up on files that are tampered with, so the
+// survey keeps a copy that goes on as if nothing had been damaged.
 // Ownership: the model is borrowed.
 // Threads: none shared.
 #pragma once
@@ -33,6 +33,8 @@ class StreamSurvey : public Survey {
   // It does not restart a cluster, and needs a start that has had the right keys.
   std::vector<scenario::Step> Plan(const scenario::Scenario& scenario,
                                    const verdict::History& history) const override;
+
+  const oracle::JetstreamModel& model() const { return model_; }
 
   // Adds the bounds to the impacts that the disk oracle has found.
   void Measure(verdict::Finding& finding) const;

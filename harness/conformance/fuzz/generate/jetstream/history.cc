@@ -8,6 +8,7 @@
 
 #include "harness/conformance/fuzz/generate/jetstream/actions.h"
 #include "harness/conformance/fuzz/generate/jetstream/known_defects.h"
+#include "harness/scenario/kinds.h"
 #include "harness/scenario/needs.h"
 
 namespace atrest::generate {
@@ -202,6 +203,22 @@ void WriteHistory(Draft& draft, std::span<const WeightedAction> actions) {
   draft.Add(scenario::Stop{});
 }
 
+// A check loads blocks and can repair an index, so some histories have none. The choice comes last,
+// so that it changes no other step.
+void AddStateChecks(Draft& draft) {
+  const uint64_t percent = draft.OneOf<uint64_t>({0, 10, 30});
+  bool are_all_up = false;
+  for (scenario::Step& step : std::exchange(draft.steps, {})) {
+    if (scenario::Is<scenario::Start, scenario::Stop, scenario::Kill>(step.action))
+      are_all_up = scenario::Is<scenario::Start>(step.action);
+    const bool may_miscount =
+        scenario::Is<scenario::Start, scenario::RestoreStream, scenario::UpdateStream,
+                     scenario::Purge, scenario::RemoveMessages, scenario::AckFetched>(step.action);
+    draft.steps.push_back(std::move(step));
+    if (are_all_up && may_miscount && draft.Chance(percent)) draft.Add(scenario::CheckState{});
+  }
+}
+
 }  // namespace
 
 Features UsableFeatures(const HistoryOptions& options) {
@@ -229,6 +246,7 @@ scenario::Scenario GenerateHistory(uint64_t seed, const HistoryOptions& options)
   } else {
     WriteHistory(draft, kWeightedActions);
   }
+  AddStateChecks(draft);
 
   scenario::Scenario made;
   made.id = "history";

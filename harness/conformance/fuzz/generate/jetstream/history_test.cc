@@ -209,7 +209,7 @@ TEST(HistoryTest, ASeedIsTheSameHistoryEverywhere) {
     for (const char c : scenario::PrintScenario(WithShortPayloads(SampleHistories()[seed])))
       hash = (hash ^ static_cast<unsigned char>(c)) * 1099511628211U;
   }
-  EXPECT_EQ(hash, 11807369708623084659U);
+  EXPECT_EQ(hash, 14555781628187385109U);
 }
 
 TEST(HistoryTest, ReleasesAreParsed) {

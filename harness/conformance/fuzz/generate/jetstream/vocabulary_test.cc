@@ -23,7 +23,7 @@ struct NeverSent {
 
 constexpr NeverSent kNeverSent[] = {
     {"They list names and totals, which a server keeps in memory.",
-     "endpoint INFO STREAM.NAMES STREAM.LIST CONSUMER.NAMES CONSUMER.LIST\n"
+     "endpoint INFO STREAM.NAMES STREAM.LIST CONSUMER.LIST\n"
      "list offset subject"},
     {"A second page begins only after 100,000 subjects.", "info offset"},
     {"Push consumers store the same state as pull consumers.",

@@ -17,6 +17,8 @@ struct StepClock {
   static constexpr int64_t kStallMs = 30'000;
   // A server writes down an acknowledgement or a delivery within this time.
   static constexpr int64_t kFlushMs = 500;
+  // It writes a consumer's state ten times a second, so even a kill spares what is this old.
+  static constexpr int64_t kStoredMs = 2000;
 
   int64_t waited_ms = 0;
   int64_t allowed_ms = 0;  // It grows with every step, so it also puts steps in order.

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "harness/conformance/judge/model/jetstream/subjects.h"
+#include "harness/conformance/judge/model/jetstream/state_rules.h"
 
 namespace atrest::oracle {
 namespace {
@@ -57,9 +57,7 @@ void JetstreamConsumer::StartAtLast(const MessageLog& log, uint64_t last) {
 }
 
 bool JetstreamConsumer::Matches(const std::string& subject) const {
-  return config_.filters.empty() || std::ranges::any_of(config_.filters, [&](const auto& filter) {
-           return IsSubjectOf(filter, subject);
-         });
+  return MatchesAny(config_.filters, subject);
 }
 
 bool JetstreamConsumer::IsAcknowledged(uint64_t sequence) const {
@@ -108,7 +106,8 @@ void JetstreamConsumer::Reset(uint64_t start_sequence, uint64_t last) {
   first_ = std::min(start_sequence, last + 1);
   promised_ = next_ = start_sequence;
   pending_.clear();
-  for (auto* sequences : {&acknowledged_, &recent_, &doubtful_}) sequences->clear();
+  for (auto* sequences : {&acknowledged_, &recent_, &doubtful_, &stored_acks_}) sequences->clear();
+  consumer_sequence_.reset();
   reset_ = ResetState::kFresh;
 }
 
@@ -144,13 +143,18 @@ void JetstreamConsumer::Deliver(uint64_t sequence, const StepClock& now) {
   // How often a message was delivered before its acknowledgement was lost is no longer known.
   pending.deliveries = is_doubtful ? config_.max_deliver : pending.deliveries + 1;
   pending.is_certain = pending.is_certain && !is_doubtful;
+  pending.is_counted = pending.is_counted && !is_doubtful;
   pending.is_recorded = pending.is_due = pending.may_be_early = false;
   pending.is_known = true;
 }
 
 void JetstreamConsumer::Finish(uint64_t sequence, bool is_certain) {
   pending_.erase(sequence);
-  if (is_certain) doubtful_.erase(sequence);
+  if (is_certain) {
+    doubtful_.erase(sequence);
+    stored_acks_.erase(sequence);
+    ack_times_[sequence] = last_acknowledgement_;
+  }
   if (!IsAcknowledged(sequence)) (is_certain ? recent_ : doubtful_).insert(sequence);
 }
 
@@ -194,6 +198,10 @@ JetstreamConsumer::Faults JetstreamConsumer::Fetch(const std::vector<verdict::De
   const uint64_t from = next_;
   for (const verdict::Delivery& delivery : deliveries) {
     if (IsAcknowledged(delivery.sequence)) faults.acknowledged.push_back(delivery.sequence);
+    if (stored_acks_.erase(delivery.sequence) > 0) faults.stored.push_back(delivery.sequence);
+    consumer_sequence_.reset();
+    if (delivery.numbers) consumer_sequence_ = delivery.numbers->consumer_sequence;
+    last_delivery_ = now;
     const char* fault = FaultOf(delivery, now);
     if (fault != nullptr && faults.other.sequences.empty()) faults.other.what = fault;
     if (fault == faults.other.what) faults.other.sequences.push_back(delivery.sequence);
@@ -253,12 +261,21 @@ std::vector<uint64_t> JetstreamConsumer::Reply(const scenario::AckFetched& step,
 bool JetstreamConsumer::Interrupt(bool is_killed, const StepClock& now) {
   const bool may_forget =
       !recent_.empty() && (is_killed || !now.HasPassed(StepClock::kFlushMs, last_acknowledgement_));
+  for (const auto& [sequence, time] : std::exchange(ack_times_, {})) {
+    if (may_forget && recent_.contains(sequence) && now.HasPassed(StepClock::kStoredMs, time))
+      stored_acks_.insert(sequence);
+  }
+  const int64_t stored_ms = is_killed ? StepClock::kStoredMs : StepClock::kFlushMs;
+  if (last_delivery_ && !now.HasPassed(stored_ms, *last_delivery_)) consumer_sequence_.reset();
+  last_delivery_.reset();
   (may_forget ? doubtful_ : acknowledged_).merge(recent_);
   recent_.clear();
   for (auto& [sequence, pending] : pending_) {
     pending.is_recorded = pending.is_recorded ||
                           (!is_killed && now.HasPassed(StepClock::kFlushMs, pending.delivered));
     if (!pending.is_recorded) pending.is_certain = pending.is_known = false;
+    if (!pending.is_recorded && !now.HasPassed(stored_ms, pending.delivered))
+      pending.is_counted = false;
     pending.is_due = false;
   }
   if (reset_ == ResetState::kFollowedByDelivery && !is_killed) reset_ = ResetState::kRecorded;
@@ -266,7 +283,15 @@ bool JetstreamConsumer::Interrupt(bool is_killed, const StepClock& now) {
   return may_forget;
 }
 
+void JetstreamConsumer::DoubtWrites() {
+  ack_times_.clear();
+  stored_acks_.clear();
+  consumer_sequence_.reset();
+  for (auto& [sequence, pending] : pending_) pending.is_counted = false;
+}
+
 void JetstreamConsumer::Resume(const StepClock& now) {
+  counted_ms_ = now.allowed_ms;
   for (auto& [sequence, pending] : pending_) pending.timer = now;
 }
 

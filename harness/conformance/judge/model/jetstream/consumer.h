@@ -1,12 +1,13 @@
 // What a pull consumer of a correct JetStream server has delivered and had acknowledged, and what a
 // fetch must and may deliver next. Delivery is at least once: a server records deliveries and
-// acknowledgements soon, not at once, so it may forget them in a kill, or in a stop that follows
-// them immediately.
+// acknowledgements soon, not at once, so it may forget them in a kill or a stop that follows
+// them closely. The numbers that it reports are judged in consumer_numbers.cc.
 // Threads: none shared.
 #pragma once
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -14,7 +15,13 @@
 #include "harness/conformance/judge/model/jetstream/message_log.h"
 #include "harness/scenario/jetstream/steps.h"
 
+namespace atrest::verdict {
+struct ConsumerReading;
+}
+
 namespace atrest::oracle {
+
+class NumberCheck;
 
 class JetstreamConsumer {
  public:
@@ -27,6 +34,7 @@ class JetstreamConsumer {
   // The faults of one fetch.
   struct Faults {
     std::vector<uint64_t> acknowledged;  // These were delivered after their acknowledgement.
+    std::vector<uint64_t> stored;        // The same, but only the time since then shows it.
     std::vector<uint64_t> skipped;       // They are also in `other`.
     std::vector<uint64_t> missing;       // These were due, and the fetch had room for them.
     Fault other;
@@ -59,6 +67,18 @@ class JetstreamConsumer {
   void Resume(const StepClock& now);
   // Whether the message has had its last delivery, and is not acknowledged.
   bool HasGivenUp(uint64_t sequence) const;
+  // The server could not write, or loses what it has not synced, so time has stored nothing.
+  void DoubtWrites();
+
+  bool was_reconfigured() const { return was_reconfigured_; }
+  // When the server last counted its pending messages from the store, by StepClock::allowed_ms.
+  int64_t counted_ms() const { return counted_ms_; }
+  // With MAY_LAG, the reported positions are those that the replicas have agreed on so far.
+  void JudgeCounters(const verdict::ConsumerReading& seen, const MessageLog& log, bool may_lag,
+                     const NumberCheck& check) const;
+  // Must be called before Fetch.
+  void JudgeMetadata(const std::vector<verdict::Delivery>& deliveries,
+                     const NumberCheck& check) const;
 
  private:
   enum class ResetState { kRecorded, kFresh, kFollowedByDelivery };
@@ -68,6 +88,7 @@ class JetstreamConsumer {
     uint64_t deliveries = 0;
     bool is_recorded = false;   // The server has written down all of these deliveries.
     bool is_certain = true;     // It has forgotten none of them.
+    bool is_counted = true;     // The same, or it has had the time to store them.
     bool is_known = true;       // It has not forgotten the last of them.
     bool is_due = false;        // A client has asked for it again,
     bool may_be_early = false;  // which the server may have forgotten.
@@ -96,7 +117,12 @@ class JetstreamConsumer {
   std::set<uint64_t> acknowledged_;  // For good.
   std::set<uint64_t> recent_;        // Acknowledged since the last interruption.
   std::set<uint64_t> doubtful_;      // Acknowledged or pending.
+  std::set<uint64_t> stored_acks_;   // Those of `doubtful_` that the server had the time to store.
+  std::map<uint64_t, StepClock> ack_times_;  // Of `recent_`.
   StepClock last_acknowledgement_;
+  std::optional<uint64_t> consumer_sequence_ = 0;  // Of its last delivery, if that is known.
+  std::optional<StepClock> last_delivery_;         // Since the last interruption.
+  int64_t counted_ms_ = 0;
   bool is_paused_ = false;
   ResetState reset_ = ResetState::kRecorded;
   bool was_reconfigured_ = false;  // Its earlier deliveries followed other rules.

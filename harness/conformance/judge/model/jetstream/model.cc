@@ -7,7 +7,6 @@
 #include <string_view>
 
 #include "harness/conformance/judge/model/jetstream/rules.h"
-#include "harness/conformance/judge/model/jetstream/subjects.h"
 #include "harness/scenario/history_facts.h"
 #include "harness/scenario/kinds.h"
 
@@ -106,7 +105,15 @@ std::vector<Finding> JetstreamModel::Observe(const scenario::Action& action,
   if (const auto* use = scenario::As<scenario::UseAccount>(action)) account_ = use->account;
   const std::vector<Node*> nodes = NodesOf(node, seen.node);
   const bool is_killed = std::holds_alternative<scenario::Kill>(action);
-  if (is_killed || std::holds_alternative<scenario::Stop>(action)) End(nodes, is_killed);
+  const bool ends = is_killed || std::holds_alternative<scenario::Stop>(action);
+  // A read makes the model adopt what it has delivered, which is newer than the counters.
+  const bool is_state_first = !scenario::Is<scenario::Start, scenario::RestoreStream>(action);
+  NoteChanges(action);
+  if (seen.state && is_state_first) JudgeState(*seen.state);
+  if (is_interrupted_ || (is_killed && std::get<scenario::Kill>(action).power)) {
+    for (auto& [key, held] : contents_.streams) held.stream.DoubtWrites();
+  }
+  if (ends) End(nodes, is_killed);
   is_interrupted_ = is_interrupted_ || std::holds_alternative<scenario::Interrupt>(action);
   if (NodesDown() == nodes_.size()) has_missed_origin_ = false;
   has_missed_origin_ = has_missed_origin_ || std::ranges::any_of(seen.log, IsAboutMissingOrigin);
@@ -121,15 +128,22 @@ std::vector<Finding> JetstreamModel::Observe(const scenario::Action& action,
                                   : StartSome(nodes, start->settings, started);
   } else if (std::holds_alternative<scenario::Elect>(action)) {
     HandOver(RunEnd::kHandover);
+  } else if (const auto* check = scenario::As<scenario::CheckState>(action)) {
+    Follow(*check, seen.state.get());
   } else if (!FollowInterrupted(action, seen.outcome)) {
     FollowClient(action, seen.outcome);
+  }
+  if (seen.state && !is_state_first) JudgeState(*seen.state);
+  // Earlier suite versions judge nothing after damage.
+  if (!contents_.damaged.empty()) {
+    for (Finding& finding : findings_) finding.since = verdict::Since::kSuite07;
   }
   return std::move(findings_);
 }
 
 std::vector<StoredStream> JetstreamModel::Stored() const {
   std::vector<StoredStream> stored;
-  if (is_silent_) return stored;
+  if (is_silent()) return stored;
   for (const auto& [key, held] : contents_.streams) {
     // Two streams of one name share a folder, so nothing is known of its files.
     if (contents_.streams.count(key) == 1 && !held.stream.config().memory)
@@ -250,7 +264,7 @@ void JetstreamModel::StartAll(const scenario::Settings& settings, const verdict:
   // A server would do well to refuse a key that is given but empty.
   const bool has_empty_key =
       (settings.key_option || settings.key_variable) && startup_.node.key.empty();
-  if (!seen.ok && !may_refuse_ && !has_empty_key) {
+  if (!seen.ok && !may_refuse_ && !has_empty_key && contents_.damaged.empty()) {
     Report(has_run(true) || has_run(false) ? ChangeOf(contents_.encryption) : Change::kNone,
            {.text = "the server must start, and refused: " + seen.refusal,
             .since = verdict::Since::kSuite02,
@@ -372,9 +386,27 @@ void JetstreamModel::Follow(const scenario::Tamper& tamper, bool is_of_one_node)
       contents_ = copies_.at(*restored);
       is_silent_ = false;
     } else {
-      is_silent_ = true;
+      const auto* rename = std::get_if<scenario::RenameFile>(&operation);
+      const std::string file = std::visit([](const auto& one) { return one.file; }, operation);
+      if (!ExcludeOwnerOf(file) || (rename != nullptr && !ExcludeOwnerOf(rename->to)))
+        is_silent_ = true;
     }
   }
+}
+
+// Returns false if damage to the file can affect more than one stream and its copies.
+bool JetstreamModel::ExcludeOwnerOf(const std::string& file) {
+  const std::string name = scenario::OwnerOfFile(file).stream;
+  const auto is_owner = [&](const StreamKey& key) {
+    return scenario::QualifiedStream(key.first, key.second) == name;
+  };
+  if (std::ranges::any_of(contents_.damaged, is_owner)) return true;
+  const auto owner = std::ranges::find_if(contents_.streams, is_owner, &Streams::value_type::first);
+  if (nodes_.size() > 1 || StreamNamed(name) == nullptr || owner->second.stream.config().republish)
+    return false;
+  contents_.damaged.insert(owner->first);
+  Forget(owner->second);
+  return true;
 }
 
 // A reload never changes the key or the cipher, but it may add accounts.
@@ -426,6 +458,12 @@ void JetstreamModel::Report(const Held& held, Change change, Objection objection
   for (verdict::Impact& impact : objection.impacts) {
     if (impact.effect != verdict::Effect::kStreamLost) impact.consumer = consumer;
   }
+  // Earlier suite versions doubt every message of a queue that another stream copies.
+  const verdict::Effect effect = objection.impacts.front().effect;
+  const bool is_missing = effect == verdict::Effect::kMessagesLost ||
+                          effect == verdict::Effect::kMessagesNotFound ||
+                          effect == verdict::Effect::kMessagesUndelivered;
+  if (held.stream.is_copied() && is_missing) objection.since = verdict::Since::kSuite07;
   Report(static_cast<const Protection&>(held), change, objection, held.stream.name());
 }
 
@@ -440,22 +478,8 @@ std::vector<verdict::Impact> JetstreamModel::Measured(const verdict::Impact& imp
   const JetstreamStream* stream = StreamNamed(impact.stream);
   const auto is_known = [&](uint64_t sequence) { return stream->log().Find(sequence) != nullptr; };
   if (stream == nullptr || !std::ranges::all_of(impact.sequences, is_known)) return {impact};
-  uint64_t last_copied = 0;
-  for (const auto& [key, held] : contents_.streams) {
-    for (const scenario::StreamSource& source : held.stream.config().sources) {
-      if (scenario::QualifiedStream(key.first, source.name) != impact.stream) continue;
-      for (const auto& [sequence, message] : stream->log().all()) {
-        if (IsSubjectOf(source.filter, message.subject))
-          last_copied = std::max(last_copied, sequence);
-      }
-    }
-  }
   std::vector<verdict::Impact> impacts = stream->ImpactsOf(impact.effect, impact.sequences);
-  for (verdict::Impact& each : impacts) {
-    each.consumer = impact.consumer;
-    if (!each.sequences.empty() && each.sequences.back() < last_copied)
-      each.bounds.insert("before_copied");
-  }
+  for (verdict::Impact& each : impacts) each.consumer = impact.consumer;
   return impacts;
 }
 

@@ -9,10 +9,8 @@
 // - While a node is down, a stream or a consumer that may lack a majority may give errors.
 // - A step that an interrupt cuts short may have had any part of its effect.
 // A finding cites the requirement for what happened to the stream since it was last read in full.
-// Not judged: streams in memory after a start, downgrades, single nodes with a wrong key, and
-// anything after unknown options (rules.h) or after a change to files, except that the whole store
-// was saved and is put back.
-// The implementation is in model.cc (servers and keys), model_clients.cc and model_interrupts.cc.
+// docs/reference/state-checks.md lists every place where the model stops judging.
+// The implementation is in model.cc (servers and keys) and model_{clients,interrupts,state}.cc.
 // Threads: none shared.
 #pragma once
 
@@ -50,8 +48,12 @@ class JetstreamModel {
 
   // Whether a start that was refused just now may have been so for what it found in its files.
   bool FoundReasonToRefuse() const { return may_refuse_; }
-  // Whether it has given up judging, for one of the reasons above.
-  bool is_silent() const { return is_silent_; }
+  // Whether it has given up judging, at least for a damaged stream.
+  bool is_silent() const { return is_silent_ || !contents_.damaged.empty(); }
+
+  // The steps that await what timers owe and then check every stream, with new messages. There are
+  // none unless the latest start could read all streams.
+  std::vector<scenario::Action> StateChecks() const;
 
   // What must be in the files. REQUIRES: no server runs.
   std::vector<StoredStream> Stored() const;
@@ -93,6 +95,7 @@ class JetstreamModel {
   struct Contents {
     Streams streams;
     std::map<StreamKey, bool> former;      // True if a client deleted it, false if it is forgotten.
+    std::set<StreamKey> damaged;           // No later stream of such a name is followed.
     std::map<std::string, HeldMqtt> mqtt;  // By account.
     Encryption encryption = {{""}, ""};    // Of what the last server that ran has written.
   };
@@ -119,6 +122,7 @@ class JetstreamModel {
   void End(const std::vector<Node*>& nodes, bool is_killed);
   void HandOver(RunEnd end);
   void Follow(const scenario::Tamper& tamper, bool is_of_one_node);
+  bool ExcludeOwnerOf(const std::string& file);
   void Follow(const scenario::Reload& reload, const std::string& error);
   Access AccessTo(const Encryption& encryption) const;
   Change ChangeOf(const Encryption& encryption) const;
@@ -182,6 +186,14 @@ class JetstreamModel {
   void WriteObject(const scenario::ObjectWrites& writes, const std::string& error);
   // The MQTT state of the current account, if the step that gave ERROR can be judged.
   HeldMqtt* PrepareMqtt(const std::string& error);
+
+  // model_state.cc
+  void NoteChanges(const scenario::Action& action);
+  void JudgeState(const verdict::ServerState& state);
+  void JudgeService(verdict::StreamReading reading);
+  void Follow(const scenario::CheckState& step, const verdict::ServerState* state);
+  void ReportState(const std::string& stream, const std::vector<Objection>& objections,
+                   const char* requirement = nullptr);
 
   // model_interrupts.cc
   // Returns false, and does nothing, unless the step has failed while an interrupt was armed.

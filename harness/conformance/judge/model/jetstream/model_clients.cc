@@ -33,7 +33,7 @@ void JetstreamModel::FollowClient(const scenario::Action& action, const verdict:
       Follow(step, std::get<verdict::Read>(outcome));
     } else if constexpr (kIsOneOf<Step, scenario::Publish, scenario::MqttPublish>) {
       Follow(step, std::get<verdict::Published>(outcome));
-    } else if constexpr (!kIsOneOf<Step, scenario::UseAccount>) {
+    } else if constexpr (!kIsOneOf<Step, scenario::UseAccount, scenario::CheckState>) {
       effect_of_error_ = verdict::EffectOfError(std::get<verdict::Answered>(outcome).error);
       Follow(step, std::get<verdict::Answered>(outcome).error);
     }
@@ -122,6 +122,11 @@ std::string JetstreamModel::NameOf(const std::string& stream) const {
 
 void JetstreamModel::Add(JetstreamStream stream) {
   const StreamKey key{account_, stream.config().stream};
+  if (contents_.damaged.contains(key)) {
+    contents_.former[key] = false;
+    is_silent_ = is_silent_ || stream.config().republish;
+    return NoteCopier(stream);
+  }
   const auto former = contents_.former.find(key);
   if (former != contents_.former.end() && !former->second) stream.AllowMore();
   contents_.former.erase(key);
@@ -130,8 +135,10 @@ void JetstreamModel::Add(JetstreamStream stream) {
 }
 
 void JetstreamModel::NoteCopier(const JetstreamStream& stream) {
-  for (const std::string& origin : stream.Origins()) {
-    if (Held* held = Find({account_, origin})) held->stream.NoteCopier();
+  std::vector<scenario::StreamSource> origins = stream.config().sources;
+  if (stream.config().mirror) origins.push_back(*stream.config().mirror);
+  for (const scenario::StreamSource& origin : origins) {
+    if (Held* held = Find({account_, origin.name})) held->stream.NoteCopier(origin.filter);
   }
 }
 
@@ -220,7 +227,9 @@ void JetstreamModel::Follow(const scenario::LookUp& step, const verdict::Read& s
       (!held->stream.config().allow_direct || nodes_.size() > 1 || MayBeMirrored(step.stream)))
     return;
   if (!seen.error.empty()) return Follow(scenario::Read{step.stream}, seen);
+  const std::vector<Objection> numbers = held->stream.JudgeNumbers(step, seen);
   Report(*held, held->change, held->stream.JudgeLookUp(step, seen));
+  ReportState(held->stream.name(), numbers);
 }
 
 void JetstreamModel::Follow(const scenario::ListStream& step, const verdict::Read& seen) {
@@ -284,6 +293,8 @@ void JetstreamModel::Follow(const scenario::UpdateStream& step, const std::strin
   if (held == nullptr) {
     held = Find({account_, step.stream});
     if (held != nullptr && error.empty()) Forget(*held);
+    if (contents_.damaged.contains({account_, step.stream}))
+      Add(JetstreamStream(step, NameOf(step.stream), now_));
   } else if (error.empty()) {
     const std::string reason = WhyUpdateIsForbidden(held->stream.config(), step);
     if (!reason.empty()) {
@@ -422,7 +433,9 @@ void JetstreamModel::Follow(const scenario::Fetch& step, const verdict::Read& se
   if (held == nullptr) return;
   JetstreamStream& stream = held->stream;
   if (seen.error.empty()) {
+    const std::vector<Objection> numbers = stream.JudgeNumbers(step, seen);
     Report(*held, held->consumer_change, stream.JudgeFetch(step, seen), step.consumer);
+    ReportState(stream.name(), numbers);
     Report(*held, held->change, stream.TakeLateObjection());
     held->consumer_change = Change::kNone;
   } else if (stream.HasConsumer(step.consumer)) {

@@ -55,6 +55,7 @@ std::vector<StoredMessage> JetstreamStream::Stored() const {
     if (message.is_removal_recorded)
       fate = message.removal == Removal::kErased ? Fate::kErased : Fate::kDeleted;
     if (message.presence == Presence::kPresent && message.is_payload_known) fate = Fate::kStored;
+    if (is_copied() && fate == Fate::kStored) fate = Fate::kUnknown;  // Only reads judge these.
     // The nodes of a replicated stream may have their latest changes only in their Raft logs.
     if (config_.replicas > 1 && message.changed_ms > flushed_ms_) fate = Fate::kUnknown;
     stored.push_back({sequence, message.subject, message.payload, fate, message.is_encrypted});

@@ -7,7 +7,7 @@
 // await_stream step shows that it has arrived.
 //
 // After a wrong answer the stream is taken to be as it was seen, so that a finding is not repeated.
-// The implementation is in stream.cc (writes) and stream_{arrivals,consumers,impacts,reads}.cc.
+// The implementation is in stream.cc (writes) and the files stream_*.cc.
 // Threads: none shared.
 #pragma once
 
@@ -25,6 +25,7 @@
 #include "harness/conformance/judge/model/jetstream/stored.h"
 #include "harness/scenario/scenario.h"
 #include "harness/scenario/verdict/observation.h"
+#include "harness/scenario/verdict/server_state.h"
 
 namespace atrest::oracle {
 
@@ -71,6 +72,8 @@ class JetstreamStream {
   void Restore(std::string name, const StepClock& now, bool is_encrypting);
   void EndRun(RunEnd end);
   void BeginRun();
+  // As JetstreamConsumer::DoubtWrites.
+  void DoubtWrites();
 
   // Consumers.
 
@@ -91,8 +94,11 @@ class JetstreamStream {
   std::vector<std::string> Origins() const;
   // Takes note of what the origin with this index holds now; null if it does not exist.
   void Pull(size_t link, const JetstreamStream* origin);
-  // Another stream copies from this one, and thereby acts as its consumer.
-  void NoteCopier();
+  // Another stream copies from this one, and thereby acts as its consumer with this filter.
+  void NoteCopier(const std::string& filter);
+  bool is_copied() const { return !copied_filters_.empty(); }
+  // How many messages the stream holds once its background work is done, if that is known.
+  std::optional<uint64_t> EventualCount() const;
   void ReceiveRepublished(StreamMessage message, const std::string& origin);
   // Doubts what the arrivals may have displaced. Must be called before the log is relied on.
   void MakeRoomForArrivals();
@@ -106,6 +112,19 @@ class JetstreamStream {
   Objection JudgeLookUp(const scenario::LookUp& step, const verdict::Read& seen);
   Objection JudgeListing(const scenario::ListStream& step, const verdict::Read& seen) const;
   Objection JudgeObject(const scenario::GetObject& get, const verdict::Read& seen) const;
+
+  // Numbers.
+
+  // A step may have changed the messages.
+  void NoteChange(const StepClock& now);
+  // READING has no error. It is also compared with the previous one, unless there was a change.
+  std::vector<Objection> JudgeState(verdict::StreamReading reading);
+  std::vector<Objection> JudgeProbes(verdict::StreamReading reading) const;
+  // These must be called before JudgeFetch and JudgeLookUp.
+  std::vector<Objection> JudgeNumbers(const scenario::Fetch& fetch,
+                                      const verdict::Read& seen) const;
+  std::vector<Objection> JudgeNumbers(const scenario::LookUp& step,
+                                      const verdict::Read& seen) const;
 
   // Measures the harm to these messages. Returned ones get an impact for each kind of removal.
   std::vector<verdict::Impact> ImpactsOf(verdict::Effect effect,
@@ -170,12 +189,12 @@ class JetstreamStream {
   void Settle(uint64_t last_sequence);
   void SettleMirror(uint64_t last_sequence);
   bool IsShortLived(const StreamMessage& message) const;
-  std::optional<uint64_t> EventualCount() const;
   uint64_t EventualLast() const;
   bool MustReach(const scenario::AwaitStream& step) const;
 
   // stream_consumers.cc
   void Release(uint64_t sequence, bool is_new);
+  bool IsCopied(uint64_t sequence) const;
   void DoubtIfUnwanted(uint64_t sequence);
   void ReleaseAll();
   void DoubtLeaving();
@@ -184,6 +203,12 @@ class JetstreamStream {
   // stream_impacts.cc
   void MeasureMessages(verdict::Impact& impact) const;
   void MeasureCauses(verdict::Impact& impact) const;
+
+  // stream_numbers.cc
+  bool IsAtRest() const;
+  std::vector<uint64_t> Matching(const std::vector<std::string>& filters) const;
+  std::vector<Objection> JudgeSequences(const verdict::StreamReading& reading) const;
+  void JudgeCounters(const verdict::StreamReading& reading, const NumberCheck& check) const;
 
   // stream_reads.cc
   std::string NameOf(uint64_t sequence) const;
@@ -218,7 +243,11 @@ class JetstreamStream {
   std::map<std::string, JetstreamConsumer> consumers_;
   std::map<std::string, bool> former_consumers_;  // True if it was removed, false if forgotten.
   bool has_unknown_consumers_ = false;
-  bool is_copied_ = false;  // Another stream acknowledges its messages at unknown times.
+  // Other streams acknowledge the messages that match these at unknown times.
+  std::vector<std::string> copied_filters_;
+
+  int64_t changed_ms_ = 0;
+  std::optional<verdict::StreamCounters> counters_;  // As they were read at rest since then.
 
   std::vector<Link> links_;
   Arrivals arrivals_;

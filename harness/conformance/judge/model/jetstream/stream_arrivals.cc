@@ -372,7 +372,6 @@ bool JetstreamStream::IsShortLived(const StreamMessage& message) const {
   return lifetime_ms != 0 && now_.HasPassed(lifetime_ms - kShortLifetimeMs, message.stored);
 }
 
-// How many messages the stream holds once its background work is done, if that is known.
 std::optional<uint64_t> JetstreamStream::EventualCount() const {
   if (may_have_more_) return std::nullopt;
   uint64_t count = 0;
@@ -448,7 +447,8 @@ std::optional<Objection> JetstreamStream::Await(const scenario::AwaitStream& ste
   const std::string holds = " holds " + std::to_string(*step.messages) + " messages, ";
   if (*step.messages < log_.at_least().count)
     return AboutStream(name_,
-                       holds + "but must hold at least " + std::to_string(log_.at_least().count));
+                       holds + "but must hold at least " + std::to_string(log_.at_least().count),
+                       is_copied() ? verdict::Since::kSuite07 : verdict::Since::kSuite03);
   if (*step.messages > at_most && !may_have_more_ && !repeats)
     return AboutStream(name_, holds + "but may hold at most " + std::to_string(at_most));
   if (*step.messages > log_.at_least().count) return Objection();

@@ -1,6 +1,7 @@
 // The consumers of a stream, and the messages that their acknowledgements remove.
 #include <algorithm>
 
+#include "harness/conformance/judge/model/jetstream/state_rules.h"
 #include "harness/conformance/judge/model/jetstream/stream.h"
 #include "harness/conformance/judge/model/jetstream/subjects.h"
 
@@ -45,6 +46,7 @@ Objection JetstreamStream::MakeConsumer(const scenario::MakeConsumer& step,
   }
   former_consumers_.erase(step.consumer);
   consumers_.try_emplace(step.consumer, step, log_, last_, IsComplete() && is_last_exact_);
+  consumers_.at(step.consumer).Resume(now_);
   // The new consumer may be in time to keep what is leaving.
   if (config_.retention == StreamRetention::kInterest) DoubtLeaving();
   return {};
@@ -107,10 +109,19 @@ void JetstreamStream::ForgetConsumer(const std::string& consumer) {
   ReleaseAll();
 }
 
-void JetstreamStream::NoteCopier() {
-  if (config_.retention == StreamRetention::kLimits || is_copied_) return;
-  is_copied_ = has_unknown_consumers_ = true;
-  for (const uint64_t sequence : log_.Select("")) log_.Doubt(sequence, /*is_unstable=*/true);
+void JetstreamStream::NoteCopier(const std::string& filter) {
+  if (config_.retention == StreamRetention::kLimits) return;
+  has_unknown_consumers_ = true;
+  copied_filters_.push_back(filter.empty() ? ">" : filter);
+  for (const uint64_t sequence : log_.Select(filter)) log_.Doubt(sequence, /*is_unstable=*/true);
+}
+
+bool JetstreamStream::IsCopied(uint64_t sequence) const {
+  return is_copied() && MatchesAny(copied_filters_, log_.Find(sequence)->subject);
+}
+
+void JetstreamStream::DoubtWrites() {
+  for (auto& [name, consumer] : consumers_) consumer.DoubtWrites();
 }
 
 void JetstreamStream::Reply(const scenario::AckFetched& step, const std::string& error) {
@@ -127,7 +138,7 @@ void JetstreamStream::Reply(const scenario::AckFetched& step, const std::string&
 void JetstreamStream::Release(uint64_t sequence, bool is_new) {
   using Interest = JetstreamConsumer::Interest;
   if (config_.retention == StreamRetention::kLimits || !log_.live().contains(sequence)) return;
-  if (is_copied_) return log_.Doubt(sequence, /*is_unstable=*/true);
+  if (IsCopied(sequence)) return log_.Doubt(sequence, /*is_unstable=*/true);
   const bool is_queue = config_.retention == StreamRetention::kWorkQueue;
   if (is_queue && is_new) return;
   Interest interest = has_unknown_consumers_ && !is_queue ? Interest::kMaybe : Interest::kNo;
@@ -149,7 +160,8 @@ void JetstreamStream::DoubtIfUnwanted(uint64_t sequence) {
            JetstreamConsumer::Interest::kYes;
   });
   const bool needs_interest = config_.retention == StreamRetention::kInterest;
-  if (is_copied_ || (needs_interest && !is_wanted)) log_.Doubt(sequence, /*is_unstable=*/true);
+  if (IsCopied(sequence) || (needs_interest && !is_wanted))
+    log_.Doubt(sequence, /*is_unstable=*/true);
 }
 
 // The consumers or the policy have changed.

@@ -108,6 +108,9 @@ void JetstreamStream::MeasureCauses(verdict::Impact& impact) const {
     if (std::ranges::none_of(consumers_, has_given_up)) bounds.erase("dead_letters");
   }
   if (IsCrowdedOut(log_, impact.sequences.back())) bounds.insert("crowded_out");
+  const auto later = log_.all().upper_bound(impact.sequences.back());
+  if (std::any_of(later, log_.all().end(), [&](const auto& it) { return IsCopied(it.first); }))
+    bounds.insert("before_copied");
   impact.bounds.merge(bounds);
 }
 

@@ -4,8 +4,8 @@
 #include <deque>
 
 #include "harness/conformance/judge/model/finding.h"
+#include "harness/conformance/judge/model/jetstream/state_rules.h"
 #include "harness/conformance/judge/model/jetstream/stream.h"
-#include "harness/conformance/judge/model/jetstream/subjects.h"
 #include "harness/scenario/jetstream/buckets.h"
 
 namespace atrest::oracle {
@@ -32,12 +32,6 @@ Objection FirstOf(std::initializer_list<Objection> objections) {
       all.impacts.insert(all.impacts.end(), other.impacts.begin(), other.impacts.end());
   }
   return all;
-}
-
-bool IsWantedBy(const scenario::LookUp& step, const std::string& subject) {
-  return step.filters.empty() || std::ranges::any_of(step.filters, [&](const std::string& filter) {
-           return IsSubjectOf(filter, subject);
-         });
 }
 
 // The number of chunks that the description of an object names.
@@ -287,7 +281,7 @@ std::vector<uint64_t> JetstreamStream::MissedBy(const scenario::LookUp& step,
   std::vector<uint64_t> missed;
   for (auto at = log_.live().rbegin(); at != log_.live().rend(); ++at) {
     const std::string& subject = log_.Find(*at)->subject;
-    if (!log_.IsPresent(*at) || !IsWantedBy(step, subject) || *at < step.start_sequence ||
+    if (!log_.IsPresent(*at) || !MatchesAny(step.filters, subject) || *at < step.start_sequence ||
         (step.before != 0 && *at >= step.before) || delivered.contains(*at))
       continue;
     uint64_t& last = newest[group_of(subject)];
@@ -305,7 +299,7 @@ Objection JetstreamStream::JudgeLookUp(const scenario::LookUp& step, const verdi
   for (const verdict::Delivery& delivery : seen.deliveries) {
     const bool is_outside = delivery.sequence < step.start_sequence ||
                             (step.before != 0 && delivery.sequence >= step.before);
-    if (!IsWantedBy(step, delivery.subject) || (is_outside && !step.by_time))
+    if (!MatchesAny(step.filters, delivery.subject) || (is_outside && !step.by_time))
       unwanted.push_back(delivery.sequence);
   }
   // Only the search may be at fault, so the messages stay owed until a read decides.
@@ -376,6 +370,11 @@ Objection JetstreamStream::JudgeFetch(const scenario::Fetch& fetch, const verdic
        JudgeGone(seen.deliveries),
        About("not handed out", "not handed out", Effect::kMessagesUndelivered, faults.missing),
        JudgeDeliveries(seen.deliveries), revived, other});
+  if (!objection) {
+    objection = About("acked and handed out", "acked and handed out again",
+                      Effect::kConsumerRewound, faults.stored);
+    objection.since = verdict::Since::kSuite07;
+  }
   // A delivery may be a consumer's last, and without acknowledgements it always is.
   for (const verdict::Delivery& delivery : seen.deliveries) {
     if (consumer != consumers_.end()) {

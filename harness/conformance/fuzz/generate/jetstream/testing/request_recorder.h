@@ -64,6 +64,8 @@ class RequestRecorder {
       clients_.Do(brief);
     } else if (const auto* read = scenario::As<scenario::Read>(action)) {
       clients_.Do(*read);
+    } else if (scenario::Is<scenario::CheckState>(action)) {
+      clients_.Do(scenario::JetstreamStep(scenario::CheckState{"S"}));  // One stream suffices.
     } else if (const auto* removal = scenario::As<scenario::RemovePeer>(action)) {
       NotePeerRequest(removal->stream, /*is_move=*/false);
     } else if (const auto* move = scenario::As<scenario::MoveStream>(action)) {
@@ -151,7 +153,7 @@ class RequestRecorder {
   bool Serve(Client& client, const Message& message) {
     constexpr std::string_view kApi = "$JS.API.";
     constexpr char kAnswer[] =
-        R"({"seq": 1, "config": {"name": "S"}, "state": {"last_seq": 1},
+        R"({"seq": 1, "config": {"name": "S"}, "state": {"last_seq": 1, "consumer_count": 1},
             "deliver_subject": "chunks",
             "message": {"seq": 1000000000, "time": "2020-01-01T00:00:00Z"}})";
     std::istringstream headers(message.headers);

@@ -1,0 +1,32 @@
+// Holds the findings of JetStream's model that suite version 0.7 has added until a scenario ends.
+// Wrong counters are often the first sign of a loss, which a later read describes better and under
+// the message that lists of known defects have. So each stream keeps only its best evidence.
+// Threads: none shared.
+#pragma once
+
+#include <set>
+#include <string>
+#include <vector>
+
+#include "harness/conformance/judge/found.h"
+
+namespace atrest::judge {
+
+class StateFindings {
+ public:
+  static bool Takes(const verdict::Finding& finding) {
+    return finding.oracle == verdict::Oracle::kModel && finding.since == verdict::Since::kSuite07;
+  }
+
+  void Add(Found found);
+  // Must be told of the findings that it does not take.
+  void NoteOther(const verdict::Finding& finding);
+  // Returns the findings that are no consequences of others.
+  std::vector<Found> Take();
+
+ private:
+  std::vector<Found> held_;
+  std::set<std::string> harmed_;  // The streams of the other findings.
+};
+
+}  // namespace atrest::judge

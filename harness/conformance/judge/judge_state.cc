@@ -1,0 +1,74 @@
+// The check of a JetStream server's state that follows a scenario, and the verdict on its readings.
+#include <algorithm>
+#include <utility>
+
+#include "harness/conformance/judge/jetstream/survey.h"
+#include "harness/conformance/judge/judge.h"
+#include "harness/conformance/judge/model/jetstream/model.h"
+#include "harness/conformance/judge/trace.h"
+#include "harness/scenario/kinds.h"
+
+namespace atrest::judge {
+
+std::vector<scenario::Step> Judge::PlanFinalCheck() {
+  if (oracles_.streams() == nullptr || oracles_.is_lost() || missed_kill_ ||
+      verdict_.kind != verdict::Kind::kPass || options_.oracles != Options::Oracles::kOfSuite ||
+      options_.checks < verdict::Since::kSuite07)
+    return {};
+  const scenario::Step* start = nullptr;  // The latest, if it can be repeated.
+  size_t openings = 0;
+  bool runs = false;
+  for (size_t i = 0; i < results_.size(); ++i) {
+    const scenario::Step& step = scenario_.steps[i];
+    const auto* check = scenario::As<scenario::CheckState>(step.action);
+    if (check != nullptr && check->write) return {};
+    if (scenario::Is<scenario::Start, scenario::RestoreStream>(step.action)) ++openings;
+    if (scenario::Is<scenario::Stop, scenario::Kill>(step.action)) runs = false;
+    if (scenario::Is<scenario::Tamper, scenario::Reload>(step.action)) start = nullptr;
+    if (!scenario::Is<scenario::Start>(step.action)) continue;
+    runs = results_[i].kind == scenario::StepResult::Kind::kRight;
+    start = runs ? &step : nullptr;
+  }
+  const std::vector<scenario::Action> checks = oracles_.streams()->model().StateChecks();
+  // Each start of a cluster takes seconds.
+  if (checks.empty() || start == nullptr || openings < 2 || scenario_.cluster) return {};
+  std::vector<scenario::Step> steps;
+  if (!runs) steps.push_back({"", start->action});
+  for (const scenario::Action& check : checks) steps.push_back({"", check});
+  if (!runs) steps.push_back({"", scenario::Stop{}});
+  is_checking_finally_ = true;
+  return steps;
+}
+
+void Judge::NoteFinalCheck(const scenario::Step& step, const verdict::Observation& seen,
+                           std::vector<verdict::Finding> findings) {
+  final_trace_.push_back("final check: " + scenario::Describe(step.action) + ": " +
+                         Summarise(seen));
+  for (verdict::Finding& finding : findings) {
+    finding.since = verdict::Since::kSuite07;
+    finding.step = results_.size();
+    if (finding.oracle == verdict::Oracle::kUnchecked) {
+      NoteUnchecked(finding.message);
+    } else if (IsAskedFor(finding)) {
+      state_findings_.Add({now_, verdict::Suite::kConformance, std::move(finding), false, true});
+    }
+  }
+}
+
+// Like those of the disk oracle, these findings fail only a scenario that would pass otherwise.
+void Judge::ConcludeState() {
+  std::vector<Found> all = state_findings_.Take();
+  if (options_.trace && !all.empty())
+    verdict_.trace.insert(verdict_.trace.end(), final_trace_.begin(), final_trace_.end());
+  for (Found& found : all) {
+    oracles_.survey().Add(found.finding);
+    if (options_.oracles == Options::Oracles::kAll) {
+      Gather(std::move(found));
+      continue;
+    }
+    NoteFurther(found);
+    if (!on_disk_ && Counts(found)) on_disk_ = std::move(found);
+  }
+}
+
+}  // namespace atrest::judge
