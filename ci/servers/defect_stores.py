@@ -74,6 +74,7 @@ NOT_TRIED = {
     "copies/filtered_source_of_queue",  # The running server does the harm, and not a start.
     "mqtt/qos2_restart",  # MQTT acknowledges no sequences.
     "purges/keep_after_last_deleted",  # The purge itself does the harm, and not a start.
+    "purges/one_of_two_filters",  # The purge has already moved the consumer.
 }
 
 
