@@ -119,6 +119,7 @@ TEST_F(BaselineTest, WhatAServerMakesUpMayDiffer) {
   };
   EXPECT_TRUE(are_same("obs/$MQTT_rmsgs_I982ozSBKAR0KBgEjwhWuZ/meta.key",
                        "obs/$MQTT_rmsgs_q7LmT0aaXc41PzzEjwh9Qe/meta.key"));
+  EXPECT_TRUE(are_same("no answer within 500 ms", "no answer within 1000 ms"));
   EXPECT_FALSE(are_same("obs/shipping/meta.key", "obs/auditing/meta.key"));
   EXPECT_TRUE(are_same(R"("a" is "\x01 \"b")", R"("a" is "c\x9f")"));
   EXPECT_FALSE(are_same(R"("a#000001" is "\x01")", R"("a#000002" is "\x01")"));

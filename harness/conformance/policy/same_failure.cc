@@ -64,9 +64,9 @@ void EraseQuotedBytes(std::string& message) {
   }
 }
 
-// Any node may lead, and Raft groups have random names.
+// Any node may lead, a repetition has longer time limits, and Raft groups have random names.
 std::string StableWord(const std::string& previous, const std::string& word, bool is_on_disk) {
-  if (previous == "node" || (is_on_disk && previous == "at")) return "*";
+  if (previous == "node" || previous == "within" || (is_on_disk && previous == "at")) return "*";
   if (word.find("/_js_/") != std::string::npos) return verdict::MessagePattern(word);
   const size_t store = word.find("/jetstream/");
   return WithoutRandomTokens(store == std::string::npos ? word : word.substr(store));
