@@ -353,8 +353,8 @@ bool Judge::Counts(const Found& found) const {
                          : verdict::CountsAmongAnswers(found.suite, finding.level, asked);
 }
 
-// A known defect may explain only some findings of a kind. All of JetStream are therefore kept, and
-// otherwise the first of each kind with each harm.
+// A known defect may explain only some findings of a kind. All exposures and all of JetStream are
+// therefore kept, and otherwise the first of each kind with each harm.
 void Judge::Gather(Found found) {
   constexpr size_t kGatheredMax = 2000;
   const verdict::Level level = found.finding.level;
@@ -364,8 +364,9 @@ void Judge::Gather(Found found) {
            other.finding.requirement == found.finding.requirement &&
            other.disputed == found.disputed && other.finding.impacts == found.finding.impacts;
   });
-  const bool keeps_all = oracles_.streams() != nullptr && found_.size() < kGatheredMax;
-  if (!is_known || keeps_all) found_.push_back(std::move(found));
+  const bool keeps_all =
+      oracles_.streams() != nullptr || verdict::HarmOf(found.finding) == verdict::Harm::kExposure;
+  if (!is_known || (keeps_all && found_.size() < kGatheredMax)) found_.push_back(std::move(found));
 }
 
 // Whether the scenario is over after this step, by its expectations, with the verdict set.

@@ -30,7 +30,7 @@ constexpr verdict::Named<RowResult> kRowResults[] = {
 constexpr verdict::Named<DefectCost> kCostHeadings[] = {
     {DefectCost::kDataLost, "Known defects that lose data"},
     {DefectCost::kExposed, "Known defects that expose plaintext or keys"},
-    {DefectCost::kUnrated, "Known defects that only your list describes"},
+    {DefectCost::kUnrated, "Known defects that only your list or baseline has"},
     {DefectCost::kOther, "Other known defects"},
 };
 

@@ -169,8 +169,8 @@ class Life {
       return each.published != 0 && !each.may_have_removed;
     });
     if (whole == applications_.end() || !Happens(75)) return Damage(AnyFileOfStream());
-    return DamageRecordField(random_, "jetstream/$G/streams/" + whole->stream.stream + "/msgs/1.blk",
-                             whole->subject.size(), whole->payload_bytes);
+    const std::string file = "jetstream/$G/streams/" + whole->stream.stream + "/msgs/1.blk";
+    return DamageRecordField(random_, file, whole->subject.size(), whole->payload_bytes);
   }
 
   bool Happens(uint64_t percent) { return random_.Below(100) < percent; }
