@@ -268,6 +268,8 @@ class FactCollector {
   void ApplyToStream(const UpdateStream& update) {
     StreamRecord* stream = Touch(update.stream);
     if (stream == nullptr || !IsDone()) return;
+    // Blocks keep their size until the next start.
+    if (BlockBytesMax(stream->config) == kSmallestBlock) stream->had_small_blocks = true;
     stream->config = Resolved(update);
     stream->was_compressed = stream->was_compressed || update.compressed;
   }
