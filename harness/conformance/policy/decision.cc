@@ -187,6 +187,13 @@ void DecideRun(const Grounds& grounds, Verdict& verdict) {
     finding.needs_strict = finding.needs_strict || MayBeConsequence({verdict, finding}, lists);
   const bool is_generated = lists.known && suite::IsCorpus(verdict.scenario);
   ApplyRules(is_generated ? WithSignatures(grounds, verdict) : grounds, verdict);
+  // A list of crashes records no suite version, so signatures stand in for its newer entries.
+  if (lists.known && suite::IsWorkload(verdict.scenario)) {
+    Grounds newer = WithSignatures(grounds, verdict);
+    std::erase_if(newer.matches,
+                  [](const auto& match) { return match.first->since < verdict::Since::kSuite07; });
+    ApplyRules(newer, verdict);
+  }
   lists.record.Name(verdict);
   ApplyRules(grounds, verdict);
   if (lists.record.RefuseUnobserved(verdict)) ApplyRules(grounds, verdict);
