@@ -123,8 +123,8 @@ def listed_as_failing(line, name, cited):
     subject = line.partition(" # ")[0].split()
     if len(subject) != 2 or line.startswith("#") or subject[1] == "may-pass":
         return subject in ([name], [name, "may-pass"])
-    is_of_every_scenario = subject[0] in ("*", "jetstream/*")
-    return not is_of_every_scenario and fnmatch.fnmatchcase(name, subject[0]) and subject[1] in cited
+    is_general = subject[0] in ("*", "jetstream/*")
+    return not is_general and fnmatch.fnmatchcase(name, subject[0]) and subject[1] in cited
 
 
 def unguarded(root, scenarios):
