@@ -75,7 +75,7 @@ TEST(FindingsTest, AKnownDefectFailsNothingAndHasOneLine) {
   RunSummary summary = RunWithOneDefect("Why");
   summary.strict = true;
   EXPECT_EQ(policy::ExitCodeOf(summary), ExitCode::kAsExpected);
-  EXPECT_THAT(Written<ConsoleReporter>(summary), HasSubstr("describes\n  - Why\n\n"));
+  EXPECT_THAT(Written<ConsoleReporter>(summary), HasSubstr("baseline has\n  - Why\n\n"));
 }
 
 TEST(FindingsTest, EveryReportSaysWhatWasNotChecked) {

@@ -73,7 +73,7 @@ TEST_F(ExecuteTest, TheFirstFindingEndsTheScenario) {
   EXPECT_EQ(done.verdict.primary.message, done.findings[0].finding.message);
 }
 
-TEST_F(ExecuteTest, AllOraclesGatherOneFindingOfEachRequirement) {
+TEST_F(ExecuteTest, AllOraclesGatherEachExposureAndOneOtherFindingOfEachKind) {
   options_.oracles = Speak::kAll;
   asks_reference_ = true;
   const Executed done =
@@ -81,7 +81,7 @@ TEST_F(ExecuteTest, AllOraclesGatherOneFindingOfEachRequirement) {
                           Encrypted("W"), scenario::Read{"foo"}, scenario::Read{"foo"}});
   EXPECT_EQ(done.verdict.kind, Kind::kFail);
   const auto names = OraclesOf(done);
-  EXPECT_EQ(std::ranges::count(names, "disk D-01"), 1);
+  EXPECT_EQ(std::ranges::count(names, "disk D-01"), 4);  // Two checks see each payload.
   EXPECT_EQ(std::ranges::count(names, "model D-14"), 1);
   EXPECT_EQ(std::ranges::count(names, "reference "), 1);
 }
