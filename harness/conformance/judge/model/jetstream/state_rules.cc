@@ -120,8 +120,10 @@ std::vector<Objection> ContradictionsIn(const StreamReading& reading, const std:
   CheckCounts(reading, check);
   for (const verdict::ConsumerReading& consumer : reading.consumers) {
     const NumberCheck of_consumer(found, name, consumer.name);
+    // A server may move the floor over removed messages before it moves the position.
+    const uint64_t removed = std::max<uint64_t>(reading.counters.first, 1) - 1;
     of_consumer.Within("ack_floor", "the acknowledgement floor", consumer.ack_floor, 0,
-                       consumer.delivered);
+                       std::max(consumer.delivered, removed));
     if (consumer.may_skip) continue;
     of_consumer.Equal("pending_count", "the number of pending messages", consumer.pending,
                       CountFrom(reading, consumer.delivered + 1, consumer.filters));
