@@ -11,10 +11,10 @@ from typing import Any
 
 from support import ROOT, raw_stan
 from support.launcher import NATS_READY, Process, free_port
+from support.waiting import LIMIT_S, wait_until
 
 # Debian's is among the packages that ci/install.sh installs, and not in every user's PATH.
 SERVER = shutil.which("nats-server", path=os.environ.get("PATH", "") + ":/usr/sbin")
-TIMEOUT_S = 900
 
 
 @functools.cache
@@ -62,7 +62,7 @@ class Client(raw_stan.Nats):
     """A connection that is subscribed to "answer". LOGIN has further members of its CONNECT."""
 
     def __init__(self, port: int, **login: object) -> None:
-        super().__init__(port, json.dumps({"verbose": False, "headers": True, **login}), TIMEOUT_S)
+        super().__init__(port, json.dumps({"verbose": False, "headers": True, **login}), LIMIT_S)
         self.answers = self.subscribe("answer")
 
     def next(self, sid: str = "") -> raw_stan.Message:
@@ -86,3 +86,16 @@ class Client(raw_stan.Nats):
             pulled.append((int(tokens[5]), int(tokens[4]), message.payload))
             self.publish(message.reply, b"+ACK")
         return pulled
+
+    def receive(self, stream: str, consumer: str, count: int) -> list[tuple[int, int, bytes]]:
+        """Pulls until COUNT messages have arrived.
+
+        A server can confirm a message before its consumers know of it, so one pull is not enough.
+        """
+        received: list[tuple[int, int, bytes]] = []
+
+        def has_all() -> bool:
+            received.extend(self.pull(stream, consumer, count - len(received)))
+            return len(received) == count
+        wait_until(has_all, f"the consumer {consumer} does not deliver {count} messages")
+        return received

@@ -5,14 +5,14 @@ import pathlib
 import subprocess
 import sys
 import tempfile
-import time
 import unittest
 from typing import Any, Callable
 
-from support import ROOT
+from support import ROOT, waiting
 
 ATREST = os.path.abspath(sys.argv.pop(1)) if len(sys.argv) > 1 else ""
 TIMEOUT_S = 900
+wait_until = waiting.wait_until
 
 
 def atrest(*arguments: object, cwd: object = ROOT, before: Callable[[], None] | None = None,
@@ -28,15 +28,6 @@ def shell(command: str) -> subprocess.CompletedProcess[str]:
     path = os.path.dirname(ATREST) + os.pathsep + os.environ["PATH"]
     return subprocess.run(command, shell=True, env={**os.environ, "PATH": path},
                           capture_output=True, text=True, timeout=TIMEOUT_S, check=False)
-
-
-def wait_until(condition: Callable[[], object], why: str) -> None:
-    """WHY: what is wrong if that never comes."""
-    deadline = time.monotonic() + TIMEOUT_S
-    while not condition():
-        if time.monotonic() > deadline:
-            raise AssertionError(why)
-        time.sleep(0.001)
 
 
 def contents(folder: pathlib.Path) -> dict[pathlib.Path, bytes]:

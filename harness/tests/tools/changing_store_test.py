@@ -174,7 +174,7 @@ class RunningServerTest(program.ProgramTest):
         def work():
             while not ended.wait(0.001):
                 client.request("job", b"x" * 30_000)
-                client.pull("JOBS", "W", 1)
+                client.receive("JOBS", "W", 1)
                 working.set()
         worker = threading.Thread(target=work)
         worker.start()

@@ -103,7 +103,7 @@ class ConservationTest(program.ProgramTest):
         def work(client):
             self.ask(client, "CONSUMER.DURABLE.CREATE.S.fast", stream_name="S", config={
                 "durable_name": "fast", "ack_policy": "explicit", "filter_subject": "s.fast"})
-            self.assertEqual(len(client.pull("S", "fast", 300)), 300)
+            client.receive("S", "fast", 300)
             program.wait_until(save_position, "the consumer's position is never written")
         self.limit_after_a_flood("workqueue", work)
         # The server truncates this file before each write, and `reseal` refuses an empty one.

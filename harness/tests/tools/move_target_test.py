@@ -142,7 +142,7 @@ class MoveTargetTest(program.ProgramTest):
         program.wait_until(reaches_hub, "the leaf node does not connect")
         self.move(0, "--domain", "hub")
         self.server = hub
-        self.assertEqual([3, 10], [it[0] for it in self.client().pull("c", "d", 2)])
+        self.assertEqual([3, 10], [it[0] for it in self.client().receive("c", "d", 2)])
 
     def test_a_denied_permission_is_named(self):
         self.serve('authorization { users: [{user: u, password: p, '
@@ -160,9 +160,7 @@ class MoveTargetTest(program.ProgramTest):
         self.assertIn("requires max_bytes", said)
         self.assertIn("max_ack_pending 3", said)
         client = self.client()
-        pulled = []
-        program.wait_until(lambda: pulled.extend(client.pull("c", "d", 1)) or len(pulled) == 5,
-                           "the consumer does not deliver")
+        pulled = client.receive("c", "d", 5)
         self.assertEqual([2, 20, 29, 30, 31], [it[0] for it in pulled])
         self.store.subscribe("c", 2, 30, (1, 2, 3), client="x", durable="far behind")
         self.assertIn("raise that limit to at least 4", self.move(64))

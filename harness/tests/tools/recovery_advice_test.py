@@ -140,7 +140,7 @@ class RecoveryAdviceTest(program.ProgramTest):
                      config={"durable_name": name, "ack_policy": "explicit"})
         for _ in range(3):
             self.publish("I")
-            self.client.pull("I", "busy", 1)
+            self.client.receive("I", "busy", 1)
 
         def is_position_stored():
             done = program.atrest("inspect", self.store, "--key", KEY)

@@ -326,7 +326,7 @@ class ObservationTest(RehearsalTest):
         self.stream("S", subjects=["s"])
         self.consumer("S", "c")
         self.publish("s", 5)
-        self.assertEqual(5, len(self.client.pull("S", "c", 5)))
+        self.client.receive("S", "c", 5)
         self.client.ask("CONSUMER.INFO.S.c")
         self.server.stop()
         # The fourth start is the first at which a rehearsal publishes.
