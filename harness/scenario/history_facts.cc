@@ -20,7 +20,7 @@ constexpr std::string_view kFactWords[] = {
     "failed", "removal", "erase", "purge_subject", "truncation", "damaged_block",
     "damaged_block_key", "damaged_index", "damaged_configuration", "damaged_consumer",
     "damaged_raft", "damaged_key", "damaged_state", "missing_file", "last_of_subject",
-    "up_to_sequence",
+    "up_to_sequence", "rollup", "nak",
     // A refusal trial or a crash state.
     "undone", "created_again", "second_start", "torn", "power_loss", "xfs", "unsynced_block",
     "unsynced_block_key", "unsynced_configuration", "unsynced_consumer",
@@ -243,7 +243,11 @@ class FactCollector {
         continue;
       Touch(stream.config.stream);
       for (const std::string& payload : publish.payloads) stream.AddRecord(payload.size());
-      if (publish.headers.contains("Nats-Rollup")) NotePurge(stream.config.stream);
+      if (const auto rollup = publish.headers.find("Nats-Rollup");
+          rollup != publish.headers.end()) {
+        NotePurge(stream.config.stream);
+        if (rollup->second == "sub") Touch(stream.config.stream, {"rollup"});
+      }
       if (stream.obstacle == nullptr && publish.batch != Publish::Batch::kOpen && IsDone())
         stream.was_written = true;
     }
@@ -296,13 +300,13 @@ class FactCollector {
   }
 
   void ApplyToStream(const PutObject& put) {
-    StreamRecord* stream = Touch(put.stream, {"publish", "removal"});
+    StreamRecord* stream = Touch(put.stream, {"publish", "removal", "rollup"});
     if (stream == nullptr || !IsDone()) return;
     stream->was_written = true;
     stream->AddRecord(put.data.size());
   }
 
-  void ApplyToStream(const RemoveObject& removal) { Touch(removal.stream, {"removal"}); }
+  void ApplyToStream(const RemoveObject& removal) { Touch(removal.stream, {"removal", "rollup"}); }
 
   void ApplyToStream(const BackUpStream& backup) {
     if (const StreamRecord* stream = Touch(backup.stream)) backups_[backup.copy] = *stream;
@@ -340,6 +344,7 @@ class FactCollector {
 
   void ApplyToStream(const AckFetched& ack) {
     const StreamRecord* stream = Touch(ack.stream);
+    if (ack.reply == AckFetched::Reply::kNak) Touch(ack.stream, {"nak"});
     if (stream != nullptr && stream->config.retention != MakeStream::Retention::kLimits)
       Touch(ack.stream, {"removal"});
   }

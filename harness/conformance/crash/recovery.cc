@@ -1,5 +1,6 @@
 #include "harness/conformance/crash/recovery.h"
 
+#include <algorithm>
 #include <set>
 #include <utility>
 
@@ -34,6 +35,7 @@ class Recoverer {
     ReadAll(result_.second);
     // A fetch may remove messages, so it comes last.
     for (const auto& [key, stream] : plan_.candidates) FetchAll(key, stream);
+    for (const auto& [key, stream] : plan_.candidates) CheckBackground(key, stream);
     Do(scenario::Kill{});
     ATREST_TRY(status_);
     return std::move(result_);
@@ -158,6 +160,22 @@ class Recoverer {
       Note("fetch from " + key + "/" + name + ": " +
            DescribeServed(result_.fetched[key][name] = runner::ServedOf(outcome)));
     }
+  }
+
+  void CheckBackground(const std::string& key, const OwedStream& stream) {
+    const auto readings = result_.readings.find(key);
+    if (readings == result_.readings.end() || !readings->second.back().works_alone) return;
+    const bool has_missed_origin =
+        std::ranges::any_of(result_.warnings, oracle::IsAboutMissingOrigin);
+    if (has_missed_origin) return Note("no check of " + key + ": the server has missed an origin");
+    UseAccountOf(stream);
+    Do(scenario::JetstreamStep(scenario::CheckState{stream.name, /*write=*/true}));
+    if (IsOver() || !state_ || !state_->streams.front().error.empty()) return;
+    verdict::StreamReading& reading = result_.background[key] = state_->streams.front();
+    // The stream and its consumers have already had a new message.
+    std::erase_if(reading.probes, [](const auto& probe) { return probe.origin.empty(); });
+    for (const oracle::Objection& failure : oracle::FailedProbesIn(reading, key))
+      Note(failure.text);
   }
 
   const RecoveryPlan& plan_;

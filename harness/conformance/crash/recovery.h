@@ -49,6 +49,8 @@ struct Recovery {
   reproduction::Transcript transcript = {};
   // What came with the reads of each stream, if the driver watches the state.
   std::map<std::string, std::vector<verdict::StreamReading>> readings = {};
+  // The last check of each stream that copies another or has timers.
+  std::map<std::string, verdict::StreamReading> background = {};
 };
 
 // How the server is started, and what is looked for (AddCandidates in owed.h).

@@ -197,6 +197,18 @@ void JudgeDelivery(const Recovery& recovery, const std::string& key,
   }
 }
 
+void JudgeBackground(const Recovery& recovery, const std::string& key,
+                     std::vector<Symptom>& symptoms) {
+  const auto reading = recovery.background.find(key);
+  if (reading == recovery.background.end()) return;
+  for (const oracle::Objection& failure : oracle::FailedProbesIn(reading->second, key)) {
+    symptoms.push_back({.kind = SymptomKind::kBackgroundStopped,
+                        .text = std::string("a stream ") + failure.symptom,
+                        .stream = key,
+                        .impact = failure.impacts.front()});
+  }
+}
+
 // Only the first wrong number counts, and none of a stream that has another symptom.
 void JudgeNumbers(const Recovery& recovery, const std::string& key,
                   std::vector<Symptom>& symptoms) {
@@ -244,6 +256,7 @@ std::vector<Symptom> SymptomsOf(const Recovery& recovery, const Owed& owed, cons
     }
     if (!recovery.readings.contains(key)) continue;
     if (!candidate.may_drop_new) JudgeDelivery(recovery, key, symptoms);
+    JudgeBackground(recovery, key, symptoms);
     JudgeNumbers(recovery, key, symptoms);
   }
   for (Symptom& symptom : symptoms) {

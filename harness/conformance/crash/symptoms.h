@@ -25,6 +25,7 @@ struct Symptom {
     kNewMessageRefused,
     kNewMessageLost,
     kNewMessageUndelivered,
+    kBackgroundStopped,
     kWrongNumber,
   };
 

@@ -62,6 +62,17 @@ TEST_F(CrashSymptomsTest, AConsumerWhoseFilterMatchesDeliversTheNewMessage) {
   EXPECT_EQ(Gravest(), "");
 }
 
+TEST_F(CrashSymptomsTest, SourcesAndTimersGoOn) {
+  recovery_.readings["S"].emplace_back();
+  verdict::StreamReading& reading = recovery_.background["S"];
+  reading.probes = {{.origin = "O", .sequence = 1, .has_arrived = true}};
+  EXPECT_EQ(Gravest(), "");
+  reading.probes.front().has_arrived = false;
+  EXPECT_EQ(Gravest(), "a stream does not copy");
+  reading.overdue = {1};
+  EXPECT_EQ(Gravest(), "a stream has stopped a timer");
+}
+
 TEST_F(CrashSymptomsTest, TheCountersAgreeWithTheMessages) {
   recovery_.readings["S"] = {{.counters = {.messages = 1}, .is_whole = true}};
   EXPECT_EQ(Gravest(), "the server reports a wrong message_count");

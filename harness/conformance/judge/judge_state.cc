@@ -17,21 +17,21 @@ std::vector<scenario::Step> Judge::PlanFinalCheck() {
     return {};
   const scenario::Step* start = nullptr;  // The latest, if it can be repeated.
   size_t openings = 0;
-  bool runs = false;
   for (size_t i = 0; i < results_.size(); ++i) {
     const scenario::Step& step = scenario_.steps[i];
     const auto* check = scenario::As<scenario::CheckState>(step.action);
     if (check != nullptr && check->write) return {};
     if (scenario::Is<scenario::Start, scenario::RestoreStream>(step.action)) ++openings;
-    if (scenario::Is<scenario::Stop, scenario::Kill>(step.action)) runs = false;
     if (scenario::Is<scenario::Tamper, scenario::Reload>(step.action)) start = nullptr;
     if (!scenario::Is<scenario::Start>(step.action)) continue;
-    runs = results_[i].kind == scenario::StepResult::Kind::kRight;
-    start = runs ? &step : nullptr;
+    start = results_[i].kind == scenario::StepResult::Kind::kRight ? &step : nullptr;
   }
   const std::vector<scenario::Action> checks = oracles_.streams()->model().StateChecks();
-  // Each start of a cluster takes seconds.
-  if (checks.empty() || start == nullptr || openings < 2 || scenario_.cluster) return {};
+  const uint64_t stopped = oracles_.streams()->model().NodesDown();
+  const bool runs = stopped == 0;
+  // The last start need not fit a node that the scenario has left stopped.
+  const bool is_partial = scenario_.cluster && !runs && stopped < scenario_.cluster->nodes;
+  if (checks.empty() || start == nullptr || openings < 2 || is_partial) return {};
   std::vector<scenario::Step> steps;
   if (!runs) steps.push_back({"", start->action});
   for (const scenario::Action& check : checks) steps.push_back({"", check});

@@ -75,8 +75,8 @@ Oracles::Oracles(const scenario::Scenario& scenario, driver::Driver& target, boo
 Oracles::~Oracles() = default;
 
 bool Oracles::FoundReasonToRefuse() const {
-  // Its model has not heard what was done to the files of single nodes.
-  if (jetstream_ && is_lost_ && tampered_) return true;
+  // A node may refuse to start on its damaged files.
+  if (jetstream_ && is_lost() && tampered_) return true;
   return jetstream_ ? jetstream_->FoundReasonToRefuse() : model_.FoundReasonToRefuse();
 }
 
@@ -99,14 +99,15 @@ Result<std::vector<Found>> Oracles::Observe(size_t index, const scenario::Step& 
   const scenario::StepKind& kind = scenario::KindOf(step.action);
   if (replicas_ && !is_ending) AskReplicas(index, step, seen, found);
   if (!step.node.empty()) {
-    if (jetstream_ && !kind.changes_files) {
+    if (jetstream_ && (!kind.changes_files || scenario::Is<scenario::Tamper>(step.action))) {
       const auto refused = std::ranges::find_if(seen, [](const Observation& one) {
         const auto* started = std::get_if<verdict::Started>(&one.outcome);
         return started != nullptr && !started->ok;
       });
       const Observation& one = refused == seen.end() ? seen.front() : *refused;
       if (!is_lost_ && !is_ending) AskJetstream(index, step.action, one, step.node, found);
-      is_lost_ = is_lost_ || jetstream_->is_silent();
+      is_lost_ = is_lost_ || !jetstream_->judges_intact_streams();
+      has_damaged_node_ = has_damaged_node_ || kind.changes_files || jetstream_->is_silent();
     } else {
       // What is done to one node and leaves its files to it changes nothing for clients.
       is_lost_ = is_lost_ || kind.on != scenario::StepKind::On::kNode || kind.changes_files;
@@ -117,7 +118,7 @@ Result<std::vector<Found>> Oracles::Observe(size_t index, const scenario::Step& 
   const bool is_of_clients = kind.on == scenario::StepKind::On::kService &&
                              kind.server == scenario::StepKind::Server::kRunning;
   has_missed_ = has_missed_ ||
-                (is_lost_ && is_of_clients && !IsLeftToReplicaCheck(scenario_, index));
+                (is_lost() && is_of_clients && !IsLeftToReplicaCheck(scenario_, index));
   if (!is_lost_ && !is_ending) ATREST_TRY(AskClients(index, step.action, seen.front(), found));
   if (disk_) ATREST_TRY(AskDisk(index, step, seen, found));
   return found;

@@ -59,8 +59,9 @@ class Oracles {
   Survey& survey();
   // Null unless the scenario is of JetStream.
   const StreamSurvey* streams() const { return streams_.get(); }
-  // Whether the models have stopped following the steps, because the nodes are no longer alike.
-  bool is_lost() const { return is_lost_; }
+  // Whether the models have stopped following at least one stream, because the nodes are no longer
+  // alike.
+  bool is_lost() const { return is_lost_ || has_damaged_node_; }
 
  private:
   void AskReplicas(size_t index, const scenario::Step& step,
@@ -84,6 +85,7 @@ class Oracles {
   bool tampered_ = false;
   std::vector<std::string> damaged_files_;  // Their paths, without the extension.
   bool is_lost_ = false;  // nodes are no longer alike
+  bool has_damaged_node_ = false;  // The model of JetStream may still follow the other streams.
   bool has_missed_ = false;
   // A node seals its log as well, also while it holds no message: what it was started with before
   // is a reason to refuse.

@@ -42,7 +42,7 @@ class Execution {
         driver_.WatchState();
       for (size_t i = 0; i < scenario_.steps.size() && !EndsWith(i); ++i) {
       }
-      const Status surveyed = options_.surveys && adaptation_ == nullptr ? Survey() : Status();
+      const Status surveyed = options_.surveys ? Survey() : Status();
       if (!surveyed.ok()) judge_.BreakOffSurvey(surveyed.message());
     }
     Executed executed = judge_.Conclude();
@@ -142,7 +142,8 @@ class Execution {
 
   // A restart changes the store, so one that is to be saved gets its files back.
   Status Survey() {
-    std::vector<scenario::Step> steps = judge_.PlanSurvey();
+    std::vector<scenario::Step> steps;
+    if (adaptation_ == nullptr) steps = judge_.PlanSurvey();
     if (steps.empty() && options_.checks_finally) steps = judge_.PlanFinalCheck();
     const bool restores = options_.survey_keeper != nullptr && !steps.empty() &&
                           scenario::Is<scenario::Start>(steps.front().action) &&
@@ -161,9 +162,11 @@ class Execution {
   Status DoSurvey(const std::vector<scenario::Step>& steps) {
     StepObserver* const keeper = options_.survey_keeper;
     size_t index = scenario_.steps.size();
-    for (const scenario::Step& step : steps) {
+    for (const scenario::Step& planned : steps) {
       if (keeper != nullptr) ATREST_TRY(keeper->Before(index, driver_));
-      ATREST_ASSIGN(const auto seen, performer_.Perform(step, {}));
+      std::optional<scenario::Step> replacement;
+      ATREST_ASSIGN(const auto seen, Perform(planned, replacement));
+      const scenario::Step& step = replacement ? *replacement : planned;
       if (keeper != nullptr) ATREST_TRY(keeper->After(index, step, seen, driver_));
       if (!judge_.ObserveSurvey(step, seen.front())) break;
       ++index;

@@ -67,6 +67,8 @@ JetstreamClients::Answer JetstreamClients::Check(const scenario::CheckState& ste
       reading = {reading.stream};
       note(StateReader(*this, reading).ReadAll(/*counts=*/true, deliveries), reading);
     }
+    if (step.write && status.ok() && reading.error.empty())
+      note(StateReader(*this, reading).AwaitTimers(), reading);
   }
   // A new message may reach other streams too, so all of them are read first.
   for (verdict::StreamReading& reading : state->streams) {

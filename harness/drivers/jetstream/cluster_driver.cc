@@ -157,9 +157,23 @@ std::string JetstreamClusterDriver::RoutesOf(size_t node) {
                      ", timeout: 60 }\n routes: [\n";
   for (const ReservedPort& route : routes_)
     text += "  \"nats://route:" + route_password_ + "@" + address(route) + "\"\n";
-  text += " ]\n}\n";
+  text += " ]\n}\n" + MonitoringOf(node);
   const bool has_tags = member(node).settings.config.value_or("").find("server_tags") != text.npos;
   return has_tags ? text : text + "server_tags: [\"node:" + NameOf(node) + "\"]\n";
+}
+
+// Only a monitoring page shows a follower's numbers. A server with its own format may have none.
+std::string JetstreamClusterDriver::MonitoringOf(size_t node) {
+  const scenario::Settings& settings = member(node).settings;
+  monitors_.erase(node);
+  if (!is_watching_ || scenario::HasOwnFormat(target_.capabilities) ||
+      settings.monitoring.value_or(false) ||
+      SecuredConfig(target_, settings.config.value_or("")).find("http") != std::string::npos)
+    return "";
+  auto port = ReservedPort::Reserve();
+  if (!port.ok()) return "";
+  monitors_[node] = std::move(port).value();
+  return "http: \"127.0.0.1:" + std::to_string(monitors_[node].number()) + "\"\n";
 }
 
 void JetstreamClusterDriver::Learn(Member& member, verdict::LogLine& line) {
@@ -424,6 +438,11 @@ Result<verdict::Observation> JetstreamClusterDriver::ActOnStream(
   if (is_for_servers) return ActOnEachServer(std::get_if<scenario::Reload>(&step));
   verdict::Observation seen = AtRest(step);
   if (!ErrorIn(seen.outcome).empty()) return seen;
+  if (std::holds_alternative<scenario::CheckState>(step) && seen.state) {
+    auto state = std::make_shared<verdict::ServerState>(*seen.state);
+    for (verdict::StreamReading& reading : state->streams) AddReplicaNumbers(reading);
+    seen.state = std::move(state);
+  }
   if (const auto* made = std::get_if<scenario::MakeStream>(&step))
     created_.emplace(made->stream, "");
   if (const auto* made = std::get_if<scenario::MakeConsumer>(&step))

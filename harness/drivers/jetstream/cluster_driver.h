@@ -27,6 +27,7 @@
 #include "harness/drivers/process/reserved_port.h"
 #include "harness/drivers/process/temporary_folder.h"
 #include "harness/drivers/server/server_nodes.h"
+#include "harness/scenario/verdict/server_state.h"
 
 namespace atrest::driver {
 
@@ -74,6 +75,8 @@ class JetstreamClusterDriver : public ServerNodes {
   void HandGroupsTo(const std::string& node);
   // Fills in the reading or its error, if the last poll shows that its node leads.
   void ReadReplica(verdict::ReplicaReading& reading);
+  // Adds what each replica reports, after a bounded wait for them to agree.
+  void AddReplicaNumbers(verdict::StreamReading& reading);
 
   // These are in cluster_topology.cc.
   verdict::Observation ChangeTopology(const std::string& stream, std::string peer, bool is_move);
@@ -84,6 +87,7 @@ class JetstreamClusterDriver : public ServerNodes {
 
   // What makes NODE one of the cluster, in its configuration.
   std::string RoutesOf(size_t node);
+  std::string MonitoringOf(size_t node);
   // The number of nodes that run and have room on their disks.
   size_t NodesAtWork();
   bool AllRun() { return NodesAtWork() == size(); }
@@ -123,6 +127,7 @@ class JetstreamClusterDriver : public ServerNodes {
   std::chrono::steady_clock::time_point polled_at_;
   std::map<size_t, std::chrono::steady_clock::time_point> started_at_;
   std::vector<ReservedPort> routes_;  // of each node the port that others connect to
+  std::map<size_t, ReservedPort> monitors_;  // The monitoring ports that RoutesOf has opened.
   const std::string route_password_;  // keeps the nodes of other clusters out
 };
 

@@ -59,6 +59,24 @@ class JetstreamClusterTest : public testing::Test {
   std::unique_ptr<Driver> driver_;
 };
 
+TEST_F(JetstreamClusterTest, ACheckOfTheStateReadsTheNumbersOfEveryReplica) {
+  driver_->WatchState();
+  Start();
+  scenario::MakeStream stream{"s"};
+  stream.replicas = 3;
+  Do(scenario::JetstreamStep(stream));
+  Do(scenario::Publish{"s", {"one", "two"}});
+  // A change of leader during the step leaves it without a state.
+  Observation seen;
+  for (int attempt = 0; attempt < 5 && !seen.state; ++attempt)
+    seen = Do(scenario::JetstreamStep(scenario::CheckState{"s"}));
+  ASSERT_TRUE(seen.state);
+  const auto& numbers = seen.state->streams.front().replicas;
+  const auto count = std::ranges::find(numbers, "message_count", &verdict::ReplicaNumber::bound);
+  ASSERT_NE(count, numbers.end());
+  EXPECT_EQ(count->by_node, (std::map<std::string, uint64_t>{{"a", 2}, {"b", 2}, {"c", 2}}));
+}
+
 TEST_F(JetstreamClusterTest, AnEmptiedNodeGetsItsReplicaAgainFromTheOthers) {
   const std::vector<std::string> all = {"one", "two", "three"};
   Start();

@@ -1,12 +1,14 @@
-// Reads the replicas of one node of a JetStream cluster. Only the leader of a stream or consumer
-// answers the requests used here, so the node must lead both before and after a reading.
+// Reads the replicas of a JetStream cluster. Only the leader of a stream or consumer serves its
+// messages, so a node must lead both before and after they are read.
 #include <algorithm>
 #include <nlohmann/json.hpp>
 #include <sstream>
 #include <utility>
 
 #include "harness/drivers/client/jetstream/api.h"
+#include "harness/drivers/client/raw_nats.h"
 #include "harness/drivers/jetstream/cluster_driver.h"
+#include "harness/drivers/jetstream/replica_numbers.h"
 
 namespace atrest::driver {
 namespace {
@@ -102,6 +104,38 @@ void JetstreamClusterDriver::ReadReplica(verdict::ReplicaReading& reading) {
   }
   Refresh();
   reading.error = is_answered ? WhyUnreachable(state_, reading) : "cannot be read";
+}
+
+void JetstreamClusterDriver::AddReplicaNumbers(verdict::StreamReading& reading) {
+  bool is_complete = AllRun() && !HasActiveFault() && Unsettled().empty();
+  const auto agree = [&] {
+    std::map<std::string, std::string> pages;
+    for (size_t node = 0; node < size(); ++node) {
+      const uint16_t port = monitors_.contains(node) ? monitors_[node].number()
+                                                     : MonitoringPortOf(*member(node).node);
+      std::string& text = pages[NameOf(node)];
+      if (port == 0) continue;
+      auto page = RawNats::Get(port, kReplicaPage, target_.answer_max * patience_);
+      if (page.ok()) text = std::move(page.value().body);
+    }
+    reading.replicas.clear();
+    for (const ReplicaGroup& group : state_.groups) {
+      if (group.account != clients_.account() || group.stream != reading.stream ||
+          group.followers.empty())
+        continue;
+      const auto numbers = ReplicaNumbersOf(group, pages);
+      is_complete = is_complete && numbers.ok();
+      if (numbers.ok())
+        reading.replicas.insert(reading.replicas.end(), numbers.value().begin(),
+                                numbers.value().end());
+    }
+    return std::ranges::all_of(reading.replicas, &verdict::ReplicaNumber::is_agreed);
+  };
+  if (is_complete) (void)Await(target_.answer_max, agree);
+  if (!is_complete)
+    reading.unchecked.emplace_back(
+        "Some replicas had not settled or did not report their numbers, so they were not "
+        "compared.");
 }
 
 ServerNodes::Readings JetstreamClusterDriver::ReadThrough(size_t node) {

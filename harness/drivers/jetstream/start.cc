@@ -109,6 +109,7 @@ class JetstreamServer : public Server {
   void set_settings(scenario::Settings settings) { settings_ = std::move(settings); }
   client::Duration answer_max() const { return target_.answer_max * place_.patience; }
   uint16_t mqtt_port() const { return settings_.mqtt.value_or(false) ? mqtt_port_.number() : 0; }
+  uint16_t monitoring_port() const { return monitoring_port_.number(); }
 
   std::string RefusalText() const override {
     return WithKeysHidden(keys_, process_->RefusalText());
@@ -230,6 +231,10 @@ ServerStarter JetstreamStarter(std::function<std::string()> more) {
         return std::unique_ptr<Server>(std::move(server));
     }
   };
+}
+
+uint16_t MonitoringPortOf(const Node& node) {
+  return node.runs() ? dynamic_cast<const JetstreamServer&>(node.server()).monitoring_port() : 0;
 }
 
 uint16_t MqttPortOf(const Node& node) {

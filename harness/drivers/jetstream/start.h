@@ -20,10 +20,13 @@ namespace atrest::driver {
 // `more` returns text to append to the configuration; it is called for each attempt to start.
 ServerStarter JetstreamStarter(std::function<std::string()> more);
 
-// The next three functions require a node that uses a JetstreamStarter.
+// The next four functions require a node that uses a JetstreamStarter.
 
 // Returns 0 if the node does not run or has no MQTT listener.
 uint16_t MqttPortOf(const Node& node);
+
+// Returns 0 if the node does not run, or if its settings lack `monitoring`.
+uint16_t MonitoringPortOf(const Node& node);
 
 // Rewrites the configuration, has the server reload it, and waits until it has logged the result.
 // The outcome is the same whether the server accepts the new configuration or not. If it logs no

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 #include <set>
+#include <string_view>
 #include <utility>
 
 #include "harness/drivers/client/jetstream/api.h"
@@ -35,6 +36,21 @@ bool HasSettled(const verdict::ConsumerReading& consumer, const verdict::StreamR
   };
   return consumer.may_skip ||
          std::cmp_equal(consumer.pending, std::ranges::count_if(stream.messages, is_pending));
+}
+
+// Whether a timer must remove the message, which was stored at `time`, within two seconds. The
+// headers of a copy have no effect that can be told from its configuration.
+bool IsDueSoon(const Json& config, verdict::Delivery& message, const std::string& time) {
+  constexpr uint64_t kAgeMaxNs = 2'000'000'000;
+  constexpr std::string_view kOnce = "@at ";
+  constexpr size_t kYearDigits = 4;
+  const bool is_own = !config.contains("mirror") && !message.headers.contains("Nats-Stream-Source");
+  const std::string& schedule = message.headers["Nats-Schedule"];
+  if (is_own && PartOf(config, "allow_msg_schedules") == true && schedule.starts_with(kOnce))
+    return schedule.substr(kOnce.size(), kYearDigits) < time.substr(0, kYearDigits);
+  if (const std::string& ttl = message.headers["Nats-TTL"]; !ttl.empty())
+    return is_own && PartOf(config, "allow_msg_ttl") == true && (ttl == "1s" || ttl == "2s");
+  return NumberOf(config, "max_age") != 0 && NumberOf(config, "max_age") <= kAgeMaxNs;
 }
 
 // A store counts in different ways for no filter, a subject, a wildcard and several filters.
@@ -83,6 +99,10 @@ Status StateReader::ReadStreamCounters() {
   config_ = PartOf(info, "config");
   const verdict::StreamCounters& counters = reading_.counters = CountersIn(info);
   reading_.consumer_count = NumberOf(PartOf(info, "state"), "consumer_count");
+  reading_.works_alone = config_.contains("mirror") || config_.contains("sources") ||
+                         NumberOf(config_, "max_age") != 0 ||
+                         PartOf(config_, "allow_msg_ttl") == true ||
+                         PartOf(config_, "allow_msg_schedules") == true;
   if (counters.last + 1 - counters.first > kListedSpanMax) return {};
   reading_.has_deleted = true;
   if (counters.deleted == 0) return {};
@@ -164,6 +184,26 @@ Status StateReader::AllowDirect() {
   config_["allow_direct"] = true;
   const Status status = clients_.Ask("STREAM.UPDATE." + reading_.stream, config_).status();
   return JetstreamClients::IsAnswer(status) ? Status() : status;
+}
+
+Status StateReader::AwaitTimers() {
+  if (!reading_.works_alone) return {};
+  ATREST_ASSIGN(const Json info, clients_.Ask("STREAM.INFO." + reading_.stream, nullptr));
+  config_ = PartOf(info, "config");
+  if (PartOf(config_, "sealed") == true) return {};
+  const auto have_fired = [&]() -> Result<bool> {
+    std::vector<verdict::Delivery> messages;
+    std::vector<verdict::ListedMessage> listing;
+    ATREST_TRY(clients_.ReadStream({reading_.stream}, messages, &listing));
+    reading_.overdue.clear();
+    for (size_t i = 0; i < std::min(messages.size(), listing.size()); ++i) {
+      if (messages[i].sequence <= reading_.counters.last &&
+          IsDueSoon(config_, messages[i], listing[i].time))
+        reading_.overdue.push_back(messages[i].sequence);
+    }
+    return reading_.overdue.empty();
+  };
+  return clients_.Await(clients_.answer_max_ + std::chrono::seconds(2), have_fired).status();
 }
 
 Status StateReader::CountMessages() {

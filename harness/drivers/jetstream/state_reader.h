@@ -30,6 +30,9 @@ class StateReader {
   Status ReadAll(bool counts, std::vector<verdict::Delivery>& deliveries);
   // Turns direct gets on, because only they report a count of the store unchanged.
   Status AllowDirect();
+  // Waits until the messages that expire or are scheduled within two seconds are gone.
+  // REQUIRES: the counters have been read.
+  Status AwaitTimers();
 
  private:
   Status ReadStreamCounters();

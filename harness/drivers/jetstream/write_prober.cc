@@ -66,15 +66,24 @@ std::string ProbeSubjectOf(const Json& config, const std::string& filter) {
 Status WriteProber::Run() {
   ATREST_ASSIGN(const Json info, clients_.Ask("STREAM.INFO." + reading_.stream, nullptr));
   config_ = PartOf(info, "config");
-  if (!KeepsProbe(config_)) return {};
+  if (!KeepsProbe(config_)) return LeaveOut();
   // The consumer that is furthest ahead gets the first new sequence, which it might pass over.
   std::vector<verdict::ConsumerReading> consumers = reading_.consumers;
   std::ranges::stable_sort(consumers, std::greater(), &verdict::ConsumerReading::delivered);
-  for (const verdict::ConsumerReading& consumer : consumers) ATREST_TRY(ProbeConsumer(consumer));
-  if (TextOf(config_, "retention") == "interest") return {};
-  ATREST_TRY(ProbeStream());
+  for (const verdict::ConsumerReading& consumer : consumers) {
+    if (consumer.filters.empty()) ATREST_TRY(ProbeConsumer(consumer, ">"));
+    for (const std::string& filter : consumer.filters) ATREST_TRY(ProbeConsumer(consumer, filter));
+  }
+  if (TextOf(config_, "retention") != "interest") ATREST_TRY(ProbeStream());
   if (config_.contains("mirror")) ATREST_TRY(ProbeOrigin(config_.at("mirror")));
   for (const Json& source : PartOf(config_, "sources")) ATREST_TRY(ProbeOrigin(source));
+  return {};
+}
+
+Status WriteProber::LeaveOut() {
+  reading_.unchecked = {
+      "No new message was checked where the settings of a stream or a consumer let the server "
+      "refuse, drop or withhold it."};
   return {};
 }
 
@@ -98,11 +107,11 @@ Status WriteProber::ProbeStream() {
   return {};
 }
 
-Status WriteProber::ProbeConsumer(const verdict::ConsumerReading& consumer) {
+Status WriteProber::ProbeConsumer(const verdict::ConsumerReading& consumer,
+                                  const std::string& filter) {
   constexpr int kPullsMax = 1000;
-  const std::string subject =
-      ProbeSubjectOf(config_, consumer.filters.empty() ? ">" : consumer.filters.back());
-  if (subject.empty() || consumer.holds_back) return {};
+  const std::string subject = ProbeSubjectOf(config_, filter);
+  if (subject.empty() || consumer.holds_back) return LeaveOut();
   ATREST_ASSIGN(verdict::WriteProbe probe, Publish(subject));
   probe.consumer = consumer.name;
   bool is_owed = !probe.error.empty() || probe.sequence >= consumer.start_sequence;
@@ -123,23 +132,30 @@ Status WriteProber::ProbeConsumer(const verdict::ConsumerReading& consumer) {
   };
   if (is_owed && probe.error.empty())
     ATREST_TRY(clients_.Await(clients_.settling_max(), pull).status());
-  if (is_owed) reading_.probes.push_back(std::move(probe));
+  if (!is_owed) return LeaveOut();
+  reading_.probes.push_back(std::move(probe));
   return {};
 }
 
 Status WriteProber::ProbeOrigin(const Json& origin) {
   const auto info = clients_.Ask("STREAM.INFO." + TextOf(origin, "name"), nullptr);
-  if (JetstreamClients::IsAnswer(info.status())) return {};
+  if (JetstreamClients::IsAnswer(info.status())) return LeaveOut();
   ATREST_TRY(info.status());
   const Json& config = PartOf(info.value(), "config");
   const std::string subject = ProbeSubjectOf(config, FilterOfOrigin(origin));
   if (subject.empty() || !KeepsProbe(config) || TextOf(config, "retention") == "interest" ||
-      origin.contains("opt_start_time"))
-    return {};
+      TextOf(config_, "retention") == "interest" ||
+      TextOf(origin, "opt_start_time") > TextOf(info.value(), "created"))
+    return LeaveOut();
   const std::string endpoint = "STREAM.INFO." + reading_.stream;
   ATREST_ASSIGN(const Json before, clients_.Ask(endpoint, nullptr));
+  uint64_t copied = client::StateIn(before).last;
+  if (!config_.contains("mirror")) {
+    ATREST_ASSIGN(copied, clients_.LastSourced(reading_.stream, TextOf(origin, "name")));
+  }
   ATREST_ASSIGN(verdict::WriteProbe probe, Publish(subject));
-  if (!probe.error.empty() || probe.sequence < NumberOf(origin, "opt_start_seq")) return {};
+  if (!probe.error.empty() || probe.sequence < NumberOf(origin, "opt_start_seq")) return LeaveOut();
+  probe.is_behind_copy = probe.sequence <= copied;
   probe.origin = TextOf(origin, "name");
   scenario::Read read{reading_.stream, scenario::From::kSequence};
   read.sequence = client::StateIn(before).last + 1;
@@ -155,6 +171,8 @@ Status WriteProber::ProbeOrigin(const Json& origin) {
   };
   client::Duration limit = clients_.answer_max_;
   if (clients_.traits_.is_cluster) limit += kOriginRetry;
+  // A mirror cannot store a sequence twice, so waiting would change nothing.
+  if (probe.is_behind_copy && config_.contains("mirror")) limit = {};
   ATREST_ASSIGN(probe.has_arrived, clients_.Await(limit, is_copied));
   reading_.probes.push_back(std::move(probe));
   return {};

@@ -1,5 +1,6 @@
 // Publishes new messages for one stream, and notes whether the stream and its consumers get them.
-// A probe is left out where the configuration allows a server to refuse or to drop the message.
+// A probe is left out where the configuration allows a server to refuse or to drop the message,
+// and the reading then says so.
 // Ownership: the clients are borrowed.
 // Errors: those of JetstreamClients::Ask.
 // Threads: one.
@@ -23,8 +24,9 @@ class WriteProber {
 
  private:
   Result<verdict::WriteProbe> Publish(const std::string& subject);
+  Status LeaveOut();
   Status ProbeStream();
-  Status ProbeConsumer(const verdict::ConsumerReading& consumer);
+  Status ProbeConsumer(const verdict::ConsumerReading& consumer, const std::string& filter);
   Status ProbeOrigin(const nlohmann::json& origin);
 
   JetstreamClients& clients_;

@@ -3,6 +3,7 @@
 // Threads: values.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <string>
@@ -59,6 +60,19 @@ struct WriteProbe {
   std::string error = {};     // Why it was refused.
   uint64_t sequence = 0;
   bool has_arrived = false;
+  bool is_behind_copy = false;  // The stream already held a copy with that sequence or a later one.
+};
+
+// One number of a stream or a consumer, as each of its replicas reports it.
+struct ReplicaNumber {
+  std::string consumer = {};  // Empty for a number of the stream.
+  std::string bound = {};     // Which number it is, as a bound of the effect "wrong_number".
+  std::map<std::string, uint64_t> by_node = {};
+
+  bool is_agreed() const {
+    return std::ranges::all_of(
+        by_node, [&](const auto& node) { return node.second == by_node.begin()->second; });
+  }
 };
 
 struct StreamReading {
@@ -77,7 +91,11 @@ struct StreamReading {
   bool has_all_subjects = false;
   std::vector<PendingCount> counts = {};
 
+  bool works_alone = false;  // It copies another stream, or has timers.
   std::vector<WriteProbe> probes = {};
+  std::vector<uint64_t> overdue = {};  // Timers should have removed these messages.
+  std::vector<ReplicaNumber> replicas = {};
+  std::vector<std::string> unchecked = {};  // One sentence for each check that was left out.
 };
 
 struct ServerState {

@@ -44,7 +44,8 @@ std::vector<size_t> PropertiesFor(const std::vector<std::string>& patterns,
 }
 
 scenario::Scenario Cases::ScenarioOf(uint64_t seed) const {
-  return generate::Generate(generate::Properties()[PropertyOf(seed)], seed, options_.generate);
+  const generate::Property& property = generate::Properties()[PropertyOf(seed)];
+  return generate::WithNewMessages(generate::Generate(property, seed, options_.generate), seed);
 }
 
 // Nodes refuse for reasons of their logs, which a server that stands alone does not have.

@@ -4,6 +4,7 @@
 #include <sstream>
 
 #include "harness/base/text.h"
+#include "harness/scenario/kinds.h"
 #include "harness/scenario/needs.h"
 
 namespace atrest::generate {
@@ -129,6 +130,20 @@ scenario::Scenario Generate(const Property& property, uint64_t seed,
   property.tell(story);
   story.MoveInto(scenario);
   if (is_spread) Spread(scenario, random);
+  return scenario;
+}
+
+scenario::Scenario WithNewMessages(scenario::Scenario scenario, uint64_t seed) {
+  std::vector<scenario::Step>& steps = scenario.steps;
+  const auto damages_node = [](const scenario::Step& step) {
+    return scenario::Is<scenario::Tamper>(step.action) && !step.node.empty();
+  };
+  if (!scenario::IsOfJetstream(scenario) || std::ranges::any_of(steps, damages_node) ||
+      scenario::HasNeeded(scenario, scenario::kNeedsNodeFaults))
+    return scenario;
+  const bool stops = scenario::Is<scenario::Stop, scenario::Kill>(steps.back().action);
+  if (!stops || Random(~seed).Below(2) == 0)
+    steps.insert(steps.end() - (stops ? 1 : 0), {"", scenario::CheckState{.write = true}});
   return scenario;
 }
 

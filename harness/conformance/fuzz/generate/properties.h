@@ -73,6 +73,10 @@ HistoryOptions HistoryOptionsOf(const Property& property, const GenerateOptions&
 scenario::Scenario Generate(const Property& property, uint64_t seed,
                             const GenerateOptions& options);
 
+// Lets a generated scenario of JetStream end with new messages for its streams and consumers. The
+// disk oracle cannot follow those, so the seed decides whether they come before a final stop.
+scenario::Scenario WithNewMessages(scenario::Scenario scenario, uint64_t seed);
+
 // The table as markdown.
 std::string PropertiesText();
 

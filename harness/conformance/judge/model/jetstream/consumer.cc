@@ -216,6 +216,7 @@ JetstreamConsumer::Faults JetstreamConsumer::Fetch(const std::vector<verdict::De
   }
   if (has_room) {
     const std::vector<uint64_t> overdue = Overdue(log, now);
+    faults.were_delivered = faults.missing.empty();
     faults.missing.insert(faults.missing.begin(), overdue.begin(), overdue.end());
   }
   for (const uint64_t sequence : faults.missing) {

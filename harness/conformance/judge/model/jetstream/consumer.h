@@ -37,6 +37,7 @@ class JetstreamConsumer {
     std::vector<uint64_t> stored;        // The same, but only the time since then shows it.
     std::vector<uint64_t> skipped;       // They are also in `other`.
     std::vector<uint64_t> missing;       // These were due, and the fetch had room for them.
+    bool were_delivered = false;         // All missing ones are redeliveries.
     Fault other;
   };
 

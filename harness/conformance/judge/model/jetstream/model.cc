@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "harness/conformance/judge/model/jetstream/rules.h"
+#include "harness/conformance/judge/model/jetstream/state_rules.h"
 #include "harness/scenario/history_facts.h"
 #include "harness/scenario/kinds.h"
 
@@ -65,13 +66,6 @@ bool IsReadVerbatim(const std::string& key, const std::optional<std::string>& so
   return source != "missing_environment";
 }
 
-// A slow server may look for the origin of a mirror or a source before it has opened that stream.
-// It logs this, and tries again much later.
-bool IsAboutMissingOrigin(const verdict::LogLine& line) {
-  const auto has = [&](const char* text) { return line.text.find(text) != std::string::npos; };
-  return (has("mirror consumer") || has("source consumer")) && has("stream not found");
-}
-
 // How long a step may take on a slow machine.
 int64_t AllowanceMs(const scenario::Action& action, size_t nodes) {
   constexpr int64_t kStepMs = 200;
@@ -116,7 +110,8 @@ std::vector<Finding> JetstreamModel::Observe(const scenario::Action& action,
   if (ends) End(nodes, is_killed);
   is_interrupted_ = is_interrupted_ || std::holds_alternative<scenario::Interrupt>(action);
   if (NodesDown() == nodes_.size()) has_missed_origin_ = false;
-  has_missed_origin_ = has_missed_origin_ || std::ranges::any_of(seen.log, IsAboutMissingOrigin);
+  has_missed_origin_ = has_missed_origin_ ||
+                       std::ranges::any_of(seen.log, IsAboutMissingOrigin, &verdict::LogLine::text);
   if (!is_silent_ && HasUnknownOptions(action)) {
     is_silent_ = true;
     return {Unchecked("The model does not know what \"options\" do, so it judged no later step.")};
@@ -311,6 +306,7 @@ void JetstreamModel::StartSome(const std::vector<Node*>& nodes, const scenario::
   }
   if (!seen.ok) {
     is_silent_ = nodes.size() > 1;  // Which of them run is not known.
+    if (!contents_.damaged.empty()) return;
     return Report(change, {.text = "a node must start, and refused: " + seen.refusal,
                            .symptom = "must start"});
   }
@@ -382,7 +378,7 @@ void JetstreamModel::Follow(const scenario::Tamper& tamper, bool is_of_one_node)
     const std::string* restored = RestoredOf(operation);
     if (save != nullptr) {
       if (save->file == "." && !is_silent_ && !is_of_one_node) copies_[save->name] = contents_;
-    } else if (restored != nullptr && copies_.contains(*restored)) {
+    } else if (restored != nullptr && !is_of_one_node && copies_.contains(*restored)) {
       contents_ = copies_.at(*restored);
       is_silent_ = false;
     } else {
@@ -402,8 +398,7 @@ bool JetstreamModel::ExcludeOwnerOf(const std::string& file) {
   };
   if (std::ranges::any_of(contents_.damaged, is_owner)) return true;
   const auto owner = std::ranges::find_if(contents_.streams, is_owner, &Streams::value_type::first);
-  if (nodes_.size() > 1 || StreamNamed(name) == nullptr || owner->second.stream.config().republish)
-    return false;
+  if (StreamNamed(name) == nullptr || owner->second.stream.config().republish) return false;
   contents_.damaged.insert(owner->first);
   Forget(owner->second);
   return true;

@@ -50,6 +50,9 @@ class JetstreamModel {
   bool FoundReasonToRefuse() const { return may_refuse_; }
   // Whether it has given up judging, at least for a damaged stream.
   bool is_silent() const { return is_silent_ || !contents_.damaged.empty(); }
+  // Whether it judges all streams except damaged ones.
+  bool judges_intact_streams() const { return !is_silent_; }
+  uint64_t NodesDown() const;
 
   // The steps that await what timers owe and then check every stream, with new messages. There are
   // none unless the latest start could read all streams.
@@ -131,7 +134,6 @@ class JetstreamModel {
   void ForgetReplacements();
   Protection NewProtection() const;
   bool IsEncrypting() const;
-  uint64_t NodesDown() const;
   // Whether requests to something with so many replicas must be answered in the current account.
   bool IsServed(uint64_t replicas) const;
   void Report(Change change, const Objection& objection, const std::string& stream = "");

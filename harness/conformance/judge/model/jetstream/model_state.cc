@@ -72,6 +72,8 @@ void JetstreamModel::JudgeState(const verdict::ServerState& state) {
 // A server need not accept damage, so a damaged stream may be absent or refuse messages.
 void JetstreamModel::JudgeService(verdict::StreamReading reading) {
   const std::string name = NameOf(reading.stream);
+  for (const std::string& sentence : reading.unchecked)
+    findings_.push_back(StateUnchecked(sentence));
   if (contents_.damaged.contains({account_, reading.stream})) {
     std::erase_if(reading.probes,
                   [](const auto& it) { return !it.error.empty() || !it.origin.empty(); });
@@ -98,6 +100,7 @@ void JetstreamModel::JudgeService(verdict::StreamReading reading) {
     loss.impacts = {{verdict::Effect::kConsumerLost, name, consumer}};
     ReportState(name, {loss});
   }
+  ReportState(name, DisagreementsIn(reading, name));
   if (has_missed_origin_)
     std::erase_if(reading.probes, [](const auto& probe) { return !probe.origin.empty(); });
   ReportState(name, stream.JudgeProbes(std::move(reading)), kGoesOn);

@@ -162,6 +162,21 @@ TEST_F(JetstreamStateTest, ADamagedStreamThatTakesMessagesMustDeliverThem) {
   EXPECT_EQ(Check(), "reuses a sequence");
 }
 
+TEST_F(JetstreamStateTest, SettledReplicasAgree) {
+  reading_.replicas = {{"C", "ack_floor", {{"a", 1}, {"b", 1}, {"c", 1}}}};
+  EXPECT_EQ(Check(), "");
+  reading_.replicas.front().by_node["c"] = 0;
+  ASSERT_EQ(Check(), "replicas disagree");
+  EXPECT_EQ(findings_.front().impacts.front().consumer, "C");
+}
+
+TEST_F(JetstreamStateTest, ACheckThatWasLeftOutIsReported) {
+  reading_.unchecked = {"It was left out."};
+  Check();
+  ASSERT_EQ(findings_.size(), 1U);
+  EXPECT_EQ(findings_.front().oracle, Oracle::kUnchecked);
+}
+
 TEST_F(JetstreamStateTest, AnIntactStreamMustTakeAndCopyMessages) {
   reading_.probes = {{.error = kRefused}};
   EXPECT_EQ(Check(), "refuses a new message");

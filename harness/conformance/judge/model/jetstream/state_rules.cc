@@ -131,6 +131,27 @@ std::vector<Objection> ContradictionsIn(const StreamReading& reading, const std:
   return found;
 }
 
+// Only the first difference counts, because the others usually follow from it.
+std::vector<Objection> DisagreementsIn(const StreamReading& reading, const std::string& name) {
+  const auto number =
+      std::ranges::find_if_not(reading.replicas, &verdict::ReplicaNumber::is_agreed);
+  if (number == reading.replicas.end()) return {};
+  std::string text = " has settled replicas that disagree on " + number->bound + ":";
+  for (const auto& [node, value] : number->by_node)
+    text += (text.ends_with(':') ? " " : ", ") + std::to_string(value) + " on node " + node;
+  Objection objection = number->consumer.empty() ? AboutStream(name, text)
+                                                 : AboutConsumer(number->consumer, name, text);
+  objection.symptom = "replicas disagree";
+  objection.impacts = {
+      {verdict::Effect::kWrongNumber, name, number->consumer, {}, {number->bound}}};
+  return {objection};
+}
+
+bool IsAboutMissingOrigin(const std::string& line) {
+  const auto has = [&](const char* text) { return line.find(text) != std::string::npos; };
+  return (has("mirror consumer") || has("source consumer")) && has("stream not found");
+}
+
 verdict::Impact ImpactOfUndelivered(const verdict::ConsumerReading& consumer, uint64_t sequence) {
   verdict::Impact impact{.effect = verdict::Effect::kMessagesUndelivered,
                          .consumer = consumer.name,
@@ -148,6 +169,12 @@ std::vector<Objection> FailedProbesIn(const StreamReading& reading, const std::s
     objection.impacts = {std::move(impact)};
     found.push_back(std::move(objection));
   };
+  if (!reading.overdue.empty()) {
+    add(AboutStream(name, " keeps message " + std::to_string(reading.overdue.front()) +
+                              ", whose timer has run out"),
+        "has stopped a timer",
+        {verdict::Effect::kMessagesBack, name, "", reading.overdue, {"overdue"}});
+  }
   const uint64_t highest = reading.messages.empty() ? 0 : reading.messages.back().sequence;
   for (const verdict::WriteProbe& probe : reading.probes) {
     const auto consumer =
@@ -165,7 +192,12 @@ std::vector<Objection> FailedProbesIn(const StreamReading& reading, const std::s
     } else if (probe.origin.empty()) {
       add(AboutStream(name, " does not serve a new message"), "does not serve a new message");
     } else {
-      add(AboutStream(name, " does not copy a new message from " + probe.origin), "does not copy");
+      verdict::Impact impact{.effect = verdict::Effect::kMessagesUndelivered,
+                             .sequences = {probe.sequence},
+                             .first_step = SIZE_MAX};
+      if (probe.is_behind_copy) impact.bounds.insert("behind_copy");
+      add(AboutStream(name, " does not copy a new message from " + probe.origin), "does not copy",
+          impact);
     }
   }
   return found;

@@ -41,9 +41,15 @@ class NumberCheck {
 // No filters stand for all subjects.
 bool MatchesAny(const std::vector<std::string>& filters, const std::string& subject);
 
+// A slow server may look for the origin of a mirror or a source before it has opened that stream.
+// It logs such a line, and tries again much later.
+bool IsAboutMissingOrigin(const std::string& line);
+
 // In these, NAME is what findings call the stream.
 std::vector<Objection> ContradictionsIn(const verdict::StreamReading& reading,
                                         const std::string& name);
+std::vector<Objection> DisagreementsIn(const verdict::StreamReading& reading,
+                                       const std::string& name);
 std::vector<Objection> FailedProbesIn(const verdict::StreamReading& reading,
                                       const std::string& name);
 

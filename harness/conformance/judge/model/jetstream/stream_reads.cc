@@ -364,12 +364,15 @@ Objection JetstreamStream::JudgeFetch(const scenario::Fetch& fetch, const verdic
                   .symptom = faults.other.what};
   if (!faults.skipped.empty())
     other.impacts = ImpactsOf(Effect::kMessagesUndelivered, faults.skipped);
-  Objection objection = FirstOf(
-      {About("acked and handed out", "acked and handed out again", Effect::kConsumerRewound,
-             faults.acknowledged),
-       JudgeGone(seen.deliveries),
-       About("not handed out", "not handed out", Effect::kMessagesUndelivered, faults.missing),
-       JudgeDeliveries(seen.deliveries), revived, other});
+  Objection missing =
+      About("not handed out", "not handed out", Effect::kMessagesUndelivered, faults.missing);
+  for (verdict::Impact& impact : missing.impacts) {
+    if (faults.were_delivered) impact.bounds.insert("unacknowledged");
+  }
+  Objection objection = FirstOf({About("acked and handed out", "acked and handed out again",
+                                       Effect::kConsumerRewound, faults.acknowledged),
+                                 JudgeGone(seen.deliveries), missing,
+                                 JudgeDeliveries(seen.deliveries), revived, other});
   if (!objection) {
     objection = About("acked and handed out", "acked and handed out again",
                       Effect::kConsumerRewound, faults.stored);
