@@ -28,6 +28,7 @@ option(ATREST_TESTS "Build the tests, which need more packages than the programs
 set(ATREST_TEST_TIMEOUT_S 600 CACHE STRING "Seconds after which CTest ends one test")
 option(ATREST_LIBFUZZER "Link fuzz targets with libFuzzer; else with a main that replays seeds" OFF)
 option(ATREST_UNITY "Compile the files of a folder in groups: twice as fast, all at once" OFF)
+option(ATREST_QUICK_BUILD "Do not optimise cold code, as in ./ci/demo and ./ci/test" OFF)
 option(ATREST_WERROR "Treat compiler warnings as errors" OFF)
 option(ATREST_FAULTS "Build in the faults that can be switched on, reference/base/fault.h" ON)
 

@@ -20,9 +20,14 @@ endmacro()
 # ./ci/demo has its first verdict early.
 atrest_begin_union(harness_reading)
 atrest_add_folders(base nats stores stores/stan stores/raftlog stores/jetstream stores/archive)
-set(scenario_folders scenario/verdict scenario drivers/tamper conformance/judge/disk)
+set(disk_folders scenario/verdict conformance/judge/disk)
+set(scenario_folders scenario drivers/tamper)
 if(ATREST_SANITIZE)
-  atrest_add_folders(${scenario_folders})
+  atrest_add_folders(${disk_folders} ${scenario_folders})
+else()
+  atrest_end_union()
+  atrest_begin_union(harness_disk)
+  atrest_add_folders(${disk_folders})
 endif()
 atrest_end_union()
 atrest_add_folders(base/options)
@@ -43,19 +48,18 @@ atrest_add_folders(stores/sql stores/formats)
 atrest_end_union()
 atrest_add_folders(stores/keys)
 
-# The load generator, and the other conformance commands.
-atrest_add_folders(conformance/bench/load)
+# The load generator, the simulator, and the other conformance commands.
+atrest_add_folders(conformance/bench/load conformance/sim)
 atrest_begin_union(harness_exploring)
-atrest_add_folders(conformance/sim conformance/targets conformance/runner/capture
+atrest_add_folders(conformance/targets conformance/runner/capture
                    conformance/fuzz/generate conformance/fuzz/shrink conformance/fuzz/campaign
                    conformance/fuzz/compare conformance/crash conformance/prove conformance/bench
                    conformance/answer)
 atrest_end_union()
-set(lightly_optimised harness_running harness_exploring harness_tools
-    harness_conformance_bench_load)
+set(cold harness_running harness_exploring harness_tools)
 if(ATREST_TESTS)
   add_subdirectory(conformance/crosscheck)
-  list(APPEND lightly_optimised harness_conformance_crosscheck)
+  list(APPEND cold harness_conformance_crosscheck)
 endif()
 
 # The store tools.
@@ -70,10 +74,19 @@ atrest_add_folders(tools/analysis/jetstream/config tools/analysis/stan/access
 atrest_add_folders(tools/audit tools/source tools/tasks)
 atrest_end_union()
 
-# This code mostly waits for servers or calls the readers, and -O1 compiles it in 30% less time than
+# The cold code mostly waits for servers or calls the readers. -O1 compiles in 30% less time than
 # -O2. Packages are built with full optimisation.
-if(ATREST_UNITY AND CMAKE_BUILD_TYPE STREQUAL RelWithDebInfo)
-  set_property(TARGET ${lightly_optimised} APPEND PROPERTY COMPILE_OPTIONS -O1)
+if(ATREST_UNITY AND CMAKE_BUILD_TYPE STREQUAL RelWithDebInfo AND NOT ATREST_SANITIZE)
+  set_property(TARGET ${cold} harness_disk harness_conformance_sim harness_conformance_bench_load
+               APPEND PROPERTY COMPILE_OPTIONS -O1)
+  if(ATREST_QUICK_BUILD AND ATREST_MOLD)
+    set_property(TARGET ${cold} APPEND PROPERTY COMPILE_OPTIONS -O0)
+    # The linker keeps the first definition of an inline function, so optimised ones come first.
+    target_link_options(harness_running INTERFACE
+      $<TARGET_FILE:harness_reading> $<TARGET_FILE:harness_disk>)
+    target_link_options(harness_exploring INTERFACE $<TARGET_FILE:reference_storing>
+      $<TARGET_FILE:reference_serving> $<TARGET_FILE:harness_conformance_sim>)
+  endif()
 endif()
 
 atrest_add_folders(cli/conformance cli/tools cli embedded)

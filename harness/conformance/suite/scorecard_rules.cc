@@ -127,7 +127,9 @@ void ParseDefect(JsonCursor& object, bool is_older, ScorecardRules& rules) {
   if (!defect.row.empty() && !rules.RowNamed(defect.row))
     object.Fail("the scorecard has no row " + defect.row);
   // Only the scripts in ci read these.
-  for (const char* name : {"section", "log", "see", "scenario_releases"}) object.Find(name);
+  for (const char* name :
+       {"section", "log", "see", "scenario_releases", "kind", "follows", "upstream"})
+    object.Find(name);
   rules.defects.push_back(std::move(defect));
 }
 
