@@ -2,13 +2,14 @@
 # Installs the Debian packages that the jobs of ci/run.py need and that are missing; nothing else.
 #
 #   ci/install.sh [GROUP...]     build (the default), programs (what these need, without their
-#                                tests), checks, clang, deb, root, arm64, flake
+#                                tests), demo, checks, clang, deb, root, arm64, flake
 #
 #   ci/install.sh --list GROUP...     names the packages, one a line, and installs nothing
 #   ci/install.sh --or-name GROUP...  exits with 0 also on a system where it can only name them
 #
 # Debian 12 and 13, as root or with sudo. Nothing missing: it says nothing and touches nothing.
 # On any other system, and without apt, it names the programs and libraries to install, and fails.
+# It names the packages before it installs them, and leaves no new service enabled or running.
 # It never removes a package. Debian 12's default Boost (1.74, libboost-dev) excludes the 1.81 that
 # is needed here, so where the former is installed this stops and says so; ATREST_REPLACE=1 lets apt
 # replace what is in the way.
@@ -56,6 +57,8 @@ programs=(g++ cmake ninja-build pkg-config ccache mold python3 "${boost[@]}" "$b
           nlohmann-json3-dev libcli11-dev libhighwayhash-dev libnats-dev libsnappy-dev
           libarchive-dev libdeflate-dev libisal-dev libpugixml-dev libssl-dev zlib1g-dev libpq-dev
           libmariadb-dev libzstd-dev)
+demo=("${programs[@]}" python3-cryptography libgtest-dev libgmock-dev librapidcheck-dev
+      libprotobuf-dev protobuf-compiler nats-server)
 list=
 exit_after_naming=1
 case "${1:-}" in
@@ -66,9 +69,9 @@ packages=()
 for group in "${@:-build}"; do
   case "$group" in
     build)
-      packages+=("${programs[@]}" python3-cryptography python3-yaml libgtest-dev libgmock-dev
-                 librapidcheck-dev libprotobuf-dev protobuf-compiler nats-server postgresql
-                 postgresql-client mariadb-server-core mariadb-client sqlcipher zstd) ;;
+      packages+=("${demo[@]}" python3-yaml postgresql postgresql-client mariadb-server-core
+                 mariadb-client sqlcipher zstd) ;;
+    demo) packages+=("${demo[@]}") ;;
     programs) packages+=("${programs[@]}") ;;
     clang) packages+=(clang "libclang-rt-$clang-dev") ;;
     checks)
@@ -79,7 +82,7 @@ for group in "${@:-build}"; do
     arm64) packages+=(g++-aarch64-linux-gnu qemu-user-static mmdebstrap) ;;
     flake) packages+=(stress-ng) ;;
     *) fail "no package group is called '$group'; there are build, programs, clang, deb, root," \
-            "arm64, checks and flake" ;;
+            "arm64, demo, checks and flake" ;;
   esac
 done
 
@@ -105,6 +108,7 @@ for package in "${packages[@]}"; do
   grep -qxF "installed $package" <<<"$installed" || missing+=("$package")
 done
 [ ${#missing[@]} -gt 0 ] || exit 0
+echo "These Debian packages will be installed, with those that they need: ${missing[*]}" | fmt
 
 as_root=()
 if [ "$(id -u)" -ne 0 ]; then
@@ -113,14 +117,32 @@ if [ "$(id -u)" -ne 0 ]; then
   as_root=(sudo)
 fi
 apt() {
-  "${as_root[@]}" env DEBIAN_FRONTEND=noninteractive \
+  "${as_root[@]}" env DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1 LC_ALL=C \
     apt-get -q -o DPkg::Lock::Timeout=300 -o Acquire::Retries=3 -o Dpkg::Use-Pty=0 "$@"
 }
 
+may_remove=--no-remove
+[ -z "${ATREST_REPLACE:-}" ] || may_remove=
+apt update
+# If the plan cannot be made, the installation below fails and says why.
+plan=$(apt install --simulate --no-install-recommends $may_remove "${missing[@]}" 2>&1) || true
+upgrades=$(sed -n 's/^Inst \([^ ]*\) \[.*/\1/p' <<<"$plan")
+[ -z "$upgrades" ] || echo "These will be upgraded: $upgrades" | fmt
+if server=$(grep -m 1 -xE 'nats-server|postgresql-[0-9]+|mariadb-server' <<<"$upgrades"); then
+  fail "this would upgrade your own $server. Upgrade it when that suits you, and try again."
+fi
+
+. "$(dirname -- "$0")/platforms/services.sh"
+links_before=$(service_links /etc)
+units_before=$(active_units)
 # The tests start private servers, so the packages must not start a service or create a PostgreSQL
 # cluster. The two files that prevent this exist only during the installation.
 temporary=()
-trap '[ ${#temporary[@]} -eq 0 ] || "${as_root[@]}" rm -f "${temporary[@]}"' EXIT
+clean_up() {
+  [ ${#temporary[@]} -eq 0 ] || "${as_root[@]}" rm -f "${temporary[@]}"
+  disable_new_services /etc "$links_before" "$units_before"
+}
+trap clean_up EXIT
 write_unless_present() {
   [ ! -e "$1" ] && [ ! -L "$1" ] || return 0
   temporary+=("$1")
@@ -133,10 +155,6 @@ if [[ " ${missing[*]} " = *" postgresql "* ]]; then
     'create_main_cluster = false'
 fi
 
-may_remove=--no-remove
-[ -z "${ATREST_REPLACE:-}" ] || may_remove=
-echo "installing: ${missing[*]}"
-apt update
 apt install -y --no-install-recommends $may_remove "${missing[@]}" ||
   fail "apt-get could not install: ${missing[*]}. If it said that packages would have to be" \
        "removed (as libboost1.74-dev on Debian 12), this lets it remove them:" \

@@ -11,6 +11,7 @@ atrest_python_test(suite_tests_test SCRIPT cmake/suite_tests_test.py
 atrest_python_test(machine_test SCRIPT ci/jobs/machine_test.py)
 atrest_python_test(demo_test SCRIPT ci/jobs/demo_test.py
   ARGS "$<TARGET_FILE:atrest-demo>" "$<TARGET_FILE:atrest>" LABELS nats-server)
+atrest_python_test(affected_test SCRIPT ci/jobs/affected_test.py)
 atrest_python_test(gates_test SCRIPT ci/jobs/gates_test.py)
 atrest_python_test(jobs_test SCRIPT ci/jobs/jobs_test.py ARGS "$<TARGET_FILE_DIR:atrest>")
 atrest_python_test(sanitizer_reports_test SCRIPT ci/jobs/sanitizer_reports_test.py

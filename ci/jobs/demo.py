@@ -32,9 +32,9 @@ def report_path(stage: Stage, suffix: str) -> pathlib.Path:
 def build(run: Run, stage: Stage) -> None:
     try:
         if stage is STAGES[0]:
-            run.install()
+            run.install(base="demo")
         say(f"\n{stage.notice}")
-        run.build("release", *stage.programs)
+        run.build("release", *stage.programs, quick=True)
     except Failed as failed:
         raise Failed(str(failed), HARNESS_FAILED) from failed
 

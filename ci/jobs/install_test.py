@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""What ./ci/demo and ./ci/test say first, and what they do on a system without apt."""
+"""What ./ci/demo and ./ci/test say first, and how they treat the system."""
 import pathlib
 import shutil
 import subprocess
@@ -40,6 +40,32 @@ class WithoutAptTest(unittest.TestCase):
             done = self.call(script)
             self.assertRegex(done.stdout, r"(?s)Botan.*This is CMake")
             self.assertEqual(done.returncode, code)
+
+
+class ServicesTest(unittest.TestCase):
+    def test_only_the_services_that_an_installation_adds_are_disabled_and_stopped(self):
+        script = """
+            . "$0"
+            as_root=()
+            systemctl() { if [ "$1" = stop ]; then echo "$2" >>stopped; else cat active; fi; }
+            wants=etc/systemd/system/multi-user.target.wants
+            mkdir -p $wants etc/rc2.d
+            ln -s x $wants/own.service
+            ln -s x etc/rc2.d/S01own
+            printf '%s loaded\\n' own.service manual.service >active
+            links=$(service_links etc) units=$(active_units)
+            for name in manual started idle; do ln -s x $wants/$name.service; done
+            ln -s x etc/rc2.d/S01idle
+            echo started.service loaded >>active
+            disable_new_services etc "$links" "$units"
+        """
+        with tempfile.TemporaryDirectory() as name:
+            folder = pathlib.Path(name)
+            subprocess.run(["bash", "-euo", "pipefail", "-c", script, CI / "platforms/services.sh"],
+                           cwd=folder, check=True, stdout=subprocess.DEVNULL, timeout=TIMEOUT_S)
+            self.assertCountEqual([path.name for path in folder.rglob("*") if path.is_symlink()],
+                                  ["own.service", "S01own", "K01idle"])
+            self.assertEqual((folder / "stopped").read_text(), "started.service\n")
 
 
 if __name__ == "__main__":

@@ -2,7 +2,8 @@
 import shutil
 import sys
 
-from jobs.runner import LONG, NOT_LONG, ROOT, Run
+from jobs import affected
+from jobs.runner import LONG, NOT_LONG, ROOT, Run, say
 
 
 def install_node_client(run: Run) -> None:
@@ -20,12 +21,27 @@ def install_node_client(run: Run) -> None:
              "--no-package-lock", "--silent", ok=range(256))
 
 
+def selection_for(changed: list[str]) -> tuple[str, ...]:
+    """The options of ctest for the regular tests that these files can affect."""
+    regular = affected.listed_tests("release", *NOT_LONG)
+    chosen = affected.affected(regular, changed)
+    say(f"\n{len(chosen)} of {len(regular)} tests are selected; changed files: {len(changed)}.")
+    numbers = [number for number, test in enumerate(affected.listed_tests("release"), 1)
+               if test in chosen]
+    # ctest reads a range, which is empty here, and then further numbers.
+    listing = ROOT / "build/release/selected_tests.txt"
+    listing.write_text(",".join(map(str, [0, 0, 1, *numbers])))
+    return "-I", str(listing)
+
+
 def job_test(run: Run) -> None:
     """Run the regular tests, as ./ci/test does."""
+    since = run.options.since
+    changed = None if since is None else affected.changed_since(since)
     run.install()
     install_node_client(run)
-    run.build("release", "tests_plain", "tests_codec")
-    run.test("release", *NOT_LONG)
+    run.build("release", "tests_plain", "tests_codec", quick=True)
+    run.test("release", *(NOT_LONG if changed is None else selection_for(changed)))
 
 
 def job_long(run: Run) -> None:

@@ -7,6 +7,7 @@ import subprocess
 import time
 from collections.abc import Callable, Container
 
+from jobs import quick_build
 from jobs.machine import GB_PER_COMPILER_OF_TESTS, compilers, cores
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
@@ -74,12 +75,13 @@ class Run:
             raise Failed(f"{text} (exit {code}, after {seconds:.1f} s)", code if code > 0 else 1)
         return code
 
-    def install(self, *groups: str) -> None:
+    def install(self, *groups: str, base: str = "build") -> None:
         if not self.options.no_install:
-            self.step(ROOT / "ci/install.sh", "--or-name", "build", *groups)
+            self.step(ROOT / "ci/install.sh", "--or-name", base, *groups)
 
-    def build(self, preset: str, *targets: str) -> None:
-        self.step("cmake", "--preset", preset)
+    def build(self, preset: str, *targets: str, quick: bool = False) -> None:
+        self.step("cmake", "--preset", preset,
+                  *quick_build.configure_options(ROOT / "build" / preset, quick))
         of = ["--target", *targets] if targets else []
         has_tests = not targets or "tests_plain" in targets
         jobs = compilers(GB_PER_COMPILER_OF_TESTS) if has_tests else compilers()

@@ -11,6 +11,11 @@ import sys
 from packages import execute, in_root
 
 
+def enabled_services(root: pathlib.Path) -> set[str]:
+    links = [*root.glob("etc/systemd/system/*.wants/*"), *root.glob("etc/rc?.d/S*")]
+    return {link.name for link in links}
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("suite", help="the Debian release")
@@ -24,6 +29,7 @@ def main() -> None:
                            capture_output=True, text=True).stdout
     (root / "etc/apt/apt.conf.d/99proxy").write_text(proxy)
     execute(["git", "archive", "--prefix=atrest/", "--output", str(root / "atrest.tar"), "HEAD"])
+    before = enabled_services(root)
     # `times` prints the CPU time that the commands have used so far, in its second line.
     in_root(root, """\
 rm -rf /var/lib/apt/lists/*
@@ -34,6 +40,8 @@ times
 times
 """)
     print(f"The root is left in {root}.")
+    if added := enabled_services(root) - before:
+        sys.exit(f"The commands have enabled {', '.join(sorted(added))}.")
 
 
 if __name__ == "__main__":
