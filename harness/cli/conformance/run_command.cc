@@ -165,12 +165,12 @@ void AddCiWorkloads(const RunArguments& arguments, const TargetArguments& target
   constexpr size_t kSampleStep = 5;
   if (!arguments.suites.empty() && std::ranges::count(arguments.suites, "conformance") == 0) return;
   Scenarios workloads = AddWorkloads(target, arguments.patterns, suite, files, options);
-  // The workloads on old stores came with suite version 0.6.
-  if (suite::ChecksOf(options.suite_version) < verdict::Since::kSuite06) {
-    std::erase_if(workloads, [](const scenario::Scenario& workload) {
-      return workload.id.starts_with("crash/jetstream/old_");
-    });
-  }
+  // Frozen suites do not list the workloads.
+  const verdict::Since checks = suite::ChecksOf(options.suite_version);
+  std::erase_if(workloads, [&](const scenario::Scenario& workload) {
+    return (checks < verdict::Since::kSuite06 && workload.id.starts_with("crash/jetstream/old_")) ||
+           (checks < verdict::Since::kSuite07 && workload.id.starts_with("crash/jetstream/mirror"));
+  });
   for (size_t i = 0; i < workloads.size(); i += arguments.quick ? kSampleStep : 1)
     scenarios.push_back(std::move(workloads[i]));
 }

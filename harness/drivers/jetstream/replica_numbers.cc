@@ -60,7 +60,8 @@ Result<std::vector<verdict::ReplicaNumber>> ReplicaNumbersOf(
     const Json stream = DetailNamed(account, "stream_detail", group.stream);
     const Json consumer = DetailNamed(stream, "consumer_detail", group.consumer);
     const bool is_stream = group.consumer.empty();
-    if ((is_stream ? stream : consumer).is_null())
+    // Before 2.10, which added "ts", a follower shows a consumer as it was when the node last led.
+    if (is_stream ? stream.is_null() : !consumer.contains("ts"))
       return Status(Code::kNotFound, "node " + node + " does not report " + group.Name());
     const Json& state = PartOf(stream, "state");
     for (const auto& [bound, value] :
