@@ -9,6 +9,7 @@ An entry has these members:
     id         Its anchor. Reports print it, so it never changes and is never reused.
     section    A key of SECTIONS.
     cost       A key of COSTS.
+    kind       A key of KINDS; docs/reference/defects.md defines them.
     summary    One sentence in plain text, which fits a line of the scorecard.
     releases   The ranges of releases that have it; see release_ranges.py.
     affects    The same in words, with the condition. This script writes it.
@@ -33,9 +34,12 @@ The other members are optional:
                                     it on all; of a folder or a pattern, one scenario suffices.
     backend                         The database on which `atrest replay` tries an SQL defect.
     expected                        True if its scenarios pass on a server that has it.
-    see                             URLs, and paths from the root of the repository.
+    follows                         The ids of its causes. Exactly the consequences have it.
+    upstream                        The URLs of upstream's reports and fixes of this very defect.
+    see                             Related URLs, and paths from the root of the repository.
     row, reasons                    See harness/conformance/suite/scorecard_rules.h.
 """
+import graphlib
 import json
 import pathlib
 import re
@@ -61,6 +65,12 @@ SECTIONS = {
     "sql": "The SQL store of NATS Streaming",
 }
 COSTS = {"data-lost": "loss", "exposed": "exposure", "other": "other"}
+KINDS = {"independent": "independent", "consequence": "a consequence of",
+         "documented": "documented behaviour", "damage": "needs damaged files"}
+UPSTREAM = re.compile(r"https://github\.com/nats-io/[\w.-]+/"
+                      r"(?:(?:issues|pull)/(?P<number>\d+)|commit/(?P<commit>[0-9a-f]{40}))")
+# The README names these, because routine work on an encrypted store is enough to meet them.
+LIKELY = ("js-18", "js-19", "js-21", "js-39")
 FACTS = {"affects": "Affects", "log": "The log has", "avoid": "To avoid it",
          "recover": "To recover", "no_reproducer": "It has no reproducer",
          "tied": "It is recognised only in its scenarios"}
@@ -86,6 +96,27 @@ def with_affects(register: str) -> str:
     return "".join(entries)
 
 
+def check_kinds(defects: list[Defect]) -> None:
+    """Raises ValueError unless each entry has a kind, and each consequence leads to a cause."""
+    for defect in defects:
+        if defect.get("kind") not in KINDS:
+            raise ValueError(f"{defect['id']} needs a kind: {', '.join(KINDS)}")
+        if (defect["kind"] == "consequence") != bool(defect.get("follows")):
+            raise ValueError(f"{defect['id']} must have follows exactly if it is a consequence")
+    causes = {defect["id"]: defect.get("follows", ()) for defect in defects}
+    for name in graphlib.TopologicalSorter(causes).static_order():  # A cycle is a ValueError.
+        if name not in causes:
+            raise ValueError(f"an entry follows {name}, which is not in the register")
+
+
+def upstream_link(url: str) -> str:
+    match = UPSTREAM.fullmatch(url)
+    if not match:
+        raise ValueError(f"{url} is no issue, pull request or commit of the NATS project")
+    label = f"#{match['number']}" if match["number"] else match["commit"][:9]
+    return f"[{label}]({url})"
+
+
 def table(defects: list[Defect]) -> str:
     details = REFERENCE.relative_to(GUIDE.parent)
     text = "\n| id | defect | cost | affects |\n|---|---|---|---|\n"
@@ -108,6 +139,10 @@ def entry(defect: Defect) -> str:
         if name in defect:
             facts.append(f"{name.title()}: "
                          + ", ".join(reproducer(defect, one) for one in defect[name]))
+    causes = ", ".join(f"[{name}](#{name})" for name in defect.get("follows", ()))
+    facts.append(f"Kind: {KINDS[defect['kind']]} {causes}".rstrip())
+    if defect.get("upstream"):
+        facts.append("Upstream: " + ", ".join(map(upstream_link, defect["upstream"])))
     for link in defect.get("see", ()):
         facts.append(f"See <{link}>." if "://" in link else f"See [the manual](../../{link}).")
     text = f"**{defect['summary']}** {defect.get('details', '')}".rstrip()
@@ -116,12 +151,22 @@ def entry(defect: Defect) -> str:
 
 def headline(defects: list[Defect]) -> str:
     """The README's figures. A range without an end includes the newest measured release."""
-    losses = [defect for defect in defects if defect["cost"] == "data-lost"]
-    unfixed = [defect for defect in losses if defect["id"].startswith("js-")
-               and any(text.endswith("..") for text in defect.get("releases", ()))]
-    return (f"**atrest has [{len(defects)} defects of the real servers](docs/server-defects.md) on "
-            f"record, and {len(losses)} of them lose data.**\n"
-            f"The newest nats-server that it has tested still has {len(unfixed)} that lose data.\n")
+    losses = [defect for defect in defects if defect["id"].startswith("js-")
+              and defect["kind"] == "independent" and defect["cost"] == "data-lost"]
+    unfixed = [defect for defect in losses
+               if any(text.endswith("..") for text in defect.get("releases", ()))]
+    linked = [defect for defect in losses if defect.get("upstream")]
+    both = sum(defect in unfixed for defect in linked)
+    details = REFERENCE.relative_to(ROOT)
+    likely = "".join(f"- [{one['id']}]({details}#{one['id']}), in {one['affects']}: "
+                     f"{one['summary']}\n" for one in losses if one["id"] in LIKELY)
+    return (f"**atrest has [on record](docs/server-defects.md) {len(losses)} independent defects "
+            "of JetStream that lose data without any damage to its files.**\n"
+            f"The newest nats-server that it has tested has {len(unfixed)} of them. An upstream "
+            f"issue or fix is linked for {len(linked)} of the {len(losses)}, and for "
+            f"{both or 'none'} of those {len(unfixed)}.\n"
+            f"The [classification]({details}#kinds) is model-labelled. "
+            f"An operator who encrypts is most likely to meet these:\n\n{likely}\n")
 
 
 def with_headline(readme: str, defects: list[Defect]) -> str:
@@ -133,6 +178,7 @@ def with_headline(readme: str, defects: list[Defect]) -> str:
 
 def pages(defects: list[Defect]) -> dict[pathlib.Path, str]:
     """The text that each page should have. What stands above the mark is kept."""
+    check_kinds(defects)
     sections: dict[str, list[Defect]] = {heading: [] for heading in SECTIONS.values()}
     for defect in defects:
         if bool(defect.get("scenarios") or defect.get("workloads")) == ("no_reproducer" in defect):
