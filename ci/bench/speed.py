@@ -33,16 +33,16 @@ JETSTREAM_MESSAGES = 20_000
 JETSTREAM_COLUMNS = {"publish_per_s": 0, "replay_per_s": 0, "cpu_us_per_message": 1, "open_ms": 0}
 KEY = "bench"
 UNLIMITED = ("-mm=0", "-mb=0")
-TOOLS_HEADING = "## The store tools"  # of the last section, which tools_speed.py writes
+TOOLS_HEADING = "## The store tools"  # of the section that tools_speed.py writes
 KEPT_HEADING = "## Restore and SQL stores"  # From this heading on, the page is left alone.
 PAGE = """\
 # Speed
 
-This page shows how fast the reference server, `atrest run` and the store tools are, and what
-encryption costs JetStream. To measure your own server, use `atrest bench`. To see where a test run
-spends its time, use `atrest run --profile`.
+To measure your own server, use `atrest bench`. To see where a test run spends its time, use
+`atrest run --profile`.
 
-The first three sections were measured on {date} on one machine:
+The sections before "Restore and SQL stores" were measured with {atrest}
+on {date} on one machine:
 {machine}.
 The following command measures and writes them. PROGRAM is
 NATS Streaming 0.25.6{real_go}.
@@ -197,7 +197,8 @@ def main() -> None:
     options = parser.parse_args()
     parts: list[Callable[[argparse.Namespace], dict[str, object]]] = [
         measure_jetstream, measure_server, measure_test_runs]
-    figures: dict[str, object] = {"rounds": ROUNDS, "starts": STARTS}
+    figures: dict[str, object] = {"rounds": ROUNDS, "starts": STARTS,
+                                  "atrest": run(ATREST, "--version").strip()}
     for measure in parts:
         began = time.monotonic()
         figures |= measure(options)

@@ -32,7 +32,7 @@ SECTION = """\
 {heading}
 
 These stores were written by {servers},
-with AES encryption and at two sizes. Each figure is from a single run on {cores} cores:
+with AES encryption. Each figure is from a single run of {atrest} on {cores} cores:
 
     ci/run.py tools-speed --server NATS_SERVER --against PROGRAM
 
@@ -43,18 +43,12 @@ with `--check`, `export` writes to `/dev/null`, and `reseal` changes the key and
 |---|---:|{alignment}
 {tools}
 
-In a NATS Streaming store, `inspect` decrypts each message once. `reseal` decrypts and encrypts it,
-decrypts the copy to compare it with the original, and then analyzes the copy. The ciphers take
-about half of its time. Each thread holds the index of one slice in memory.
+For comparison, these are the elapsed seconds of other ways to do the work. The consumer's time
+includes the start of the server, and it acknowledges nothing. The cipher change is a start with
+the other cipher; with many small streams, it varies by a factor of two between runs.
 
-The next table compares elapsed seconds with other ways to do the work. The consumer's time includes
-the start of the server, and it acknowledges nothing. The cipher change is a start of the server
-with the other cipher. With many small streams it varies by a factor of two between runs, and can
-be faster than `reseal`. `rehearse` starts the server {starts} times, and reads all messages at
-the first three.
-
-| Store | `cp -r` | Consumer | `rehearse` per start | Server's cipher change | `reseal` |
-|---|---:|---:|---:|---:|---:|
+| Store | `cp -r` | Consumer | Server's cipher change |
+|---|---:|---:|---:|
 {baselines}
 """
 
@@ -78,11 +72,8 @@ class Figures:
         return row(self.store, f"{self.megabytes:,.0f} MB", *cells)
 
     def baselines_row(self) -> str:
-        seconds = dict(self.seconds)
-        if "rehearse" in seconds:
-            seconds["rehearse"] /= REHEARSAL_STARTS
-        return row(self.store, *(f"{seconds[name]:.1f}" if name in seconds else ""
-                                 for name in ("cp", "consumer", "rehearse", "cipher", "reseal")))
+        return row(self.store, *(f"{self.seconds[name]:.1f}" if name in self.seconds else ""
+                                 for name in ("cp", "consumer", "cipher")))
 
     def audit_ratio(self) -> float | None:
         if not {"audit", "inspect"} <= self.seconds.keys():
@@ -259,11 +250,14 @@ def write_section(options: argparse.Namespace, measured: list[Figures]) -> None:
     section = SECTION.format(
         heading=TOOLS_HEADING, servers=" and ".join(servers),
         cores=len(os.sched_getaffinity(0)), verbs=" | ".join(f"`{verb}`" for verb in VERBS),
-        alignment="---:|" * len(VERBS), starts=REHEARSAL_STARTS,
+        alignment="---:|" * len(VERBS),
+        atrest=run(options.programs / "atrest", "--version").strip(),
         tools="\n".join(figures.tools_row() for figures in measured),
         baselines="\n".join(figures.baselines_row() for figures in measured))
     page = options.page.read_text() if options.page.exists() else ""
-    options.page.write_text(page.partition(TOOLS_HEADING)[0].rstrip() + "\n\n" + section)
+    before, _, rest = page.partition(TOOLS_HEADING)
+    _, heading, later = rest.partition("\n## ")
+    options.page.write_text(before.rstrip() + "\n\n" + section + heading + later)
 
 
 def main() -> int:
@@ -284,7 +278,7 @@ def main() -> int:
             parser.error(f"no store is called {kind}")
     measured = measure(options)
     if set(options.verbs) == set(VERBS):
-        write_section(options, measured)
+        write_section(options, measured[1::2])  # The page has the larger store of each kind.
     misses = [miss for figures in measured for miss in figures.misses()]
     print("\n".join(f"MISSED {miss}" for miss in misses) or "All targets are met.")
     return 1 if misses else 0
