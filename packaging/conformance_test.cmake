@@ -15,9 +15,9 @@
 #     [ARGS argument...])        more options of `atrest run`
 #
 # Programs are paths (relative ones from the calling CMakeLists.txt) or targets of the project. With
-# both SERVER and TARGET the target file says how to start that server. Without CI, nats-server
-# needs TARGET jetstream. The test passes if `atrest run` ends with 0. With BUILD_TESTING off
-# the call does nothing.
+# both SERVER and TARGET the target file says how to start that server. Without TARGET, atrest asks
+# the program what it is, and one that does not say counts as NATS Streaming. The test passes if
+# `atrest run` ends with 0. With BUILD_TESTING off the call does nothing.
 #
 # It comes with find_package(atrest), or with the source as a part of the project (FetchContent,
 # add_subdirectory). Then atrest's programs are built as a project of their own, so that neither
@@ -43,9 +43,10 @@ function(atrest_add_conformance_test)
   _atrest_target(target "${call}" "${ARG_TARGET}" "${ARG_SERVER}")
   get_target_property(root atrest::atrest ATREST_ROOT)
   set(options --root ${root})
-  # Without CI, a server that does not say what it is still counts as NATS Streaming.
-  if(ARG_TARGET OR NOT ARG_CI)
+  if(ARG_TARGET)
     list(APPEND options --target ${target})
+  else()
+    list(APPEND options --fallback-target ${target})
   endif()
   if(ARG_CI)
     list(APPEND options --ci)

@@ -35,7 +35,7 @@ bool IsForKindOfServer(const Scenario& scenario, const std::vector<std::string>&
            std::ranges::count(capabilities, name) == 0;
   };
   return is_jetstream == IsOfJetstream(scenario) && !lacks(kNeedsKeyRotation) &&
-         !lacks(kNeedsCipherSwitch) &&
+         !lacks(kNeedsCipherSwitch) && !lacks(kOwnFormat) &&
          (!IsOfSql(scenario) || (!has.empty() && (wants.empty() || wants == has)));
 }
 

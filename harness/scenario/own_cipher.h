@@ -4,6 +4,7 @@
 #pragma once
 
 #include <algorithm>
+#include <charconv>
 #include <cstddef>
 #include <optional>
 #include <string>
@@ -14,14 +15,19 @@
 
 namespace atrest::scenario {
 
+// The scenarios that switch through all ciphers name so many.
 inline constexpr size_t kOwnCiphersMax = 8;
+
+inline std::string OwnCipherAt(size_t index) { return "own:" + std::to_string(index + 1); }
 
 // The position that `name` stands for, counted from 0. It is empty for any other name.
 inline std::optional<size_t> OwnCipherIndex(std::string_view name) {
   constexpr std::string_view kPrefix = "own:";
-  if (name.size() != kPrefix.size() + 1 || !name.starts_with(kPrefix)) return std::nullopt;
-  const auto index = static_cast<size_t>(name.back() - '1');
-  return index < kOwnCiphersMax ? std::optional(index) : std::nullopt;
+  if (!name.starts_with(kPrefix)) return std::nullopt;
+  size_t number = 0;
+  const char* const end = name.data() + name.size();
+  const bool is_number = std::from_chars(name.data() + kPrefix.size(), end, number).ptr == end;
+  return is_number && number > 0 ? std::optional(number - 1) : std::nullopt;
 }
 
 // Which of `ciphers` a start selects by `name`, if any. Positions wrap around at the end of the
@@ -33,6 +39,24 @@ inline std::optional<std::string> SelectedCipher(const std::vector<std::string>&
   const auto found = std::ranges::find_if(
       ciphers, [&](const std::string& each) { return ToLower(each) == ToLower(name); });
   return found == ciphers.end() ? std::nullopt : std::optional(*found);
+}
+
+// Whether `name` is a cipher of NATS that is not among those which an adapter has named.
+inline bool IsForeignCipher(const std::vector<std::string>& ciphers, const std::string& name) {
+  return !ciphers.empty() && (name == "AES" || name == "CHACHA") && !SelectedCipher(ciphers, name);
+}
+
+// Replaces each "own:N" in `text` by the cipher that it selects.
+inline std::string WithOwnCipherNames(std::string text, const std::vector<std::string>& ciphers) {
+  for (size_t at = text.find("own:"); at != std::string::npos && !ciphers.empty();
+       at = text.find("own:", at)) {
+    const size_t end = text.find_first_not_of("0123456789", text.find(':', at) + 1);
+    const std::string word = text.substr(at, end - at);
+    const std::string name = SelectedCipher(ciphers, word).value_or(word);
+    text.replace(at, word.size(), name);
+    at += name.size();
+  }
+  return text;
 }
 
 }  // namespace atrest::scenario

@@ -16,10 +16,12 @@
 #include "harness/cli/number_values.h"
 #include "harness/cli/output_file.h"
 #include "harness/conformance/fuzz/campaign/campaign_log.h"
+#include "harness/conformance/runner/calibrate.h"
 #include "harness/conformance/runner/summary.h"
 #include "harness/conformance/targets/inproc/targets.h"
 #include "harness/drivers/process/interruption.h"
 #include "harness/drivers/process/setup_error.h"
+#include "harness/scenario/needs.h"
 #include "harness/scenario/print.h"
 #include "harness/scenario/verdict/own_users.h"
 #include "reference/env/posix_env.h"
@@ -278,7 +280,13 @@ void SetCaseOptions(const FuzzArguments& arguments, const driver::TargetInfo& in
   if ((has_node_faults || options.generate.capabilities.contains("jetstream")) &&
       !arguments.has_case_time)
     options.case_ms *= has_node_faults ? kNodeFaultCaseFactor : kJetstreamCaseFactor;
-  if (!info.is_reference && options.oracles) {
+  // A store with its own format is compared only if the user asks for nothing else.
+  const bool compares =
+      !scenario::HasOwnFormat(info.capabilities) ||
+      std::ranges::all_of(options.properties, [](size_t index) {
+        return generate::Properties()[index].suite == verdict::Suite::kCompatibility;
+      });
+  if (!info.is_reference && options.oracles && compares) {
     TargetArguments reference;
     reference.store = arguments.target.store;
     reference.name = reference.store.empty() ? kReference : "reference";
@@ -315,6 +323,21 @@ void WriteCases(const campaign::Cases& cases, const FuzzArguments& arguments) {
          ExitCode::kUsage);
   }
   if (const int signal = runner::Interruption::Signal()) runner::Interruption::EndBy(signal);
+}
+
+ExitCode EndCampaign(const FuzzArguments& arguments, campaign::Report& report, OutputFile& json) {
+  const campaign::Tally& tally = report.outcome->tally;
+  const auto order = campaign::InOrder(tally);
+  const bool has_new = !order.empty() && tally.failure(order.front()).is_new();
+  if (arguments.keep.empty() && arguments.shrink_s > 0 && has_new)
+    std::cout << "With --keep DIR, each failure is reduced and saved with a report.\n";
+  report.signal = runner::Interruption::Signal();
+  campaign::PrintReport(report, std::cout);
+  std::cout << std::flush;
+  if (json.is_wanted()) json.Finish(campaign::JsonOf(report));
+  const ExitCode code = campaign::ExitCodeOf(report);
+  if (code >= ExitCode::kHungUp) runner::Interruption::EndBy(report.signal);
+  return code;
 }
 
 ExitCode Fuzz(FuzzArguments arguments) {
@@ -361,6 +384,18 @@ ExitCode Fuzz(FuzzArguments arguments) {
     WriteCases(cases, arguments);
     return ExitCode::kAsExpected;
   }
+  const auto why = options.is_apart
+                       ? runner::WhyItNeverStarts(options.make_driver, /*has_tried_plain=*/false)
+                       : std::nullopt;
+  Must(driver::SetupError());
+  if (why) {
+    const auto empty = std::make_unique<campaign::JobsOutcome>();
+    empty->failed = Status(Code::kIo, *why);
+    report.outcome = empty.get();
+    if (json.is_wanted()) json.Finish(campaign::JsonOf(report));
+    std::cout << "UNDECIDED, exit 2: nothing was tested: " << *why << '\n';
+    return ExitCode::kUndecided;
+  }
   campaign::CampaignLog log(report, std::cout);
   const auto outcome =
       RunJobs(cases, arguments.jobs, clock, [&](const auto& now) { log.Update(now); });
@@ -368,17 +403,7 @@ ExitCode Fuzz(FuzzArguments arguments) {
   if (driver::SetupError().ok()) ReduceFailures(arguments, cases, *outcome, report);
   if (!options.stores.empty()) (void)files.RemoveAll(options.stores);
   Must(driver::SetupError());
-  const auto order = campaign::InOrder(outcome->tally);
-  const bool has_new = !order.empty() && outcome->tally.failure(order.front()).is_new();
-  if (arguments.keep.empty() && arguments.shrink_s > 0 && has_new)
-    std::cout << "With --keep DIR, each failure is reduced and saved with a report.\n";
-  campaign::PrintReport(report, std::cout);
-  std::cout << std::flush;
-  if (json.is_wanted()) json.Finish(campaign::JsonOf(report));
-  // Ctrl-C asks for the report and its exit code; whoever sends another signal waits for its end.
-  const int signal = runner::Interruption::Signal();
-  if (signal != 0 && signal != SIGINT) runner::Interruption::EndBy(signal);
-  return campaign::ExitCodeOf(report);
+  return EndCampaign(arguments, report, json);
 }
 
 ExitCode RunFuzz(const FuzzArguments& arguments) {

@@ -12,6 +12,7 @@
 #include "harness/conformance/runner/kept_judge.h"
 #include "harness/conformance/runner/kept_run.h"
 #include "harness/conformance/runner/summary.h"
+#include "harness/conformance/suite/evidence.h"
 #include "harness/scenario/needs.h"
 #include "harness/scenario/sql.h"
 #include "reference/env/posix_env.h"
@@ -41,7 +42,7 @@ void Compare(const verdict::Verdict& now, const verdict::Verdict& then,
 // A user's own scenario is repeated from its saved copy.
 std::string CommandToRepeat(const std::string& id, const std::string& directory,
                             const suite::Suite& suite) {
-  if (suite.TextOf(id).ok()) return "atrest run " + id;
+  if (suite.TextOf(suite::OriginalOf(id)).ok()) return "atrest run " + id;
   if (id.starts_with("stores/") || id.starts_with("damage/") || id.starts_with("transcripts/"))
     return "atrest measured " + id;
   return "atrest replay " + runner::Quoted(directory + "/" + id + "/scenario.json");
@@ -58,6 +59,8 @@ verdict::RunSummary Judge(const JudgeArguments& arguments, const runner::KeptHea
   const std::string store = scenario::DatabaseAmong(head.info.capabilities);
   if (!store.empty()) options.details += " --backend " + store;
   options.seed = head.seed;
+  options.suite_version = head.suite_version;
+  options.left_out = head.left_out;
   options.strict = arguments.strict;
   options.configuration = {{"judged again from", arguments.directory}};
   const int64_t began = clock.NowNs();

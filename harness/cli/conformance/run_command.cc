@@ -13,9 +13,11 @@
 #include "harness/cli/conformance/saved_reports.h"
 #include "harness/cli/conformance/target_runs.h"
 #include "harness/conformance/runner/jetstream/recognition.h"
+#include "harness/conformance/runner/own_format/selection.h"
 #include "harness/conformance/runner/run.h"
 #include "harness/conformance/runner/summary.h"
 #include "harness/conformance/suite/choose.h"
+#include "harness/conformance/suite/evidence.h"
 #include "harness/conformance/suite/old_variants.h"
 #include "harness/drivers/process/interruption.h"
 #include "harness/drivers/process/jobs.h"
@@ -34,6 +36,7 @@ struct RunArguments {
   uint64_t jobs = 0;  // 0: by the target
   bool profile = false;
   std::vector<std::string> patterns;
+  std::vector<std::string> given_patterns;  // These may name variants, which have no files.
   std::vector<std::string> suites;
   bool quick = false;
   bool slow = false;
@@ -175,6 +178,34 @@ void AddCiWorkloads(const RunArguments& arguments, const TargetArguments& target
     scenarios.push_back(std::move(workloads[i]));
 }
 
+// A store with its own format gets the variants that its rows need. Unless the user has chosen the
+// scenarios, it does not get those that say nothing about it.
+Scenarios FittedToTarget(const RunArguments& arguments, const suite::ScorecardRules& rules,
+                         Scenarios scenarios, runner::RunOptions& options) {
+  const auto target = ValueOr(runner::Probe(options));
+  const driver::TargetInfo info = target->Info();
+  if (scenario::HasOwnFormat(info.capabilities) &&
+      suite::ChecksOf(options.suite_version) >= verdict::Since::kSuite07) {
+    if (arguments.patterns.empty() && std::ranges::count(arguments.suites, "compatibility") == 0)
+      options.left_out = runner::LeaveOutForeign(info, rules, scenarios);
+    scenarios = runner::WithVariants(scenarios, info, rules);
+  }
+  const std::vector<std::string>& patterns = arguments.given_patterns;
+  if (patterns == arguments.patterns || target->Trouble()) return scenarios;
+  for (const std::string& pattern : patterns) {
+    const auto matches = [&](const auto& each) { return suite::MatchesPattern(pattern, each.id); };
+    if (pattern != suite::OriginalOf(pattern) && std::ranges::none_of(scenarios, matches))
+      throw CommandError{ExitCode::kUsage, "the target has no variant " + pattern};
+  }
+  std::erase_if(scenarios, [&](const scenario::Scenario& each) {
+    return std::ranges::none_of(patterns, [&](const std::string& pattern) {
+      return suite::MatchesPattern(pattern, each.id) ||
+             suite::MatchesPattern(pattern, suite::OriginalOf(each.id));
+    });
+  });
+  return scenarios;
+}
+
 // The baseline is judged as the target is, but without lists, and none of its files are saved.
 void AddBaseline(const RunArguments& arguments, const TargetArguments& target,
                  const suite::Suite& suite, env::FileSystem& files, Scenarios scenarios,
@@ -211,6 +242,8 @@ Scenarios Load(const RunArguments& arguments, const suite::Suite& suite,
 ExitCode RunScenarios(RunArguments arguments) {
   arguments.targets = TargetsOf(arguments.choice, arguments.root);
   CheckUsage(arguments);
+  arguments.given_patterns = arguments.patterns;
+  for (std::string& pattern : arguments.patterns) pattern = suite::OriginalOf(pattern);
   const std::string root = FindRoot(arguments.root);
   env::PosixFileSystem files;
   env::SystemClock clock;
@@ -219,12 +252,12 @@ ExitCode RunScenarios(RunArguments arguments) {
   // A wrong target among several is told before any is judged.
   for (const TargetArguments& target : arguments.targets) (void)OptionsFor(arguments, target, root);
   const auto rules = ScorecardRulesOf(suite);
-  Status updated;
+
   runner::Shared<runner::Profile> profile;
   const auto run = [&](const TargetArguments& target, const runner::RunEvents& events) {
     runner::RunOptions options = OptionsFor(arguments, target, root);
     const runner::Recognition recognition = SettleFormat(chosen, options);
-    Scenarios scenarios = chosen;
+    Scenarios scenarios = FittedToTarget(arguments, rules, chosen, options);
     if (options.is_ci) AddCiWorkloads(arguments, target, suite, files, options, scenarios);
     if (!arguments.baseline.empty()) AddBaseline(arguments, target, suite, files, chosen, options);
     const auto describe = [&] {
@@ -241,7 +274,8 @@ ExitCode RunScenarios(RunArguments arguments) {
     if (arguments.update) {
       // The changes come first, so that the scorecard stays on the screen.
       const auto changes = lists.Update(summary);
-      updated = changes.status();
+      summary.late_error = changes.status().message();
+      if (!changes.ok()) std::cerr << "atrest: " << summary.late_error << '\n';
       if (changes.ok()) TellOfUpdate(changes, arguments.reports.quiet);
     }
     runner::ReportRecognition(recognition, summary);
@@ -254,7 +288,7 @@ ExitCode RunScenarios(RunArguments arguments) {
   const auto runs = RunSideBySide(arguments.targets, arguments.reports, rules, run);
   if (arguments.targets.size() > 1) PrintSideBySide(runs, arguments.reports, rules);
   const ExitCode code = ExitCodeOrSignal(runs);
-  Must(updated, ExitCode::kHarnessFailed);
+
   if (arguments.profile && profile.get() != nullptr) std::cerr << profile.get()->Text();
   return code;
 }
@@ -290,6 +324,9 @@ void AddRunCommand(options::Verb program, RunVerb& chosen) {
       .Within(1, runner::kJobsMax);
   verb.Flag("--profile", arguments->profile, "Print a timing breakdown to standard error");
   AddTargetOptions(verb, arguments->choice);
+  verb.Take("--fallback-target", arguments->choice.fallback,
+            "The target to assume if the program of --server does not say what it is")
+      .Called("NAME");
   AddBaselineOption(verb, arguments->baseline, arguments->choice.common);
   AddReportOptions(verb, arguments->reports);
   verb.Take(

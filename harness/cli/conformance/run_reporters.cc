@@ -15,6 +15,7 @@
 #include "harness/cli/number_values.h"
 #include "harness/conformance/report/console_reporter.h"
 #include "harness/conformance/report/github_reporter.h"
+#include "harness/conformance/runner/calibrate.h"
 #include "harness/conformance/runner/summary.h"
 #include "harness/conformance/targets/registry.h"
 #include "harness/drivers/process/jobs.h"
@@ -119,6 +120,27 @@ std::unique_ptr<report::Reporter> ConsoleFor(const ReportArguments& arguments,
   return std::make_unique<report::GithubReporter>(std::cout, ToHex(token), std::move(console));
 }
 
+driver::DriverOptions ProgramOptionsOf(const TargetArguments& target, const std::string& root) {
+  driver::DriverOptions options;
+  options.targets = FindRoot(root) + "/harness/targets";
+  options.server = target.server;
+  options.hooks = target.hooks;
+  return options;
+}
+
+// NATS Streaming embeds a nats-server, so a build that does not say what it is could pass for one.
+std::string TargetOrFallback(TargetArguments target, const std::string& fallback,
+                             const std::string& root) {
+  const driver::DriverOptions options = ProgramOptionsOf(target, root);
+  const auto detected = driver::TargetOfProgram(options);
+  if (!detected.ok() || detected.value() == fallback) return fallback;
+  target.name = fallback;
+  const bool is_fallback =
+      driver::CheckTarget(fallback, options).ok() &&
+      !runner::WhyItNeverStarts(FactoryFor(target, FindRoot(root)), /*has_tried_plain=*/false);
+  return is_fallback ? fallback : detected.value();
+}
+
 // What PATTERN, which matches none of IDS, may have been meant to be: an id, or a folder of them.
 std::string MeantBy(std::string pattern, const std::vector<std::string>& ids) {
   std::set<std::string> names(ids.begin(), ids.end());
@@ -154,7 +176,7 @@ report::ConsoleStyle ConsoleStyleFor(const ReportArguments& arguments) {
 }
 
 RunReporters::RunReporters(const ReportArguments& arguments, const suite::ScorecardRules& rules) {
-  if (!arguments.quiet) reporters_.push_back(ConsoleFor(arguments, rules));
+  if (!arguments.quiet) console_ = reporters_.emplace_back(ConsoleFor(arguments, rules)).get();
   AddFile("junit", arguments.junit);
   AddFile("json", arguments.json);
   AddFile("html", arguments.html);
@@ -182,9 +204,20 @@ runner::RunEvents RunReporters::Events() {
   };
 }
 
+// The console comes last, because a report that cannot be written changes the exit code.
 void RunReporters::Finish(const verdict::RunSummary& summary) {
-  for (const auto& reporter : reporters_) reporter->RunEnded(summary);
-  for (const auto& file : files_) file->Finish();
+  for (const auto& reporter : reporters_) {
+    if (reporter.get() != console_) reporter->RunEnded(summary);
+  }
+  try {
+    for (const auto& file : files_) file->Finish();
+  } catch (const CommandError& error) {
+    verdict::RunSummary failed = summary;
+    failed.late_error = error.message;
+    if (console_ != nullptr) console_->RunEnded(failed);
+    throw;
+  }
+  if (console_ != nullptr) console_->RunEnded(summary);
 }
 
 Result<std::string> NameWithoutLogin(const std::string& given) {
@@ -210,11 +243,7 @@ void ResolveTarget(TargetArguments& target, const std::string& root) {
     throw CommandError{ExitCode::kUsage,
                        "--target is required, unless --server names a server program"};
   }
-  driver::DriverOptions options;
-  options.targets = FindRoot(root) + "/harness/targets";
-  options.server = target.server;
-  options.hooks = target.hooks;
-  target.name = ValueOr(driver::TargetOfProgram(options));
+  target.name = ValueOr(driver::TargetOfProgram(ProgramOptionsOf(target, root)));
 }
 
 void AddTargetOptions(options::Verb verb, TargetChoice& choice) {
@@ -242,6 +271,8 @@ std::vector<TargetArguments> TargetsOf(const TargetChoice& choice, const std::st
   for (size_t i = 0; i < count; ++i) {
     targets[i].name = value_of(choice.names, i);
     targets[i].server = value_of(choice.servers, i);
+    if (targets[i].name.empty() && !targets[i].server.empty() && !choice.fallback.empty())
+      targets[i].name = TargetOrFallback(targets[i], choice.fallback, root);
     ResolveTarget(targets[i], root);
   }
   return targets;

@@ -45,6 +45,7 @@ class RunReporters {
 
   std::vector<std::unique_ptr<OutputFile>> files_;
   std::vector<std::unique_ptr<report::Reporter>> reporters_;
+  report::Reporter* console_ = nullptr;  // One of them, unless the run is quiet.
 };
 
 // Whether any of PATTERNS, if there are any, matches one of IDS; says so if none does. Throws
@@ -82,6 +83,7 @@ struct TargetChoice {
   std::vector<std::string> names;
   std::vector<std::string> servers;
   TargetArguments common;
+  std::string fallback;  // The target of a server program that does not say what it is.
 };
 void AddTargetOptions(options::Verb verb, TargetChoice& choice);
 // The result is resolved, and never empty.

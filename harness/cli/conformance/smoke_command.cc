@@ -8,7 +8,9 @@
 #include "harness/cli/conformance/run_reporters.h"
 #include "harness/cli/conformance/smoke_checks.h"
 #include "harness/cli/conformance/smoke_jetstream.h"
+#include "harness/cli/conformance/smoke_rows.h"
 #include "harness/conformance/runner/disk.h"
+#include "harness/conformance/suite/evidence.h"
 #include "harness/drivers/stdio/adapter.h"
 #include "harness/drivers/stdio/driver.h"
 #include "harness/drivers/stdio/messages.h"
@@ -451,7 +453,7 @@ ExitCode SmokeTarget(const SmokeArguments& arguments) {
   const std::string& target = arguments.target.name;
   const std::string root = FindRoot(arguments.root);
   const auto make = FactoryFor(arguments.target, root, /*must_start=*/false);
-  const auto driver = ValueOr(make({}));
+  auto driver = ValueOr(make({}));
   const auto can = driver->Info().capabilities;
   Checks checks;
   try {
@@ -472,6 +474,13 @@ ExitCode SmokeTarget(const SmokeArguments& arguments) {
   if (checks.failures() > 0) {
     std::cout << Counted(checks.failures(), "check") << " failed.\n";
     return ExitCode::kConformanceFailed;
+  }
+  driver.reset();
+  if (suite::NeedsEvidence(can, "")) {
+    // Recording slows the target down, so it gets the time that a run gives it.
+    TargetArguments recorded = arguments.target;
+    recorded.answer_ms = std::max(recorded.answer_ms, driver::DriverOptions().answer_ms);
+    PrintUntestableRows(FactoryFor(recorded, root), root);
   }
   std::cout << "All checks passed. The target is ready for `atrest run`.\n";
   return ExitCode::kAsExpected;

@@ -90,9 +90,14 @@ void PrintSideBySide(const std::vector<verdict::RunSummary>& runs, const ReportA
   report::PrintComparison(runs, std::cout);
   report::PrintScorecards(report::ScorecardsOf(runs, rules), rules, ConsoleStyleFor(reports),
                           std::cout);
-  if (policy::ExitCodeOf(runs) == verdict::ExitCode::kAsExpected &&
+  const verdict::ExitCode code = policy::ExitCodeOf(runs);
+  const auto gravest =
+      std::ranges::find(runs, code, [](const auto& run) { return policy::ExitCodeOf(run); });
+  std::cout << '\n' << report::HeadlineOf(*gravest).word << ", exit " << static_cast<int>(code);
+  if (code == verdict::ExitCode::kAsExpected &&
       std::ranges::any_of(runs, report::HasUncountedFailure))
-    std::cout << "\npassed, exit 0; " << report::kUncountedRowsText << '\n';
+    std::cout << "; " << report::kUncountedRowsText;
+  std::cout << '\n';
 }
 
 verdict::ExitCode ExitCodeOrSignal(const std::vector<verdict::RunSummary>& runs) {

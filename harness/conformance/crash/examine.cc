@@ -12,6 +12,9 @@
 #include "harness/conformance/crash/workloads.h"
 #include "harness/conformance/policy/defect_match.h"
 #include "harness/scenario/history_facts.h"
+#include "harness/scenario/needs.h"
+#include "harness/scenario/own_cipher.h"
+#include "harness/scenario/verdict/requirement_traits.h"
 #include "reference/base/assign.h"
 
 namespace atrest::crash {
@@ -42,11 +45,31 @@ void AddFindings(std::vector<verdict::Finding> findings, Verdict& verdict) {
   verdict.findings = std::move(findings);
 }
 
+// Reports would otherwise name a cipher that the store has never used.
+scenario::Scenario WithoutForeignCiphers(scenario::Scenario workload,
+                                         const driver::DriverFactory& make) {
+  if (scenario::IsOfJetstream(workload) ||
+      verdict::TraitsOf(workload.requirements.front()).needs_cipher)
+    return workload;
+  const auto target = make({});
+  if (!target.ok()) return workload;
+  const std::vector<std::string> ciphers = target.value()->Info().ciphers;
+  for (scenario::Step& step : workload.steps) {
+    auto* start = std::get_if<scenario::Start>(&step.action);
+    if (start != nullptr && scenario::IsForeignCipher(ciphers, start->settings.cipher.value_or("")))
+      start->settings.cipher.reset();
+  }
+  return workload;
+}
+
 class Examination {
  public:
   Examination(const scenario::Scenario& scenario, const ExamineOptions& options,
               const suite::Suite& suite, env::FileSystem& files)
-      : workload_(Prepared(scenario)), options_(options), suite_(suite), files_(files) {}
+      : workload_(WithoutForeignCiphers(Prepared(scenario), options.exploration.judge.make_driver)),
+        options_(options),
+        suite_(suite),
+        files_(files) {}
 
   Verdict Run() {
     const std::vector<scenario::StepResult> results(workload_.steps.size(),

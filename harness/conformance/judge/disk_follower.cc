@@ -148,9 +148,8 @@ bool DiskFollower::MakesNodesDiffer(const scenario::Step& step) const {
 
 void DiskFollower::Prepare(const std::vector<verdict::Observation>& seen) {
   for (const verdict::Observation& one : seen) {
-    // The first observation of a server program has the output of all nodes. An adapter has none.
-    if (watch_ && has_own_format_ && &one != &seen.front() && seen.front().output.empty())
-      tree_->AddOutput(one);
+    // The output in the first observation lacks what an adapter reports for the other nodes.
+    if (watch_ && has_own_format_ && &one != &seen.front()) tree_->AddOutput(one);
     for (const auto& [name, key] : derived_keys_.Add(one.derived_keys)) {
       if (truth_) truth_->AddKey(name, key);
       if (watch_) watch_->AddKey(name, key);
@@ -162,7 +161,13 @@ Result<std::vector<oracle::Finding>> DiskFollower::Observe(const scenario::Step&
                                                            const verdict::Observation& seen) {
   ATREST_ASSIGN(auto found, jetstream_ ? jetstream_->Observe(step, seen) : Look(step, seen));
   if (keystreams_) ATREST_TRY(keystreams_->Look(*tree_, found));
+  for (disktruth::Finding& finding : found) {
+    if (tree_) finding.offset = tree_->FileOffset(finding.file, finding.offset);
+  }
   const auto gaps = recording_.Observe(step, seen, SecretsSoFar(), found);
+  for (disktruth::Finding& finding : found) {
+    if (is_damaged_) finding.since = verdict::Since::kSuite07;
+  }
   if (is_sql_) std::ranges::for_each(found, RestateForRows);
   std::vector<oracle::Finding> findings;
   for (const disktruth::Finding& finding : found) findings.push_back(ForVerdict(finding));
@@ -183,6 +188,10 @@ Result<disktruth::Findings> DiskFollower::Look(const scenario::Step& step,
                                                const verdict::Observation& seen) {
   disktruth::Findings findings;
   if (truth_ && HasOtherChecksums(step.action)) truth_.reset();
+  if (has_own_format_ && scenario::Is<scenario::Tamper>(step.action)) {
+    is_damaged_ = true;
+    return findings;
+  }
   const bool is_ours = scenario::Is<scenario::UseGolden, scenario::Tamper>(step.action);
   if (is_ours || MakesNodesDiffer(step)) watch_.reset();
   if (!truth_ && !watch_) return findings;

@@ -65,6 +65,7 @@ class DiskFollower {
   RecordingFollower recording_;
   DerivedKeys derived_keys_;
   bool has_own_format_ = false;
+  bool is_damaged_ = false;  // Blind damage adds no secret, so the search goes on after it.
   bool is_sql_ = false;
   bool is_encrypting_ = false;  // By the last start.
   bool is_running_ = false;

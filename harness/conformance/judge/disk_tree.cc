@@ -3,7 +3,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "harness/conformance/judge/condensed_file.h"
+#include "harness/conformance/judge/disk/content_digest.h"
 #include "harness/conformance/judge/disk/content_stamp.h"
+#include "harness/scenario/needs.h"
 #include "harness/scenario/verdict/recording.h"
 #include "reference/base/assign.h"
 #include "reference/env/posix_env.h"
@@ -78,6 +81,7 @@ class EnvTree : public stores::Tree {
 
 void DiskTree::Open() {
   ignored_ = driver_.barrier_channel();
+  has_own_format_ = scenario::HasOwnFormat(driver_.Info().capabilities);
   if (dynamic_cast<env::PosixFileSystem*>(&driver_.files()) != nullptr) {
     auto posix = std::make_unique<stores::PosixTree>(driver_.directory());
     posix_ = posix.get();
@@ -87,11 +91,36 @@ void DiskTree::Open() {
   }
 }
 
+// A file with more data than there is room for is read in parts as it is.
+void DiskTree::Condense(std::vector<TreeEntry>& entries) {
+  constexpr uint64_t kCondensedFileMin = uint64_t{256} << 10;
+  uint64_t room = uint64_t{256} << 20;
+  condensed_.clear();
+  for (TreeEntry& entry : entries) {
+    if (entry.kind != TreeEntry::Kind::kStored || entry.size < kCondensedFileMin) continue;
+    auto bytes = ReadCondensed(driver_.files(), driver_.directory() + "/" + entry.path, room);
+    if (!bytes.ok()) continue;
+    entry.size = bytes.value().size();
+    entry.stamp = disktruth::ContentDigest(AsBytes(bytes.value())) | 1;
+    room -= entry.size;
+    condensed_[entry.path] = std::move(bytes).value();
+  }
+}
+
+// A saved run has its files in the condensed form already.
+uint64_t DiskTree::FileOffset(const std::string& path, uint64_t position) const {
+  if (const auto held = condensed_.find(path); held != condensed_.end())
+    return FileOffsetOf(held->second, position);
+  if (!has_own_format_ || posix_ != nullptr) return position;
+  const auto saved = ReadCondensed(driver_.files(), driver_.directory() + "/" + path, kReadMax);
+  return saved.ok() ? FileOffsetOf(saved.value(), position) : position;
+}
+
 // The times of a file do not show what the target writes through a memory mapping.
 void DiskTree::StampByContents(std::vector<TreeEntry>& entries) {
   for (TreeEntry& entry : entries) {
     if (entry.kind == TreeEntry::Kind::kOpen) entry.stamp = 0;
-    if (entry.kind != TreeEntry::Kind::kStored) continue;
+    if (entry.kind != TreeEntry::Kind::kStored || condensed_.contains(entry.path)) continue;
     auto& [times, contents] = stamps_[entry.path];
     if (!is_recorded_ || entry.stamp == 0 || entry.stamp != times)
       contents = disktruth::ContentStamp(driver_.directory() + "/" + entry.path);
@@ -128,6 +157,7 @@ Result<std::vector<TreeEntry>> DiskTree::List() {
              entry.path.find("/" + ignored_ + "/") != std::string::npos;
     });
   }
+  if (posix_ != nullptr && has_own_format_) Condense(entries.value());
   if (posix_ != nullptr) StampByContents(entries.value());
   if (!output_.empty()) {
     // It only grows: its size is all that changes.
@@ -137,9 +167,12 @@ Result<std::vector<TreeEntry>> DiskTree::List() {
 }
 
 Result<Bytes> DiskTree::Read(const TreeEntry& entry, uint64_t from) {
-  if (entry.kind != TreeEntry::Kind::kLog) return files_->Read(entry, from);
-  const ByteView output = ByteView(output_).first(std::min<uint64_t>(entry.size, output_.size()));
-  const ByteView rest = output.subspan(std::min<uint64_t>(from, output.size()));
+  const auto held = condensed_.find(entry.path);
+  const bool is_log = entry.kind == TreeEntry::Kind::kLog;
+  if (!is_log && held == condensed_.end()) return files_->Read(entry, from);
+  const ByteView all = is_log ? ByteView(output_) : AsBytes(held->second);
+  const ByteView listed = all.first(std::min<uint64_t>(entry.size, all.size()));
+  const ByteView rest = listed.subspan(std::min<uint64_t>(from, listed.size()));
   return Bytes(rest.begin(), rest.end());
 }
 

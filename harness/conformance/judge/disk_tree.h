@@ -28,9 +28,13 @@ class DiskTree : public stores::Tree {
 
   Result<std::vector<stores::TreeEntry>> List() override;
   Result<Bytes> Read(const stores::TreeEntry& entry, uint64_t from) override;
+  // The large files of an unknown format are listed and read in their condensed form. This turns a
+  // position in what was read into the offset in the file.
+  uint64_t FileOffset(const std::string& path, uint64_t position) const;
 
  private:
   void Open();
+  void Condense(std::vector<stores::TreeEntry>& entries);
   void StampByContents(std::vector<stores::TreeEntry>& entries);
 
   driver::Driver& driver_;
@@ -39,6 +43,8 @@ class DiskTree : public stores::Tree {
   stores::PosixTree* posix_ = nullptr;   // files_, if they are on disk
   Bytes output_;
   std::map<std::string, std::pair<uint64_t, uint64_t>> stamps_;  // Of the times and the contents.
+  std::map<std::string, std::string> condensed_;                 // By path, as of the last listing.
+  bool has_own_format_ = false;
   bool is_recorded_ = false;
   bool has_gaps_ = false;
 };

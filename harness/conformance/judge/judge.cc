@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "harness/conformance/judge/loss_requirement.h"
 #include "harness/conformance/judge/model/expectation.h"
 #include "harness/conformance/judge/model/jetstream/rules.h"
 #include "harness/conformance/judge/replica_oracle.h"
@@ -279,6 +280,7 @@ bool Judge::Weigh(std::vector<Found> all, bool is_ending) {
     }
     must_start_ = must_start_ || (found.by_model && found.about_start);
     if (!IsAskedFor(found.finding)) continue;
+    if (found.by_model) CiteLoss(found.finding);
     if (StateFindings::Takes(found.finding)) {
       state_findings_.Add(std::move(found));
       continue;
@@ -335,6 +337,12 @@ void Judge::NoteFurther(const Found& found) {
     verdict_.findings.push_back(std::move(further));
 }
 
+void Judge::CiteLoss(oracle::Finding& finding) const {
+  if (finding.requirement.empty() && options_.checks >= verdict::Since::kSuite07 &&
+      scenario::HasOwnFormat(target_.Info().capabilities))
+    finding.requirement = RequirementOfLoss(scenario_, results_);
+}
+
 void Judge::NoteUnchecked(const std::string& sentence) {
   if (!Contains(verdict_.unchecked, sentence)) verdict_.unchecked.push_back(sentence);
 }
@@ -380,6 +388,10 @@ bool Judge::EndsByExpectation(const scenario::Step& step, const Observation& see
     const bool may_lose = reported_ || scenario::IsOfJetstream(scenario_);
     auto findings = oracle::Judge(expectation, step.action, seen, {oracles_.history(), may_lose});
     if (findings.empty()) continue;
+    const bool is_of_search =
+        verdict::TraitsOf(scenario_.requirements.front()).searches_for != verdict::Sought::kNothing;
+    if (is_of_search && (expectation.receives || expectation.started.value_or(false)))
+      CiteLoss(findings.front());
     findings.front().impacts =
         oracles_.survey().ImpactsOf(now_, scenario_, expectation, seen.outcome);
     return Fail({now_, scenario_.suite, OnNodeOf(seen, std::move(findings.front()))});

@@ -77,6 +77,7 @@ class Judge {
   bool EndForLackOf(const std::string& need, const std::string& why);
 
   // Records that a check could not be made. SENTENCE appears in the reports.
+  void CiteLoss(oracle::Finding& finding) const;
   void NoteUnchecked(const std::string& sentence);
 
   // The steps that show what remains after a failure; none if there is nothing to survey.

@@ -88,6 +88,7 @@ ExitCode ExitCodeOf(const verdict::RunSummary& summary) {
   if (summary.interrupted == SIGHUP) return ExitCode::kHungUp;
   if (summary.interrupted == SIGTERM) return ExitCode::kTerminated;
   if (summary.interrupted != 0) return ExitCode::kInterrupted;
+  if (!summary.late_error.empty()) return ExitCode::kHarnessFailed;
   const Counts counts = CountsOf(summary);
   const Totals totals{.failing = FailingSuitesOf(summary),
                       .has_departures = !summary.departures.empty(),

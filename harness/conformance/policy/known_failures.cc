@@ -8,6 +8,7 @@
 
 #include "harness/base/printable.h"
 #include "harness/conformance/suite/choose.h"
+#include "harness/conformance/suite/evidence.h"
 #include "harness/conformance/suite/glob.h"
 #include "harness/scenario/library_wording.h"
 #include "harness/scenario/verdict/crash.h"
@@ -245,8 +246,13 @@ std::string KnownFailures::FindingEntry::Line() const {
 // any scenario applied there too, nothing would notice that the defect has become worse.
 bool KnownFailures::FindingEntry::Matches(const verdict::Verdict& verdict,
                                           const verdict::Finding& finding) const {
-  if (finding.requirement != requirement || !MatchesGlob(scenarios, verdict.scenario)) return false;
   const auto& cited = verdict.requirements;
+  // Up to release 0.6, a loss cited the first requirement of its scenario.
+  const bool is_renamed =
+      finding.requirement.starts_with("A-kept") && !cited.empty() && cited.front() == requirement;
+  if ((finding.requirement != requirement && !is_renamed) ||
+      !MatchesGlob(scenarios, verdict.scenario))
+    return false;
   if (scenarios == kAnyScenario && std::ranges::find(cited, requirement) != cited.end())
     return false;
   // The pattern for a defect, such as "*: messages are missing", must not accept its excess too.
@@ -375,7 +381,7 @@ std::vector<verdict::Departure> KnownFailures::UnknownScenarios(
     const std::set<std::string>& all) const {
   std::vector<verdict::Departure> departures;
   for (const std::string& id : NamedScenarios()) {
-    if (!all.contains(id) && origin_ != Origin::kOtherRelease)
+    if (!all.contains(suite::OriginalOf(id)) && origin_ != Origin::kOtherRelease)
       departures.push_back({id, id + ": listed, but there is no such scenario"});
   }
   return departures;

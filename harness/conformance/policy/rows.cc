@@ -8,6 +8,7 @@
 
 #include "harness/conformance/policy/failure.h"
 #include "harness/conformance/policy/known_failures.h"
+#include "harness/conformance/policy/row_needs.h"
 #include "harness/conformance/suite/glob.h"
 #include "harness/scenario/needs.h"
 #include "harness/scenario/verdict/crash.h"
@@ -36,6 +37,7 @@ size_t& CounterFor(const Verdict& verdict, const Mode& mode, ScenarioCounts& cou
 
 // The id of the row whose feature the target lacks, if a skipped scenario shows that; else "".
 std::string RowOfMissingFeature(const Verdict& verdict, const verdict::RunSummary& summary) {
+  if (verdict.has_refused_conversion) return "plaintext-store";
   if (verdict.kind != Kind::kSkipped) return "";
   // These two ask for nothing but both ciphers.
   const bool is_plain_switch = verdict.scenario == "crypto/cipher_switch/aes_to_chacha" ||
@@ -82,6 +84,13 @@ class Scorer {
   Scorer(const suite::ScorecardRules& rules, const verdict::RunSummary& summary)
       : rules_(rules), summary_(summary), mode_(ModeOf(summary)), evidence_(rules.rows.size()) {
     score_.rows.resize(rules.rows.size());
+    for (const Verdict& verdict : summary.verdicts) {
+      if (rules.rows.empty() || !summary.needs_evidence ||
+          rules.rows[rules.RowOfScenario(verdict.scenario, verdict.requirements)].is_feature)
+        continue;
+      for (const Failure& failure : FailuresOf(verdict))
+        broken_without_features_.insert(failure.finding().requirement);
+    }
   }
 
   void Add(const Verdict& verdict) {
@@ -118,6 +127,7 @@ class Scorer {
     const auto& patterns = rules_.rows[row].evidence;
     const auto matches = [&](const auto& it) { return suite::MatchesGlob(it, verdict.scenario); };
     if (verdict.suite != verdict::Suite::kCompatibility && verdict.kind != Kind::kSkipped &&
+        !verdict.has_refused_conversion &&
         std::ranges::none_of(rules_.rows[row].not_evidence, matches) &&
         (patterns.empty() || std::ranges::any_of(patterns, matches)))
       (HasPassed(verdict) ? evidence_[row].is_shown : evidence_[row].is_contradicted) = true;
@@ -148,6 +158,25 @@ class Scorer {
     return may_speak ? row : std::nullopt;
   }
 
+  // Keeps, of the rows of the scenario and of the requirement, those whose cause the failure is.
+  // A feature is the cause of whatever goes wrong only with it, except of a secret in the log.
+  void NarrowToCause(const verdict::Finding& finding, std::optional<size_t>& own,
+                     std::optional<size_t>& subject) const {
+    if (!own) return;
+    if (finding.oracle == verdict::Oracle::kCrash)
+      subject = rules_.RowOfRequirement(finding.requirement);
+    // A search for secrets has not failed if the target has crashed, for example.
+    if (!rules_.rows[*own].oracle.empty() && !rules_.RowOfRequirement(finding.requirement))
+      subject = rules_.rows.size() - 1;
+    if (!subject || subject == own) return;
+    if (!rules_.rows[*own].is_feature || subject == rules_.RowNamed("logs") ||
+        broken_without_features_.contains(finding.requirement)) {
+      own.reset();
+    } else if (verdict::HarmOf(finding) != verdict::Harm::kExposure) {
+      subject.reset();
+    }
+  }
+
   // A registered weakness that shows in passing, such as a reused keystream, says nothing about the
   // row of the scenario. Any other violation may, and therefore affects that row too.
   void AddViolation(const Failure& failure, std::optional<size_t> own) {
@@ -156,7 +185,8 @@ class Scorer {
     const bool is_central = failure.is_primary() || finding.suite == verdict::Suite::kConformance;
     const suite::Defect* defect = failure.is_new() ? nullptr : rules_.DefectOf(finding.known);
     const DefectKey key = failure.is_new() ? DefectKey() : AddDefect(failure, defect);
-    const auto subject = RowOfSubject(finding, defect);
+    auto subject = RowOfSubject(finding, defect);
+    if (summary_.needs_evidence) NarrowToCause(finding, own, subject);
     if (subject && defect != nullptr && !is_central) own.reset();
     for (const std::optional<size_t>& index : {own, subject}) {
       if (!index) continue;
@@ -169,7 +199,7 @@ class Scorer {
       }
       row.failing.insert(scenario);
       row.failing_suites.insert(failure.suite());
-      row.failing_subjects.insert(subject.value_or(*index));
+      row.failing_subjects.insert(summary_.needs_evidence ? *index : subject.value_or(*index));
       row.fails_run = row.fails_run || FailsRun(failure, mode_);
     }
   }
@@ -193,7 +223,48 @@ class Scorer {
     return key;
   }
 
+  // An adapter for the format of NATS Streaming has that server's scenarios, but may have no log.
+  void CheckForLog(size_t index) {
+    const auto& needs = rules_.rows[index].needs;
+    const auto need = std::ranges::find_if(needs, &suite::RowNeed::needs_log);
+    if (need == needs.end() || !evidence_[index].is_shown ||
+        !summary_.target.starts_with("stdio:") ||
+        std::ranges::any_of(summary_.verdicts,
+                            [](const Verdict& one) { return one.has_log || !one.log.empty(); }))
+      return;
+    evidence_[index].is_shown = false;
+    score_.rows[index].missing = {"The store logs nothing. " + need->advice};
+  }
+
+  void CheckNeeds(size_t index) {
+    const suite::ScorecardRow& rule = rules_.rows[index];
+    RowEvidence& evidence = evidence_[index];
+    std::vector<EvidenceGap> gaps;
+    bool has_some = false;
+    for (const suite::RowNeed& need : rule.needs) {
+      const auto gap = GapIn(need, summary_.verdicts);
+      if (gap) gaps.push_back(*gap);
+      has_some = has_some || !gap || gap->has_some;
+    }
+    std::ranges::stable_sort(gaps, {}, &EvidenceGap::why);
+    // An interrupted run may lack some variants of a scenario.
+    evidence.is_shown = gaps.empty() && summary_.interrupted == 0;
+    const bool is_refused = rule.is_feature && summary_.target.starts_with("stdio:") &&
+                            !gaps.empty() && gaps.front().why == EvidenceGap::Why::kUnsupported;
+    evidence.lacks_feature = (evidence.lacks_feature || is_refused) && !has_some;
+    Row& row = score_.rows[index];
+    for (EvidenceGap& gap : gaps) {
+      if (gap.why != EvidenceGap::Why::kNotRun || row.counts.run() > 0)
+        row.missing.push_back(std::move(gap.text));
+    }
+  }
+
   void Conclude(size_t index) {
+    if (summary_.needs_evidence && !rules_.rows[index].needs.empty()) {
+      CheckNeeds(index);
+    } else {
+      CheckForLog(index);
+    }
     const RowEvidence& evidence = evidence_[index];
     Row& row = score_.rows[index];
     row.result = ResultOfRow(row, evidence);
@@ -209,6 +280,7 @@ class Scorer {
   const suite::ScorecardRules& rules_;
   const verdict::RunSummary& summary_;
   const Mode mode_;
+  std::set<std::string> broken_without_features_;  // Requirements.
   Score score_;
   std::vector<RowEvidence> evidence_;
   std::map<DefectKey, ScoredDefect> defects_;

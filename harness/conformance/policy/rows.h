@@ -2,6 +2,7 @@
 //
 // A scenario is counted in exactly one row. A failure also affects the row of the requirement that
 // it violates, so plaintext that is found during a test of key rotation fails both rows.
+// For a store with its own format, a failure affects only the row of its cause.
 // Threads: pure functions.
 #pragma once
 
@@ -49,6 +50,8 @@ struct Row {
   std::set<std::string> defects = {};  // The ids of those that are in the register.
   bool loses_data = false;
   bool holds_otherwise = false;  // The scenarios that prove the row have all passed.
+
+  std::vector<std::string> missing = {};  // The evidence that it lacks, the most informative first.
 };
 
 struct ScoredDefect {

@@ -59,6 +59,14 @@ std::string FurtherAside(const Verdict& verdict) {
   return text.empty() ? "" : "  (also fails: " + text + ')';
 }
 
+// For a store with its own format, only what fails the run is labelled as a failure.
+std::string ConsoleLabel(const policy::Failure& failure, const policy::Mode& mode) {
+  const bool is_remark = mode.has_own_format && failure.is_new() &&
+                         failure.kind() == verdict::Kind::kFail && !FailsRun(failure, mode);
+  if (!is_remark) return VerdictLabel(failure);
+  return policy::IsDifference(failure, mode) ? "differs" : "finding";
+}
+
 Colour ColourOf(const policy::Failure& failure) {
   const verdict::Kind kind = failure.kind();
   const bool is_bad =
@@ -139,7 +147,7 @@ class CausePrinter {
     if (!failure.replay().empty()) out_ << Label("again") << Printable(failure.replay()) << '\n';
   }
   void Head(const policy::Failure& failure, const std::string& text) const {
-    const std::string kind = VerdictLabel(failure);
+    const std::string kind = ConsoleLabel(failure, policy::ModeOf(summary_));
     out_ << Paragraph(Painted(kind, ColourOf(failure), style_.has_colours) + "  ", text,
                       kind.size() + 2, width_);
   }
@@ -176,7 +184,12 @@ std::string WordOf(const RunSummary& summary, const ConsoleStyle& style) {
 void PrintRemarks(const RunSummary& summary, const ConsoleStyle& style, std::ostream& out) {
   const size_t width = style.is_terminal ? style.width : 0;
   const auto reasons = SkipReasons(summary);
-  if (!reasons.empty()) {
+  // The scorecard explains the skips that matter to its rows.
+  const bool is_brief = summary.needs_evidence && !style.each && summary.planned > kFew &&
+                        policy::CountsOf(summary).passed > 0;
+  if (!reasons.empty() && is_brief) {
+    out << "\n--verbose says why each skipped scenario does not apply to this store.\n";
+  } else if (!reasons.empty()) {
     out << "\nskipped:\n";
     PrintList(reasons, kReasonsMax, out);
   }
@@ -251,8 +264,8 @@ void PrintCauses(const RunSummary& summary, const ConsoleStyle& style, std::ostr
 }
 
 void ConsoleReporter::RunStarting(const RunSummary& summary) {
-  tells_each_ = style_.each || summary.planned <= kFew;
-  is_ci_ = summary.is_ci;
+  tells_each_ = style_.each || (summary.planned <= kFew && summary.trouble.empty());
+  mode_ = policy::ModeOf(summary);
   const std::string circumstances = CircumstancesOfRun(summary);
   out_ << Paragraph(
       "",
@@ -267,8 +280,8 @@ void ConsoleReporter::ScenarioEnded(const Verdict& verdict) {
   if (!tells_each_ || (verdict.is_for_other_server && verdict.kind == verdict::Kind::kSkipped))
     return;
   ClearProgress();
-  out_ << std::left << std::setw(kKindWidth) << VerdictLabel(verdict) << verdict.scenario
-       << Aside(verdict) << FurtherAside(verdict) << '\n';
+  out_ << std::left << std::setw(kKindWidth) << ConsoleLabel(policy::Failure(verdict), mode_)
+       << verdict.scenario << Aside(verdict) << FurtherAside(verdict) << '\n';
   out_.flush();
 }
 
@@ -276,7 +289,7 @@ void ConsoleReporter::ScenarioEnded(const Verdict& verdict) {
 // with crash workloads, which take far longer than the scenarios before them.
 std::string ConsoleReporter::TimeLeft(const verdict::Progress& progress) const {
   const size_t left = progress.planned - progress.done;
-  if (is_ci_ || progress.done < std::max(left, kEstimateAfterScenarios) ||
+  if (mode_.is_ci || progress.done < std::max(left, kEstimateAfterScenarios) ||
       progress.seconds < kEstimateAfterSeconds)
     return "";
   const size_t recent = progress.done / 2;
@@ -319,6 +332,9 @@ void ConsoleReporter::RunEnded(const RunSummary& summary) {
   out_ << '\n'
        << Paragraph(WordOf(summary, style_) + ": ", headline.text, headline.word.size() + 2,
                     style_.is_terminal ? style_.width : 0);
+  // All scenarios then have the cause that the headline gives.
+  if (!summary.trouble.empty() && policy::ExitCodeOf(summary) == verdict::ExitCode::kUndecided)
+    return PrintNumbers(summary, style_, /*has_rows=*/false, out_);
   PrintCauses(summary, style_, out_);
   if (style_.each) PrintRules(summary, out_);
   PrintRemarks(summary, style_, out_);

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/conformance/policy/failure.h"
 #include "harness/conformance/report/reporter.h"
 
 namespace atrest::report {
@@ -41,7 +42,7 @@ class ConsoleReporter : public Reporter {
   bool tells_each_ = false;
   bool has_progress_ = false;  // the line that the cursor is in is one of progress
   double told_at_ = 0;  // seconds of the run
-  bool is_ci_ = false;
+  policy::Mode mode_;
   std::vector<double> done_at_ = {0};  // When each number of finished scenarios was reached.
 };
 

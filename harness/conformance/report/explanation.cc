@@ -180,12 +180,15 @@ Headline HeadlineOf(const RunSummary& summary) {
                   " of " + Counted(summary.planned, "scenario") + " completed, " +
                   std::to_string(counts.failed) + " failed"};
     case ExitCode::kHarnessFailed:
+      if (!summary.late_error.empty()) return {Mood::kBad, "ERROR", summary.late_error};
       return {
           Mood::kBad, "ERROR",
           Counted(counts.errors, "scenario") + " could not be run because atrest itself failed"};
     case ExitCode::kConformanceFailed:
       return Failed(summary, counts);
     case ExitCode::kUndecided:
+      if (!summary.trouble.empty())
+        return {Mood::kUnsure, "UNDECIDED", "nothing was tested: " + summary.trouble};
       if (const size_t open = counts.undecided + counts.errors; open > 0) {
         return {Mood::kUnsure, "UNDECIDED",
                 "nothing failed, but " + Counted(open, "scenario") + " could not be decided"};
@@ -271,6 +274,9 @@ std::vector<std::string> NoticesOf(const RunSummary& summary) {
     for (const std::string& sentence : verdict.unchecked) ++counted[sentence];
   }
   std::vector<std::string> notices = summary.notices;
+  if (!summary.left_out.empty())
+    notices.push_back("The run leaves out " + Counted(summary.left_out.size(), "scenario") +
+                      " about other servers, or for capabilities that the store does not declare.");
   for (const std::string& notice : CrashNotices(summary)) notices.push_back(notice);
   std::vector<std::string> races;
   for (const verdict::Verdict& verdict : summary.verdicts) {

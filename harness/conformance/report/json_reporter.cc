@@ -99,6 +99,7 @@ Json ToJson(const Scorecard& card, const ScorecardRules& rules) {
                             {"text", row.text},
                             {"counts", ToJson(row.counts)},
                             {"defects", row.defects}});
+    if (!row.missing.empty()) json["rows"].back()["missing"] = row.missing;
   }
   const std::string page = rules.page_url.empty() ? ScorecardRules().page : rules.page;
   for (const ScoredDefect& scored : card.defects) {

@@ -36,7 +36,7 @@ constexpr verdict::Named<DefectCost> kCostHeadings[] = {
 
 bool IsCompleteRun(const RunSummary& summary, const ScorecardRules& rules) {
   const auto is_jetstream = [](const std::string& id) { return id.starts_with("jetstream/"); };
-  std::set<std::string_view> done;
+  std::set<std::string_view> done(summary.left_out.begin(), summary.left_out.end());
   std::set<bool> kinds;
   for (const Verdict& verdict : summary.verdicts) {
     done.insert(verdict.scenario);
@@ -191,6 +191,15 @@ std::vector<std::string> RowNotes(const std::vector<Scorecard>& cards) {
   std::vector<std::string> notes;
   if (!std::ranges::all_of(cards, &Scorecard::is_complete))
     notes.emplace_back("Only part of the suite was run. A full run may find more defects.");
+  for (const Scorecard& card : cards) {
+    const std::string target = cards.size() > 1 ? card.target + ", " : "";
+    for (const ScoredRow& row : card.rows) {
+      const bool is_open =
+          row.result == RowResult::kPartlyTested || row.result == RowResult::kNotTested;
+      if (is_open && !row.missing.empty())
+        notes.push_back(target + row.title + ": " + row.missing.front());
+    }
+  }
   const auto fails_indirectly = [](const ScoredRow& row) {
     return row.result == RowResult::kFails && row.counts.failed == 0;
   };

@@ -3,6 +3,11 @@
 #include <algorithm>
 #include <variant>
 
+#include "harness/base/printable.h"
+#include "harness/conformance/runner/perform.h"
+#include "harness/drivers/process/interruption.h"
+#include "harness/scenario/needs.h"
+
 namespace atrest::runner {
 namespace {
 
@@ -46,8 +51,11 @@ Calibration Calibrate(driver::Driver& driver, int64_t answer_ms, env::Clock& clo
     calibration.slowest_ns = std::max(calibration.slowest_ns, clock.NowNs() - began);
     return seen;
   };
-  for (int round = 0; round < kRounds; ++round) {
-    if (!HasStarted(measured([&] { return driver.Start(SettingsFor(info), {}); }))) break;
+  for (int round = 0; round < kRounds && Interruption::Signal() == 0; ++round) {
+    if (!HasStarted(measured([&] { return driver.Start(SettingsFor(info), {}); }))) {
+      calibration.has_failed_to_start = round == 0;
+      break;
+    }
     if (!HasStopped(measured([&] { return driver.Stop(); }))) break;
     ++calibration.rounds;
   }
@@ -65,6 +73,59 @@ std::string Describe(const Calibration& calibration, int64_t answer_ms) {
   return "a start or stop takes up to " + std::to_string(slowest_ms) +
          " ms; the timeout for an answer is " + std::to_string(answer_ms * calibration.patience) +
          " ms";
+}
+
+std::string WhyNotDone(const verdict::Observation& seen) {
+  constexpr size_t kQuotedLinesMax = 3;
+  std::string why = std::visit(
+      [](const auto& outcome) -> std::string {
+        if constexpr (requires { outcome.why; }) return outcome.why;
+        if constexpr (requires { outcome.how; }) return outcome.how;
+        if constexpr (requires { outcome.refusal; }) return outcome.refusal;
+        return "it was not ready";
+      },
+      static_cast<const verdict::OutcomeVariant&>(seen.outcome));
+  // A refusal is in the target's own words already.
+  if (std::holds_alternative<verdict::Started>(seen.outcome) && !why.empty())
+    return report::Printable(why);
+  for (size_t i = seen.log.size() - std::min(seen.log.size(), kQuotedLinesMax); i < seen.log.size();
+       ++i) {
+    if (why.find(seen.log[i].text) == std::string::npos) why += "; " + seen.log[i].text;
+  }
+  return report::Printable(why);
+}
+
+std::optional<std::string> WhyItNeverStarts(const driver::DriverFactory& make,
+                                            bool has_tried_plain) {
+  constexpr int kStartPatience = 3;
+  driver::DriverOptions patient;
+  patient.patience = kStartPatience;
+  std::optional<std::string> why;
+  for (const bool has_key : {true, false}) {
+    if (Interruption::Signal() != 0) return std::nullopt;
+    const auto made = make(patient);
+    if (!made.ok()) return std::nullopt;
+    driver::Driver& target = *made.value();
+    const auto can = [&](const char* name) {
+      return std::ranges::count(target.Info().capabilities, name) > 0;
+    };
+    if (!can("file") && !can("memory")) return std::nullopt;
+    scenario::Settings settings;
+    settings.store = can("file") ? "file" : "memory";
+    if (has_key) settings.key_variable = "trial";
+    if (has_key && !can(scenario::kNeedsJetstream)) settings.encrypt = true;
+    auto seen = target.Start(settings, {{"trial", "Vb7nQx2LmT9cRw4ZkP6dHs3J"}});
+    if (HasStarted(seen)) (void)target.Stop();
+    // A broken protocol has a verdict and an exit code of its own.
+    if (!seen.ok() || HasStarted(seen) ||
+        std::holds_alternative<verdict::Violated>(seen.value().outcome))
+      return std::nullopt;
+    if (std::holds_alternative<verdict::Unimplemented>(seen.value().outcome)) continue;
+    NameTheStore(target, seen.value());
+    why = "the target does not start: " + WhyNotDone(seen.value());
+    if (has_tried_plain && std::holds_alternative<verdict::TimedOut>(seen.value().outcome)) break;
+  }
+  return why;
 }
 
 }  // namespace atrest::runner

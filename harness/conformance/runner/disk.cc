@@ -109,11 +109,15 @@ Result<verdict::Disk> UntilNoFileVanishes(Look look) {
 
 Result<verdict::Disk> SearchFiles(env::FileSystem& files, const std::string& directory,
                                   const std::vector<std::string>& texts) {
-  return UntilNoFileVanishes([&]() -> Result<verdict::Disk> {
-    verdict::Disk disk;
+  verdict::Disk disk;
+  auto whole = UntilNoFileVanishes([&]() -> Result<verdict::Disk> {
+    disk = {};
     ATREST_TRY(Scan(files, directory, texts, disk));
     return disk;
   });
+  // A background thread may never stop replacing its files. All the others have been searched.
+  if (whole.status().code() == Code::kNotFound && !disk.sizes.empty()) return disk;
+  return whole;
 }
 
 Result<verdict::Disk> LookAtNode(env::FileSystem& files, const std::string& directory,

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <optional>
 
+#include "harness/conformance/runner/evidence_notes.h"
 #include "harness/conformance/runner/own_format/adaptation.h"
 #include "harness/conformance/runner/own_format/cipher_switch.h"
 #include "harness/conformance/runner/perform.h"
@@ -47,6 +48,7 @@ class Execution {
     }
     Executed executed = judge_.Conclude();
     cipher_switch_.Conclude(executed.verdict);
+    notes_.Conclude(executed.verdict);
     return executed;
   }
 
@@ -130,6 +132,7 @@ class Execution {
     ATREST_TRY(driver::SetupError());
     const scenario::Step& step = replacement ? *replacement : planned;
     cipher_switch_.Observe(step, seen);
+    notes_.Observe(step, seen);
     if (options_.observer != nullptr)
       ATREST_TRY(options_.observer->After(index, step, seen, driver_));
     if (const auto* golden = std::get_if<scenario::UseGolden>(&step.action);
@@ -181,6 +184,7 @@ class Execution {
   const ExecuteOptions& options_;
   Performer performer_;
   CipherSwitch cipher_switch_;
+  EvidenceNotes notes_;
   std::optional<Performer> beside_;  // on the reference
   judge::Judge judge_;
 };

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "harness/conformance/judge/condensed_file.h"
 #include "harness/conformance/judge/model/jetstream/state_rules.h"
 #include "harness/conformance/reproduction/server_commands.h"
 #include "harness/conformance/reproduction/shell_text.h"
@@ -9,6 +10,7 @@
 #include "harness/conformance/runner/saved_secrets.h"
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/needs.h"
+#include "harness/scenario/own_cipher.h"
 #include "reference/env/folders.h"
 
 namespace atrest::runner {
@@ -21,7 +23,7 @@ constexpr char kFirstStoreFolder[] = "start-store";
 
 Status CopyStoreOf(driver::Driver& driver, env::FileSystem& files, const std::string& to) {
   ATREST_TRY(files.MakeDirectories(to));
-  const Status copied = env::CopyFolder(driver.files(), driver.directory(), files, to);
+  const Status copied = judge::CopyStore(driver.files(), driver.directory(), files, to);
   // There may be no store yet, and a running server removes its temporary files.
   return copied.code() == Code::kNotFound ? Status() : copied;
 }
@@ -82,8 +84,13 @@ Status FailureRecorder::Before(size_t index, driver::Driver& driver) {
 
 Status FailureRecorder::After(size_t index, const scenario::Step& step,
                               const std::vector<verdict::Observation>& seen,
-                              driver::Driver& /*driver*/) {
-  transcript_.push_back(reproduction::ExchangeOf(step.action, seen));
+                              driver::Driver& driver) {
+  scenario::Action action = step.action;
+  auto* start = std::get_if<scenario::Start>(&action);
+  if (start != nullptr && start->settings.cipher)
+    start->settings.cipher =
+        scenario::WithOwnCipherNames(*start->settings.cipher, driver.Info().ciphers);
+  transcript_.push_back(reproduction::ExchangeOf(action, seen));
   indices_.push_back(index);
   output_ += seen.front().output;
   if (!reproduction::IsScriptable(step.action, launcher_)) needs_copy_ = true;
@@ -139,10 +146,9 @@ std::optional<reproduction::Leak> FailureRecorder::LeakOf(const verdict::Finding
                                                : finding.file.find(path) != std::string::npos;
     if (!is_meant) continue;
     const auto bytes =
-        env::ReadWhole(driver.files(), driver.directory() + "/" + path, kSearchedFileMax);
+        judge::ReadCondensed(driver.files(), driver.directory() + "/" + path, kSearchedFileMax);
     if (!bytes.ok()) continue;
-    auto leak =
-        FirstLeak(secrets, AsText(bytes.value()), is_about_names ? "store/" + path : "store");
+    auto leak = FirstLeak(secrets, bytes.value(), is_about_names ? "store/" + path : "store");
     if (leak) return leak;
   }
   return std::nullopt;
@@ -172,7 +178,7 @@ Status FailureRecorder::Save(const verdict::Verdict& verdict, size_t step, drive
   if (copy != copies_.begin()) {
     failure.first_step = (--copy)->first;
     failure.first_store = kFirstStoreFolder;
-    ATREST_TRY(env::CopyFolder(copy->second, kCopyRoot, files, folder + "/" + kFirstStoreFolder));
+    ATREST_TRY(judge::CopyStore(copy->second, kCopyRoot, files, folder + "/" + kFirstStoreFolder));
     ATREST_TRY(secrets.HideInStore(files, folder + "/" + kFirstStoreFolder));
   }
   // Several oracles may report the same leak, and not all of them name the file.

@@ -5,11 +5,13 @@
 #include "harness/base/parse_json.h"
 #include "harness/base/print_json.h"
 #include "harness/base/version.h"
+#include "harness/conformance/judge/condensed_file.h"
 #include "harness/conformance/runner/observation_json.h"
 #include "harness/conformance/runner/perform.h"
 #include "harness/conformance/runner/recording_file.h"
 #include "harness/conformance/runner/verdict_json.h"
 #include "harness/conformance/suite/suite_version.h"
+#include "harness/scenario/needs.h"
 #include "reference/base/assign.h"
 
 namespace atrest::runner {
@@ -23,6 +25,14 @@ constexpr uint64_t kFileMax = uint64_t{1} << 30;
 Status WriteJson(env::FileSystem& files, const std::string& path, const Json& document) {
   const std::string text = JsonText(document, 1) + "\n";
   return env::WriteWhole(files, path, AsBytes(text));
+}
+
+// A known format is parsed again, so it keeps its zeros.
+Result<std::string> ContentsToKeep(env::FileSystem& files, const std::string& path,
+                                   bool has_own_format) {
+  if (has_own_format) return judge::ReadCondensed(files, path, kFileMax);
+  ATREST_ASSIGN(const Bytes bytes, env::ReadWhole(files, path, kFileMax));
+  return std::string(AsText(bytes));
 }
 
 std::string ParentOf(const std::string& path) { return path.substr(0, path.rfind('/')); }
@@ -53,6 +63,7 @@ Status WriteHead(env::FileSystem& files, const std::string& directory, const Kep
                     {"lacks", head.info.lacks},
                     {"requirements", head.requirements},
                     {"suite_version", head.suite_version},
+                    {"left_out", head.left_out},
                     {"scenarios", head.scenarios}});
 }
 
@@ -87,6 +98,7 @@ Result<KeptHead> ReadHead(env::FileSystem& files, const std::string& directory) 
     head.requirements = json.at("requirements").get<std::set<std::string>>();
     // Earlier releases saved only the requirements, and their suite versions have the same checks.
     head.suite_version = json.value("suite_version", head.requirements.empty() ? "" : "0.2");
+    head.left_out = json.value("left_out", std::set<std::string>());
     head.scenarios = json.at("scenarios").get<std::vector<std::string>>();
     return head;
   } catch (const Json::exception& error) {
@@ -97,6 +109,7 @@ Result<KeptHead> ReadHead(env::FileSystem& files, const std::string& directory) 
 Status KeepObserver::Walk(driver::Driver& driver, const std::string& below, const std::string& to,
                           Tree& tree, Json& changes) {
   env::FileSystem& from = driver.files();
+  const bool has_own_format = scenario::HasOwnFormat(driver.Info().capabilities);
   const auto listed = from.List(driver.directory() + "/" + below);
   if (listed.status().code() == Code::kNotFound) return {};
   if (!listed.ok()) return listed.status();
@@ -108,10 +121,10 @@ Status KeepObserver::Walk(driver::Driver& driver, const std::string& below, cons
       continue;
     }
     if (!entry.is_regular) continue;
-    const auto bytes = env::ReadWhole(from, driver.directory() + "/" + path, kFileMax);
+    const auto bytes = ContentsToKeep(from, driver.directory() + "/" + path, has_own_format);
     if (bytes.status().code() == Code::kNotFound) continue;  // removed since it was listed
     if (!bytes.ok()) return bytes.status();
-    const std::string contents = secrets_.HiddenInFile(path, std::string(AsText(bytes.value())));
+    const std::string contents = secrets_.HiddenInFile(path, bytes.value());
     const std::string hash = suite::HashOf(contents);
     tree.hashes[path] = hash;
     const auto known = last_.hashes.find(path);

@@ -33,6 +33,7 @@ struct KeptHead {
   // Those that counted, of the suite version that was asked for; empty: all did.
   std::set<std::string> requirements = {};
   std::string suite_version = {};  // that was asked for; "" for none
+  std::set<std::string> left_out = {};  // As in verdict::RunSummary.
 };
 // DIRECTORY may hold an earlier kept run, and nothing else. kInvalid "DIRECTORY: why".
 Status MayKeepIn(env::FileSystem& files, const std::string& directory);

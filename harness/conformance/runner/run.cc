@@ -20,6 +20,7 @@
 #include "harness/drivers/process/jobs.h"
 #include "harness/drivers/process/setup_error.h"
 #include "harness/scenario/needs.h"
+#include "reference/base/assign.h"
 
 namespace atrest::runner {
 namespace {
@@ -30,18 +31,6 @@ using verdict::Verdict;
 constexpr char kNoClusterNotice[] =
     "No cluster forms: the nodes start, but elect no leader. The remaining cluster scenarios end "
     "without waiting for one.";
-
-// A target that is asked for no more than its name, and then started and stopped. In trouble even
-// so, and with patience, it is not tried again for each scenario.
-Result<std::unique_ptr<driver::Driver>> Probe(const RunOptions& options) {
-  auto probe = options.make_driver({});
-  if (!probe.ok()) return probe;
-  const auto trouble = probe.value()->Trouble();
-  if (!trouble || !std::holds_alternative<verdict::TimedOut>(trouble->outcome)) return probe;
-  driver::DriverOptions slow;
-  slow.patience = kConfirmingPatience;
-  return options.make_driver(slow);
-}
 
 constexpr char kNotUnderTracer[] =
     "File system calls were not recorded (the target does not start under a tracer), so "
@@ -66,18 +55,15 @@ std::pair<Calibration, bool> CalibrateWithRecording(std::unique_ptr<driver::Driv
   return {plain, plain.rounds == 0};
 }
 
-// Why a target is in trouble; one of the outcomes that driver.h names for it.
-std::string WhyOf(const verdict::Observation& trouble) {
-  if (const auto* crashed = std::get_if<verdict::Crashed>(&trouble.outcome)) return crashed->how;
-  if (const auto* late = std::get_if<verdict::TimedOut>(&trouble.outcome)) return late->why;
-  if (const auto* wrong = std::get_if<verdict::Violated>(&trouble.outcome)) return wrong->why;
-  return "it was not ready";
+verdict::Observation NeverStarted(const std::string& why) {
+  return {verdict::Undecided{why, /*is_of_setup=*/true}, {}};
 }
 
 KeptHead HeadOf(const RunOptions& options, const driver::TargetInfo& info,
                 const std::vector<Scenario>& scenarios) {
   KeptHead head{options.target, options.server, options.seed, info, {}, options.requirements};
   head.suite_version = options.suite_version;
+  head.left_out = options.left_out;
   for (const Scenario& scenario : scenarios) {
     if (!IsExamined(scenario, options)) head.scenarios.push_back(scenario.id);
   }
@@ -154,6 +140,35 @@ Status RunAndConfirm(const std::vector<Scenario>& scenarios, const RunContext& c
   return driver::SetupError();
 }
 
+// Tries the target, and sets the run's patience. Returns the target only if it is in a trouble that
+// keeps it from running any scenario. One that never starts says nothing about its encryption.
+Result<std::unique_ptr<driver::Driver>> TryTarget(std::unique_ptr<driver::Driver> probe,
+                                                  bool calibrates, RunContext& context,
+                                                  verdict::RunSummary& summary) {
+  const RunOptions& options = context.options;
+  if (const auto trouble = probe->Trouble()) {
+    summary.trouble = WhyNotDone(*trouble);
+    if (!std::holds_alternative<verdict::Crashed>(trouble->outcome)) return probe;
+    summary.trouble.insert(0, "the target does not start: ");
+    return driver::WithTrouble(std::move(probe), NeverStarted(summary.trouble));
+  }
+  if (!calibrates) return std::unique_ptr<driver::Driver>();
+  const auto [calibration, record] =
+      CalibrateWithRecording(std::move(probe), options, context.clock);
+  ATREST_TRY(driver::SetupError());
+  if (calibration.has_failed_to_start)
+    summary.trouble = WhyItNeverStarts(options.make_driver, /*has_tried_plain=*/true).value_or("");
+  if (!summary.trouble.empty()) {
+    ATREST_ASSIGN(auto target, options.make_driver({}));
+    return driver::WithTrouble(std::move(target), NeverStarted(summary.trouble));
+  }
+  if (!record) summary.notices.emplace_back(kNotUnderTracer);
+  summary.calibration = Describe(calibration, options.answer_ms);
+  context.patience = calibration.patience;
+  context.record = record;
+  return std::unique_ptr<driver::Driver>();
+}
+
 // Names the report of a new failure if there is one, and otherwise that of a known defect.
 // Among those, it prefers one whose script can decide.
 void NoteSavedReports(const RunOptions& options, env::FileSystem& files,
@@ -176,6 +191,17 @@ void NoteSavedReports(const RunOptions& options, env::FileSystem& files,
 }
 
 }  // namespace
+
+// In trouble even so, and with patience, it is not tried again for each scenario.
+Result<std::unique_ptr<driver::Driver>> Probe(const RunOptions& options) {
+  auto probe = options.make_driver({});
+  if (!probe.ok()) return probe;
+  const auto trouble = probe.value()->Trouble();
+  if (!trouble || !std::holds_alternative<verdict::TimedOut>(trouble->outcome)) return probe;
+  driver::DriverOptions slow;
+  slow.patience = kConfirmingPatience;
+  return options.make_driver(slow);
+}
 
 Result<std::unique_ptr<driver::Driver>> ReferenceFor(const Scenario& scenario,
                                                      const driver::TargetInfo& info,
@@ -215,28 +241,24 @@ Result<verdict::RunSummary> Run(const Suite& suite, const std::vector<Scenario>&
   summary.planned = static_cast<size_t>(applicable);
   VerdictOrder verdicts(scenarios.size(), summary.planned, events, clock);
   RunContext context{suite, options, files, clock, *lessons.get(), policy::ModeOf(summary)};
-  if (const auto trouble = probe.value()->Trouble()) {
-    summary.trouble = WhyOf(*trouble);
-    if (events.starting) events.starting(summary);
-    for (size_t i = 0; i < scenarios.size(); ++i)
-      verdicts.Add(i, JudgeTrouble(*probe.value(), scenarios[i], context));
+  // Whoever examines scenarios in another way has its own patience, and may need no tracer.
+  const bool are_all_examined =
+      options.examine && std::ranges::all_of(scenarios, [&](const Scenario& each) {
+        return IsExamined(each, options);
+      });
+  const bool has_described_itself = !probe.value()->Trouble();
+  ATREST_ASSIGN(const auto troubled,
+                TryTarget(std::move(probe).value(), !are_all_examined, context, summary));
+  if (events.starting) events.starting(summary);
+  if (troubled) {
+    for (size_t i = 0; i < scenarios.size() && Interruption::Signal() == 0; ++i) {
+      const bool is_skipped =
+          has_described_itself && !scenario::IsForKindOfServer(scenarios[i], info.capabilities);
+      verdicts.Add(i, is_skipped ? RunScenario(scenarios[i], context)
+                                 : JudgeTrouble(*troubled, scenarios[i], context));
+    }
     summary.verdicts = verdicts.Take();
   } else {
-    // Whoever examines scenarios in another way has its own patience, and may need no tracer.
-    const bool are_all_examined =
-        options.examine && std::ranges::all_of(scenarios, [&](const Scenario& each) {
-          return IsExamined(each, options);
-        });
-    if (are_all_examined) probe.value().reset();
-    const auto [calibration, record] =
-        are_all_examined ? std::pair(Calibration(), true)
-                         : CalibrateWithRecording(std::move(probe).value(), options, clock);
-    ATREST_TRY(driver::SetupError());
-    if (!record) summary.notices.emplace_back(kNotUnderTracer);
-    if (!are_all_examined) summary.calibration = Describe(calibration, options.answer_ms);
-    if (events.starting) events.starting(summary);
-    context.patience = calibration.patience;
-    context.record = record;
     ATREST_TRY(RunAndConfirm(scenarios, context, verdicts, summary));
   }
   AddBrokenClaims(suite, summary);

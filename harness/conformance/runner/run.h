@@ -76,6 +76,7 @@ struct RunOptions {
   // Classifies the verdict of each attempt, in the process that has made it. May be empty.
   std::function<void(verdict::Verdict&)> settle;
   std::map<std::string, std::string> configuration;  // more lines for the summary's
+  std::set<std::string> left_out;                    // As in verdict::RunSummary.
 };
 
 // Told of each event in turn; any may be empty.
@@ -94,6 +95,9 @@ Result<verdict::RunSummary> Run(const Suite& suite,
                                 const std::vector<scenario::Scenario>& scenarios,
                                 const RunOptions& options, const RunEvents& events,
                                 env::FileSystem& files, env::Clock& clock);
+
+// A target that is asked for no more than its name and capabilities.
+Result<std::unique_ptr<driver::Driver>> Probe(const RunOptions& options);
 
 // A reference that SCENARIO on the target INFO is to be compared with; null where it is not: the
 // reference cannot do it, or is the target itself and other oracles judge.

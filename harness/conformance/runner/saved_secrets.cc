@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "harness/conformance/judge/condensed_file.h"
 #include "harness/conformance/judge/disk/jetstream/file_kinds.h"
 #include "harness/scenario/kinds.h"
 #include "harness/stores/jetstream/block.h"
@@ -145,10 +146,10 @@ Status SavedSecrets::HideInStore(env::FileSystem& files, const std::string& fold
   if (secrets_.empty()) return {};
   ATREST_ASSIGN(const auto paths, env::ListFiles(files, folder));
   for (const std::string& path : paths) {
-    ATREST_ASSIGN(const Bytes bytes, env::ReadWhole(files, folder + "/" + path, kStoreFileMax));
-    const std::string hidden = HiddenInFile(path, std::string(AsText(bytes)));
-    if (hidden != AsText(bytes))
-      ATREST_TRY(env::WriteWhole(files, folder + "/" + path, AsBytes(hidden)));
+    ATREST_ASSIGN(const auto bytes,
+                  judge::ReadCondensed(files, folder + "/" + path, kStoreFileMax));
+    const std::string hidden = HiddenInFile(path, bytes);
+    if (hidden != bytes) ATREST_TRY(judge::WriteExpanded(files, folder + "/" + path, hidden));
   }
   return {};
 }

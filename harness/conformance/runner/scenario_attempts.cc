@@ -162,7 +162,7 @@ Verdict JudgeOn(driver::Driver& driver, const Scenario& written, const RunContex
   ApplyExperiments(experiments.value(), verdict);
   if (keeper) {
     const Status kept =
-        keeper->End(TextOf(scenario, context.suite), verdict, driver, experiments.value());
+        keeper->End(TextOf(written, context.suite), verdict, driver, experiments.value());
     if (!kept.ok()) return HarnessError(scenario, kept.message());
   }
   if (recorder) {
@@ -212,7 +212,8 @@ Verdict JudgeWithoutCluster(const Scenario& scenario, const RunContext& context)
   const bool is_skipped =
       !scenario::IsForKindOfServer(scenario, can) || !std::ranges::all_of(scenario.needs, has);
   if (is_skipped) return JudgeOn(*target.value(), scenario, context);
-  return JudgeOn(*driver::AsUnformedCluster(std::move(target).value()), scenario, context);
+  const verdict::Observation trouble{verdict::TimedOut{driver::kNoCluster}, {}};
+  return JudgeOn(*driver::WithTrouble(std::move(target).value(), trouble), scenario, context);
 }
 
 bool LacksCluster(const Scenario& scenario, const RunContext& context) {

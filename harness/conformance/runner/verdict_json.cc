@@ -189,6 +189,8 @@ Json ToJson(const verdict::Verdict& verdict) {
                        {"findings", ToJson(verdict.findings)},
                        {"unchecked", verdict.unchecked},
                        {"has_recording_gaps", verdict.has_recording_gaps},
+                       {"has_log", verdict.has_log},
+                       {"has_refused_conversion", verdict.has_refused_conversion},
                        {"is_for_other_server", verdict.is_for_other_server},
                        {"needs_older_server", verdict.needs_older_server},
                        {"scenario", verdict.scenario},
@@ -223,6 +225,8 @@ Result<verdict::Verdict> VerdictFrom(const Json& document) {
     verdict.has_recording_gaps = document.value("has_recording_gaps", false);
     verdict.is_for_other_server = document.value("is_for_other_server", false);
     verdict.needs_older_server = document.value("needs_older_server", false);
+    verdict.has_log = document.value("has_log", false);
+    verdict.has_refused_conversion = document.value("has_refused_conversion", false);
     verdict.feature = document.value("feature", "");
     verdict.attempts = document.value("attempts", "");
     verdict.timeline = MemberOf<verdict::CrashTimeline>(document, "timeline");

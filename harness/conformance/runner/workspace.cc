@@ -3,13 +3,15 @@
 #include <algorithm>
 #include <optional>
 
+#include "harness/conformance/judge/condensed_file.h"
 #include "reference/base/assign.h"
 #include "reference/env/folders.h"
 
 namespace atrest::runner {
 namespace {
 
-// A store may preallocate gigabytes, so a file is read in parts.
+// A file with much data is read in parts.
+constexpr uint64_t kScannedAtOnceMax = 256U << 20;
 constexpr uint64_t kScannedPartBytes = 8U << 20;
 
 Result<std::optional<uint64_t>> FindInFile(const env::File& file, uint64_t size,
@@ -21,6 +23,26 @@ Result<std::optional<uint64_t>> FindInFile(const env::File& file, uint64_t size,
     if (at != std::string_view::npos) return std::optional<uint64_t>(from + at);
   }
   return std::optional<uint64_t>();
+}
+
+Status ScanOneFile(env::FileSystem& files, const std::string& directory, const std::string& path,
+                   verdict::Disk& disk) {
+  ATREST_ASSIGN(const auto file, files.Open(directory + "/" + path, env::FileSystem::Mode::kRead));
+  ATREST_ASSIGN(const uint64_t size, file->Size());
+  disk.sizes.emplace_back(path, size);
+  if (disk.hits.empty()) return {};
+  const auto data = judge::ReadCondensed(files, directory + "/" + path, kScannedAtOnceMax);
+  for (verdict::ScanHit& hit : disk.hits) {
+    if (path.find(hit.text) != std::string::npos) hit.names.push_back(path);
+    std::optional<uint64_t> at;
+    if (!data.ok()) {
+      ATREST_ASSIGN(at, FindInFile(*file, size, hit.text));
+    } else if (const size_t position = data.value().find(hit.text); position != std::string::npos) {
+      at = judge::FileOffsetOf(data.value(), position);
+    }
+    if (at) hit.contents.push_back(path + " at " + std::to_string(*at));
+  }
+  return {};
 }
 
 }  // namespace
@@ -38,18 +60,13 @@ Status Scan(env::FileSystem& files, const std::string& directory,
             const std::vector<std::string>& texts, verdict::Disk& disk) {
   ATREST_ASSIGN(const auto paths, env::ListFiles(files, directory));
   for (const std::string& text : texts) disk.hits.push_back({text, {}, {}});
+  Status vanished;
   for (const std::string& path : paths) {
-    ATREST_ASSIGN(const auto file,
-                  files.Open(directory + "/" + path, env::FileSystem::Mode::kRead));
-    ATREST_ASSIGN(const uint64_t size, file->Size());
-    disk.sizes.emplace_back(path, size);
-    for (verdict::ScanHit& hit : disk.hits) {
-      if (path.find(hit.text) != std::string::npos) hit.names.push_back(path);
-      ATREST_ASSIGN(const auto at, FindInFile(*file, size, hit.text));
-      if (at) hit.contents.push_back(path + " at " + std::to_string(*at));
-    }
+    const Status scanned = ScanOneFile(files, directory, path, disk);
+    if (scanned.code() != Code::kNotFound) ATREST_TRY(scanned);
+    if (!scanned.ok()) vanished = scanned;
   }
-  return Status();
+  return vanished;
 }
 
 }  // namespace atrest::runner

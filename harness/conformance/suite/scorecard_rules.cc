@@ -7,6 +7,7 @@
 #include <set>
 #include <utility>
 
+#include "harness/conformance/suite/evidence.h"
 #include "harness/conformance/suite/glob.h"
 #include "harness/conformance/suite/older_register.h"
 #include "harness/scenario/json_cursor.h"
@@ -51,6 +52,29 @@ std::string NewAnchor(JsonCursor& object, const std::vector<Entry>& earlier) {
   return id;
 }
 
+bool OptionalFlag(JsonCursor& object, const char* name) {
+  const auto member = object.Find(name);
+  return member && member->Bool();
+}
+
+std::vector<RowNeed> ParseRowNeeds(JsonCursor& row) {
+  std::vector<RowNeed> needs;
+  const auto list = row.Find("needs");
+  if (!list) return needs;
+  for (JsonCursor& object : list->Items()) {
+    needs.push_back({.what = object.Need("what").Text(),
+                     .scenarios = OptionalTexts(object, "scenarios"),
+                     .otherwise = OptionalTexts(object, "otherwise"),
+                     .with_ciphers = OptionalFlag(object, "each_cipher"),
+                     .with_kill = OptionalFlag(object, "kill"),
+                     .needs_log = OptionalFlag(object, "log"),
+                     .advice = OptionalText(object, "advice")});
+    if (needs.back().scenarios.empty()) object.Fail("a need names at least one scenario");
+    object.Finish();
+  }
+  return needs;
+}
+
 void ParseScorecardRow(JsonCursor& object, ScorecardRules& rules) {
   rules.rows.push_back({.id = NewAnchor(object, rules.rows),
                         .title = object.Need("title").Text(),
@@ -58,7 +82,9 @@ void ParseScorecardRow(JsonCursor& object, ScorecardRules& rules) {
                         .scenarios = OptionalTexts(object, "scenarios"),
                         .evidence = OptionalTexts(object, "evidence"),
                         .oracle = OptionalText(object, "oracle"),
-                        .not_evidence = OptionalTexts(object, "not_evidence")});
+                        .not_evidence = OptionalTexts(object, "not_evidence"),
+                        .needs = ParseRowNeeds(object),
+                        .is_feature = OptionalFlag(object, "feature")});
 }
 
 // The supplied register has `affects` too, which ci/data/defect_pages.py derives from the ranges.
@@ -272,9 +298,10 @@ size_t ScorecardRules::RowOfScenario(const std::string& id,
                                      const std::vector<std::string>& cited) const {
   size_t found = rows.size() - 1;
   size_t longest = 0;
+  const std::string original = OriginalOf(id);
   for (size_t row = 0; row < rows.size(); ++row) {
     for (const std::string& pattern : rows[row].scenarios) {
-      if (pattern.size() <= longest || !MatchesGlob(pattern, id)) continue;
+      if (pattern.size() <= longest || !MatchesGlob(pattern, original)) continue;
       longest = pattern.size();
       found = row;
     }

@@ -16,6 +16,18 @@
 
 namespace atrest::suite {
 
+// One observation without which a row does not hold for a store with its own format (evidence.h).
+struct RowNeed {
+  std::string what;
+  std::vector<std::string> scenarios = {};  // Each must pass, with all of its variants.
+  // These replace them for a store that names fewer than two ciphers.
+  std::vector<std::string> otherwise = {};
+  bool with_ciphers = false;
+  bool with_kill = false;
+  bool needs_log = false;
+  std::string advice = {};  // What to do if the store cannot give this evidence.
+};
+
 // A question that a user has about a server. The three lists hold glob patterns.
 struct ScorecardRow {
   std::string id;
@@ -30,6 +42,8 @@ struct ScorecardRow {
   std::string oracle = {};
   // Scenarios that can fail the row, but can pass without answering its question.
   std::vector<std::string> not_evidence = {};
+  std::vector<RowNeed> needs = {};
+  bool is_feature = false;  // A store need not support it.
 };
 
 // The worst comes first. A defect is unrated if only a user's list knows of it.

@@ -334,6 +334,11 @@ Status CheckTarget(const std::string& target, const DriverOptions& options,
   if (!options.older_server.empty())
     ATREST_TRY(CheckOlderServer(WithProgram(file.value(), options.older_server)));
   const Status can = CanStart(file.value());
+  if (can.ok() && !IsJetstream(file.value()) &&
+      KnownVersionOf(file.value()).starts_with("nats-server")) {
+    return {Code::kInvalid, file.value().program + " says that it is nats-server, but the target " +
+                                target + " is for NATS Streaming; use --target nats-server"};
+  }
   if (can.ok() && !options.store.empty()) ATREST_TRY(CheckSqlStore(target, options, login));
   if (can.ok()) ATREST_TRY(CheckSecuredStart(file.value()));
   // Otherwise every scenario would blame the server for a mistake in how it is started.

@@ -160,7 +160,8 @@ class Driver {
   // What a target that is a program wrote to its output streams since the last call, as it is.
   virtual std::string TakeOutput() { return ""; }
   // From now on, a JetStream server is asked for its numbers where that loads nothing new
-  // (Observation::state). REQUIRES: nodes have been made.
+  // (Observation::state), and an adapter's standard error and refusals count as its output.
+  // REQUIRES: nodes have been made.
   virtual void WatchState() {}
   // Records the file system calls of the processes that the target starts from now on. If that is
   // not possible, the recording says why. REQUIRES: nodes have been made, and no step was done.
@@ -226,8 +227,8 @@ struct DriverOptions {
 Result<verdict::Observation> Do(Driver& driver, const scenario::Action& action,
                                 const std::map<std::string, std::string>& keys);
 
-// Wraps a target that is known to form no cluster. Its trouble is the timeout kNoCluster.
-std::unique_ptr<Driver> AsUnformedCluster(std::unique_ptr<Driver> target);
+// Wraps a target that is known not to get ready, so that no scenario waits for it.
+std::unique_ptr<Driver> WithTrouble(std::unique_ptr<Driver> target, verdict::Observation trouble);
 
 // Makes a fresh target with an empty store.
 using DriverFactory = std::function<Result<std::unique_ptr<Driver>>(const DriverOptions&)>;

@@ -2,9 +2,11 @@
 
 #include <algorithm>
 #include <cstdlib>
+#include <utility>
 
 #include "harness/base/parse_json.h"
 #include "harness/base/print_json.h"
+#include "harness/drivers/process/interruption.h"
 #include "harness/drivers/server/hooks.h"
 #include "harness/drivers/stdio/idle.h"
 
@@ -160,6 +162,8 @@ std::variant<std::string, Trouble> StdioAdapter::NextLine(Duration limit, const 
     }
     searched_ = unread_.size();
     if (has_ended || child_->HasClosedOutput()) return NoMoreOutput(what);
+    if (runner::Interruption::Signal() != 0)
+      return Fail(verdict::Undecided{"the run was ended early", /*is_of_setup=*/true});
     idle_looks = WaitsForInput(child_->pid()) ? idle_looks + 1 : 0;
     if (idle_looks == kIdleLooks)
       return Violate("it waits for the next request, but its answer to " + what +
@@ -210,6 +214,7 @@ void StdioAdapter::TakeOutput() {
   ChildProcess::Output output = child_->TakeOutput();
   if (unread_.size() <= kLineMax) unread_ += output.out;
   errors_ += output.err;
+  if (untaken_errors_.size() <= kLineMax) untaken_errors_ += output.err;
   if (errors_.size() > kErrorsMax) errors_.erase(0, errors_.size() - kErrorsMax);
 }
 
@@ -231,6 +236,11 @@ Trouble StdioAdapter::Fail(verdict::Outcome outcome) {
   trouble_ = Trouble{std::move(outcome)};
   unread_.clear();
   return *trouble_;
+}
+
+std::string StdioAdapter::TakeErrors() {
+  TakeOutput();
+  return std::exchange(untaken_errors_, {});
 }
 
 std::vector<std::string> StdioAdapter::LastWords() {

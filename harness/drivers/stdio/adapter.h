@@ -62,6 +62,8 @@ class StdioAdapter {
   bool WasInterrupted() const { return child_->WasInterrupted(); }
   // The last lines that it wrote to its standard error.
   std::vector<std::string> LastWords();
+  // All that it has written there since the last call.
+  std::string TakeErrors();
   // Closes its input; whether it ended by itself within LIMIT.
   bool EndsWithItsInput(Duration limit);
 
@@ -84,6 +86,7 @@ class StdioAdapter {
   std::string unread_;
   size_t searched_ = 0;  // so much of unread_ holds no end of a line
   std::string errors_;   // the end of its standard error
+  std::string untaken_errors_;
   std::optional<Trouble> trouble_;
 };
 

@@ -29,6 +29,8 @@ class StdioClusterDriver : public ClusterDriver {
   StepResult Wait(const scenario::Wait& wait) override;
   StepResult Act(const scenario::ClientStep& step) override;
   env::FileSystem& files() override { return adapter_->files(); }
+  void WatchState() override { adapter_->WatchState(); }
+  std::string TakeOutput() override { return adapter_->TakeOutput(); }
   void StartRecording() override { adapter_->StartRecording(); }
   std::shared_ptr<const verdict::Recording> TakeRecording() override {
     return adapter_->TakeRecording();

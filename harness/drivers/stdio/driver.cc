@@ -59,12 +59,22 @@ Result<std::unique_ptr<StdioDriver>> StdioDriver::MakeSingle(const std::string& 
     driver->info_ = found->second;
     return driver;
   }
-  auto trouble = driver->Launch();
+  // Several parts of a command ask what the adapter is, and one that hangs is waited for only once.
+  static std::map<std::pair<std::string, int64_t>, Observation> silent;
+  const std::pair attempt(command, options.answer_ms * options.patience);
+  auto trouble = silent.contains(attempt) ? std::optional(silent.at(attempt)) : driver->Launch();
   if (!trouble.ok()) return trouble.status();
   driver->trouble_ = std::move(trouble).value();
   if (driver->trouble_) driver->info_ = {"stdio", "unknown", {}, false};
+  if (driver->trouble_ && std::holds_alternative<verdict::TimedOut>(driver->trouble_->outcome))
+    silent.emplace(attempt, *driver->trouble_);
   if (!driver->trouble_) known[command] = driver->info_;
   return driver;
+}
+
+std::string StdioDriver::TakeOutput() {
+  if (has_output_ && adapter_) output_ += adapter_->TakeErrors();
+  return std::exchange(output_, {});
 }
 
 void StdioDriver::StartRecording() {
@@ -123,6 +133,11 @@ Observation StdioDriver::Asked(const Json& request, bool may_lack, Take take,
     Observation seen;
     seen.derived_keys = TakeDerivedKeys(answer);
     seen.log = LogOf(answer);
+    // An application logs the errors that its store returns.
+    if (const auto error = answer.find("error"); has_output_ && error != answer.end() &&
+                                                 error->is_string() &&
+                                                 !error->get<std::string>().empty())
+      output_ += error->get<std::string>() + '\n';
     const std::string lacking = UnimplementedOf(answer);
     if (!lacking.empty() && !may_lack)
       throw BadAnswer{
@@ -209,6 +224,7 @@ Result<Observation> StdioDriver::Stop() {
 
 Result<Observation> StdioDriver::Kill() {
   adapter_->Kill();
+  output_ = TakeOutput();
   is_interrupted_ = false;
   const auto trouble = Launch();
   if (!trouble.ok()) return trouble.status();

@@ -45,6 +45,8 @@ class StdioDriver : public Driver {
   Result<verdict::Observation> Act(const scenario::ClientStep& step) override;
   env::FileSystem& files() override { return files_; }
   std::string directory() const override { return store_; }
+  void WatchState() override { has_output_ = true; }
+  std::string TakeOutput() override;
   void StartRecording() override;
   Status StartCrashRecording() override;
   std::shared_ptr<const verdict::Recording> TakeRecording() override;
@@ -81,6 +83,8 @@ class StdioDriver : public Driver {
   env::PosixFileSystem files_;
   std::shared_ptr<CallLog> calls_;
   bool is_recorded_ = false;
+  bool has_output_ = false;
+  std::string output_;  // Refusals, and the standard error of a process that has been killed.
   std::unique_ptr<StdioAdapter> adapter_;
   bool is_interrupted_ = false;  // one is armed, or has come
   TargetInfo info_;

@@ -47,12 +47,19 @@ class Operator {
   Operator(std::string directory, env::FileSystem& files)
       : directory_(std::move(directory)), files_(files) {}
 
+  // The file may be sparse and huge, so it is changed in place.
   Status operator()(const scenario::FlipByte& op) const {
-    return Edit(op.file, [&](Bytes& bytes) -> Status {
-      ATREST_ASSIGN(const auto at, Position(op.file, op.at, bytes.size()));
-      bytes[at] = static_cast<uint8_t>(bytes[at] ^ op.mask);
-      return Status();
-    });
+    ATREST_ASSIGN(const auto paths, PathsOf(op.file));
+    for (const std::string& path : paths) {
+      ATREST_ASSIGN(const auto file, files_.Open(path, env::FileSystem::Mode::kReadWrite));
+      ATREST_ASSIGN(const uint64_t size, file->Size());
+      ATREST_ASSIGN(const auto at, Position(op.file, op.at, size));
+      Bytes byte(1);
+      ATREST_TRY(file->ReadAt(at, byte).status());
+      byte[0] = static_cast<uint8_t>(byte[0] ^ op.mask);
+      ATREST_TRY(file->WriteAt(at, byte));
+    }
+    return Status();
   }
 
   Status operator()(const scenario::Truncate& op) const {

@@ -10,6 +10,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -79,6 +80,8 @@ struct Verdict {
   std::vector<Finding> survey = {};  // All harm that was seen, whether or not it is reported.
   // What could not be observed after a failure, which a list therefore cannot accept.
   std::optional<Unobserved> unobserved = {};
+  bool has_log = false;  // The store has logged something, so there was a log to search.
+  bool has_refused_conversion = false;  // It would not open its plaintext files with a key.
 };
 
 // A result that does not match the list of known defects.
@@ -111,6 +114,11 @@ struct RunSummary {
   std::string own_name = {};  // What the target calls itself.
   bool is_ci = false;         // The run has only the exit codes 0, 1 and 2.
   bool has_own_format = false;  // The target may differ from NATS Streaming.
+  // Its rows hold only on the evidence that they declare (suite/evidence.h).
+  bool needs_evidence = false;
+  std::set<std::string> left_out = {};  // Scenarios that do not apply, and so have no verdict.
+  // What atrest could not do once the scenarios had run, such as to write a list.
+  std::string late_error = {};
 };
 
 // Whether a verdict is one that a list of known failures can hold.

@@ -1,6 +1,7 @@
 #include "harness/conformance/fuzz/campaign/campaign_report.h"
 
 #include <algorithm>
+#include <csignal>
 #include <functional>
 #include <iomanip>
 #include <nlohmann/json.hpp>
@@ -191,13 +192,19 @@ std::string ResultText(const Report& report) {
   const ExitCode code = ExitCodeOf(report);
   const bool is_open = code == ExitCode::kUndecided || code == ExitCode::kNothingRun ||
                        code == ExitCode::kHarnessFailed;
-  std::string text = code == ExitCode::kAsExpected ? "passed" : is_open ? "UNDECIDED" : "FAILED";
-  text +=
-      ", exit " + std::to_string(static_cast<int>(code)) + ": " + KindsText(report, tally) + '\n';
+  std::string word = is_open ? "UNDECIDED" : "FAILED";
+  if (code == ExitCode::kAsExpected) word = "passed";
+  if (code >= ExitCode::kHungUp) word = "INTERRUPTED";
+  return word + ", exit " + std::to_string(static_cast<int>(code)) + ": " +
+         KindsText(report, tally) + '\n';
+}
+
+std::string FailingSeedsText(const Tally& tally) {
+  std::string text;
   for (const size_t index : InOrder(tally)) {
     const Failure& failure = tally.failure(index);
     if (failure.fails_run())
-      text += "  seed " + std::to_string(failure.seed) + ": " + HeadingOf(failure) + '\n';
+      text += "seed " + std::to_string(failure.seed) + ": " + HeadingOf(failure) + '\n';
   }
   return text;
 }
@@ -280,7 +287,8 @@ void PrintReport(const Report& report, std::ostream& out) {
   if (tally.undecided > 0) out << "undecided, for one: " << tally.undecided_why.str() << '\n';
   if (!outcome.failed.ok()) out << "ended early: " << outcome.failed.message() << '\n';
   if (tally.dropped > 0) out << tally.dropped << " failures of further kinds\n";
-  PrintFirstLines(report, ResultText(report), 4, out);
+  PrintFirstLines(report, FailingSeedsText(tally), 3, out);
+  PrintFirstLines(report, ResultText(report), 1, out);
 }
 
 std::string JsonOf(const Report& report) {
@@ -311,6 +319,8 @@ std::string JsonOf(const Report& report) {
 
 verdict::ExitCode ExitCodeOf(const Report& report) {
   const Tally& tally = report.outcome->tally;
+  if (report.signal == SIGHUP) return verdict::ExitCode::kHungUp;
+  if (report.signal == SIGTERM) return verdict::ExitCode::kTerminated;
   if (!report.outcome->failed.ok()) return verdict::ExitCode::kHarnessFailed;
   const bool has_no_answer = tally.cases == tally.undecided + tally.skipped;
   policy::Totals totals{.has_unanswered = has_no_answer && tally.undecided > 0,
@@ -329,6 +339,8 @@ verdict::ExitCode ExitCodeOf(const Report& report) {
       totals.failing.insert(failure.suite);
     }
   }
+  // Ctrl-C keeps a failure that has been found, but an unfinished campaign has not passed.
+  if (report.signal != 0 && totals.failing.empty()) return verdict::ExitCode::kInterrupted;
   return policy::ExitCodeOf(totals, {});
 }
 

@@ -28,6 +28,7 @@ struct Report {
   const JobsOutcome* outcome = nullptr;
   std::set<std::string> capabilities;
   bool has_baseline = false;
+  int signal = 0;           // The one that has interrupted the campaign or its reductions.
   bool is_verbose = false;  // Otherwise the summary fits one screen.
   size_t steps = 20;
   size_t history_steps = 0;

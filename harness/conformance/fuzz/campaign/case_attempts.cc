@@ -7,13 +7,13 @@
 
 #include "harness/base/packed_json.h"
 #include "harness/conformance/fuzz/campaign/recognition.h"
+#include "harness/conformance/judge/condensed_file.h"
 #include "harness/conformance/policy/baseline.h"
 #include "harness/conformance/runner/refusal/refusal_check.h"
 #include "harness/conformance/runner/saved_secrets.h"
 #include "harness/conformance/runner/verdict_json.h"
 #include "harness/drivers/process/jobs.h"
 #include "reference/base/assign.h"
-#include "reference/env/folders.h"
 #include "reference/env/posix_env.h"
 
 namespace atrest::campaign {
@@ -133,7 +133,7 @@ class CaseAttempts {
     if (Doubtful(decided).empty() || files.Exists(folder)) return;
     const bool is_saved =
         files.MakeDirectories(folder).ok() &&
-        env::CopyFolder(target.files(), target.directory(), files, folder).ok() &&
+        judge::CopyStore(target.files(), target.directory(), files, folder).ok() &&
         runner::SavedSecrets(options_.secrets, scenario_).HideInStore(files, folder).ok();
     if (!is_saved) (void)files.RemoveAll(folder);
   }

@@ -6,14 +6,15 @@
 
 #include "harness/conformance/fuzz/campaign/sought_failure.h"
 #include "harness/conformance/fuzz/shrink/reproduce.h"
+#include "harness/conformance/judge/condensed_file.h"
 #include "harness/conformance/runner/failure_recorder.h"
 #include "harness/conformance/runner/refusal/refusal_check.h"
 #include "harness/conformance/runner/saved_secrets.h"
 #include "harness/drivers/process/interruption.h"
 #include "harness/drivers/process/jobs.h"
+#include "harness/scenario/needs.h"
 #include "harness/scenario/print.h"
 #include "reference/base/assign.h"
-#include "reference/env/folders.h"
 
 namespace atrest::campaign {
 namespace {
@@ -159,10 +160,13 @@ scenario::Scenario Citing(const Failure& failure, scenario::Scenario scenario,
   if (is_of_suite) {
     scenario.requirements = {broken->id};
   } else if (!AreOf(failure.suite, scenario.requirements, requirements)) {
-    // What breaks no requirement of its suite by name is counted against the suite's first.
+    // What breaks no requirement of its suite by name is counted against the one to keep
+    // messages, or outside conformance against the suite's first.
     const auto& all = requirements.all();
     const auto first = std::ranges::find(all, failure.suite, &scenario::Requirement::suite);
     if (first != all.end()) scenario.requirements = {first->id};
+    const char* const kept = scenario::IsOfJetstream(scenario) ? "J-kept" : "A-kept";
+    if (AreOf(failure.suite, {kept}, requirements)) scenario.requirements = {kept};
   }
   scenario.suite = failure.suite;
   for (const std::string& cited : scenario.requirements) {
@@ -189,7 +193,7 @@ Result<Reduced> SaveCase(const Failure& failure, const Cases& cases, const Reduc
   if (cases.options().stores.empty() || !failure.recurrence.is_race() || !files.Exists(store))
     return saved;
   ATREST_TRY(files.MakeDirectories(copy));
-  ATREST_TRY(env::CopyFolder(files, store, files, copy));
+  ATREST_TRY(judge::CopyStore(files, store, files, copy));
   return saved;
 }
 

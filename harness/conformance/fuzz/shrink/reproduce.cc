@@ -4,12 +4,12 @@
 #include <memory>
 #include <utility>
 
+#include "harness/conformance/judge/condensed_file.h"
 #include "harness/conformance/runner/refusal/refusal_check.h"
 #include "harness/scenario/print.h"
 #include "harness/scenario/verdict/requirement_traits.h"
 #include "harness/scenario/verdict/weight.h"
 #include "reference/base/assign.h"
-#include "reference/env/folders.h"
 
 namespace atrest::shrink {
 namespace {
@@ -37,7 +37,7 @@ class Snapshot : public runner::StepObserver {
     ATREST_TRY(files_.RemoveAll(directory_));
     ATREST_TRY(files_.MakeDirectories(directory_));
     if (!driver.files().Exists(driver.directory())) return {};
-    return env::CopyFolder(driver.files(), driver.directory(), files_, directory_);
+    return judge::CopyStore(driver.files(), driver.directory(), files_, directory_);
   }
 
  private:

@@ -211,8 +211,13 @@ std::vector<Entry*> Model::EntriesOnDisk() {
 
 // If the settings do not say which key is used, a value that no later start has stands for it.
 void Model::FollowConversion() {
-  if (!has_own_format_ || history_ != &on_disk_ || mode_.encryption == Mode::Encryption::kOff)
+  if (!has_own_format_ || history_ != &on_disk_) return;
+  // The empty key stands for a plaintext store, which need not accept a key even while it is empty.
+  if (mode_.encryption == Mode::Encryption::kOff) {
+    if (store_keys_.empty()) store_keys_.emplace();
     return;
+  }
+  store_keys_.erase("");
   const std::string key = mode_.encryption == Mode::Encryption::kOn ? mode_.key : "(unknown)";
   store_keys_.insert(key);
   for (Entry* entry : EntriesOnDisk()) {

@@ -147,26 +147,10 @@ Result<TrialFindings> FindUnnoticedDamage(const ExperimentSetup& setup) {
        AtMost(AlterationBudget(setup, store.after), SingleFileDamage(store))) {
     ATREST_ASSIGN(const TrialAnswer answer,
                   target.Serve(store.after, damage, plan.FirstSettings()));
-    const auto is_published = [&](const auto& it) { return std::ranges::count(published, it) > 0; };
-    const auto is_served = [&](const auto& it) {
-      return std::ranges::count(answer.served.digests, it) > 0;
-    };
-    const std::string place = "a changed byte in " + EditedPaths(damage);
-    if (!std::ranges::all_of(answer.served.digests, is_published)) {
-      return AlteredStoreFinding(kDamagedFile, verdict::Level::kShould, place,
-                                 "only messages as they were published",
-                                 "an altered message delivered");
-    }
-    // A store may take damage to its last message for a write that a crash cut off.
-    if (must_report && !answer.has_complained &&
-        !std::all_of(published.begin(), published.end() - 1, is_served)) {
-      TrialFindings found =
-          AlteredStoreFinding(kDamagedFile, verdict::Level::kShould, place,
-                              "every message or a report", "a message lost without a report");
-      const Holding lacking = Lacking(HoldingOf(intact, /*is_consumer=*/false), answer.served);
-      found.front().impacts = {ImpactOf(lacking, intact, setup.scenario, plan.read.channel)};
-      return found;
-    }
+    TrialFindings found =
+        JudgeDamagedAnswer(answer, intact, must_report, "a changed byte in " + EditedPaths(damage),
+                           setup.scenario, plan.read.channel);
+    if (!found.empty()) return found;
     has_reached_message =
         has_reached_message || answer.has_complained || answer.served.digests != published;
   }
@@ -186,6 +170,32 @@ Result<ExperimentResult> TryOldKeyOnLeftovers(const ExperimentSetup& setup) {
 
 Result<ExperimentResult> DamageEachFile(const ExperimentSetup& setup) {
   return RunIfCited(kDamagedFile, setup, FindUnnoticedDamage);
+}
+
+TrialFindings JudgeDamagedAnswer(const TrialAnswer& answer, const Served& intact, bool must_report,
+                                 const std::string& place, const scenario::Scenario& scenario,
+                                 const std::string& channel) {
+  const std::vector<uint64_t>& published = intact.digests;
+  const auto is_published = [&](const auto& it) { return std::ranges::count(published, it) > 0; };
+  const auto is_served = [&](const auto& it) {
+    return std::ranges::count(answer.served.digests, it) > 0;
+  };
+  if (!std::ranges::all_of(answer.served.digests, is_published)) {
+    return AlteredStoreFinding(kDamagedFile, verdict::Level::kShould, place,
+                               "only messages as they were published",
+                               "an altered message delivered");
+  }
+  // A store may take damage to its last message for a write that a crash cut off.
+  if (must_report && !published.empty() && !answer.has_complained &&
+      !std::all_of(published.begin(), published.end() - 1, is_served)) {
+    TrialFindings found =
+        AlteredStoreFinding(kDamagedFile, verdict::Level::kShould, place,
+                            "every message or a report", "a message lost without a report");
+    const Holding lacking = Lacking(HoldingOf(intact, /*is_consumer=*/false), answer.served);
+    found.front().impacts = {ImpactOf(lacking, intact, scenario, channel)};
+    return found;
+  }
+  return {};
 }
 
 }  // namespace atrest::runner

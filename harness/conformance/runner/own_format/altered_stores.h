@@ -2,7 +2,11 @@
 // Errors: none; whatever prevents an experiment makes it inconclusive. Threads: none shared.
 #pragma once
 
+#include <string>
+#include <vector>
+
 #include "harness/conformance/runner/own_format/experiment.h"
+#include "harness/conformance/runner/own_format/trial_target.h"
 
 namespace atrest::runner {
 
@@ -15,5 +19,12 @@ Result<ExperimentResult> TryOldKeyOnLeftovers(const ExperimentSetup& setup);
 
 // Damages one file at a time, so that the refusal of one cannot hide an altered message in another.
 Result<ExperimentResult> DamageEachFile(const ExperimentSetup& setup);
+
+// What is wrong with the answer from a damaged store, if anything. A message may be missing without
+// a report only if it is the last one, or unless `must_report`.
+std::vector<verdict::Finding> JudgeDamagedAnswer(const TrialAnswer& answer, const Served& intact,
+                                                 bool must_report, const std::string& place,
+                                                 const scenario::Scenario& scenario,
+                                                 const std::string& channel);
 
 }  // namespace atrest::runner

@@ -2,6 +2,7 @@
 
 #include <vector>
 
+#include "harness/conformance/judge/condensed_file.h"
 #include "reference/base/assign.h"
 #include "reference/base/random.h"
 #include "reference/env/folders.h"
@@ -40,13 +41,18 @@ Result<scenario::Tamper> ChooseBlindDamage(env::FileSystem& files, const std::st
   for (const std::string& path : paths) {
     ATREST_ASSIGN(const auto file, files.Open(prefix + path, env::FileSystem::Mode::kRead));
     ATREST_ASSIGN(const uint64_t size, file->Size());
-    if (size < kDamagedPayloadBytes || size > kDamagedFileBytesMax) continue;
-    ATREST_ASSIGN(const Bytes bytes, env::ReadWhole(files, prefix + path, size));
+    if (size < kDamagedPayloadBytes) continue;
+    const auto data = judge::ReadCondensed(files, prefix + path, kDamagedFileBytesMax);
+    if (data.status().code() == Code::kCorrupt) continue;
+    ATREST_TRY(data.status());
+    const ByteView bytes = AsBytes(data.value());
     const std::vector<size_t> candidates = DamageCandidatesIn(bytes);
     if (candidates.size() < kDamageCandidatesMin) continue;
     const size_t at = candidates[candidates.size() * permille / 1000];
+    // The files of a saved run are condensed themselves.
+    const uint64_t offset = bytes.size() == size ? at : judge::FileOffsetOf(data.value(), at);
     damage.operations.emplace_back(scenario::FlipByte{
-        path, static_cast<int64_t>(at), static_cast<uint8_t>(bytes[at] ^ bytes[at + 1])});
+        path, static_cast<int64_t>(offset), static_cast<uint8_t>(bytes[at] ^ bytes[at + 1])});
   }
   return damage;
 }

@@ -36,11 +36,19 @@ void CipherSwitch::Observe(const scenario::Step& step,
 
 void CipherSwitch::Conclude(verdict::Verdict& verdict) const {
   if (ciphers_.empty() || verdict.kind == verdict::Kind::kSkipped) return;
+  for (std::string& line : verdict.trace)
+    line = scenario::WithOwnCipherNames(std::move(line), ciphers_);
+  for (const std::string name : {"AES", "CHACHA"}) {
+    const size_t at = (verdict.title + ' ').find(name + ' ');
+    if (at != std::string::npos && scenario::IsForeignCipher(ciphers_, name))
+      verdict.title.replace(at, name.size(), ciphers_.front());
+  }
   if (refusal_) verdict.unchecked.emplace_back(kSwitchWasRefused);
   if (std::ranges::count(verdict.requirements, kReadsAfterSwitch) == 0) return;
   if (ciphers_.size() > scenario::kOwnCiphersMax) {
-    verdict.unchecked.push_back("Only the first " + std::to_string(scenario::kOwnCiphersMax) +
-                                " of the store's ciphers were tested.");
+    verdict.unchecked.push_back(
+        "Beyond its first " + std::to_string(scenario::kOwnCiphersMax) +
+        " ciphers, the store was switched only between neighbours in its list.");
   }
   if (!verdict::IsPass(verdict) || (!refusal_ && selected_.size() > 1)) return;
   verdict.kind = verdict::Kind::kSkipped;

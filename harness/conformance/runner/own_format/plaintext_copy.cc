@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/conformance/judge/condensed_file.h"
 #include "harness/conformance/judge/disk/canary_check.h"
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/needs.h"
@@ -67,7 +68,10 @@ Result<std::optional<disktruth::Finding>> SpoilPlaintext(const std::string& payl
       if (found.empty()) break;
       if (spoiled == kSpoiledCopiesMax || found.front().offset >= bytes.size())
         return std::optional<disktruth::Finding>();
-      if (!first) first = found.front();
+      if (!first) {
+        first = found.front();
+        first->offset = judge::FileOffsetOf(AsText(bytes), first->offset);
+      }
       // A digit is valid in every encoding that the search knows.
       uint8_t& byte = bytes[found.front().offset];
       byte = byte == '1' ? '2' : '1';
@@ -103,11 +107,11 @@ Result<ExperimentResult> FindPlaintextCopy(const ExperimentSetup& setup) {
       !finished.files().Exists(finished.directory()))
     return ExperimentResult();
   env::MemFileSystem copy;
-  ATREST_TRY(env::CopyFolder(finished.files(), finished.directory(), copy, kSpoiledStore));
+  ATREST_TRY(judge::CopyStore(finished.files(), finished.directory(), copy, kSpoiledStore));
   ATREST_ASSIGN(auto plaintext, SpoilPlaintext(enabled->payload, copy));
   if (!plaintext) return ExperimentResult();
   ATREST_ASSIGN(const auto target, setup.make_driver({}));
-  ATREST_TRY(env::CopyFolder(copy, kSpoiledStore, target->files(), target->directory()));
+  ATREST_TRY(judge::CopyStore(copy, kSpoiledStore, target->files(), target->directory()));
   const Result<bool> is_left_over = StillDelivers(*enabled, setup.scenario, *target);
   ExperimentResult result;
   if (!is_left_over.ok()) NoteNoEvidence(kPlaintextCopy, is_left_over.status(), result);

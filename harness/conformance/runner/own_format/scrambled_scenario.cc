@@ -10,6 +10,7 @@
 #include "harness/conformance/judge/disk/canary_check.h"
 #include "harness/conformance/judge/disk/content_digest.h"
 #include "harness/conformance/judge/model/finding.h"
+#include "harness/conformance/suite/evidence.h"
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/needs.h"
 
@@ -79,7 +80,7 @@ void ReplaceEach(const std::string& from, const std::string& to, std::string& te
 bool NeedsScrambling(const scenario::Scenario& scenario, const driver::TargetInfo& target,
                      const suite::Suite& suite, verdict::Since checks) {
   return checks >= verdict::Since::kSuite06 && scenario::HasOwnFormat(target.capabilities) &&
-         suite.TextOf(scenario.id).ok();
+         suite.TextOf(suite::OriginalOf(scenario.id)).ok();
 }
 
 ScrambledScenario::ScrambledScenario(scenario::Scenario original, bool is_enabled)

@@ -5,6 +5,7 @@
 #include <set>
 #include <utility>
 
+#include "harness/conformance/judge/condensed_file.h"
 #include "reference/base/assign.h"
 #include "reference/env/folders.h"
 
@@ -14,10 +15,10 @@ namespace {
 constexpr uint64_t kImageBytesMax = uint64_t{512} << 20;
 
 Status WriteIfDifferent(env::FileSystem& files, const std::string& path, std::string_view bytes) {
-  const auto present = env::ReadWhole(files, path, bytes.size());
-  if (present.ok() && AsText(present.value()) == bytes) return {};
+  const auto present = judge::ReadCondensed(files, path, bytes.size());
+  if (present.ok() && present.value() == bytes) return {};
   ATREST_TRY(files.MakeDirectories(path.substr(0, path.rfind('/'))));
-  return env::WriteWhole(files, path, AsBytes(bytes));
+  return judge::WriteExpanded(files, path, bytes);
 }
 
 }  // namespace
@@ -34,18 +35,23 @@ size_t StoreImage::TotalBytes() const {
 }
 
 Result<StoreImage> ReadStoreImage(env::FileSystem& files, const std::string& directory) {
-  ATREST_ASSIGN(auto contents, env::ContentsOf(files, directory));
+  // A running target may remove a directory while it is listed.
+  constexpr int kListingsMax = 10;
+  auto listed = env::ContentsOf(files, directory);
+  for (int i = 1; i < kListingsMax && listed.status().code() == Code::kNotFound; ++i)
+    listed = env::ContentsOf(files, directory);
+  ATREST_ASSIGN(auto contents, std::move(listed));
   StoreImage image{{}, std::move(contents.directories)};
   const std::string prefix = directory + "/";
   uint64_t left = kImageBytesMax;
   for (const std::string& path : contents.files) {
-    const auto bytes = env::ReadWhole(files, prefix + path, left);
+    auto bytes = judge::ReadCondensed(files, prefix + path, left);
     if (bytes.status().code() == Code::kNotFound) continue;
     if (bytes.status().code() == Code::kCorrupt)
       return Status(Code::kUnsupported, "the store has more than 512 MiB");
     if (!bytes.ok()) return bytes.status();
     left -= bytes.value().size();
-    image.files.emplace(path, AsText(bytes.value()));
+    image.files.emplace(path, std::move(bytes).value());
   }
   return image;
 }

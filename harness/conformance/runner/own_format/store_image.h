@@ -18,7 +18,8 @@
 namespace atrest::runner {
 
 struct StoreImage {
-  std::map<std::string, std::string> files;  // The contents, by path below the store's directory.
+  // The condensed contents (judge/condensed_file.h), by path below the store's directory.
+  std::map<std::string, std::string> files;
   std::vector<std::string> directories = {};
 
   // The result is empty if there is no such file.

@@ -49,17 +49,17 @@ bool HasSucceeded(const scenario::Action& action, const verdict::Outcome& outcom
   return std::holds_alternative<verdict::Done>(outcome);
 }
 
-bool HasComplaint(const verdict::Observation& seen) {
-  return std::ranges::any_of(seen.log, [](const verdict::LogLine& line) {
-    return line.level == "WRN" || line.level == "ERR" || line.level == "FTL";
-  });
-}
-
 Status CheckNotInterrupted() {
   return Interruption::Signal() == 0 ? Status() : CannotCheck("the run was ended early");
 }
 
 }  // namespace
+
+bool HasComplaint(const verdict::Observation& seen) {
+  return std::ranges::any_of(seen.log, [](const verdict::LogLine& line) {
+    return line.level == "WRN" || line.level == "ERR" || line.level == "FTL";
+  });
+}
 
 std::vector<std::string> TrialPlan::Payloads(size_t first_step) const {
   std::vector<std::string> payloads;

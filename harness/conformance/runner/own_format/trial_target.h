@@ -53,6 +53,9 @@ struct TrialAnswer {
   bool has_complained = false;  // It refused, ended, or logged a warning or an error.
 };
 
+// Whether the target has logged a warning or an error.
+bool HasComplaint(const verdict::Observation& seen);
+
 class TrialTarget {
  public:
   TrialTarget(const ExperimentSetup& setup, const TrialPlan& plan) : setup_(setup), plan_(plan) {}

@@ -4,16 +4,42 @@
 #include <set>
 #include <string_view>
 
+#include "harness/conformance/judge/condensed_file.h"
+
 namespace atrest::runner {
 namespace {
 
 constexpr size_t kSweptFilesMax = 32;
 
-// Damage to preallocated space would reach nothing. A ciphertext may end in a few zeros by chance.
-size_t SizeWithoutPadding(std::string_view bytes) {
-  constexpr size_t kPaddingMin = 64;
-  const size_t used = bytes.find_last_not_of('\0') + 1;
-  return bytes.size() - used >= kPaddingMin ? used : bytes.size();
+using judge::SizeWithoutPadding;
+
+// Adding to one of these bytes of a header makes a length point beyond the end of the file, in
+// either byte order and also after a type or a checksum.
+constexpr size_t kLengthBytes[] = {1, 2, 5, 9};
+constexpr uint8_t kLengthMask = 0x40;
+
+size_t BesideHoleMarker(std::string_view bytes, size_t position) {
+  while (position > 0 && judge::IsInHoleMarker(bytes, position)) --position;
+  return position;
+}
+
+// The mask for each position.
+std::map<size_t, uint8_t> FlipsAtWrites(std::string_view bytes, const std::set<uint64_t>& offsets) {
+  const size_t size = SizeWithoutPadding(bytes);
+  std::vector<size_t> starts = {0};
+  for (const uint64_t offset : offsets) {
+    const size_t position = judge::CondensedPositionOf(bytes, offset);
+    if (position > 0 && position < size) starts.push_back(position);
+  }
+  // Intact records must follow the damaged header, and the first write may be the file's own.
+  const size_t early = starts[(starts.size() + 1) / 3];
+  std::map<size_t, uint8_t> flips;
+  for (const size_t position : {size_t{0}, early, starts[starts.size() * 2 / 3], size - 1})
+    flips[position] = 1;
+  for (const size_t distance : kLengthBytes) {
+    if (early + distance < size) flips[BesideHoleMarker(bytes, early + distance)] = kLengthMask;
+  }
+  return flips;
 }
 
 }  // namespace
@@ -32,21 +58,35 @@ std::vector<SweptFile> SweepOfFiles(const StoreImage& image) {
   using Damage = SweptFile::Damage;
   std::vector<SweptFile> sweep;
   for (const std::string& path : paths) {
-    for (const Damage damage : {Damage::kFlip, Damage::kCut, Damage::kRemoval})
-      sweep.push_back({path, damage});
+    const std::string_view bytes = image.ContentsOf(path);
+    const size_t size = SizeWithoutPadding(bytes);
+    sweep.push_back({path, Damage::kFlip, BesideHoleMarker(bytes, size / 2)});
+    sweep.push_back({path, Damage::kCut, BesideHoleMarker(bytes, size * 2 / 3)});
+    sweep.push_back({path, Damage::kRemoval});
+  }
+  return sweep;
+}
+
+std::vector<SweptFile> SweepOfWrites(const StoreImage& image, const WriteStarts& writes) {
+  std::vector<SweptFile> sweep;
+  for (const SweptFile& swept : SweepOfFiles(image)) {
+    sweep.push_back(swept);
+    if (swept.damage != SweptFile::Damage::kFlip) continue;
+    const auto offsets = writes.contains(swept.path) ? writes.at(swept.path) : std::set<uint64_t>();
+    for (const auto& [position, mask] : FlipsAtWrites(image.ContentsOf(swept.path), offsets))
+      sweep.push_back({swept.path, swept.damage, position, mask});
   }
   return sweep;
 }
 
 StoreImage WithSweptFile(StoreImage image, const SweptFile& swept) {
   std::string& bytes = image.files.at(swept.path);
-  const size_t size = SizeWithoutPadding(bytes);
   switch (swept.damage) {
     case SweptFile::Damage::kFlip:
-      bytes[size / 2] = static_cast<char>(bytes[size / 2] ^ 1);
+      bytes[swept.position] = static_cast<char>(bytes[swept.position] ^ swept.mask);
       break;
     case SweptFile::Damage::kCut:
-      bytes.resize(size * 2 / 3);
+      bytes.resize(swept.position);
       break;
     case SweptFile::Damage::kRemoval:
       image.files.erase(swept.path);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <set>
 #include <utility>
 
 #include "harness/conformance/judge/stan/stored_channels.h"
@@ -80,6 +81,7 @@ RefusalCheck::RefusalCheck(const scenario::Scenario& scenario, verdict::Since ch
   for (size_t i = 0; i < scenario.steps.size() && !tampers && may_sweep; ++i) {
     if (scenario::Is<scenario::Start>(scenario.steps[i].action)) swept_start_ = i;
   }
+  if (swept_start_ && scenario::HasNeeded(scenario, scenario::kOwnFormat)) writes_.emplace();
 }
 
 std::optional<StoreImage> RefusalCheck::FilesOf(driver::Driver& driver) {
@@ -115,8 +117,9 @@ Status RefusalCheck::Before(size_t index, driver::Driver& driver) {
 }
 
 Status RefusalCheck::After(size_t index, const scenario::Step& step,
-                           const std::vector<verdict::Observation>& seen, driver::Driver&) {
+                           const std::vector<verdict::Observation>& seen, driver::Driver& driver) {
   if (!performed_) return {};
+  if (writes_ && index < swept_start_) NoteWriteStarts(seen.front(), driver, *writes_);
   performed_->steps[index] = step;  // A target with its own format may have got another.
   const bool is_done = std::ranges::any_of(seen, IsStartedOrDone);
   steps_done_ = index + 1;
@@ -137,12 +140,18 @@ Status RefusalCheck::Examine(const ExperimentSetup& setup, const Episode& episod
     ATREST_TRY(trial.Try(*episode.damaged));
   } else {
     // A target that hangs would cost its time limit for each file, so an error ends the sweep.
-    for (const SweptFile& damage : SweepOfFiles(episode.intact)) {
-      tried = trial.Try(WithSweptFile(episode.intact, damage));
+    for (const SweptFile& damage :
+         writes_ ? SweepOfWrites(episode.intact, *writes_) : SweepOfFiles(episode.intact)) {
+      const bool judges_answers = writes_ && damage.damage == SweptFile::Damage::kFlip;
+      tried = trial.Try(WithSweptFile(episode.intact, damage), judges_answers);
       if (!tried.ok()) break;
     }
   }
   ATREST_ASSIGN(auto findings, trial.Conclude());
+  // Several places in one file often have the same effect.
+  std::set<std::string> messages;
+  if (writes_)
+    std::erase_if(findings, [&](const auto& one) { return !messages.insert(one.message).second; });
   const size_t newer = std::erase_if(
       findings, [&](const verdict::Finding& finding) { return finding.since > checks_; });
   std::ranges::move(findings, std::back_inserter(result.findings));

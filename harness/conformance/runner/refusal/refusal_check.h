@@ -14,6 +14,7 @@
 #include "harness/conformance/runner/execute.h"
 #include "harness/conformance/runner/own_format/experiment.h"
 #include "harness/conformance/runner/own_format/store_image.h"
+#include "harness/conformance/runner/refusal/write_starts.h"
 
 namespace atrest::runner {
 
@@ -45,6 +46,8 @@ class RefusalCheck : public StepObserver {
   const bool is_cited_;
   std::optional<scenario::Scenario> performed_;  // It is absent if the rule does not apply.
   std::optional<size_t> swept_start_;
+  // Only a scenario for unknown formats has them. In a known format, other scenarios aim at fields.
+  std::optional<WriteStarts> writes_;
   size_t steps_done_ = 0;
   std::optional<StoreImage> intact_;  // The files before the damage that no start has met yet.
   std::vector<Episode> episodes_;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "harness/conformance/runner/own_format/altered_stores.h"
 #include "harness/scenario/history_facts.h"
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/needs.h"
@@ -37,6 +38,7 @@ Result<verdict::Outcome> RefusalTrial::Do(driver::Driver& driver, const scenario
   if (has_crashed_) return verdict::Outcome(verdict::Crashed{});
   ATREST_ASSIGN(verdict::Observation seen, driver::Do(driver, action, plan_.keys));
   has_crashed_ = std::holds_alternative<verdict::Crashed>(seen.outcome);
+  has_complained_ = has_complained_ || HasComplaint(seen);
   ATREST_TRY(CheckAnswered(action, seen.outcome));
   return std::move(seen.outcome);
 }
@@ -106,11 +108,28 @@ Status RefusalTrial::CheckServes() {
   return {Code::kUnsupported, "the target delivers no message from an intact copy of its files"};
 }
 
-Status RefusalTrial::Try(const StoreImage& damaged) {
+// After a kill, a log ends at its first bad checksum, so only a stopped store must report a loss.
+void RefusalTrial::JudgeAnswers(const ServedStore& met, const std::string& damage) {
+  const bool must_report =
+      start_ > 0 && scenario::Is<scenario::Stop>(scenario_.steps[start_ - 1].action);
+  for (size_t i = 0; expected_ && i < met.size(); ++i) {
+    const TrialAnswer answer{met[i], has_complained_ || !met[i].error.empty()};
+    for (verdict::Finding& finding :
+         JudgeDamagedAnswer(answer, (*expected_)[i], must_report, damage, scenario_,
+                            encounter_.probes[i].stream)) {
+      finding.since = verdict::Since::kSuite07;
+      wrong_answers_.push_back(std::move(finding));
+    }
+  }
+}
+
+Status RefusalTrial::Try(const StoreImage& damaged, bool judges_answers) {
   const auto attempt = [&]() -> Status {
+    has_complained_ = false;
     ServedStore met;
     ATREST_ASSIGN(const StoreImage left, Meet(damaged, met));
     const DamageUndo undo(intact_, damaged, left, kind_);
+    if (judges_answers) JudgeAnswers(met, undo.DescribeDamage());
     if (!undo.MayHaveDestroyed()) return {};
     if (!expected_) {
       ATREST_ASSIGN(expected_, Survey(intact_));
@@ -146,7 +165,7 @@ Status RefusalTrial::Try(const StoreImage& damaged) {
 
 // The control comes last, so it has also lost whatever has expired in the meantime.
 Result<std::vector<verdict::Finding>> RefusalTrial::Conclude() {
-  std::vector<verdict::Finding> findings;
+  std::vector<verdict::Finding> findings = std::move(wrong_answers_);
   if (losses_.empty()) return findings;
   ServedStore met;
   ATREST_ASSIGN(const StoreImage left, Meet(intact_, met));

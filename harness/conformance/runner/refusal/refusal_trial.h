@@ -22,7 +22,8 @@ class RefusalTrial {
 
   // Succeeds if the target serves a message from a copy of the intact files.
   Status CheckServes();
-  Status Try(const StoreImage& damaged);
+  // With `judges_answers`, what is served from the damaged files must satisfy H-damaged-file too.
+  Status Try(const StoreImage& damaged, bool judges_answers = false);
   // A finding for each stream and each consumer that a call of Try has seen destroyed.
   Result<std::vector<verdict::Finding>> Conclude();
 
@@ -39,6 +40,7 @@ class RefusalTrial {
   Result<ServedStore> Survey(const StoreImage& image);
   Result<ServedStore> RunOnce(driver::Driver& driver, const Encounter::Run& run,
                               bool reads_consumers);
+  void JudgeAnswers(const ServedStore& met, const std::string& damage);
   bool LacksMessages(const StoreProbe& consumer, const ServedStore& served) const;
   Result<verdict::Outcome> Do(driver::Driver& driver, const scenario::Action& action);
   verdict::Finding FindingOf(const Loss& loss, size_t probe, const Served& intact) const;
@@ -56,6 +58,8 @@ class RefusalTrial {
   bool has_stalled_ = false;
   std::optional<ServedStore> expected_;
   std::vector<Loss> losses_;
+  bool has_complained_ = false;  // Since it last met damage.
+  std::vector<verdict::Finding> wrong_answers_;
 };
 
 }  // namespace atrest::runner

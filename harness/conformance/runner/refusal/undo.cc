@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "harness/base/text.h"
+#include "harness/conformance/judge/condensed_file.h"
 #include "harness/scenario/history_facts.h"
 
 namespace atrest::runner {
@@ -30,6 +31,17 @@ std::string WithDamageReverted(std::string_view intact, std::string_view damaged
   if (damaged.size() < intact.size() && damaged.size() <= left.size() && is_unmoved(damaged.size()))
     reverted.replace(damaged.size(), std::string::npos, intact.substr(damaged.size()));
   return reverted;
+}
+
+// A recovery may add to a damaged file what it takes from another, such as a write-ahead log. This
+// keeps such additions, and reverts each changed byte that is still at its offset.
+std::string WithFlipsReverted(std::string_view intact, std::string_view damaged, std::string left) {
+  for (size_t at = 0; at < intact.size() && intact.size() == damaged.size(); ++at) {
+    if (intact[at] == damaged[at]) continue;
+    const size_t now = judge::CondensedPositionOf(left, judge::FileOffsetOf(intact, at));
+    if (now < left.size() && left[now] == damaged[at]) left[now] = intact[at];
+  }
+  return left;
 }
 
 std::string FirstFewOf(std::vector<std::string> names, std::string_view separator) {
@@ -140,7 +152,15 @@ std::vector<StoreImage> DamageUndo::Repairs() const {
   add(without_indexes);
   // The server may have replaced a missing file with one that works.
   const auto is_replaced = [&](const auto& path) { return IsTaken(path) && IsRewritten(path); };
-  if (std::ranges::any_of(damaged_paths_, is_replaced)) add(left_);
+  if (!is_known || std::ranges::any_of(damaged_paths_, is_replaced)) add(left_);
+  if (is_known) return repairs;
+  StoreImage recovered = left_;
+  for (auto& [path, bytes] : recovered.files) {
+    if (IsDamaged(path))
+      bytes =
+          WithFlipsReverted(intact_.ContentsOf(path), damaged_.ContentsOf(path), std::move(bytes));
+  }
+  add(recovered);
   return repairs;
 }
 

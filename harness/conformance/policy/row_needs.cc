@@ -1,0 +1,77 @@
+#include "harness/conformance/policy/row_needs.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "harness/conformance/suite/choose.h"
+#include "harness/conformance/suite/evidence.h"
+#include "harness/scenario/verdict/known_race.h"
+#include "harness/scenario/verdict/skip_reasons.h"
+
+namespace atrest::policy {
+namespace {
+
+using GapCause = EvidenceGap::Why;
+
+// In these two functions, the text of a gap is only its reason.
+std::optional<EvidenceGap> GapOfVerdict(const verdict::Verdict& verdict) {
+  if (verdict.has_refused_conversion)
+    return EvidenceGap{GapCause::kUnsupported,
+                       "the store refuses to open its plaintext files with a key"};
+  if (verdict::IsPass(verdict)) return std::nullopt;
+  if (verdict.kind != verdict::Kind::kSkipped)
+    return EvidenceGap{GapCause::kNotPassed, verdict.scenario + " did not pass"};
+  // The last note of an inconclusive experiment has its reason.
+  const bool is_of_experiment =
+      verdict.primary.oracle == verdict::Oracle::kExperiment && !verdict.unchecked.empty();
+  std::string reason = is_of_experiment ? verdict.unchecked.back() : verdict.primary.message;
+  if (reason.starts_with(verdict::kUnimplemented))
+    reason.erase(0, sizeof verdict::kUnimplemented - 1);
+  if (reason.ends_with('.')) reason.pop_back();
+  const bool is_lacking = verdict.obstacle == verdict::Obstacle::kMissingFeature ||
+                          verdict.obstacle == verdict::Obstacle::kUnimplemented;
+  return EvidenceGap{is_lacking ? GapCause::kUnsupported : GapCause::kNotObservable, reason};
+}
+
+std::optional<EvidenceGap> GapOfScenarios(const std::vector<std::string>& ids,
+                                          const std::vector<verdict::Verdict>& verdicts) {
+  std::vector<EvidenceGap> gaps;
+  bool has_some = false;
+  for (const verdict::Verdict& verdict : verdicts) {
+    if (std::ranges::count(ids, suite::OriginalOf(verdict.scenario)) == 0) continue;
+    const auto gap = GapOfVerdict(verdict);
+    if (gap) gaps.push_back(*gap);
+    has_some = has_some || !gap;
+  }
+  for (const std::string& id : ids) {
+    if (std::ranges::count(verdicts, id, &verdict::Verdict::scenario) > 0) continue;
+    gaps.push_back({GapCause::kNotRun,
+                    suite::IsWorkload(id) ? "only a whole run with --ci has all the crash workloads"
+                                          : id + " was not run"});
+  }
+  if (gaps.empty()) return std::nullopt;
+  EvidenceGap gap = *std::ranges::min_element(gaps, {}, &EvidenceGap::why);
+  gap.has_some = has_some;
+  return gap;
+}
+
+}  // namespace
+
+std::optional<EvidenceGap> GapIn(const suite::RowNeed& need,
+                                 const std::vector<verdict::Verdict>& verdicts) {
+  const auto first =
+      std::ranges::find(verdicts, need.scenarios.front(), &verdict::Verdict::scenario);
+  const bool is_replaced =
+      !need.otherwise.empty() && first != verdicts.end() && first->is_for_other_server;
+  auto gap = GapOfScenarios(is_replaced ? need.otherwise : need.scenarios, verdicts);
+  if (is_replaced && gap && gap->why == GapCause::kUnsupported)
+    gap->text = "the store has only one cipher";
+  if (!gap && need.needs_log && std::ranges::none_of(verdicts, &verdict::Verdict::has_log))
+    gap = {GapCause::kNotObservable, "the store logs nothing when it starts or stores a message"};
+  if (!gap) return gap;
+  gap->text = "There is no evidence that " + need.what + ": " + gap->text + ".";
+  if (gap->why <= GapCause::kNotObservable && !need.advice.empty()) gap->text += " " + need.advice;
+  return gap;
+}
+
+}  // namespace atrest::policy

@@ -1,0 +1,30 @@
+// Fits the scenarios of a run to a store with its own format. It adds the variants that the rows need
+// (suite/evidence.h), and leaves out what says nothing about such a store.
+// Threads: pure functions.
+#pragma once
+
+#include <set>
+#include <string>
+#include <vector>
+
+#include "harness/conformance/suite/scorecard_rules.h"
+#include "harness/drivers/server/driver.h"
+#include "harness/scenario/scenario.h"
+
+namespace atrest::runner {
+
+// The first capability that the target lacks even for the adapted scenario, or "".
+std::string LackedCapability(const scenario::Scenario& scenario, const driver::TargetInfo& target);
+
+// Removes the compatibility suite and, unless a row needs them, the scenarios for capabilities and
+// ciphers that the store does not declare. Returns their ids.
+std::set<std::string> LeaveOutForeign(const driver::TargetInfo& target,
+                                      const suite::ScorecardRules& rules,
+                                      std::vector<scenario::Scenario>& scenarios);
+
+// Each variant follows its original.
+std::vector<scenario::Scenario> WithVariants(const std::vector<scenario::Scenario>& scenarios,
+                                             const driver::TargetInfo& target,
+                                             const suite::ScorecardRules& rules);
+
+}  // namespace atrest::runner
