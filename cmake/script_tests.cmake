@@ -222,6 +222,8 @@ atrest_python_test(replicated_log ${replicated_log_test} ReplicatedLog Compariso
 atrest_python_test(replicated_log_long ${replicated_log_test} LongComparison LABELS long)
 atrest_python_test(faulty_log SCRIPT adapters/testing/faulty_log_test.py
   ARGS "$<TARGET_FILE:atrest>")
+atrest_python_test(evidence SCRIPT adapters/testing/evidence_test.py ARGS "$<TARGET_FILE:atrest>")
+atrest_python_test(evidence_page SCRIPT ci/data/evidence_page.py ARGS --check)
 set(guide_test SCRIPT adapters/testing/guide_test.py ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(adapter_guide ${guide_test} Samples)
 atrest_python_test(adapter_guide_suite ${guide_test} WholeSuite LABELS long)
@@ -258,7 +260,7 @@ if(NODE)
     ENVIRONMENT NODE_PATH=${PROJECT_SOURCE_DIR}/build/npm/node_modules)
 endif()
 atrest_python_test(packaging SCRIPT packaging/packaging_test.py
-  ARGS ${CMAKE_COMMAND} ${CMAKE_BINARY_DIR})
+  ARGS ${CMAKE_COMMAND} ${CMAKE_BINARY_DIR} LABELS nats-server)
 if(TARGET portable_launcher)
   atrest_python_test(portable SCRIPT packaging/portable/portable_test.py
     ARGS ${CMAKE_BINARY_DIR} ${CMAKE_COMMAND} LABELS nats-server)

@@ -13,6 +13,8 @@ import tarfile
 import tempfile
 import unittest
 
+from support import jetstream_client
+
 CMAKE, BUILD = sys.argv[1], pathlib.Path(sys.argv[2]).resolve()
 CTEST = pathlib.Path(CMAKE).with_name("ctest")
 TIMEOUT_S = 500
@@ -147,6 +149,22 @@ class Installed(unittest.TestCase):
         self.assertEqual(tests_of(folder), ["own", "conformance"])
         run(CTEST, "--test-dir", folder / "build", "--output-on-failure", cwd=folder)
         self.assertTrue((folder / "build/conformance/conformance.xml").exists())
+
+    @unittest.skipUnless(jetstream_client.SERVER, "there is no nats-server")
+    def test_the_kind_of_a_server_is_detected_without_ci(self):
+        silent = self.folder / "silent"
+        silent.write_text(f'#!/bin/sh\n[ $# = 1 ] || exec "{self.atrest}-server" "$@"\n')
+        silent.chmod(0o755)
+        for name, server in (("named", jetstream_client.SERVER), ("unnamed", silent)):
+            folder = self.project(name, "find_package(atrest REQUIRED)",
+                                  f"SERVER {server} QUICK SCENARIOS jetstream/disk/encrypted "
+                                  "crypto/round_trip/aes_restart")
+            run(CMAKE, "-S", folder, "-B", folder / "build", f"-DCMAKE_PREFIX_PATH={self.prefix}",
+                cwd=folder)
+            run(CTEST, "--test-dir", folder / "build", "--output-on-failure", cwd=folder)
+        self.assertIn("says that it is nats-server",
+                      run(self.atrest, "run", "--target", "nats-streaming-server", "--server",
+                          jetstream_client.SERVER, cwd=self.folder, ok=64))
 
     def test_the_package_has_the_version_of_the_program_and_satisfies_older_ones(self):
         version = run(self.atrest, "--version", cwd=self.folder).split()[-1]

@@ -38,7 +38,7 @@ class Case(unittest.TestCase):
 
 class OwnCiphers(Case):
     def test_a_correct_switch_holds(self):
-        done = self.run_and_judge("Correct", *SWITCHES)
+        done = self.run_and_judge("Correct", *SWITCHES, *runs.evidence_of("cipher-switch"))
         self.assertEqual((done.code, done.rows["cipher-switch"]), (0, "holds"), done.output)
 
     def test_lost_unreadable_or_altered_messages_fail_the_row(self):
@@ -72,7 +72,7 @@ class WrongKeyOnNodes(Case):
     def test_a_refusal_or_a_report_holds_without_an_exit_code(self):
         for store in ("Correct", "NodeIsReadOnly"):
             with self.subTest(store):
-                done = self.run_and_judge(store, WRONG_KEY + "*")
+                done = self.run_and_judge(store, WRONG_KEY + "*", *runs.evidence_of("cluster"))
                 self.assertEqual((done.code, done.rows["cluster"], done.broken),
                                  (0, "holds", set()), done.output)
                 self.assertNotIn("skipped", {one["verdict"] for one in done.scenarios.values()})

@@ -37,7 +37,8 @@ class Case(unittest.TestCase):
         smoke = runs.call(ATREST, "smoke", "--target", self.target, "--answer-ms", "30000")
         self.assertEqual(smoke.returncode, 0, smoke.stdout)
         done = self.run_ci(*ROWS.values())
-        self.assertEqual((done.code, {done.rows[row] for row in ROWS}), (0, {"holds"}), done.output)
+        self.assertEqual((done.code, {one["verdict"] for one in done.scenarios.values()}),
+                         (0, {"pass"}), done.output)
 
 
 class Samples(Case):

@@ -28,7 +28,8 @@ class ReplicatedLog(unittest.TestCase):
     def test_the_four_families_hold(self):
         done = run("", *(scenario for _, scenario in FAULTS.values()), "cluster/nodes/keys",
                    "cluster/nodes/kill/leader", "cluster/nodes/kill/all",
-                   "cluster/nodes/wrong_key/two_of_three", "crypto/nonce/behind_a_read")
+                   "cluster/nodes/wrong_key/two_of_three", "crypto/nonce/behind_a_read",
+                   *runs.evidence_of(*(row for row, _ in FAULTS.values())))
         self.assertEqual((done.code, done.broken), (0, set()), done.output)
         self.assertEqual({done.rows[row] for row, _ in FAULTS.values()}, {"holds"})
         self.assertEqual(done.scenarios["cluster/nodes/keys/raft_log_sealed"]["verdict"], "pass")
@@ -51,7 +52,7 @@ class ReplicatedLog(unittest.TestCase):
         done = run("only-chacha", "crypto/round_trip/aes_restart", RESTARTED_NODE,
                    "crypto/cipher_switch/chacha_to_aes")
         self.assertEqual([one["verdict"] for one in done.scenarios.values()],
-                         ["pass", "skipped", "pass"], done.output)
+                         ["pass", "pass", "skipped", "skipped", "pass"], done.output)
 
     def test_smoke_accepts_it(self):
         done = runs.call(ATREST, "smoke", "--target", TARGET, "--answer-ms", "30000")

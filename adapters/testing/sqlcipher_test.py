@@ -19,9 +19,10 @@ FAULTS = {
     "StaysPlaintext": ("plaintext-store", "crypto/plaintext_store/detected_*", "D-01", 1),
     "KeepsBackup": ("plaintext-store", "crypto/plaintext_store/may_*", "H-plaintext-copy", 5),
     "BuiltInKey": ("wrong-key", "crypto/wrong_key/aes_not_delivered", "D-14", 1),
-    "ResetsOnWrongKey": ("wrong-key", "crypto/wrong_key/nothing_is_deleted", "D-14", 1),
+    "ResetsOnWrongKey": ("wrong-key", "crypto/wrong_key/nothing_is_deleted",
+                         "A-kept-after-wrong-key", 1),
     "NeverRotates": ("key-rotation", "crypto/key_rotation/new_key_alone", "A-key-rotation", 1),
-    "CommitsAtStop": ("crashes", "crypto/round_trip/after_kill", "D-01", 1),
+    "CommitsAtStop": ("crashes", "crypto/round_trip/after_kill", "A-kept-after-kill", 1),
     "NoAuthentication": ("tampering", "crypto/tampering/detect_tag*", "H-ciphertext", 5),
     "LogsSettings": ("logs", "crypto/secrets/wrong_key", "H-secret-in-log", 5),
     "AcceptsAnyCipher": ("other", "crypto/ideal/unknown_cipher", "H-cipher-refused", 5),
@@ -37,7 +38,8 @@ class Sample(unittest.TestCase):
     patterns = (*(fault[1] for fault in FAULTS.values()), "crypto/round_trip/aes_restart",
                 "crypto/clear_on_disk/sealed_is_bigger", "crypto/disputed/switched_off",
                 "crypto/cipher_switch/aes_to_chacha", "crypto/options/no_key",
-                "cluster/nodes/keys/restarted_node")
+                "cluster/nodes/keys/restarted_node", *runs.evidence_of("tampering", "wrong-key"))
+    holding = {"tampering", "wrong-key", "other"}
     cases = "5"
     holds = "holds so far"
 
@@ -48,7 +50,7 @@ class Sample(unittest.TestCase):
     def test_every_row_that_it_supports_holds(self):
         self.assertEqual((self.done.code, self.done.broken), (0, set()), self.done.output)
         holding = {row for row, result in self.done.rows.items() if result == "holds"}
-        self.assertEqual(holding, {fault[0] for fault in FAULTS.values()})
+        self.assertEqual(holding, self.holding, self.done.output)
 
     def test_no_row_claims_more_than_was_tested(self):
         texts = {row["id"]: row["text"] for row in self.done.report["scorecard"]["rows"]}
@@ -56,8 +58,10 @@ class Sample(unittest.TestCase):
         self.assertEqual((texts["cipher-switch"], texts["cluster"]), ("not supported",) * 2)
 
     def test_differences_from_nats_streaming_are_listed_apart(self):
-        self.assertTrue(self.done.report["scorecard"]["differences"])
-        self.assertIn("Differences from NATS Streaming", self.done.output)
+        done = run(CORRECT, "crypto/options/no_key")
+        self.assertTrue(done.report["scorecard"]["differences"])
+        self.assertIn("Differences from NATS Streaming", done.output)
+        self.assertNotRegex(done.output, "(?m)^fail")
 
     def test_what_needs_the_format_is_not_checked(self):
         scenarios = self.done.scenarios
@@ -79,7 +83,8 @@ class Sample(unittest.TestCase):
 
 
 class WholeSuite(Sample):
-    patterns = ()
+    patterns = ("--ci",)
+    holding = {fault[0] for fault in FAULTS.values()} - {"logs"}  # It has no log.
     cases = "20"
     holds = "holds"
 

@@ -104,7 +104,7 @@ Result<std::string> ReadCondensed(env::FileSystem& files, const std::string& pat
     ATREST_ASSIGN(const Bytes bytes, env::ReadWhole(files, path, limit));
     return std::string(AsText(bytes));
   }
-  const driver::Descriptor file(open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
+  const driver::descriptor::Fd file(open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
   if (file.get() < 0) return env::SystemError("open", path, errno);
   return CondenseOpenFile(file.get(), path, limit);
 }

@@ -26,7 +26,7 @@ Calibration Calibrate(driver::Driver& driver, int64_t answer_ms, env::Clock& clo
 std::string Describe(const Calibration& calibration, int64_t answer_ms);
 
 // Why the target starts neither with a key nor without one, in its own words. The result is empty
-// if it does start, or if the trial shows nothing. `has_tried_plain` says that a start without a key
+// if it does start, or if the trial shows nothing. `has_tried_plain` says that a plaintext start
 // has already failed, so that a target that hangs is not waited for again.
 std::optional<std::string> WhyItNeverStarts(const driver::DriverFactory& make,
                                             bool has_tried_plain);

@@ -1,6 +1,6 @@
 // The variants in which a store with its own format runs the scenarios that its rows need.
 //
-// "ID@CIPHER" begins with another of the store's ciphers, "ID+kill" has a kill in place of each stop,
+// "ID@CIPHER" begins with another of the store's ciphers, "ID+kill" has a kill for each stop,
 // and "ID@CIPHER+kill" has both. They depend on what the store declares, so they have no files.
 // Threads: pure functions.
 #pragma once

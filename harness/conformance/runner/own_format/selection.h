@@ -1,4 +1,4 @@
-// Fits the scenarios of a run to a store with its own format. It adds the variants that the rows need
+// Fits the scenarios of a run to a store with its own format. It adds the variants of the rows
 // (suite/evidence.h), and leaves out what says nothing about such a store.
 // Threads: pure functions.
 #pragma once

@@ -24,7 +24,7 @@ struct SweptFile {
 // paths differ only in their digits, such as the blocks of a stream, the first and the last are
 // taken.
 std::vector<SweptFile> SweepOfFiles(const StoreImage& image);
-// Also changes the first and the last byte of each of these files, the first byte of several writes,
+// Also changes the first and the last byte of each file, the first byte of several writes,
 // and the bytes after one of them at which a length is likely.
 std::vector<SweptFile> SweepOfWrites(const StoreImage& image, const WriteStarts& writes);
 
