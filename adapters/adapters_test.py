@@ -79,7 +79,7 @@ class Suites(unittest.TestCase):
         for name in verdicts.get(("conformance", "skipped"), []):
             needs = json.loads(pathlib.Path(ROOT, "scenarios", name + ".json").read_text())["needs"]
             allowed = {"program", "client", "raw", "cluster", "nodes", "interrupt", "jetstream",
-                       "sql", "postgres", "mysql", "key_rotation"}
+                       "sql", "postgres", "mysql", "key_rotation", "cipher_switch", "format:own"}
             self.assertTrue(allowed & set(needs), name)
         self.assertGreater(len(verdicts[("conformance", "pass")]), 60)
 

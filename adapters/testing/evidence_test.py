@@ -29,6 +29,7 @@ FAULTS = (
     ("discards-on-key", [], [WRONG], "wrong-key", "A-kept-after-wrong-key"),
     ("discards-on-no-key", [], ["crypto/wrong_key/own_none_then_right"], "wrong-key",
      "A-kept-after-wrong-key"),
+    ("remembers-key", [], ["crypto/wrong_key/own_none_then_right"], "wrong-key", "D-14"),
     ("rotation-drops", [], [ROTATED], "key-rotation", "A-kept-after-kill"),
     ("forgets", [], [KILLS, WRONG, ROTATED, SEALED], "crashes", "A-kept-after-kill"),
     ("trusts-length", [], [HEADERS], "tampering", "H-refusal"),

@@ -15,6 +15,7 @@ These traits keep the store correct:
 These traits are faults:
 
   discards-on-X  A refusal removes the journal. X is key, no-key, cipher or plaintext.
+  remembers-key  A start without a key uses the previous one.
   plain-third    The third cipher does not encrypt.
   prints-key     The key is printed to standard error.
   error-has-key  The refusal of a damaged store quotes the key.
@@ -57,6 +58,7 @@ class JournalStore(atrest_adapter.Store):
     ciphers = CIPHERS[:3 if "three-ciphers" in TRAITS else 2 if "two-ciphers" in TRAITS else 1]
     capabilities = ["file", *([] if "no-kill" in TRAITS else ["kill"]),
                     *([] if "fixed" in TRAITS else ["key_rotation"])]
+    last_key: bytes | None = None
 
     def open(self, directory: str, settings: Settings) -> None:
         if "never-starts" in TRAITS:
@@ -67,6 +69,9 @@ class JournalStore(atrest_adapter.Store):
             print("opening", (settings.key or b"").hex() if "prints-key" in TRAITS else "the store")
         self.directory = directory + ("-elsewhere" if "elsewhere" in TRAITS else "")
         os.makedirs(self.directory, exist_ok=True)
+        if "remembers-key" in TRAITS:
+            settings.key = JournalStore.last_key = settings.key or self.last_key
+            settings.cipher = CIPHERS[0]
         wanted = (settings.key or b"", settings.cipher)
         data, journal = self.read("data"), self.read("journal")
         if journal and not data:

@@ -261,8 +261,8 @@ TEST_F(MisbehavingTest, WhatFailsAtHelloIsNotTriedForEachScenario) {
   int starts = 0;
   const auto summary = RunAll("exit-0", starts).value();
   EXPECT_FALSE(summary.trouble.empty());
-  EXPECT_EQ(summary.verdicts[0].kind, Kind::kCrashed);
-  EXPECT_EQ(summary.verdicts[1].kind, Kind::kCrashed);
+  EXPECT_EQ(summary.verdicts[0].kind, Kind::kUndecided);
+  EXPECT_EQ(summary.verdicts[1].kind, Kind::kUndecided);
   EXPECT_EQ(starts, 1);
 }
 

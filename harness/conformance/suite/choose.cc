@@ -49,10 +49,13 @@ uint64_t ClusterCostOf(const Scenario& scenario) {
 
 uint64_t CostOf(const Scenario& scenario) {
   constexpr uint64_t kRareNeed = 30;
+  constexpr uint64_t kOwnFormatCost = 100'000;
   uint64_t cost = 1;
   for (const scenario::Step& step : scenario.steps) cost += std::visit(StepCost{}, step.action);
   for (const std::string& need : scenario.needs) {
     if (need != "file" && need != "memory") cost += kRareNeed;
+    // No NATS server runs such a scenario, so it must not displace another.
+    if (need == scenario::kOwnFormat) cost += kOwnFormatCost;
   }
   return cost;
 }
@@ -82,7 +85,9 @@ void AddSampleOf(const std::vector<const Scenario*>& folder, std::set<std::strin
         scenario::IsOfJetstream(*scenario) && CostOnServersOf(*scenario) < kLongCost;
     if (is_candidate && candidates++ % kSampleStep == 0) chosen.insert(scenario->id);
   }
-  const auto is_chosen = [&](const Scenario* scenario) { return chosen.contains(scenario->id); };
+  const auto is_chosen = [&](const Scenario* scenario) {
+    return chosen.contains(scenario->id) && !scenario::HasNeeded(*scenario, scenario::kOwnFormat);
+  };
   if (std::ranges::any_of(folder, is_chosen)) return;
   const auto cost = [](const Scenario* scenario) { return CostOnServersOf(*scenario); };
   chosen.insert((*std::ranges::min_element(folder, {}, cost))->id);

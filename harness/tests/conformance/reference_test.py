@@ -13,7 +13,7 @@ from support.program import ATREST, ROOT, TIMEOUT_S, ProgramTest, atrest, is_ali
 
 # What the reference cannot do.
 LACKING = [f'the target lacks the capability "{name}"'
-           for name in ("cluster", "power", "key_rotation", "cipher_switch")]
+           for name in ("cluster", "power", "key_rotation", "cipher_switch", "format:own")]
 LACKING.append('the target lacks the capability "older_server": no --older-server is given')
 SLOW_SERVER = """#!/bin/sh
 echo $$ >> "$PIDS"

@@ -39,7 +39,8 @@ class ReferenceTest(ProgramTest):
         self.assertEqual({each["message"] for each in skipped} - {
             f'the target lacks the capability "{name}"'
             for name in ("client", "raw", "program", "cluster", "nodes", "jetstream", "sql",
-                         "postgres", "mysql", "key_rotation", "cipher_switch")}, set())
+                         "postgres", "mysql", "key_rotation", "cipher_switch",
+                         "format:own")}, set())
         other = self.report("run", "--target", "inproc", "--seed", 2)[1]
         self.assertEqual(*({name: each["verdict"] for name, each in by_id(run).items()}
                            for run in (document, other)))

@@ -108,6 +108,7 @@ Model::Mode Model::ModeOf(const scenario::Settings& settings) const {
   }
   if (!settings.encrypt.value_or(false)) {
     if (settings.key_option) mode.encryption = Mode::Encryption::kUnspecified;
+    mode.has_no_key = !settings.key_option && !settings.key_variable && !settings.previous_key;
     return mode;
   }
   mode.key = bytes_of(settings.key_variable ? settings.key_variable : settings.key_option);

@@ -87,6 +87,7 @@ class Model {
     bool cipher_chosen = false;
     std::optional<std::string> default_cipher = {};  // as Entry::default_cipher
     bool is_complete = true;  // encryption, if it is on, has a key and a cipher that exists
+    bool has_no_key = false;  // Encryption is off, and no key is given in any way.
   };
   // What a store was made with that later starts may not change.
   struct Making {

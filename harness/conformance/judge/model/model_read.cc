@@ -80,6 +80,13 @@ void Model::JudgeDelivery(const std::string& channel, const verdict::Delivery& d
   }
   const Entry& entry = in_channel->second.at(delivery.sequence);
   const Duty duty = DutyFor(entry);
+  // In a known format, the disk oracle shows whether the key is needed.
+  if (has_own_format_ && mode_.has_no_key && entry.storage == Entry::Storage::kSealed &&
+      !entry.payload.empty() && delivery.payload == entry.payload) {
+    findings.push_back(DeliveredOtherwise(where, "must not be delivered without its key", "was",
+                                          "without its key", "D-14"));
+    findings.back().since = verdict::Since::kSuite07;
+  }
   if (duty == Duty::kUnspecified) return;
   if (delivery.subject != channel) {
     findings.push_back(AboutDelivery(

@@ -23,7 +23,10 @@ class DamageUndoTest : public testing::Test {
   }
 
   void Harm(const char* path, Damage damage) {
-    left_ = damaged_ = WithSweptFile(intact_, {path, damage});
+    for (const SweptFile& swept : SweepOfFiles(intact_)) {
+      if (swept.path == path && swept.damage == damage)
+        left_ = damaged_ = WithSweptFile(intact_, swept);
+    }
   }
   DamageUndo Undo(StoreKind kind = StoreKind::kJetstream) const {
     return {intact_, damaged_, left_, kind};
@@ -107,6 +110,14 @@ TEST_F(DamageUndoTest, AReplacementOfARemovedFileIsTriedToo) {
   left_.files[kBlock] = "the block under the new key";
   EXPECT_TRUE(BringsBack(kKey));
   EXPECT_EQ(Undo().Repairs().back().files, left_.files);
+}
+
+TEST_F(DamageUndoTest, WhatARecoveryHasAppendedMayStayInAnUnknownFormat) {
+  Harm(kBlock, Damage::kFlip);
+  left_.files[kBlock] += "from the log";
+  left_.files.erase(kIndex);
+  EXPECT_EQ(Undo(StoreKind::kOwnFormat).Repairs().back().files[kBlock],
+            intact_.files.at(kBlock) + "from the log");
 }
 
 TEST_F(DamageUndoTest, TheKeyOfARemovedBlockMayGo) {
