@@ -21,7 +21,7 @@ NEXT = "crypto/cipher_switch/own_next_cipher"
 ROTATED = "crypto/key_rotation/new_key_alone"
 HEADERS = "crypto/refusal/own_headers"
 # The fault, further traits, the scenarios, the only row that fails, and the cited requirement.
-FAULTS = (
+FAULTS: tuple[tuple[str, list[str], list[str], str, str], ...] = (
     ("plain-third", ["three-ciphers", "fixed"], [SEALED, WRONG + "@THREE"], "payloads", "D-01"),
     ("discards-on-plaintext", ["fixed"], ["crypto/plaintext_store/own_refused"],
      "plaintext-store", "A-kept-after-kill"),
