@@ -77,7 +77,7 @@ class JetstreamTest(ProgramTest):
         self.probe(ABORT, bug, self.folder / "missing")
         # This scenario expects a refusal.
         self.probe(SKIP, "js-26", self.broken())
-        self.ended(1, "replay", bug, "--server", self.broken())
+        self.ended(2, "replay", bug, "--server", self.broken())
         self.ended(2, "replay", bug, "--server", self.broken(), "--exit-code", "--keep",
                    self.folder / "kept")
         self.assertEqual(list(self.folder.glob("kept/**/REPORT.md")), [])
