@@ -21,6 +21,7 @@ EXACT = {
 }
 # The register has only what was measured, and the tools also warn of the releases in between.
 MEASURED = {
+    "js-99": ["kMisplacesTombstoneBlocks kPlacesTombstoneBlocks"],
     "js-1": ["kStrictRecovery never"],
     "js-11": ["kDefersSnapshot11 kSeries12", "kDefersSnapshot12 kKeepsUpdatedStreams"],
     "js-21": ["kStrictRecovery never"],

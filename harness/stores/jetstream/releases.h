@@ -112,6 +112,7 @@ inline constexpr Release kRestartsSources = Since(10, 16);
 inline constexpr Release kRebuildsStaleIndex = Since(10, 21);  // Instead of adding the last block.
 inline constexpr Release kDefersCreations = Since(10, 23);  // Until the metadata log is replayed.
 inline constexpr Release kIgnoresTemporaryBlocks = Since(10, 28);
+inline constexpr Release kMisplacesTombstoneBlocks = Since(10, 28);
 // It can therefore write to an empty encrypted block.
 inline constexpr Release kLoadsKeyBeforeWriting = Since(11, 6);
 inline constexpr Release kConvertsCompressed = Since(11, 7);
@@ -124,6 +125,7 @@ inline constexpr Release kDefersSnapshot12 = Since(12, 2);
 inline constexpr Release kKeepsUpdatedStreams = Since(12, 3);
 inline constexpr Release kKeepsStreamKey12 = Since(12, 4);
 inline constexpr Release kLoadsStreamsOverLimit = Since(12, 5);
+inline constexpr Release kPlacesTombstoneBlocks = Since(12, 5);
 inline constexpr Release kLoadsConsumersOverLimit = Since(12, 8);
 // It deletes a stream of which it cannot recover a block, and resets consumers that are ahead.
 inline constexpr Release kStrictRecovery = Since(14, 0);

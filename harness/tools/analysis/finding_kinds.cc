@@ -278,6 +278,7 @@ constexpr FindingKind kFindingKinds[] = {
     {"timeout-without-caching"},
     {"timestamp-cut"},
     {"tls-refused", kNotRehearsed},
+    {"tombstone-block-misplaced"},
     {"too-few-connections"},
     {"too-few-nodes"},
     {"too-few-raft-logs"},

@@ -281,6 +281,30 @@ void CheckSubjectStarts(StreamCase& stream) {
       .messages = count;
 }
 
+// A rebuilt index gives a block that has only tombstones their sequences, so the blocks are no
+// longer sorted. That matters once there are enough of them for a binary search.
+void CheckTombstoneBlocks(StreamCase& stream) {
+  constexpr size_t kLinearSearchMax = 32;
+  const auto& blocks = stream.facts.scan.blocks;
+  if (!RebuildsIndex(stream) || blocks.size() <= kLinearSearchMax ||
+      stream.release < release::kMisplacesTombstoneBlocks ||
+      stream.release >= release::kPlacesTombstoneBlocks)
+    return;
+  const auto block =
+      std::find_if(blocks.begin() + 1, blocks.end() - 1, [](const js::BlockScan& one) {
+        return one.intact_records > 0 && one.messages.empty() && one.erased.empty();
+      });
+  if (block == blocks.end() - 1) return;
+  stream
+      .Add("tombstone-block-misplaced", Effect::kUnpredictable, BlockFileName(*block),
+           "The stream has over 32 blocks and no current index, and one block holds only "
+           "deletions. Releases 2.10.28 to 2.12.4 can then fail to find earlier messages, and "
+           "bring deleted ones back (js-99).",
+           Step::kRescue)
+      .advice = "Start 2.12.5 or a later release instead, or write a repaired copy.";
+  stream.served_first = stream.served_second = std::nullopt;
+}
+
 // Without its own index, 2.9 gives a block that has only erased records the first sequence 0.
 void CheckEndMarker(StreamCase& stream) {
   const StreamFacts& facts = stream.facts;
@@ -528,9 +552,10 @@ void AddRecoveryFindings(StreamCase& stream) {
   for (const js::BlockScan& block : stream.facts.scan.blocks) {
     if (stream.is_loaded) CheckBlock(stream, block);
   }
-  for (const auto check : {CheckLastBlock, CheckEmptiedBlock, CheckSubjectTotals, CheckEndMarker,
-                           CheckSubjectTables, CheckStreamKey, CheckTemporaryBlocks, ReportReturns,
-                           ReportAcknowledged, WarnOfChanges, CheckSubjectStarts}) {
+  for (const auto check :
+       {CheckLastBlock, CheckEmptiedBlock, CheckSubjectTotals, CheckEndMarker, CheckSubjectTables,
+        CheckStreamKey, CheckTemporaryBlocks, CheckTombstoneBlocks, ReportReturns,
+        ReportAcknowledged, WarnOfChanges, CheckSubjectStarts}) {
     if (stream.is_loaded) check(stream);
   }
 }

@@ -4,7 +4,8 @@ import shutil
 
 from cryptography.hazmat.primitives.ciphers.aead import AESGCM
 
-from jetstream_edits import KEY, append_record, configured, cut, flip, golden, inspect, update
+from jetstream_edits import (KEY, append_record, configured, cut, flip, golden, inspect, last_block,
+                             records, update)
 from jetstream_seal import NONCES, highway, open_key_file
 from samples import FIXTURES, Arguments, Bench, sample
 
@@ -163,6 +164,19 @@ def rescue_of_displaced_messages(bench: Bench) -> Arguments:
 def index_that_hides_the_oldest_message_of_a_subject(bench: Bench) -> Arguments:
     store = bench.copy("jetstream/used/2.12.15-subject-misindexed.tar.xz") / "store"
     return inspect(store, release="2.15.1")
+
+
+@sample("tombstone-block-misplaced:unpredictable")
+def many_blocks_of_which_one_has_only_a_tombstone(bench: Bench) -> Arguments:
+    store, stream = golden(bench, "2.10.27/plain")
+    (stream / "msgs/index.db").unlink()
+    block = last_block(stream)
+    last = max(record.sequence for record in records(block))
+    blocks = [block.with_stem(str(int(block.stem) + 1 + offset)) for offset in range(33)]
+    append_record(blocks.pop(16), last + 1 | 1 << 62, "", b"")
+    for sequence, later in enumerate(blocks, last + 1):
+        append_record(later, sequence, "orders.new", b"x")
+    return inspect(store, release="2.11.17")
 
 
 @sample("empty-stream-not-indexed:unpredictable")
