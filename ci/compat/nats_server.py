@@ -10,7 +10,7 @@ from promises import ROOT
 
 sys.path.insert(0, str(ROOT / "harness/tests"))
 from support.jetstream_client import SERVER, Client, server_version  # noqa: E402
-from support.launcher import NATS_READY, Process  # noqa: E402
+from support.launcher import Process  # noqa: E402
 
 # The headers in which `atrest move` stores what NATS Streaming knew about a message.
 PROMISED_HEADER = re.compile(
@@ -29,7 +29,7 @@ class Server:
         configuration, log = folder / "nats.conf", folder / "nats.log"
         configuration.write_text(f'jetstream {{ store_dir: "{store}"\n{settings} }}\n', "utf-8")
         self.running = Process(log, program, "-a", "127.0.0.1", "-p", -1, "-c", configuration)
-        self.port = self.running.wait_for(NATS_READY).port
+        self.port = self.running.serving().port
 
     def stop(self) -> None:
         self.running.end()

@@ -9,8 +9,9 @@ import signal
 import subprocess
 import sys
 import tempfile
-import time
 import unittest
+
+from support.waiting import wait_until
 
 CI = pathlib.Path(__file__).resolve().parents[1]
 sys.path.insert(0, str(CI))
@@ -142,10 +143,8 @@ if name == "test" and not os.path.exists("build/pid"):
             self.addCleanup(job.terminate)
             return job
 
-        job, deadline = start(), time.monotonic() + TIMEOUT_S
-        while not (self.root / "build/pid").exists():
-            self.assertLess(time.monotonic(), deadline)
-            time.sleep(0.01)
+        job = start()
+        wait_until((self.root / "build/pid").exists, "the gate does not begin")
         self.assertIn("still running", start().communicate(timeout=TIMEOUT_S)[0])
         job.send_signal(signal.SIGTERM)
         self.assertRegex(job.communicate(timeout=TIMEOUT_S)[0], r"\ntest +unfinished\n")

@@ -11,7 +11,7 @@ from defect_stores import ROOT, Json, Saved
 
 sys.path.append(str(ROOT / "harness/tests"))
 from support.jetstream_client import Client  # noqa: E402
-from support.launcher import NATS_READY, Process, ServerFailed, free_port  # noqa: E402
+from support.launcher import Process, ServerFailed, free_port  # noqa: E402
 
 KEY = "the key of a damaged store"
 STREAM, CONSUMER = "ORDERS", "billing"
@@ -80,7 +80,7 @@ def configure(node: pathlib.Path, cipher: str) -> None:
 def serve(server: pathlib.Path, node: pathlib.Path, work: Callable[[Client], None]) -> None:
     with Process(node / "server.log", server, "-c", node / "server.conf", "-a", "127.0.0.1", "-p",
                  free_port()) as process:
-        with contextlib.closing(Client(process.wait_for(NATS_READY).port)) as client:
+        with contextlib.closing(Client(process.serving().port)) as client:
             work(client)
         process.end()
 

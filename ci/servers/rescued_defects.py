@@ -46,7 +46,7 @@ from defect_stores import ROOT, Json, Saved, setting
 sys.path += [str(ROOT / "harness/tests"), str(ROOT / "ci/data")]
 import release_ranges  # noqa: E402
 from support import raw_stan  # noqa: E402
-from support.launcher import NATS_READY, Process, ServerFailed, free_port  # noqa: E402
+from support.launcher import Process, ServerFailed, free_port  # noqa: E402
 
 TOOL_MAX_S = 600
 READY_MAX_S = 120
@@ -107,7 +107,7 @@ def running(server: pathlib.Path, configs: list[pathlib.Path]) -> Iterator[int]:
         nodes = [stack.enter_context(Process(config.with_suffix(".log"), server, "-c", config, "-a",
                                              "127.0.0.1", "-p", free_port(),
                                              patience_s=READY_MAX_S)) for config in configs]
-        yield [node.wait_for(NATS_READY) for node in nodes][0].port
+        yield [node.serving() for node in nodes][0].port
         for node in nodes:
             node.end()
 

@@ -5,6 +5,7 @@ answers_test.py PATH-TO-ATREST-SERVER.
 Each plan of fixtures/monitoring is played again. What is asked gets the recorded answer, byte for
 byte but for ids, times, addresses and counts of files (plays.py).
 """
+import contextlib
 import json
 import os
 import pathlib
@@ -19,6 +20,7 @@ import unittest
 
 import plays
 from support.launcher import STAN_READY, Process, free_port
+from support.waiting import wait_until
 
 SERVER = os.path.abspath(sys.argv.pop(1)) if len(sys.argv) > 1 else ""
 FOLDER = pathlib.Path("fixtures/monitoring")
@@ -57,14 +59,16 @@ class AnswersTest(unittest.TestCase):
         wanted = {name: expected[name] for name in ("status", "headers", "body")}
         wanted["body"] = plays.lasting(wanted["body"])
         answer = None
-        deadline = time.monotonic() + plays.WAIT_S
-        while answer != wanted and time.monotonic() < deadline:
-            if answer:
-                time.sleep(0.01)
+
+        def is_wanted():
+            nonlocal answer
             at = port()
             if at is not None:
                 answer = plays.ask(at, step["ask"], step.get("method", "GET"))
                 answer["body"] = plays.lasting(answer["body"])
+            return answer == wanted
+        with contextlib.suppress(AssertionError):  # The comparison below shows the difference.
+            wait_until(is_wanted, "", plays.WAIT_S)
         with self.subTest(**step):
             self.assertEqual((answer or {}).get("body"), wanted["body"])
             self.assertEqual(answer, wanted)
@@ -135,10 +139,7 @@ class ListeningTest(unittest.TestCase):
                 stderr=log, cwd=self.folder)
         self.addCleanup(process.wait, plays.WAIT_S)
         self.addCleanup(process.kill)
-        deadline = time.monotonic() + plays.WAIT_S
-        while "Streaming Server is ready" not in (self.folder / "log").read_text():
-            self.assertLess(time.monotonic(), deadline)
-            time.sleep(0.002)
+        wait_until(lambda: STAN_READY in (self.folder / "log").read_text(), "no start is logged")
         written = json.loads(next(self.folder.glob("*.ports")).read_text())
         self.assertEqual(list(written), ["nats", "monitoring"])
         port = int(re.fullmatch(r"http://127\.0\.0\.1:(\d+)", written["monitoring"][0])[1])

@@ -11,7 +11,6 @@ compares it with what was recorded.
 """
 import re
 import socket
-import time
 from typing import Callable
 
 from support import raw_stan
@@ -119,12 +118,8 @@ class Play:
 
     def connect(self, step: dict) -> raw_stan.Stan:
         """A new leader serves clients a moment after it says that it leads."""
-        deadline = time.monotonic() + WAIT_S
-        while True:
-            client = raw_stan.Stan(self.port, step["connect"], step.get("cluster", "test-cluster"))
-            if client.subjects or time.monotonic() > deadline:
-                return client
-            client.close()
+        return raw_stan.once_served(lambda: raw_stan.Stan(
+            self.port, step["connect"], step.get("cluster", "test-cluster")))
 
     def subscribe(self, step: dict) -> None:
         client = self.clients[step["client"]]

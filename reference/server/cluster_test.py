@@ -15,11 +15,11 @@ import shutil
 import subprocess
 import sys
 import tempfile
-import time
 import unittest
 
 import raft_peer
 from support import launcher, raw_stan
+from support.waiting import wait_until
 
 SERVER = os.path.abspath(sys.argv.pop(1)) if len(sys.argv) > 1 else ""
 RECORDINGS = pathlib.Path("fixtures/raft-transport").resolve()
@@ -33,14 +33,7 @@ PATIENT = """streaming { cluster { raft_heartbeat_timeout: "1h", raft_election_t
 
 
 def wait_for(what, condition):
-    deadline = time.monotonic() + WAIT_S
-    while True:
-        found = condition()
-        if found:
-            return found
-        if time.monotonic() > deadline:
-            raise AssertionError(f"{what} did not come")
-        time.sleep(0.01)
+    return wait_until(condition, f"{what} did not come", WAIT_S)
 
 
 def launch(folder, name, arguments):
@@ -56,7 +49,7 @@ class ClusterTest(unittest.TestCase):
         self.addCleanup(self.end_all)
         self.broker = launch(self.folder, "broker", ["-a", "127.0.0.1", "-p", "-1", "-cid", "no"])
         self.addCleanup(self.broker.kill)
-        self.port = self.broker.wait_for(launcher.STAN_READY).port
+        self.port = self.broker.serving(launcher.STAN_READY).port
 
     def end_all(self):
         for node in self.nodes.values():

@@ -124,7 +124,7 @@ class PartitionTest(server_test.Case):
             url = free_url()
             if is_external:
                 host = self.nats_server("-cluster", url)
-                host.wait_for("Server is ready")
+                host.serving()
                 server = self.partition(["a"], "-ns", f"nats://127.0.0.1:{host.port}")
             else:
                 host = server = self.partition(["a"], "-cluster_name", "c", "-cluster", url)

@@ -11,6 +11,7 @@ import threading
 import time
 
 from support import raw_stan
+from support.waiting import wait_until
 
 APPEND, VOTE, SNAPSHOT, TIMEOUT_NOW = range(4)
 NOOP, BARRIER, CONFIGURATION = 1, 4, 5
@@ -192,13 +193,9 @@ class Peer:
         stream = Stream(self.bus, inbox)
         self.dialed[inbox] = False
         request = {"id": self.address, "inbox": inbox, "check": self.check}
-        deadline = time.monotonic() + raw_stan.WAIT_S
-        answer = b""
-        while not answer:  # nobody listens yet
-            if time.monotonic() > deadline:
-                raise TimeoutError(f"{node} does not listen")
-            answer = self.bus.ask(f"raft.{self.address_of(node)}.accept",
-                                  json.dumps(request).encode())
+        subject = f"raft.{self.address_of(node)}.accept"
+        answer = wait_until(lambda: self.bus.ask(subject, json.dumps(request).encode()),
+                            f"{node} does not listen")
         stream.peer = json.loads(answer)["inbox"]
         self.dialed[inbox] = True
         return stream

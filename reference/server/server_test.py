@@ -20,7 +20,8 @@ import time
 import unittest
 
 from support import raw_stan
-from support.launcher import NATS_READY, STAN_READY, Process
+from support.launcher import STAN_READY, Process
+from support.waiting import wait_until
 
 SERVER = os.path.abspath(sys.argv.pop(1)) if len(sys.argv) > 1 else ""
 WAIT_S = 60
@@ -48,11 +49,9 @@ def wait_until_handled(process, number):
     """A server says that it is ready a moment before it minds signals; until then one ends it as it
     ends any program. So it is with the real one."""
     status = pathlib.Path("/proc", str(process.pid), "status")
-    deadline = time.monotonic() + WAIT_S
-    while not int(re.search(r"SigCgt:\s*(\w+)", status.read_text())[1], 16) >> number - 1 & 1:
-        if time.monotonic() > deadline:
-            raise AssertionError(f"signal {number} is not handled")
-        time.sleep(0.002)
+    wait_until(
+        lambda: int(re.search(r"SigCgt:\s*(\w+)", status.read_text())[1], 16) >> number - 1 & 1,
+        f"signal {number} is not handled")
 
 
 class Server(Process):
@@ -253,10 +252,7 @@ class LogTest(Case):
             cwd=self.folder, env=environment(), stderr=subprocess.PIPE)
         self.addCleanup(process.stderr.close)
         self.addCleanup(process.kill)
-        deadline = time.monotonic() + WAIT_S
-        while "Streaming Server is ready" not in path.read_text():
-            self.assertLess(time.monotonic(), deadline)
-            time.sleep(0.002)
+        wait_until(lambda: STAN_READY in path.read_text(), "no start is logged")
         self.assertEqual((self.folder / "server.pid").read_text(), str(process.pid))
         ports = self.folder / f"{pathlib.Path(SERVER).name}_{process.pid}.ports"
         port = re.search(r"connections on 127\.0\.0\.1:(\d+)", path.read_text())[1]
@@ -264,10 +260,7 @@ class LogTest(Case):
         path.rename(self.folder / "old.log")
         wait_until_handled(process, signal.SIGUSR1)
         process.send_signal(signal.SIGUSR1)
-        deadline = time.monotonic() + WAIT_S
-        while not path.exists() or "re-opened" not in path.read_text():
-            self.assertLess(time.monotonic(), deadline)
-            time.sleep(0.002)
+        wait_until(lambda: path.exists() and "re-opened" in path.read_text(), "no new log begins")
         self.assertEqual(path.read_text(),
                          f"[{process.pid}] [INF] STREAM: File log re-opened\n")
         process.send_signal(signal.SIGINT)
@@ -396,7 +389,7 @@ class OutsideNatsTest(Case):
         log = self.folder / f"nats.{time.monotonic_ns()}.log"
         server = self.enterContext(Process(log, "nats-server", "-a", "127.0.0.1", "-p", port,
                                            *arguments, patience_s=WAIT_S))
-        return server, server.wait_for(NATS_READY).port
+        return server, server.serving().port
 
     def outside(self, url, *arguments):
         return self.clean_up.enter_context(Server(self.folder, "-ns", url, *arguments))
@@ -407,14 +400,7 @@ class OutsideNatsTest(Case):
         return client
 
     def stan_once_served(self, port, name):
-        # A line in the log does not show that the subscriptions have reached the NATS server. Until
-        # they have, a request to connect gets the empty answer "no responders".
-        deadline = time.monotonic() + WAIT_S
-        while not (client := self.stan(port, name)).subjects:
-            self.assertLess(time.monotonic(), deadline, "the server has not subscribed")
-            client.close()
-            time.sleep(0.01)
-        return client
+        return raw_stan.once_served(lambda: self.stan(port, name))
 
     def test_clients_are_served_through_it(self):
         _, port = self.nats()
@@ -468,8 +454,7 @@ class OutsideNatsTest(Case):
         group = ["-ns", f"nats://127.0.0.1:{port}", "-st", "FILE", "-dir", "shared", "-ft_group",
                  "g"]
         active = self.start(*group)
-        client = raw_stan.Stan(port, "a")
-        self.addCleanup(client.close)
+        client = self.stan_once_served(port, "a")
         self.assertEqual(client.publish("foo", b"x"), "")
         standby = self.start(*group, ready="Starting in standby mode")
         other = self.start(*group, ready="Starting in standby mode")
@@ -477,6 +462,7 @@ class OutsideNatsTest(Case):
         self.assertNotIn("[INF] STREAM: Server is active", standby.log())
         active.end(signal.SIGKILL)
         standby.wait_for("Streaming Server is ready")
+        self.stan_once_served(port, "probe")
         sid, _ = client.subscribe("foo")
         self.assertEqual(client.receive(sid)[4], b"x")
 

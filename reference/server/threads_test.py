@@ -6,10 +6,10 @@ ci/lint/tidy.py bans threads in the sources. This test also notices one that a l
 import os
 import pathlib
 import re
-import time
 import unittest
 
-from server_test import KEY, WAIT_S, Case, Server
+from server_test import KEY, Case, Server
+from support.waiting import wait_until
 
 # Large enough that the heap grows and the cipher has long runs of work.
 PAYLOADS = [b"%016d" % number * 1024 for number in range(200)]
@@ -58,10 +58,7 @@ class ThreadsTest(Case):
         nats = self.start(*routed, "-cid", "other")
         port = re.search(r"route connections on 127\.0\.0\.1:(\d+)", nats.log_path.read_text())[1]
         server = self.start(*routed, "-routes", f"nats://localhost:{port}", *STORE, key=KEY)
-        deadline = time.monotonic() + WAIT_S
-        while not self.client(nats, "probe").subjects:  # nobody answers until the route is up
-            self.assertLess(time.monotonic(), deadline)
-            time.sleep(0.05)
+        wait_until(lambda: self.client(nats, "probe").subjects, "the route does not come up")
         self.assert_one_thread_under_load(server, nats)
 
 

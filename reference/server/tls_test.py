@@ -11,7 +11,6 @@ import socket
 import ssl
 import subprocess
 import textwrap
-import time
 import unittest
 import unittest.mock
 
@@ -21,6 +20,7 @@ from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
 import server_test
 from secured_case import SecuredCase, pki
 from support import raw_stan
+from support.waiting import wait_until
 
 UNKNOWN = "tls: failed to verify certificate: x509: certificate signed by unknown authority"
 EXPIRED = "certificate has expired or is not yet valid"
@@ -36,17 +36,13 @@ class TlsCase(SecuredCase):
     def assert_handshake_refused(self, server, context, reason):
         before = len(server.log())
         self.assertRaises(OSError, self.connect, server, context)
-        deadline = time.monotonic() + server_test.WAIT_S
-        while not (errors := [line for line in server.log()[before:] if "handshake" in line]):
-            self.assertLess(time.monotonic(), deadline)
-            time.sleep(0.002)
+        errors = wait_until(lambda: [line for line in server.log()[before:] if "handshake" in line],
+                            "the refusal is not logged")
         self.assertIn(reason, errors[0])
 
     def await_streaming(self, server, context=None):
-        probe, deadline = self.connect(server, context), time.monotonic() + server_test.WAIT_S
-        while not probe.request("_STAN.discover.test-cluster", b""):
-            self.assertLess(time.monotonic(), deadline)
-            time.sleep(0.02)
+        probe = self.connect(server, context)
+        wait_until(lambda: probe.request("_STAN.discover.test-cluster", b""), "nobody answers")
         return probe
 
 

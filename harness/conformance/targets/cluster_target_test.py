@@ -7,8 +7,9 @@ import shutil
 import subprocess
 import sys
 import tempfile
-import time
 import unittest
+
+from support.waiting import wait_until
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 ATREST, SERVER = sys.argv[1:3] if len(sys.argv) > 2 else ("", "")
@@ -100,10 +101,7 @@ class ClusterTargetTest(unittest.TestCase):
         return json.loads((self.folder / "report.json").read_text())["scenarios"][0]
 
     def await_alive(self, names):
-        until = time.monotonic() + TIMEOUT_S
-        while sorted(self.alive()) != names and time.monotonic() < until:
-            time.sleep(0.02)
-        self.assertEqual(sorted(self.alive()), names)
+        wait_until(lambda: sorted(self.alive()) == names, f"the live nodes are not {names}")
 
     def test_nothing_outlives_a_killed_atrest(self):
         start = {"start": {"encrypt": True, "cipher": "AES", "key": "right"}, "as": "started"}

@@ -3,10 +3,10 @@ import os
 import pathlib
 import subprocess
 import sys
-import time
 import unittest
 
 from support.private_database import DatabaseError, PrivateDatabase
+from support.waiting import wait_until
 
 PROGRAM = os.path.abspath(sys.argv.pop(1))
 
@@ -49,10 +49,9 @@ class InstanceTest(unittest.TestCase):
         self.assertTrue(processes)
         database.freeze()
         database.process.kill()
-        deadline = time.monotonic() + 120
-        while folder.exists() or processes_in(folder) or segment_creators() & set(processes):
-            self.assertLess(time.monotonic(), deadline, "a killed owner left something behind")
-            time.sleep(0.01)
+        wait_until(lambda: not (folder.exists() or processes_in(folder)
+                                or segment_creators() & set(processes)),
+                   "a killed owner left something behind")
 
     def test_postgres(self):
         self.check_life_cycle("postgres")

@@ -10,7 +10,7 @@ import unittest
 from typing import Any
 
 from support import ROOT, raw_stan
-from support.launcher import NATS_READY, Process, free_port
+from support.launcher import Process, free_port
 from support.waiting import LIMIT_S, wait_until
 
 # Debian's is among the packages that ci/install.sh installs, and not in every user's PATH.
@@ -52,7 +52,7 @@ class Server:
         self.start()
 
     def start(self) -> None:
-        self.running = Process(self.log, SERVER, "-c", self.configuration).wait_for(NATS_READY)
+        self.running = Process(self.log, SERVER, "-c", self.configuration).serving()
 
     def stop(self, how: signal.Signals = signal.SIGINT) -> None:
         self.running.end(how)

@@ -6,12 +6,12 @@ import re
 import signal
 import socket
 import subprocess
-import time
 from typing import Any
+
+from support.waiting import LIMIT_S, wait_until
 
 NATS_READY = "Server is ready"
 STAN_READY = "Streaming Server is ready"
-PAUSE_MIN_S, PAUSE_MAX_S = 0.002, 0.02
 
 
 class ServerFailed(AssertionError):
@@ -33,7 +33,7 @@ class Process:
     As a context manager, it kills the process at the end.
     """
 
-    def __init__(self, log: pathlib.Path, *command: object, patience_s: float = 900,
+    def __init__(self, log: pathlib.Path, *command: object, patience_s: float = LIMIT_S,
                  **how: Any) -> None:
         self.log_path = log
         self.patience_s = patience_s
@@ -55,16 +55,29 @@ class Process:
 
     def wait_for(self, text: str) -> "Process":
         """Waits until the log contains TEXT. If it never does, kills the process and fails."""
-        deadline, pause = time.monotonic() + self.patience_s, PAUSE_MIN_S
-        while True:
-            is_last_look = self.has_ended() or time.monotonic() > deadline
-            if text in self.log_text():
-                return self
-            if is_last_look:
-                self.kill()
-                raise ServerFailed(f"no '{text}' in:\n{self.log_text()[-10_000:]}")
-            time.sleep(pause)
-            pause = min(pause * 1.1, PAUSE_MAX_S)
+        with contextlib.suppress(AssertionError):
+            wait_until(lambda: text in self.log_text() or self.has_ended(), "", self.patience_s)
+        if text not in self.log_text():
+            self.kill()
+            raise ServerFailed(f"no '{text}' in:\n{self.log_text()[-10_000:]}")
+        return self
+
+    def serving(self, text: str = NATS_READY) -> "Process":
+        """Waits for TEXT, and then for an answer on the client port.
+
+        If the server needs a login or TLS, its greeting is that answer.
+        """
+        address = "127.0.0.1", self.wait_for(text).port
+        with socket.create_connection(address, self.patience_s) as peer, \
+                peer.makefile("rb") as lines:
+            answer = lines.readline()
+            if answer and not re.search(rb'"(auth|tls)_required":true', answer):
+                peer.sendall(b'CONNECT {"verbose":false}\r\nPING\r\n')
+                answer = lines.readline()
+        if not answer:
+            self.kill()
+            raise ServerFailed(f"the server does not answer:\n{self.log_text()[-10_000:]}")
+        return self
 
     def port_of(self, listener: str) -> int:
         """Returns the port in the log line that says "LISTENER on 127.0.0.1:PORT"."""

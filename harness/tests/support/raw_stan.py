@@ -7,6 +7,8 @@ import collections
 import socket
 import time
 
+from support.waiting import wait_until
+
 WAIT_S = 10
 
 
@@ -207,3 +209,17 @@ class Stan:
 
     def ack(self, inbox, channel, sequence):
         self.nats.publish(inbox, encode({1: channel, 2: sequence}))
+
+
+def once_served(connect):
+    """Calls CONNECT until the server answers the Stan that it returns.
+
+    A line in the log does not show that the server's subscriptions have reached the NATS server.
+    """
+    def attempt():
+        client = connect()
+        if client.subjects:
+            return client
+        client.close()
+        return None
+    return wait_until(attempt, "the server does not answer a request to connect")

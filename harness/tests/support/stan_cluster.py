@@ -27,7 +27,7 @@ class Cluster:
         self.config = folder / "stan.conf"
         self.config.write_text(config)
         self.nats = Process(folder / "nats.log", server, "-a", "127.0.0.1", "-p", -1, "-cid", "no")
-        self.port = self.nats.wait_for(STAN_READY).port
+        self.port = self.nats.serving(STAN_READY).port
 
     def start_alone(self, store: pathlib.Path, *options: object, name: str = "alone") -> Process:
         node = self.nodes[name] = Process(

@@ -10,7 +10,6 @@ import shutil
 import signal
 import subprocess
 import sys
-import time
 import unittest
 
 from support import program, stan_store
@@ -199,11 +198,9 @@ class ConservationTest(program.ProgramTest):
              "golden-key-1", "--out", self.folder / "out"], stderr=writer, preexec_fn=limit_files))
         self.addCleanup(backup.kill)
         os.close(writer)
-        deadline = time.monotonic() + program.TIMEOUT_S
-        while not subprocess.run(["find", self.folder, "-type", "f", "-size", "100c"],
-                                 capture_output=True, check=False).stdout:
-            self.assertLess(time.monotonic(), deadline, "no file has reached the limit")
-            time.sleep(0.01)
+        find = ["find", self.folder, "-type", "f", "-size", "100c"]
+        program.wait_until(lambda: subprocess.run(find, capture_output=True, check=False).stdout,
+                           "no file has reached the limit")
         backup.send_signal(signal.SIGXFSZ)
         os.read(reader, filler)
         backup.wait(program.TIMEOUT_S)

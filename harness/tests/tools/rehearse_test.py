@@ -10,7 +10,6 @@ import os
 import shlex
 import shutil
 import sys
-import time
 import unittest
 
 import hesitant_server
@@ -234,10 +233,9 @@ class ObservationTest(RehearsalTest):
             self.assertNotIn(b"error", self.client.next().payload)
 
     def await_messages(self, stream, count):
-        deadline = time.monotonic() + 300
-        while self.client.ask(f"STREAM.INFO.{stream}")["state"]["messages"] != count:
-            self.assertLess(time.monotonic(), deadline)
-            time.sleep(0.02)
+        program.wait_until(
+            lambda: self.client.ask(f"STREAM.INFO.{stream}")["state"]["messages"] == count,
+            f"{stream} does not get {count} messages")
 
     def planned(self, code, key=""):
         self.server.stop()

@@ -20,7 +20,7 @@ import sys
 import time
 import unittest
 
-from support import raw_stan
+from support import raw_stan, waiting
 from support.server_process import Server
 
 PROGRAM, LOAD = map(os.path.abspath, sys.argv[1:3])
@@ -41,11 +41,7 @@ RESET = struct.pack("ii", 1, 0)  # SO_LINGER: closing sends RST
 
 
 def wait_until(what, condition):
-    limit = time.monotonic() + WAIT_S
-    while not condition():
-        if time.monotonic() > limit:
-            raise AssertionError(f"waited in vain until {what}")
-        time.sleep(0.01)
+    waiting.wait_until(condition, f"waited in vain until {what}", WAIT_S)
 
 
 class Siege:
