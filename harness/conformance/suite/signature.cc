@@ -24,7 +24,7 @@ constexpr unsigned kOfAnything = kOfStream | kOfSequence | kOfConsumer | kOfMess
 
 constexpr verdict::Named<unsigned> kBounds[] = {{kOfStream, "stream"},
                                                 {kOfStream, "blocks_kept"},
-                                                {kOfStream | kOfSequence, "empty"},
+                                                {kOfStream | kOfSequence | kOfNumber, "empty"},
                                                 {kOfConsumer, "consumer"},
                                                 {kOfMessages, "one_message"},
                                                 {kOfMessages, "one_block"},
