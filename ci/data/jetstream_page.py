@@ -11,6 +11,8 @@ import pathlib
 import re
 import sys
 
+import supplied_lists
+
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 RESULTS = ROOT / "build" / "reports" / "jetstream-versions.json"
 PAGE = ROOT / "docs" / "reference" / "results-by-release.md"
@@ -173,12 +175,31 @@ def page(results: dict) -> str:
     return INTRODUCTION.format(others=others) + tables
 
 
+def not_run(results: dict) -> list[str]:
+    """The scenarios of the suite that one of the runs lacks."""
+    wanted = set(supplied_lists.names_of("jetstream/*"))
+    return sorted({name for run in results["runs"]
+                   for name in wanted - {one["id"] for one in run["scenarios"]}})
+
+
+def not_shown(text: str) -> list[str]:
+    """The scenarios that fail by a supplied list, but have no row in TEXT."""
+    failing = {entry.scenarios for listed in supplied_lists.read_all() for entry in listed.entries
+               if entry.line.split()[1] == "#"}
+    return [name for name in supplied_lists.names_of("jetstream/*") if name in failing
+            and f"/{name.replace('/old/', '/', 1)}.json)" not in text]
+
+
 def main(arguments: list[str]) -> int:
     path = pathlib.Path(arguments[0]) if arguments else RESULTS
     try:
         results = json.loads(path.read_text(encoding="utf-8"))
     except (OSError, ValueError) as error:
         print(f"jetstream_page.py: {path}: {error}; ci/servers/jetstream_versions.py writes it",
+              file=sys.stderr)
+        return 1
+    if missing := not_run(results):
+        print(f"jetstream_page.py: {path} lacks {len(missing)} scenarios, such as {missing[0]}",
               file=sys.stderr)
         return 1
     PAGE.write_text(page(results), encoding="utf-8")

@@ -42,6 +42,17 @@ class PageTest(unittest.TestCase):
         self.assertEqual(rows, ["| Upgrade | 1 to 2 | 1 to 3 | 2 to 3 |",
                                 "| Upgrade__A | yes | **stream lost** | **no** |"])
 
+    def test_the_page_has_every_scenario_that_is_known_to_fail(self):
+        text = jetstream_page.PAGE.read_text(encoding="utf-8")
+        self.assertEqual(jetstream_page.not_shown(text), [], "see ci/data/jetstream_page.py")
+        self.assertIn("jetstream/cluster/no_key",
+                      jetstream_page.not_shown(text.replace("cluster/no_key", "")))
+
+    def test_partial_results_are_noticed(self):
+        missing = jetstream_page.not_run({"runs": [run("1", cluster__no_key="pass")]})
+        self.assertIn("jetstream/cluster/wrong_key", missing)
+        self.assertNotIn("jetstream/cluster/no_key", missing)
+
     def test_what_was_not_seen_is_named(self):
         runs = [run("1", keys__a="pass", keys__b="what is this?"), run("2", keys__a="undecided")]
         self.assertEqual(jetstream_page.unseen({"runs": runs, "upgrades": []}),
