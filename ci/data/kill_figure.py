@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
-"""Keeps the result of `ci/run.py prove`, for `atrest list --kills` and the README's figure.
+"""Keeps the result of `ci/run.py prove`, for `atrest list --kills`.
 
-    ci/data/kill_figure.py            write both, from build/reports/kill_matrix.json
-    ci/data/kill_figure.py --check    are both there, of one run, and of the faults that there are?
+    ci/data/kill_figure.py            write it, from build/reports/kill_matrix.json
+    ci/data/kill_figure.py --check    is it there, and of the faults that there are?
 
 The check is one of the tests: a fault that is added, renamed or removed asks for a new matrix.
 """
@@ -15,10 +15,8 @@ from typing import Any
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 RECORD = ROOT / "scenarios" / "kill_matrix.json"
-README = ROOT / "README.md"
 FAULTS = ROOT / "reference" / "base"
 REPORT = ROOT / "build" / "reports" / "kill_matrix.json"
-BEGIN, END = "<!-- kill matrix -->", "<!-- end of kill matrix -->"
 NAME = re.compile(r'^ATREST_FAULT\(\s*\w+,\s*"([^"]+)"', re.M)
 
 Record = dict[str, Any]
@@ -64,23 +62,6 @@ def text_of(kept: Record) -> str:
     return "{\n" + ",\n".join(members) + "\n}\n"
 
 
-def front(kept: Record) -> str:
-    """The lines of the README."""
-    figures = kept["figures"]
-    blamed = figures["variants"] - figures["lawful"]
-    return (f"The harness detects {figures['killed']} of {figures['faults']} realistic bugs that "
-            f"were introduced on purpose, one at a time.\nIt wrongly rejects {blamed} of "
-            f"{figures['variants']} versions that behave differently but are correct "
-            f"(`atrest list --kills`, {kept['date']}).")
-
-
-def with_front(readme: str, lines: str) -> str:
-    begin, end = readme.find(BEGIN), readme.find(END)
-    if begin < 0 or end < begin:
-        raise SystemExit(f"README.md: {BEGIN} and {END} are needed")
-    return readme[:begin] + BEGIN + "\n" + lines + "\n" + readme[end:]
-
-
 def faults() -> set[str]:
     """The names in the tables of faults."""
     return {name for table in FAULTS.glob("faults_*.inc")
@@ -94,15 +75,11 @@ def read(path: pathlib.Path) -> Record:
     return found
 
 
-def check(kept: Record, readme: str, there: set[str]) -> list[str]:
+def check(kept: Record, there: set[str]) -> list[str]:
     """What is wrong with what is in the tree: lines."""
     again = "ci/run.py prove, then ci/data/kill_figure.py"
-    wrong = []
-    if with_front(readme, front(kept)) != readme:
-        wrong.append(f"the README's figure is not that of {RECORD.name}: "
-                     "run ci/data/kill_figure.py")
     tried = {fault["name"] for fault in kept["faults"]}
-    wrong += [f"{name} is not in the kill matrix: {again}" for name in sorted(there - tried)]
+    wrong = [f"{name} is not in the kill matrix: {again}" for name in sorted(there - tried)]
     wrong += [f"{name} is in the kill matrix and is no fault: {again}"
               for name in sorted(tried - there)]
     return wrong
@@ -114,9 +91,7 @@ def main() -> int:
     if not parser.parse_args().check:
         kept = record(read(REPORT))
         RECORD.write_text(text_of(kept), encoding="utf-8")
-        README.write_text(with_front(README.read_text(encoding="utf-8"), front(kept)),
-                          encoding="utf-8")
-    wrong = check(read(RECORD), README.read_text(encoding="utf-8"), faults())
+    wrong = check(read(RECORD), faults())
     for line in wrong:
         print(line)
     return 1 if wrong else 0

@@ -174,14 +174,10 @@ class FigureTest(unittest.TestCase):
         with self.assertRaisesRegex(SystemExit, "--quick"):
             kill_figure.record({**self.REPORT, "early_end": True})
 
-    def test_the_readme_has_its_figure(self):
+    def test_the_record_must_have_the_current_faults(self):
         kept = kill_figure.record(self.REPORT)
-        empty = f"before\n{kill_figure.BEGIN}\n{kill_figure.END}\nbehind\n"
-        readme = kill_figure.with_front(empty, kill_figure.front(kept))
-        self.assertIn("detects 1 of 1 ", readme)
-        self.assertIn("rejects 1 of 3 ", readme)
-        self.assertEqual(kill_figure.check(kept, readme, {"key/a"}), [])
-        self.assertEqual(len(kill_figure.check(kept, empty, {"key/b"})), 3)
+        self.assertEqual(kill_figure.check(kept, {"key/a"}), [])
+        self.assertEqual(len(kill_figure.check(kept, {"key/b"})), 2)
 
     def test_a_missing_report_is_said_in_a_line(self):
         with self.assertRaisesRegex(SystemExit, "^none.json is missing: ci/run.py prove"):
