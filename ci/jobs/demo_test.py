@@ -11,7 +11,7 @@ import unittest
 from unittest import mock
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
-from jobs import demo, quick_build, runner  # noqa: E402
+from jobs import demo, runner  # noqa: E402
 
 
 class DemoTest(unittest.TestCase):
@@ -53,24 +53,6 @@ class DemoTest(unittest.TestCase):
 
     def test_a_missing_report_is_an_error_of_the_harness(self):
         self.assertEqual(self.demo({}, writes_reports=False), demo.HARNESS_FAILED)
-
-
-class QuickBuildTest(unittest.TestCase):
-    @mock.patch.object(quick_build, "usable_clang", lambda: "clang++")
-    @mock.patch.dict("os.environ", ATREST_QUICK_BUILD="")
-    def test_only_a_new_quick_build_gets_clang(self):
-        with tempfile.TemporaryDirectory() as name:
-            folder = pathlib.Path(name)
-
-            def options(is_quick):
-                return quick_build.configure_options(folder, is_quick)
-            self.assertEqual(options(False), [])
-            self.assertIn("-DCMAKE_CXX_COMPILER=clang++", options(True))
-            (folder / "CMakeCache.txt").write_text("\nATREST_CHOSE_CLANG:UNINITIALIZED=ON\n")
-            self.assertEqual(options(True), ["-DATREST_QUICK_BUILD=ON"])
-            self.assertEqual(options(False), ["--fresh"])
-            with mock.patch.dict("os.environ", ATREST_QUICK_BUILD="OFF"):
-                self.assertEqual(options(True), ["--fresh"])
 
 
 class FirstProgramTest(unittest.TestCase):

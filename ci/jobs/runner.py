@@ -1,5 +1,6 @@
 """What all jobs use: running a command, building a preset and running its tests."""
 import argparse
+import os
 import pathlib
 import re
 import shlex
@@ -7,7 +8,6 @@ import subprocess
 import time
 from collections.abc import Callable, Container
 
-from jobs import quick_build
 from jobs.machine import GB_PER_COMPILER_OF_TESTS, compilers, cores
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
@@ -80,8 +80,9 @@ class Run:
             self.step(ROOT / "ci/install.sh", "--or-name", base, *groups)
 
     def build(self, preset: str, *targets: str, quick: bool = False) -> None:
-        self.step("cmake", "--preset", preset,
-                  *quick_build.configure_options(ROOT / "build" / preset, quick))
+        """A quick build leaves cold code unoptimised, unless ATREST_QUICK_BUILD is OFF."""
+        quick = quick and os.environ.get("ATREST_QUICK_BUILD", "").upper() != "OFF"
+        self.step("cmake", "--preset", preset, *(["-DATREST_QUICK_BUILD=ON"] if quick else []))
         of = ["--target", *targets] if targets else []
         has_tests = not targets or "tests_plain" in targets
         jobs = compilers(GB_PER_COMPILER_OF_TESTS) if has_tests else compilers()
