@@ -115,9 +115,6 @@ std::vector<Objection> ContradictionsIn(const StreamReading& reading, const std:
                 reading.messages.size());
   if (!found.empty()) return found;  // The other numbers follow from this one.
   CheckCounters(reading, check);
-  for (Objection& objection : found) {
-    if (reading.counters.messages == 0) objection.impacts.front().bounds.insert("empty");
-  }
   if (!reading.is_whole) return found;
   CheckMessages(reading, check);
   CheckCounts(reading, check);

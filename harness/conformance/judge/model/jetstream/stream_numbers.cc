@@ -113,6 +113,9 @@ std::vector<Objection> JetstreamStream::JudgeState(verdict::StreamReading readin
   }
   check.Within("consumer_count", "the number of consumers", reading.consumer_count, known_consumers,
                UINT64_MAX);
+  for (Objection& objection : found) {
+    if (reading.counters.messages == 0) objection.impacts.front().bounds.insert("empty");
+  }
   counters_ = IsAtRest() ? std::optional(reading.counters) : std::nullopt;
   return found;
 }
