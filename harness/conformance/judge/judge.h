@@ -76,9 +76,9 @@ class Judge {
   // The target lacks the capability NEED. WHY is empty unless the user's set-up withholds it.
   bool EndForLackOf(const std::string& need, const std::string& why);
 
-  // Records that a check could not be made. SENTENCE appears in the reports.
+  // Lets a loss in a store with its own format cite the requirement of loss_requirement.h.
   void CiteLoss(oracle::Finding& finding) const;
-  void NoteUnchecked(const std::string& sentence);
+  void NoteUnchecked(const std::string& sentence);  // Reports a check that could not be made.
 
   // The steps that show what remains after a failure; none if there is nothing to survey.
   std::vector<scenario::Step> PlanSurvey();
