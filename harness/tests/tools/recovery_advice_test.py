@@ -142,16 +142,20 @@ class RecoveryAdviceTest(program.ProgramTest):
             self.publish("I")
             self.client.receive("I", "busy", 1)
 
-        def is_position_stored():
-            done = program.atrest("inspect", self.store, "--key", KEY)
-            return re.search(r"busy +3 +3 +0", done.stdout)
+        position = self.blocks.parents[1] / "I/obs/busy/o.dat"
 
-        program.wait_until(is_position_stored, "the server does not store the position")
+        def stored_position():
+            done = program.atrest("inspect", self.store, "--key", KEY)
+            return re.search(r"busy +3 +3 +0", done.stdout) and position.read_bytes()
+
+        stored = program.wait_until(stored_position, "the server does not store the position")
         self.server.stop()
+        position.write_bytes(stored)  # Release 2.9 can empty the file while it stops (js-50).
         self.backup = self.store.rename(self.folder / "old")
         self.start()
         is_affected = server_series() == (2, 9)
-        self.assertEqual("js-45" in self.restore(int(is_affected), "--key", KEY), is_affected)
+        text = self.restore(int(is_affected), "--key", KEY)
+        self.assertEqual("js-45" in text, is_affected, text)
 
     def test_a_merge_keeps_the_first_block_that_the_server_has_emptied(self):
         self.check_cut("1.blk", 100)
