@@ -106,6 +106,7 @@ OUTCOMES = {
     r"nonces \(H-js-keystream\)": "keystream reused",
     r"canary \(H-secret-in-log\)": "key in the log",
     r".*is expected, but it is not there": "block deleted",
+    r".* reports a wrong number": "wrong number",
 }
 
 # Verdicts that say nothing of the server.
