@@ -77,7 +77,8 @@ class Suites(unittest.TestCase):
         """What an adapter over a store skips of conformance needs a server, by the file itself, or
         waits for a write or sync that this store does not do."""
         for name in verdicts.get(("conformance", "skipped"), []):
-            needs = json.loads(pathlib.Path(ROOT, "scenarios", name + ".json").read_text())["needs"]
+            path = ROOT / "scenarios" / (name.replace("jetstream/old/", "jetstream/") + ".json")
+            needs = json.loads(path.read_text())["needs"]
             allowed = {"program", "client", "raw", "cluster", "nodes", "interrupt", "jetstream",
                        "sql", "postgres", "mysql", "key_rotation", "cipher_switch", "format:own"}
             self.assertTrue(allowed & set(needs), name)
