@@ -51,12 +51,19 @@ class SqlcipherStore(atrest_adapter.Store):
 
     def scan(self, channel: str) -> Iterator[tuple[int, bytes]]:
         # SQLCipher 4 can return zeros for a damaged page without an error, so all pages are checked
-        # first. Version 3 reports the damage itself, and ignores this pragma.
+        # first. Version 3 ignores this pragma.
         for (remark,) in list(self.db.rows("pragma cipher_integrity_check")):
             if b"page" in remark:
                 raise DatabaseError(remark.decode(errors="replace"))
-        yield from self.db.rows("select sequence, payload from messages where channel = ? "
-                                "order by sequence", channel.encode())
+        # Version 3 can return such a row before it reports the damage, so each row is held back
+        # until the next step has succeeded.
+        held: list[tuple[int, bytes]] = []
+        for sequence, payload in self.db.rows("select sequence, payload from messages "
+                                              "where channel = ? order by sequence",
+                                              channel.encode()):
+            yield from held
+            held = [(sequence, payload)]
+        yield from held
 
     def close(self) -> None:
         self.db.close()
