@@ -9,6 +9,7 @@
 #include "harness/drivers/client/raw_nats.h"
 #include "harness/drivers/jetstream/cluster_driver.h"
 #include "harness/drivers/jetstream/replica_numbers.h"
+#include "harness/drivers/jetstream/start.h"
 
 namespace atrest::driver {
 namespace {
