@@ -57,6 +57,7 @@ class Recoverer {
     for (const verdict::LogLine& line : seen.log) {
       if (line.level == "WRN" || line.level == "ERR" || line.level == "FTL")
         result_.warnings.push_back("[" + line.level + "] " + line.text);
+      has_missed_origin_ = has_missed_origin_ || oracle::IsAboutMissingOrigin(line.text);
     }
     result_.transcript.push_back(reproduction::ExchangeOf(action, {seen}));
     NoteFailure(seen.outcome);
@@ -89,6 +90,7 @@ class Recoverer {
   void Start() {
     if (IsOver()) return;
     ++result_.starts;
+    has_missed_origin_ = false;
     scenario::Start start{plan_.settings};
     const bool is_unimplemented = std::holds_alternative<verdict::Unimplemented>(Do(start));
     if (!is_unimplemented || !start.settings.cipher) return;
@@ -165,15 +167,23 @@ class Recoverer {
   void CheckBackground(const std::string& key, const OwedStream& stream) {
     const auto readings = result_.readings.find(key);
     if (readings == result_.readings.end() || !readings->second.back().works_alone) return;
-    const bool has_missed_origin =
-        std::ranges::any_of(result_.warnings, oracle::IsAboutMissingOrigin);
-    if (has_missed_origin) return Note("no check of " + key + ": the server has missed an origin");
+    if (IsOver() || !result_.second.at(key).error.empty()) return;
     UseAccountOf(stream);
     Do(scenario::JetstreamStep(scenario::CheckState{stream.name, /*write=*/true}));
-    if (IsOver() || !state_ || !state_->streams.front().error.empty()) return;
+    if (IsOver()) return;
+    if (!state_ || !state_->streams.front().error.empty()) {
+      result_.undecided = "the copies and timers of " + key + " could not be checked: " +
+                          (state_ ? state_->streams.front().error : "no state was reported");
+      return;
+    }
     verdict::StreamReading& reading = result_.background[key] = state_->streams.front();
     // The stream and its consumers have already had a new message.
     std::erase_if(reading.probes, [](const auto& probe) { return probe.origin.empty(); });
+    if (has_missed_origin_ &&
+        !std::ranges::all_of(reading.probes, &verdict::WriteProbe::has_arrived)) {
+      result_.undecided = key + " may still be waiting for an origin that the server did not find";
+      return;
+    }
     for (const oracle::Objection& failure : oracle::FailedProbesIn(reading, key))
       Note(failure.text);
   }
@@ -182,6 +192,7 @@ class Recoverer {
   driver::Driver& driver_;
   std::set<std::string> clients_;  // Those that are connected.
   std::string account_ = scenario::kGlobalAccount;
+  bool has_missed_origin_ = false;  // Since the last start.
   Recovery result_;
   Status status_;
   std::shared_ptr<const verdict::ServerState> state_;  // Of the last step.

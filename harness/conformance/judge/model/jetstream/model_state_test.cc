@@ -152,6 +152,24 @@ TEST_F(JetstreamStateTest, DamageExcusesOnlyItsOwnStream) {
   EXPECT_EQ(findings_.front().since, verdict::Since::kSuite07);
 }
 
+class JetstreamNodeDamageTest : public testing::Test, protected JetstreamModelFixture {
+ protected:
+  JetstreamNodeDamageTest() : JetstreamModelFixture(3) {}
+};
+
+TEST_F(JetstreamNodeDamageTest, ExcusesOnlyItsOwnStream) {
+  Do(stream_);
+  Store({1, 2});
+  Do(scenario::MakeStream{"T"});
+  Require(Stop("a"));
+  const scenario::Tamper damage{{scenario::RemoveFile{"jetstream/$G/streams/T/meta.inf"}}};
+  Require(See(damage, verdict::Done{}, "a"));
+  Require(Start("a"));
+  EXPECT_EQ(unexpected_, "");
+  EXPECT_EQ(See(scenario::Read{"T"}, verdict::Read{{}, "stream not found (10059)"}), "");
+  EXPECT_TRUE(Read({1}).starts_with("acked and lost"));
+}
+
 TEST_F(JetstreamStateTest, ADamagedStreamThatTakesMessagesMustDeliverThem) {
   Damage("jetstream/$G/streams/S/msgs/1.blk");
   reading_.probes = {{.error = kRefused}, {.consumer = "C", .sequence = 6, .has_arrived = true}};
