@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures atrest, the reference server and the NATS servers, and writes docs/reference/speed.md.
+"""Measures the reference server and the NATS servers, and writes docs/reference/speed.md.
 
 It needs an otherwise idle machine and up to eight minutes.
 """
@@ -13,7 +13,7 @@ import shutil
 import subprocess
 import sys
 import time
-from typing import Any, Callable
+from typing import Any
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 sys.path.append(str(ROOT / "harness/tests"))
@@ -76,15 +76,6 @@ median of {rounds} rounds. The ratio to plaintext is in parentheses.
 | Payload | Cipher | Publishes per second | Replayed per second | CPU µs per message | Restart, ms |
 |---|---|---:|---:|---:|---:|
 {jetstream}
-
-## Test runs
-
-Each figure is the elapsed time of one `atrest run` with the default number of parallel jobs. The
-scenarios in `cluster/nodes` spend most of their time waiting for Raft timeouts.
-
-| Target | All scenarios | Without `cluster/nodes` |
-|---|---:|---:|
-{runs}
 """
 
 
@@ -92,38 +83,11 @@ def run(*command: object, **options: Any) -> str:
     return str(subprocess.check_output(list(map(str, command)), text=True, **options))
 
 
-def timed(*command: object) -> float:
-    """Runs a command and returns its elapsed seconds."""
-    words = list(map(str, command))
-    began = time.perf_counter()
-    code = subprocess.call(words, stdout=subprocess.DEVNULL)
-    if code != 0:
-        sys.exit(f"speed.py: `{' '.join(words[:5])}` ended with exit code {code}")
-    return time.perf_counter() - began
-
-
 def row(*cells: str) -> str:
     """Formats a table row, and prints it so that a later failure does not lose the figures."""
     line = f"| {' | '.join(cells)} |"
     print(line, flush=True)
     return line
-
-
-def measure_test_runs(options: argparse.Namespace) -> dict[str, object]:
-    scenarios = ROOT / "scenarios"
-    ids = [str(path.relative_to(scenarios).with_suffix(""))
-           for path in scenarios.glob("*/**/*.json")]
-    single = [it for it in ids
-              if "/slow/" not in it
-              and not it.startswith(("cluster/nodes/", "cluster/faults/", "suites/"))]
-    rows = []
-    for name, target in (("`reference`", ["reference"]),
-                         ("`reference --quick`", ["reference", "--quick"]),
-                         ("NATS Streaming", ["nats-streaming-server", "--server", options.real])):
-        command = [ATREST, "run", "--target", *target]
-        whole, without_clusters = timed(*command), timed(*command, *single)
-        rows.append(row(name, f"{whole:.1f} s", f"{without_clusters:.1f} s"))
-    return {"runs": "\n".join(rows)}
 
 
 def start_ms(folder: pathlib.Path) -> float:
@@ -195,11 +159,9 @@ def main() -> None:
     parser.add_argument("--jetstream", type=pathlib.Path, default="/usr/sbin/nats-server",
                         help="the program nats-server (default: Debian's)")
     options = parser.parse_args()
-    parts: list[Callable[[argparse.Namespace], dict[str, object]]] = [
-        measure_jetstream, measure_server, measure_test_runs]
     figures: dict[str, object] = {"rounds": ROUNDS, "starts": STARTS,
                                   "atrest": run(ATREST, "--version").strip()}
-    for measure in parts:
+    for measure in (measure_jetstream, measure_server):
         began = time.monotonic()
         figures |= measure(options)
         print(f"{measure.__name__} took {time.monotonic() - began:.0f} s\n", flush=True)
