@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "harness/conformance/judge/model/model.h"
@@ -9,6 +10,14 @@ namespace {
 using verdict::Harm;
 
 constexpr size_t kCanarySizeMin = 8;
+
+// Databases and other page-based files contain runs of zeros, blanks and similar bytes anyway.
+bool LooksLikePadding(const std::string& payload) {
+  constexpr size_t kPaddingValuesMax = 5;
+  const auto is_letter = [](char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z'); };
+  return std::ranges::none_of(payload, is_letter) &&
+         std::set<char>(payload.begin(), payload.end()).size() <= kPaddingValuesMax;
+}
 
 std::string Join(const std::vector<std::string>& names) {
   std::string text;
@@ -49,7 +58,7 @@ std::vector<std::string> Model::Canaries() const {
     if (entry.storage != Entry::Storage::kSealed) in_clear += entry.payload + '\n';
     const bool is_canary =
         entry.storage == Entry::Storage::kSealed && entry.payload.size() >= kCanarySizeMin;
-    if (is_canary) sealed.push_back(entry.payload);
+    if (is_canary && !LooksLikePadding(entry.payload)) sealed.push_back(entry.payload);
   };
   for (const auto& [channel, messages] : on_disk_) {
     in_clear += channel + '\n';

@@ -526,6 +526,12 @@ TEST_F(ModelTest, AStoreInMemoryHasNoClusterAndNoChecksums) {
   EXPECT_FALSE(Start(On("right"), false).empty());
 }
 
+TEST_F(ModelTest, APayloadThatLooksLikePaddingIsNoCanary) {
+  Run(On("right"), {std::string(20, '\0'), std::string(64, ' '), std::string(8, '\xff'),
+                    std::string(7, '\0') + '\1', "00000001", "zzzzzzzzzzzz"});
+  EXPECT_EQ(model_.Canaries(), std::vector<std::string>{"zzzzzzzzzzzz"});
+}
+
 TEST_F(ModelTest, CanariesAreEightBytesLongAndNamedOnce) {
   Run(On("right"), {"12345678", "1234567", "12345678", "abcdefgh"});
   EXPECT_EQ(model_.Canaries(), (std::vector<std::string>{"12345678", "abcdefgh"}));
