@@ -38,6 +38,21 @@ uint64_t ConsumerDigestOf(const Image& state, const OwedStream& stream, const st
   return all.empty() ? 0 : PayloadDigest(all);
 }
 
+// A mirror or a source may have copied a message again since the start, so only messages that no
+// other stream serves are certain to come from its own files.
+Served ServedFromOwnFiles(const Recovery& recovery, const std::string& key) {
+  Served own = recovery.first.at(key);
+  const auto readings = recovery.readings.find(key);
+  if (readings == recovery.readings.end() || !readings->second.front().works_alone) return own;
+  std::set<uint64_t> elsewhere;
+  for (const auto& [other, served] : recovery.first) {
+    if (other != key) elsewhere.insert(served.digests.begin(), served.digests.end());
+  }
+  std::erase_if(own.messages,
+                [&](const auto& one) { return elsewhere.contains(one.second.digest); });
+  return own;
+}
+
 }  // namespace
 
 Witnesses::Blocks Witnesses::BlocksOf(const Image& state, const OwedStream& stream) {
@@ -70,7 +85,7 @@ void Witnesses::AddMessages(const std::string& key, const Served& served, const 
 
 void Witnesses::Add(const Image& state, const Recovery& recovery, const Owed& candidates) {
   for (const auto& [key, served] : recovery.first)
-    AddMessages(key, served, BlocksOf(state, candidates.at(key)));
+    AddMessages(key, ServedFromOwnFiles(recovery, key), BlocksOf(state, candidates.at(key)));
   for (const auto& [key, consumers] : recovery.fetched) {
     for (const auto& [name, served] : consumers) {
       const uint64_t digest = ConsumerDigestOf(state, candidates.at(key), name);

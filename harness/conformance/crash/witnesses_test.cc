@@ -76,6 +76,18 @@ TEST_F(CrashWitnessesTest, AMessageIsNotInABlockWithoutWhichItWasServed) {
   EXPECT_TRUE(Proven().messages.contains(2));
 }
 
+TEST_F(CrashWitnessesTest, WhatAMirrorMayHaveCopiedAgainProvesNothing) {
+  wanted_["A/O"] = {.account = "A", .name = "O"};
+  wanted_["A/S"].messages = {{3, 103}, {4, 104}};
+  Recovery recovery;
+  recovery.readings["A/S"] = {{.works_alone = true}};
+  recovery.first["A/S"].messages = {{3, {103}}, {4, {104}}};
+  recovery.first["A/O"].digests = {104};
+  witnesses_.Add(state_, recovery, wanted_);
+  EXPECT_TRUE(Proven().messages.contains(3));
+  EXPECT_FALSE(Proven().messages.contains(4));
+}
+
 TEST_F(CrashWitnessesTest, AConsumerNeedsAllItsFilesAndOwesOnlyWhatItKnew) {
   EXPECT_EQ(Proven().consumers.at("C"), std::set<uint64_t>{1});
   wanted_["A/S"].consumers["C"] = {1, 2};
