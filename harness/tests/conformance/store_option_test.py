@@ -81,7 +81,7 @@ class SuiteTest(ProgramTest):
 
     def check_the_suite(self, store):
         code, document = self.report("run", *on(store), "--strict", timeout=self.LIMIT_S)
-        self.assertEqual(code, 0, document.get("departures"))
+        self.assertEqual(code, 0, (document["departures"], document["scorecard"]["failures"]))
         self.assertGreater(list(verdicts(document).values()).count("pass"), 300)
 
     def test_postgres(self):
