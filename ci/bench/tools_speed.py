@@ -34,7 +34,7 @@ SECTION = """\
 These stores were written by {servers},
 with AES encryption. Each figure is from a single run of {atrest} on {cores} cores:
 
-    ci/run.py tools-speed --server NATS_SERVER --against PROGRAM
+    ci/run.py tools-speed --server NATS_SERVER --against PROGRAM --scale {scale:g}
 
 Each cell has the elapsed seconds and the peak anonymous memory of `atrest` in MB. `inspect` runs
 with `--check`, `export` writes to `/dev/null`, and `reseal` changes the key and the cipher.
@@ -248,7 +248,7 @@ def write_section(options: argparse.Namespace, measured: list[Figures]) -> None:
     servers = (run(options.nats_server, "-v").replace(": v", " ").strip(),
                run(options.stan_server, "-v").split(",")[0].replace(" version", "").strip())
     section = SECTION.format(
-        heading=TOOLS_HEADING, servers=" and ".join(servers),
+        heading=TOOLS_HEADING, servers=" and ".join(servers), scale=options.scale,
         cores=len(os.sched_getaffinity(0)), verbs=" | ".join(f"`{verb}`" for verb in VERBS),
         alignment="---:|" * len(VERBS),
         atrest=run(options.programs / "atrest", "--version").strip(),
