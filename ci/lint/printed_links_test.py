@@ -29,6 +29,8 @@ PRINTED = {
               docs/reference/known-defects.md docs/reference/own-formats.md
               docs/reference/refusals.md docs/reference/releases.md docs/server-defects.md#stan-17
            """ + " ".join(f"docs/server-defects.md#js-{number}" for number in range(78, 93)),
+    "0.7": "docs/reference/state-checks.md " + " ".join(
+        f"docs/server-defects.md#js-{number}" for number in (*range(93, 100), *range(110, 126))),
 }
 # Release 0.1 also prints these, which no later release has had.
 PRINTED_AND_MOVED = """LANGUAGE.md RAFT.md bug-catalogue.md documentation.md
