@@ -28,7 +28,6 @@ option(ATREST_TESTS "Build the tests, which need more packages than the programs
 set(ATREST_TEST_TIMEOUT_S 600 CACHE STRING "Seconds after which CTest ends one test")
 option(ATREST_LIBFUZZER "Link fuzz targets with libFuzzer; else with a main that replays seeds" OFF)
 option(ATREST_UNITY "Compile the files of a folder in groups: twice as fast, all at once" OFF)
-option(ATREST_QUICK_BUILD "Do not optimise cold code, as in ./ci/demo and ./ci/test" OFF)
 option(ATREST_WERROR "Treat compiler warnings as errors" OFF)
 option(ATREST_FAULTS "Build in the faults that can be switched on, reference/base/fault.h" ON)
 
@@ -51,10 +50,11 @@ endif()
 # Layer order: a folder may link only what stands above it. ci/lint/tidy.py checks the edges.
 set(CMAKE_POSITION_INDEPENDENT_CODE ON)  # The reference is also part of a shared library.
 list(APPEND CMAKE_CXX_COMPILE_OPTIONS_PIC -fno-semantic-interposition)
-add_subdirectory(reference/base)
-add_subdirectory(reference/env)
-add_subdirectory(reference/database)
-add_subdirectory(reference/wire)  # In the union below, it would bring Botan into atrest-load.
+atrest_begin_union(reference_basics)  # atrest-load needs these, and must not link Botan.
+foreach(folder IN ITEMS base env database wire)
+  add_subdirectory(reference/${folder})
+endforeach()
+atrest_end_union()
 atrest_begin_union(reference_storing)
 foreach(folder IN ITEMS crypto raft store raftlog)
   add_subdirectory(reference/${folder})

@@ -1,34 +1,46 @@
-// The main of a fuzz target where libFuzzer is not linked: gives it the empty input and every file
-// named on the command line or found below a folder named there, each once. A crash is the result;
-// a folder that does not exist, or that holds no file, is an error.
+// The main of all fuzz targets where libFuzzer is not linked: fuzz_replay SOURCE [PATH...]. It
+// gives the target in SOURCE the empty input and every file named or found below a folder named,
+// each once. A crash is the result; a folder that does not exist, or holds no file, is an error.
 #include <cstddef>
 #include <cstdint>
 #include <cstdio>
 #include <filesystem>
 #include <fstream>
 #include <iterator>
+#include <string_view>
 #include <vector>
 
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size);
+using FuzzTarget = int(const std::uint8_t* data, std::size_t size);
+
+#define ATREST_FUZZ_TARGET(source, entry) extern "C" FuzzTarget entry;
+#include <fuzz_targets.inc>
+#undef ATREST_FUZZ_TARGET
 
 namespace {
 
-void Replay(const std::filesystem::path& path) {
+FuzzTarget* TargetIn(std::string_view name) {
+#define ATREST_FUZZ_TARGET(source, entry) \
+  if (name == (source)) return entry;
+#include <fuzz_targets.inc>
+  return nullptr;
+}
+
+void Replay(FuzzTarget* target, const std::filesystem::path& path) {
   std::ifstream file(path, std::ios::binary);
   const std::vector<char> bytes{std::istreambuf_iterator<char>(file), {}};
-  LLVMFuzzerTestOneInput(reinterpret_cast<const std::uint8_t*>(bytes.data()), bytes.size());
+  target(reinterpret_cast<const std::uint8_t*>(bytes.data()), bytes.size());
 }
 
 // The number of files replayed.
-int ReplayAll(const std::filesystem::path& path) {
+int ReplayAll(FuzzTarget* target, const std::filesystem::path& path) {
   if (!std::filesystem::is_directory(path)) {
-    Replay(path);
+    Replay(target, path);
     return 1;
   }
   int count = 0;
   for (const auto& entry : std::filesystem::recursive_directory_iterator(path)) {
     if (!entry.is_regular_file()) continue;
-    Replay(entry.path());
+    Replay(target, entry.path());
     ++count;
   }
   return count;
@@ -37,9 +49,14 @@ int ReplayAll(const std::filesystem::path& path) {
 }  // namespace
 
 int main(int argc, char** argv) {
-  LLVMFuzzerTestOneInput(nullptr, 0);
-  for (int i = 1; i < argc; ++i) {
-    const int count = std::filesystem::exists(argv[i]) ? ReplayAll(argv[i]) : 0;
+  FuzzTarget* const target = argc > 1 ? TargetIn(argv[1]) : nullptr;
+  if (target == nullptr) {
+    std::fprintf(stderr, "the first argument must be the source file of a fuzz target\n");
+    return 1;
+  }
+  target(nullptr, 0);
+  for (int i = 2; i < argc; ++i) {
+    const int count = std::filesystem::exists(argv[i]) ? ReplayAll(target, argv[i]) : 0;
     if (count == 0) {
       std::fprintf(stderr, "nothing to replay in %s\n", argv[i]);
       return 1;

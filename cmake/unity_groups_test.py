@@ -19,8 +19,8 @@ def unnamed(*lines, namespace="atrest"):
     return named("namespace {", *lines, "}  // namespace", "", namespace=namespace)
 
 
-def together(first, second):
-    dealt = unity_groups.deal({"a": first, "b": second})
+def together(first, second, renames=False):
+    dealt = unity_groups.deal({"a": first, "b": second}, renames=renames)
     return dealt["a"] == dealt["b"]
 
 
@@ -93,13 +93,39 @@ class UnityGroupsTest(unittest.TestCase):
 
     def test_a_clash_makes_no_group_more_where_another_one_has_no_such_name(self):
         files = {f"{number}.cc": unnamed(f"int F{number % 20}();") for number in range(40)}
-        self.assertEqual(set(unity_groups.deal(files).values()), {0, 1})
+        self.assertEqual(set(unity_groups.deal(files, renames=False).values()), {0, 1})
 
     def test_the_order_of_the_files_makes_no_group_more(self):
         # A chain a - c - d - b: dealt as they come, a and b share a group and d needs a third.
         names = {"a.cc": "X", "b.cc": "Z", "c.cc": "XY", "d.cc": "YZ"}
         files = {name: unnamed(*(f"int {each}();" for each in own)) for name, own in names.items()}
-        self.assertEqual(set(unity_groups.deal(files).values()), {0, 1})
+        self.assertEqual(set(unity_groups.deal(files, renames=False).values()), {0, 1})
+
+
+class RenamingTest(unittest.TestCase):
+    def test_each_file_of_a_group_keeps_the_meaning_of_its_private_names(self):
+        texts = {f"{name}.cc": "#include <stddef.h>\n" + unnamed(f"constexpr int kMax = {value};")
+                 + named(f"static_assert(kMax == {value});") for value, name in enumerate("abc")}
+        self.assertEqual(set(unity_groups.deal(texts).values()), {0})
+        with tempfile.TemporaryDirectory() as folder:
+            for name, text in texts.items():
+                pathlib.Path(folder, name).write_text(text)
+            subprocess.run(["c++", "-std=c++20", "-fsyntax-only", "-xc++", "-"], cwd=folder,
+                           input=unity_groups.source_of(list(texts), texts), text=True, check=True)
+
+    def test_a_name_stays_if_a_macro_could_replace_something_else(self):
+        with tempfile.TemporaryDirectory() as folder, \
+                mock.patch.object(unity_groups, "ROOT", pathlib.Path(folder)):
+            pathlib.Path(folder, "store.h").write_text(
+                "class Store {\n  int Count();\n  static constexpr int kMax = 1;\n};\n")
+            unity_groups.header.cache_clear()
+            for private, other in (("int Count();", '#include "store.h"'),
+                                   ("constexpr int kMax = 2;", '#include "store.h"'),
+                                   ("int Count();", "  store.Count();"),
+                                   ("int Count();", "#ifdef ATREST_FAULTS"),
+                                   ("class Fixture {", "TEST_F(Fixture, Works) {")):
+                self.assertTrue(together(*[unnamed(private)] * 2, renames=True), private)
+                self.assertFalse(together(*[unnamed(private) + other] * 2, renames=True), other)
 
 
 class EditedFilesTest(unittest.TestCase):
@@ -112,10 +138,10 @@ class EditedFilesTest(unittest.TestCase):
         self.assertEqual(unity_groups.deal_unedited(self.base | grown, self.base),
                          unity_groups.deal(self.base) | dict.fromkeys(grown))
 
-    def test_large_groups_are_fewer(self):
+    def test_small_groups_are_more(self):
         for base in (self.base, None):
-            dealt = unity_groups.deal_unedited(self.base, base, unity_groups.LARGE_GROUP_BYTES)
-            self.assertEqual(set(dealt.values()), {0, 1})
+            dealt = unity_groups.deal_unedited(self.base, base, unity_groups.SMALL_GROUP_BYTES)
+            self.assertEqual(set(dealt.values()), set(range(5)))
 
     def test_many_edited_files_stay_in_groups(self):
         edited = {name: text + "\n" for name, text in self.base.items()}
@@ -132,8 +158,8 @@ class EditedFilesTest(unittest.TestCase):
                                       text=True).stdout
 
             def groups(base):
-                return run(sys.executable, unity_groups.__file__, f"--base={base}", "a.cc",
-                           str(folder / "b.cc"), "c.cc").split()[::2]
+                return run(sys.executable, unity_groups.__file__, f"--base={base}", "--out=g",
+                           "a.cc", str(folder / "b.cc"), "c.cc").split()[::2]
             for name in "ab":
                 (folder / f"{name}.cc").write_text(unnamed(f"int {name}();"))
             run("git", "init", "--quiet", top)

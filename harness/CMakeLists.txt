@@ -20,14 +20,9 @@ endmacro()
 # ./ci/demo has its first verdict early.
 atrest_begin_union(harness_reading)
 atrest_add_folders(base nats stores stores/stan stores/raftlog stores/jetstream stores/archive)
-set(disk_folders scenario/verdict conformance/judge/disk)
-set(scenario_folders scenario drivers/tamper)
+set(scenario_folders scenario/verdict conformance/judge/disk scenario drivers/tamper)
 if(ATREST_SANITIZE)
-  atrest_add_folders(${disk_folders} ${scenario_folders})
-else()
-  atrest_end_union()
-  atrest_begin_union(harness_disk)
-  atrest_add_folders(${disk_folders})
+  atrest_add_folders(${scenario_folders})
 endif()
 atrest_end_union()
 atrest_add_folders(base/options)
@@ -45,18 +40,22 @@ atrest_end_union()
 # What both products need besides.
 atrest_begin_union(harness_formats)
 atrest_add_folders(stores/sql stores/formats)
+set(ATREST_TEST_PROGRAM tools)
+add_subdirectory(tools/inspect)
+unset(ATREST_TEST_PROGRAM)
 atrest_end_union()
 atrest_add_folders(stores/keys)
 
 # The load generator, the simulator, and the other conformance commands.
-atrest_add_folders(conformance/bench/load conformance/sim)
+atrest_add_folders(conformance/bench/load)
 atrest_begin_union(harness_exploring)
-atrest_add_folders(conformance/targets conformance/runner/capture
+atrest_add_folders(conformance/sim conformance/targets conformance/runner/capture
                    conformance/fuzz/generate conformance/fuzz/shrink conformance/fuzz/campaign
                    conformance/fuzz/compare conformance/crash conformance/prove conformance/bench
                    conformance/answer)
 atrest_end_union()
-set(cold harness_running harness_exploring harness_tools)
+set(cold harness_running harness_exploring harness_tools harness_conformance_bench_load
+         harness_stores_keys)
 if(ATREST_TESTS)
   add_subdirectory(conformance/crosscheck)
   list(APPEND cold harness_conformance_crosscheck)
@@ -64,7 +63,6 @@ endif()
 
 # The store tools.
 set(ATREST_TEST_PROGRAM tools)
-add_subdirectory(tools/inspect)
 atrest_begin_union(harness_tools)
 atrest_add_folders(tools/common tools/common/dry_run tools/analysis tools/analysis/stan
                    tools/analysis/sql tools/inspect/diagnosis tools/export tools/rescue tools/reseal
@@ -77,16 +75,7 @@ atrest_end_union()
 # The cold code mostly waits for servers or calls the readers. -O1 compiles in 30% less time than
 # -O2. Packages are built with full optimisation.
 if(ATREST_UNITY AND CMAKE_BUILD_TYPE STREQUAL RelWithDebInfo AND NOT ATREST_SANITIZE)
-  set_property(TARGET ${cold} harness_disk harness_conformance_sim harness_conformance_bench_load
-               APPEND PROPERTY COMPILE_OPTIONS -O1)
-  if(ATREST_QUICK_BUILD AND ATREST_MOLD)
-    set_property(TARGET ${cold} APPEND PROPERTY COMPILE_OPTIONS -O0)
-    # The linker keeps the first definition of an inline function, so optimised ones come first.
-    target_link_options(harness_running INTERFACE
-      $<TARGET_FILE:harness_reading> $<TARGET_FILE:harness_disk>)
-    target_link_options(harness_exploring INTERFACE $<TARGET_FILE:reference_storing>
-      $<TARGET_FILE:reference_serving> $<TARGET_FILE:harness_conformance_sim>)
-  endif()
+  set_property(TARGET ${cold} APPEND PROPERTY COMPILE_OPTIONS -O1)
 endif()
 
 atrest_add_folders(cli/conformance cli/tools cli embedded)

@@ -34,7 +34,7 @@ def build(run: Run, stage: Stage) -> None:
         if stage is STAGES[0]:
             run.install(base="demo")
         say(f"\n{stage.notice}")
-        run.build("release", *stage.programs, quick=True)
+        run.build("release", *stage.programs)
     except Failed as failed:
         raise Failed(str(failed), HARNESS_FAILED) from failed
 

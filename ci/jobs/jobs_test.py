@@ -155,14 +155,6 @@ class JobsTest(unittest.TestCase):
                 self.assertGreater(len(commands), 1)
                 self.assertEqual(list(faults(commands)), [])
 
-    def test_benchmarks_and_gates_get_no_quick_build(self):
-        def is_quick(job, setting):
-            with mock.patch.dict("os.environ", ATREST_QUICK_BUILD=setting):
-                return any("-DATREST_QUICK_BUILD=ON" in words for words in commands_of([job]))
-        self.assertTrue(is_quick("test", ""))
-        for job, setting in (("test", "OFF"), ("lint", ""), ("long", ""), ("portable", "")):
-            self.assertFalse(is_quick(job, setting), job)
-
     def test_each_kind_of_fault_is_noticed(self):
         build = "cmake --build --preset release --target atrest"
         for command in ("cmake --preset gone", "ctest --preset fuzz", f"{build} gone",

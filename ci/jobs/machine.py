@@ -7,8 +7,7 @@ import os
 import pathlib
 from typing import Iterator
 
-GB_PER_COMPILER = 2
-GB_PER_COMPILER_OF_TESTS = 3  # Their groups are larger (cmake/unity_groups.py).
+GB_PER_COMPILER = 3  # This suffices for the largest group (cmake/unity_groups.py).
 # Files of a control group: its limit, what it uses, and the line of its statistics that says how
 # much of that the system takes back when memory is short.
 V2 = ("memory.max", "memory.current", "inactive_file")
@@ -19,10 +18,10 @@ def cores() -> int:
     return len(os.sched_getaffinity(0))
 
 
-def compilers(gb_each: int = GB_PER_COMPILER) -> int:
+def compilers() -> int:
     """How many compilers may run at once: one a core, as long as memory lasts."""
     left = memory_left()
-    return cores() if left is None else max(1, min(cores(), int(left / 2**30 / gb_each)))
+    return cores() if left is None else max(1, min(cores(), int(left / 2**30 / GB_PER_COMPILER)))
 
 
 def memory_left(root: pathlib.Path = pathlib.Path("/")) -> int | None:

@@ -40,7 +40,7 @@ def job_test(run: Run) -> None:
     changed = None if since is None else affected.changed_since(since)
     run.install()
     install_node_client(run)
-    run.build("release", "tests_plain", "tests_codec", quick=True)
+    run.build("release", "tests_plain", "tests_codec")
     run.test("release", *(NOT_LONG if changed is None else selection_for(changed)))
 
 

@@ -36,7 +36,7 @@ def obstacle(gate: str) -> str:
 
 def job_release(run: Run) -> None:
     """Run the release gates that this commit has not passed, and make the files to publish."""
-    os.environ.update(ATREST_WERROR="ON", ATREST_QUICK_BUILD="OFF")
+    os.environ.update(ATREST_WERROR="ON")
     # These signals must also stop the running gate, as Ctrl-C does. nohup still works.
     for number in (signal.SIGTERM, signal.SIGHUP):
         if signal.getsignal(number) != signal.SIG_IGN:

@@ -1,6 +1,5 @@
 """What all jobs use: running a command, building a preset and running its tests."""
 import argparse
-import os
 import pathlib
 import re
 import shlex
@@ -8,7 +7,7 @@ import subprocess
 import time
 from collections.abc import Callable, Container
 
-from jobs.machine import GB_PER_COMPILER_OF_TESTS, compilers, cores
+from jobs.machine import compilers, cores
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 REPORTS = ROOT / "build" / "reports"
@@ -79,14 +78,10 @@ class Run:
         if not self.options.no_install:
             self.step(ROOT / "ci/install.sh", "--or-name", base, *groups)
 
-    def build(self, preset: str, *targets: str, quick: bool = False) -> None:
-        """A quick build leaves cold code unoptimised, unless ATREST_QUICK_BUILD is OFF."""
-        quick = quick and os.environ.get("ATREST_QUICK_BUILD", "").upper() != "OFF"
-        self.step("cmake", "--preset", preset, *(["-DATREST_QUICK_BUILD=ON"] if quick else []))
+    def build(self, preset: str, *targets: str) -> None:
+        self.step("cmake", "--preset", preset)
         of = ["--target", *targets] if targets else []
-        has_tests = not targets or "tests_plain" in targets
-        jobs = compilers(GB_PER_COMPILER_OF_TESTS) if has_tests else compilers()
-        self.step("cmake", "--build", "--preset", preset, "-j", jobs, *of)
+        self.step("cmake", "--build", "--preset", preset, "-j", compilers(), *of)
 
     def test(self, preset: str, *selection: str, server: pathlib.Path | None = None) -> None:
         """Runs the tests that the ctest options `selection` choose.

@@ -23,7 +23,7 @@ FLAGS = ["-std=c++20", f"-I{ROOT}", "-DATREST_FAULTS", "-DNATS_HAS_STREAMING",
          "-isystem/usr/include/botan-3", "-isystem/usr/include/botan-2",
          f"-I{ROOT}/harness/embedded/include"]
 # clang-tidy generates no code, so it has memory for larger groups than the compiler.
-GROUP_BYTES = 3 * unity_groups.GROUP_BYTES
+GROUP_BYTES = 3 * unity_groups.SMALL_GROUP_BYTES
 # This file defines functions in place of other files.
 ALONE = {"harness/cli/conformance/demo_program.cc"}
 INCLUDE = re.compile(r'^\s*#\s*include\s*"([^"]+)"', re.MULTILINE)
@@ -63,7 +63,8 @@ def groups_of(sources: list[str]) -> list[list[str]]:
     for of_tests in (False, True):
         texts = {name: (ROOT / name).read_text() for name in sources
                  if name not in ALONE and name.endswith("_test.cc") == of_tests}
-        for name, group in unity_groups.deal(texts, GROUP_BYTES).items():
+        # clang-tidy would not check a name that a macro replaces.
+        for name, group in unity_groups.deal(texts, GROUP_BYTES, renames=False).items():
             groups.setdefault(name if group is None else (of_tests, group), []).append(name)
     return sorted(groups.values(), key=len, reverse=True)
 

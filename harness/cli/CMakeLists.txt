@@ -15,4 +15,4 @@ atrest_executable(atrest
 
 # From the program to the data that is installed with it, see packaging/CMakeLists.txt.
 file(RELATIVE_PATH data ${CMAKE_INSTALL_FULL_BINDIR} ${CMAKE_INSTALL_FULL_DATADIR}/atrest)
-set_source_files_properties(root.cc PROPERTIES COMPILE_DEFINITIONS ATREST_INSTALLED_DATA="${data}")
+target_compile_definitions(harness_cli_program PRIVATE ATREST_INSTALLED_DATA="${data}")

@@ -271,25 +271,30 @@ struct OperationKind {
   const char* name;
   TamperOperation made;
 };
+// Rows in braces would keep the constant evaluator of g++ busy for most of a minute.
+template <typename Operation>
+OperationKind OperationOf(const char* name) {
+  return {name, Operation{}};
+}
 const std::vector<OperationKind>& OperationKinds() {  // in the order of TamperOperation
   static const std::vector<OperationKind> all = {
-      {"flip", FlipByte{}},
-      {"truncate", Truncate{}},
-      {"append", AppendBytes{}},
-      {"remove", RemoveFile{}},
-      {"rename", RenameFile{}},
-      {"mkdir", MakeDirectory{}},
-      {"record", ChangeRecord{}},
-      {"swapData", SwapData{}},
-      {"copyData", CopyData{}},
-      {"fillData", FillData{}},
-      {"removeRecord", RemoveRecord{}},
-      {"swapRecords", SwapRecords{}},
-      {"emptyBucket", EmptyBucket{}},
-      {"save", SaveCopy{}},
-      {"restore", RestoreCopy{}},
-      {"sql", ChangeRows{}},
-      {"nextBlock", AddNextBlock{}},
+      OperationOf<FlipByte>("flip"),
+      OperationOf<Truncate>("truncate"),
+      OperationOf<AppendBytes>("append"),
+      OperationOf<RemoveFile>("remove"),
+      OperationOf<RenameFile>("rename"),
+      OperationOf<MakeDirectory>("mkdir"),
+      OperationOf<ChangeRecord>("record"),
+      OperationOf<SwapData>("swapData"),
+      OperationOf<CopyData>("copyData"),
+      OperationOf<FillData>("fillData"),
+      OperationOf<RemoveRecord>("removeRecord"),
+      OperationOf<SwapRecords>("swapRecords"),
+      OperationOf<EmptyBucket>("emptyBucket"),
+      OperationOf<SaveCopy>("save"),
+      OperationOf<RestoreCopy>("restore"),
+      OperationOf<ChangeRows>("sql"),
+      OperationOf<AddNextBlock>("nextBlock"),
   };
   return all;
 }
