@@ -148,6 +148,10 @@ atrest_python_test(suite_on_postgres ${store_option_test} SuiteTest.test_postgre
 atrest_python_test(suite_on_mysql ${store_option_test} SuiteTest.test_mysql LABELS long)
 atrest_python_test(run_program SCRIPT harness/tests/conformance/run_test.py
   ARGS "$<TARGET_FILE:atrest>")
+set(rows_test SCRIPT harness/tests/conformance/rows_test.py
+  ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-server>")
+atrest_python_test(rows_by_name ${rows_test} RowsTest)
+atrest_python_test(programs_as_targets ${rows_test} ProgramsTest LABELS nats-server)
 atrest_python_test(file_calls SCRIPT harness/tests/conformance/file_calls_test.py
   ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-server>")
 atrest_python_test(crash_program SCRIPT harness/tests/conformance/crash_test.py

@@ -106,12 +106,22 @@ void CheckSteps(const JsonCursor& cursor, const Scenario& scenario) {
   }
 }
 
+// Asking the cursor for every kind is slow, but only then can it suggest one for a misspelt name.
+std::vector<const StepKind*> KindsToTry(const JsonCursor& step) {
+  static const std::vector<const StepKind*> kAll = StepKinds();
+  std::vector<std::string> names = step.Names();
+  std::erase_if(names, [](const std::string& name) { return name == "as" || name == "node"; });
+  const auto only =
+      names.size() == 1 ? std::ranges::find(kAll, names[0], &StepKind::name) : kAll.end();
+  return only == kAll.end() ? kAll : std::vector{*only};
+}
+
 Step ParseStep(JsonCursor cursor, const Keys& keys) {
   Step step;
   if (const auto label = cursor.Find("as")) step.label = label->Text();
   if (const auto node = cursor.Find("node")) step.node = node->Text();
   const StepKind* found = nullptr;
-  for (const StepKind* kind : StepKinds()) {
+  for (const StepKind* kind : KindsToTry(cursor)) {
     auto body = cursor.Find(kind->name);
     if (!body) continue;
     if (found != nullptr)
@@ -129,7 +139,9 @@ Step ParseStep(JsonCursor cursor, const Keys& keys) {
 }
 
 void ParseSteps(const JsonCursor& cursor, Scenario& scenario) {
-  for (const JsonCursor& item : cursor.Items()) {
+  const std::vector<JsonCursor> items = cursor.Items();
+  scenario.steps.reserve(items.size());
+  for (const JsonCursor& item : items) {
     Step step = ParseStep(item, scenario.keys);
     const bool taken =
         !step.label.empty() &&
@@ -186,6 +198,30 @@ Result<Scenario> LoadScenario(const std::string& file, const std::string& id, st
   } catch (const LoadError& error) {
     return Status(Code::kInvalid, error.message);
   }
+}
+
+// An expectation has a member of the same name, but only the scenario's own is a list.
+std::vector<std::string> CitedIn(std::string_view json) {
+  constexpr std::string_view kMember = "\"requirement\"";
+  size_t list = json.find(kMember);
+  while (list != json.npos) {
+    list = json.find_first_not_of(": \t\r\n", list + kMember.size());
+    if (list == json.npos || json[list] == '[') break;
+    list = json.find(kMember, list);
+  }
+  std::vector<std::string> cited;
+  try {
+    // A file in UTF-16 must be parsed whole.
+    const bool is_found = list != json.npos;
+    const auto document =
+        ParseJson("", is_found ? json.substr(list, json.find(']', list) + 1 - list) : json);
+    JsonCursor cursor("", document);
+    for (const JsonCursor& item : (is_found ? cursor : cursor.Need("requirement")).Items())
+      cited.push_back(item.Text());
+  } catch (const LoadError&) {
+    cited.clear();
+  }
+  return cited;
 }
 
 Result<std::vector<TamperOperation>> LoadTamperOperations(const std::string& file,

@@ -7,6 +7,7 @@
 
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "harness/scenario/requirements.h"
 #include "harness/scenario/scenario.h"
@@ -17,6 +18,9 @@ namespace atrest::scenario {
 // FILE is named in errors; ID becomes the scenario's.
 Result<Scenario> LoadScenario(const std::string& file, const std::string& id, std::string_view json,
                               const Requirements& requirements);
+
+// The requirements that a scenario cites, found without parsing the rest. It checks nothing.
+std::vector<std::string> CitedIn(std::string_view json);
 
 // The operations of a tamper step alone, in the form of fixtures/damage/cases.json.
 Result<std::vector<TamperOperation>> LoadTamperOperations(const std::string& file,

@@ -13,7 +13,7 @@ atrest_commands(harness_cli_conformance
           judge_command.cc list_command.cc measured_command.cc minimise_command.cc prove_command.cc
           record_command.cc registers.cc replay_command.cc replay_defect.cc run_workloads.cc
           scenario_file.cc simulate_command.cc smoke_command.cc smoke_jetstream.cc
-          answer_printer.cc replay_answer.cc smoke_rows.cc
+          answer_printer.cc replay_answer.cc row_properties.cc smoke_rows.cc
   DEPS harness_base harness_cli harness_conformance_answer
        harness_conformance_bench harness_conformance_crash
        harness_conformance_fuzz_campaign harness_conformance_fuzz_compare

@@ -100,6 +100,7 @@ ExitCode RunBench(const BenchArguments& arguments) {
   against.store = arguments.target.store;
   if (against.name.empty() && !against.server.empty()) against.name = arguments.target.name;
   if (!against.name.empty()) {
+    ResolveTarget(against, root, "--against-server");
     plan.targets.push_back(ServerToMeasure(against, root));
     if (plan.targets[1].name == plan.targets[0].name) plan.targets[1].name = "the other";
   }
@@ -128,8 +129,8 @@ void AddBenchCommand(options::Verb program, RunVerb& chosen) {
       program.Add("bench", "Measure the overhead of encryption, or compare two servers");
   auto arguments = std::make_shared<BenchArguments>();
   verb.Take("--target", arguments->target.name,
-            "The server to measure: nats-server, nats-streaming-server, reference (the server "
-            "included in atrest) or FILE.json (a target file, which says how to start a server)")
+            "The server to measure: its program, nats-server, nats-streaming-server, reference "
+            "(included in atrest) or FILE.json (a target file, which says how to start a server)")
       .Converted(NameWithoutLogin);
   verb.Take("--server", arguments->target.server,
             "Server executable to measure. Without --target, atrest asks it whether it is "

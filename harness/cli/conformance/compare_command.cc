@@ -5,8 +5,11 @@
 #include <sstream>
 
 #include "harness/base/printable.h"
+#include "harness/base/text.h"
 #include "harness/cli/command.h"
+#include "harness/cli/conformance/row_properties.h"
 #include "harness/cli/conformance/run_reporters.h"
+#include "harness/conformance/fuzz/campaign/cases.h"
 #include "harness/conformance/fuzz/compare/compare.h"
 #include "harness/conformance/targets/registry.h"
 #include "harness/drivers/process/interruption.h"
@@ -26,6 +29,7 @@ constexpr uint64_t kReplayFileMax = 1u << 24;
 struct CompareArguments {
   std::string left;
   std::string right;
+  std::vector<std::string> rows;
   std::string left_program;
   std::string right_program;
   std::string store;
@@ -46,16 +50,21 @@ struct Counts {
   std::string why_idle;                  // Of one of them.
 };
 
-compare::Target TargetNamed(const std::string& name, const std::string& program, uint64_t seed,
-                            const CompareArguments& arguments) {
+compare::Target TargetOnSide(bool is_left, const CompareArguments& arguments) {
+  TargetArguments given;
+  given.name = is_left ? arguments.left : arguments.right;
+  given.server = is_left ? arguments.left_program : arguments.right_program;
+  if (given.name.empty()) throw CommandError{ExitCode::kUsage, "the name of a target is empty"};
+  ResolveTarget(given, arguments.root, is_left ? "--server-a" : "--server-b");
+  const std::string name = given.name;
   compare::Target target;
   target.make = driver::WithCipherProbe(
       [name](const driver::DriverOptions& options) { return driver::MakeDriver(name, options); });
   // Two seeds, so that what is random differs even between two runs of one program.
-  target.options.seed = seed;
+  target.options.seed = is_left ? 1 : 2;
   target.options.targets = FindRoot(arguments.root) + "/harness/targets";
   target.options.executables = OwnDirectory();
-  target.options.server = program;
+  target.options.server = given.server;
   target.options.store = arguments.store;
   // Both are driven alike: the barrier of a control channel leaves other traces than one by
   // messages.
@@ -68,8 +77,8 @@ compare::Target TargetNamed(const std::string& name, const std::string& program,
 struct Bench {
   explicit Bench(const CompareArguments& arguments)
       : suite(ValueOr(suite::Suite::Open(files, FindRoot(arguments.root)))),
-        pair{suite, files, TargetNamed(arguments.left, arguments.left_program, 1, arguments),
-             TargetNamed(arguments.right, arguments.right_program, 2, arguments)} {}
+        pair{suite, files, TargetOnSide(/*is_left=*/true, arguments),
+             TargetOnSide(/*is_left=*/false, arguments)} {}
   Bench(const Bench&) = delete;
   Bench& operator=(const Bench&) = delete;
 
@@ -131,17 +140,38 @@ std::string Show(const Case& one, const CaseReport& report, const CompareArgumen
   return out.str();
 }
 
+// The properties that the seeds take in turn. Without rows, there is only the null pointer.
+std::vector<const generate::Property*> PropertiesToCompare(
+    const CompareArguments& arguments, const suite::Suite& suite,
+    const generate::GenerateOptions& options) {
+  if (arguments.rows.empty()) return {nullptr};
+  const auto patterns = PropertyPatternsOf(arguments.rows, suite);
+  if (!patterns) return {};
+  std::vector<const generate::Property*> properties;
+  for (const size_t index : campaign::PropertiesFor(*patterns, options.capabilities)) {
+    const generate::Property& property = generate::Properties()[index];
+    if (compare::IsComparable(property)) properties.push_back(&property);
+  }
+  if (properties.empty())
+    std::cout << "these targets cannot be compared in " << report::Printable(Join(arguments.rows))
+              << '\n';
+  return properties;
+}
+
 // Each case is a piece of work: its answer is the kind of its report, a digit, a line with
 // CaseReport::idle, and what is printed.
 Counts CompareInJobs(const CompareArguments& arguments, const compare::Pair& pair) {
   const auto options = ValueOr(compare::CommonOptions(pair.left, pair.right, arguments.steps));
+  const auto properties = PropertiesToCompare(arguments, pair.suite, options);
   Counts counts = {};
+  if (properties.empty()) return counts;
   std::string failed;
   runner::Jobs jobs;
   jobs.jobs = arguments.jobs;
   jobs.pieces = arguments.cases;
   jobs.work = [&](size_t number) {
-    const Case one = compare::MakeCase(arguments.seed + number, options);
+    const uint64_t seed = arguments.seed + number;
+    const Case one = compare::MakeCase(seed, options, properties[seed % properties.size()]);
     const CaseReport report = compare::CompareCase(one, pair, arguments.shrink_runs_max);
     const bool is_equal = report.kind == CaseReport::Kind::kEqual;
     return std::to_string(static_cast<int>(report.kind)) +
@@ -215,6 +245,8 @@ ExitCode Replay(const CompareArguments& arguments, bool keep) {
 }
 
 ExitCode RunCompare(const CompareArguments& arguments, bool keep) {
+  if (!arguments.replay.empty() && !arguments.rows.empty())
+    throw CommandError{ExitCode::kUsage, "--case-file has its own steps, so it takes no row"};
   if (!arguments.replay.empty()) return Replay(arguments, keep);
   const Bench bench(arguments);
   const runner::Interruption interruption;
@@ -236,10 +268,13 @@ void AddCompareCommand(options::Verb program, RunVerb& chosen) {
   const options::Verb verb =
       program.Add("compare", "Run the same random steps on two servers and show any difference");
   auto arguments = std::make_shared<CompareArguments>();
-  verb.Take("left", arguments->left, "The first target (see `atrest list --targets`)")
+  verb.Take("left", arguments->left,
+            "The first server: its program, or any other target (see `atrest list --targets`)")
       .Required()
       .Converted(NameWithoutLogin);
-  verb.Take("right", arguments->right, "The second target").Required().Converted(NameWithoutLogin);
+  verb.Take("right", arguments->right, "The second server").Required().Converted(NameWithoutLogin);
+  verb.Take("row", arguments->rows,
+            "Compare only in these rows of the scorecard, such as wrong-key");
   verb.Take("--seed", arguments->seed, "Seed of the first case; each later case adds 1")
       .ShowDefault();
   verb.Take("--cases", arguments->cases, "Number of cases to run").ShowDefault();

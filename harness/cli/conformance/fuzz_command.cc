@@ -8,6 +8,7 @@
 #include "harness/base/text.h"
 #include "harness/cli/command.h"
 #include "harness/cli/conformance/baseline_option.h"
+#include "harness/cli/conformance/row_properties.h"
 #include "harness/cli/conformance/run_lists.h"
 #include "harness/cli/conformance/run_reporters.h"
 #include "harness/cli/conformance/run_scorecard.h"
@@ -40,7 +41,9 @@ constexpr char kReference[] = "inproc";
 struct FuzzArguments {
   TargetArguments target;
   campaign::JobOptions jobs;
+  std::vector<std::string> rows;
   std::vector<std::string> patterns;
+  std::vector<std::string> selected;  // The patterns, with the properties of each row.
   std::string shard = "0/1";
   std::string root;
   std::string keep;  // "": failures are not made small
@@ -272,7 +275,7 @@ void SetCaseOptions(const FuzzArguments& arguments, const driver::TargetInfo& in
   options.generate.history = HistoryOptionsFor(arguments, info, root);
   options.generate.capabilities = {info.capabilities.begin(), info.capabilities.end()};
   options.generate.has_own_users = info.lacks.contains(verdict::kOwnAccounts);
-  options.properties = campaign::PropertiesFor(arguments.patterns, options.generate.capabilities);
+  options.properties = campaign::PropertiesFor(arguments.selected, options.generate.capabilities);
   // Each step on a cluster that has lost a stream waits for a leader that never comes.
   const bool has_node_faults = std::ranges::any_of(options.properties, [](size_t index) {
     return generate::Properties()[index].node_faults != generate::NodeFaults::kNone;
@@ -346,15 +349,16 @@ ExitCode Fuzz(FuzzArguments arguments) {
                        "a list names scenarios, so fuzz accepts only --known-failures none"};
   }
   ParseShard(arguments.shard, arguments.jobs);
-  std::vector<std::string> known;
-  for (const generate::Property& property : generate::Properties()) known.emplace_back(property.id);
-  if (!SayUnmatched(arguments.patterns, known, [&] { return known; })) return ExitCode::kNothingRun;
+  arguments.patterns.insert(arguments.patterns.end(), arguments.rows.begin(), arguments.rows.end());
   arguments.jobs.time_ms = arguments.time_s * kMsPerSecond;
   const std::string root = FindRoot(arguments.root);
   env::PosixFileSystem files;
   env::SystemClock clock;
   const auto suite = ValueOr(suite::Suite::Open(files, root), ExitCode::kHarnessFailed);
 
+  const auto selected = PropertyPatternsOf(arguments.patterns, suite);
+  if (!selected) return ExitCode::kNothingRun;
+  arguments.selected = *selected;
   campaign::CaseOptions options;
   options.make_driver = FactoryFor(arguments.target, root);
   const auto info = Probe(options.make_driver);
@@ -420,6 +424,7 @@ void AddFuzzCommand(options::Verb program, RunVerb& chosen) {
   const options::Verb verb = program.Add("fuzz", "Test a server with randomly generated scenarios");
   auto arguments = std::make_shared<FuzzArguments>();
   arguments->target.name = "inproc";
+  verb.Take("row", arguments->rows, "Test only these rows of the scorecard, such as wrong-key");
   AddTargetOptions(verb, arguments->target);
   verb.Of("--target").ShowDefault();
   AddBaselineOption(verb, arguments->baseline, arguments->target);

@@ -1,14 +1,20 @@
+#include <unistd.h>
+
 #include <algorithm>
+#include <iomanip>
 #include <iostream>
 #include <memory>
 #include <nlohmann/json.hpp>
 
 #include "harness/base/print_json.h"
+#include "harness/base/printable.h"
 #include "harness/cli/command.h"
 #include "harness/cli/conformance/registers.h"
 #include "harness/cli/conformance/run_reporters.h"
+#include "harness/cli/conformance/run_scorecard.h"
 #include "harness/conformance/policy/disputes.h"
 #include "harness/conformance/prove/matrix.h"
+#include "harness/conformance/suite/row_selection.h"
 #include "harness/conformance/suite/suite.h"
 #include "harness/conformance/targets/registry.h"
 #include "harness/scenario/verdict/requirement_traits.h"
@@ -71,6 +77,21 @@ void PrintScenarios(const Scenarios& scenarios, bool json) {
     std::cout << scenario.id << "  [" << verdict::NameOf(scenario.suite) << "] " << scenario.title
               << '\n';
   });
+}
+
+void PrintRows(const suite::ScorecardRules& rules) {
+  constexpr int kRowNameWidth = 16;
+  constexpr int kRowCountWidth = 5;
+  if (rules.rows.empty()) return;
+  std::cout << "\nThe rows of the scorecard, with the number of their scenarios:\n";
+  for (const suite::ScorecardRow& row : rules.rows) {
+    const auto selection = suite::SelectRows({row.name}, rules, rules.scenario_rows);
+    std::cout << "  " << std::left << std::setw(kRowNameWidth) << report::Printable(row.name)
+              << std::right << std::setw(kRowCountWidth)
+              << (selection.has_only_rows ? selection.patterns.size() : 0) << "  "
+              << report::Printable(row.title) << '\n';
+  }
+  std::cout << "`run`, `list`, `fuzz` and `compare` accept these names.\n";
 }
 
 void PrintRequirements(const suite::Suite& suite, const Scenarios& scenarios, bool json) {
@@ -155,19 +176,22 @@ ExitCode List(const ListArguments& arguments) {
     PrintRegister(files, suite, arguments);
     return ExitCode::kAsExpected;
   }
-  const auto scenarios = ValueOr(suite.Load(arguments.patterns), ExitCode::kHarnessFailed);
-  if (scenarios.empty()) {
-    SayUnmatched(arguments.patterns, {}, [&] {
-      std::vector<std::string> ids;
-      const auto all = suite.Load({});
-      for (const auto& scenario : all.ok() ? all.value() : Scenarios()) ids.push_back(scenario.id);
-      return ids;
-    });
+  const bool shows_rows =
+      arguments.patterns.empty() && !arguments.json && ::isatty(STDOUT_FILENO) == 1;
+  const auto rules =
+      arguments.patterns.empty() && !shows_rows ? suite::ScorecardRules() : ScorecardRulesOf(suite);
+  const auto patterns = suite::SelectRows(arguments.patterns, rules, rules.scenario_rows).patterns;
+  const auto scenarios = ValueOr(suite.Load(patterns), ExitCode::kHarnessFailed);
+  for (const std::string& pattern : patterns) {
+    const auto matches = [&](const auto& each) { return suite::MatchesPattern(pattern, each.id); };
+    if (std::ranges::none_of(scenarios, matches))
+      SayUnmatched({pattern}, {}, [&] { return SelectableNames(rules); });
   }
   if (arguments.requirements) {
     PrintRequirements(suite, scenarios, arguments.json);
   } else {
     PrintScenarios(scenarios, arguments.json);
+    if (shows_rows) PrintRows(rules);
   }
   return scenarios.empty() ? ExitCode::kNothingRun : ExitCode::kAsExpected;
 }
@@ -179,8 +203,8 @@ void AddListCommand(options::Verb program, RunVerb& chosen) {
       program.Add("list", "List scenarios, requirements, targets and other test data");
   auto arguments = std::make_shared<ListArguments>();
   verb.Take("scenario", arguments->patterns,
-            "Scenario IDs, directories such as crypto/round_trip, or patterns with * and ? "
-            "(default: all scenarios)");
+            "Rows of the scorecard such as wrong-key, scenario IDs, directories such as "
+            "crypto/round_trip, or patterns with * and ? (default: all scenarios)");
   verb.Flag("--json", arguments->json, "Print the list as JSON (not available with --faults)");
   verb.Flag("--requirements", arguments->requirements,
             "List the requirements that the scenarios test");

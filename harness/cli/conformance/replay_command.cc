@@ -142,8 +142,9 @@ std::vector<TargetArguments> TargetsToAsk(const ReplayArguments& arguments) {
   try {
     return TargetsOf(choice, root);
   } catch (CommandError& error) {
-    if (arguments.wants_answer && choice.names.empty() && choice.common.hooks.start.empty() &&
-        !choice.servers.empty() && std::ranges::all_of(choice.servers, is_program))
+    const std::vector<std::string>& programs = choice.names.empty() ? choice.servers : choice.names;
+    if (arguments.wants_answer && choice.common.hooks.start.empty() && !programs.empty() &&
+        std::ranges::all_of(programs, is_program))
       error.code = ExitCode::kUndecided;
     throw;
   }

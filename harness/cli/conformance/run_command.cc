@@ -12,6 +12,7 @@
 #include "harness/cli/conformance/run_workloads.h"
 #include "harness/cli/conformance/saved_reports.h"
 #include "harness/cli/conformance/target_runs.h"
+#include "harness/conformance/crash/requirements.h"
 #include "harness/conformance/runner/jetstream/recognition.h"
 #include "harness/conformance/runner/own_format/selection.h"
 #include "harness/conformance/runner/run.h"
@@ -19,6 +20,7 @@
 #include "harness/conformance/suite/choose.h"
 #include "harness/conformance/suite/evidence.h"
 #include "harness/conformance/suite/old_variants.h"
+#include "harness/conformance/suite/row_selection.h"
 #include "harness/drivers/process/interruption.h"
 #include "harness/drivers/process/jobs.h"
 #include "harness/drivers/server/own_format.h"
@@ -37,6 +39,7 @@ struct RunArguments {
   bool profile = false;
   std::vector<std::string> patterns;
   std::vector<std::string> given_patterns;  // These may name variants, which have no files.
+  bool names_scenarios = false;             // Otherwise, whole rows or all of them are asked for.
   std::vector<std::string> suites;
   bool quick = false;
   bool slow = false;
@@ -150,15 +153,33 @@ std::vector<std::string> IdsOf(const Scenarios& scenarios) {
 }
 
 void CheckPatterns(const RunArguments& arguments, const suite::Suite& suite,
-                   const Scenarios& matching) {
+                   const suite::ScorecardRules& rules, const Scenarios& matching) {
   env::PosixFileSystem files;
   const auto with_workloads = [&](std::vector<std::string> ids) {
-    if (arguments.options.is_ci)
+    if (arguments.options.is_ci && !arguments.patterns.empty())
       std::ranges::move(WorkloadIds(suite, files), std::back_inserter(ids));
     return ids;
   };
   SayUnmatched(arguments.patterns, with_workloads(IdsOf(matching)),
-               [&] { return with_workloads(ValueOr(suite.Ids(), ExitCode::kHarnessFailed)); });
+               [&] { return with_workloads(SelectableNames(rules)); });
+}
+
+// Replaces the names of rows among the patterns by what a whole run has of those rows.
+void ResolveRows(const suite::Suite& suite, RunArguments& arguments, suite::ScorecardRules& rules) {
+  suite::ScenarioRows available = rules.scenario_rows;
+  if (!arguments.slow)
+    std::erase_if(available, [](const auto& it) { return suite::IsSlow(it.first); });
+  if (!arguments.version.empty()) {
+    const auto frozen = ValueOr(suite.Version(arguments.version), ExitCode::kUsage).scenarios;
+    std::erase_if(available, [&](const auto& it) { return !frozen.contains(it.first); });
+  }
+  const auto of_workloads = rules.RowOfRequirement(crash::kAckedSurvives);
+  if (arguments.options.is_ci && of_workloads) available["crash/*"] = *of_workloads;
+  const suite::RowSelection selection = suite::SelectRows(arguments.patterns, rules, available);
+  arguments.names_scenarios = !arguments.patterns.empty() && !selection.has_only_rows;
+  if (selection.has_only_rows) rules.asked_rows = selection.rows;
+  arguments.given_patterns = arguments.patterns = selection.patterns;
+  for (std::string& pattern : arguments.patterns) pattern = suite::OriginalOf(pattern);
 }
 
 // The crash workloads of --ci belong to the conformance suite, and --quick takes a sample of them.
@@ -186,7 +207,7 @@ Scenarios FittedToTarget(const RunArguments& arguments, const suite::ScorecardRu
   const driver::TargetInfo info = target->Info();
   if (scenario::HasOwnFormat(info.capabilities) &&
       suite::ChecksOf(options.suite_version) >= verdict::Since::kSuite07) {
-    if (arguments.patterns.empty() && std::ranges::count(arguments.suites, "compatibility") == 0)
+    if (!arguments.names_scenarios && std::ranges::count(arguments.suites, "compatibility") == 0)
       options.left_out = runner::LeaveOutForeign(info, rules, scenarios);
     scenarios = runner::WithVariants(scenarios, info, rules);
   }
@@ -221,13 +242,13 @@ void AddBaseline(const RunArguments& arguments, const TargetArguments& target,
 
 // The scenarios that the arguments ask for, and which requirements count among OPTIONS.
 Scenarios Load(const RunArguments& arguments, const suite::Suite& suite,
-               runner::RunOptions& options) {
+               const suite::ScorecardRules& rules, runner::RunOptions& options) {
   if (arguments.version.empty()) {
     // A list that is rewritten also needs the variants that otherwise run only on request.
     const std::vector<std::string> everything = {"*", std::string(suite::kOldFolder)};
     auto all = ValueOr(suite.Load(arguments.update ? everything : arguments.patterns),
                        ExitCode::kHarnessFailed);
-    CheckPatterns(arguments, suite, all);
+    CheckPatterns(arguments, suite, rules, all);
     return Chosen(arguments, suite, std::move(all), options.configuration);
   }
   const auto version = ValueOr(suite.Version(arguments.version), ExitCode::kUsage);
@@ -235,23 +256,22 @@ Scenarios Load(const RunArguments& arguments, const suite::Suite& suite,
   options.suite_version = arguments.version;
   options.configuration["suite version"] = arguments.version;
   auto all = ValueOr(suite.LoadFrozen(version, arguments.patterns), ExitCode::kHarnessFailed);
-  CheckPatterns(arguments, suite, all);
+  CheckPatterns(arguments, suite, rules, all);
   return Chosen(arguments, suite, std::move(all), options.configuration);
 }
 
 ExitCode RunScenarios(RunArguments arguments) {
   arguments.targets = TargetsOf(arguments.choice, arguments.root);
   CheckUsage(arguments);
-  arguments.given_patterns = arguments.patterns;
-  for (std::string& pattern : arguments.patterns) pattern = suite::OriginalOf(pattern);
   const std::string root = FindRoot(arguments.root);
   env::PosixFileSystem files;
   env::SystemClock clock;
   const auto suite = ValueOr(suite::Suite::Open(files, root), ExitCode::kHarnessFailed);
-  const auto chosen = Load(arguments, suite, arguments.options);
+  auto rules = ScorecardRulesOf(suite);
+  ResolveRows(suite, arguments, rules);
+  const auto chosen = Load(arguments, suite, rules, arguments.options);
   // A wrong target among several is told before any is judged.
   for (const TargetArguments& target : arguments.targets) (void)OptionsFor(arguments, target, root);
-  const auto rules = ScorecardRulesOf(suite);
 
   runner::Shared<runner::Profile> profile;
   const auto run = [&](const TargetArguments& target, const runner::RunEvents& events) {
@@ -300,7 +320,8 @@ void AddRunCommand(options::Verb program, RunVerb& chosen) {
       program.Add("run", "Run the test scenarios against a server and report the results");
   auto arguments = std::make_shared<RunArguments>();
   verb.Take("scenario", arguments->patterns,
-            "Scenario IDs, directories such as crypto/round_trip, or patterns with * and ? "
+            "Rows of the scorecard such as wrong-key, scenario IDs, directories such as "
+            "crypto/round_trip, or patterns with * and ? "
             "(default: all scenarios). Name jetstream/old to run the JetStream scenarios on old "
             "stores, whose closed blocks a start does not load; by default only some run so");
   verb.Flag("--ci", arguments->options.is_ci,

@@ -9,6 +9,7 @@
 #include <iostream>
 #include <set>
 #include <string_view>
+#include <utility>
 
 #include "harness/base/terminal.h"
 #include "harness/cli/connection_options.h"
@@ -36,7 +37,7 @@ constexpr size_t kColumnsMin = 40;  // of a terminal, to be believed
 constexpr size_t kTokenSize = 16;
 
 constexpr char kTargetHelp[] =
-    "The server to test: nats-server, nats-streaming-server, reference (the server included in "
+    "The server to test: its program, nats-server, nats-streaming-server, reference (included in "
     "atrest), FILE.json (a target file, which says how to start a server) or stdio:COMMAND (an "
     "adapter program for any other system). `atrest list --targets` shows all choices";
 
@@ -141,6 +142,29 @@ std::string TargetOrFallback(TargetArguments target, const std::string& fallback
   return is_fallback ? fallback : detected.value();
 }
 
+// A target that cannot take the programs of --server runs beside them. That is so for a program,
+// and for the reference if they are other servers.
+void SeparatePrograms(const std::string& root, TargetChoice& choice) {
+  if (choice.servers.empty() || (choice.names.size() > 1 && choice.servers.size() > 1)) return;
+  driver::DriverOptions options = ProgramOptionsOf(choice.common, root);
+  const auto is_other = [&](const std::string& server) {
+    options.server = server;
+    return driver::IsOtherThanReference(options);
+  };
+  const auto stands_alone = [&](const std::string& name) {
+    return name == "reference" ? std::ranges::any_of(choice.servers, is_other)
+                               : driver::IsProgram(name, options);
+  };
+  if (std::ranges::none_of(choice.names, stands_alone)) return;
+  std::vector<std::string> servers;
+  for (const std::string& name : choice.names)
+    servers.push_back(stands_alone(name) ? "" : choice.servers.front());
+  if (std::ranges::all_of(choice.names, stands_alone))
+    servers.insert(servers.end(), choice.servers.begin(), choice.servers.end());
+  choice.names.resize(servers.size());
+  choice.servers = std::move(servers);
+}
+
 // What PATTERN, which matches none of IDS, may have been meant to be: an id, or a folder of them.
 std::string MeantBy(std::string pattern, const std::vector<std::string>& ids) {
   std::set<std::string> names(ids.begin(), ids.end());
@@ -237,13 +261,28 @@ void AddTargetOptions(options::Verb verb, TargetArguments& target) {
   AddDetailOptions(verb, target);
 }
 
-void ResolveTarget(TargetArguments& target, const std::string& root) {
+void ResolveTarget(TargetArguments& target, const std::string& root,
+                   const std::string& server_option) {
+  if (!target.name.empty() && driver::IsProgram(target.name, ProgramOptionsOf(target, root))) {
+    if (!target.server.empty()) {
+      throw CommandError{ExitCode::kUsage, "the target " + target.name + " is a program, so " +
+                                               server_option + " cannot name another"};
+    }
+    target.server = std::exchange(target.name, "");
+  }
   if (!target.name.empty()) return;
   if (target.server.empty()) {
     throw CommandError{ExitCode::kUsage,
                        "--target is required, unless --server names a server program"};
   }
-  target.name = ValueOr(driver::TargetOfProgram(ProgramOptionsOf(target, root)));
+  const auto kind = driver::TargetOfProgram(ProgramOptionsOf(target, root));
+  if (kind.status().code() == Code::kUnsupported) {
+    throw CommandError{ExitCode::kUsage, kind.status().message() +
+                                             "; give its kind as the target and the program with " +
+                                             server_option + ", or name an adapter with stdio:" +
+                                             target.server + " (docs/adapters.md)"};
+  }
+  target.name = ValueOr(kind);
 }
 
 void AddTargetOptions(options::Verb verb, TargetChoice& choice) {
@@ -256,7 +295,8 @@ void AddTargetOptions(options::Verb verb, TargetChoice& choice) {
   AddDetailOptions(verb, choice.common);
 }
 
-std::vector<TargetArguments> TargetsOf(const TargetChoice& choice, const std::string& root) {
+std::vector<TargetArguments> TargetsOf(TargetChoice choice, const std::string& root) {
+  SeparatePrograms(root, choice);
   const size_t count = std::max({choice.names.size(), choice.servers.size(), size_t{1}});
   // A single value applies to all.
   const auto value_of = [&](const std::vector<std::string>& values, size_t index) {

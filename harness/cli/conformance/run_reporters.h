@@ -75,8 +75,10 @@ Result<std::string> NameWithoutLogin(const std::string& given);
 std::string NameKeepingLogin(const std::string& given, TargetArguments& target);
 // The command must call ResolveTarget, because --server can stand for --target.
 void AddTargetOptions(options::Verb verb, TargetArguments& target);
-// If only a server program is given, asks it which kind of target it is. ROOT is as it was given.
-void ResolveTarget(TargetArguments& target, const std::string& root);
+// If a server program is given alone or as the target, asks it which kind of target it is. ROOT is
+// as it was given. An error advises SERVER_OPTION, by which the command takes this program.
+void ResolveTarget(TargetArguments& target, const std::string& root,
+                   const std::string& server_option = "--server");
 
 // The options of a verb that tests several targets, or several builds of one.
 struct TargetChoice {
@@ -87,7 +89,7 @@ struct TargetChoice {
 };
 void AddTargetOptions(options::Verb verb, TargetChoice& choice);
 // The result is resolved, and never empty.
-std::vector<TargetArguments> TargetsOf(const TargetChoice& choice, const std::string& root);
+std::vector<TargetArguments> TargetsOf(TargetChoice choice, const std::string& root);
 // The options that name the details of TARGET again, as a shell takes them: " --server 'A B'".
 std::string DetailsOf(const TargetArguments& target);
 // Sets `store` as in TargetArguments.

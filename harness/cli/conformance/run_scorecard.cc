@@ -6,7 +6,7 @@
 
 #include "harness/cli/command.h"
 #include "harness/conformance/report/html_detail.h"
-#include "harness/conformance/suite/choose.h"
+#include "harness/conformance/suite/row_selection.h"
 #include "reference/env/posix_env.h"
 
 namespace atrest::cli {
@@ -39,20 +39,31 @@ void LocateDefectPage(const std::filesystem::path& root, suite::ScorecardRules& 
 
 }  // namespace
 
-suite::ScorecardRules ScorecardRulesOf(const suite::Suite& suite) {
+suite::ScorecardRules RowRulesOf(const suite::Suite& suite) {
   env::PosixFileSystem files;
   auto rules =
       ValueOr(suite::ScorecardRules::Load(files, suite.root()), verdict::ExitCode::kHarnessFailed);
-  rules.scenario_ids = ValueOr(suite.Ids(), verdict::ExitCode::kHarnessFailed);
-  std::erase_if(rules.scenario_ids, suite::IsSlow);  // A run is complete without them.
   LocateDefectPage(suite.root(), rules);
   return rules;
 }
 
+suite::ScorecardRules ScorecardRulesOf(const suite::Suite& suite) {
+  suite::ScorecardRules rules = RowRulesOf(suite);
+  rules.scenario_rows =
+      ValueOr(suite::RowsOfScenarios(suite, rules), verdict::ExitCode::kHarnessFailed);
+  return rules;
+}
+
 suite::ScorecardRules DefectRulesOf(const suite::Suite& suite) {
-  suite::ScorecardRules rules = ScorecardRulesOf(suite);
+  suite::ScorecardRules rules = RowRulesOf(suite);
   rules.rows.clear();
   return rules;
+}
+
+std::vector<std::string> SelectableNames(const suite::ScorecardRules& rules) {
+  std::vector<std::string> names = suite::RowNames(rules);
+  for (const auto& [id, row] : rules.scenario_rows) names.push_back(id);
+  return names;
 }
 
 }  // namespace atrest::cli

@@ -3,6 +3,9 @@
 // Errors: CommandError (command.h).
 #pragma once
 
+#include <string>
+#include <vector>
+
 #include "harness/conformance/suite/scorecard_rules.h"
 #include "harness/conformance/suite/suite.h"
 
@@ -10,7 +13,13 @@ namespace atrest::cli {
 
 suite::ScorecardRules ScorecardRulesOf(const suite::Suite& suite);
 
+// The same without the row of each scenario, for which all their files must be read.
+suite::ScorecardRules RowRulesOf(const suite::Suite& suite);
+
 // The same without rows, for a run whose workloads are not the scenarios of the suite.
 suite::ScorecardRules DefectRulesOf(const suite::Suite& suite);
+
+// What a mistyped pattern may have meant: the names of the rows, and the ids of the scenarios.
+std::vector<std::string> SelectableNames(const suite::ScorecardRules& rules);
 
 }  // namespace atrest::cli

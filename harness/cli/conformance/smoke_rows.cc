@@ -44,7 +44,7 @@ void TryForRow(const std::string& id, bool executes, const driver::DriverFactory
 void PrintUntestableRows(const driver::DriverFactory& make, const std::string& root) {
   env::PosixFileSystem files;
   const auto suite = ValueOr(suite::Suite::Open(files, root), verdict::ExitCode::kHarnessFailed);
-  const suite::ScorecardRules rules = ScorecardRulesOf(suite);
+  const suite::ScorecardRules rules = RowRulesOf(suite);
   std::vector<verdict::Verdict> verdicts;
   for (const suite::ScorecardRow& row : rules.rows) {
     for (const suite::RowNeed& need : row.needs) {

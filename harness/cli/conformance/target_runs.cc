@@ -26,7 +26,8 @@ void NameApart(const std::vector<TargetArguments>& given, std::vector<verdict::R
   std::map<std::string, int> uses;
   for (const verdict::RunSummary& run : runs) ++uses[run.target];
   for (size_t i = 0; i < runs.size(); ++i) {
-    if (uses[runs[i].target] > 1) runs[i].target = are_builds ? given[i].server : given[i].name;
+    if (uses[runs[i].target] > 1)
+      runs[i].target = are_builds && !given[i].server.empty() ? given[i].server : given[i].name;
   }
 }
 

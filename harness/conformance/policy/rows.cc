@@ -13,6 +13,8 @@
 #include "harness/scenario/needs.h"
 #include "harness/scenario/verdict/crash.h"
 #include "harness/scenario/verdict/known_race.h"
+#include "harness/scenario/verdict/requirement_traits.h"
+#include "harness/scenario/verdict/weight.h"
 
 namespace atrest::policy {
 namespace {
@@ -23,6 +25,15 @@ using verdict::Verdict;
 
 bool HasPassed(const Verdict& verdict) {
   return verdict::IsPass(verdict) && !verdict::PassedDespiteRace(verdict);
+}
+
+// The target only behaves unlike NATS Streaming 0.25.6, which contradicts the claim of no row.
+bool IsHarmlessDifference(const Failure& failure) {
+  const verdict::Finding& finding = failure.finding();
+  return failure.kind() == Kind::kFail && finding.defect.empty() &&
+         verdict::SuiteOf(finding.requirement) == verdict::Suite::kCompatibility &&
+         verdict::TraitsOf(finding.requirement).harm == verdict::Harm::kNone &&
+         verdict::HarmOf(finding) == verdict::Harm::kNone && !verdict::HasEffect(finding);
 }
 
 size_t& CounterFor(const Verdict& verdict, const Mode& mode, ScenarioCounts& counts) {
@@ -121,8 +132,9 @@ class Scorer {
  private:
   size_t CountInRow(const Verdict& verdict) {
     const size_t row = rules_.RowOfScenario(verdict.scenario, verdict.requirements);
-    ++CounterFor(verdict, mode_, score_.rows[row].counts);
-    score_.rows[row].scenarios.insert(verdict.scenario);
+    Row& counted = score_.rows[RowOfVerdict(verdict, mode_, rules_)];
+    ++CounterFor(verdict, mode_, counted.counts);
+    counted.scenarios.insert(verdict.scenario);
     // A compatibility scenario proves nothing, because it also passes by reproducing a weakness.
     const auto& patterns = rules_.rows[row].evidence;
     const auto matches = [&](const auto& it) { return suite::MatchesGlob(it, verdict.scenario); };
@@ -188,6 +200,8 @@ class Scorer {
     auto subject = RowOfSubject(finding, defect);
     if (summary_.needs_evidence) NarrowToCause(finding, own, subject);
     if (subject && defect != nullptr && !is_central) own.reset();
+    if (!rules_.rows.empty() && IsHarmlessDifference(failure))
+      own = subject = rules_.rows.size() - 1;
     for (const std::optional<size_t>& index : {own, subject}) {
       if (!index) continue;
       Row& row = score_.rows[*index];
@@ -287,6 +301,11 @@ class Scorer {
 };
 
 }  // namespace
+
+size_t RowOfVerdict(const Verdict& verdict, const Mode& mode, const suite::ScorecardRules& rules) {
+  if (!mode.has_own_format && IsHarmlessDifference(Failure(verdict))) return rules.rows.size() - 1;
+  return rules.RowOfScenario(verdict.scenario, verdict.requirements);
+}
 
 Score ScoreOf(const verdict::RunSummary& summary, const suite::ScorecardRules& rules) {
   Scorer scorer(rules, summary);

@@ -2,7 +2,8 @@
 //
 // A scenario is counted in exactly one row. A failure also affects the row of the requirement that
 // it violates, so plaintext that is found during a test of key rotation fails both rows.
-// For a store with its own format, a failure affects only the row of its cause.
+// For a store with its own format, a failure affects only the row of its cause. A harmless
+// difference from NATS Streaming 0.25.6 affects only the last row.
 // Threads: pure functions.
 #pragma once
 
@@ -11,6 +12,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/conformance/policy/failure.h"
 #include "harness/conformance/suite/scorecard_rules.h"
 #include "harness/scenario/verdict/verdict.h"
 
@@ -65,6 +67,10 @@ struct Score {
   std::vector<Row> rows;              // One for each row of the rules.
   std::vector<ScoredDefect> defects;  // By cost, and then in the order of the register.
 };
+
+// The row in which the scenario is counted. REQUIRES: there is a row.
+size_t RowOfVerdict(const verdict::Verdict& verdict, const Mode& mode,
+                    const suite::ScorecardRules& rules);
 
 Score ScoreOf(const verdict::RunSummary& summary, const suite::ScorecardRules& rules);
 

@@ -109,6 +109,8 @@ std::vector<ComparedScenario> DifferencesOf(const std::vector<RunSummary>& runs)
 }
 
 void PrintComparison(const std::vector<RunSummary>& runs, std::ostream& out) {
+  const std::vector<Row> rows = ComparableRowsOf(runs);
+  if (rows.empty()) return;
   out << '\n' << std::left;
   std::vector<ComparedScenario> table = {{"scenario", {}}};
   for (size_t i = 0; i < runs.size(); ++i) {
@@ -119,7 +121,6 @@ void PrintComparison(const std::vector<RunSummary>& runs, std::ostream& out) {
   const std::vector<ComparedScenario> differences = DifferencesOf(runs);
   for (const ComparedScenario& row : differences)
     table.push_back({row.scenario + "  <>", row.results});
-  const std::vector<Row> rows = ComparableRowsOf(runs);
   for (const Row& row : rows) {
     if (rows.size() <= kFewRows && !row.Differs()) table.push_back(row.Compared());
   }

@@ -225,13 +225,28 @@ class ScorecardPrinter {
   std::ostream& out_;
 };
 
+// If the user has named rows, another one is shown only if it fails or is undecided for a target.
+std::vector<Scorecard> WithAskedRows(std::vector<Scorecard> cards, const ScorecardRules& rules) {
+  for (size_t row = rules.rows.size(); row-- > 0 && !rules.asked_rows.empty();) {
+    const auto is_open = [&](const Scorecard& card) {
+      const RowResult result = card.rows[row].result;
+      return result == RowResult::kFails || result == RowResult::kUndecided;
+    };
+    if (rules.asked_rows.contains(row) || std::ranges::any_of(cards, is_open)) continue;
+    for (Scorecard& card : cards)
+      card.rows.erase(card.rows.begin() + static_cast<std::ptrdiff_t>(row));
+  }
+  return cards;
+}
+
 }  // namespace
 
 void PrintScorecards(const std::vector<Scorecard>& cards, const ScorecardRules& rules,
                      const ConsoleStyle& style, std::ostream& out) {
+  const std::vector<Scorecard> shown = WithAskedRows(cards, rules);
   const auto text_of = [&](CardLayout layout, size_t items_max = kCardItemsMax) {
     std::ostringstream text;
-    ScorecardPrinter(cards, style, items_max, text).Print(rules, layout);
+    ScorecardPrinter(shown, style, items_max, text).Print(rules, layout);
     return text.str();
   };
   if (style.each || rules.rows.empty()) {

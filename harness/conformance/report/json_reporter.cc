@@ -157,7 +157,7 @@ nlohmann::ordered_json ToDocument(const verdict::RunSummary& summary, const Scor
     Json& entry = document["scenarios"].emplace_back(ToJson(verdict, policy::ModeOf(summary)));
     entry["for_other_server"] = verdict.is_for_other_server;
     if (!rules.rows.empty())
-      entry["row"] = rules.rows[rules.RowOfScenario(verdict.scenario, verdict.requirements)].id;
+      entry["row"] = rules.rows[policy::RowOfVerdict(verdict, policy::ModeOf(summary), rules)].id;
     if (verdict.primary.crash) entry["crash"] = CrashJson(*verdict.primary.crash);
     if (verdict.timeline) entry["timeline"] = CrashJson(*verdict.timeline);
   }

@@ -34,7 +34,8 @@ constexpr verdict::Named<DefectCost> kCostHeadings[] = {
     {DefectCost::kOther, "Other known defects"},
 };
 
-bool IsCompleteRun(const RunSummary& summary, const ScorecardRules& rules) {
+// The rows of which the run lacks a scenario. A row is complete without its slow ones.
+std::set<size_t> IncompleteRows(const RunSummary& summary, const ScorecardRules& rules) {
   const auto is_jetstream = [](const std::string& id) { return id.starts_with("jetstream/"); };
   std::set<std::string_view> done(summary.left_out.begin(), summary.left_out.end());
   std::set<bool> kinds;
@@ -43,10 +44,14 @@ bool IsCompleteRun(const RunSummary& summary, const ScorecardRules& rules) {
     if (!verdict.is_for_other_server && !suite::IsWorkload(verdict.scenario))
       kinds.insert(is_jetstream(verdict.scenario));
   }
-  return summary.interrupted == 0 && !kinds.empty() &&
-         std::ranges::all_of(rules.scenario_ids, [&](const std::string& id) {
-           return done.contains(id) || !kinds.contains(is_jetstream(id));
-         });
+  std::set<size_t> rows;
+  for (const auto& [id, row] : rules.scenario_rows) {
+    if (!done.contains(id) && kinds.contains(is_jetstream(id)) && !suite::IsSlow(id))
+      rows.insert(row);
+  }
+  if (summary.interrupted == 0 && !kinds.empty()) return rows;
+  for (size_t row = 0; row < rules.rows.size(); ++row) rows.insert(row);
+  return rows;
 }
 
 // One mistake often has many causes under one requirement. Those after the first move back, so that
@@ -101,12 +106,13 @@ Scorecard ScorecardOf(const RunSummary& summary, const ScorecardRules& rules) {
   policy::Score score = policy::ScoreOf(summary, rules);
   Scorecard card;
   card.target = TargetTitle(summary);
-  card.is_complete = IsCompleteRun(summary, rules);
+  const std::set<size_t> incomplete = IncompleteRows(summary, rules);
+  card.is_complete = incomplete.empty() && !rules.rows.empty();
   card.counts = score.counts;
   card.defects = std::move(score.defects);
   for (size_t index = 0; index < score.rows.size(); ++index) {
-    ScoredRow& row =
-        card.rows.emplace_back(WordedRow(score.rows[index], index, rules, card.is_complete));
+    ScoredRow& row = card.rows.emplace_back(
+        WordedRow(score.rows[index], index, rules, !incomplete.contains(index)));
     // Blind damage repairs no checksum, so a CRC passes as well as a MAC.
     if (row.result == RowResult::kHolds && row.id == "tampering" && summary.has_own_format)
       row.text += " (damage only)";

@@ -56,9 +56,12 @@ TEST_F(ScorecardTest, ARowHoldsOnlyIfAScenarioHasShownIt) {
   EXPECT_EQ(TextOf("wrong-key"), "partly tested");
   Add("passed", "D-14");
   EXPECT_EQ(TextOf("wrong-key"), "holds");
-  rules.scenario_ids = {"passed", "jetstream/of_the_other_server"};
+  const size_t row = rules.RowNamed("wrong-key").value_or(0);
+  rules.scenario_rows = {
+      {"passed", row}, {"jetstream/of_the_other_server", row}, {"of_another_row", 0}};
   EXPECT_EQ(TextOf("wrong-key"), "holds");
-  rules.scenario_ids.emplace_back("not_selected");
+  EXPECT_FALSE(ScorecardOf(run, rules).is_complete);
+  rules.scenario_rows["not_selected"] = row;
   EXPECT_EQ(TextOf("wrong-key"), "holds so far");
   Add("slow", "D-14", Kind::kTimeout);
   EXPECT_EQ(TextOf("wrong-key"), "undecided");
@@ -86,10 +89,33 @@ TEST_F(ScorecardTest, AFeatureIsUnsupportedOnlyIfTheTargetHasShownThat) {
   EXPECT_EQ(TextOf("key-rotation"), "FAILS in 1 scenario");
 }
 
+TEST_F(ScorecardTest, AMereDifferenceIsOtherBehaviourButALossOrACrashIsNot) {
+  Add("passed", "D-14").findings = {{.oracle = verdict::Oracle::kDisk,
+                                     .requirement = "K-nonce-counter",
+                                     .suite = verdict::Suite::kCompatibility}};
+  verdict::Verdict& differs = Add("refuses", "K-start-silent", Kind::kFail);
+  differs.suite = verdict::Suite::kCompatibility;
+  EXPECT_EQ(TextOf("wrong-key"), "holds");
+  EXPECT_EQ(TextOf("other"), "FAILS (compatibility only)");
+  differs.kind = Kind::kCrashed;
+  EXPECT_THAT(TextOf("wrong-key"), HasSubstr("FAILS"));
+  differs.kind = Kind::kFail;
+  differs.primary.impacts = {{verdict::Effect::kMessagesLost}};
+  EXPECT_THAT(TextOf("wrong-key"), HasSubstr("FAILS"));
+}
+
+TEST_F(ScorecardTest, TheConsoleShowsTheRowsThatWereAskedForAndAnyThatFails) {
+  rules.asked_rows = {rules.RowNamed("wrong-key").value_or(0)};
+  Add("passed", "D-14").findings = {{verdict::Oracle::kDisk, "D-01"}};
+  EXPECT_THAT(Rendered("console"), testing::AllOf(HasSubstr("Wrong or missing key"),
+                                                  HasSubstr("Payloads encrypted on disk"),
+                                                  Not(HasSubstr("Cipher switch"))));
+}
+
 TEST_F(ScorecardTest, ADifferenceFailsNoRowOfATargetWithItsOwnFormat) {
   Add("passed", "D-14");
   Add("refuses", "K-start-silent", Kind::kFail).suite = verdict::Suite::kCompatibility;
-  EXPECT_EQ(TextOf("wrong-key"), "FAILS (compatibility only)");
+  EXPECT_EQ(TextOf("other"), "FAILS (compatibility only)");
   run.has_own_format = true;
   EXPECT_EQ(TextOf("wrong-key"), "holds");
   const Scorecard card = ScorecardOf(run, rules);

@@ -1,6 +1,6 @@
 atrest_library(harness_conformance_suite
   SOURCES choose.cc glob.cc release.cc scorecard_rules.cc signature.cc suite.cc suite_version.cc
-          evidence.cc
+          evidence.cc row_selection.cc
   TESTS choose_test.cc old_variants_test.cc release_test.cc scorecard_rules_test.cc
         suite_version_test.cc
   DEPS harness_base harness_nats harness_scenario harness_scenario_verdict harness_stores

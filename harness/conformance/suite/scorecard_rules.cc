@@ -84,7 +84,10 @@ void ParseScorecardRow(JsonCursor& object, ScorecardRules& rules) {
                         .oracle = OptionalText(object, "oracle"),
                         .not_evidence = OptionalTexts(object, "not_evidence"),
                         .needs = ParseRowNeeds(object),
-                        .is_feature = OptionalFlag(object, "feature")});
+                        .is_feature = OptionalFlag(object, "feature"),
+                        .name = OptionalText(object, "name"),
+                        .properties = OptionalTexts(object, "properties")});
+  if (rules.rows.back().name.empty()) rules.rows.back().name = rules.rows.back().id;
 }
 
 // The supplied register has `affects` too, which ci/data/defect_pages.py derives from the ranges.
@@ -257,6 +260,10 @@ std::string CitedAnchor(const std::string& reason) {
 }  // namespace
 
 const char* NameOf(DefectCost cost) { return verdict::NameIn(kDefectCosts, cost); }
+
+bool RowNeed::Names(const std::string& id) const {
+  return std::ranges::count(scenarios, id) + std::ranges::count(otherwise, id) > 0;
+}
 
 bool Defect::Affects(const std::string& release) const {
   if (releases.empty()) return true;

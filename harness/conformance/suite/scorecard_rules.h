@@ -5,7 +5,9 @@
 #pragma once
 
 #include <cstddef>
+#include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -26,6 +28,8 @@ struct RowNeed {
   bool with_kill = false;
   bool needs_log = false;
   std::string advice = {};  // What to do if the store cannot give this evidence.
+
+  bool Names(const std::string& id) const;
 };
 
 // A question that a user has about a server. The three lists hold glob patterns.
@@ -44,6 +48,8 @@ struct ScorecardRow {
   std::vector<std::string> not_evidence = {};
   std::vector<RowNeed> needs = {};
   bool is_feature = false;  // A store need not support it.
+  std::string name = {};    // By which a user asks for it. It is the id, unless a folder has that.
+  std::vector<std::string> properties = {};  // Those of `fuzz` that test it, whatever they cite.
 };
 
 // The worst comes first. A defect is unrated if only a user's list knows of it.
@@ -95,7 +101,8 @@ struct ScorecardRules {
   std::vector<ScorecardRow> rows;
   std::vector<Defect> defects;
   // The caller sets the remaining members.
-  std::vector<std::string> scenario_ids;            // Of the whole suite.
+  std::map<std::string, size_t> scenario_rows;      // Of the whole suite, by the scenarios' ids.
+  std::set<size_t> asked_rows;                      // Empty unless the user has named only rows.
   std::string page = std::string("docs/") + kPage;  // The page of defects, as it is printed.
   std::string page_url = page;                      // The same for a link in HTML.
 };

@@ -70,9 +70,8 @@ bool IsVariantWanted(const std::string& id, bool is_regular,
 }  // namespace
 
 bool MatchesPattern(const std::string& pattern, const std::string& id) {
-  std::string folder = pattern;
-  while (!folder.empty() && folder.back() == '/') folder.pop_back();
-  return MatchesGlob(pattern, id) || id.starts_with(folder + "/");
+  const std::string_view folder(pattern.data(), pattern.find_last_not_of('/') + 1);
+  return MatchesGlob(pattern, id) || (id.starts_with(folder) && id[folder.size()] == '/');
 }
 
 Result<Suite> Suite::Open(env::FileSystem& files, const std::string& root) {
@@ -148,6 +147,11 @@ Result<std::vector<scenario::Scenario>> Suite::LoadFrozen(
     if (is_wanted) scenarios.push_back(std::move(*found));
   }
   return scenarios;
+}
+
+std::vector<std::string> Suite::CitedBy(const std::string& id) const {
+  const auto json = TextOf(id);
+  return json.ok() ? scenario::CitedIn(json.value()) : std::vector<std::string>();
 }
 
 Result<std::string> Suite::TextOf(const std::string& id) const {

@@ -35,6 +35,8 @@ class Suite {
   Result<std::vector<scenario::Scenario>> LoadFrozen(
       const SuiteVersion& version, const std::vector<std::string>& patterns) const;
 
+  // The requirements that a scenario cites, without loading it. A malformed file may have none.
+  std::vector<std::string> CitedBy(const std::string& id) const;
   // The file of a scenario, as it is.
   Result<std::string> TextOf(const std::string& id) const;
 

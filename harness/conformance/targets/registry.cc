@@ -89,9 +89,9 @@ Result<TargetFile> ReadTargetFile(const std::string& path, const DriverOptions& 
   auto target = json.ok() ? ParseDerivedTargetFile(path, AsText(json.value()), options.targets)
                           : json.status();
   if (!target.ok() && !path.ends_with(".json") && CanRun(path).ok()) {
-    return Status(Code::kInvalid,
-                  path + " is a program, not a target file; an adapter is named with stdio:" +
-                      path + ", and a server with --server " + path);
+    return Status(
+        Code::kInvalid,
+        path + " is a program, not a target file; an adapter is named with stdio:" + path);
   }
   if (target.ok()) ATREST_TRY(AddHooks(options.hooks, target.value()));
   if (target.ok()) ATREST_TRY(ResolveSecurity(path, login, target.value()));
@@ -211,11 +211,36 @@ Status CanStart(const TargetFile& target) {
   return target.hooks.start.empty() ? CanRun(target.program) : Status();
 }
 
+// NATS Streaming and its forks also print the version of the nats-server that they embed.
+bool IsVersionOfStreaming(const std::string& printed) {
+  return printed.starts_with("nats-streaming-server") ||
+         printed.find(", nats-server: v") != std::string::npos;
+}
+
+// Refuses a program that says that it is the other kind of server.
+Status CheckKindOfProgram(const std::string& target, const TargetFile& file) {
+  const std::string printed = KnownVersionOf(file);
+  const bool is_jetstream = IsJetstream(file);
+  if (is_jetstream ? !printed.starts_with("nats-streaming-server")
+                   : !printed.starts_with("nats-server"))
+    return {};
+  const auto kind = [](bool has_jetstream) {
+    return has_jetstream ? "nats-server" : "NATS Streaming";
+  };
+  return {Code::kInvalid, file.program + " says that it is " + kind(!is_jetstream) +
+                              ", but the target " + target + " is for " + kind(is_jetstream) +
+                              "; give the program itself as the target"};
+}
+
 Status CheckOlderServer(const TargetFile& older) {
   const Status can = CanStart(older);
   if (!can.ok()) {
     return {Code::kIo,
             "the older server cannot be started: " + older.program + ": " + can.message()};
+  }
+  if (IsJetstream(older) && KnownVersionOf(older).starts_with("nats-streaming-server")) {
+    return {Code::kInvalid, "the older server " + older.program +
+                                " is NATS Streaming, but the target is a nats-server"};
   }
   if (IsJetstream(older)) return CheckJetstreamServer(older, /*always_starts=*/false);
   if (!VersionOf(older).starts_with("nats-server")) return {};
@@ -260,6 +285,7 @@ std::vector<TargetRow> Targets() {
   for (const SchemeRow& row : kSchemes) targets.push_back(row.row);
   targets.push_back(
       {"FILE.json", "a server described by a target file (see docs/test-a-server.md)"});
+  targets.push_back({"PROGRAM", "a build of nats-server or NATS Streaming, by its path"});
   return targets;
 }
 
@@ -283,24 +309,39 @@ Result<TargetFile> ProgramOf(const std::string& target, const DriverOptions& opt
   return ReadTargetFile(path, options, login);
 }
 
+bool IsProgram(const std::string& target, const DriverOptions& options) {
+  const auto is_it = [&](const TargetRow& row) { return target == row.name; };
+  if (SchemeOf(target) != nullptr || target.ends_with(".json") ||
+      std::ranges::any_of(Targets(), is_it) || !CanRun(target).ok())
+    return false;
+  // On some file systems, every target file is executable.
+  env::PosixFileSystem files;
+  const auto json = env::ReadWhole(files, target, kTargetFileMax);
+  return !json.ok() || !ParseDerivedTargetFile(target, AsText(json.value()), options.targets).ok();
+}
+
+bool IsOtherThanReference(const DriverOptions& options) {
+  if (options.server.empty()) return false;
+  auto file = ProgramOf("reference", options);
+  if (!file.ok() || !IsVersionOfStreaming(KnownVersionOf(file.value()))) return false;
+  file.value().version.insert(file.value().version.end(), {"--seed", "1"});
+  return !IsVersionOfStreaming(KnownVersionOf(file.value()));
+}
+
 Result<std::string> TargetOfProgram(const DriverOptions& options) {
   if (!options.hooks.start.empty())
-    return Status(Code::kInvalid, "with a start hook, name the kind of server with --target");
+    return Status(Code::kUnsupported, "a server behind a start hook cannot be asked what it is");
   const auto file = ProgramOf("nats-server", options);
   if (!file.ok()) return file.status();
   const std::string& program = file.value().program;
   if (const Status can = CanRun(program); !can.ok())
     return Status(Code::kInvalid, "the server " + program + " cannot be run: " + can.message());
-  // NATS Streaming and its forks also print the version of the nats-server that they embed.
-  const std::string printed = KnownVersionOf(file.value());
-  if (printed.starts_with("nats-streaming-server") ||
-      printed.find(", nats-server: v") != std::string::npos)
+  if (IsVersionOfStreaming(KnownVersionOf(file.value())))
     return std::string("nats-streaming-server");
   if (CheckJetstreamServer(file.value(), /*always_starts=*/false).ok())
     return std::string("nats-server");
-  return Status(Code::kInvalid, program +
-                                    " answers neither as nats-server nor as NATS Streaming; name "
-                                    "its kind with --target, or see docs/adapters.md");
+  return Status(Code::kUnsupported,
+                program + " answers neither as nats-server nor as NATS Streaming");
 }
 
 // Scenarios on a server mostly wait for it. What users describe themselves may have a port or a
@@ -334,10 +375,11 @@ Status CheckTarget(const std::string& target, const DriverOptions& options,
   if (!options.older_server.empty())
     ATREST_TRY(CheckOlderServer(WithProgram(file.value(), options.older_server)));
   const Status can = CanStart(file.value());
-  if (can.ok() && !IsJetstream(file.value()) &&
-      KnownVersionOf(file.value()).starts_with("nats-server")) {
-    return {Code::kInvalid, file.value().program + " says that it is nats-server, but the target " +
-                                target + " is for NATS Streaming; use --target nats-server"};
+  if (can.ok()) ATREST_TRY(CheckKindOfProgram(target, file.value()));
+  if (can.ok() && target == "reference" && IsOtherThanReference(options)) {
+    return {Code::kInvalid, options.server +
+                                " is not a build of atrest-server, which the target reference "
+                                "needs; give the program itself as the target"};
   }
   if (can.ok() && !options.store.empty()) ATREST_TRY(CheckSqlStore(target, options, login));
   if (can.ok()) ATREST_TRY(CheckSecuredStart(file.value()));
@@ -346,7 +388,10 @@ Status CheckTarget(const std::string& target, const DriverOptions& options,
     return CheckJetstreamServer(file.value(), path == target || !file.value().hooks.start.empty());
   if (can.ok()) return {};
   return Status(Code::kIo, "the target " + target + " cannot be started: " + file.value().program +
-                               ": " + can.message() + "; name its program with --server");
+                               ": " + can.message() +
+                               (options.server.empty() && path != target
+                                    ? "; give the path of its program as the target"
+                                    : ""));
 }
 
 }  // namespace atrest::driver

@@ -49,8 +49,15 @@ Status CheckTarget(const std::string& target, const DriverOptions& options,
 Result<TargetFile> ProgramOf(const std::string& target, const DriverOptions& options,
                              const client::LoginSettings& login = {});
 
+// Whether TARGET names no target, but a program that can be run: by its path, or in PATH.
+bool IsProgram(const std::string& target, const DriverOptions& options);
+
+// Whether `options.server` is a NATS Streaming server without the options of the target
+// "reference". Both print the same version.
+bool IsOtherThanReference(const DriverOptions& options);
+
 // Asks the program `options.server` what it is, and returns the name of the supplied target for it.
-// The error is kInvalid if it cannot be run, or is neither nats-server nor NATS Streaming.
+// The error is kInvalid if it cannot be run, and kUnsupported if it does not say what it is.
 Result<std::string> TargetOfProgram(const DriverOptions& options);
 
 // How many scenarios TARGET is given at a time where nobody says it.

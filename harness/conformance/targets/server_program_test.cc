@@ -68,7 +68,7 @@ TEST(RegistryTest, TellsWhetherATargetCanBeStarted) {
   EXPECT_EQ(missing.code(), Code::kIo);
   EXPECT_EQ(missing.message(),
             "the target reference cannot be started: /nonexistent/atrest-server: No such file or "
-            "directory; name its program with --server");
+            "directory; give the path of its program as the target");
   EXPECT_EQ(CheckTarget("/bin/sh", options).message().substr(0, 34),
             "/bin/sh is a program, not a target");
   EXPECT_EQ(CheckTarget("sh ./adapter", options).message(),

@@ -30,11 +30,11 @@ class JetstreamTest(ProgramTest):
         self.assertEqual((done.stderr, document["departures"]), ("", []))
         self.assertGreaterEqual(document["counts"]["passed"], 5)
         if version == manual_examples.SHOWN_RELEASE:
-            commands = manual_examples.commands_in((ROOT / "README.md").read_text())
+            commands = manual_examples.commands_in((ROOT / "docs/reference/runs.md").read_text())
             shown, = (one for one in commands if one.text == manual_examples.DEMO)
             shown.output = list(map(without_defect_counts, shown.output))
             self.assertTrue(shown.shows(without_defect_counts(done.stdout)),
-                            f"The scorecard in the README is out of date:\n{done.stdout}")
+                            f"The scorecard in the manual is out of date:\n{done.stdout}")
 
     def test_generated_histories_hold(self):
         path = self.folder / "campaign.json"

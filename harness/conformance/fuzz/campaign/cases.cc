@@ -32,10 +32,9 @@ std::vector<size_t> PropertiesFor(const std::vector<std::string>& patterns,
   const auto& all = generate::Properties();
   std::vector<size_t> chosen;
   for (size_t i = 0; i < all.size(); ++i) {
-    const bool is_default = all[i].node_faults == generate::NodeFaults::kNone;
+    const bool is_default = *all[i].asked_as == '\0';
     const auto selects = [&](const std::string& pattern) {
-      return suite::MatchesPattern(pattern, all[i].id) &&
-             (is_default || pattern.starts_with(generate::kReplicaProperties));
+      return suite::MatchesPattern(pattern, all[i].id) && pattern.starts_with(all[i].asked_as);
     };
     const bool asked = patterns.empty() ? is_default : std::ranges::any_of(patterns, selects);
     if (asked && generate::IsFor(all[i], capabilities)) chosen.push_back(i);

@@ -59,12 +59,26 @@ scenario::Scenario JetstreamHistory(uint64_t seed, const generate::GenerateOptio
 
 }  // namespace
 
-Case MakeCase(uint64_t seed, const generate::GenerateOptions& options) {
+// Where a server is interrupted depends on how it groups its writes, and what damage does to
+// JetStream depends on its random keys. A block under another name is compared with its timestamps.
+bool IsComparable(const generate::Property& property) {
+  return property.tell != nullptr && std::ranges::count(property.needs, "interrupt") == 0 &&
+         property.requirements.front() != "H-js-damage" &&
+         property.requirements.front() != "H-channel-moved";
+}
+
+Case MakeCase(uint64_t seed, const generate::GenerateOptions& options,
+              const generate::Property* property) {
   generate::GenerateOptions patient = options;
-  patient.capabilities.insert("clock");  // whatever time costs, it passes for both
-  Case one{options.capabilities.contains(scenario::kNeedsJetstream)
+  if (property == nullptr) {
+    patient.capabilities.insert("clock");  // whatever time costs, it passes for both
+  } else {
+    patient.capabilities.erase("interrupt");
+  }
+  Case one{property == nullptr && options.capabilities.contains(scenario::kNeedsJetstream)
                ? JetstreamHistory(seed, options)
-               : generate::Generate(generate::PairProperty(), seed, patient),
+               : generate::Generate(property != nullptr ? *property : generate::PairProperty(),
+                                    seed, patient),
            seed,
            {}};
   Settling settling;

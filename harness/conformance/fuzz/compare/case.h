@@ -28,8 +28,12 @@ struct Case {
 };
 
 // The case of SEED, the same on every machine, in which two correct targets do the same
-// (settling.h).
-Case MakeCase(uint64_t seed, const generate::GenerateOptions& options);
+// (settling.h). It has the steps of `property`, or without one, steps of every kind.
+Case MakeCase(uint64_t seed, const generate::GenerateOptions& options,
+              const generate::Property* property = nullptr);
+
+// Whether two correct targets do the same in the cases of the property.
+bool IsComparable(const generate::Property& property);
 
 // All starts but the first: before them there are stores to exchange.
 std::set<size_t> LaterStartsOf(const scenario::Scenario& scenario);

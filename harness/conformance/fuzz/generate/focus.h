@@ -18,6 +18,7 @@ void ManyKeys(Story& story);
 void VariableBeforeOption(Story& story);
 void EmptyKey(Story& story);
 void UnusedKey(Story& story);
+void KeyRotation(Story& story);
 
 // Ciphers, switches, configuration.
 void CipherSwitch(Story& story);

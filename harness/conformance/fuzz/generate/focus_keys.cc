@@ -1,3 +1,5 @@
+#include <utility>
+
 #include "harness/conformance/fuzz/generate/focus.h"
 #include "harness/conformance/fuzz/generate/nasty.h"
 #include "harness/conformance/fuzz/generate/phrases.h"
@@ -59,6 +61,29 @@ void WrongThenRight(Story& story) {
     story.Start(Sealed(story));
     ReadEverything(story);
     story.End();
+  }
+}
+
+void KeyRotation(Story& story) {
+  std::string key = kKey;
+  story.Start(PlainlySealed(key));
+  while (!story.IsFull()) {
+    PublishTexts(story, AnyChannel(story), Count{1, 3});
+    const std::string previous = std::exchange(key, key == kKey        ? kOtherKey
+                                                    : key == kOtherKey ? kLongKey
+                                                                       : kKey);
+    scenario::Settings rotating = PlainlySealed(key);
+    rotating.previous_key = previous;
+    story.Start(rotating);
+    if (Chance(story.random(), 50)) ReadSomehow(story, UsedChannel(story));
+    if (Chance(story.random(), 50)) PublishTexts(story, AnyChannel(story), 1);
+    story.Stop();
+    if (Chance(story.random(), 50)) {
+      story.Start(PlainlySealed(previous));
+      ReadEverything(story);
+    }
+    story.Start(PlainlySealed(key));
+    ReadEverything(story);
   }
 }
 

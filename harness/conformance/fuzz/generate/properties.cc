@@ -111,11 +111,11 @@ scenario::Scenario Generate(const Property& property, uint64_t seed,
   Random random(seed);
   std::set<std::string> capabilities = options.capabilities;
   const bool is_either = capabilities.contains(kFile);
-  const bool is_spread =
-      Needs(property, kJetstream)
-          ? Needs(property, kNodesNeed)
-          : capabilities.contains(kNodesNeed) && !LooksAtFiles(property) &&
-                (!is_either || (!StandsAlone(property) && random.Below(100) < kSpreadPercent));
+  const bool is_spread = Needs(property, kJetstream)
+                             ? Needs(property, kNodesNeed)
+                             : capabilities.contains(kNodesNeed) && !LooksAtFiles(property) &&
+                                   (!is_either || Needs(property, kNodesNeed) ||
+                                    (!StandsAlone(property) && random.Below(100) < kSpreadPercent));
   if (is_spread) {
     if (is_either) {
       for (const char* name : kAlone) capabilities.erase(name);

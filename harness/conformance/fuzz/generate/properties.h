@@ -36,10 +36,9 @@ struct Property {
   History history = History::kNone;
   // If this is not kNone, the scenarios come from GenerateNodeFaults() and `tell` is null.
   NodeFaults node_faults = NodeFaults::kNone;
+  // If this is not empty, only a pattern that begins with it selects the property.
+  const char* asked_as = "";
 };
-
-// The properties with node faults are slow, so only a pattern that begins like this selects them.
-inline constexpr char kReplicaProperties[] = "property/replicas";
 
 const std::vector<Property>& Properties();
 

@@ -43,6 +43,13 @@ Property OfReplicas(const char* id, const char* requirement, NodeFaults faults,
                     const char* sentence, const char* needs) {
   Property property = Of(id, requirement, nullptr, sentence, needs);
   property.node_faults = faults;
+  property.asked_as = "property/replicas";  // They are slow.
+  return property;
+}
+
+// For a row of the scorecard that the other properties test rarely or never.
+Property OfRow(Property property) {
+  property.asked_as = "property/rows";
   return property;
 }
 
@@ -249,6 +256,11 @@ const std::vector<Property>& Properties() {
       OfReplicas("property/replicas/stan/rolling", "H-replicas", NodeFaults::kRollingChanges,
                  "Every replica survives a rolling change that is interrupted or undone",
                  "client format:stan-file-1 kill node_faults"),
+      OfRow(Of("property/rows/raft_logs", "D-10", focus::CipherSwitch,
+               "No node's Raft log holds a payload, whatever cipher is selected", "nodes")),
+      OfRow(Of("property/rows/key_rotation", "A-key-rotation", focus::KeyRotation,
+               "After each rotation, the new key reads everything and the old key nothing",
+               "key_rotation")),
   };
   return kProperties;
 }

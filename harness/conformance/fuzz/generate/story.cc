@@ -72,8 +72,17 @@ Story::Story(Random& random, const std::set<std::string>& capabilities, size_t s
   steps_.reserve(steps + 4);
 }
 
+// Outside JetStream, a previous key needs the capability for it.
+std::vector<std::string> Story::NeedsOf(const scenario::Action& action) const {
+  std::vector<std::string> needs = scenario::NeedsOf(action);
+  const auto* start = std::get_if<scenario::Start>(&action);
+  if (start != nullptr && start->settings.previous_key && !Can(kJetstream))
+    std::ranges::replace(needs, std::string(kJetstream), std::string(scenario::kNeedsKeyRotation));
+  return needs;
+}
+
 void Story::Push(scenario::Action action, const std::string& node) {
-  for (std::string& need : scenario::NeedsOf(action)) needs_.insert(std::move(need));
+  for (std::string& need : NeedsOf(action)) needs_.insert(std::move(need));
   steps_.push_back({"", std::move(action), node});
   order_.Take(steps_.back());
 }
@@ -96,7 +105,7 @@ void Story::NoteKeys(const Settings& settings) {
 void Story::Start(Settings settings) {
   ++told_;
   End();
-  for (const std::string& need : scenario::NeedsOf(scenario::Start{settings})) {
+  for (const std::string& need : NeedsOf(scenario::Start{settings})) {
     if (!capabilities_.contains(need)) return;
   }
   NoteKeys(settings);

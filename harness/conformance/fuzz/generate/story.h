@@ -102,6 +102,7 @@ class Story {
   void MoveInto(scenario::Scenario& scenario);
 
  private:
+  std::vector<std::string> NeedsOf(const scenario::Action& action) const;
   void Push(scenario::Action action, const std::string& node = "");
   void Remember(const std::string& channel, const std::vector<std::string>& payloads);
   void Forget(const std::string& file);

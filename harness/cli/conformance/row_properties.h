@@ -1,0 +1,18 @@
+// The properties that test a row of the scorecard, for `fuzz` and `compare`.
+// Threads: pure functions.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "harness/conformance/suite/suite.h"
+
+namespace atrest::cli {
+
+// Replaces the name of each row among `words` by the ids of its properties. If no word matches
+// anything, it suggests the nearest and has no result. If only some do, it throws CommandError.
+std::optional<std::vector<std::string>> PropertyPatternsOf(const std::vector<std::string>& words,
+                                                           const suite::Suite& suite);
+
+}  // namespace atrest::cli
