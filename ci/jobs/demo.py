@@ -7,6 +7,10 @@ from jobs.runner import REPORTS, ROOT, Failed, Run, say
 HARNESS_FAILED = 70
 INTERRUPTED = 128  # a higher exit code means that a signal ended the command
 DEMO_REPORTS = {"--html": "html", "--junit": "xml", "--json-file": "json", "--markdown": "md"}
+ATREST = "build/release/bin/atrest"
+MAIN_ROWS = ["plaintext-store", "cipher-switch", "wrong-key", "raft-logs"]
+PLANTED_BUG = ["--target", "canary:cipher-switch"]
+FOUND = "build/found"
 
 
 class Stage(NamedTuple):
@@ -48,6 +52,18 @@ def judge(run: Run, stage: Stage) -> int:
                     "--quick", *stage.scenarios, *options, ok=range(INTERRUPTED))
 
 
+def show_side_by_side(run: Run) -> int:
+    say("\nThe four main scenarios now run on both servers.")
+    return run.step(ATREST, "run", *MAIN_ROWS, "--quick", "--target", "reference", "--target",
+                    "nats-server", ok=range(INTERRUPTED))
+
+
+def show_planted_bug(run: Run) -> None:
+    say("\nLast, a property finds a planted bug, and shrinks it. These two commands must fail.")
+    run.step(ATREST, "fuzz", "cipher-switch", *PLANTED_BUG, "--cases", 3, "--keep", FOUND, ok=[1])
+    run.step(ATREST, "replay", f"{FOUND}/conformance-D-08-disk.json", *PLANTED_BUG, ok=[1])
+
+
 def job_demo(run: Run) -> None:
     """Judge Debian's nats-server and the reference server, and write reports, as ./ci/demo does."""
     REPORTS.mkdir(parents=True, exist_ok=True)
@@ -55,6 +71,8 @@ def job_demo(run: Run) -> None:
     for stage in STAGES:
         build(run, stage)
         codes[stage.target] = judge(run, stage)
+    codes["reference --target nats-server"] = show_side_by_side(run)
+    show_planted_bug(run)
     reports = [report_path(stage, suffix) for stage in STAGES for suffix in DEMO_REPORTS.values()]
     written = " ".join(report.name for report in reports if report.exists())
     say(f"\nreports in {REPORTS.relative_to(ROOT)}: {written}")

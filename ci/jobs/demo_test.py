@@ -18,12 +18,13 @@ class DemoTest(unittest.TestCase):
     def demo(self, codes, writes_reports=True):
         """Runs the job; `codes` gives the exit code of atrest by target. Returns the job's own."""
         self.targets = []
+        codes = {"canary:cipher-switch": 1} | codes
 
         def execute(command, _watch):
             if "--target" not in command:
                 return 0
             self.targets.append(command[command.index("--target") + 1])
-            if command[0] == "cmake":
+            if "--html" not in command:
                 return codes.get(self.targets[-1], 0)
             for option in demo.DEMO_REPORTS if writes_reports else ():
                 (runner.ROOT / command[command.index(option) + 1]).touch()
@@ -42,7 +43,11 @@ class DemoTest(unittest.TestCase):
     def test_both_servers_are_judged_even_if_one_fails(self):
         for codes, expected in (({}, 0), ({"reference": 2}, 2), ({"nats-server": 1}, 1)):
             self.assertEqual(self.demo(codes), expected)
-            self.assertEqual(self.targets, ["atrest-demo", "nats-server", "atrest", "reference"])
+            self.assertEqual(self.targets, ["atrest-demo", "nats-server", "atrest", "reference",
+                                            "reference", *["canary:cipher-switch"] * 2])
+
+    def test_the_planted_bug_must_be_found(self):
+        self.assertEqual(self.demo({"canary:cipher-switch": 0}), 1)
 
     def test_an_interruption_ends_the_demo(self):
         self.assertEqual(self.demo({"nats-server": 130}), 130)
