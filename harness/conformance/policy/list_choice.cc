@@ -50,10 +50,12 @@ class ListChooser {
 
   bool is_adapter() const { return request_.target.starts_with("stdio:"); }
 
-  // The version of the reference ends with the release of which it is a model.
+  // The version of a reference in this process ends with the release of which it is a model.
+  // That of the program ends with the release of its NATS server.
   std::string Release() {
     const std::string& version = info().version;
-    return info().is_reference ? version.substr(version.rfind(' ') + 1) : version;
+    const bool is_model = info().is_reference && version.ends_with(')');
+    return is_model ? version.substr(version.rfind(' ') + 1) : version;
   }
 
   // The supplied lists of one kind for the target's server, the nearest release first.
