@@ -174,6 +174,9 @@ std::optional<ByteView> MsgpackReader::Time() {
   }
   if (!status_.ok()) return std::nullopt;
   if (body->size() == 4 || body->size() == 8 || body->size() == 12) return body;
+  // The real library tries Go's encoding only on a short string. Its first byte is a version.
+  if ((descriptor == 0xAF && body->front() == 1) || (descriptor == 0xB0 && body->front() == 2))
+    return body;
   Fail("invalid bytes for decoding time - expecting string or 4, 8, or 12 bytes, got " +
        std::to_string(body->size()));
   return std::nullopt;

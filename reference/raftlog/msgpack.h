@@ -38,7 +38,8 @@ class MsgpackReader {
   Bytes Blob();
   // A number below 2^BITS. Nil is 0.
   uint64_t Unsigned(int bits);
-  // The body of a timestamp, whose size is 4, 8 or 12; nullopt for nil.
+  // The body of a timestamp, whose size is 4, 8 or 12, or Go's own encoding of a time, whose size
+  // is 15 or 16; nullopt for nil.
   std::optional<ByteView> Time();
   void Skip();
 

@@ -8,7 +8,8 @@ namespace atrest::raftlog {
 namespace {
 
 constexpr int64_t kNsPerSecond = 1'000'000'000;
-constexpr int kSecondsBits = 34;  // of the 8-byte form
+constexpr int kSecondsBits = 34;                         // of the 8-byte form
+constexpr uint64_t kSecondsBefore1970 = 62'135'596'800;  // Go counts from the year 1.
 
 uint32_t LoadBe32(const uint8_t* from) {
   return uint32_t{from[0]} << 24 | uint32_t{from[1]} << 16 | uint32_t{from[2]} << 8 | from[3];
@@ -55,6 +56,14 @@ void ReadStruct(MsgpackReader& reader, const std::array<std::string_view, N>& na
   }
 }
 
+// Go's own encoding has a value for the zero time, which is nil otherwise.
+std::optional<LogTime> DecodeBinaryTime(ByteView body) {
+  const uint64_t seconds = LoadBe64(&body[1]);
+  const uint32_t nanoseconds = LoadBe32(&body[9]);
+  if (seconds == 0 && nanoseconds == 0) return std::nullopt;
+  return LogTime{static_cast<int64_t>(seconds - kSecondsBefore1970), nanoseconds};
+}
+
 void ReadEntryField(MsgpackReader& reader, std::string_view name, LogEntry& entry) {
   if (name == "Index") {
     entry.index = reader.Unsigned(64);
@@ -68,7 +77,7 @@ void ReadEntryField(MsgpackReader& reader, std::string_view name, LogEntry& entr
     entry.extensions = reader.Blob();
   } else if (name == "AppendedAt") {
     const auto body = reader.Time();
-    if (body) entry.appended_at = DecodeTime(*body);
+    if (body) entry.appended_at = body->size() > 12 ? DecodeBinaryTime(*body) : DecodeTime(*body);
   } else {
     reader.Skip();
   }

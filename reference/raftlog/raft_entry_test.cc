@@ -81,6 +81,14 @@ TEST(RaftEntryTest, ReadsWhatTheRealLibraryReads) {
   EXPECT_EQ(Read("81aa417070656e6465644174ac000000010000000000000005"), "0 0 Command  5.1");
 }
 
+TEST(RaftEntryTest, ReadsGosOwnEncodingOfTheTime) {
+  const std::string field = "81aa417070656e6465644174";
+  EXPECT_EQ(Read(field + "af010000000e7791f70700000005ffff"), "0 0 Command  7.5");
+  EXPECT_EQ(Read(field + "b0020000000e7791f70700000005003c01"), "0 0 Command  7.5");
+  EXPECT_EQ(Read(field + "af01000000000000000000000000ffff"), "0 0 Command ");
+  EXPECT_TRUE(Read(field + "af030000000e7791f70700000005ffff").ends_with("got 15"));
+}
+
 TEST(RaftEntryTest, RefusesWithTheRealLibrarysTexts) {
   for (const char* cut : {"", "81", "87", "86aa41", "81a449e0", "81a5496e646578ce", "deffff",
                           "81a444617461da000561", "81a444617461db7fffffff61"}) {

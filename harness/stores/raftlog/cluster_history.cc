@@ -243,8 +243,16 @@ class HistoryReader {
     return {};
   }
 
-  Status Delete(const std::string& channel, const RaftEntry& entry) {
-    history_.channels.erase(channel);
+  void NoteMessageTimes(ByteView operation) {
+    const auto parts = ReadOperation(operation);
+    if (!parts) return;
+    for (const OperationMessage& message : parts->messages)
+      newest_message_ns_ = std::max(newest_message_ns_, message.timestamp);
+  }
+
+  Status ForgetMessages(const std::string& channel, const RaftEntry& entry) {
+    // Before 0.22.0, entries have no time. The deletion came after all earlier messages.
+    if (!entry.at) history_.deleted_ns[channel] = newest_message_ns_;
     if (entry.at && entry.at->seconds >= 0 && entry.at->seconds < kEntrySecondsMax)
       history_.deleted_ns[channel] = entry.at->seconds * kEntryNsPerSecond + entry.at->nanoseconds;
     return visitor_.Forget(channel);
@@ -266,10 +274,17 @@ class HistoryReader {
     const bool exists = known != history_.channels.end();
     const bool is_same = exists && IsSameChannel(id, known->second.id);
     if (details->type == "DeleteChannel") {
-      const bool is_current = !is_in_snapshot && is_same;
-      return is_current || !exists ? Delete(name, entry) : Status();
+      if (exists && (!is_same || (is_in_snapshot && id != 0))) return {};
+      // Before 0.17.0, channels have no IDs. The one in the snapshot is then a successor.
+      if (exists && is_in_snapshot) {
+        known->second.last = known->second.snapshot_last;
+      } else {
+        history_.channels.erase(name);
+      }
+      return ForgetMessages(name, entry);
     }
     if (details->sequences.empty() && details->type != "Subscribe") return {};
+    if (!entry.at && origin.is_trusted) NoteMessageTimes(*operation);
     if (!is_same) {
       if (is_in_snapshot || (exists && id < known->second.id)) return {};
       if (exists) ATREST_TRY(visitor_.Forget(name));
@@ -291,6 +306,7 @@ class HistoryReader {
   HistoryVisitor& visitor_;
   std::vector<Opener> openers_;
   Bytes plaintext_;
+  int64_t newest_message_ns_ = 0;  // Among the entries without a time.
   std::vector<SurveyedLog> logs_;
   NewestSnapshot snapshot_;
   SubscriptionReplay replay_;

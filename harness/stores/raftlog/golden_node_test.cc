@@ -270,7 +270,7 @@ TEST(NodeDamageTest, EveryByteOfAnEntryCounts) {
     const auto wrong = ReadRaftEntry(changed);
     const bool is_same = wrong && wrong->index == right.index && wrong->term == right.term &&
                          wrong->type == right.type && Equal(wrong->data, right.data) &&
-                         wrong->at == right.at;
+                         wrong->at == right.at && !wrong->has_extensions;
     EXPECT_FALSE(is_same) << at;
   }
 }

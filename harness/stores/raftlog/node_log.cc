@@ -124,7 +124,8 @@ void NodeLog::ReadTables() {
 }
 
 // An entry that the snapshot covers changes nothing, but its messages can still be read.
-void NodeLog::Track(ByteView operation, uint32_t part, bool is_in_snapshot) {
+void NodeLog::Track(ByteView operation, uint32_t part, uint64_t index) {
+  const bool is_in_snapshot = index <= snapshot_index_;
   const auto details = DetailsOf(operation);
   if (!details || details->channel.empty()) return;
   const uint64_t id = details->channel_id;
@@ -135,6 +136,11 @@ void NodeLog::Track(ByteView operation, uint32_t part, bool is_in_snapshot) {
     if (is_known) state_.channels.erase(known);
     return;
   }
+  // Before 0.17.0, channels have no IDs, so only the order tells a channel from its successor.
+  if (details->type == "DeleteChannel" && is_known && id == 0) {
+    LoggedChannel& kept = known->second;
+    kept = {kept.id, kept.snapshot_last, kept.snapshot_first, kept.snapshot_last};
+  }
   if (details->sequences.empty() && details->type != "Subscribe") return;
   if (!is_known) {
     if (is_in_snapshot || (known != state_.channels.end() && id < known->second.id)) return;
@@ -143,6 +149,7 @@ void NodeLog::Track(ByteView operation, uint32_t part, bool is_in_snapshot) {
   if (details->sequences.empty()) return;
   LoggedChannel& channel = known->second;
   channel.last = std::max(channel.last, details->sequences.back());
+  if (channel.first_index == 0) channel.first_index = index;
   if (channel.first_in_log == 0) channel.first_in_log = details->sequences.front();
   if (channel.parts.empty() || channel.parts.back() != part) channel.parts.push_back(part);
 }
@@ -158,7 +165,7 @@ void NodeLog::ReadCommand(const RaftEntry& entry, uint32_t part, bool is_last,
   }
   if (!operation) return;
   if (!is_in_snapshot && !replay.Apply(*operation)) ++state_.invalid;
-  Track(*operation, part, is_in_snapshot);
+  Track(*operation, part, entry.index);
 }
 
 void NodeLog::ReadEntries(SubscriptionReplay& replay) {
@@ -182,8 +189,13 @@ void NodeLog::ReadEntries(SubscriptionReplay& replay) {
         state_.last_index = entry->index;
         state_.last_term = entry->term;
       }
+      const bool is_last = part + 1 == parts && &pair == &pairs.back();
+      if (entry->time_form == TimeForm::kGoBinary) {
+        state_.has_binary_time = true;
+        if (is_last || entry->index > snapshot_index_) state_.starts_on_binary_time = true;
+      }
       if (entry->type == EntryType::kCommand) {
-        ReadCommand(*entry, part, part + 1 == parts && &pair == &pairs.back(), replay);
+        ReadCommand(*entry, part, is_last, replay);
       } else if (entry->type == EntryType::kConfiguration) {
         const auto servers = ReadServers(entry->data);
         if (servers) state_.members = servers->size();
@@ -229,15 +241,16 @@ Result<NodeLog> NodeLog::Read(env::FileSystem& files, const std::string& directo
 
 void NodeLog::ForEachMessage(const std::string& channel, uint32_t part,
                              const std::function<void(const LoggedMessage&)>& visit) {
-  const uint64_t id = state_.channels.at(channel).id;
+  const LoggedChannel& logged = state_.channels.at(channel);
   for (const BoltPair& pair : file_->ReadPart(kLogBucket, part)) {
     const auto entry = ReadRaftEntry(pair.value);
-    if (!entry || entry->type != EntryType::kCommand) continue;
+    if (!entry || entry->type != EntryType::kCommand || entry->index < logged.first_index) continue;
     std::optional<size_t> key;
     const auto operation = Decrypt(entry->data, key);
     if (!operation) continue;
     const auto parts = ReadOperation(*operation);
-    if (!parts || parts->operation != Operation::kPublish || !IsSameChannel(parts->channel_id, id))
+    if (!parts || parts->operation != Operation::kPublish ||
+        !IsSameChannel(parts->channel_id, logged.id))
       continue;
     ForEachPublished(*operation, [&](const Message& message, ByteView record) {
       if (message.subject == channel)

@@ -27,11 +27,14 @@ struct LoggedChannel {
   uint64_t snapshot_last = 0;
   uint64_t first_in_log = 0;         // The lowest sequence that an entry holds, or 0.
   std::vector<uint32_t> parts = {};  // The parts of the log with such entries, ascending.
+  uint64_t first_index = 0;  // Of the first such entry. Earlier ones are of a deleted channel.
 };
 
 struct NodeState {
-  bool is_empty = true;            // The directory has no term, entry or snapshot.
-  bool has_only_snapshot = false;  // Its raft.log is missing or empty, but the node starts.
+  bool is_empty = true;                // The directory has no term, entry or snapshot.
+  bool has_only_snapshot = false;      // Its raft.log is missing or empty, but the node starts.
+  bool has_binary_time = false;        // An entry has TimeForm::kGoBinary.
+  bool starts_on_binary_time = false;  // The node reads such an entry when it starts.
   uint64_t last_term = 0;
   uint64_t last_index = 0;
   size_t members = 0;                          // Of the cluster.
@@ -101,7 +104,7 @@ class NodeLog {
   void ReadTables();
   void ReadEntries(SubscriptionReplay& replay);
   void ReadCommand(const RaftEntry& entry, uint32_t part, bool is_last, SubscriptionReplay& replay);
-  void Track(ByteView operation, uint32_t part, bool is_in_snapshot);
+  void Track(ByteView operation, uint32_t part, uint64_t index);
   // The result is valid until the next call.
   std::optional<ByteView> Decrypt(ByteView data, std::optional<size_t>& key);
 

@@ -50,6 +50,12 @@ bool AddPassedOver(const std::vector<Subscription>& all, const Subscription& one
   return true;
 }
 
+uint64_t HighestId(const std::vector<Subscription>& subscriptions) {
+  uint64_t highest = 0;
+  for (const Subscription& one : subscriptions) highest = std::max(highest, one.state.id);
+  return highest;
+}
+
 }  // namespace
 
 // The parts of operations that are about subscriptions.
@@ -115,6 +121,8 @@ void SubscriptionReplay::Subscribe(const Request& request, uint64_t channel_id) 
   if (channel == nullptr) return;
   SubscriptionState state;
   state.id = request.id;
+  // Before 0.14.0, the operation has no ID, and each node numbers its subscriptions itself.
+  if (state.id == 0) state.id = HighestId(channel->subscriptions) + 1;
   state.client_id = request.client_id;
   state.inbox = request.inbox;
   state.ack_inbox = request.ack_inbox;

@@ -1,103 +1,118 @@
 #include "harness/stores/raftlog/raft_records.h"
 
 #include <algorithm>
+#include <array>
 
 #include "harness/stores/field_walk.h"
+#include "harness/stores/raftlog/msgpack_cursor.h"
 
 namespace atrest::stores {
 namespace {
 
-// How every entry begins: a map of six, and its first name.
-constexpr std::string_view kEntryBegin =
-    "\x86\xaa"
-    "AppendedAt";
-constexpr uint8_t kNil = 0xC0;
 constexpr int64_t kNanosecondsMax = 999'999'999;
+constexpr uint64_t kSecondsFromYearOne = 62'135'596'800;  // Until 1970.
 constexpr size_t kServersMax = 1 << 10;
+constexpr size_t kEntryFieldsMax = 32;
 
-uint64_t LoadBe(ByteView bytes) {
-  uint64_t value = 0;
-  for (const uint8_t byte : bytes) value = value << 8 | byte;
-  return value;
+// The fields before kExtensions are required.
+enum class EntryField { kData, kIndex, kTerm, kType, kExtensions, kAppendedAt, kUnknown };
+
+EntryField EntryFieldNamed(std::string_view name) {
+  if (name == "Data") return EntryField::kData;
+  if (name == "Index") return EntryField::kIndex;
+  if (name == "Term") return EntryField::kTerm;
+  if (name == "Type") return EntryField::kType;
+  if (name == "Extensions") return EntryField::kExtensions;
+  return name == "AppendedAt" ? EntryField::kAppendedAt : EntryField::kUnknown;
 }
 
-// Reads msgpack of the old dialect, front to back. Once something failed, all fails.
-class Pack {
- public:
-  explicit Pack(ByteView bytes) : bytes_(bytes) {}
+constexpr unsigned BitOfField(EntryField field) { return 1U << static_cast<unsigned>(field); }
 
-  bool failed() const { return failed_; }
-  size_t at() const { return at_; }
+// A timestamp is a string, or the extension -1.
+ByteView ReadTimestampBody(MsgpackCursor& pack) {
+  if (pack.Accept("\xD6\xFF")) return pack.Take(4);
+  if (pack.Accept("\xD7\xFF")) return pack.Take(8);
+  return pack.Accept("\xC7\x0C\xFF") ? pack.Take(12) : pack.Raw();
+}
 
-  ByteView Take(size_t count) {
-    if (failed_ || count > bytes_.size() - at_) {
-      failed_ = true;
-      return {};
-    }
-    at_ += count;
-    return bytes_.subspan(at_ - count, count);
+EntryTime ReadTimestamp(MsgpackCursor& pack) {
+  const ByteView bytes = ReadTimestampBody(pack);
+  MsgpackCursor body(bytes);
+  if (bytes.size() == 4) return {static_cast<int64_t>(body.BigEndian(4)), 0};
+  if (bytes.size() == 8) {
+    const uint64_t both = body.BigEndian(8);
+    return {static_cast<int64_t>(both & 0x3FFFFFFFF), static_cast<uint32_t>(both >> 34)};
   }
-  uint8_t Byte() {
-    const ByteView byte = Take(1);
-    return failed_ ? 0 : byte[0];
-  }
-  void Expect(uint8_t byte) { failed_ = Byte() != byte || failed_; }
+  if (bytes.size() != 12) pack.Fail();
+  const auto nanoseconds = static_cast<uint32_t>(body.BigEndian(4));
+  return {static_cast<int64_t>(body.BigEndian(8)), nanoseconds};
+}
 
-  ByteView Raw() {
-    const uint8_t marker = Byte();
-    if (marker >= 0xA0 && marker <= 0xBF) return Take(marker & 0x1F);
-    if (marker == 0xDA) return Take(LoadBe(Take(2)));
-    if (marker == 0xDB) return Take(LoadBe(Take(4)));
-    failed_ = true;
-    return {};
-  }
-  // nullopt where there is nil instead.
-  std::optional<ByteView> RawOrNil() {
-    if (!failed_ && at_ < bytes_.size() && bytes_[at_] == kNil) {
-      ++at_;
-      return std::nullopt;
-    }
-    return Raw();
-  }
-  uint64_t Unsigned() {
-    const uint8_t marker = Byte();
-    if (marker <= 0x7F) return marker;
-    if (marker >= 0xCC && marker <= 0xCF) return LoadBe(Take(size_t{1} << (marker - 0xCC)));
-    failed_ = true;
-    return 0;
-  }
-  size_t Count(uint8_t fixed, uint8_t marker_16) {
-    const uint8_t marker = Byte();
-    if ((marker & 0xF0) == fixed) return marker & 0x0F;
-    if (marker == marker_16) return LoadBe(Take(2));
-    failed_ = true;
-    return 0;
-  }
-  void Name(std::string_view name) { failed_ = AsText(Raw()) != name || failed_; }
-  void Fail() { failed_ = true; }
-
- private:
-  ByteView bytes_;
-  size_t at_ = 0;
-  bool failed_ = false;
-};
-
-std::optional<EntryTime> TimeOf(Pack& pack) {
-  const auto body = pack.RawOrNil();
-  if (!body || pack.failed()) return std::nullopt;
-  EntryTime time;
-  const uint64_t first = LoadBe(body->first(std::min<size_t>(body->size(), 8)));
-  if (body->size() == 4) {
-    time.seconds = static_cast<int64_t>(first);
-  } else if (body->size() == 8) {
-    time = {static_cast<int64_t>(first & 0x3FFFFFFFF), static_cast<uint32_t>(first >> 34)};
-  } else if (body->size() == 12) {
-    time = {static_cast<int64_t>(LoadBe(body->last(8))), static_cast<uint32_t>(first >> 32)};
+void ReadEntryTime(MsgpackCursor& pack, RaftEntry& entry) {
+  entry.time_form = TimeForm::kTimestamp;
+  entry.at.reset();
+  if (pack.AcceptNil()) return;
+  // Version 2 of Go's encoding has one more byte for the zone.
+  const size_t zone_bytes = pack.Accept("\xAF\x01") ? 2 : pack.Accept("\xB0\x02") ? 3 : 0;
+  if (zone_bytes == 0) {
+    entry.at = ReadTimestamp(pack);
   } else {
-    pack.Fail();
+    entry.time_form = TimeForm::kGoBinary;
+    const uint64_t seconds = pack.BigEndian(8);
+    const auto nanoseconds = static_cast<uint32_t>(pack.BigEndian(4));
+    pack.Take(zone_bytes);
+    if (seconds == 0 && nanoseconds == 0) return;
+    entry.at = {static_cast<int64_t>(seconds - kSecondsFromYearOne), nanoseconds};
   }
-  if (time.nanoseconds > kNanosecondsMax) pack.Fail();
-  return time;
+  if (entry.at->nanoseconds > kNanosecondsMax) pack.Fail();
+}
+
+void ReadEntryField(MsgpackCursor& pack, EntryField field, RaftEntry& entry) {
+  switch (field) {
+    case EntryField::kData:
+      entry.data = pack.Raw();
+      break;
+    case EntryField::kIndex:
+      entry.index = pack.Unsigned();
+      break;
+    case EntryField::kTerm:
+      entry.term = pack.Unsigned();
+      break;
+    case EntryField::kType: {
+      const uint64_t type = pack.Unsigned();
+      if (type > UINT8_MAX) pack.Fail();
+      entry.type = static_cast<EntryType>(type);
+      break;
+    }
+    case EntryField::kExtensions:
+      if (!pack.Raw().empty()) entry.has_extensions = true;
+      break;
+    case EntryField::kAppendedAt:
+      ReadEntryTime(pack, entry);
+      break;
+    case EntryField::kUnknown:
+      entry.has_extensions = true;
+      pack.Skip();
+      break;
+  }
+}
+
+// The audit counts a configuration as mere names, so it must hold nothing but these fields.
+std::string ReadConfiguredServer(MsgpackCursor& pack) {
+  constexpr size_t kFields = 3;
+  std::optional<std::string> address;
+  std::optional<std::string> id;
+  std::optional<uint64_t> suffrage;
+  if (pack.MapSize() != kFields) pack.Fail();
+  for (size_t i = 0; i < kFields; ++i) {
+    const std::string_view name = AsText(pack.Raw());
+    if (name == "Address") address = AsText(pack.Raw());
+    if (name == "ID") id = AsText(pack.Raw());
+    if (name == "Suffrage") suffrage = pack.Unsigned();
+  }
+  if (address && id && suffrage) return *address + " " + *id + " " + std::to_string(*suffrage);
+  pack.Fail();
+  return "";
 }
 
 bool ReadBatch(ByteView batch, std::vector<OperationMessage>& messages) {
@@ -133,37 +148,39 @@ std::string TypeName(EntryType type) {
 }
 
 std::optional<RaftEntry> ReadRaftEntry(ByteView bytes) {
-  Pack pack(bytes);
+  constexpr unsigned kRequired = BitOfField(EntryField::kExtensions) - 1;
+  MsgpackCursor pack(bytes);
+  const uint64_t count = pack.MapSize();
+  if (count > kEntryFieldsMax) return std::nullopt;
   RaftEntry entry;
-  pack.Expect(0x86);
-  pack.Name("AppendedAt");
-  entry.at = TimeOf(pack);
-  pack.Name("Data");
-  entry.data = pack.RawOrNil().value_or(ByteView());
-  pack.Name("Extensions");
-  entry.has_extensions = pack.RawOrNil().has_value();
-  pack.Name("Index");
-  entry.index = pack.Unsigned();
-  pack.Name("Term");
-  entry.term = pack.Unsigned();
-  pack.Name("Type");
-  const uint64_t type = pack.Unsigned();
-  if (pack.failed() || type > UINT8_MAX) return std::nullopt;
-  entry.type = static_cast<EntryType>(type);
-  entry.size = pack.at();
+  entry.time_form = TimeForm::kAbsent;
+  unsigned seen = 0;
+  for (uint64_t i = 0; i < count && !pack.failed(); ++i) {
+    const EntryField field = EntryFieldNamed(AsText(pack.Raw()));
+    if ((seen & BitOfField(field)) != 0) entry.has_extensions = true;
+    seen |= BitOfField(field);
+    ReadEntryField(pack, field, entry);
+  }
+  if (pack.failed() || (seen & kRequired) != kRequired) return std::nullopt;
+  entry.size = pack.position();
   return entry;
 }
 
 std::vector<FoundEntry> FindRaftEntries(ByteView bytes, size_t end) {
+  // Depending on the release, an entry is a map of four, five or six fields.
+  const std::string_view text = AsText(bytes).substr(0, end);
+  std::array next = {text.find('\x84'), text.find('\x85'), text.find('\x86')};
   std::vector<FoundEntry> found;
-  const size_t room = bytes.size() - std::min(end, bytes.size());
-  const std::string_view text =
-      AsText(bytes.first(bytes.size() - room + std::min(room, kEntryBegin.size() - 1)));
-  size_t at = text.find(kEntryBegin);
-  while (at != std::string_view::npos) {
-    const auto entry = ReadRaftEntry(bytes.subspan(at));
+  for (size_t at = std::ranges::min(next); at < text.size(); at = std::ranges::min(next)) {
+    // Otherwise, random bytes could pass for an unknown field that swallows real entries.
+    const bool is_named =
+        EntryFieldNamed(AsText(MsgpackCursor(bytes.subspan(at + 1)).Raw())) != EntryField::kUnknown;
+    const auto entry = is_named ? ReadRaftEntry(bytes.subspan(at)) : std::nullopt;
     if (entry) found.push_back({at, *entry});
-    at = text.find(kEntryBegin, at + (entry ? entry->size : 1));
+    const size_t done = at + (entry ? entry->size : 1);
+    for (size_t& offset : next) {
+      if (offset < done) offset = text.find(text[offset], done);
+    }
   }
   return found;
 }
@@ -202,21 +219,13 @@ std::optional<RaftOperationParts> ReadOperation(ByteView plain) {
 }
 
 std::optional<std::vector<std::string>> ReadServers(ByteView data) {
-  Pack pack(data);
-  pack.Expect(0x81);
-  pack.Name("Servers");
-  const size_t count = pack.Count(0x90, 0xDC);
+  MsgpackCursor pack(data);
+  if (pack.MapSize() != 1 || AsText(pack.Raw()) != "Servers") return std::nullopt;
+  const uint64_t count = pack.ArraySize();
+  if (count > kServersMax) return std::nullopt;
   std::vector<std::string> servers;
-  for (size_t number = 0; number < std::min(count, kServersMax) && !pack.failed(); ++number) {
-    pack.Expect(0x83);
-    pack.Name("Address");
-    const std::string address(AsText(pack.Raw()));
-    pack.Name("ID");
-    const std::string id(AsText(pack.Raw()));
-    pack.Name("Suffrage");
-    servers.push_back(address + " " + id + " " + std::to_string(pack.Unsigned()));
-  }
-  if (pack.failed() || count > kServersMax || pack.at() != data.size()) return std::nullopt;
+  while (servers.size() < count && !pack.failed()) servers.push_back(ReadConfiguredServer(pack));
+  if (pack.failed() || pack.position() != data.size()) return std::nullopt;
   return servers;
 }
 

@@ -31,17 +31,27 @@ struct EntryTime {
   friend bool operator==(const EntryTime&, const EntryTime&) = default;
 };
 
+// How an entry stores its time (cluster.md 1.3).
+enum class TimeForm : uint8_t {
+  kTimestamp,  // A MessagePack timestamp, or nil.
+  kAbsent,     // Releases before 0.22.0 have no such field.
+  kGoBinary,   // The 15 bytes of Go's own encoding, which 0.22.0 to 0.25.3 cannot read.
+};
+
 struct RaftEntry {
   uint64_t index = 0;
   uint64_t term = 0;
   EntryType type = EntryType::kCommand;
   ByteView data;                // as stored; empty where it is nil
   std::optional<EntryTime> at;  // nullopt: the zero time
-  bool has_extensions = false;  // which no server writes
-  size_t size = 0;              // of the whole entry
+  // It has Extensions, or an unknown or repeated field. A server ignores these and writes none.
+  bool has_extensions = false;
+  TimeForm time_form = TimeForm::kTimestamp;
+  size_t size = 0;  // of the whole entry
 };
 
-// The entry that BYTES begin with.
+// The entry that BYTES begin with. Its fields are matched by name, in any order. Every release
+// writes Data, Index, Term and Type, so an entry that lacks one of them is damaged.
 std::optional<RaftEntry> ReadRaftEntry(ByteView bytes);
 
 struct FoundEntry {

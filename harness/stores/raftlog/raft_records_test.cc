@@ -46,8 +46,35 @@ TEST(RaftRecordsTest, TimesInEveryForm) {
   EXPECT_EQ(with("a400000007")->at, (EntryTime{7, 0}));
   EXPECT_EQ(with("a8db3809bc6b01f1bb")->at, (EntryTime{1795289531, 919470703}));
   EXPECT_EQ(with("ac00000005ffffffffffffffff")->at, (EntryTime{-1, 5}));
+  EXPECT_EQ(with("d6ff00000007").value().at, (EntryTime{7, 0}));
+  EXPECT_EQ(with("af010000000e7791f70700000005ffff").value().at, (EntryTime{7, 5}));
+  EXPECT_EQ(with("b0020000000e7791f70700000005003c01").value().at, (EntryTime{7, 5}));
+  EXPECT_EQ(with("af01000000000000000000000000ffff").value().at, std::nullopt);
+  EXPECT_EQ(with("af030000000e7791f70700000005ffff"), std::nullopt);
   EXPECT_EQ(with("a3000000"), std::nullopt);
   EXPECT_EQ(with("ac3b9aca00ffffffffffffffff"), std::nullopt);
+}
+
+TEST(RaftRecordsTest, FieldsAreMatchedByName) {
+  const std::string data = "\244Data\241d";
+  const std::string rest = "\245Index\7\244Term\2\244Type\1";
+  const auto describe = [](const std::string& text) -> std::string {
+    const auto entry = ReadRaftEntry(AsBytes(text));
+    if (!entry) return "damaged";
+    EXPECT_EQ(entry->size, text.size());
+    EXPECT_THAT(FindRaftEntries(AsBytes("\204\205" + text + text)), SizeIs(2));
+    return std::to_string(entry->index) + std::string(AsText(entry->data)) +
+           (entry->has_extensions ? " and more" : "");
+  };
+  EXPECT_EQ(describe("\204" + data + rest), "7d");
+  EXPECT_EQ(describe("\205" + data + "\252Extensions\300" + rest), "7d");
+  EXPECT_EQ(describe("\204" + rest + "\244Data\304\1d"), "7d");
+  EXPECT_EQ(describe("\205" + data + "\243New\222\201\1\303\315ab" + rest), "7d and more");
+  EXPECT_EQ(describe("\205\244Data\246secret" + data + rest), "7d and more");
+  EXPECT_EQ(describe("\205" + data + rest + "\243New\335\377\377\377\377"), "damaged");
+  EXPECT_EQ(describe("\205" + data + rest + "\244Term\320\377"), "damaged");
+  EXPECT_EQ(describe("\204\244Dbta\241d" + rest), "damaged");
+  EXPECT_EQ(describe("\205" + data + rest), "damaged");
 }
 
 TEST(RaftRecordsTest, EntriesAreFoundAnywhere) {

@@ -254,6 +254,23 @@ class RaftLogTest(AuditTest):
             append(node / "raft.log", b"".join(pages(cut[at:] + rest) for at in range(len(cut))))
         self.audit(PASS, node)
 
+    def test_cut_entries_of_other_releases(self):
+        def of_release(head, middle, data):
+            return (struct.pack(">Q", 91) + head + b"\xa4Data\xda" + struct.pack(">H", len(data))
+                    + data + middle + b"\xa5Index\x5b\xa4Term\2\xa4Type\0")
+
+        without_id = publish(SECRET, SECRET).removesuffix(field(10, 4))
+        for form in ((b"\x84", b""), (b"\x85", b"\xaaExtensions\xc0"),
+                     (b"\x86\xaaAppendedAt\xaf\1" + bytes(14), b"\xaaExtensions\xc0")):
+            whole = of_release(*form, encrypted(without_id, 88, self.KEY, ""))
+            for code, cuts in ((PASS, [whole[at:] for at in (*range(100), *range(-40, 0))]),
+                               (UNKNOWN, [whole[60:70] + SECRET + whole[70 + len(SECRET):]]),
+                               (FAIL, [of_release(*form, without_id)[-60:]])):
+                with self.subTest(form, code=code):
+                    node = self.with_leaf(*self.command(90, b"a neighbour"))
+                    append(node / "raft.log", b"".join(map(pages, cuts)))
+                    self.audit(code, node)
+
     def test_fragments_need_a_proof(self):
         payloads = [random.Random(seed).randbytes(3000) for seed in (1, 2)]
         store = Store(self.new_path()).folder

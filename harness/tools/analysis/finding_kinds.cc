@@ -222,6 +222,7 @@ constexpr FindingKind kFindingKinds[] = {
     {"raft-log-wrong-key"},
     {"raft-logs-lost"},
     {"raft-snapshot-skipped"},
+    {"raft-time-format"},
     {"refused-consumer"},
     {"removed-messages-may-return"},
     {"removed-messages-return"},

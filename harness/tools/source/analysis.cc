@@ -54,7 +54,6 @@ Result<Analysis> AnalyzeJetStream(const Source& source, const Request& request, 
 Result<Analysis> AnalyzeSql(const Source& source, const Request& request, Purpose purpose) {
   analysis::sql::Request asked;
   asked.question = QuestionAbout(source, request);
-  asked.question.releases.reset();
   asked.keys = exporting::AllReadings(request.keys);
   const bool has_server = purpose == Purpose::kServer || purpose == Purpose::kMessages;
   if (has_server && !request.server_options.empty()) {
@@ -87,7 +86,8 @@ Result<Analysis> AnalyzeSql(const Source& source, const Request& request, Purpos
 Result<Analysis> AnalyzeRaftLogs(const Source& source, const Request& request) {
   stores::archive::SourceFileSystem files;
   ATREST_ASSIGN(auto findings,
-                analysis::RaftDirectoryFindings(files, source.raft_logs, ExactKeys(request.keys)));
+                analysis::RaftDirectoryFindings(files, source.raft_logs, ExactKeys(request.keys),
+                                                request.releases));
   return Analysis{.server = analysis::kStanServer, .findings = std::move(findings)};
 }
 

@@ -160,7 +160,12 @@ Status ListedStore::List() {
 
 Result<std::unique_ptr<stores::Store>> OpenMessages(const Source& source,
                                                     const stores::OpenOptions& options) {
-  const std::string raft_log = source.raft_logs.empty() ? "" : source.raft_logs.front();
+  std::string raft_log = source.raft_logs.empty() ? "" : source.raft_logs.front();
+  if (!raft_log.empty()) {
+    // The server's -cluster_log_path is one level above raft.log.
+    const auto found = FindNodeDirectories(options.files, {}, {raft_log}).raft_logs;
+    if (found.size() == 1) raft_log = found.front();
+  }
   if (source.kind != Kind::kStanSql) {
     if (source.folder.format == nullptr) return source.Refusal();
     return stores::OpenStore({source.name, source.folder.format, raft_log}, options);

@@ -36,7 +36,8 @@ void LogCheck::JudgeForm(size_t node, const LogRecord& record) {
     wrong = "says that it is entry " + std::to_string(record.entry.index);
   } else if (record.entry.has_extensions) {
     wrong = "has extensions";
-  } else if (!record.entry.at && record.index > 1) {
+  } else if (!record.entry.at && record.index > 1 &&
+             record.entry.time_form != stores::TimeForm::kAbsent) {
     wrong = "has no time, as the bootstrap entry alone";
   }
   if (wrong.empty() || LeewayNow(node).files_odd) return;
@@ -52,8 +53,10 @@ void LogCheck::OnEntry(size_t node, const LogRecord& record) {
       said_by_place_.try_emplace({record.index, record.entry.term}, std::move(now));
   if (is_first) return;
   const Said& first = found->second;
+  // A node of a release before 0.22.0 drops the time.
+  const bool has_other_time = first.at && record.entry.at && *first.at != *record.entry.at;
   const char* what = first.type != now.type             ? "type"
-                     : !(first.at == now.at)            ? "time"
+                     : has_other_time                   ? "time"
                      : first.data != Comparable(record) ? "data"
                                                         : nullptr;
   if (what == nullptr || MayDiffer(node, first.node)) return;

@@ -125,6 +125,7 @@ Status AddNodeFindings(const stores::sql::Tables& tables, env::FileSystem& files
     return Status();
   }
   node.proceeds_on_restore_failure = server && server->proceeds_on_restore_failure;
+  node.releases = request.question.releases;
   node.predicts_server = request.predicts_delivery;
   if (server_key.encrypts && server_key.key != nullptr) node.server_key = server_key.key->key;
   for (const stores::NamedKey& key : request.keys) node.all_keys.push_back(key.key);

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "harness/stores/keys/key_readings.h"
 #include "harness/stores/archive/mounts.h"
+#include "harness/stores/keys/key_readings.h"
 #include "harness/tools/analysis/source_findings.h"
 #include "harness/tools/analysis/stan/assumptions.h"
 #include "harness/tools/analysis/stan/file_findings.h"
@@ -146,6 +146,7 @@ analysis::NodeRequest NodeRequestFor(env::FileSystem& files, const Request& requ
   analysis::NodeRequest node;
   node.raft_logs = request.raft_logs;
   node.is_clustered = choice.is_clustered || !request.raft_logs.empty();
+  node.releases = request.releases;
   node.needs_log = !request.is_store_alone;
   node.proceeds_on_restore_failure = choice.proceeds_on_restore_failure;
   node.all_keys = AllFormsOf(KeysOf(request));

@@ -41,6 +41,7 @@ struct Request {
   bool has_same_limits = false;
   // The index in KEYS of the server's exact key. By default, the server has the one that fits best.
   std::optional<size_t> server_key = {};
+  std::optional<analysis::Releases> releases = {};  // Of the server, if the user has named them.
 };
 
 struct Diagnosis {
@@ -60,7 +61,7 @@ struct Diagnosis {
   // these limits would have deleted it.
   std::set<std::string> lowered_limits;
   bool has_same_limits = false;
-  bool is_cluster_node = false;                   // The server was taken to run as one.
+  bool is_cluster_node = false;  // The server was taken to run as one.
   analysis::Commands commands;
   analysis::Analysis analysis;
 

@@ -67,6 +67,27 @@ void CheckRaftLog(const NodeState& state, const std::string& directory, const st
   }
 }
 
+// Releases before 0.22.0 do not know the field, and skip it (cluster.md 1.3).
+void CheckTimeFormat(const NodeState& state, const std::string& directory,
+                     const std::optional<Releases>& releases, Findings& findings) {
+  constexpr Releases kRefusing = {{0, 22, 0}, {0, 25, 3}};
+  if (!state.has_binary_time) return;
+  Finding finding{.id = "raft-time-format",
+                  .effect = Effect::kHarmless,
+                  .file = directory,
+                  .cause =
+                      "Entries of the Raft log store their time in 15 bytes, which only 0.25.4 "
+                      "and later can decode. Releases 0.22.0 to 0.25.3 fail on these entries."};
+  if (releases && releases->Overlaps(kRefusing)) {
+    finding.effect = state.starts_on_binary_time ? Effect::kNoStart : Effect::kUnpredictable;
+    finding.depends_on_release = !kRefusing.Contains(*releases);
+    finding.advice =
+        "Start the node with 0.25.4 or later. For an earlier release, copy its "
+        "directories with atrest reseal, which writes the usual form of the time.";
+  }
+  findings.push_back(std::move(finding));
+}
+
 Finding LockedLogFinding(const std::string& directory) {
   return {.id = "raft-log-locked",
           .effect = Effect::kNotUnderstood,
@@ -181,6 +202,10 @@ class StanNodeCheck {
                                                  : request_.all_keys;
     ATREST_ASSIGN(const NodeState own, stores::ReadNodeState(files_, directory, keys));
     CheckRaftLog(own, directory, Rebuild(), findings_);
+    CheckTimeFormat(own, directory, request_.releases, findings_);
+    if (own.has_binary_time && request_.releases)
+      result_.assumptions.release +=
+          " It reads Raft entries like " + ToText(*request_.releases) + ".";
     CheckKey(own, directory);
     if (own.is_complete()) CompareWithStore(own);
     // The caller has read the log itself, but a running server may have changed it since.
@@ -360,13 +385,15 @@ bool PreventsFirstStart(const Findings& findings) {
 
 Result<Findings> RaftDirectoryFindings(env::FileSystem& files,
                                        const std::vector<std::string>& directories,
-                                       const std::vector<stores::Secret>& keys) {
+                                       const std::vector<stores::Secret>& keys,
+                                       const std::optional<Releases>& releases) {
   Findings findings;
   std::vector<NodeState> states;
   size_t newest = 0;
   for (const std::string& directory : directories) {
     ATREST_ASSIGN(NodeState state, stores::ReadNodeState(files, directory, keys));
     CheckRaftLog(state, directory, "", findings);
+    CheckTimeFormat(state, directory, releases, findings);
     if (state.locked > 0 && !keys.empty()) findings.push_back(LockedLogFinding(directory));
     states.push_back(std::move(state));
     if (std::pair(states.back().last_term, states.back().last_index) >

@@ -10,6 +10,7 @@
 
 #include "harness/stores/keys/store_summary.h"
 #include "harness/tools/analysis/analysis.h"
+#include "harness/tools/analysis/releases.h"
 
 namespace atrest::analysis {
 
@@ -26,6 +27,7 @@ struct NodeRequest {
   bool predicts_server = true;
   std::optional<stores::Secret> server_key = {};  // Empty if the server does not encrypt.
   std::vector<stores::Secret> all_keys = {};
+  std::optional<Releases> releases = {};  // Of the server. By default, it is the last one.
 };
 
 // RESULT has the channels of SUMMARY as its streams, or none. Messages and durable subscriptions
@@ -39,6 +41,7 @@ bool PreventsFirstStart(const Findings& findings);
 // The findings about Raft directories without their stores. Each is compared with the newest.
 Result<Findings> RaftDirectoryFindings(env::FileSystem& files,
                                        const std::vector<std::string>& directories,
-                                       const std::vector<stores::Secret>& keys);
+                                       const std::vector<stores::Secret>& keys,
+                                       const std::optional<Releases>& releases = {});
 
 }  // namespace atrest::analysis

@@ -98,6 +98,13 @@ def damaged_snapshot_beside_an_intact_one(bench: Bench) -> Arguments:
     return node.inspect()
 
 
+@sample_for_files_and_sql("raft-time-format:no_start")
+def binary_time_on_a_release_that_refuses_it(bench: Bench) -> Arguments:
+    node = bench.copy("cluster-releases/binary-time.tar.xz") / "a"
+    return inspect(node / "store", "--raft-log", node / "raft", "--key", "the key of old releases",
+                   "--server-version", "0.24.6")
+
+
 @sample_for_files_and_sql("raft-log-locked:not_understood")
 def encrypted_log_without_a_key(bench: Bench) -> Arguments:
     node = Node.of(bench, "three-nodes-aes")

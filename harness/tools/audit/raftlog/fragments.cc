@@ -19,10 +19,13 @@ constexpr size_t kLostBytesMin = 1 << 20;
 constexpr uint64_t kKeystreamBudgetMin = 256 << 20;
 constexpr size_t kOperationVarintBytesMax = 9;
 
-// A publish operation ends with the timestamp of its last message and the ID of the channel.
+// A publish operation ends with the timestamp of its last message and, from 0.17.0 on, the ID of
+// the channel.
 constexpr uint8_t kChannelIdTag = 0x50;
 constexpr size_t kPublishEndBytesMin = stan::kTimestampFieldBytes + 2;
 constexpr size_t kPublishEndBytesMax = kPublishEndBytesMin + 4;
+// A wrong keystream yields a bare timestamp far more often, so more text must come with that.
+constexpr size_t kTextWithoutIdBytesMin = kPublishEndBytesMin + 16;
 
 size_t VarintSizeAt(ByteView bytes, size_t at) {
   for (size_t size = 1; size <= kOperationVarintBytesMax && at + size <= bytes.size(); ++size) {
@@ -31,7 +34,7 @@ size_t VarintSizeAt(ByteView bytes, size_t at) {
   return 0;
 }
 
-// Returns the size of those two fields, or 0 if BYTES do not end with them.
+// Returns the size of those fields, or 0 if BYTES do not end with them.
 size_t PublishEndSize(ByteView bytes) {
   for (size_t size = kPublishEndBytesMin; size <= std::min(kPublishEndBytesMax, bytes.size());
        ++size) {
@@ -41,7 +44,9 @@ size_t PublishEndSize(ByteView bytes) {
         kIdOffset + VarintSizeAt(end, kIdOffset) == size)
       return size;
   }
-  return 0;
+  const bool has_time = bytes.size() >= stan::kTimestampFieldBytes &&
+                        stan::LeadingTimestamp(bytes.last(stan::kTimestampFieldBytes)) != 0;
+  return has_time ? stan::kTimestampFieldBytes : 0;
 }
 
 // Whether BYTES consist of UTF-8 text, zeros, and the tags of a publish operation with their
@@ -70,13 +75,13 @@ Bytes XorWithEndOf(ByteView keystream, ByteView bytes) {
   return result;
 }
 
-// A quick test of two tags, which rejects nearly all offsets. Both pointers are ends.
+// A quick test of the tags, which rejects nearly all offsets. Both pointers are ends.
 bool MayEndLikePublish(const uint8_t* keystream, const uint8_t* ciphertext, size_t size) {
   constexpr uint8_t kTimestampFieldTag = 0x28;
-  for (size_t back = kPublishEndBytesMin; back <= size; ++back) {
+  for (size_t back = stan::kTimestampFieldBytes; back <= size; ++back) {
     const size_t id = back - stan::kTimestampFieldBytes;
     if ((*(keystream - back) ^ *(ciphertext - back)) == kTimestampFieldTag &&
-        (*(keystream - id) ^ *(ciphertext - id)) == kChannelIdTag)
+        (id == 0 || (*(keystream - id) ^ *(ciphertext - id)) == kChannelIdTag))
       return true;
   }
   return false;
@@ -174,7 +179,10 @@ bool Fragments::DecryptsToMessages(const Series& series, uint64_t index, ByteVie
           PublishEndSize(XorWithEndOf(keystream.first(end), last)) == 0)
         continue;
       const Bytes plaintext = XorWithEndOf(keystream.first(end), ciphertext);
-      if (IsTextWithFields(plaintext) || EqualsStoredMessages(plaintext)) return true;
+      const bool is_long_enough = PublishEndSize(plaintext) >= kPublishEndBytesMin ||
+                                  plaintext.size() >= kTextWithoutIdBytesMin;
+      if ((is_long_enough && IsTextWithFields(plaintext)) || EqualsStoredMessages(plaintext))
+        return true;
     }
   }
   return false;
@@ -192,7 +200,10 @@ bool Fragments::AddIfProved(uint64_t index, ByteView fragment) {
 
 void Fragments::Finish(const Cause& unproved) {
   for (const auto& [index, fragment] : pending_) {
-    if (const size_t end = PublishEndSize(fragment); end > 0 && end < fragment.size()) {
+    const size_t end = PublishEndSize(fragment);
+    // The end of a ciphertext can look like a bare timestamp by chance.
+    if (end == stan::kTimestampFieldBytes && AddIfProved(index, fragment)) continue;
+    if (end > 0 && end < fragment.size()) {
       audit_.tally().Add(*audit_.causes().plaintext, {fragment.size(), 1});
     } else if (fragment.size() <= kEnvelopeTagBytes + kPublishEndBytesMin &&
                !stan::HasTextRun(fragment, kShortTextBytes)) {

@@ -1,6 +1,7 @@
 #include "harness/tools/audit/raftlog/remnants.h"
 
 #include <algorithm>
+#include <array>
 #include <string>
 
 #include "harness/tools/audit/stan/plaintext.h"
@@ -9,13 +10,21 @@ namespace atrest::audit::raftlog {
 namespace {
 
 // The parts of an entry (cluster.md 1.3), in octal escapes. In a pattern, ? matches any byte.
-constexpr std::string_view kHeaderPattern = "\206\252AppendedAt\250????????\244Data";
-constexpr std::string_view kHeaderWithoutData = "\206\252AppendedAt\300\244Data\300";
-constexpr std::string_view kTrailerStart = "\252Extensions\300\245Index";
+// The headers are those of all releases and forms of the time, and the longest comes first.
+constexpr std::array<std::string_view, 6> kHeaderPatterns = {
+    "\206\252AppendedAt\257\001??????????????\244Data",
+    "\206\252AppendedAt\250????????\244Data",
+    "\206\252AppendedAt\244????\244Data",
+    "\206\252AppendedAt\300\244Data",
+    "\205\244Data",
+    "\204\244Data"};
+constexpr std::string_view kHeaderWithoutData = "\204\244Data\300";
+constexpr std::string_view kNoExtensions = "\252Extensions\300";  // From 0.16.0 on.
+constexpr std::string_view kIndexName = "\245Index";
 constexpr std::array<std::string_view, 5> kNumberPatterns = {"?", "\314?", "\315??", "\316????",
                                                              "\317????????"};
 constexpr size_t kTrailerBytesMax = 48;
-constexpr size_t kHeaderBytesMax = kLogKeyBytes + kHeaderPattern.size() + 5;
+constexpr size_t kHeaderBytesMax = kLogKeyBytes + kHeaderPatterns.front().size() + 5;
 
 bool MatchesEndOf(std::string_view pattern, ByteView bytes) {
   return bytes.size() <= pattern.size() &&
@@ -40,7 +49,8 @@ bool IsEndOfTrailer(ByteView bytes) {
   if (bytes.back() > static_cast<uint8_t>(stores::EntryType::kConfiguration)) return false;
   for (const std::string_view index : kNumberPatterns) {
     for (const std::string_view term : kNumberPatterns) {
-      std::string pattern(kTrailerStart);
+      std::string pattern(kNoExtensions);
+      pattern.append(kIndexName);
       pattern.append(index).append("\244Term").append(term).append("\244Type?");
       if (MatchesEndOf(pattern, bytes)) return true;
     }
@@ -57,15 +67,19 @@ std::optional<stores::RaftEntry> ReadCutEntry(ByteView pages, size_t page_size) 
     entry.size = size;
     return entry;
   }
-  const size_t end = AsText(pages).find(kTrailerStart);
-  if (end == std::string_view::npos) return std::nullopt;
-  Bytes completed = ToBytes(kHeaderWithoutData);
-  Append(completed, pages.subspan(end, std::min(kTrailerBytesMax, pages.size() - end)));
-  std::optional<stores::RaftEntry> entry = stores::ReadRaftEntry(completed);
-  if (!entry) return std::nullopt;
-  entry->data = pages.first(end);
-  entry->size = end + entry->size - kHeaderWithoutData.size();
-  return entry;
+  const std::string_view text = AsText(pages);
+  for (size_t end = text.find(kIndexName); end < text.size();
+       end = text.find(kIndexName, end + 1)) {
+    Bytes completed = ToBytes(kHeaderWithoutData);
+    Append(completed, AsBytes(text.substr(end, kTrailerBytesMax)));
+    std::optional<stores::RaftEntry> entry = stores::ReadRaftEntry(completed);
+    if (!entry) continue;
+    const bool has_field = text.substr(0, end).ends_with(kNoExtensions);
+    entry->data = pages.first(has_field ? end - kNoExtensions.size() : end);
+    entry->size = end + entry->size - kHeaderWithoutData.size();
+    return entry;
+  }
+  return std::nullopt;
 }
 
 }  // namespace
@@ -89,12 +103,15 @@ std::optional<Remnant> ReadRemnant(ByteView pages, size_t page_size) {
 }
 
 std::vector<ByteView> WholeDataCandidates(const stores::RaftEntry& cut) {
-  const std::string header = BigEndianText(cut.index, kLogKeyBytes).append(kHeaderPattern);
+  const std::string key = BigEndianText(cut.index, kLogKeyBytes);
   std::vector<ByteView> candidates;
   for (size_t size = 0; size <= std::min(kHeaderBytesMax, cut.data.size()); ++size) {
     const ByteView data = cut.data.subspan(size);
-    if (MatchesEndOf(header + DataMarker(data.size()), cut.data.first(size)))
-      candidates.push_back(data);
+    const auto precedes = [&](std::string_view header) {
+      return MatchesEndOf(key + std::string(header) + DataMarker(data.size()),
+                          cut.data.first(size));
+    };
+    if (std::ranges::any_of(kHeaderPatterns, precedes)) candidates.push_back(data);
   }
   return candidates;
 }

@@ -15,7 +15,7 @@ namespace atrest::audit::raftlog {
 inline constexpr size_t kLogKeyBytes = 8;
 
 struct Remnant {
-  // The first entry, whose data is all that precedes its member Extensions. That may be only the
+  // The first entry, whose data is all that precedes the members after Data. That may be only the
   // end of the real data, or include the end of the key and of the first members.
   stores::RaftEntry cut = {};
   std::vector<stores::RaftEntry> whole = {};

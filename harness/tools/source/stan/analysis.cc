@@ -148,6 +148,7 @@ Result<Analyzed> AnalyzeStanFiles(const Source& source, const Request& request, 
     asked.server_key = static_cast<size_t>(same - asked.keys.begin());
     if (same == asked.keys.end()) asked.keys.push_back(*own);
   }
+  asked.releases = request.releases;
   asked.has_same_limits = request.has_same_limits;
   ATREST_ASSIGN(Analyzed analyzed, AnalyzeStanServer(files, asked));
   AddKnownKeyFindings(source, request, analyzed.analysis);
