@@ -1,4 +1,7 @@
 // How a node comes up: cluster.md 3, "the start-up rule".
+#include <memory>
+#include <optional>
+#include <string>
 #include <utility>
 
 #include "reference/base/assign.h"
@@ -7,6 +10,7 @@
 #include "reference/raftlog/raft_entry.h"
 #include "reference/store/crypto_store.h"
 #include "reference/store/file_store.h"
+#include "reference/store/layered_store.h"
 
 namespace atrest::node {
 
@@ -16,6 +20,31 @@ namespace {
 
 // On the bus; the server counts its own up from 1.
 constexpr uint64_t kJoinHandles = uint64_t{1} << 63;
+
+// Recovers a store at once, and keeps the result for the first caller of Recover.
+class EarlyRecovery : public store::LayeredStore {
+ public:
+  using Recovered = Result<std::optional<store::RecoveredState>>;
+
+  explicit EarlyRecovery(std::unique_ptr<store::Store> below)
+      : LayeredStore(std::move(below)), recovered_(below_.Recover()) {}
+
+  Recovered Recover() override {
+    if (std::exchange(is_taken_, true)) return below_.Recover();
+    return std::move(recovered_);
+  }
+  Result<store::Channel*> CreateChannel(const std::string& name) override {
+    return below_.CreateChannel(name);
+  }
+  store::Channel* FindChannel(const std::string& name) override { return below_.FindChannel(name); }
+
+ private:
+  // The channels pass through as they are, so nothing calls this.
+  store::Channel Wrapped(const std::string&, store::Channel&, bool) override { return {}; }
+
+  Recovered recovered_;
+  bool is_taken_ = false;
+};
 
 }  // namespace
 
@@ -27,6 +56,11 @@ void ClusterNode::Start() {
 
 Status ClusterNode::OpenAll() {
   ATREST_TRY(OpenStore());
+  // The real server recovers its store before it creates the Raft directory. If that lies inside
+  // the store, a later recovery would take it for a channel.
+  if (!options_.store_directory.empty() &&
+      options_.raft_directory.starts_with(options_.store_directory))
+    store_ = std::make_unique<EarlyRecovery>(std::move(store_));
   ATREST_TRY(OpenLog());
   stan::StreamingOptions streaming = options_.streaming;
   streaming.cluster_id = options_.cluster_id;

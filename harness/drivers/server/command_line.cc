@@ -1,5 +1,6 @@
 #include "harness/drivers/server/command_line.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "harness/drivers/server/fill_in.h"
@@ -78,13 +79,38 @@ Status AddConfig(const scenario::Settings& settings, const Keys& keys, StartComm
     return Status(Code::kInvalid, "limits of channels beside a configuration: write them there");
   if (target.config.empty())
     return Status(Code::kUnsupported, "the target takes no configuration file");
-  command.configuration = SecuredConfig(
-      target, lists_channels ? ConfigOf(settings) : WithKeys(settings.config.value_or(""), keys));
+  command.configuration = SecuredConfig(target, ConfigTextOf(settings, keys));
   line.Add(target.config);
   return Status();
 }
 
+// Clustering is documented only for persistent stores, and 0.25.6 accepts "-store memory" by an
+// oversight. A new file store elsewhere serves the same purpose: it begins empty, and leaves only
+// the Raft log in the directory that is inspected.
+std::vector<std::string> StoreArguments(const TargetFile& target, const Place& place,
+                                        const scenario::Settings& settings) {
+  if (settings.store != "memory")
+    return target.database.empty() ? target.file_store : target.sql_store;
+  if (!IsClusteredByArguments(settings) || target.file_store.empty()) return target.memory_store;
+  const std::string directory = place.scratch + "/messages-" + std::to_string(place.seed);
+  std::vector<std::string> arguments = target.file_store;
+  for (std::string& argument : arguments) argument = Replaced(argument, "{store}", directory);
+  return arguments;
+}
+
 }  // namespace
+
+bool IsClusteredByArguments(const scenario::Settings& settings) {
+  return std::ranges::any_of(settings.arguments, [](const std::string& argument) {
+    const std::string flag = argument.substr(argument.starts_with("--") ? 1 : 0);
+    return flag == "-clustered" || flag == "-clustered=true";
+  });
+}
+
+std::string ConfigTextOf(const scenario::Settings& settings, const Keys& keys) {
+  if (!settings.channels.empty() || settings.partition) return ConfigOf(settings);
+  return WithKeys(settings.config.value_or(""), keys);
+}
 
 Result<StartCommand> StartCommandOf(const TargetFile& target, const Place& place,
                                     const std::string& port, const std::string& control,
@@ -106,8 +132,7 @@ Result<StartCommand> StartCommandOf(const TargetFile& target, const Place& place
                             {"source", source},
                             {"seed", std::to_string(place.seed)},
                             {"now_ns", std::to_string(place.now_ns)}});
-  const auto& persistent = target.database.empty() ? target.file_store : target.sql_store;
-  line.Add(settings.store == "memory" ? target.memory_store : persistent);
+  line.Add(StoreArguments(target, place, settings));
   line.Add(target.control);
   for (const scenario::Setting& setting : scenario::AllSettings()) {
     const auto value = scenario::ValueOf(settings, setting);

@@ -1,7 +1,7 @@
 // Translates the settings of a scenario into the command line of a server program.
 // Errors: kUnsupported for a setting that the target has no option for, and kInvalid for settings
 // that contradict each other.
-// Threads: a pure function.
+// Threads: pure functions.
 #pragma once
 
 #include <map>
@@ -18,6 +18,13 @@ struct StartCommand {
   // If it is set, the arguments expect this text in kConfigFile in the scratch folder.
   std::optional<std::string> configuration = {};
 };
+
+// Whether the arguments make a single server the node of a cluster.
+bool IsClusteredByArguments(const scenario::Settings& settings);
+
+// The text of the configuration file that the settings ask for.
+std::string ConfigTextOf(const scenario::Settings& settings,
+                         const std::map<std::string, std::string>& keys);
 
 // `control` is the path of the control channel, if the target has one.
 Result<StartCommand> StartCommandOf(const TargetFile& target, const Place& place,

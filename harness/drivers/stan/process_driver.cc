@@ -4,6 +4,7 @@
 #include <thread>
 #include <utility>
 
+#include "harness/drivers/server/command_line.h"
 #include "harness/drivers/server/older_server.h"
 #include "harness/scenario/needs.h"
 #include "harness/scenario/sql.h"
@@ -94,6 +95,8 @@ Result<verdict::Observation> ProcessDriver::Start(const scenario::Settings& sett
     node_.UseDatabase(std::move(source));
     node_.set_has_lost_database(sql_->is_away());
   }
+  // A node is ready only after an election, which never comes while a virtual clock stands still.
+  if (IsClusteredByArguments(settings)) target_.control.clear();
   auto seen = node_.Start(WireClients::WithBarrier(settings, WireClients::kBarrierChannel), keys);
   if (!seen.ok() || !node_.runs()) return seen;
   if (settings.partition)
