@@ -78,7 +78,7 @@ TEST = r"(.*_test\.cc|testing/.*|.*/testing/.*)"
 # (the files, what else they may use)
 EXCEPTIONS = [
     # These run the reference in the harness's own process.
-    (r"harness/conformance/targets/inproc/.*", reference("crypto store raftlog stan")),
+    (r"harness/conformance/targets/inproc/.*", reference("crypto store raftlog stan options")),
     (r"harness/conformance/sim/.*", reference("wire crypto store raftlog raft stan node")),
     # This runs the reference in a user's process.
     (r"harness/embedded/.*", reference("server")),

@@ -3,42 +3,39 @@
 #include <algorithm>
 
 #include "harness/conformance/judge/trace.h"
-#include "harness/stores/sealing.h"
 
 namespace atrest::judge {
 namespace {
 
 using verdict::Observation;
 
-// What was sealed twice has two nonces.
-bool SamePayload(const std::string& a, const std::string& b) {
-  const auto cipher = stores::SealedWith(AsBytes(a));
-  return a == b || (cipher && cipher == stores::SealedWith(AsBytes(b)) && a.size() == b.size());
-}
-
-bool Same(const verdict::Delivery& a, const verdict::Delivery& b) {
-  return a.sequence == b.sequence && a.subject == b.subject && a.redelivered == b.redelivered &&
-         SamePayload(a.payload, b.payload);
+bool SameError(const std::string& a, const std::string& b) {
+  return WithoutChecksums(a) == WithoutChecksums(b);
 }
 
 // Only outcomes of the same kind get here.
 struct Comparer {
   const verdict::Outcome& other;
+  const RandomBytes& random;
 
   bool operator()(const verdict::Started& a) const {
     const auto& b = std::get<verdict::Started>(other);
-    return a.ok == b.ok && a.refusal == b.refusal;
+    return a.ok == b.ok && SameError(a.refusal, b.refusal);
   }
   bool operator()(const verdict::Published& a) const {
     const auto& b = std::get<verdict::Published>(other);
-    return a.acked == b.acked && a.error == b.error;
+    return a.acked == b.acked && SameError(a.error, b.error);
   }
   bool operator()(const verdict::Read& a) const {
     const auto& b = std::get<verdict::Read>(other);
-    return a.error == b.error && std::ranges::equal(a.deliveries, b.deliveries, Same);
+    const auto same = [&](const verdict::Delivery& own, const verdict::Delivery& seen) {
+      return own.sequence == seen.sequence && own.subject == seen.subject &&
+             own.redelivered == seen.redelivered && random.IsSamePayload(own.payload, seen.payload);
+    };
+    return SameError(a.error, b.error) && std::ranges::equal(a.deliveries, b.deliveries, same);
   }
   bool operator()(const verdict::Answered& a) const {
-    return a.error == std::get<verdict::Answered>(other).error;
+    return SameError(a.error, std::get<verdict::Answered>(other).error);
   }
   bool operator()(const auto&) const { return true; }
 };
@@ -62,6 +59,7 @@ Result<std::vector<oracle::Finding>> ReferenceFollower::Observe(const scenario::
     is_lost_ = true;
     return std::vector<oracle::Finding>();
   }
+  random_.Follow(action);
   const auto own = on_reference_(action);
   // The reference in this process cannot do everything: from there on it has nothing to say.
   if (!own.ok() || own.value().outcome.index() != seen.outcome.index()) {
@@ -71,7 +69,7 @@ Result<std::vector<oracle::Finding>> ReferenceFollower::Observe(const scenario::
     return Difference(own.value(), seen);
   }
   broken_ = model_.Observe(action, own.value());
-  if (std::visit(Comparer{own.value().outcome}, seen.outcome))
+  if (std::visit(Comparer{own.value().outcome, random_}, seen.outcome))
     return std::vector<oracle::Finding>();
   // After different starts everything differs.
   is_lost_ = is_start;

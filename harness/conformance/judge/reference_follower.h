@@ -1,7 +1,7 @@
 // The oracle "reference" (c): a reference of its own does the same steps, and what the target shows
 // is compared with what it shows: whether it starts, with which refusal, what is acked, what is
-// delivered and which errors clients get. Payloads that differ only because each was sealed with a
-// nonce of its own are equal. Log lines are not compared, nor is anything behind an interrupt: what
+// delivered and which errors clients get. Bytes that may be random are left out
+// (random_bytes.h). Log lines are not compared, nor is anything behind an interrupt: what
 // it cuts off depends on how a target groups its writes.
 // It also says whether the reference itself breaks what the model asks for: then documentation and
 // 0.25.6 disagree, and the target is not to blame.
@@ -16,6 +16,7 @@
 
 #include "harness/conformance/judge/model/finding.h"
 #include "harness/conformance/judge/model/model.h"
+#include "harness/conformance/judge/random_bytes.h"
 
 namespace atrest::judge {
 
@@ -40,6 +41,7 @@ class ReferenceFollower {
   OnReference on_reference_;
   oracle::Model model_;
   std::vector<oracle::Finding> broken_;
+  RandomBytes random_;
   bool is_lost_ = false;
 };
 

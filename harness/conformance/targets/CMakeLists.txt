@@ -5,5 +5,5 @@ atrest_library(harness_conformance_targets
   DEPS harness_base harness_conformance_sim harness_drivers_database reference_database
        harness_drivers_jetstream harness_drivers_server
        harness_drivers_stan harness_drivers_stdio harness_scenario reference_base reference_env
-       reference_store
+       reference_options reference_store
   TEST_DEPS harness_drivers_client)

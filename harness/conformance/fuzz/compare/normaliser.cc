@@ -12,6 +12,7 @@ namespace {
 
 constexpr size_t kNuidSize = 22;
 constexpr size_t kPrefixSize = 4;
+constexpr uint64_t kNonceCounterMax = uint64_t{1} << 40;
 
 bool IsAlphanumeric(char c) { return std::isalnum(static_cast<unsigned char>(c)) != 0; }
 bool IsHexDigit(char c) { return std::isxdigit(static_cast<unsigned char>(c)) != 0; }
@@ -139,8 +140,9 @@ std::string Normaliser::Payload(const std::string& channel, ByteView data) {
   const bool has_code = data[0] == 1 || data[0] == 2;
   const std::string prefix(AsText(data.subspan(1, kPrefixSize)));
   if (!opened && !has_code && !prefixes_.contains(prefix)) return Show(data);
+  const uint64_t counter = LoadBe64(&data[1 + kPrefixSize]);
   return "code " + std::to_string(data[0]) + ", prefix " + Number(prefixes_, prefix) +
-         ", counter " + std::to_string(LoadBe64(&data[1 + kPrefixSize])) + ", " +
+         ", counter " + (counter > kNonceCounterMax ? "random" : std::to_string(counter)) + ", " +
          opened.value_or("no key opens its " + std::to_string(data.size()) + " bytes");
 }
 

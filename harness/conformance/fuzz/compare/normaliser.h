@@ -9,7 +9,8 @@
 //    ns"). What is left of it is that it never decreases within a file (standalone.md 1.6
 //    "Timestamps never decrease") and that the index repeats it.
 // N3 Nonces: "bytes 0-3 random" (standalone.md 2.4), anew for each channel at each start. Equal
-//    prefixes are numbered in order of appearance; the counter is compared.
+//    prefixes are numbered in order of appearance; the counter is compared, unless it is so
+//    large that it can only be random.
 // N4 Ciphertext and tag follow from the nonce (standalone.md 2.2). They are replaced by what a key
 //    of the case opens (also under a code byte that somebody has changed), or, where none does and
 //    the code is that of a cipher or the nonce's prefix has been seen before, by their length. What

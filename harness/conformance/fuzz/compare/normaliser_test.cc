@@ -69,6 +69,12 @@ TEST(Normaliser, N3N4NonceAndCiphertextAreReplacedByWhatTheyHold) {
   EXPECT_EQ(Shown(Sealed("hello", {1, 2, 3, 4}, 7)), Shown(Sealed("hello", {9, 9, 9, 9}, 7)));
 }
 
+TEST(Normaliser, N3RandomNoncesDifferOnlyFromCounters) {
+  const std::string random = Shown(Sealed("hello", {1, 2, 3, 4}, 0x8f31c2a4779b01de));
+  EXPECT_EQ(random, Shown(Sealed("hello", {9, 9, 9, 9}, 0x1c55e0937ab2f460)));
+  EXPECT_NE(random, Shown(Sealed("hello", {1, 2, 3, 4}, 7)));
+}
+
 TEST(Normaliser, N3CountersAndRepeatedPrefixesAreSeen) {
   EXPECT_NE(Shown(Sealed("hello", {1, 2, 3, 4}, 7)), Shown(Sealed("hello", {1, 2, 3, 4}, 8)));
   Normaliser same = Fresh();

@@ -5,6 +5,9 @@
 #include "harness/base/version.h"
 #include "harness/conformance/targets/inproc/settings.h"
 #include "harness/scenario/partition.h"
+#include "reference/base/assign.h"
+#include "reference/options/channel_limits.h"
+#include "reference/options/store_setup.h"
 #include "reference/store/crypto_store.h"
 #include "reference/store/file_store.h"
 #include "reference/store/memory_store.h"
@@ -66,16 +69,17 @@ TargetInfo InprocDriver::Info() const {
           options_.is_reference && !options_.never_encrypt && options_.fault == Fault::kNone};
 }
 
-Result<std::unique_ptr<store::Store>> InprocDriver::OpenStore(
-    const scenario::Settings& settings, const std::map<std::string, std::string>& keys) {
+Result<std::unique_ptr<store::Store>> InprocDriver::OpenStore(const server::Options& server,
+                                                              const std::string& key_variable) {
   const env::Env env{faults_, clock_, entropy_};
-  auto encryption = EncryptionOf(settings, keys);
+  ATREST_TRY(server::Validate(server));
+  ATREST_ASSIGN(const store::StoreLimits limits, server::ResolveLimits(server));
+  auto encryption = server::Resolve(server, key_variable);
   if (!encryption.ok()) return encryption.status();
-  auto opened = settings.store == "memory"
-                    ? Result<std::unique_ptr<store::Store>>(
-                          store::MakeMemoryStore(clock_, log_, LimitsOf(settings)))
-                    : store::FileStore::Open(env, log_, directory_, LimitsOf(settings),
-                                             FileOptionsOf(settings));
+  auto opened =
+      server.store_type == "MEMORY"
+          ? Result<std::unique_ptr<store::Store>>(store::MakeMemoryStore(clock_, log_, limits))
+          : store::FileStore::Open(env, log_, directory_, limits, server::FileOptionsOf(server));
   unsealed_ = nullptr;
   if (!opened.ok() || !encryption.value() || options_.never_encrypt) return opened;
   unsealed_ = opened.value().get();
@@ -106,13 +110,18 @@ Status InprocDriver::Recover(const std::string& cluster_id) {
 Result<verdict::Observation> InprocDriver::Start(const scenario::Settings& settings,
                                                  const std::map<std::string, std::string>& keys) {
   const fault::Scope scope(options_.fault);
-  auto opened = OpenStore(settings, keys);
+  const auto server = ServerOptionsOf(settings, keys, directory_);
+  // A program words the errors in its options with paths and usage texts of its own.
+  if (!server.ok() || NeedsWholeServer(server.value()))
+    return Seen(verdict::Undecided{"only a server program can answer this start"});
+  auto opened =
+      OpenStore(server.value(), settings.key_variable ? keys.at(*settings.key_variable) : "");
   Status status = opened.status();
   partition_ = settings.partition;
   if (status.ok() && partition_ == "") status = {Code::kInvalid, "stan: no configured channel"};
   if (status.ok()) {
     store_ = std::move(opened).value();
-    status = Recover(settings.cluster_id.value_or("test-cluster"));
+    status = Recover(server.value().cluster_id);
     if (status.ok()) status = store_->AddClient(Client());
   }
   if (WasInterrupted()) return Seen(verdict::Started{true, ""});

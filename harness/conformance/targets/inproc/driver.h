@@ -20,6 +20,7 @@
 #include "reference/base/logger.h"
 #include "reference/env/fault_file_system.h"
 #include "reference/env/fixed_env.h"
+#include "reference/options/options.h"
 #include "reference/store/store.h"
 
 namespace atrest::driver {
@@ -59,8 +60,8 @@ class InprocDriver : public Driver {
   bool recovered(const std::string& channel) const { return recovered_.contains(channel); }
 
  private:
-  Result<std::unique_ptr<store::Store>> OpenStore(const scenario::Settings& settings,
-                                                  const std::map<std::string, std::string>& keys);
+  Result<std::unique_ptr<store::Store>> OpenStore(const server::Options& server,
+                                                  const std::string& key_variable);
   Status Recover(const std::string& cluster_id);
   Result<store::Channel*> ChannelNamed(const std::string& name);
   Status PublishOne(const scenario::Publish& publish, const std::string& payload);

@@ -40,6 +40,26 @@ class InprocDriverTest : public testing::Test {
   std::vector<verdict::LogLine> log_;  // of the last step
 };
 
+TEST_F(InprocDriverTest, AStartIncludesItsConfigurationAndArguments) {
+  Settings settings;
+  settings.config = "encrypt: true\nencryption_key: \"{key:k}\"\nstore_limits { max_msgs: 1 }\n";
+  settings.max_messages = 2;
+  settings.arguments = {"-max_channels", "1"};
+  ASSERT_TRUE(Start(settings).ok);
+  EXPECT_EQ(Publish("foo", {"a", "b", "c"}).acked, 3u);
+  EXPECT_EQ(Receive({"foo"}), (std::vector<std::string>{"b", "c"}));
+  EXPECT_EQ(Publish("bar", {"a"}).error, "too many channels");
+  Kept(driver_->Stop());
+  ASSERT_TRUE(Start(On("w")).ok);
+  EXPECT_TRUE(Receive({"foo"}).empty());
+}
+
+TEST_F(InprocDriverTest, AStartThatNeedsAWholeServerIsUndecided) {
+  Settings settings;
+  settings.channels["foo"]["max_inactivity_ms"] = 1000;
+  EXPECT_TRUE(std::holds_alternative<verdict::Undecided>(Kept(driver_->Start(settings, keys_))));
+}
+
 TEST_F(InprocDriverTest, EveryPositionReadsWhatASubscriptionWould) {
   ASSERT_TRUE(Start(On()).ok);
   EXPECT_EQ(Publish("foo", {"a", "", "c"}).acked, 3u);

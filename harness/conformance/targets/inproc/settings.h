@@ -4,23 +4,22 @@
 #pragma once
 
 #include <map>
-#include <optional>
 #include <string>
 
 #include "harness/scenario/scenario.h"
 #include "reference/base/logger.h"
-#include "reference/store/crypto_store.h"
-#include "reference/store/file_store.h"
+#include "reference/options/options.h"
 
 namespace atrest::driver {
 
-// nullopt: encryption is off. kInvalid "encryption cipher not supported", checked before
-// "encryption key required".
-Result<std::optional<store::EncryptionOptions>> EncryptionOf(
-    const scenario::Settings& settings, const std::map<std::string, std::string>& keys);
+// Reads the whole start as the reference server would, with its arguments and its configuration
+// file. It fails if these cannot be parsed.
+Result<server::Options> ServerOptionsOf(const scenario::Settings& settings,
+                                        const std::map<std::string, std::string>& keys,
+                                        const std::string& directory);
+// Whether the answers to clients depend on more of a server than its store.
+bool NeedsWholeServer(const server::Options& options);
 // "ERR" and so on, as verdict::LogLine has it.
 std::string LevelTag(LogLevel level);
-store::StoreLimits LimitsOf(const scenario::Settings& settings);
-store::FileStoreOptions FileOptionsOf(const scenario::Settings& settings);
 
 }  // namespace atrest::driver
