@@ -116,6 +116,8 @@ atrest_python_test(sql_tools SCRIPT harness/tests/tools/sql_tools_test.py
   LABELS nats-server)
 atrest_python_test(audit_stan SCRIPT harness/tests/tools/audit_stan_test.py
   ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-database>")
+atrest_python_test(stan_releases SCRIPT harness/tests/tools/stan_releases_test.py
+  ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-server>")
 atrest_python_test(secured_plans SCRIPT harness/tests/tools/secured_plans_test.py
   ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-server>")
 set(rehearse_test SCRIPT harness/tests/tools/rehearse_test.py
@@ -141,6 +143,8 @@ atrest_python_test(option_spellings SCRIPT harness/tests/usage/options_test.py
   ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
 atrest_python_test(store_output SCRIPT harness/tests/tools/store_output_test.py
   ARGS "$<TARGET_FILE:atrest>")
+atrest_python_test(stranger SCRIPT harness/tests/conformance/stranger_test.py
+  ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-server>")
 set(store_option_test SCRIPT harness/tests/conformance/store_option_test.py
   ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(store_option ${store_option_test} StoreOptionTest)

@@ -23,6 +23,7 @@ CLAIM_PREFIX = "D-"
 # The checkers that judge a requirement which no scenario cites. They name what they judge.
 CHECKERS = ("harness/conformance/judge/cluster/*.cc", "harness/conformance/sim/*.cc",
             "harness/conformance/crash/requirements.h",
+            "harness/conformance/fuzz/campaign/reduce_failure.cc",
             "harness/conformance/runner/own_format/plaintext_copy.h")
 # Requirements that are in the register before their first scenario. Empty at a release; one that
 # has a scenario must not be here.

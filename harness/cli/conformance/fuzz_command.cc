@@ -250,7 +250,9 @@ void LearnKnownDefects(const FuzzArguments& arguments, const suite::Suite& suite
                        const driver::TargetInfo& info, campaign::CaseOptions& options,
                        campaign::Report& report) {
   if (!arguments.known.empty()) return;
-  options.accepts_defects = !info.is_reference;
+  // The reference server is judged like any other program. The targets in this process serve to
+  // show the weaknesses of NATS Streaming.
+  options.accepts_defects = !info.is_reference || options.is_apart;
   const TargetArguments& target = arguments.target;
   options.known.record =
       RecordOf(suite, ListNameOf(target.name, target.store), [&] { return info; });

@@ -154,6 +154,7 @@ void NameTheStore(const driver::Driver& driver, Observation& seen) {
   if (auto* read = std::get_if<verdict::Read>(&seen.outcome)) name(read->error);
   if (auto* answered = std::get_if<verdict::Answered>(&seen.outcome)) name(answered->error);
   if (auto* crashed = std::get_if<verdict::Crashed>(&seen.outcome)) name(crashed->how);
+  if (auto* undecided = std::get_if<verdict::Undecided>(&seen.outcome)) name(undecided->why);
 }
 
 }  // namespace atrest::runner

@@ -169,21 +169,27 @@ std::string KnownDefectsText(const Report& report) {
   return text.empty() ? "" : "known defects:\n" + text;
 }
 
+// Counts only what fails the run, as the last line and the exit code do.
 std::string BrokenPropertiesText(const Tally& tally) {
   const auto& all = generate::Properties();
   size_t asked = 0;
-  std::string broken;
-  size_t broken_count = 0;
+  size_t clean = 0;
+  std::string lines;
   for (size_t i = 0; i < all.size(); ++i) {
     const Tally::OfProperty& seen = tally.properties[i];
-    asked += seen.cases > 0 ? 1 : 0;
-    if (seen.broken == 0) continue;
-    ++broken_count;
-    broken += std::string("  ") + all[i].id + ": " + std::to_string(seen.broken) + " of " +
-              std::to_string(seen.cases) + " cases\n";
+    if (seen.cases == 0) continue;
+    ++asked;
+    if (seen.failed + seen.unanswered == 0) {
+      ++clean;
+      continue;
+    }
+    lines += std::string("  ") + all[i].id + ": " +
+             std::to_string(seen.failed > 0 ? seen.failed : seen.unanswered) + " of " +
+             std::to_string(seen.cases) +
+             (seen.failed > 0 ? " cases\n" : " cases without an answer\n");
   }
-  return "properties: " + std::to_string(asked - broken_count) + " of " + std::to_string(asked) +
-         " have no new failure\n" + broken;
+  return "properties: " + std::to_string(clean) + " of " + std::to_string(asked) +
+         " have no new failure\n" + lines;
 }
 
 std::string ResultText(const Report& report) {
@@ -195,7 +201,10 @@ std::string ResultText(const Report& report) {
   std::string word = is_open ? "UNDECIDED" : "FAILED";
   if (code == ExitCode::kAsExpected) word = "passed";
   if (code >= ExitCode::kHungUp) word = "INTERRUPTED";
-  return word + ", exit " + std::to_string(static_cast<int>(code)) + ": " +
+  std::string cause;
+  if (is_open && tally.cases == tally.undecided + tally.skipped) cause = "no case was decided; ";
+  if (code == ExitCode::kHarnessFailed) cause = "the harness failed; ";
+  return word + ", exit " + std::to_string(static_cast<int>(code)) + ": " + cause +
          KindsText(report, tally) + '\n';
 }
 
@@ -236,9 +245,15 @@ std::string KindsText(const Report& report, const Tally& tally) {
       {Rule::kFlaky, " flaky"},
       {Rule::kNeedsStrict, " that only --strict counts"}};
   std::map<Rule, size_t> kinds;
-  for (size_t i = 0; i < tally.failure_count(); ++i) ++kinds[tally.failure(i).rule];
+  size_t of_defects = 0;
+  for (size_t i = 0; i < tally.failure_count(); ++i) {
+    const Failure& failure = tally.failure(i);
+    ++(failure.rule == Rule::kNew && !failure.is_new() ? of_defects : kinds[failure.rule]);
+  }
   std::string text = Counted(kinds[Rule::kNew] + kinds[Rule::kRegression],
                              report.has_baseline ? "regression" : "new failure");
+  if (of_defects > 0)
+    text += ", " + std::to_string(of_defects) + " of known defects, which count on this target";
   for (const auto& [rule, words] : kOthers) {
     if (kinds[rule] > 0) text += ", " + std::to_string(kinds[rule]) + words;
   }
@@ -285,6 +300,8 @@ void PrintReport(const Report& report, std::ostream& out) {
       << " cases undecided, " << tally.skipped << " skipped"
       << (outcome.interrupted ? "; interrupted" : "") << '\n';
   if (tally.undecided > 0) out << "undecided, for one: " << tally.undecided_why.str() << '\n';
+  if (tally.cut_short > 0)
+    out << Counted(tally.cut_short, "case") << " ended at a generated step that could not apply\n";
   if (!outcome.failed.ok()) out << "ended early: " << outcome.failed.message() << '\n';
   if (tally.dropped > 0) out << tally.dropped << " failures of further kinds\n";
   PrintFirstLines(report, FailingSeedsText(tally), 3, out);
@@ -304,6 +321,7 @@ std::string JsonOf(const Report& report) {
                      {"undecided", tally.undecided},
                      {"undecided_for_one", tally.undecided_why.str()},
                      {"skipped", tally.skipped},
+                     {"cut_short", tally.cut_short},
                      {"harness_errors", tally.harness_errors},
                      {"interrupted", outcome.interrupted},
                      {"ended_early", outcome.failed.message()},
@@ -339,6 +357,8 @@ verdict::ExitCode ExitCodeOf(const Report& report) {
       totals.failing.insert(failure.suite);
     }
   }
+  // A case without an answer casts no doubt on the failure of another.
+  if (!totals.failing.empty()) totals.has_unanswered = false;
   // Ctrl-C keeps a failure that has been found, but an unfinished campaign has not passed.
   if (report.signal != 0 && totals.failing.empty()) return verdict::ExitCode::kInterrupted;
   return policy::ExitCodeOf(totals, {});

@@ -304,6 +304,13 @@ TEST_F(CampaignReportTest, TheGravestFailureThatCountsGivesTheExitCode) {
   EXPECT_EQ(ExitCodeOf(report_), verdict::ExitCode::kHarnessFailed);
 }
 
+TEST_F(CampaignReportTest, ACaseWithoutAnAnswerDoesNotHideARegression) {
+  Fail(Suite::kConformance, "", Rule::kUnanswered, "timeout");
+  EXPECT_EQ(ExitCodeOf(report_), verdict::ExitCode::kUndecided);
+  Fail(Suite::kCompatibility, "K-overhead", Rule::kRegression);
+  EXPECT_EQ(ExitCodeOf(report_), verdict::ExitCode::kCompatibilityDiffers);
+}
+
 TEST_F(CampaignReportTest, FailuresWithoutRoomFailToo) {
   outcome_.tally.dropped = 1;
   EXPECT_EQ(ExitCodeOf(report_), verdict::ExitCode::kConformanceFailed);

@@ -4,6 +4,7 @@
 #include <memory>
 #include <string_view>
 #include <utility>
+#include <variant>
 
 #include "harness/base/packed_json.h"
 #include "harness/conformance/fuzz/campaign/recognition.h"
@@ -25,6 +26,7 @@ using verdict::Kind;
 using verdict::Verdict;
 
 constexpr char kLostProcess[] = "the process of a job ended by itself: ";
+constexpr char kCutShort[] = "A generated step could not apply, so the case ended there.";
 // A busy machine may have caused the first failure, so the later attempts wait longer.
 constexpr int kRepeatingPatience = 2;
 
@@ -39,6 +41,16 @@ Result<Attempt> UnpackedAttempt(const std::string& packed) {
   if (json.contains("error")) return Status(Code::kIo, json.at("error").get<std::string>());
   ATREST_ASSIGN(Verdict verdict, runner::Unpacked(json.at("verdict")));
   return Attempt{.verdict = std::move(verdict), .disturbance = json.at("disturbance")};
+}
+
+// The generator cannot know which files and records exist, for example after a refused start. The
+// disk oracle reports those that a server should have written.
+bool EndsAtMisfit(const scenario::Scenario& scenario, const runner::Executed& executed) {
+  const Verdict& verdict = executed.verdict;
+  return verdict.kind == Kind::kUndecided && verdict.obstacle != verdict::Obstacle::kSetup &&
+         executed.last < scenario.steps.size() &&
+         std::holds_alternative<scenario::Tamper>(scenario.steps[executed.last].action) &&
+         !executed.publishes.is_all_refused();
 }
 
 class CaseAttempts {
@@ -114,6 +126,11 @@ class CaseAttempts {
     const runner::Executed executed =
         runner::ExecuteAndUndo(scenario_, *target, make, cases_.suite(), cases_.fixtures(), how);
     Verdict verdict = VerdictOfCase(executed);
+    if (EndsAtMisfit(scenario_, executed)) {
+      verdict.kind = executed.publishes.has_stored() ? Kind::kPass : Kind::kSkipped;
+      verdict.primary = {};
+      verdict.unchecked.emplace_back(kCutShort);
+    }
     // Only an oracle can tell that it was right to refuse a start.
     if (!options_.oracles && verdict.kind == Kind::kRejectedAsExpected &&
         !executed.publishes.has_stored()) {
@@ -170,6 +187,10 @@ Result<Verdict> VerdictOfLostCase(const std::string& how, int64_t case_ms) {
     return Status(Code::kIo, "a job ended without a word: " + how);
   }
   return verdict;
+}
+
+bool IsCutShort(const Verdict& verdict) {
+  return std::ranges::count(verdict.unchecked, kCutShort) > 0;
 }
 
 bool IsLostCase(const Verdict& verdict) {

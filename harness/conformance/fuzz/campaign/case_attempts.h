@@ -25,4 +25,7 @@ Result<verdict::Verdict> VerdictOfLostCase(const std::string& how, int64_t case_
 // Whether it is such a verdict, and the process has crashed.
 bool IsLostCase(const verdict::Verdict& verdict);
 
+// Whether the case has ended at a step that could not apply. The steps before it were judged.
+bool IsCutShort(const verdict::Verdict& verdict);
+
 }  // namespace atrest::campaign

@@ -14,7 +14,8 @@ using verdict::Kind;
 
 bool Breaks(const generate::Property& property, const Failure& failure) {
   if (failure.disputed() || !failure.is_new() || failure.is_cleared()) return false;
-  return property.is_mixed || failure.suite == verdict::Suite::kConformance ||
+  return failure.fails_run() || property.is_mixed ||
+         failure.suite == verdict::Suite::kConformance ||
          std::ranges::count(property.requirements, failure.requirement.str()) > 0;
 }
 
@@ -118,7 +119,10 @@ void Cases::Note(uint64_t seed, size_t steps, const std::vector<verdict::Verdict
   }
   if (verdict.kind == Kind::kSkipped) ++tally.skipped;
   if (verdict.kind == Kind::kHarnessError) ++tally.harness_errors;
+  if (IsCutShort(verdict)) ++tally.cut_short;
   bool is_broken = false;
+  bool has_failed = false;
+  bool is_unanswered = false;
   bool has_race = false;
   std::set<std::string> defects;
   for (const Failure& failure : KindsOf(seed, steps, verdicts)) {
@@ -127,11 +131,16 @@ void Cases::Note(uint64_t seed, size_t steps, const std::vector<verdict::Verdict
     if (failure.fails_run() && std::ranges::count(confirmed_, failure.fingerprint()) == 0)
       confirmed_.push_back(failure.fingerprint());
     is_broken = is_broken || Breaks(property, failure);
+    if (failure.fails_run())
+      (failure.rule == verdict::Rule::kUnanswered ? is_unanswered : has_failed) = true;
     has_race = has_race || failure.recurrence.is_race();
   }
   for (const std::string& defect : defects) tally.CountDefect(defect, 1);
-  ++tally.properties[PropertyOf(seed)].cases;
-  if (is_broken) ++tally.properties[PropertyOf(seed)].broken;
+  Tally::OfProperty& counts = tally.properties[PropertyOf(seed)];
+  ++counts.cases;
+  if (is_broken) ++counts.broken;
+  if (has_failed) ++counts.failed;
+  if (is_unanswered) ++counts.unanswered;
   if (!options_.stores.empty() && !has_race) (void)env::PosixFileSystem().RemoveAll(StoreOf(seed));
 }
 

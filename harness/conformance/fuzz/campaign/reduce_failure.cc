@@ -20,6 +20,7 @@ namespace atrest::campaign {
 namespace {
 
 constexpr int64_t kNsInMs = 1'000'000;
+constexpr char kSameAnswers[] = "K-same-answers";
 
 // Whether all of IDS are requirements of SUITE.
 bool AreOf(verdict::Suite suite, const std::vector<std::string>& ids,
@@ -159,6 +160,9 @@ scenario::Scenario Citing(const Failure& failure, scenario::Scenario scenario,
   scenario.title = "Generated: " + shrink::Show(failure.fingerprint());
   if (is_of_suite) {
     scenario.requirements = {broken->id};
+  } else if (failure.oracle == verdict::Oracle::kReference &&
+             AreOf(failure.suite, {kSameAnswers}, requirements)) {
+    scenario.requirements = {kSameAnswers};
   } else if (!AreOf(failure.suite, scenario.requirements, requirements)) {
     // What breaks no requirement of its suite by name is counted against the one to keep
     // messages, or outside conformance against the suite's first.

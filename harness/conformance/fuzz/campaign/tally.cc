@@ -74,10 +74,13 @@ void Tally::Add(const Tally& other) {
   if (other.undecided > 0) undecided_why = other.undecided_why.str();
   undecided += other.undecided;
   skipped += other.skipped;
+  cut_short += other.cut_short;
   harness_errors += other.harness_errors;
   for (size_t i = 0; i < kPropertiesMax; ++i) {
     properties[i].cases += other.properties[i].cases;
     properties[i].broken += other.properties[i].broken;
+    properties[i].failed += other.properties[i].failed;
+    properties[i].unanswered += other.properties[i].unanswered;
   }
   coverage.Add(other.coverage);
 }

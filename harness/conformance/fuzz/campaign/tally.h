@@ -100,10 +100,13 @@ class Tally {
   uint64_t undecided = 0;
   FixedText<200> undecided_why;  // of the last one, with its seed
   uint64_t skipped = 0;
+  uint64_t cut_short = 0;  // Cases that ended at a step which could not apply.
   uint64_t harness_errors = 0;
   struct OfProperty {
     uint64_t cases = 0;
-    uint64_t broken = 0;
+    uint64_t broken = 0;  // Whether or not that fails the run.
+    uint64_t failed = 0;  // With a violation that fails the run.
+    uint64_t unanswered = 0;
   };
   std::array<OfProperty, kPropertiesMax> properties{};
   generate::Coverage coverage;
