@@ -108,7 +108,10 @@ void SayTarget(const FuzzArguments& arguments, campaign::Report& report) {
     report.fuzz_arguments += " --message-count " + std::to_string(arguments.messages);
   if (!arguments.features.empty()) report.fuzz_arguments += " --features " + arguments.features;
   if (!arguments.known.empty()) report.fuzz_arguments += " --known-failures none";
-  if (arguments.strict) report.fuzz_arguments += " --strict";
+  if (arguments.strict) {
+    report.fuzz_arguments += " --strict";
+    report.replay_arguments += " --strict";
+  }
   if (!arguments.baseline.empty())
     report.fuzz_arguments += " --baseline " + runner::Quoted(arguments.baseline);
   if (arguments.has_case_time)

@@ -6,7 +6,7 @@ import shlex
 import sys
 import unittest
 
-from support.program import ProgramTest
+from support.program import ProgramTest, shell
 
 SERVER = os.path.abspath(sys.argv.pop(1))
 SAMPLE = ("cluster/raft_log", "crypto/plaintext_store/detected_and_returned",
@@ -67,7 +67,9 @@ class StrangerTest(ProgramTest):
                            "--cases", 1, "--keep", self.folder / "kept", "--shrink-time", 0)
         (failure,) = [each for each in report["failures"] if each["oracle"] == "reference"]
         self.assertNotIn("refused", failure["message"])
-        self.assertIn("K-same-answers", self.ended(1, "replay", failure["file"], *target).stdout)
+        replayed = shell(failure["replay"])
+        self.assertEqual(replayed.returncode, 4, replayed.stdout)
+        self.assertIn("K-same-answers", replayed.stdout)
 
     def test_the_summary_counts_a_finding_only_if_the_exit_code_does(self):
         cases = ("--known-failures", "none", *CODE_BYTE)
