@@ -14,6 +14,7 @@ SAMPLE = ("cluster/raft_log", "crypto/plaintext_store/detected_and_returned",
           "cluster/nodes/keys/raft_log_sealed")
 CODE_BYTE = ("--property", "property/tamper/code_byte", "--seed", 1, "--cases", 3, "--steps", 8)
 KEY_IN_FILE = ("--property", "property/everything", "--seed", 47, "--cases", 1)
+CAPITALS = ("--property", "property/everything", "--seed", 7063, "--cases", 1)
 MISSING_FILE = ("--property", "property/tamper/cut_tail", "--seed", 77, "--cases", 1)
 
 
@@ -49,7 +50,7 @@ class StrangerTest(ProgramTest):
         self.assertEqual(report["scenarios"][0]["verdict"], "differs")
 
     def test_a_sample_of_strict_fuzzing_passes(self):
-        for cases in (CODE_BYTE, KEY_IN_FILE, ("--cases", 30, "--steps", 10)):
+        for cases in (CODE_BYTE, KEY_IN_FILE, CAPITALS, ("--cases", 30, "--steps", 10)):
             self.assertEqual(self.fuzz(0, "--server", SERVER, "--strict", *cases)["undecided"], 0)
 
     def test_a_step_that_cannot_apply_is_no_failure(self):

@@ -5,6 +5,7 @@
 
 #include "harness/conformance/fuzz/generate/nasty.h"
 #include "harness/scenario/sketch.h"
+#include "reference/base/utf8.h"
 
 namespace atrest::generate {
 namespace {
@@ -146,6 +147,8 @@ std::string OddChannel(Story& story) {
   constexpr size_t kDirectoryNameMax = 255;
   std::string name = NastyChannels(story.random(), 1).front();
   if (name.size() > kDirectoryNameMax) name.resize(kDirectoryNameMax);
+  // A server may refuse a name that differs only in case from that of another channel.
+  if (name != ToLower(name)) name += "_";
   return name;
 }
 
