@@ -40,6 +40,14 @@ void HideChecksums(std::string& text, const std::string& before) {
   }
 }
 
+void HideRaftIndex(std::string& text) {
+  constexpr std::string_view kBefore = "log at index ";
+  const size_t found = text.find(kBefore);
+  if (found == std::string::npos) return;
+  const size_t at = found + kBefore.size();
+  text.replace(at, text.find_first_not_of("0123456789", at) - at, "<index>");
+}
+
 // How many bytes a line of a dump shows ("3d 00 1f", with or without their characters behind them);
 // 0 if LINE is none.
 size_t DumpedBytes(std::string_view line) {
@@ -99,6 +107,7 @@ std::string Normaliser::Text(std::string text) {
   for (const char* before : {"_INBOX.", "guid:\"", "connID:\""}) ReplaceIdentifiers(text, before);
   for (const char* before : {"expected crc to be ", ", got ", " CRC : "})
     HideChecksums(text, before);
+  HideRaftIndex(text);
   return text;
 }
 

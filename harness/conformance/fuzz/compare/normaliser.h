@@ -29,6 +29,7 @@
 //    from one thread for each subject and one for each timer (wire.md 2.2 "no cross-subject order",
 //    2.9 "One timer per subscription"), after a start in the order of a map of channels.
 // N9 The store's directory, which the harness chose, reads <store>.
+// N10 The index of a Raft entry in an error depends on elections and batching (cluster.md 1.3).
 // Threads: one.
 #pragma once
 
@@ -62,7 +63,7 @@ class Normaliser {
     prefixes_.swap(other.prefixes_);
   }
 
-  // A log line, a refusal, an error, a string of a record: N1, N5, N6, N9.
+  // A log line, a refusal, an error, a string of a record: N1, N5, N6, N9, N10.
   std::string Text(std::string text);
   // A whole field that ought to be one NUID: N1. Anything else is shown as it is.
   std::string Identifier(std::string_view value);

@@ -75,6 +75,11 @@ TEST(Normaliser, N3RandomNoncesDifferOnlyFromCounters) {
   EXPECT_NE(random, Shown(Sealed("hello", {1, 2, 3, 4}, 7)));
 }
 
+TEST(Normaliser, N10OnlyTheIndexOfARaftEntryIsLeftOut) {
+  EXPECT_EQ(Fresh().Text("failed to get last log at index 47: len=13"),
+            "failed to get last log at index <index>: len=13");
+}
+
 TEST(Normaliser, N3CountersAndRepeatedPrefixesAreSeen) {
   EXPECT_NE(Shown(Sealed("hello", {1, 2, 3, 4}, 7)), Shown(Sealed("hello", {1, 2, 3, 4}, 8)));
   Normaliser same = Fresh();
