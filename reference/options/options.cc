@@ -201,6 +201,21 @@ Status ApplyFiles(const ConfigSource& outside, uint64_t seed, Options& options,
   return applied;
 }
 
+// The real server turns a key option into the switch before it reads a file, and parses its flags
+// again afterwards. Either can then clear the switch, as for a key in the file (cluster.md 1.6).
+bool ContradictsKeyOption(std::span<const std::string> args, const ConfigSource& outside,
+                          uint64_t seed, const Options& options) {
+  if (options.encrypt || options.command_line_key.empty()) return false;
+  if (options.config_file.empty() && options.stan_config_file.empty()) return false;
+  Options probe;
+  (void)ParseCommandLine(args, probe);
+  probe.encrypt = true;
+  std::vector<std::string> notices;
+  (void)ApplyFiles(outside, seed, probe, notices);
+  (void)ParseCommandLine(args, probe);
+  return !probe.encrypt;
+}
+
 Status CheckTlsFlags(const Options& options, std::vector<std::string>& notices) {
   if (!options.has_tls_flag || !options.tls_switch) return Status();
   if (options.tls_cert.empty()) {
@@ -236,6 +251,10 @@ CommandLine Configure(std::span<const std::string> args, const ConfigSource& out
   const std::string of_file = options.cipher;
   CommandLine line = ParseCommandLine(args, options);
   if (options.cipher != of_file && fault::On(Fault::kFileCipherWins)) options.cipher = of_file;
+  if (options.clustered && ContradictsKeyOption(args, outside, seed, options)) {
+    if (!options.config_key) options.config_key = options.command_line_key;
+    options.command_line_key.clear();
+  }
   const Status flags = CheckTlsFlags(options, notices);
   if (!flags.ok()) return Failure(flags);
   line.notices = std::move(notices);

@@ -8,8 +8,8 @@ import sys
 import tarfile
 import unittest
 
-from support.program import ROOT, ProgramTest
-from support.stan_cluster import Cluster
+from support.program import ROOT, ProgramTest, contents
+from support.stan_cluster import QUICK_ELECTIONS, Cluster
 
 SERVER = os.path.abspath(sys.argv.pop(1))
 KEY = "the key of old releases"
@@ -97,6 +97,20 @@ class BinaryTimeTest(Release12Test):
         for release, code in codes.items():
             with self.subTest(release):
                 self.ended(code, "inspect", *self.node, "--check", "--server-version", release)
+
+
+class KeyOptionTest(ProgramTest):
+    def test_a_cleared_switch_leaves_only_the_raft_log_in_plaintext(self):
+        for name, config, options in (("key", "", ()), ("flag", "", ("-encrypt=false",)),
+                                      ("file", "encrypt: false,", ())):
+            top = self.folder / name
+            top.mkdir()
+            text = QUICK_ELECTIONS.replace("{", "{ " + config, 1)
+            with contextlib.closing(Cluster(SERVER, top, text)) as cluster:
+                cluster.start(top, "a", "-cluster_bootstrap", "-encryption_key", KEY, *options)
+                cluster.read("foo", b"a canary")
+            exposed = [path.name for path, data in contents(top).items() if b"a canary" in data]
+            self.assertEqual(exposed, [] if name == "key" else ["raft.log"], name)
 
 
 if __name__ == "__main__":
