@@ -111,7 +111,10 @@ void SayTarget(const FuzzArguments& arguments, campaign::Report& report) {
     report.fuzz_arguments += " --message-count " + std::to_string(arguments.messages);
   if (!arguments.features.empty()) report.fuzz_arguments += " --features " + arguments.features;
   if (!arguments.known.empty()) report.fuzz_arguments += " --known-failures none";
-  if (arguments.strict) report.fuzz_arguments += " --strict";
+  if (arguments.strict) {
+    report.fuzz_arguments += " --strict";
+    report.replay_arguments += " --strict";
+  }
   if (!arguments.baseline.empty())
     report.fuzz_arguments += " --baseline " + runner::Quoted(arguments.baseline);
   if (arguments.has_case_time)
@@ -253,7 +256,9 @@ void LearnKnownDefects(const FuzzArguments& arguments, const suite::Suite& suite
                        const driver::TargetInfo& info, campaign::CaseOptions& options,
                        campaign::Report& report) {
   if (!arguments.known.empty()) return;
-  options.accepts_defects = !info.is_reference;
+  // The reference server is judged like any other program. The targets in this process serve to
+  // show the weaknesses of NATS Streaming.
+  options.accepts_defects = !info.is_reference || options.is_apart;
   const TargetArguments& target = arguments.target;
   options.known.record =
       RecordOf(suite, ListNameOf(target.name, target.store), [&] { return info; });

@@ -12,6 +12,7 @@ namespace {
 
 constexpr size_t kNuidSize = 22;
 constexpr size_t kPrefixSize = 4;
+constexpr uint64_t kNonceCounterMax = uint64_t{1} << 40;
 
 bool IsAlphanumeric(char c) { return std::isalnum(static_cast<unsigned char>(c)) != 0; }
 bool IsHexDigit(char c) { return std::isxdigit(static_cast<unsigned char>(c)) != 0; }
@@ -37,6 +38,14 @@ void HideChecksums(std::string& text, const std::string& before) {
                     text.begin() + static_cast<ptrdiff_t>(at + kSize), IsHexDigit);
     if (is_value) text.replace(at, kSize, "<checksum>");
   }
+}
+
+void HideRaftIndex(std::string& text) {
+  constexpr std::string_view kBefore = "log at index ";
+  const size_t found = text.find(kBefore);
+  if (found == std::string::npos) return;
+  const size_t at = found + kBefore.size();
+  text.replace(at, text.find_first_not_of("0123456789", at) - at, "<index>");
 }
 
 // How many bytes a line of a dump shows ("3d 00 1f", with or without their characters behind them);
@@ -98,6 +107,7 @@ std::string Normaliser::Text(std::string text) {
   for (const char* before : {"_INBOX.", "guid:\"", "connID:\""}) ReplaceIdentifiers(text, before);
   for (const char* before : {"expected crc to be ", ", got ", " CRC : "})
     HideChecksums(text, before);
+  HideRaftIndex(text);
   return text;
 }
 
@@ -139,8 +149,9 @@ std::string Normaliser::Payload(const std::string& channel, ByteView data) {
   const bool has_code = data[0] == 1 || data[0] == 2;
   const std::string prefix(AsText(data.subspan(1, kPrefixSize)));
   if (!opened && !has_code && !prefixes_.contains(prefix)) return Show(data);
+  const uint64_t counter = LoadBe64(&data[1 + kPrefixSize]);
   return "code " + std::to_string(data[0]) + ", prefix " + Number(prefixes_, prefix) +
-         ", counter " + std::to_string(LoadBe64(&data[1 + kPrefixSize])) + ", " +
+         ", counter " + (counter > kNonceCounterMax ? "random" : std::to_string(counter)) + ", " +
          opened.value_or("no key opens its " + std::to_string(data.size()) + " bytes");
 }
 

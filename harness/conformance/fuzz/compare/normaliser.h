@@ -9,7 +9,8 @@
 //    ns"). What is left of it is that it never decreases within a file (standalone.md 1.6
 //    "Timestamps never decrease") and that the index repeats it.
 // N3 Nonces: "bytes 0-3 random" (standalone.md 2.4), anew for each channel at each start. Equal
-//    prefixes are numbered in order of appearance; the counter is compared.
+//    prefixes are numbered in order of appearance; the counter is compared, unless it is so
+//    large that it can only be random.
 // N4 Ciphertext and tag follow from the nonce (standalone.md 2.2). They are replaced by what a key
 //    of the case opens (also under a code byte that somebody has changed), or, where none does and
 //    the code is that of a cipher or the nonce's prefix has been seen before, by their length. What
@@ -28,6 +29,7 @@
 //    from one thread for each subject and one for each timer (wire.md 2.2 "no cross-subject order",
 //    2.9 "One timer per subscription"), after a start in the order of a map of channels.
 // N9 The store's directory, which the harness chose, reads <store>.
+// N10 The index of a Raft entry in an error depends on elections and batching (cluster.md 1.3).
 // Threads: one.
 #pragma once
 
@@ -61,7 +63,7 @@ class Normaliser {
     prefixes_.swap(other.prefixes_);
   }
 
-  // A log line, a refusal, an error, a string of a record: N1, N5, N6, N9.
+  // A log line, a refusal, an error, a string of a record: N1, N5, N6, N9, N10.
   std::string Text(std::string text);
   // A whole field that ought to be one NUID: N1. Anything else is shown as it is.
   std::string Identifier(std::string_view value);
