@@ -100,6 +100,7 @@ macro(atrest_begin_union name)
   if(ATREST_UNITY)
     set(ATREST_UNION ${name})
     add_library(${name} STATIC)
+    target_include_directories(${name} PRIVATE ${PROJECT_SOURCE_DIR})
   endif()
 endmacro()
 

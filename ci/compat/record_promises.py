@@ -273,6 +273,14 @@ class Recorder:
         for path in sorted(lists.rglob("*.txt")):
             shutil.copy(path, self.here / "_".join(["known", *path.relative_to(lists).parts]))
 
+    def make_root(self) -> None:
+        """what --root needs to run scenarios, without the corpus and the golden stores"""
+        left_out = shutil.ignore_patterns("corpus", "kill_matrix.json")
+        for name in ("scenarios", "harness/targets", "harness/workloads"):
+            shutil.copytree(ROOT / name, self.folder / "root" / name, ignore=left_out)
+        (self.folder / "root/fixtures").mkdir()
+        self.pack("root", self.folder / "root")
+
     def make_inspect(self) -> None:
         """atrest inspect --json --payloads of each store and Raft directory in fixtures/, with its
         keys and without, and of each copy that fixtures/damage changes; output that an earlier

@@ -17,7 +17,7 @@ VARIANTS = {"each_cipher": "ciphers", "kill": "kill"}
 def table() -> str:
     lines = [HEAD]
     for row in json.loads((ROOT / "scenarios/scorecard.json").read_text(encoding="utf-8")):
-        for number, need in enumerate(row.get("needs", ())):
+        for number, need in enumerate(one for one in row.get("needs", ()) if "for" not in one):
             variants = ", ".join(word for member, word in VARIANTS.items() if need.get(member))
             lines.append(f"| {'' if number else row['title']} | {need['what']} | {variants} |\n")
     return "".join(lines)

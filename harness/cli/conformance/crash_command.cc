@@ -153,6 +153,7 @@ class CrashCommand {
                                   .launcher = *LauncherFor(arguments_.target, root_)};
     crash::ExplorationOptions& exploration = options.exploration;
     exploration.judge = {make_driver_, arguments_.seed, "", arguments_.rescued_starts};
+    exploration.judge.profile = suite_.ProfileOf();
     const bool has_known_format = HasCapability(target_, "format:jetstream") ||
                                   HasCapability(target_, scenario::kNeedsStanFiles);
     if (has_known_format && !arguments_.no_tools) exploration.judge.tools = OwnProgram();

@@ -372,6 +372,7 @@ ExitCode Fuzz(FuzzArguments arguments) {
   campaign::Report report;
   LearnKnownDefects(arguments, suite, info, options, report);
   report.options = OptionsOf(arguments, info.version);
+  if (suite.IsOlderThanProgram()) report.options.emplace_back("suite version", suite.release());
   if (!arguments.baseline.empty()) AddBaseline(arguments, options, report);
   SayTarget(arguments, report);
   report.capabilities = options.generate.capabilities;

@@ -13,6 +13,7 @@
 #include "harness/conformance/runner/kept_run.h"
 #include "harness/conformance/runner/summary.h"
 #include "harness/conformance/suite/evidence.h"
+#include "harness/conformance/suite/variants.h"
 #include "harness/scenario/needs.h"
 #include "harness/scenario/sql.h"
 #include "reference/env/posix_env.h"
@@ -65,6 +66,12 @@ verdict::RunSummary Judge(const JudgeArguments& arguments, const runner::KeptHea
   options.configuration = {{"judged again from", arguments.directory}};
   const int64_t began = clock.NowNs();
   verdict::RunSummary summary = runner::BeginSummary(options, head.info, clock);
+  // A NATS server keeps the rows that the release which saved its run has given it.
+  if (summary.evidence != verdict::Evidence::kOwnFormat) {
+    summary.evidence = suite::EvidenceFor(
+        head.info.capabilities,
+        suite.ProfileOf(head.suite_version).Within(suite.ProfileOf(head.release)));
+  }
   // A scenario that cannot be read is reported when its turn comes.
   const auto is_applicable = [&](const std::string& id) {
     const auto kept = runner::KeptScenario::Read(files, arguments.directory, id, suite);
@@ -83,7 +90,7 @@ verdict::RunSummary Judge(const JudgeArguments& arguments, const runner::KeptHea
     runner::AddClaims(kept.scenario(), suite, summary);
     runner::ExecuteOptions execute;
     execute.requirements = head.requirements;
-    execute.checks = suite::ChecksOf(head.suite_version);
+    execute.profile = suite.ProfileOf(head.suite_version);
     const auto reference = ValueOr(
         runner::ReferenceFor(kept.scenario(), head.info, ReferenceFactory(root)), ExitCode::kUsage);
     execute.reference = reference.get();

@@ -18,9 +18,8 @@
 #include "harness/conformance/runner/run.h"
 #include "harness/conformance/runner/summary.h"
 #include "harness/conformance/suite/choose.h"
-#include "harness/conformance/suite/evidence.h"
-#include "harness/conformance/suite/old_variants.h"
 #include "harness/conformance/suite/row_selection.h"
+#include "harness/conformance/suite/variants.h"
 #include "harness/drivers/process/interruption.h"
 #include "harness/drivers/process/jobs.h"
 #include "harness/drivers/server/own_format.h"
@@ -67,12 +66,12 @@ runner::RunOptions OptionsFor(const RunArguments& arguments, const TargetArgumen
   return options;
 }
 
-// Decides in which format the target's files are judged. Suite versions up to 0.4 keep their
+// Decides in which format the target's files are judged. Older suite versions keep their
 // verdicts, so they neither adapt the scenarios for NATS Streaming nor probe a JetStream server.
 runner::Recognition SettleFormat(const Scenarios& scenarios, runner::RunOptions& options) {
-  constexpr std::string_view kOlderSuites[] = {"0.1", "0.2", "0.3", "0.4"};
   constexpr char kJetstreamFiles[] = "format:jetstream";
-  const bool is_older = std::ranges::count(kOlderSuites, options.suite_version) > 0;
+  const bool is_older =
+      !verdict::SuiteProfile::Of(options.suite_version).Has(verdict::SuiteFeature::kOwnFormats);
   // An adapter is never a JetStream server, and one that hangs must not be waited for twice.
   if (!is_older && options.target.starts_with("stdio:")) return runner::Recognition::kRecognised;
   const auto target = ValueOr(options.make_driver({}), ExitCode::kUsage);
@@ -164,6 +163,23 @@ void CheckPatterns(const RunArguments& arguments, const suite::Suite& suite,
                [&] { return with_workloads(SelectableNames(rules)); });
 }
 
+// Leaves `arguments.version` set only for a frozen suite. A root's own version needs none, and the
+// root of an earlier release is always judged as its own version.
+void ResolveVersion(const suite::Suite& suite, RunArguments& arguments) {
+  if (arguments.version.empty() && !suite.IsOlderThanProgram()) return;
+  std::string version = arguments.version.empty() ? suite.release() : arguments.version;
+  const std::vector<std::string> frozen = suite.VersionNames();
+  if (std::ranges::count(frozen, version) == 0 && !suite::SeriesOf(version).empty())
+    version = suite::SeriesOf(version);
+  arguments.options.suite_version = arguments.options.configuration["suite version"] = version;
+  const bool is_own = version == suite.release() &&
+                      (arguments.version.empty() || std::ranges::count(frozen, version) == 0);
+  arguments.version = is_own ? "" : version;
+  if (!is_own) return;
+  for (const auto& each : suite.requirements().all())
+    arguments.options.requirements.insert(each.id);
+}
+
 // Replaces the names of rows among the patterns by what a whole run has of those rows.
 void ResolveRows(const suite::Suite& suite, RunArguments& arguments, suite::ScorecardRules& rules) {
   suite::ScenarioRows available = rules.scenario_rows;
@@ -189,12 +205,6 @@ void AddCiWorkloads(const RunArguments& arguments, const TargetArguments& target
   constexpr size_t kSampleStep = 5;
   if (!arguments.suites.empty() && std::ranges::count(arguments.suites, "conformance") == 0) return;
   Scenarios workloads = AddWorkloads(target, arguments.patterns, suite, files, options);
-  // Frozen suites do not list the workloads.
-  const verdict::Since checks = suite::ChecksOf(options.suite_version);
-  std::erase_if(workloads, [&](const scenario::Scenario& workload) {
-    return (checks < verdict::Since::kSuite06 && workload.id.starts_with("crash/jetstream/old_")) ||
-           (checks < verdict::Since::kSuite07 && workload.id.starts_with("crash/jetstream/mirror"));
-  });
   for (size_t i = 0; i < workloads.size(); i += arguments.quick ? kSampleStep : 1)
     scenarios.push_back(std::move(workloads[i]));
 }
@@ -205,11 +215,12 @@ Scenarios FittedToTarget(const RunArguments& arguments, const suite::ScorecardRu
                          Scenarios scenarios, runner::RunOptions& options) {
   const auto target = ValueOr(runner::Probe(options));
   const driver::TargetInfo info = target->Info();
-  if (scenario::HasOwnFormat(info.capabilities) &&
-      suite::ChecksOf(options.suite_version) >= verdict::Since::kSuite07) {
-    if (!arguments.names_scenarios && std::ranges::count(arguments.suites, "compatibility") == 0)
+  if (verdict::SuiteProfile::Of(options.suite_version)
+          .Has(verdict::SuiteFeature::kEvidenceOfOwnFormats)) {
+    if (scenario::HasOwnFormat(info.capabilities) && !arguments.names_scenarios &&
+        std::ranges::count(arguments.suites, "compatibility") == 0)
       options.left_out = runner::LeaveOutForeign(info, rules, scenarios);
-    scenarios = runner::WithVariants(scenarios, info, rules);
+    scenarios = runner::WithVariants(scenarios, info, rules, arguments.given_patterns);
   }
   const std::vector<std::string>& patterns = arguments.given_patterns;
   if (patterns == arguments.patterns || target->Trouble()) return scenarios;
@@ -253,8 +264,6 @@ Scenarios Load(const RunArguments& arguments, const suite::Suite& suite,
   }
   const auto version = ValueOr(suite.Version(arguments.version), ExitCode::kUsage);
   options.requirements = version.requirements;
-  options.suite_version = arguments.version;
-  options.configuration["suite version"] = arguments.version;
   auto all = ValueOr(suite.LoadFrozen(version, arguments.patterns), ExitCode::kHarnessFailed);
   CheckPatterns(arguments, suite, rules, all);
   return Chosen(arguments, suite, std::move(all), options.configuration);
@@ -262,11 +271,12 @@ Scenarios Load(const RunArguments& arguments, const suite::Suite& suite,
 
 ExitCode RunScenarios(RunArguments arguments) {
   arguments.targets = TargetsOf(arguments.choice, arguments.root);
-  CheckUsage(arguments);
   const std::string root = FindRoot(arguments.root);
   env::PosixFileSystem files;
   env::SystemClock clock;
   const auto suite = ValueOr(suite::Suite::Open(files, root), ExitCode::kHarnessFailed);
+  ResolveVersion(suite, arguments);
+  CheckUsage(arguments);
   auto rules = ScorecardRulesOf(suite);
   ResolveRows(suite, arguments, rules);
   const auto chosen = Load(arguments, suite, rules, arguments.options);
@@ -301,6 +311,7 @@ ExitCode RunScenarios(RunArguments arguments) {
     runner::ReportRecognition(recognition, summary);
     runner::AddBrokenClaims(suite, summary);
     lists.Conclude(summary);
+    lists.NoteNewerChecks(summary);
     NameDefectsInReports(summary, options.keep, rules, files);
     return summary;
   };
@@ -352,7 +363,7 @@ void AddRunCommand(options::Verb program, RunVerb& chosen) {
   AddReportOptions(verb, arguments->reports);
   verb.Take(
       "--suite-version", arguments->version,
-      "Run the scenarios as they were in an earlier release, such as 0.1 (see scenarios/suites)");
+      "Run only the scenarios and checks of this release of atrest or of an earlier one, as X.Y");
   verb.Take("--known-failures", arguments->known,
             "Compare the results with the list of known defects in FILE, and fail on any "
             "difference. Use \"none\" for no list (default: the target's list in "

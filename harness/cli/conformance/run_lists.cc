@@ -15,25 +15,38 @@ namespace atrest::cli {
 
 using verdict::ExitCode;
 
+namespace {
+
+suite::ScorecardRules RegisterOf(const suite::Suite& suite) {
+  env::PosixFileSystem files;
+  return ValueOr(suite::LoadWithCurrentSignatures(files, suite.root(), OwnRoot()),
+                 ExitCode::kHarnessFailed);
+}
+
+}  // namespace
+
 policy::DefectRecord RecordOf(const suite::Suite& suite, const std::string& target,
                               const RunLists::Describe& describe) {
   env::PosixFileSystem files;
-  auto rules = ValueOr(suite::LoadWithCurrentSignatures(files, suite.root(), OwnRoot()),
-                       ExitCode::kHarnessFailed);
   return ValueOr(
-      policy::RecordOf({target, describe, driver::IsTargetFile}, std::move(rules), suite, files));
+      policy::RecordOf({target, describe, driver::IsTargetFile}, RegisterOf(suite), suite, files));
 }
 
 RunLists::RunLists(const suite::Suite& suite, const std::string& target, const Describe& describe,
-                   const std::string& file, bool is_update, Of of) {
+                   const std::string& file, bool is_update, Of of)
+    : register_(RegisterOf(suite)) {
   env::PosixFileSystem files;
   auto disputes = ValueOr(policy::Disputes::Load(files, suite.root()), ExitCode::kHarnessFailed);
   lists_ = ValueOr(policy::ChooseLists(
-      {target, describe, driver::IsTargetFile, file, is_update, of}, suite, files));
+      {target, describe, driver::IsTargetFile, file, is_update, of}, register_, suite, files));
   lists_.disputes = std::move(disputes);
-  lists_.record = RecordOf(suite, target, describe);
-  const std::vector<std::string> versions = suite.VersionNames();
-  if (of != Of::kCrashes && !versions.empty()) suite_version_ = versions.back();
+  lists_.record =
+      ValueOr(policy::RecordOf({target, describe, driver::IsTargetFile}, register_, suite, files));
+  if (of != Of::kCrashes) suite_version_ = suite.release();
+}
+
+void RunLists::NoteNewerChecks(verdict::RunSummary& summary) const {
+  policy::NoteNewerChecks(lists_, summary);
 }
 
 Result<std::vector<std::string>> RunLists::Update(verdict::RunSummary& summary) {
@@ -59,6 +72,7 @@ Result<std::vector<std::string>> RunLists::Update(verdict::RunSummary& summary) 
   for (const std::string& line : updated.Unseen(summary.verdicts))
     changes.push_back("kept, but not seen in this run: " + line);
   known = updated;
+  known.ResolveDefects(register_);
   for (verdict::Verdict& verdict : summary.verdicts) verdict = policy::Relisted(verdict, lists_);
   return changes;
 }

@@ -30,11 +30,13 @@ class RunLists {
   // The name of the list in use; empty if there is none.
   std::string name() const { return lists_.known ? lists_.name : ""; }
   void Conclude(verdict::RunSummary& summary) const { policy::CompareWithLists(lists_, summary); }
+  void NoteNewerChecks(verdict::RunSummary& summary) const;
   // Writes the list that SUMMARY, of all scenarios, agrees with, and takes it from now on. A line
   // for each change. Fails, the file as it was, where no list may be made of SUMMARY.
   Result<std::vector<std::string>> Update(verdict::RunSummary& summary);
 
  private:
+  suite::ScorecardRules register_;
   policy::Lists lists_;
   std::string suite_version_;  // The one that Update records. Crash workloads belong to none.
 };

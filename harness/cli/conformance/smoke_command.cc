@@ -476,7 +476,7 @@ ExitCode SmokeTarget(const SmokeArguments& arguments) {
     return ExitCode::kConformanceFailed;
   }
   driver.reset();
-  if (suite::NeedsEvidence(can, "")) {
+  if (suite::EvidenceFor(can, {}) == verdict::Evidence::kOwnFormat) {
     // Recording slows the target down, so it gets the time that a run gives it.
     TargetArguments recorded = arguments.target;
     recorded.answer_ms = std::max(recorded.answer_ms, driver::DriverOptions().answer_ms);

@@ -48,6 +48,7 @@ void PrintUntestableRows(const driver::DriverFactory& make, const std::string& r
   std::vector<verdict::Verdict> verdicts;
   for (const suite::ScorecardRow& row : rules.rows) {
     for (const suite::RowNeed& need : row.needs) {
+      if (need.target != verdict::Evidence::kOwnFormat || need.scenarios.empty()) continue;
       const bool executes = need.needs_log || (row.is_feature && &need == &row.needs.front());
       TryForRow(need.scenarios.front(), executes, make, suite, verdicts);
       if (!need.otherwise.empty())

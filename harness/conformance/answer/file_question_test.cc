@@ -65,8 +65,7 @@ TEST_F(FileQuestionTest, ACitedFindingCountsEvenIfTheScenarioDoesNotEnd) {
 }
 
 TEST_F(FileQuestionTest, AConformanceFindingCountsWithoutBeingCited) {
-  verdict_.findings = {
-      {.requirement = "J-kept", .suite = verdict::Suite::kConformance, .needs_strict = false}};
+  verdict_.findings = {{.requirement = "J-kept", .suite = verdict::Suite::kConformance}};
   EXPECT_EQ(Answer(), 1);
 }
 

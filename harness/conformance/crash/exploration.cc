@@ -405,20 +405,20 @@ verdict::Finding FindingOf(const std::string& requirement, const std::string& me
                            std::optional<verdict::CrashExample> example) {
   const verdict::Suite suite = verdict::SuiteOf(requirement);
   return {.oracle = verdict::Oracle::kCrash,
+          .check = verdict::Check::kCrashStates,
           .requirement = requirement,
           .message = message,
-          .since = verdict::Since::kSuite03,
           .crash = example ? std::make_shared<const verdict::CrashExample>(*std::move(example))
                            : nullptr,
-          .suite = suite,
-          .needs_strict = suite != verdict::Suite::kConformance};
+          .suite = suite};
 }
 
 verdict::Finding FindingOf(const SymptomGroup& group) {
   const verdict::CrashExample& example = group.simplest.example;
   verdict::Finding finding = FindingOf(group.violation.requirement, group.message, example);
+  finding.symptom = group.violation.text;
   finding.impacts = group.violation.impacts;
-  finding.since = group.violation.since;
+  finding.check = group.violation.check;
   finding.step = example.workload.size() - 1;
   return finding;
 }

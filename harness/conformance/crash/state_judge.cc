@@ -123,7 +123,7 @@ Result<StateJudge::Recovered> StateJudge::RecoverPatiently(const Image& state) c
     // A Go server starts with less CPU if it has no idle threads.
     made.environment = {{"GOMAXPROCS", "1"}};
     ATREST_ASSIGN(recovered.driver, options_.make_driver(made));
-    if (options_.checks >= verdict::Since::kSuite07) recovered.driver->WatchState();
+    if (options_.profile.Has(verdict::Check::kStateAfterCrash)) recovered.driver->WatchState();
     ATREST_ASSIGN(recovered.recovery, Recover(state, plan_, *recovered.driver));
     if (!recovered.recovery.is_late && recovered.recovery.undecided.empty()) break;
   }
@@ -198,7 +198,7 @@ Result<StateVerdict> StateJudge::Judge(const Image& state, const std::vector<Mom
     const Symptom& gravest = symptoms.front();
     verdict.violations.push_back({RequirementOf(gravest, moments[moment].rests_on_acks),
                                   gravest.text, "", moment, MarkOf(gravest), gravest.stream});
-    if (gravest.is_of_state()) verdict.violations.back().since = verdict::Since::kSuite07;
+    if (gravest.is_of_state()) verdict.violations.back().check = verdict::Check::kStateAfterCrash;
     for (const Symptom& symptom : symptoms)
       verdict.violations.back().impacts.push_back(symptom.impact);
   }

@@ -47,7 +47,7 @@ struct Violation {
   Mark mark = Mark::kNone;
   std::string stream = {};                    // As in Owed; empty if it concerns the whole server.
   std::vector<verdict::Impact> impacts = {};  // Of all the state's symptoms, the gravest first.
-  verdict::Since since = verdict::Since::kSuite03;
+  verdict::Check check = verdict::Check::kCrashStates;
 };
 
 struct StateVerdict {
@@ -62,7 +62,7 @@ struct StateJudgeOptions {
   std::string tools = {};  // The path of atrest, or "" if its tools are not tested.
   // Every rescued store is read back, but the server is started on only so many for each symptom.
   size_t rescued_starts_max = 2;
-  verdict::Since checks = verdict::kLatestSuite;
+  verdict::SuiteProfile profile = {};
 };
 
 class StateJudge {

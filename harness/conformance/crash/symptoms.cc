@@ -83,7 +83,7 @@ class StreamJudge {
       const auto is_on = [&](const auto& entry) { return entry.second.subject == subject; };
       if (std::ranges::none_of(first.messages, is_on))
         return Found(SymptomKind::kKeyLost, "a key has neither its old nor its new value",
-                     {.effect = Effect::kMessagesLost, .bounds = {"replaced"}});
+                     {.effect = Effect::kMessagesLost, .bounds = {verdict::Bound::kReplaced}});
     }
     return is_added ? JudgeNewMessage(added->second, second) : std::nullopt;
   }
@@ -121,7 +121,7 @@ class StreamJudge {
     const uint64_t sequence = is_served ? found->first : added.sequence;
     if (sequence != 0 && sequence <= owed_.last_sequence) {
       verdict::Impact impact{.effect = Effect::kSequenceReused, .sequences = {sequence}};
-      if (owed_.messages.empty()) impact.bounds.insert("empty");
+      if (owed_.messages.empty()) impact.bounds.insert(verdict::Bound::kEmpty);
       return Found(SymptomKind::kSequenceReused, "a new message gets a sequence that was used",
                    impact);
     }
@@ -129,7 +129,8 @@ class StreamJudge {
     return Found(SymptomKind::kNewMessageLost, "a message that is published afterwards is lost",
                  {.effect = Effect::kMessagesLost,
                   .sequences = {sequence},
-                  .bounds = {"one_message", "one_block", "newest"},
+                  .bounds = {verdict::Bound::kOneMessage, verdict::Bound::kOneBlock,
+                             verdict::Bound::kNewest},
                   .first_step = SIZE_MAX,
                   .facts = {"second_start"}});
   }

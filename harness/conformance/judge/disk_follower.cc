@@ -166,7 +166,7 @@ Result<std::vector<oracle::Finding>> DiskFollower::Observe(const scenario::Step&
   }
   const auto gaps = recording_.Observe(step, seen, SecretsSoFar(), found);
   for (disktruth::Finding& finding : found) {
-    if (is_damaged_) finding.since = verdict::Since::kSuite07;
+    if (is_damaged_) finding.reported_as = verdict::Check::kFilesAfterDamage;
   }
   if (is_sql_) std::ranges::for_each(found, RestateForRows);
   std::vector<oracle::Finding> findings;

@@ -16,6 +16,7 @@
 #include "harness/scenario/verdict/requirement_traits.h"
 #include "harness/scenario/verdict/skip_reasons.h"
 #include "harness/scenario/verdict/weight.h"
+#include "reference/base/check.h"
 
 namespace atrest::judge {
 namespace {
@@ -267,10 +268,12 @@ void Judge::NoteReports(const scenario::Action& action, const std::vector<Observ
 bool Judge::Weigh(std::vector<Found> all, bool is_ending) {
   must_start_ = false;
   // Older checks go first, so that a new check does not change the message of a listed failure.
-  std::ranges::stable_sort(all, {}, [](const Found& found) { return found.finding.since; });
+  std::ranges::stable_sort(all, verdict::IsOlder,
+                           [](const Found& found) { return found.finding.check; });
   bool is_over = false;
   for (Found& found : all) {
-    if (found.finding.since > options_.checks) continue;
+    ATREST_CHECK(found.finding.check != verdict::Check::kNone);
+    if (!options_.profile.Has(found.finding.check)) continue;
     found.finding.step = found.step;
     if (found.finding.oracle == Oracle::kUnchecked) {
       if (found.finding.symptom == verdict::kRecordingGapSymptom)
@@ -293,7 +296,8 @@ bool Judge::Weigh(std::vector<Found> all, bool is_ending) {
     NoteFurther(found);
     if (is_over || !Counts(found)) continue;
     if (IsOnDisk(found)) {
-      if (!on_disk_ || found.finding.since < on_disk_->finding.since) on_disk_ = std::move(found);
+      if (!on_disk_ || IsOlder(found.finding.check, on_disk_->finding.check))
+        on_disk_ = std::move(found);
     } else if (!is_ending && !found.disputed) {
       is_over = Fail(std::move(found));
     } else if (!is_ending && !disputed_) {
@@ -320,8 +324,8 @@ void Judge::NoteFurther(const Found& found) {
                                     : found.by_model && is_modelled && is_must &&
                                           (!is_damaged_ || StateFindings::Takes(finding));
   const bool is_provoked = is_damaged_ && found.suite == verdict::Suite::kCompatibility;
-  const bool is_noted = options_.checks >= verdict::Since::kSuite03 && !is_provoked &&
-                        (applies_anywhere || Counts(found));
+  const bool is_noted = options_.profile.Has(verdict::SuiteFeature::kAdditionalFindings) &&
+                        !is_provoked && (applies_anywhere || Counts(found));
   // One readable payload fails any run, so the first is kept whatever the suite and its version.
   const bool is_first_leak = is_must && verdict::IsReadablePayload(finding) &&
                              std::ranges::none_of(verdict_.findings, verdict::IsReadablePayload);
@@ -331,14 +335,13 @@ void Judge::NoteFurther(const Found& found) {
   verdict::CiteByDefault(scenario_.requirements.front(), further);
   further.suite =
       verdict::SuiteOfFurtherFinding(further.requirement, finding.level, scenario_.suite);
-  further.needs_strict = further.suite != verdict::Suite::kConformance;
   const auto is_same = [&](const verdict::Finding& other) { return IsSameDefect(other, further); };
   if (std::ranges::none_of(verdict_.findings, is_same))
     verdict_.findings.push_back(std::move(further));
 }
 
 void Judge::CiteLoss(oracle::Finding& finding) const {
-  if (finding.requirement.empty() && options_.checks >= verdict::Since::kSuite07 &&
+  if (finding.requirement.empty() && options_.profile.Has(verdict::SuiteFeature::kCauseOfLoss) &&
       scenario::HasOwnFormat(target_.Info().capabilities))
     finding.requirement = RequirementOfLoss(scenario_, results_);
 }
@@ -551,6 +554,7 @@ bool Judge::Fail(Found found) {
 
 bool Judge::FailByRefusal(const Observation& seen, const std::string& refusal) {
   const oracle::Finding finding{.oracle = Oracle::kExpectation,
+                                .check = verdict::Check::kExpectation,
                                 .message = "a start is expected, but it refused: " + refusal,
                                 .expected = "a start",
                                 .seen = "it refused: " + refusal};

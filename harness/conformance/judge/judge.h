@@ -35,8 +35,8 @@ struct Options {
   bool trace = true;  // the verdict has a line a step, and the log
   // Findings of other requirements do not count; empty: all do.
   std::set<std::string> requirements = {};
-  // Newer checks do not count. Suite versions before 0.3 also have no further findings.
-  verdict::Since checks = verdict::kLatestSuite;
+  // Other checks do not count, nor do those that are newer than the root of the suite.
+  verdict::SuiteProfile profile = {};
 };
 
 struct Judged {

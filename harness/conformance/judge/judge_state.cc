@@ -13,7 +13,7 @@ namespace atrest::judge {
 std::vector<scenario::Step> Judge::PlanFinalCheck() {
   if (oracles_.streams() == nullptr || oracles_.is_lost() || missed_kill_ ||
       verdict_.kind != verdict::Kind::kPass || options_.oracles != Options::Oracles::kOfSuite ||
-      options_.checks < verdict::Since::kSuite07)
+      !options_.profile.Has(verdict::Check::kFinalState))
     return {};
   const scenario::Step* start = nullptr;  // The latest, if it can be repeated.
   size_t openings = 0;
@@ -45,7 +45,7 @@ void Judge::NoteFinalCheck(const scenario::Step& step, const verdict::Observatio
   final_trace_.push_back("final check: " + scenario::Describe(step.action) + ": " +
                          Summarise(seen));
   for (verdict::Finding& finding : findings) {
-    finding.since = verdict::Since::kSuite07;
+    finding.check = verdict::Check::kFinalState;
     finding.step = results_.size();
     if (finding.oracle == verdict::Oracle::kUnchecked) {
       NoteUnchecked(finding.message);

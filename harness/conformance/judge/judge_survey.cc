@@ -11,12 +11,11 @@ using verdict::Kind;
 using verdict::Oracle;
 
 std::vector<scenario::Step> Judge::PlanSurvey() {
-  using verdict::Since;
   const Survey& survey = oracles_.survey();
-  const bool has_streams = oracles_.streams() != nullptr;
-  if (oracles_.is_lost() || options_.oracles != Options::Oracles::kOfSuite ||
-      options_.checks < (has_streams ? Since::kSuite06 : Since::kSuite07))
-    return {};
+  const bool surveys = oracles_.streams() != nullptr
+                           ? options_.profile.Has(verdict::SuiteFeature::kSurvey)
+                           : options_.profile.Has(verdict::Check::kChannelSurvey);
+  if (oracles_.is_lost() || options_.oracles != Options::Oracles::kOfSuite || !surveys) return {};
   const bool has_lost = !is_damaged_ && !survey.findings().empty();
   const bool has_ended_early = verdict_.kind == Kind::kFail;
   return has_ended_early || (has_lost && verdict_.kind == Kind::kPass)
@@ -39,7 +38,7 @@ void Judge::AttachCircumstances() {
     const auto include = [&](verdict::Finding& reported) {
       survey->Resolve(reported);
       if (reported.oracle != Oracle::kModel && verdict::HasEffect(reported))
-        verdict_.survey.emplace_back(reported).since = verdict::Since::kSuite07;
+        verdict_.survey.emplace_back(reported).check = verdict::Check::kExtentOfHarm;
     };
     include(verdict_.primary);
     std::ranges::for_each(verdict_.findings, include);

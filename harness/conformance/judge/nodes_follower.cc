@@ -123,7 +123,8 @@ std::vector<oracle::Finding> NodesFollower::Look() {
     const auto level =
         violation.requirement.starts_with("H-") ? verdict::Level::kShould : verdict::Level::kMust;
     if (still.contains(TextOf(violation)))
-      findings.push_back({verdict::Oracle::kDisk, violation.requirement, level, TextOf(violation)});
+      findings.push_back({verdict::Oracle::kDisk, verdict::Check::kFiles, violation.requirement,
+                          level, TextOf(violation)});
   }
   return findings;
 }

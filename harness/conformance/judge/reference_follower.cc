@@ -42,6 +42,7 @@ struct Comparer {
 
 std::vector<oracle::Finding> Difference(const Observation& own, const Observation& seen) {
   return {{.oracle = verdict::Oracle::kReference,
+           .check = verdict::Check::kReference,
            .message = "the reference: " + SummariseForLists(own) +
                       "; the target: " + SummariseForLists(seen),
            .expected = "as on the reference, " + Summarise(own),

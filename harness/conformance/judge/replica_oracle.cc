@@ -116,6 +116,7 @@ verdict::Impact ImpactOf(const ReplicaProblem& problem, const ReplicaReading& re
                          const ReplicaLedger& ledger, const scenario::Scenario& scenario) {
   verdict::Impact impact{kReplicaEffects[static_cast<size_t>(problem.fault)], reading.channel,
                          reading.consumer, problem.sequences};
+  impact.may_be_late = impact.effect == verdict::Effect::kStreamUnavailable;
   if (problem.fault != ReplicaFault::kLost) return impact;
   std::set<uint64_t> served;
   for (const verdict::Delivery& each : reading.messages) served.insert(each.sequence);
@@ -207,8 +208,8 @@ std::optional<oracle::Finding> ReplicaOracle::JudgeStart(
     harmed_nodes.insert(reading.node);
   }
   for (verdict::Impact& impact : impacts) {
-    if (harmed_nodes.size() == 1) impact.bounds.insert("one_node");
-    if (harmed_nodes.size() < nodes_) impact.bounds.insert("some_nodes");
+    if (harmed_nodes.size() == 1) impact.bounds.insert(verdict::Bound::kOneNode);
+    if (harmed_nodes.size() < nodes_) impact.bounds.insert(verdict::Bound::kSomeNodes);
   }
   if (nodes_by_problem.empty()) return std::nullopt;
   const auto& [problem, nodes] = *nodes_by_problem.begin();
@@ -217,15 +218,14 @@ std::optional<oracle::Finding> ReplicaOracle::JudgeStart(
                               std::string(is_everywhere ? " on every node" : " on some nodes");
   const std::string where =
       is_everywhere ? "" : (nodes.size() == 1 ? "on node " : "on nodes ") + Join(nodes) + " ";
-  return oracle::Finding{
-      .oracle = verdict::Oracle::kReplicas,
-      .requirement = scenario_.requirements.front(),
-      .level = scenario_.level,
-      .message =
-          symptom + ": " + where + "at start " + std::to_string(start) + ", " + problem.second,
-      .symptom = symptom,
-      .harm = problem.first == ReplicaFault::kLost ? verdict::Harm::kLoss : verdict::Harm::kNone,
-      .impacts = std::move(impacts)};
+  return oracle::Finding{.oracle = verdict::Oracle::kReplicas,
+                         .check = verdict::Check::kReplicas,
+                         .requirement = scenario_.requirements.front(),
+                         .level = scenario_.level,
+                         .message = symptom + ": " + where + "at start " + std::to_string(start) +
+                                    ", " + problem.second,
+                         .symptom = symptom,
+                         .impacts = std::move(impacts)};
 }
 
 // All that is owed must have been read through every undamaged node, and through one at least.

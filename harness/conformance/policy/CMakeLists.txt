@@ -4,6 +4,7 @@ atrest_library(harness_conformance_policy
           known_failures.cc known_failures_update.cc list_choice.cc list_supplement.cc lists.cc
           question.cc rows.cc same_failure.cc
           row_needs.cc
+          facts.cc undeclared_evidence.cc
   TESTS attempts_test.cc baseline_test.cc causes_test.cc defect_match_test.cc defect_record_test.cc
         disputes_test.cc exit_code_test.cc
         known_failures_test.cc known_findings_test.cc list_choice_test.cc list_supplement_test.cc

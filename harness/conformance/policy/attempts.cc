@@ -165,7 +165,6 @@ void KeepExposures(const verdict::Verdict& replaced, verdict::Verdict& verdict) 
     if (!IsExposure(failure) || std::ranges::any_of(FailuresOf(verdict), is_same)) continue;
     verdict::Finding& kept = verdict.findings.emplace_back(failure.finding());
     kept.suite = failure.suite();
-    kept.needs_strict = kept.suite != verdict::Suite::kConformance;
   }
 }
 

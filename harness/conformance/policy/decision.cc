@@ -1,11 +1,10 @@
 #include "harness/conformance/policy/decision.h"
 
 #include <algorithm>
-#include <map>
 #include <string>
 #include <utility>
 
-#include "harness/conformance/suite/choose.h"
+#include "harness/conformance/policy/facts.h"
 
 namespace atrest::policy {
 namespace {
@@ -17,14 +16,9 @@ using verdict::Verdict;
 
 // What the rules may consult besides the failure.
 struct Grounds {
-  const Lists& lists;
+  const DefectRecord& record;
   const Question& question;
-  std::map<const Finding*, const suite::Defect*> matches = {};  // By signature.
 };
-
-const KnownFailures* WorkloadListFor(const Verdict& verdict, const Lists& lists) {
-  return lists.of_workloads && suite::IsWorkload(verdict.scenario) ? &*lists.of_workloads : nullptr;
-}
 
 bool IsInPassing(const Failure& failure, const Question& question) {
   return !failure.is_primary() &&
@@ -35,25 +29,22 @@ bool IsDisputed(const Failure& failure, const Mode& /*mode*/) {
   return failure.kind() == Kind::kDisputed || failure.finding().is_disputed;
 }
 
-std::string ReasonOfList(const Failure& failure, const Grounds& grounds) {
-  const Lists& lists = grounds.lists;
-  const KnownFailures* const workloads = WorkloadListFor(failure.verdict(), lists);
-  std::string reason = workloads == nullptr ? "" : workloads->ReasonFor(failure);
-  if (reason.empty() && lists.known) reason = lists.known->ReasonFor(failure);
-  if (reason.empty() && lists.supplement) reason = lists.supplement->ReasonFor(failure);
-  return reason;
+std::string ReasonOfList(const Failure& failure, const Grounds& /*grounds*/) {
+  return failure.finding().listing.reason;
 }
 
 std::string ReasonOfDefect(const Failure& failure, const Grounds& grounds) {
   const std::string page = std::string("docs/") + suite::ScorecardRules::kPage + '#';
   const Finding& finding = failure.finding();
   const Question& question = grounds.question;
-  if (const auto match = grounds.matches.find(&finding); match != grounds.matches.end())
-    return question.accepts_defects ? match->second->summary + " " + page + match->second->id : "";
+  const suite::Defect* const defect =
+      finding.has_signature ? grounds.record.Find(finding.defect) : nullptr;
+  if (defect != nullptr)
+    return question.accepts_defects ? defect->summary + " " + page + defect->id : "";
   // A recorded weakness that shows in passing has nothing to do with the user's scenario.
   const bool is_of_user =
       question.kind == Question::Kind::kFile || question.kind == Question::Kind::kBug;
-  const bool is_weakness = finding.needs_strict && !finding.defect.empty();
+  const bool is_weakness = CountsOnlyIfStrict(finding) && !finding.defect.empty();
   return is_of_user && is_weakness && IsInPassing(failure, question) ? page + finding.defect : "";
 }
 
@@ -65,7 +56,7 @@ bool AdditionalNeedsStrict(const Failure& failure) {
   const bool is_listed = !primary.known.empty() && primary.accepted_by != Rule::kBaseline;
   const bool is_consequence = (is_listed || failure.verdict().kind == Kind::kDisputed) &&
                               primary.requirement == finding.requirement;
-  return finding.needs_strict && (is_consequence || !verdict::IsReadablePayload(finding));
+  return CountsOnlyIfStrict(finding) && (is_consequence || !verdict::IsReadablePayload(finding));
 }
 
 bool NeedsStrict(const Failure& failure, const Mode& mode) {
@@ -135,100 +126,26 @@ static_assert(std::ranges::is_sorted(kRuleTable, {}, &RuleRow::rule));
 
 const RuleRow& RowOfRule(Rule rule) { return *std::ranges::find(kRuleTable, rule, &RuleRow::rule); }
 
-void ApplyRules(const Grounds& grounds, Verdict& verdict) {
-  const auto apply = [&](Finding& finding) {
-    for (const RuleRow& row : kRuleTable) {
-      if (row.reason == nullptr || !finding.known.empty()) continue;
-      finding.known = row.reason({verdict, finding}, grounds);
-      if (!finding.known.empty()) finding.accepted_by = row.rule;
-    }
-    const auto match = grounds.matches.find(&finding);
-    const bool is_listed = !finding.known.empty() && finding.accepted_by == Rule::kListed;
-    if (match != grounds.matches.end() && !is_listed) finding.defect = match->second->id;
-  };
-  apply(verdict.primary);
-  std::ranges::for_each(verdict.findings, apply);
-}
-
-// Signatures take the place of list entries for generated histories.
-Grounds WithSignatures(Grounds grounds, const Verdict& verdict) {
-  for (const auto& [finding, match] : grounds.lists.record.Match(verdict)) {
-    const suite::Defect* defect = match.defect;
-    if (match.needs_shrinking) {
-      const auto shrunk = grounds.question.when_shrunk.find(defect->id);
-      defect = shrunk == grounds.question.when_shrunk.end() ? nullptr : shrunk->second;
-    }
-    if (defect != nullptr) grounds.matches[finding] = defect;
-  }
-  return grounds;
-}
-
-// Whether an additional finding may follow from a failure that is disputed, or listed by its name.
-bool MayBeConsequence(const Failure& additional, const Lists& lists) {
-  const Verdict& verdict = additional.verdict();
-  if (additional.finding().message.starts_with(kBeyond)) return false;
-  const KnownFailures* const workloads = WorkloadListFor(verdict, lists);
-  if (verdict.kind == Kind::kDisputed || (workloads != nullptr && workloads->Names(verdict)))
-    return true;
-  if (lists.known && !lists.known->ReasonFor(Failure(verdict)).empty())
-    return lists.known->Names(verdict);
-  return lists.supplement && lists.supplement->NamesCauseOf(additional);
-}
-
-// A list's reason says which defect bounds the harm, so the rules come before the survey. They then
-// apply to each failure that the survey adds.
-void DecideRun(const Grounds& grounds, Verdict& verdict) {
-  const Lists& lists = grounds.lists;
-  if (std::string dispute = lists.disputes.Explaining(verdict); !dispute.empty()) {
-    verdict.kind = Kind::kDisputed;
-    verdict.dispute = std::move(dispute);
-  }
-  for (Finding& finding : verdict.findings)
-    finding.needs_strict = finding.needs_strict || MayBeConsequence({verdict, finding}, lists);
-  const bool is_generated = lists.known && suite::IsCorpus(verdict.scenario);
-  ApplyRules(is_generated ? WithSignatures(grounds, verdict) : grounds, verdict);
-  // A list of crashes records no suite version, so signatures stand in for its newer entries.
-  if (lists.known && suite::IsWorkload(verdict.scenario)) {
-    Grounds newer = WithSignatures(grounds, verdict);
-    std::erase_if(newer.matches,
-                  [](const auto& match) { return match.first->since < verdict::Since::kSuite07; });
-    ApplyRules(newer, verdict);
-  }
-  lists.record.Name(verdict);
-  ApplyRules(grounds, verdict);
-  if (lists.record.RefuseUnobserved(verdict)) ApplyRules(grounds, verdict);
-}
-
 }  // namespace
 
 Verdict Decide(const Verdict& observed, const Lists& lists, const Question& question) {
-  const Grounds grounds{lists, question};
-  Verdict verdict = observed;
-  switch (question.kind) {
-    case Question::Kind::kRun:
-      DecideRun(grounds, verdict);
-      break;
-    case Question::Kind::kCase:
-      ApplyRules(WithSignatures(grounds, verdict), verdict);
-      break;
-    case Question::Kind::kFile:
-    case Question::Kind::kBug:
-    case Question::Kind::kDefect:
-      lists.record.Name(verdict);
-      NarrowToQuestion(question, verdict);
-      ApplyRules(grounds, verdict);
-      break;
-    case Question::Kind::kRepetition:
-      ApplyRules(grounds, verdict);
-      lists.record.RefuseUnobserved(verdict);
-      break;
-  }
+  Verdict verdict = WithFacts(observed, lists, question);
+  const auto apply = [&](Finding& finding) {
+    for (const RuleRow& row : kRuleTable) {
+      if (row.reason == nullptr || !finding.known.empty()) continue;
+      finding.known = row.reason({verdict, finding}, {lists.record, question});
+      if (!finding.known.empty()) finding.accepted_by = row.rule;
+    }
+  };
+  apply(verdict.primary);
+  std::ranges::for_each(verdict.findings, apply);
   return verdict;
 }
 
 Verdict Relisted(Verdict verdict, const Lists& lists) {
   const auto unlist = [](Finding& finding) {
     if (finding.accepted_by == Rule::kListed) finding.known.clear();
+    finding.listing = {};
   };
   unlist(verdict.primary);
   std::ranges::for_each(verdict.findings, unlist);

@@ -11,6 +11,7 @@ namespace atrest::policy {
 namespace {
 
 using suite::DefectForm;
+using verdict::Bound;
 using verdict::Effect;
 using verdict::Finding;
 using verdict::Impact;
@@ -84,16 +85,16 @@ class StreamHistory {
     return std::ranges::any_of(impact_.warnings, has_text);
   }
 
-  bool IsWithin(const suite::Condition& harm, size_t trigger) const {
-    const auto holds = [&](const std::string& bound) {
-      if (bound == "written_before") return impact_.last_step < trigger;
-      if (bound == "written_after") return impact_.first_step >= trigger;
+  bool IsWithin(const std::vector<std::vector<Bound>>& harm, size_t trigger) const {
+    const auto holds = [&](Bound bound) {
+      if (bound == Bound::kWrittenBefore) return impact_.last_step < trigger;
+      if (bound == Bound::kWrittenAfter) return impact_.first_step >= trigger;
       // No step creates the consumers of a stream that no step has created.
-      if (bound == "consumer") return stream_.empty() || Has(trigger, "has_consumer");
-      return bound == "stream" || impact_.bounds.contains(bound);
+      if (bound == Bound::kConsumer) return stream_.empty() || Has(trigger, "has_consumer");
+      return bound == Bound::kStream || impact_.bounds.contains(bound);
     };
-    return std::ranges::all_of(harm, [&](const std::vector<std::string>& bounds) {
-      return !suite::IsBoundOf(bounds.front(), impact_.effect) ||
+    return std::ranges::all_of(harm, [&](const std::vector<Bound>& bounds) {
+      return !verdict::IsBoundOf(bounds.front(), impact_.effect) ||
              std::ranges::any_of(bounds, holds);
     });
   }
@@ -125,8 +126,8 @@ struct FindingPart {
 };
 
 bool Describes(const DefectForm& form, const FindingPart& part) {
-  if (part.impact.effect != Effect::kNone)
-    return std::ranges::count(form.effects, part.impact.effect) > 0;
+  if (std::ranges::count(form.effects, part.impact.effect) > 0) return true;
+  if (part.impact.effect != Effect::kNone && !form.is_older) return false;
   const Finding& finding = part.finding;
   const bool has_bare = finding.crash && !finding.crash->bare_message.empty();
   return std::ranges::count(form.requirements, finding.requirement) > 0 ||
@@ -146,7 +147,7 @@ std::pair<bool, size_t> PrecisionOf(const DefectForm& form) {
 bool DestroysStream(const FindingPart& part) {
   return part.form != nullptr && part.impact.effect != Effect::kStreamUnavailable &&
          part.impact.facts.empty() &&
-         std::ranges::count(part.form->harm, std::vector<std::string>{"stream"}) > 0;
+         std::ranges::count(part.form->harm, std::vector{Bound::kStream}) > 0;
 }
 
 class DefectMatcher {

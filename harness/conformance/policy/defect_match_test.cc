@@ -18,12 +18,13 @@
 namespace atrest::policy {
 namespace {
 
+using verdict::Bound;
 using verdict::Effect;
 
 constexpr char kStreamLost[] = "the stream A is lost (messages: 1): stream not found (10059)";
 constexpr char kOtherStreamLost[] = "the stream B is lost (messages: 1): stream not found (10059)";
 
-verdict::Impact LostMessage(const char* stream, const char* bound = "not_newest", size_t step = 0) {
+verdict::Impact LostMessage(const char* stream, Bound bound = Bound::kNotNewest, size_t step = 0) {
   return {Effect::kMessagesLost, stream, "", {1}, {bound}, step, step};
 }
 
@@ -161,8 +162,8 @@ TEST_F(DefectMatchTest, MessagesBeyondTheBoundAreNew) {
   Start("L", "K");
   const size_t after_change = results_.size();
   See("acked and lost: A:1", LostMessage("A"));
-  See("acked and lost: A:1", LostMessage("A", "newest"));
-  See("acked and lost: A:1", LostMessage("A", "not_newest", after_change));
+  See("acked and lost: A:1", LostMessage("A", Bound::kNewest));
+  See("acked and lost: A:1", LostMessage("A", Bound::kNotNewest, after_change));
   EXPECT_EQ(Matched("2.10.27"), "js-23 new new");
 }
 
@@ -177,8 +178,8 @@ TEST_F(DefectMatchTest, AKnownLossHidesNoOtherHarmInTheSameRead) {
 TEST_F(DefectMatchTest, EachCrashStateOfAListedSymptomIsHeldAgainstTheBound) {
   Start("L", "K");
   const std::string simplest = "kill, after write: messages are missing";
-  See(simplest, LostMessage("B", "one_block"));
-  See("kill, after rename: messages are missing", LostMessage("B", "oldest"));
+  See(simplest, LostMessage("B", Bound::kOneBlock));
+  See("kill, after rename: messages are missing", LostMessage("B", Bound::kOldest));
   for (verdict::Finding& state : findings_) {
     state.requirement = "P2-safe";
     state.impacts[0].facts = {"interrupted"};
@@ -191,6 +192,7 @@ TEST_F(DefectMatchTest, EachCrashStateOfAListedSymptomIsHeldAgainstTheBound) {
     const char* list =
         "# docs/server-defects.md#js-2\ncrash/one P2-safe # *: messages are missing\n";
     lists.known = KnownFailures::Parse("list", list, [](const auto&) { return true; }).value();
+    lists.known->ResolveDefects(rules_);
     verdict = Decide(verdict, lists);
     return NewFailuresOf(verdict).size();
   };
@@ -212,7 +214,7 @@ TEST_F(DefectMatchTest, AFormWithALineOfTheLogNeedsIt) {
 
 TEST_F(DefectMatchTest, ADefectThatIsTiedToItsScenariosMatchesNowhereElse) {
   Start("K");
-  See("acked and lost: B:1", LostMessage("B", "one_block"));
+  See("acked and lost: B:1", LostMessage("B", Bound::kOneBlock));
   EXPECT_EQ(Matched("2.14.5"), "new");  // The bound of js-42 would fit.
 }
 
@@ -273,6 +275,7 @@ TEST_F(DefectMatchTest, ATimeoutOfTheSurveyDoesNotReplaceALargerLoss) {
     verdict::Verdict verdict = WithLateSurvey("jetstream/corpus/1");
     Lists lists{.record = DefectRecord(rules_, {}, "2.10.27")};
     lists.known = KnownFailures::Parse("list", list, [](const auto&) { return true; }).value();
+    lists.known->ResolveDefects(rules_);
     verdict = Decide(verdict, lists);
     return verdict;
   };
@@ -321,9 +324,9 @@ TEST_F(DefectMatchTest, AConversionCostsOnlyWhatTwoLimitsDisplace) {
   Add(limited);
   Add(scenario::Publish{"C", {"a payload"}});
   Start("L", "K");
-  verdict::Impact lost = LostMessage("C", "oldest");
+  verdict::Impact lost = LostMessage("C", Bound::kOldest);
   See("acked and lost: C:1", lost);
-  lost.bounds.insert("crowded_out");
+  lost.bounds.insert(Bound::kCrowdedOut);
   See("acked and lost: C:1", lost);
   EXPECT_EQ(Matched("2.14.5"), "new js-4");
 }
@@ -337,7 +340,7 @@ TEST_F(DefectMatchTest, ACipherChangeCostsOnlyTheMqttSessionsOfAnUnwrittenStream
   const size_t after = results_.size();
   const auto lose = [&](size_t subscribed, size_t written) {
     See("the MQTT session has lost a queued message", {.effect = Effect::kMessagesUndelivered,
-                                                       .bounds = {"mqtt_queue"},
+                                                       .bounds = {Bound::kMqttQueue},
                                                        .first_step = written,
                                                        .facts = {"has_consumer"},
                                                        .facts_from = subscribed});

@@ -87,7 +87,7 @@ class Assessment {
     const bool is_conformance = verdict_.suite == verdict::Suite::kConformance;
     const bool has_requirement =
         (is_conformance || IsOfExperiment(seen)) && !seen.requirement.empty();
-    const std::string beyond = kBeyond + defect + ": ";
+    const std::string beyond = "beyond the known defect " + defect + ": ";
     std::shared_ptr<verdict::CrashExample> crash;
     if (seen.crash) {
       crash = std::make_shared<verdict::CrashExample>(*seen.crash);
@@ -96,17 +96,17 @@ class Assessment {
       crash->summary += " This is beyond the known defect " + defect + ".";
     }
     return {.oracle = seen.oracle,
+            .check = seen.check,
             .requirement = has_requirement || verdict_.requirements.empty()
                                ? seen.requirement
                                : verdict_.requirements.front(),
             .message = beyond + seen.message,
-            .since = std::max(seen.since, verdict::Since::kSuite06),
             .harm = verdict::HarmOf(seen),
             .crash = crash,
             .impacts = seen.impacts,
             .step = seen.step,
             .suite = IsOfExperiment(seen) ? verdict::Suite::kHardening : verdict_.suite,
-            .needs_strict = false};
+            .beyond_defect = defect};
   }
 
   Verdict& verdict_;
@@ -114,18 +114,22 @@ class Assessment {
   std::vector<DefectMatch> matches_;
 };
 
+bool IsExplained(const Finding& finding) {
+  return !finding.known.empty() || !finding.listing.reason.empty() || finding.has_signature ||
+         finding.recurrence.baseline_seen > 0;
+}
+
 // Such a finding decides the run, and the repetition after a timeout would discard it.
 bool HasNewFailure(const Verdict& verdict) {
   return std::ranges::any_of(verdict.findings, [](const Finding& finding) {
-    return finding.known.empty() && !finding.needs_strict;
+    return !IsExplained(finding) && !CountsOnlyIfStrict(finding);
   });
 }
 
 }  // namespace
 
-std::string DefectRecord::IdOf(const std::string& reason) const {
-  const suite::Defect* const defect = reason.empty() ? nullptr : rules_.DefectOf(reason);
-  return defect == nullptr ? "" : defect->id;
+const suite::Defect* DefectRecord::Find(const std::string& id) const {
+  return rules_.DefectNamed(id);
 }
 
 void DefectRecord::Name(Verdict& verdict) const {
@@ -142,23 +146,23 @@ void DefectRecord::Name(Verdict& verdict) const {
 
 // A user's list that accepts a failure for a reason of its own promises nothing about its extent.
 bool DefectRecord::IsBounded(const Finding& finding) const {
-  const auto defect = std::ranges::find(rules_.defects, finding.defect, &suite::Defect::id);
-  return defect != rules_.defects.end() && !defect->signature.empty() &&
+  const suite::Defect* const defect = Find(finding.defect);
+  return defect != nullptr && !defect->signature.empty() &&
          defect->cost != suite::DefectCost::kExposed &&
          verdict::HarmOf(finding) != verdict::Harm::kExposure &&
-         (finding.known.empty() || IdOf(finding.known) == defect->id);
+         (finding.listing.reason.empty() || finding.listing.defect == defect->id);
 }
 
-bool DefectRecord::RefuseUnobserved(Verdict& verdict) const {
-  const bool is_accepted = verdict::IsPass(verdict) || !verdict.primary.known.empty();
-  if (!verdict.unobserved || !is_accepted || HasNewFailure(verdict)) return false;
+void DefectRecord::RefuseUnobserved(Verdict& verdict) const {
+  const bool is_accepted = verdict::IsPass(verdict) || IsExplained(verdict.primary);
+  if (!verdict.unobserved || !is_accepted || HasNewFailure(verdict)) return;
   std::string message = verdict.unobserved->why;
   if (verdict.unobserved->is_of_survey) {
     const std::vector<Finding*> reported = ReportedBy(verdict);
     const auto accepted = std::ranges::find_if(reported, [&](const Finding* finding) {
-      return !finding->known.empty() && !IsOfExperiment(*finding) && IsBounded(*finding);
+      return IsExplained(*finding) && !IsOfExperiment(*finding) && IsBounded(*finding);
     });
-    if (accepted == reported.end()) return false;
+    if (accepted == reported.end()) return;
     message = "after the known defect " + (*accepted)->defect +
               ", the store could not be read: " + message;
   }
@@ -169,14 +173,14 @@ bool DefectRecord::RefuseUnobserved(Verdict& verdict) const {
   verdict.kind = verdict.unobserved->kind;
   verdict.primary = {.message = message};
   verdict.unobserved.reset();
-  return true;
 }
 
 void DefectRecord::NameFromLists(Verdict& verdict) const {
   for (Finding* finding : ReportedBy(verdict)) {
-    if (finding->defect.empty()) finding->defect = IdOf(finding->known);
+    if (finding->defect.empty() && Find(finding->listing.defect) != nullptr)
+      finding->defect = finding->listing.defect;
     for (const KnownFailures& list : lists_) {
-      if (finding->defect.empty()) finding->defect = IdOf(list.ReasonFor({verdict, *finding}));
+      if (finding->defect.empty()) finding->defect = list.ListingOf({verdict, *finding}).defect;
     }
   }
 }
@@ -196,7 +200,7 @@ bool DefectRecord::IsRace(const std::string& scenario, const std::string& defect
   return std::ranges::any_of(lists_, [&](const KnownFailures& list) {
     Verdict passed;
     passed.scenario = scenario;
-    return IdOf(list.ReasonFor(Failure(passed))) == defect;
+    return list.ListingOf(Failure(passed)).defect == defect;
   });
 }
 

@@ -30,14 +30,13 @@ class DefectRecord {
   // Sets the member `defect` of the verdict's failure and of its findings, where it is on record.
   // If the survey shows more harm than that defect does, each excess becomes a new finding.
   void Name(verdict::Verdict& verdict) const;
-  // Leaves the verdict undecided if all its failures are accepted, but not all was observed.
-  // Returns whether it has done so.
-  bool RefuseUnobserved(verdict::Verdict& verdict) const;
+  // Leaves the verdict undecided if all its failures are explained, but not all was observed.
+  void RefuseUnobserved(verdict::Verdict& verdict) const;
   // Matches the failures of a generated history, which no list can know.
   std::vector<std::pair<const verdict::Finding*, DefectMatch>> Match(
       const verdict::Verdict& verdict) const;
-  // The id of the defect that a list's reason cites; "" if there is none.
-  std::string IdOf(const std::string& reason) const;
+  // Null if the register has no such defect.
+  const suite::Defect* Find(const std::string& id) const;
   // Whether a list says that the scenario shows the defect only if it loses a race.
   bool IsRace(const std::string& scenario, const std::string& defect) const;
   // Whether the signature of the finding's defect limits what else may be lost.

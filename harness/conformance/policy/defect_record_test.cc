@@ -19,6 +19,7 @@ class DefectRecordTest : public testing::Test {
       lists.push_back(
           KnownFailures::Parse("list", text, [](const std::string&) { return true; }).value());
       lists.back().set_origin(KnownFailures::Origin::kOtherRelease);
+      lists.back().ResolveDefects(rules);
     }
     return {rules, lists};
   }

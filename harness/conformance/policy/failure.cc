@@ -46,6 +46,16 @@ bool IsDifference(const Failure& failure, const Mode& mode) {
          verdict::SuiteOf(failure.finding().requirement) == verdict::Suite::kCompatibility;
 }
 
+bool CountsOnlyIfStrict(const verdict::Finding& additional) {
+  return additional.beyond_defect.empty() &&
+         (additional.is_consequence || additional.suite != verdict::Suite::kConformance);
+}
+
+std::string AcceptedDefectOf(const verdict::Finding& finding) {
+  return finding.accepted_by == verdict::Rule::kKnownDefect ? finding.defect
+                                                            : finding.listing.defect;
+}
+
 bool FailsRun(const Failure& failure, const Mode& mode) { return FailsRun(RuleOf(failure, mode)); }
 
 std::vector<const verdict::Verdict*> Applicable(const verdict::RunSummary& summary) {

@@ -55,6 +55,10 @@ std::vector<Failure> NewFailuresOf(const verdict::Verdict& verdict);
 // Whether it shows only that a target with its own format differs from NATS Streaming.
 bool IsDifference(const Failure& failure, const Mode& mode);
 
+// Whether an additional finding fails a run only with --strict, unless it is a readable payload.
+bool CountsOnlyIfStrict(const verdict::Finding& additional);
+// The id of the defect as which a finding is accepted; empty if its reason is another.
+std::string AcceptedDefectOf(const verdict::Finding& finding);
 // Whether it keeps the exit code from being 0.
 bool FailsRun(const Failure& failure, const Mode& mode);
 

@@ -8,8 +8,8 @@
 
 #include "harness/base/printable.h"
 #include "harness/conformance/suite/choose.h"
-#include "harness/conformance/suite/evidence.h"
 #include "harness/conformance/suite/glob.h"
+#include "harness/conformance/suite/variants.h"
 #include "harness/scenario/library_wording.h"
 #include "harness/scenario/verdict/crash.h"
 #include "harness/scenario/verdict/known_race.h"
@@ -247,16 +247,21 @@ std::string KnownFailures::FindingEntry::Line() const {
 bool KnownFailures::FindingEntry::Matches(const verdict::Verdict& verdict,
                                           const verdict::Finding& finding) const {
   const auto& cited = verdict.requirements;
-  // Up to release 0.6, a loss cited the first requirement of its scenario.
+  // In an older list, a loss cites the first requirement of its scenario.
   const bool is_renamed =
       finding.requirement.starts_with("A-kept") && !cited.empty() && cited.front() == requirement;
-  if ((finding.requirement != requirement && !is_renamed) ||
-      !MatchesGlob(scenarios, verdict.scenario))
+  // A kill in place of a stop changes which of these a loss cites.
+  const bool is_of_variant = finding.requirement.starts_with("A-kept") &&
+                             requirement.starts_with("A-kept") &&
+                             !MatchesGlob(scenarios, verdict.scenario);
+  const auto is_named = [&](const std::string& id) { return MatchesGlob(scenarios, id); };
+  if ((finding.requirement != requirement && !is_renamed && !is_of_variant) ||
+      std::ranges::none_of(suite::LineageOf(verdict.scenario), is_named))
     return false;
   if (scenarios == kAnyScenario && std::ranges::find(cited, requirement) != cited.end())
     return false;
   // The pattern for a defect, such as "*: messages are missing", must not accept its excess too.
-  if (finding.message.starts_with(kBeyond) && pattern != "*" &&
+  if (!finding.beyond_defect.empty() && pattern != "*" &&
       pattern.find("beyond") == std::string::npos)
     return false;
   const bool has_bare =
@@ -266,9 +271,11 @@ bool KnownFailures::FindingEntry::Matches(const verdict::Verdict& verdict,
 }
 
 bool KnownFailures::FindingEntry::IsRaceOf(const verdict::Verdict& verdict) const {
-  if (requirement != kMayPass || scenarios != verdict.scenario) return false;
-  return verdict::IsPass(verdict) ||
-         (verdict::IsFailure(verdict) && MatchesGlob(pattern, Listed(verdict.primary.message)));
+  if (requirement != kMayPass) return false;
+  if (verdict::IsPass(verdict)) return scenarios == verdict.scenario;
+  return verdict::IsFailure(verdict) &&
+         std::ranges::count(suite::LineageOf(verdict.scenario), scenarios) > 0 &&
+         MatchesGlob(pattern, Listed(verdict.primary.message));
 }
 
 const KnownFailures::FindingEntry* KnownFailures::FindRace(const verdict::Verdict& verdict) const {
@@ -293,6 +300,24 @@ const KnownFailures::Entry* KnownFailures::FindFailure(const std::string& scenar
   return is_same ? &found->second : nullptr;
 }
 
+const KnownFailures::Entry* KnownFailures::FindFailure(const verdict::Verdict& verdict) const {
+  const verdict::Finding& finding = verdict.primary;
+  if (entries_.contains(verdict.scenario)) return FindFailure(verdict.scenario, finding.message);
+  // Another cipher or a kill moves the bytes in a file. All else must be the same.
+  const std::string offset = " at " + std::to_string(finding.offset.value_or(0)) + ':';
+  std::string moved = Listed(finding.message);
+  const size_t at = finding.offset ? moved.find(offset) : moved.npos;
+  if (at != moved.npos) moved.replace(at, offset.size(), " at *:");
+  for (const std::string& id : suite::LineageOf(verdict.scenario)) {
+    const auto entry = entries_.find(id);
+    if (entry == entries_.end()) continue;
+    if (FindFailure(id, finding.message) != nullptr ||
+        (at != moved.npos && MatchesGlob(moved, entry->second.message)))
+      return &entry->second;
+  }
+  return nullptr;
+}
+
 const KnownFailures::FindingEntry* KnownFailures::FindFinding(
     const verdict::Verdict& verdict, const verdict::Finding& finding) const {
   for (const auto& [line, entry] : findings_) {
@@ -301,22 +326,34 @@ const KnownFailures::FindingEntry* KnownFailures::FindFinding(
   return nullptr;
 }
 
-std::string KnownFailures::ReasonFor(const Failure& failure) const {
+void KnownFailures::ResolveDefects(const suite::ScorecardRules& rules) {
+  for (const auto& [id, entry] : entries_) defects_.try_emplace(entry.reason);
+  for (const auto& [line, entry] : findings_) defects_.try_emplace(entry.reason);
+  for (auto& [reason, id] : defects_) {
+    if (const suite::Defect* defect = rules.DefectOf(InOneLine(reason))) id = defect->id;
+  }
+}
+
+verdict::Listing KnownFailures::ListingFor(const std::string& reason) const {
+  const auto cited = defects_.find(reason);
+  return {InOneLine(reason), cited == defects_.end() ? "" : cited->second};
+}
+
+verdict::Listing KnownFailures::ListingOf(const Failure& failure) const {
   const verdict::Verdict& verdict = failure.verdict();
   if (failure.is_primary()) {
-    const Entry* listed = FindFailure(verdict.scenario, verdict.primary.message);
-    if (listed != nullptr && verdict::IsFailure(verdict)) return InOneLine(listed->reason);
-    if (const FindingEntry* race = FindRace(verdict)) return InOneLine(race->reason);
+    const Entry* listed = FindFailure(verdict);
+    if (listed != nullptr && verdict::IsFailure(verdict)) return ListingFor(listed->reason);
+    if (const FindingEntry* race = FindRace(verdict)) return ListingFor(race->reason);
   }
-  if (failure.kind() != verdict::Kind::kFail) return "";
+  if (failure.kind() != verdict::Kind::kFail) return {};
   const FindingEntry* entry = FindFinding(verdict, failure.finding());
-  return entry == nullptr ? "" : InOneLine(entry->reason);
+  return entry == nullptr ? verdict::Listing() : ListingFor(entry->reason);
 }
 
 bool KnownFailures::Names(const verdict::Verdict& verdict) const {
   return verdict::IsFailure(verdict) &&
-         (FindFailure(verdict.scenario, verdict.primary.message) != nullptr ||
-          FindRace(verdict) != nullptr);
+         (FindFailure(verdict) != nullptr || FindRace(verdict) != nullptr);
 }
 
 bool KnownFailures::MayPass(const Entry& entry, const verdict::Verdict& verdict) const {
@@ -348,7 +385,7 @@ std::map<std::string, std::string> KnownFailures::Fixed(
   for (const verdict::Verdict& verdict : verdicts) {
     const auto entry = entries_.find(verdict.scenario);
     if (entry != entries_.end() && verdict::IsPass(verdict) && !MayBeUnseen(entry->second, verdict))
-      fixed[verdict.scenario] = InOneLine(entry->second.reason);
+      fixed[verdict.scenario] = ListingFor(entry->second.reason).defect;
   }
   return fixed;
 }

@@ -5,6 +5,7 @@
 //   ID may-pass # PATTERN              Its failure depends on a race, so a pass proves nothing.
 //   SCENARIOS REQUIREMENT # PATTERN    These scenarios may show this finding, but need not.
 //
+// An entry also accepts the same failure in the variants of its scenario, which need not show it.
 // A comment "Suite version: X.Y" above the entries says which suite the list was written for.
 // What it lists fails no run. An unlisted failure does, and so does an entry of the first kind
 // whose scenario passes, is skipped or fails differently.
@@ -21,13 +22,11 @@
 #include <vector>
 
 #include "harness/conformance/policy/failure.h"
+#include "harness/conformance/suite/scorecard_rules.h"
 #include "harness/scenario/verdict/verdict.h"
 #include "reference/base/status.h"
 
 namespace atrest::policy {
-
-// How the message of harm beyond the bound of a known defect begins.
-inline constexpr char kBeyond[] = "beyond the known defect ";
 
 class KnownFailures {
  public:
@@ -57,9 +56,11 @@ class KnownFailures {
   bool HasWorkloads() const;
   Origin origin() const { return origin_; }
 
-  // The reason of the entry that matches; empty if there is none. A scenario that may pass gets its
-  // reason even if it has passed.
-  std::string ReasonFor(const Failure& failure) const;
+  // Looks up which defect each reason cites. Until then, none cites any.
+  void ResolveDefects(const suite::ScorecardRules& rules);
+
+  // The entry that matches. A scenario that may pass has one even if it has passed.
+  verdict::Listing ListingOf(const Failure& failure) const;
   // Whether an entry for this very scenario matches its failure.
   bool Names(const verdict::Verdict& verdict) const;
 
@@ -68,7 +69,7 @@ class KnownFailures {
   // The scenarios that the list names although they are not among ALL.
   std::vector<verdict::Departure> UnknownScenarios(const std::set<std::string>& all) const;
 
-  // The reason of each scenario among VERDICTS that is listed as a certain failure but has passed.
+  // The defect of each scenario among VERDICTS that is listed as a certain failure but has passed.
   std::map<std::string, std::string> Fixed(const std::vector<verdict::Verdict>& verdicts) const;
 
   // Why no list may be made of SUMMARY: some verdict of it says nothing lasting of the target. OK
@@ -120,6 +121,9 @@ class KnownFailures {
   Status Add(const std::string& subject, const std::string& message, const std::string& reason);
   // The entry that lists MESSAGE as the failure of SCENARIO; null if there is none.
   const Entry* FindFailure(const std::string& scenario, const std::string& message) const;
+  // The same for a verdict. A variant without an entry has those of what it was derived from.
+  const Entry* FindFailure(const verdict::Verdict& verdict) const;
+  verdict::Listing ListingFor(const std::string& reason) const;
   const FindingEntry* FindFinding(const verdict::Verdict& verdict,
                                   const verdict::Finding& finding) const;
   const FindingEntry* FindRace(const verdict::Verdict& verdict) const;
@@ -130,6 +134,7 @@ class KnownFailures {
   std::string head_;                              // what stands above everything, as a comment
   std::map<std::string, Entry> entries_;          // by id
   std::map<std::string, FindingEntry> findings_;  // by line
+  std::map<std::string, std::string> defects_;    // by reason
 };
 
 }  // namespace atrest::policy

@@ -106,7 +106,8 @@ class KnownFailures::Updater {
   void AddFailure(const Verdict& verdict) {
     if (AddRace(verdict)) return;
     const bool is_failure = verdict::IsFailure(verdict);
-    const bool is_newer = is_failure && verdict.primary.since != verdict::Since::kSuite02;
+    const bool is_newer =
+        is_failure && IsOlder(verdict::Check::kExpectation, verdict.primary.check);
     const auto old = before_.entries_.find(verdict.scenario);
     if (old != before_.entries_.end() &&
         (IsUnasked(verdict) || is_newer || MayBeUnseen(old->second, verdict)))
@@ -114,6 +115,10 @@ class KnownFailures::Updater {
     if (!is_failure) return;
     const verdict::Finding& own = verdict.primary;
     const bool is_listed = before_.FindFailure(verdict.scenario, own.message) != nullptr;
+    // The entry of its original covers a variant, if that entry stays.
+    if (!is_listed && before_.FindFailure(verdict) != nullptr &&
+        list_.FindFailure(verdict) != nullptr)
+      return;
     if (!is_listed && NeedsNoEntry(verdict, own)) return;
     const bool is_incidental =
         verdict.primary.oracle == verdict::Oracle::kDisk && !Cites(verdict, own.requirement);

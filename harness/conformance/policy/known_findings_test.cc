@@ -88,13 +88,31 @@ TEST(KnownFindingsTest, AnEntryForAnyScenarioDoesNotExcuseOneThatCitesTheRequire
             "Own: x.md");
 }
 
+TEST(KnownFindingsTest, AnEntryCoversOnlyTheSameFailureInTheVariantsOfItsScenario) {
+  const KnownFailures list = List("# Why: x.md\njetstream/a # log at 7: 1 lost\nb+kill # lost\n");
+  const auto is_accepted = [&](const char* id, const char* message) {
+    Verdict verdict = Failing(id, message);
+    verdict.primary.offset = 19;
+    return !Marked(list, verdict).primary.known.empty();
+  };
+  for (const char* id : {"jetstream/a+kill", "jetstream/a@TWO+kill", "jetstream/old/a"}) {
+    EXPECT_TRUE(is_accepted(id, "log at 7: 1 lost")) << id;
+    EXPECT_TRUE(is_accepted(id, "log at 19: 1 lost")) << id;
+    EXPECT_FALSE(is_accepted(id, "log at 19: 2 lost")) << id;
+    EXPECT_FALSE(list.DepartureOf(Passing(id))) << id;
+  }
+  EXPECT_FALSE(is_accepted("jetstream/a", "log at 19: 1 lost"));
+  EXPECT_TRUE(is_accepted("b@TWO+kill", "lost"));
+  EXPECT_FALSE(is_accepted("b@TWO", "lost"));
+}
+
 TEST(KnownFindingsTest, AListedFailureDoesNotHideAnotherFinding) {
   Verdict verdict = With(Failing("a", "lost"), "J-encrypted", "plaintext");
-  verdict.findings[0].needs_strict = false;
+  verdict.findings[0].suite = verdict::Suite::kConformance;
   verdict = Marked(List("# Why: x.md\na # lost\n"), verdict);
   EXPECT_EQ(verdict.primary.known, "Why: x.md");
   EXPECT_EQ(verdict.findings[0].known, "");
-  EXPECT_TRUE(verdict.findings[0].needs_strict);
+  EXPECT_TRUE(CountsOnlyIfStrict(verdict.findings[0]));
 }
 
 TEST(KnownFindingsTest, MalformedAndStaleEntriesAreReported) {
@@ -148,7 +166,7 @@ TEST(KnownFindingsTest, UpdateTakesReasonsFromTheListsOfOtherReleases) {
 
 TEST(KnownFindingsTest, AFailureByANewerCheckIsListedSoThatAnOlderSuiteMayPass) {
   Verdict verdict = Failing("a", "3 files vanished");
-  verdict.primary.since = verdict::Since::kSuite03;
+  verdict.primary.check = verdict::Check::kStreamRules;
   const KnownFailures list = List("").Updated({verdict});
   EXPECT_EQ(list.Print(), "# unreviewed\na J-kept # * files vanished\n");
   EXPECT_EQ(Marked(list, verdict).primary.known, "unreviewed");
@@ -199,10 +217,10 @@ TEST(KnownRaceTest, AcceptsAPassAndTheListedFailureOnly) {
 
 TEST(KnownRaceTest, APassExcusesNoFurtherFinding) {
   Verdict verdict = With(Passing("a"), "J-kept", "lost 2");
-  verdict.findings[0].needs_strict = false;
+  verdict.findings[0].suite = verdict::Suite::kConformance;
   Mark(List(kRaceList), verdict);
   EXPECT_EQ(verdict.findings[0].known, "");
-  EXPECT_FALSE(verdict.findings[0].needs_strict);
+  EXPECT_FALSE(CountsOnlyIfStrict(verdict.findings[0]));
 }
 
 TEST(KnownRaceTest, AnUpdateKeepsTheMarkAndTakesItFromARelatedList) {

@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "harness/base/parse_json.h"
-#include "harness/conformance/suite/old_variants.h"
 #include "harness/conformance/suite/release.h"
+#include "harness/conformance/suite/variants.h"
 #include "harness/scenario/needs.h"
 #include "harness/scenario/sql.h"
 #include "reference/base/assign.h"
@@ -31,8 +31,9 @@ struct ReleaseLists {
 
 class ListChooser {
  public:
-  ListChooser(const ListRequest& request, const suite::Suite& suite, env::FileSystem& files)
-      : request_(request), suite_(suite), files_(files) {}
+  ListChooser(const ListRequest& request, const suite::ScorecardRules& rules,
+              const suite::Suite& suite, env::FileSystem& files)
+      : request_(request), rules_(rules), suite_(suite), files_(files) {}
 
   Result<Lists> Choose() {
     if (request_.file == "none") return Lists();
@@ -163,6 +164,7 @@ class ListChooser {
     const auto has_document = [&](const std::string& page) { return files_.Exists(InRoot(page)); };
     ATREST_ASSIGN(auto list, KnownFailures::Parse(name, AsText(text), has_document));
     list.set_origin(origin);
+    list.ResolveDefects(rules_);
     return list;
   }
 
@@ -231,7 +233,10 @@ class ListChooser {
     const std::string plain = FileOf(ShippedTarget(), request_.of);
     const ReleaseLists releases = ByRelease(plain);
     const std::string file = releases.files.empty() ? plain : releases.files.front();
-    if (!IsSupplied(file)) return {};
+    if (!IsSupplied(file)) {
+      lists_.supplement.emplace(users, *version, KnownFailures());
+      return {};
+    }
     const bool is_own = releases.files.empty() || file == releases.own;
     ATREST_ASSIGN(auto shipped,
                   Read(InRoot(file), file, is_own ? Origin::kShipped : Origin::kOtherRelease));
@@ -244,6 +249,7 @@ class ListChooser {
   }
 
   const ListRequest& request_;
+  const suite::ScorecardRules& rules_;
   const suite::Suite& suite_;
   env::FileSystem& files_;
   std::optional<driver::TargetInfo> info_;
@@ -252,14 +258,14 @@ class ListChooser {
 
 }  // namespace
 
-Result<Lists> ChooseLists(const ListRequest& request, const suite::Suite& suite,
-                          env::FileSystem& files) {
-  return ListChooser(request, suite, files).Choose();
+Result<Lists> ChooseLists(const ListRequest& request, const suite::ScorecardRules& rules,
+                          const suite::Suite& suite, env::FileSystem& files) {
+  return ListChooser(request, rules, suite, files).Choose();
 }
 
 Result<DefectRecord> RecordOf(const ListRequest& request, suite::ScorecardRules rules,
                               const suite::Suite& suite, env::FileSystem& files) {
-  ListChooser chooser(request, suite, files);
+  ListChooser chooser(request, rules, suite, files);
   if (chooser.is_adapter()) return DefectRecord();
   ATREST_ASSIGN(auto lists, chooser.Supplied(ListsOf::kScenarios));
   ATREST_ASSIGN(auto of_crashes, chooser.Supplied(ListsOf::kCrashes));

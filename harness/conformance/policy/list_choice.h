@@ -33,8 +33,8 @@ struct ListRequest {
 
 // The caller adds the disputes and the record. A user's list that was written for an earlier suite
 // is supplemented (list_supplement.h).
-Result<Lists> ChooseLists(const ListRequest& request, const suite::Suite& suite,
-                          env::FileSystem& files);
+Result<Lists> ChooseLists(const ListRequest& request, const suite::ScorecardRules& rules,
+                          const suite::Suite& suite, env::FileSystem& files);
 
 // All that the supplied lists say about the target's kind of server. An adapter has none.
 Result<DefectRecord> RecordOf(const ListRequest& request, suite::ScorecardRules rules,

@@ -23,7 +23,9 @@ class ListChoiceTest : public testing::Test {
     return {target, [info] { return info; },
             [](const std::string& name) { return name.ends_with(".json"); }};
   }
-  Result<Lists> Chosen(const ListRequest& request) { return ChooseLists(request, suite_, files_); }
+  Result<Lists> Chosen(const ListRequest& request) {
+    return ChooseLists(request, {}, suite_, files_);
+  }
 
   env::PosixFileSystem files_;
   const suite::Suite suite_ = suite::Suite::Open(files_, ".").value();

@@ -3,27 +3,18 @@
 #include <algorithm>
 #include <utility>
 
-#include "harness/conformance/suite/release.h"
+#include "harness/conformance/suite/choose.h"
+#include "harness/conformance/suite/variants.h"
 #include "reference/base/assign.h"
 
 namespace atrest::policy {
-namespace {
-
-// A patch release has the suite of its series, so "0.2.0" means "0.2".
-bool IsSameSeries(const std::string& one, const std::string& other) {
-  const std::optional<suite::Release> first = suite::ReleaseIn(one);
-  const std::optional<suite::Release> second = suite::ReleaseIn(other);
-  return first && second && first->numbers.major == second->numbers.major &&
-         first->numbers.minor == second->numbers.minor;
-}
-
-}  // namespace
 
 Result<std::optional<suite::SuiteVersion>> SuiteOfList(const KnownFailures& list,
                                                        const suite::Suite& suite) {
   const std::set<std::string> named = list.NamedScenarios();
   for (const std::string& name : suite.VersionNames()) {
-    const bool is_recorded = IsSameSeries(name, list.suite_version());
+    const bool is_recorded = !list.suite_version().empty() &&
+                             suite::SeriesOf(name) == suite::SeriesOf(list.suite_version());
     if (!is_recorded && (!list.suite_version().empty() || named.empty())) continue;
     ATREST_ASSIGN(suite::SuiteVersion version, suite.Version(name));
     const auto is_in_suite = [&](const std::string& id) { return version.scenarios.contains(id); };
@@ -36,47 +27,41 @@ Result<std::optional<suite::SuiteVersion>> SuiteOfList(const KnownFailures& list
 ListSupplement::ListSupplement(const KnownFailures& list, const suite::SuiteVersion& version,
                                KnownFailures shipped)
     : covered_(list.NamedScenarios()),
-      checks_(suite::ChecksOf(version.version)),
+      version_(version.version),
+      profile_(verdict::SuiteProfile::Of(version_)),
       shipped_(std::move(shipped)) {
   for (const auto& [id, hash] : version.scenarios) covered_.insert(id);
 }
 
 bool ListSupplement::IsNewer(const verdict::Verdict& verdict) const {
-  return !covered_.contains(verdict.scenario);
+  const std::string& id = verdict.scenario;
+  if (suite::IsWorkload(id)) return !profile_.HasWorkload(id);
+  return !covered_.contains(id) &&
+         !(covered_.contains(suite::OriginalOf(id)) && suite::HasVariant(profile_, id));
 }
 
-bool ListSupplement::HasNewerFailure(const verdict::Verdict& verdict) const {
-  return verdict::IsFailure(verdict) && (IsNewer(verdict) || verdict.primary.since > checks_);
-}
-
-// Suites before 0.3 have no further findings.
-bool ListSupplement::IsNewer(const verdict::Verdict& verdict,
-                             const verdict::Finding& additional) const {
-  return IsNewer(verdict) || std::max(additional.since, verdict::Since::kSuite03) > checks_;
-}
-
-bool ListSupplement::HasNewerFindings(const verdict::Verdict& verdict) const {
-  return std::ranges::any_of(
-      verdict.findings, [&](const verdict::Finding& finding) { return IsNewer(verdict, finding); });
+bool ListSupplement::IsNewer(const Failure& failure) const {
+  const verdict::Finding& finding = failure.finding();
+  return IsNewer(failure.verdict()) || !profile_.Has(finding.check) ||
+         (!failure.is_primary() && !profile_.Has(verdict::SuiteFeature::kAdditionalFindings)) ||
+         (!finding.beyond_defect.empty() && !profile_.Has(verdict::SuiteFeature::kSurvey));
 }
 
 bool ListSupplement::Concerns(const verdict::Verdict& verdict) const {
   return (IsNewer(verdict) && verdict.kind != verdict::Kind::kSkipped) ||
-         HasNewerFailure(verdict) || HasNewerFindings(verdict);
+         std::ranges::any_of(FailuresOf(verdict), [&](const Failure& one) { return IsNewer(one); });
 }
 
-// A newer scenario that has passed gets a reason too, if its failure depends on a race.
-std::string ListSupplement::ReasonFor(const Failure& failure) const {
-  const verdict::Verdict& verdict = failure.verdict();
-  const bool is_newer = failure.is_primary() ? IsNewer(verdict) || HasNewerFailure(verdict)
-                                             : IsNewer(verdict, failure.finding());
-  return is_newer ? shipped_.ReasonFor(failure) : "";
+// A newer scenario that has passed has an entry too, if its failure depends on a race. No frozen
+// suite lists the workloads, so the shipped list always applies to them.
+verdict::Listing ListSupplement::ListingOf(const Failure& failure) const {
+  const bool applies = IsNewer(failure) || suite::IsWorkload(failure.verdict().scenario);
+  return applies ? shipped_.ListingOf(failure) : verdict::Listing();
 }
 
 bool ListSupplement::NamesCauseOf(const Failure& additional) const {
   const verdict::Verdict& verdict = additional.verdict();
-  return HasNewerFailure(verdict) && IsNewer(verdict, additional.finding()) &&
-         shipped_.Names(verdict);
+  return IsNewer(Failure(verdict)) && IsNewer(additional) && shipped_.Names(verdict);
 }
 
 }  // namespace atrest::policy

@@ -22,12 +22,15 @@ Result<std::optional<suite::SuiteVersion>> SuiteOfList(const KnownFailures& list
 
 class ListSupplement {
  public:
-  // LIST was written for VERSION.
+  // LIST was written for VERSION. SHIPPED is empty for a target that has no such list.
   ListSupplement(const KnownFailures& list, const suite::SuiteVersion& version,
                  KnownFailures shipped);
 
-  // The reason that the shipped list gives for a failure that is newer than the list, or "".
-  std::string ReasonFor(const Failure& failure) const;
+  // Whether its scenario or its check is newer than the list.
+  bool IsNewer(const Failure& failure) const;
+  // The entry of the shipped list for such a failure.
+  verdict::Listing ListingOf(const Failure& failure) const;
+  const std::string& version() const { return version_; }
   // Whether the finding is newer, and the shipped list names a newer failure of its scenario.
   bool NamesCauseOf(const Failure& additional) const;
   // Whether VERDICT is of a newer scenario that has run, or has a result of a newer check.
@@ -35,12 +38,10 @@ class ListSupplement {
 
  private:
   bool IsNewer(const verdict::Verdict& verdict) const;
-  bool HasNewerFailure(const verdict::Verdict& verdict) const;
-  bool IsNewer(const verdict::Verdict& verdict, const verdict::Finding& additional) const;
-  bool HasNewerFindings(const verdict::Verdict& verdict) const;
 
   std::set<std::string> covered_;  // The scenarios about which the list's author has decided.
-  verdict::Since checks_;
+  std::string version_;
+  verdict::SuiteProfile profile_;
   KnownFailures shipped_;
 };
 

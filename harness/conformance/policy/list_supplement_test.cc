@@ -94,7 +94,7 @@ TEST_F(ListSupplementTest, AFailureThatNoListNamesStaysUnknown) {
 
 TEST_F(ListSupplementTest, TheShippedListAppliesToNewerChecksOfOlderScenarios) {
   verdict::Verdict verdict = FailureOf(kOf02, "other");
-  verdict.primary.since = verdict::Since::kSuite03;
+  verdict.primary.check = verdict::Check::kStreamRules;
   verdict.findings = {{.requirement = "H-names", .message = "subjects"},
                       {.requirement = "H-names", .message = "payloads"}};
   const verdict::Verdict by_older = Marked(verdict, "0.2");
@@ -110,7 +110,7 @@ TEST_F(ListSupplementTest, OfTheAdditionalFindingsOnlyThoseOfNewerChecksAreSuppl
   verdict::Verdict verdict = FailureOf(kOf02, "other");
   const verdict::Finding older{.requirement = "H-names", .message = "subjects"};
   verdict.findings = {older, older};
-  verdict.findings.back().since = verdict::Since::kSuite06;
+  verdict.findings.back().check = verdict::Check::kRefusal;
   const verdict::Verdict marked = Marked(verdict, "0.5");
   EXPECT_EQ(marked.findings.front().known, "");
   EXPECT_NE(marked.findings.back().known, "");

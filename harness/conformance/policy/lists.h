@@ -35,4 +35,8 @@ struct Lists {
 // Under --ci, a supplied list adds nothing to what fails a row.
 void CompareWithLists(const Lists& lists, verdict::RunSummary& summary);
 
+// An upgrade of atrest can fail an unchanged server. If a scenario fails only checks that are newer
+// than the user's list, this adds a notice with the options of `run` that help.
+void NoteNewerChecks(const Lists& lists, verdict::RunSummary& summary);
+
 }  // namespace atrest::policy

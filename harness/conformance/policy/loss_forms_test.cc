@@ -13,6 +13,7 @@
 namespace atrest::policy {
 namespace {
 
+using verdict::Bound;
 using verdict::Effect;
 
 // The shortest history in which the stream A meets a form. The stream B is a bystander.
@@ -25,10 +26,10 @@ class FormExample {
     for (const suite::Condition& condition : form.history) AddStep(condition);
     AddStep(form.step);
     history_.events.back().warnings = form.logs;
-    if (suite::IsBoundOf("consumer", effect)) impact_.consumer = "C";
+    if (verdict::IsBoundOf(Bound::kConsumer, effect)) impact_.consumer = "C";
     for (const auto& bounds : form.harm) impact_.bounds.insert(bounds.front());
     impact_.first_step = impact_.last_step =
-        impact_.bounds.contains("written_after") ? form.history.size() : 0;
+        impact_.bounds.contains(Bound::kWrittenAfter) ? form.history.size() : 0;
   }
 
   bool Matches() const {
@@ -36,13 +37,13 @@ class FormExample {
     return MatchDefects({defects_, {"2.0.0"}}, history_, {&finding})[0].defect != nullptr;
   }
 
-  FormExample Beyond(const std::string& bound) const {
+  FormExample Beyond(Bound bound) const {
     FormExample larger = *this;
     larger.impact_.bounds.erase(bound);
-    if (bound == "written_before") larger.impact_.last_step = history_.events.size();
-    if (bound == "written_after") larger.impact_.first_step = 0;
-    if (bound == "consumer") larger.impact_.consumer = "created later";
-    if (bound == "stream") larger.impact_.stream = "B";
+    if (bound == Bound::kWrittenBefore) larger.impact_.last_step = history_.events.size();
+    if (bound == Bound::kWrittenAfter) larger.impact_.first_step = 0;
+    if (bound == Bound::kConsumer) larger.impact_.consumer = "created later";
+    if (bound == Bound::kStream) larger.impact_.stream = "B";
     return larger;
   }
 
@@ -83,10 +84,11 @@ void CheckLossForm(const suite::Defect& defect, const suite::DefectForm& form, E
   SCOPED_TRACE(defect.id + " " + verdict::NameIn(verdict::kEffects, effect));
   const FormExample own(defect, form, effect);
   EXPECT_TRUE(own.Matches());
-  EXPECT_FALSE(own.Beyond("stream").Matches());
+  EXPECT_FALSE(own.Beyond(Bound::kStream).Matches());
   for (const auto& bounds : form.harm) {
-    const bool applies = suite::IsBoundOf(bounds.front(), effect) || bounds.front() == "stream";
-    EXPECT_FALSE(applies && own.Beyond(bounds.front()).Matches()) << bounds.front();
+    const bool applies =
+        verdict::IsBoundOf(bounds.front(), effect) || bounds.front() == Bound::kStream;
+    EXPECT_FALSE(applies && own.Beyond(bounds.front()).Matches()) << NameOf(bounds.front());
   }
   for (const auto& other : verdict::kEffects) {
     const bool is_listed = std::ranges::count(form.effects, other.value) > 0;

@@ -23,7 +23,7 @@ struct Question {
   };
   Kind kind = Kind::kRun;
 
-  // For kCase. The reference has the weaknesses of NATS Streaming on purpose, so they count there.
+  // For kCase. On the targets inside atrest, the weaknesses of NATS Streaming count.
   bool accepts_defects = true;
   // For a defect whose match needs shrinking, the one that the smaller case has shown, or null.
   std::map<std::string, const suite::Defect*> when_shrunk = {};

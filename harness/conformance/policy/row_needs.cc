@@ -3,8 +3,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "harness/conformance/policy/undeclared_evidence.h"
 #include "harness/conformance/suite/choose.h"
-#include "harness/conformance/suite/evidence.h"
+#include "harness/conformance/suite/glob.h"
+#include "harness/conformance/suite/variants.h"
 #include "harness/scenario/verdict/known_race.h"
 #include "harness/scenario/verdict/skip_reasons.h"
 
@@ -55,15 +57,36 @@ std::optional<EvidenceGap> GapOfScenarios(const std::vector<std::string>& ids,
   return gap;
 }
 
+// A compatibility scenario proves nothing, because it also passes by reproducing a weakness.
+std::optional<EvidenceGap> GapOfAny(const std::vector<std::string>& patterns,
+                                    const std::vector<verdict::Verdict>& verdicts) {
+  EvidenceGap gap{GapCause::kNotRun, "none of its scenarios was run"};
+  bool has_passed = false;
+  for (const verdict::Verdict& verdict : verdicts) {
+    const std::string id = suite::LineageOf(verdict.scenario).back();
+    const auto matches = [&](const std::string& it) { return suite::MatchesGlob(it, id); };
+    if (verdict.suite == verdict::Suite::kCompatibility || std::ranges::none_of(patterns, matches))
+      continue;
+    auto own = GapOfVerdict(verdict);
+    if (verdict::IsFailure(verdict)) return own;
+    has_passed = has_passed || !own;
+    if (own && own->why < gap.why) gap = *own;
+  }
+  return has_passed ? std::nullopt : std::optional(gap);
+}
+
 }  // namespace
 
 std::optional<EvidenceGap> GapIn(const suite::RowNeed& need,
                                  const std::vector<verdict::Verdict>& verdicts) {
-  const auto first =
-      std::ranges::find(verdicts, need.scenarios.front(), &verdict::Verdict::scenario);
+  const auto first = need.scenarios.empty() ? verdicts.end()
+                                            : std::ranges::find(verdicts, need.scenarios.front(),
+                                                                &verdict::Verdict::scenario);
   const bool is_replaced =
       !need.otherwise.empty() && first != verdicts.end() && first->is_for_other_server;
-  auto gap = GapOfScenarios(is_replaced ? need.otherwise : need.scenarios, verdicts);
+  auto gap = !need.any.empty()
+                 ? GapOfAny(need.any, verdicts)
+                 : GapOfScenarios(is_replaced ? need.otherwise : need.scenarios, verdicts);
   if (is_replaced && gap && gap->why == GapCause::kUnsupported)
     gap->text = "the store has only one cipher";
   if (!gap && need.needs_log && std::ranges::none_of(verdicts, &verdict::Verdict::has_log))
@@ -72,6 +95,25 @@ std::optional<EvidenceGap> GapIn(const suite::RowNeed& need,
   gap->text = "There is no evidence that " + need.what + ": " + gap->text + ".";
   if (gap->why <= GapCause::kNotObservable && !need.advice.empty()) gap->text += " " + need.advice;
   return gap;
+}
+
+RowSupport SupportOf(size_t row, const suite::ScorecardRules& rules,
+                     const verdict::RunSummary& summary) {
+  RowSupport support;
+  for (const suite::RowNeed& need : rules.rows[row].needs) {
+    if (need.target != summary.evidence) continue;
+    const auto gap = GapIn(need, summary.verdicts);
+    if (gap) support.gaps.push_back(*gap);
+    support.has_some = support.has_some || !gap || gap->has_some;
+  }
+  if (support.gaps.empty() && !support.has_some) return UndeclaredSupportOf(row, rules, summary);
+  std::ranges::stable_sort(support.gaps, {}, &EvidenceGap::why);
+  // The disk oracle checks a known format in every scenario, so there a sample holds so far.
+  const bool is_sample = summary.evidence != verdict::Evidence::kOwnFormat && support.has_some &&
+                         !support.gaps.empty() && support.gaps.front().why == GapCause::kNotRun;
+  // An interrupted run may lack some variants of a scenario.
+  support.is_shown = (support.gaps.empty() || is_sample) && summary.interrupted == 0;
+  return support;
 }
 
 }  // namespace atrest::policy

@@ -23,4 +23,15 @@ struct EvidenceGap {
 std::optional<EvidenceGap> GapIn(const suite::RowNeed& need,
                                  const std::vector<verdict::Verdict>& verdicts);
 
+struct RowSupport {
+  bool is_shown = false;               // The row holds, unless a failure affects it.
+  bool has_some = false;               // Some declared evidence was observed.
+  bool is_contradicted = false;        // It is shown although other evidence has not passed.
+  std::vector<EvidenceGap> gaps = {};  // The most informative comes first.
+};
+
+// What a run has shown of the row with this index.
+RowSupport SupportOf(size_t row, const suite::ScorecardRules& rules,
+                     const verdict::RunSummary& summary);
+
 }  // namespace atrest::policy

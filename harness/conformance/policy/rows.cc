@@ -70,8 +70,6 @@ using DefectKey = std::tuple<DefectCost, size_t, std::string>;
 
 // What the verdicts say about a row, apart from what its Row holds.
 struct RowEvidence {
-  bool is_shown = false;         // A scenario that can prove the row has passed.
-  bool is_contradicted = false;  // Such a scenario has run and has not passed.
   bool lacks_feature = false;
   bool lacks_experiment = false;
   std::set<DefectKey> defects;
@@ -81,13 +79,12 @@ struct RowEvidence {
   }
 };
 
-RowResult ResultOfRow(const Row& row, const RowEvidence& evidence) {
+RowResult ResultOfRow(const Row& row, const RowEvidence& evidence, bool is_shown) {
   if (!row.failing.empty()) return RowResult::kFails;
   if (row.counts.undecided > 0) return RowResult::kUndecided;
   if (!evidence.defects.empty()) return RowResult::kKnownDefects;
   if (row.counts.run() == 0) return RowResult::kNotTested;
-  return evidence.is_shown && !evidence.lacks_experiment ? RowResult::kHolds
-                                                         : RowResult::kPartlyTested;
+  return is_shown ? RowResult::kHolds : RowResult::kPartlyTested;
 }
 
 class Scorer {
@@ -96,7 +93,7 @@ class Scorer {
       : rules_(rules), summary_(summary), mode_(ModeOf(summary)), evidence_(rules.rows.size()) {
     score_.rows.resize(rules.rows.size());
     for (const Verdict& verdict : summary.verdicts) {
-      if (rules.rows.empty() || !summary.needs_evidence ||
+      if (rules.rows.empty() || !blames_only_cause() ||
           rules.rows[rules.RowOfScenario(verdict.scenario, verdict.requirements)].is_feature)
         continue;
       for (const Failure& failure : FailuresOf(verdict))
@@ -130,20 +127,13 @@ class Scorer {
   }
 
  private:
+  bool blames_only_cause() const { return summary_.evidence == verdict::Evidence::kOwnFormat; }
+
   size_t CountInRow(const Verdict& verdict) {
-    const size_t row = rules_.RowOfScenario(verdict.scenario, verdict.requirements);
     Row& counted = score_.rows[RowOfVerdict(verdict, mode_, rules_)];
     ++CounterFor(verdict, mode_, counted.counts);
     counted.scenarios.insert(verdict.scenario);
-    // A compatibility scenario proves nothing, because it also passes by reproducing a weakness.
-    const auto& patterns = rules_.rows[row].evidence;
-    const auto matches = [&](const auto& it) { return suite::MatchesGlob(it, verdict.scenario); };
-    if (verdict.suite != verdict::Suite::kCompatibility && verdict.kind != Kind::kSkipped &&
-        !verdict.has_refused_conversion &&
-        std::ranges::none_of(rules_.rows[row].not_evidence, matches) &&
-        (patterns.empty() || std::ranges::any_of(patterns, matches)))
-      (HasPassed(verdict) ? evidence_[row].is_shown : evidence_[row].is_contradicted) = true;
-    return row;
+    return rules_.RowOfScenario(verdict.scenario, verdict.requirements);
   }
 
   // It keeps the rows of the scenario and of its requirement from holding. In a known format, the
@@ -195,10 +185,11 @@ class Scorer {
     const verdict::Finding& finding = failure.finding();
     const std::string& scenario = failure.verdict().scenario;
     const bool is_central = failure.is_primary() || finding.suite == verdict::Suite::kConformance;
-    const suite::Defect* defect = failure.is_new() ? nullptr : rules_.DefectOf(finding.known);
+    const suite::Defect* defect =
+        failure.is_new() ? nullptr : rules_.DefectNamed(AcceptedDefectOf(finding));
     const DefectKey key = failure.is_new() ? DefectKey() : AddDefect(failure, defect);
     auto subject = RowOfSubject(finding, defect);
-    if (summary_.needs_evidence) NarrowToCause(finding, own, subject);
+    if (blames_only_cause()) NarrowToCause(finding, own, subject);
     if (subject && defect != nullptr && !is_central) own.reset();
     if (!rules_.rows.empty() && IsHarmlessDifference(failure))
       own = subject = rules_.rows.size() - 1;
@@ -213,7 +204,7 @@ class Scorer {
       }
       row.failing.insert(scenario);
       row.failing_suites.insert(failure.suite());
-      row.failing_subjects.insert(summary_.needs_evidence ? *index : subject.value_or(*index));
+      row.failing_subjects.insert(blames_only_cause() ? *index : subject.value_or(*index));
       row.fails_run = row.fails_run || FailsRun(failure, mode_);
     }
   }
@@ -237,57 +228,26 @@ class Scorer {
     return key;
   }
 
-  // An adapter for the format of NATS Streaming has that server's scenarios, but may have no log.
-  void CheckForLog(size_t index) {
-    const auto& needs = rules_.rows[index].needs;
-    const auto need = std::ranges::find_if(needs, &suite::RowNeed::needs_log);
-    if (need == needs.end() || !evidence_[index].is_shown ||
-        !summary_.target.starts_with("stdio:") ||
-        std::ranges::any_of(summary_.verdicts,
-                            [](const Verdict& one) { return one.has_log || !one.log.empty(); }))
-      return;
-    evidence_[index].is_shown = false;
-    score_.rows[index].missing = {"The store logs nothing. " + need->advice};
-  }
-
-  void CheckNeeds(size_t index) {
-    const suite::ScorecardRow& rule = rules_.rows[index];
-    RowEvidence& evidence = evidence_[index];
-    std::vector<EvidenceGap> gaps;
-    bool has_some = false;
-    for (const suite::RowNeed& need : rule.needs) {
-      const auto gap = GapIn(need, summary_.verdicts);
-      if (gap) gaps.push_back(*gap);
-      has_some = has_some || !gap || gap->has_some;
-    }
-    std::ranges::stable_sort(gaps, {}, &EvidenceGap::why);
-    // An interrupted run may lack some variants of a scenario.
-    evidence.is_shown = gaps.empty() && summary_.interrupted == 0;
-    const bool is_refused = rule.is_feature && summary_.target.starts_with("stdio:") &&
-                            !gaps.empty() && gaps.front().why == EvidenceGap::Why::kUnsupported;
-    evidence.lacks_feature = (evidence.lacks_feature || is_refused) && !has_some;
-    Row& row = score_.rows[index];
-    for (EvidenceGap& gap : gaps) {
-      if (gap.why != EvidenceGap::Why::kNotRun || row.counts.run() > 0)
-        row.missing.push_back(std::move(gap.text));
-    }
-  }
-
   void Conclude(size_t index) {
-    if (summary_.needs_evidence && !rules_.rows[index].needs.empty()) {
-      CheckNeeds(index);
-    } else {
-      CheckForLog(index);
-    }
+    const suite::ScorecardRow& rule = rules_.rows[index];
     const RowEvidence& evidence = evidence_[index];
+    const RowSupport support = SupportOf(index, rules_, summary_);
     Row& row = score_.rows[index];
-    row.result = ResultOfRow(row, evidence);
-    row.is_unsupported = evidence.lacks_feature && (row.result == RowResult::kNotTested ||
-                                                    row.result == RowResult::kPartlyTested);
+    for (const EvidenceGap& gap : support.gaps) {
+      if (gap.why != EvidenceGap::Why::kNotRun || row.counts.run() > 0)
+        row.missing.push_back(gap.text);
+    }
+    const bool is_shown = support.is_shown && !evidence.lacks_experiment;
+    row.result = ResultOfRow(row, evidence, is_shown);
+    const bool is_refused = rule.is_feature && summary_.target.starts_with("stdio:") &&
+                            !support.gaps.empty() &&
+                            support.gaps.front().why == EvidenceGap::Why::kUnsupported;
+    row.is_unsupported =
+        (evidence.lacks_feature || is_refused) && !support.has_some &&
+        (row.result == RowResult::kNotTested || row.result == RowResult::kPartlyTested);
     row.defect_count = evidence.defects.size();
     row.loses_data = evidence.Costs(DefectCost::kDataLost);
-    row.holds_otherwise = !rules_.rows[index].evidence.empty() && evidence.is_shown &&
-                          !evidence.is_contradicted && !evidence.lacks_experiment &&
+    row.holds_otherwise = rule.allows_exceptions && is_shown && !support.is_contradicted &&
                           !evidence.Costs(DefectCost::kUnrated);
   }
 

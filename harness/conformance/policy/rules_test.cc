@@ -41,7 +41,7 @@ verdict::Finding AnyFinding() {
           .requirement = AnyOf({"D-01", "D-14", "J-acked-stored", "K-retry", "H-key-on-disk"}),
           .message = AnyOf<const char*>({kOnDisk, kListedMessage, "it is new"}),
           .suite = AnySuite(),
-          .needs_strict = AnyTruth()};
+          .is_consequence = AnyTruth()};
 }
 
 verdict::Verdict AnyVerdict(int number) {
@@ -112,7 +112,7 @@ RC_GTEST_PROP(PolicyRules, UnderCiANewLossOrExposureCountsEvenIfItIsSeenOnce, ()
   for (size_t count = 1 + Below(3); attempts.size() < count;)
     attempts.push_back({AnyVerdict(kRandomScenarios), Retry::kAlone});
   attempts[Below(attempts.size())].verdict.findings.push_back(
-      {Oracle::kDisk, AnyOf({"D-10", "H-plaintext-copy", "H-js-converted", "K-acked-stored"})});
+      {Oracle::kDisk, {}, AnyOf({"D-10", "H-plaintext-copy", "H-js-converted", "K-acked-stored"})});
   run.Unlisted() = VerdictOfAttempts(attempts, rules);
   RC_ASSERT(run.Exit() == 1);
 }
@@ -120,7 +120,7 @@ RC_GTEST_PROP(PolicyRules, UnderCiANewLossOrExposureCountsEvenIfItIsSeenOnce, ()
 RC_GTEST_PROP(PolicyRules, AReadablePayloadFailsAnyRun, ()) {
   RandomRun run(AnyTruth());
   verdict::Verdict& verdict = run.Unlisted();
-  const verdict::Finding leak{Oracle::kDisk, AnyOf({"D-10", "J-encrypted"})};
+  const verdict::Finding leak{Oracle::kDisk, {}, AnyOf({"D-10", "J-encrypted"})};
   if (AnyTruth()) {
     verdict.kind = Kind::kFail;
     verdict.primary = leak;
@@ -138,8 +138,8 @@ RC_GTEST_PROP(PolicyRules, ADifferenceOfAnOwnFormatChangesNothingUnderCi, ()) {
   verdict.kind = Kind::kPass;
   const int without = run.Exit();
   verdict.kind = Kind::kFail;
-  verdict.primary = {AnyOf({Oracle::kExpectation, Oracle::kReference}), "K-start-silent"};
-  verdict.findings.push_back({Oracle::kDisk, "K-index-rebuild"});
+  verdict.primary = {AnyOf({Oracle::kExpectation, Oracle::kReference}), {}, "K-start-silent"};
+  verdict.findings.push_back({Oracle::kDisk, {}, "K-index-rebuild"});
   RC_ASSERT(run.Exit() == without);
 }
 
@@ -147,7 +147,7 @@ RC_GTEST_PROP(PolicyRules, SeeingLessNeverCreatesAFailure, ()) {
   RandomRun run(AnyTruth());
   run.lists = ListsFrom(static_cast<Origin>(Below(3)), kOnDisk);
   run.raw.verdicts.front().kind = Kind::kFail;
-  run.raw.verdicts.front().primary = {Oracle::kDisk, "D-01", verdict::Level::kMust, kOnDisk};
+  run.raw.verdicts.front().primary = {Oracle::kDisk, {}, "D-01", verdict::Level::kMust, kOnDisk};
   RC_PRE(run.Exit() == 0 || run.Exit() == 2);
   for (verdict::Verdict& verdict : run.raw.verdicts) {
     verdict.has_recording_gaps = true;

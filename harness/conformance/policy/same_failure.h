@@ -1,5 +1,6 @@
-// Tells whether another execution of a scenario has failed with the same effect, in the same place
-// and with no less harm. A wrong yes hides a regression, so what is in doubt is different.
+// Tells whether another execution of a scenario has failed the same check with the same effect, in
+// the same place and with no less harm. A wrong yes hides a regression, so what is in doubt is
+// different.
 // Ownership: the verdicts are borrowed.
 // Threads: values.
 #pragma once
@@ -19,7 +20,7 @@ class FailureComparison {
   FailureComparison(const verdict::Verdict& own, const verdict::Verdict& other);
 
   // Each of these takes a failure of `own`. The first looks only at the failure itself.
-  bool Recurs(const Failure& failure) const { return IsInOther(failure.finding()); }
+  bool Recurs(const Failure& failure) const;
   // Describes further harm that the failure stands for and `other` lacks; empty if there is none.
   std::string ExcessOf(const Failure& failure) const;
   bool Covers(const Failure& failure) const { return Recurs(failure) && ExcessOf(failure).empty(); }

@@ -185,8 +185,8 @@ void PrintRemarks(const RunSummary& summary, const ConsoleStyle& style, std::ost
   const size_t width = style.is_terminal ? style.width : 0;
   const auto reasons = SkipReasons(summary);
   // The scorecard explains the skips that matter to its rows.
-  const bool is_brief = summary.needs_evidence && !style.each && summary.planned > kFew &&
-                        policy::CountsOf(summary).passed > 0;
+  const bool is_brief = summary.evidence == verdict::Evidence::kOwnFormat && !style.each &&
+                        summary.planned > kFew && policy::CountsOf(summary).passed > 0;
   if (!reasons.empty() && is_brief) {
     out << "\n--verbose says why each skipped scenario does not apply to this store.\n";
   } else if (!reasons.empty()) {

@@ -108,6 +108,7 @@ Scorecard ScorecardOf(const RunSummary& summary, const ScorecardRules& rules) {
   card.target = TargetTitle(summary);
   const std::set<size_t> incomplete = IncompleteRows(summary, rules);
   card.is_complete = incomplete.empty() && !rules.rows.empty();
+  card.has_own_format = summary.has_own_format;
   card.counts = score.counts;
   card.defects = std::move(score.defects);
   for (size_t index = 0; index < score.rows.size(); ++index) {
@@ -202,7 +203,8 @@ std::vector<std::string> RowNotes(const std::vector<Scorecard>& cards) {
     for (const ScoredRow& row : card.rows) {
       const bool is_open =
           row.result == RowResult::kPartlyTested || row.result == RowResult::kNotTested;
-      if (is_open && !row.missing.empty())
+      // A NATS server can do nothing about a feature that its release lacks.
+      if (is_open && !row.missing.empty() && (card.has_own_format || !row.is_unsupported))
         notes.push_back(target + row.title + ": " + row.missing.front());
     }
   }

@@ -37,6 +37,7 @@ struct ScoredFailure {
 struct Scorecard {
   std::string target;       // With its version.
   bool is_complete = true;  // Every scenario for this kind of server has a verdict.
+  bool has_own_format = false;
   ScenarioCounts counts;
   std::vector<ScoredRow> rows;
   std::vector<ScoredFailure> failures;  // One for each cause, the most serious first.

@@ -30,6 +30,8 @@ class ScorecardTest : public testing::Test {
     verdict.requirements = {requirement};
     verdict.kind = kind;
     verdict.primary.known = known;
+    if (const suite::Defect* cited = rules.DefectOf(known))
+      verdict.primary.listing = {known, cited->id};
     if (kind == Kind::kFail) verdict.primary.requirement = requirement;
     return verdict;
   }
@@ -69,6 +71,19 @@ TEST_F(ScorecardTest, ARowHoldsOnlyIfAScenarioHasShownIt) {
   EXPECT_EQ(TextOf("wrong-key"), "FAILS in 1 scenario");
 }
 
+TEST_F(ScorecardTest, ARowOfANatsServerNeedsItsDeclaredEvidence) {
+  Add("jetstream/headers/cipher_change", "J-change-cipher");
+  EXPECT_EQ(TextOf("cipher-switch"), "holds");
+  run.evidence = verdict::Evidence::kJetstream;
+  EXPECT_EQ(TextOf("cipher-switch"), "partly tested");
+  Add("jetstream/ciphers/aes_to_chacha", "J-change-cipher");
+  Add("jetstream/ciphers/chacha_to_aes", "J-change-cipher", Kind::kSkipped);
+  EXPECT_EQ(TextOf("cipher-switch"), "partly tested");
+  EXPECT_THAT(Rendered("console"), HasSubstr("no evidence that messages survive a change to AES"));
+  run.verdicts.back().kind = Kind::kPass;
+  EXPECT_EQ(TextOf("cipher-switch"), "holds");
+}
+
 TEST_F(ScorecardTest, AFeatureIsUnsupportedOnlyIfTheTargetHasShownThat) {
   const auto add_lacking = [&](const char* id, const char* requirement, const char* feature) {
     verdict::Verdict& verdict = Add(id, requirement, Kind::kSkipped);
@@ -106,7 +121,7 @@ TEST_F(ScorecardTest, AMereDifferenceIsOtherBehaviourButALossOrACrashIsNot) {
 
 TEST_F(ScorecardTest, TheConsoleShowsTheRowsThatWereAskedForAndAnyThatFails) {
   rules.asked_rows = {rules.RowNamed("wrong-key").value_or(0)};
-  Add("passed", "D-14").findings = {{verdict::Oracle::kDisk, "D-01"}};
+  Add("passed", "D-14").findings = {{verdict::Oracle::kDisk, {}, "D-01"}};
   EXPECT_THAT(Rendered("console"), testing::AllOf(HasSubstr("Wrong or missing key"),
                                                   HasSubstr("Payloads encrypted on disk"),
                                                   Not(HasSubstr("Cipher switch"))));
@@ -202,7 +217,7 @@ TEST_F(ScorecardTest, PayloadsAreEncryptedOnlyIfTheDiskWasSearched) {
 
 TEST_F(ScorecardTest, PlaintextInAnyScenarioFailsThePayloads) {
   Add("jetstream/disk/encrypted", "J-encrypted");
-  Add("rotation", "J-change-key").findings = {{verdict::Oracle::kDisk, "J-encrypted"}};
+  Add("rotation", "J-change-key").findings = {{verdict::Oracle::kDisk, {}, "J-encrypted"}};
   EXPECT_EQ(TextOf("payloads"), "FAILS in 1 scenario");
   EXPECT_EQ(TextOf("key-rotation"), "FAILS (see payloads)");
 }
@@ -210,7 +225,7 @@ TEST_F(ScorecardTest, PlaintextInAnyScenarioFailsThePayloads) {
 TEST_F(ScorecardTest, ARowThatFailsBesidePassesIsExplainedAndTheLastLineNamesTheOption) {
   Add("jetstream/disk/encrypted", "J-encrypted");
   EXPECT_THAT(Rendered("console"), testing::EndsWith("\npassed, exit 0 in 0.00 s\n"));
-  run.verdicts.back().findings = {{verdict::Oracle::kDisk, "H-key-on-disk"}};
+  run.verdicts.back().findings = {{verdict::Oracle::kDisk, {}, "H-key-on-disk"}};
   EXPECT_THAT(Rendered("console"),
               testing::EndsWith("\npassed, exit 0 in 0.00 s; a row that FAILS counts only with "
                                 "--strict or --ci\n"));
@@ -228,7 +243,8 @@ TEST_F(ScorecardTest, EachViolatedRequirementIsNamedBeforeAnyIsRepeated) {
 TEST_F(ScorecardTest, AWidespreadWeaknessAffectsOnlyItsOwnRow) {
   Add("rotation", "J-change-key").findings = {{.oracle = verdict::Oracle::kDisk,
                                                .requirement = "H-js-keystream",
-                                               .known = "docs/server-defects.md#js-31"}};
+                                               .listing = {"listed", "js-31"},
+                                               .known = "listed"}};
   EXPECT_EQ(TextOf("cluster"), "1 known defect");
   EXPECT_EQ(TextOf("key-rotation"), "holds");
 }
@@ -274,7 +290,8 @@ TEST_F(ScorecardTest, TheComparisonWithAnUnencryptedStoreNamesNoDefect) {
       {.oracle = verdict::Oracle::kCrash,
        .requirement = "P3-like-unencrypted",
        .crash = comparison,
-       .known = "server-defects.md#js-2"}};
+       .listing = {"listed", "js-2"},
+       .known = "listed"}};
   const Scorecard card = ScorecardOf(run, rules);
   ASSERT_EQ(card.defects.size(), 1u);
   EXPECT_EQ(card.defects[0].defect.id, "js-1");

@@ -39,7 +39,7 @@ class Execution {
       if (options_.record && options_.disk && options_.oracles != ExecuteOptions::Oracles::kNone)
         driver_.StartRecording();
       if (options_.oracles != ExecuteOptions::Oracles::kNone &&
-          options_.checks >= verdict::Since::kSuite07)
+          options_.profile.Has(verdict::Check::kReportedState))
         driver_.WatchState();
       for (size_t i = 0; i < scenario_.steps.size() && !EndsWith(i); ++i) {
       }
@@ -192,7 +192,8 @@ class Execution {
 }  // namespace
 
 Executed ExecuteWith(const scenario::Scenario& scenario, driver::Driver& driver, const Suite& suite,
-                     env::FileSystem& fixtures, const ExecuteOptions& options) {
+                     env::FileSystem& fixtures, ExecuteOptions options) {
+  options.profile = options.profile.Within(suite.ProfileOf());
   if (!scenario::HasOwnFormat(driver.Info().capabilities))
     return Execution(scenario, nullptr, driver, suite, fixtures, options).Run();
   Adaptation adaptation(scenario, options.oracles != ExecuteOptions::Oracles::kNone);

@@ -50,7 +50,7 @@ struct ExecuteOptions : judge::Options {
 // FIXTURES is the file system that SUITE was opened on. The verdict's replay and seconds are left
 // to the caller.
 Executed ExecuteWith(const scenario::Scenario& scenario, driver::Driver& driver, const Suite& suite,
-                     env::FileSystem& fixtures, const ExecuteOptions& options);
+                     env::FileSystem& fixtures, ExecuteOptions options);
 
 // The verdict alone, with no options.
 verdict::Verdict Execute(const scenario::Scenario& scenario, driver::Driver& driver,

@@ -279,10 +279,10 @@ Result<verdict::Verdict> KeptScenario::Judge(const KeptHead& head, const Suite& 
     // The releases without experiments sent the texts as they are written.
     const ScrambledScenario scrambled(
         scenario_, kept_.contains("experiments") &&
-                       NeedsScrambling(scenario_, head.info, suite, options.checks));
+                       NeedsScrambling(scenario_, head.info, suite, options.profile));
     Prompter prompter(scrambled.scenario(), driver);
     options.observer = options.survey_keeper = &prompter;
-    // Release 0.6 surveyed only JetStream. A survey that breaks off at once is undecided.
+    // An earlier release surveyed only JetStream. One that breaks off at once is undecided.
     options.surveys = scenario::IsOfJetstream(scenario_) || driver.Has(scenario_.steps.size()) ||
                       verdict_.kind == verdict::Kind::kUndecided;
     options.checks_finally = driver.Has(scenario_.steps.size());
@@ -292,10 +292,11 @@ Result<verdict::Verdict> KeptScenario::Judge(const KeptHead& head, const Suite& 
     if (!kept_.contains("experiments")) verdict.unobserved.reset();
     ATREST_ASSIGN(ExperimentResult experiments, SavedExperiments());
     std::erase_if(experiments.findings, [&](const verdict::Finding& finding) {
-      return finding.since > std::max(options.checks, verdict::Since::kSuite03);
+      return !options.profile.Has(finding.check) &&
+             IsOlder(verdict::Check::kPlaintextCopy, finding.check);
     });
     ApplyExperiments(experiments, verdict);
-    verdict::LimitSurvey(options.checks, verdict);
+    verdict::LimitSurvey(options.profile, verdict);
     verdict.has_recording_gaps = verdict.has_recording_gaps || verdict_.has_recording_gaps;
     if (verdict.kind != verdict::Kind::kHarnessError) return verdict;
     // Only what was kept can fail the harness here.

@@ -98,6 +98,7 @@ Result<KeptHead> ReadHead(env::FileSystem& files, const std::string& directory) 
     head.requirements = json.at("requirements").get<std::set<std::string>>();
     // Earlier releases saved only the requirements, and their suite versions have the same checks.
     head.suite_version = json.value("suite_version", head.requirements.empty() ? "" : "0.2");
+    head.release = json.value("harness", "");
     head.left_out = json.value("left_out", std::set<std::string>());
     head.scenarios = json.at("scenarios").get<std::vector<std::string>>();
     return head;

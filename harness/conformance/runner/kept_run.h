@@ -34,6 +34,7 @@ struct KeptHead {
   std::set<std::string> requirements = {};
   std::string suite_version = {};  // that was asked for; "" for none
   std::set<std::string> left_out = {};  // As in verdict::RunSummary.
+  std::string release = {};             // Of the atrest that has saved it. Only ReadHead sets it.
 };
 // DIRECTORY may hold an earlier kept run, and nothing else. kInvalid "DIRECTORY: why".
 Status MayKeepIn(env::FileSystem& files, const std::string& directory);

@@ -16,7 +16,7 @@
 #include "harness/conformance/runner/record_evidence.h"
 #include "harness/conformance/runner/refusal/refusal_check.h"
 #include "harness/conformance/runner/summary.h"
-#include "harness/conformance/suite/old_variants.h"
+#include "harness/conformance/suite/variants.h"
 #include "harness/drivers/process/interruption.h"
 #include "harness/scenario/needs.h"
 #include "harness/scenario/print.h"
@@ -53,8 +53,9 @@ std::string CommandFor(const Scenario& scenario, const RunOptions& options) {
          TargetArguments(options);
 }
 
-Verdict Settled(Verdict verdict, const RunOptions& options) {
-  verdict::LimitSurvey(suite::ChecksOf(options.suite_version), verdict);
+Verdict Settled(Verdict verdict, const RunContext& context) {
+  const RunOptions& options = context.options;
+  verdict::LimitSurvey(context.suite.ProfileOf(options.suite_version), verdict);
   if (options.settle) options.settle(verdict);
   return verdict;
 }
@@ -91,6 +92,7 @@ void Ask(const AnotherJudge& another, const Scenario& scenario, Verdict& verdict
   if (difference.empty()) return;
   verdict.kind = verdict::Kind::kFail;
   verdict.primary = {.oracle = verdict::Oracle::kMeasured,
+                     .check = verdict::Check::kMeasured,
                      .requirement = scenario.requirements.front(),
                      .message = difference};
 }
@@ -119,14 +121,14 @@ SavedSecrets SecretsToHideIn(const Scenario& scenario, const RunOptions& options
 Verdict JudgeOn(driver::Driver& driver, const Scenario& written, const RunContext& context,
                 Stopwatch* stopwatch = nullptr) {
   const RunOptions& options = context.options;
-  const ScrambledScenario scrambled(written,
-                                    NeedsScrambling(written, driver.Info(), context.suite,
-                                                    suite::ChecksOf(options.suite_version)));
+  const ScrambledScenario scrambled(
+      written, NeedsScrambling(written, driver.Info(), context.suite,
+                               context.suite.ProfileOf(options.suite_version)));
   const Scenario& scenario = scrambled.scenario();
   ExecuteOptions execute;
   execute.record = context.record;
   execute.requirements = options.requirements;
-  execute.checks = suite::ChecksOf(options.suite_version);
+  execute.profile = context.suite.ProfileOf(options.suite_version);
   const auto reference = ReferenceFor(scenario, driver.Info(), options.make_reference);
   if (!reference.ok()) return HarnessError(scenario, reference.status().message());
   execute.reference = reference.value().get();
@@ -136,17 +138,14 @@ Verdict JudgeOn(driver::Driver& driver, const Scenario& written, const RunContex
   const auto another = options.also ? options.also(scenario) : nullptr;
   std::optional<FailureRecorder> recorder;
   if (keeper && options.launcher) recorder.emplace(scenario, *options.launcher, context.suite);
-  // The damage of a variant on old stores is undone in its original.
-  RefusalCheck refusal(scenario,
-                       suite::IsOldVariant(scenario.id) ? verdict::Since::kSuite03 : execute.checks,
+  RefusalCheck refusal(scenario, execute.profile,
                        /*may_sweep=*/true);
   EndsEarly observer({stopwatch, keeper ? &*keeper : nullptr, another.get(),
                       recorder ? &*recorder : nullptr, &refusal});
   execute.observer = &observer;
   execute.surveys = true;
   // A file that is replayed asks about its own steps only.
-  execute.checks_finally =
-      suite::IsOldVariant(scenario.id) || context.suite.TextOf(scenario.id).ok();
+  execute.checks_finally = context.suite.TextOf(suite::OriginalOf(scenario.id)).ok();
   execute.survey_keeper = keeper ? &*keeper : nullptr;
   Executed executed = ExecuteWith(scenario, driver, context.suite, context.files, execute);
   Verdict& verdict = executed.verdict;
@@ -155,7 +154,7 @@ Verdict JudgeOn(driver::Driver& driver, const Scenario& written, const RunContex
   if (another) Ask(*another, scenario, verdict);
   verdict.has_recording_gaps = verdict.has_recording_gaps || !context.record;
   auto experiments = verdict.kind == verdict::Kind::kPass
-                         ? RunExperiments({scenario, driver, options.make_driver}, execute.checks)
+                         ? RunExperiments({scenario, driver, options.make_driver}, execute.profile)
                          : ExperimentResult();
   if (!experiments.ok()) return HarnessError(scenario, experiments.status().message());
   refusal.Conclude(driver, options.make_driver, verdict, experiments.value());
@@ -166,7 +165,7 @@ Verdict JudgeOn(driver::Driver& driver, const Scenario& written, const RunContex
     if (!kept.ok()) return HarnessError(scenario, kept.message());
   }
   if (recorder) {
-    const Verdict settled = Settled(verdict, options);
+    const Verdict settled = Settled(verdict, context);
     const size_t step = executed.findings.empty() ? executed.last : executed.findings.front().step;
     const Status saved =
         recorder->Save(settled, step, driver, context.files, FolderFor(scenario, context));
@@ -240,9 +239,9 @@ void CompleteSurvey(const Scenario& written, const RunContext& context, int pati
   ExecuteOptions execute;
   execute.oracles = ExecuteOptions::Oracles::kAll;
   execute.record = context.record;
-  execute.checks = suite::ChecksOf(context.options.suite_version);
+  execute.profile = context.suite.ProfileOf(context.options.suite_version);
   const ScrambledScenario scrambled(
-      written, NeedsScrambling(written, target.value()->Info(), context.suite, execute.checks));
+      written, NeedsScrambling(written, target.value()->Info(), context.suite, execute.profile));
   const Executed whole =
       ExecuteWith(scrambled.scenario(), *target.value(), context.suite, context.files, execute);
   for (const Found& found : whole.findings) {
@@ -258,12 +257,12 @@ void CompleteSurvey(const Scenario& written, const RunContext& context, int pati
 Attempt MakeAttempt(const Scenario& scenario, const RunContext& context, int patience) {
   const RunOptions& options = context.options;
   if (IsExamined(scenario, options))
-    return {Settled(options.examine(scenario, context.doubtful == nullptr), options)};
+    return {Settled(options.examine(scenario, context.doubtful == nullptr), context)};
   Attempt attempt = LacksCluster(scenario, context)
                         ? Attempt{JudgeWithoutCluster(scenario, context)}
                         : TryOne(scenario, context, patience);
   attempt.verdict.replay = CommandFor(scenario, options);
-  attempt.verdict = Settled(std::move(attempt.verdict), options);
+  attempt.verdict = Settled(std::move(attempt.verdict), context);
   if (options.baseline) CompleteSurvey(scenario, context, patience, attempt.verdict);
   return attempt;
 }
@@ -324,14 +323,15 @@ Verdict RunScenario(const Scenario& scenario, const RunContext& context) {
 }
 
 Verdict JudgeTrouble(driver::Driver& target, const Scenario& scenario, const RunContext& context) {
-  return Settled(JudgeOn(target, scenario, context), context.options);
+  return Settled(JudgeOn(target, scenario, context), context);
 }
 
 Verdict LostVerdict(const Scenario& scenario, const std::string& why, const RunOptions& options) {
   Verdict lost =
       HarnessError(scenario, "the process that ran the scenario gave no verdict: " + why);
   if (!IsExamined(scenario, options)) lost.replay = CommandFor(scenario, options);
-  return Settled(std::move(lost), options);
+  if (options.settle) options.settle(lost);
+  return lost;
 }
 
 }  // namespace atrest::runner

@@ -58,7 +58,7 @@ verdict::Impact ImpactOf(const Holding& lacking, const Served& served,
     impact.sequences.push_back(sequence);
     digests.insert(digest);
   }
-  if (digests.empty()) impact.bounds.insert("empty");
+  if (digests.empty()) impact.bounds.insert(verdict::Bound::kEmpty);
   if (lacking.exists) return impact;
   std::set<uint64_t> others;
   for (const auto& [sequence, message] : served.messages) {

@@ -79,7 +79,8 @@ verdict::RunSummary BeginSummary(const RunOptions& options, const driver::Target
   summary.strict = options.strict;
   summary.known_failures = options.known_failures;
   summary.is_ci = options.is_ci;
-  summary.needs_evidence = suite::NeedsEvidence(info.capabilities, options.suite_version);
+  summary.evidence =
+      suite::EvidenceFor(info.capabilities, verdict::SuiteProfile::Of(options.suite_version));
   summary.left_out = options.left_out;
   summary.has_own_format = summary.configuration.contains("format");
   return summary;

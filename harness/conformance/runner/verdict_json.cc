@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "harness/base/packed_json.h"
+#include "harness/conformance/policy/failure.h"
 #include "harness/scenario/verdict/circumstances.h"
 #include "harness/scenario/verdict/crash.h"
 
@@ -20,9 +21,10 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(CrashExample, cause, model, states, points, w
                                    report, is_comparison, bare_message, group)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Recurrence, seen, attempts, baseline_seen, baseline_attempts,
                                    is_outvoted)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Listing, reason, defect)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Unobserved, why, kind, is_of_survey)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Impact, stream, consumer, sequences, bounds, first_step,
-                                   last_step, facts, facts_from)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Impact, stream, consumer, sequences, first_step, last_step,
+                                   facts, facts_from)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Event, facts, streams, warnings)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(History, events)
 
@@ -80,10 +82,6 @@ std::shared_ptr<const T> MemberOf(const Json& document, const char* name) {
   return document.contains(name) ? std::make_shared<const T>(document.at(name).get<T>()) : nullptr;
 }
 
-constexpr verdict::Named<verdict::Since> kSinceNames[] = {{verdict::Since::kSuite02, "0.2"},
-                                                          {verdict::Since::kSuite03, "0.3"},
-                                                          {verdict::Since::kSuite06, "0.6"},
-                                                          {verdict::Since::kSuite07, "0.7"}};
 constexpr verdict::Named<verdict::Harm> kHarmNames[] = {{verdict::Harm::kNone, "none"},
                                                         {verdict::Harm::kLoss, "loss"},
                                                         {verdict::Harm::kExposure, "exposure"}};
@@ -93,6 +91,28 @@ constexpr verdict::Named<verdict::Obstacle> kObstacleNames[] = {
     {verdict::Obstacle::kUnimplemented, "unimplemented"},
     {verdict::Obstacle::kSetup, "setup"}};
 
+Json ToJson(const verdict::Impact& impact) {
+  Json json = impact;
+  json["effect"] = verdict::NameIn(verdict::kEffects, impact.effect);
+  json["bounds"] = Json::array();
+  for (const verdict::Bound bound : impact.bounds) json["bounds"].push_back(NameOf(bound));
+  if (!impact.warnings.empty()) json["warnings"] = impact.warnings;
+  if (impact.may_be_late) json["may_be_late"] = true;
+  return json;
+}
+
+bool ReadImpact(const Json& json, verdict::Impact& impact) {
+  impact = json.get<verdict::Impact>();
+  impact.warnings = json.value("warnings", std::vector<std::string>());
+  impact.may_be_late = json.value("may_be_late", false);
+  for (const Json& name : json.at("bounds")) {
+    const auto bound = verdict::BoundNamed(name.get<std::string>());
+    if (!bound) return false;
+    impact.bounds.insert(*bound);
+  }
+  return verdict::FindIn(verdict::kEffects, json.at("effect").get<std::string>(), impact.effect);
+}
+
 // The members that a primary finding has in its verdict's own object, and an additional one in its.
 Json CommonMembersOf(const verdict::Finding& finding) {
   Json json = {{"oracle", verdict::NameOf(finding.oracle)},
@@ -100,8 +120,9 @@ Json CommonMembersOf(const verdict::Finding& finding) {
                {"message", finding.message},
                {"known", finding.known},
                {"defect", finding.defect},
-               {"since", verdict::NameIn(kSinceNames, finding.since)},
-               {"is_loss", finding.harm == verdict::Harm::kLoss},
+               {"check", verdict::NameOf(finding.check)},
+               {"since", verdict::FirstSuiteOf(finding.check)},
+               {"is_loss", verdict::HarmOf(finding) == verdict::Harm::kLoss},
                {"place", finding.place},
                {"expected", finding.expected},
                {"seen", finding.seen},
@@ -110,16 +131,16 @@ Json CommonMembersOf(const verdict::Finding& finding) {
                {"file", finding.file},
                {"record", finding.record}};
   if (finding.harm) json["harm"] = verdict::NameIn(kHarmNames, *finding.harm);
-  for (const verdict::Impact& impact : finding.impacts) {
-    json["impacts"].emplace_back(impact)["effect"] =
-        verdict::NameIn(verdict::kEffects, impact.effect);
-    if (!impact.warnings.empty()) json["impacts"].back()["warnings"] = impact.warnings;
-  }
+  for (const verdict::Impact& impact : finding.impacts) json["impacts"].push_back(ToJson(impact));
+  if (!finding.secret.empty()) json["secret"] = finding.secret;
   json["step"] = finding.step;
   // A saved verdict has not been decided yet, so only a pipe carries these.
   if (!finding.known.empty()) json["accepted_by"] = finding.accepted_by;
   if (finding.recurrence.attempts > 0) json["recurrence"] = finding.recurrence;
   if (!finding.beyond_baseline.empty()) json["beyond_baseline"] = finding.beyond_baseline;
+  if (!finding.listing.reason.empty()) json["listing"] = finding.listing;
+  if (!finding.beyond_defect.empty()) json["beyond_defect"] = finding.beyond_defect;
+  if (finding.is_consequence) json["is_consequence"] = true;
   if (finding.is_disputed) json["is_disputed"] = true;
   if (finding.offset) json["offset"] = *finding.offset;
   return WithMember(std::move(json), "crash", finding.crash);
@@ -134,6 +155,10 @@ bool ReadCommonMembers(const Json& json, verdict::Finding& finding) {
   finding.accepted_by = json.value("accepted_by", verdict::Rule::kListed);
   finding.recurrence = json.value("recurrence", verdict::Recurrence());
   finding.beyond_baseline = json.value("beyond_baseline", "");
+  finding.listing = json.value("listing", verdict::Listing());
+  finding.beyond_defect = json.value("beyond_defect", "");
+  finding.is_consequence = json.value("is_consequence", false);
+  finding.secret = json.value("secret", "");
   finding.is_disputed = json.value("is_disputed", false);
   finding.place = json.value("place", "");
   finding.expected = json.value("expected", "");
@@ -146,14 +171,14 @@ bool ReadCommonMembers(const Json& json, verdict::Finding& finding) {
   if (json.contains("offset")) finding.offset = json.at("offset").get<uint64_t>();
   finding.step = json.value("step", size_t{0});
   for (const Json& item : json.value("impacts", Json::array())) {
-    verdict::Impact& impact = finding.impacts.emplace_back(item.get<verdict::Impact>());
-    impact.warnings = item.value("warnings", std::vector<std::string>());
-    if (!verdict::FindIn(verdict::kEffects, item.at("effect").get<std::string>(), impact.effect))
-      return false;
+    if (!ReadImpact(item, finding.impacts.emplace_back())) return false;
   }
+  const auto check = verdict::SavedCheck(json.value("check", ""), json.value("since", "0.2"));
+  if (!check) return false;
+  finding.check = *check;
   const std::string harm = json.value("harm", json.value("is_loss", false) ? "loss" : "");
   return (harm.empty() || verdict::FindIn(kHarmNames, harm, finding.harm.emplace())) &&
-         verdict::FindIn(kSinceNames, json.value("since", "0.2"), finding.since) &&
+
          verdict::Parse(json.at("oracle"), finding.oracle);
 }
 
@@ -163,7 +188,7 @@ Json ToJson(const std::vector<verdict::Finding>& findings) {
     Json& item = items.emplace_back(CommonMembersOf(finding));
     item["level"] = verdict::NameOf(finding.level);
     item["suite"] = verdict::NameOf(finding.suite);
-    item["needs_strict"] = finding.needs_strict;
+    item["needs_strict"] = policy::CountsOnlyIfStrict(finding);
   }
   return items;
 }
@@ -171,7 +196,6 @@ Json ToJson(const std::vector<verdict::Finding>& findings) {
 bool ReadFindings(const Json& document, std::vector<verdict::Finding>& findings) {
   for (const Json& item : document.value("findings", Json::array())) {
     verdict::Finding& finding = findings.emplace_back();
-    finding.needs_strict = item.at("needs_strict");
     if (!ReadCommonMembers(item, finding) || !verdict::Parse(item.at("suite"), finding.suite) ||
         !verdict::Parse(item.value("level", "MUST"), finding.level))
       return false;

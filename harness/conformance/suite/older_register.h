@@ -1,5 +1,4 @@
-// Keeps a root of release 0.6 usable. Its signatures match sentences and lack bounds, so
-// ScorecardRules::Load leaves them out.
+// Keeps a root with the older notation of signatures usable. Those match sentences and lack bounds.
 // Errors: those of ScorecardRules::Load, and kNotFound if there are no current signatures.
 // Threads: none shared.
 #pragma once
@@ -10,8 +9,8 @@
 
 namespace atrest::suite {
 
-// Like ScorecardRules::Load, but each defect in a register of 0.6 gets the signature that its id
-// has in `own_root`, which holds the files of this release.
+// Like ScorecardRules::Load, but each supplied defect in such a register gets the signature that
+// it has in `own_root`, which holds the files of this release. A user's own entry keeps its own.
 Result<ScorecardRules> LoadWithCurrentSignatures(env::FileSystem& files, const std::string& root,
                                                  const std::string& own_root);
 

@@ -7,9 +7,9 @@
 #include <set>
 #include <utility>
 
-#include "harness/conformance/suite/evidence.h"
 #include "harness/conformance/suite/glob.h"
 #include "harness/conformance/suite/older_register.h"
+#include "harness/conformance/suite/variants.h"
 #include "harness/scenario/json_cursor.h"
 #include "harness/scenario/verdict/enum_names.h"
 #include "reference/base/assign.h"
@@ -27,6 +27,12 @@ constexpr verdict::Named<DefectCost> kDefectCosts[] = {
     {DefectCost::kExposed, "exposed"},
     {DefectCost::kUnrated, "unrated"},
     {DefectCost::kOther, "other"},
+};
+
+constexpr verdict::Named<verdict::Evidence> kTargetsOfNeeds[] = {
+    {verdict::Evidence::kOwnFormat, ""},
+    {verdict::Evidence::kStreaming, "stan"},
+    {verdict::Evidence::kJetstream, "jetstream"},
 };
 
 std::string OptionalText(JsonCursor& object, const char* name) {
@@ -65,11 +71,16 @@ std::vector<RowNeed> ParseRowNeeds(JsonCursor& row) {
     needs.push_back({.what = object.Need("what").Text(),
                      .scenarios = OptionalTexts(object, "scenarios"),
                      .otherwise = OptionalTexts(object, "otherwise"),
-                     .with_ciphers = OptionalFlag(object, "each_cipher"),
-                     .with_kill = OptionalFlag(object, "kill"),
+                     .any = OptionalTexts(object, "any"),
                      .needs_log = OptionalFlag(object, "log"),
                      .advice = OptionalText(object, "advice")});
-    if (needs.back().scenarios.empty()) object.Fail("a need names at least one scenario");
+    RowNeed& need = needs.back();
+    if (OptionalFlag(object, "each_cipher")) need.variants.insert(Variant::kCipher);
+    if (OptionalFlag(object, "kill")) need.variants.insert(Variant::kKill);
+    if (!verdict::FindIn(kTargetsOfNeeds, OptionalText(object, "for"), need.target))
+      object.Fail("a need is for stan or jetstream, or without that member, for own formats");
+    if (need.scenarios.empty() == need.any.empty())
+      object.Fail(R"(a need names at least one scenario, either in "scenarios" or in "any")");
     object.Finish();
   }
   return needs;
@@ -87,7 +98,9 @@ void ParseScorecardRow(JsonCursor& object, ScorecardRules& rules) {
                         .is_feature = OptionalFlag(object, "feature"),
                         .name = OptionalText(object, "name"),
                         .properties = OptionalTexts(object, "properties")});
-  if (rules.rows.back().name.empty()) rules.rows.back().name = rules.rows.back().id;
+  ScorecardRow& row = rules.rows.back();
+  if (row.name.empty()) row.name = row.id;
+  row.allows_exceptions = !row.evidence.empty();
 }
 
 // The supplied register has `affects` too, which ci/data/defect_pages.py derives from the ranges.
@@ -114,8 +127,8 @@ bool IsUnboundedLoss(const Defect& defect) {
                              [](const DefectForm& form) { return form.effects.empty(); });
 }
 
-// A register names no version. In that of 0.6, the `log` of a form is a text instead of a list. A
-// register that has both kinds is a current one with a mistake.
+// A register names no version. In the older notation, the `log` of a form is a text instead of a
+// list. A register that has both kinds is a current one with a mistake.
 bool HasOlderSignatures(std::vector<JsonCursor>& defects) {
   bool has_text = false;
   for (JsonCursor& defect : defects) {
@@ -145,8 +158,8 @@ void ParseDefect(JsonCursor& object, bool is_older, ScorecardRules& rules) {
                    .no_reproducer = OptionalText(object, "no_reproducer"),
                    .backend = OptionalText(object, "backend")};
   ParseReleases(object, defect);
-  if (const auto forms = object.Find("signature"); forms && !is_older)
-    defect.signature = ParseSignature(*forms);
+  if (const auto forms = object.Find("signature"))
+    defect.signature = ParseSignature(*forms, is_older);
   defect.tied = OptionalText(object, "tied");
   if (const auto expected = object.Find("expected")) defect.is_expected = expected->Bool();
   if (!verdict::FindIn(kDefectCosts, object.Need("cost").Text(), defect.cost))
@@ -230,7 +243,7 @@ void CoverUnmeasured(const std::vector<nats::Release>& measured, std::vector<Def
 
 struct LoadedRules {
   ScorecardRules rules;
-  bool is_older = false;  // The signatures were left out.
+  bool is_older = false;
 };
 
 Result<LoadedRules> LoadRulesOfRoot(env::FileSystem& files, const std::string& root) {
@@ -247,6 +260,15 @@ Result<LoadedRules> LoadRulesOfRoot(env::FileSystem& files, const std::string& r
   CoverUnmeasured(MeasuredReleases(files, root), loaded.rules.defects);
   CoverUnmeasured({kMeasuredStreamingRelease}, loaded.rules.defects);
   return loaded;
+}
+
+// A user's own entry may have an id that a later release has given to another defect.
+bool IsSameEntry(const Defect& one, const Defect& other) {
+  const auto share = [](const auto& these, const auto& those) {
+    return std::ranges::find_first_of(these, those) != these.end();
+  };
+  return one.summary == other.summary || share(one.scenarios, other.scenarios) ||
+         share(one.workloads, other.workloads);
 }
 
 std::string CitedAnchor(const std::string& reason) {
@@ -286,15 +308,16 @@ Result<ScorecardRules> LoadWithCurrentSignatures(env::FileSystem& files, const s
   if (!own_root.empty()) {
     ATREST_ASSIGN(own, LoadRulesOfRoot(files, own_root));
   }
-  // Without signatures, a listed defect would hide any larger loss.
+  // With the older signatures, a listed defect would hide a larger loss.
   if (own.is_older || own.rules.defects.empty()) {
-    return Status(Code::kNotFound, root +
-                                       "/scenarios/defects.json has the signatures of atrest 0.6, "
-                                       "and the current ones are not installed with this program");
+    return Status(Code::kNotFound,
+                  root +
+                      "/scenarios/defects.json has signatures in an older notation, "
+                      "and the current ones are not installed with this program");
   }
   for (Defect& defect : loaded.rules.defects) {
     const auto current = std::ranges::find(own.rules.defects, defect.id, &Defect::id);
-    if (current == own.rules.defects.end()) continue;
+    if (current == own.rules.defects.end() || !IsSameEntry(defect, *current)) continue;
     defect.signature = current->signature;
     defect.tied = current->tied;
   }
@@ -335,9 +358,13 @@ std::optional<size_t> ScorecardRules::RowNamed(const std::string& id) const {
   return static_cast<size_t>(found - rows.begin());
 }
 
+const Defect* ScorecardRules::DefectNamed(const std::string& id) const {
+  const auto found = std::ranges::find(defects, id, &Defect::id);
+  return found == defects.end() ? nullptr : &*found;
+}
+
 const Defect* ScorecardRules::DefectOf(const std::string& reason) const {
-  const auto cited = std::ranges::find(defects, CitedAnchor(reason), &Defect::id);
-  if (cited != defects.end()) return &*cited;
+  if (const Defect* cited = DefectNamed(CitedAnchor(reason))) return cited;
   for (const Defect& defect : defects) {
     for (const std::string& beginning : defect.reasons) {
       if (reason.starts_with(beginning)) return &defect;

@@ -13,19 +13,23 @@
 
 #include "harness/conformance/suite/release.h"
 #include "harness/conformance/suite/signature.h"
+#include "harness/conformance/suite/variants.h"
+#include "harness/scenario/verdict/verdict.h"
 #include "reference/base/status.h"
 #include "reference/env/env.h"
 
 namespace atrest::suite {
 
-// One observation without which a row does not hold for a store with its own format (evidence.h).
+// One observation without which a row does not hold for one kind of target (evidence.h).
 struct RowNeed {
   std::string what;
+  verdict::Evidence target = verdict::Evidence::kOwnFormat;
   std::vector<std::string> scenarios = {};  // Each must pass, with all of its variants.
   // These replace them for a store that names fewer than two ciphers.
   std::vector<std::string> otherwise = {};
-  bool with_ciphers = false;
-  bool with_kill = false;
+  // Patterns. Of the scenarios that match, one must pass and none may fail. Any may be skipped.
+  std::vector<std::string> any = {};
+  std::set<Variant> variants = {};
   bool needs_log = false;
   std::string advice = {};  // What to do if the store cannot give this evidence.
 
@@ -40,15 +44,16 @@ struct ScorecardRow {
   // These belong to the row whatever they cite. Some requirements, such as "nothing is lost", are
   // cited by scenarios about every subject.
   std::vector<std::string> scenarios = {};
-  // If not empty, the row holds only if one of these scenarios has passed.
+  // If not empty, the row holds only if one of these has passed (policy/undeclared_evidence.h).
   std::vector<std::string> evidence = {};
   // If not empty, only this oracle can fail the row from a scenario of another row.
   std::string oracle = {};
   // Scenarios that can fail the row, but can pass without answering its question.
   std::vector<std::string> not_evidence = {};
   std::vector<RowNeed> needs = {};
-  bool is_feature = false;  // A store need not support it.
-  std::string name = {};    // By which a user asks for it. It is the id, unless a folder has that.
+  bool is_feature = false;         // A store need not support it.
+  bool allows_exceptions = false;  // With its evidence, it holds except for its known defects.
+  std::string name = {};  // By which a user asks for it. It is the id, unless a folder has that.
   std::vector<std::string> properties = {};  // Those of `fuzz` that test it, whatever they cite.
 };
 
@@ -95,6 +100,7 @@ struct ScorecardRules {
   size_t RowOfScenario(const std::string& id, const std::vector<std::string>& cited) const;
   std::optional<size_t> RowOfRequirement(const std::string& id) const;
   std::optional<size_t> RowNamed(const std::string& id) const;
+  const Defect* DefectNamed(const std::string& id) const;  // Null if there is none.
   // The defect that the reason of a list's entry refers to; null if there is none.
   const Defect* DefectOf(const std::string& reason) const;
 

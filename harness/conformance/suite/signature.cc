@@ -14,80 +14,7 @@ namespace {
 
 using scenario::JsonCursor;
 
-// What a bound is about.
-constexpr unsigned kOfStream = 1;
-constexpr unsigned kOfSequence = 2;
-constexpr unsigned kOfConsumer = 4;
-constexpr unsigned kOfMessages = 8;
-constexpr unsigned kOfNumber = 16;
-constexpr unsigned kOfAnything = kOfStream | kOfSequence | kOfConsumer | kOfMessages;
-
-constexpr verdict::Named<unsigned> kBounds[] = {{kOfStream, "stream"},
-                                                {kOfStream, "blocks_kept"},
-                                                {kOfStream | kOfSequence | kOfNumber, "empty"},
-                                                {kOfConsumer, "consumer"},
-                                                {kOfMessages, "one_message"},
-                                                {kOfMessages, "one_block"},
-                                                {kOfMessages, "oldest"},
-                                                {kOfMessages, "newest"},
-                                                {kOfMessages, "not_newest"},
-                                                {kOfMessages, "written_before"},
-                                                {kOfMessages, "written_after"},
-                                                {kOfMessages, "deleted"},
-                                                {kOfMessages, "purged"},
-                                                {kOfMessages, "over_limit"},
-                                                {kOfMessages, "over_subject_limit"},
-                                                {kOfMessages, "removed_earlier"},
-                                                {kOfMessages, "subject_of_removal"},
-                                                {kOfMessages, "crowded_out"},
-                                                {kOfMessages, "dead_letters"},
-                                                {kOfMessages, "before_copied"},
-                                                {kOfMessages, "copies"},
-                                                {kOfMessages, "replaced"},
-                                                {kOfMessages, "once"},
-                                                {kOfMessages, "mqtt_queue"},
-                                                {kOfMessages, "beyond_end"},
-                                                {kOfConsumer | kOfMessages, "damaged_files"},
-                                                {kOfMessages, "looks_encrypted"},
-                                                {kOfMessages, "explicit_empty"},
-                                                {kOfMessages, "after_other_key"},
-                                                {kOfMessages, "after_unreadable"},
-                                                {kOfMessages, "oversized"},
-                                                {kOfMessages, "non_ascii_name"},
-                                                {kOfSequence | kOfMessages, "displaced"},
-                                                {kOfMessages, "behind_consumer"},
-                                                {kOfMessages, "no_ack_floor"},
-                                                {kOfMessages, "behind_copy"},
-                                                {kOfMessages, "overdue"},
-                                                {kOfMessages, "unacknowledged"},
-                                                {kOfNumber, "message_count"},
-                                                {kOfNumber, "byte_count"},
-                                                {kOfNumber, "first_sequence"},
-                                                {kOfNumber, "last_sequence"},
-                                                {kOfNumber, "first_time"},
-                                                {kOfNumber, "last_time"},
-                                                {kOfNumber, "deleted_count"},
-                                                {kOfNumber, "deleted_list"},
-                                                {kOfNumber, "subject_counts"},
-                                                {kOfNumber, "consumer_count"},
-                                                {kOfNumber, "pending_count"},
-                                                {kOfNumber, "consumer_position"},
-                                                {kOfNumber, "ack_floor"},
-                                                {kOfNumber, "unacknowledged_count"},
-                                                {kOfNumber, "redelivered_count"},
-                                                {kOfNumber, "delivery_count"},
-                                                {kOfNumber, "consumer_sequence"},
-                                                {kOfAnything, "tampered"},
-                                                {kOfAnything, "one_node"},
-                                                {kOfAnything, "some_nodes"}};
-
-unsigned SubjectOfBound(std::string_view word) {
-  unsigned subject = 0;
-  verdict::FindIn(kBounds, word, subject);
-  return subject;
-}
-
-bool IsBoundWord(std::string_view word) { return SubjectOfBound(word) != 0; }
+bool IsBoundWord(std::string_view word) { return verdict::BoundNamed(word).has_value(); }
 
 bool IsFactWord(std::string_view word) {
   return scenario::IsFact(word.substr(word.starts_with('!') ? 1 : 0));
@@ -103,6 +30,16 @@ void AddFinding(const JsonCursor& item, DefectForm& form) {
   if (text.find(' ') != std::string::npos) return form.messages.push_back(text);
   if (!text.empty() && std::isupper(static_cast<unsigned char>(text.front())) != 0)
     return form.requirements.push_back(text);
+  // The older notation does not tell these effects apart.
+  using verdict::Effect;
+  if (form.is_older && (text == "stream_lost" || text == "stream_absent")) {
+    form.effects.insert(form.effects.end(), {Effect::kStreamLost, Effect::kStreamUnavailable});
+    return;
+  }
+  if (form.is_older && text == "messages_lost")
+    form.effects.insert(form.effects.end(), {Effect::kMessagesNotFound, Effect::kWrongAnswer});
+  if (form.is_older && text == "messages_repeated")
+    form.effects.push_back(Effect::kMessagesAltered);
   if (text.empty() || !verdict::FindIn(verdict::kEffects, text, form.effects.emplace_back()))
     item.Fail("there is no effect \"" + text + '"');
 }
@@ -134,8 +71,8 @@ void CheckTriggerAndBound(const JsonCursor& object, const DefectForm& form) {
   }
 }
 
-DefectForm ParseForm(JsonCursor& object) {
-  DefectForm form;
+DefectForm ParseForm(JsonCursor& object, bool is_older) {
+  DefectForm form{.is_older = is_older};
   for (const JsonCursor& item : object.Need("findings").Items()) AddFinding(item, form);
   for (const JsonCursor& item : ItemsOf(object, "releases")) {
     const auto range = ReleaseRange::Parse(item.Text());
@@ -145,33 +82,32 @@ DefectForm ParseForm(JsonCursor& object) {
   for (const JsonCursor& item : ItemsOf(object, "history"))
     form.history.push_back(ParseCondition(item));
   for (const JsonCursor& item : ItemsOf(object, "harm")) {
-    for (auto& bounds : ParseCondition(item, "bound", IsBoundWord))
-      form.harm.push_back(std::move(bounds));
+    // Each harmed stream is now matched by itself.
+    if (is_older && item.Text() == "one_stream") continue;
+    for (const auto& words : ParseCondition(item, "bound", IsBoundWord)) {
+      auto& bounds = form.harm.emplace_back();
+      for (const std::string& word : words) {
+        if (const auto bound = verdict::BoundNamed(word)) bounds.push_back(*bound);
+      }
+    }
   }
   if (const auto step = object.Find("step")) form.step = ParseCondition(*step);
-  for (const JsonCursor& item : ItemsOf(object, "log")) form.logs.push_back(item.Text());
+  if (const auto log = object.Find("log")) {
+    for (const JsonCursor& item : is_older ? std::vector{*log} : log->Items())
+      form.logs.push_back(item.Text());
+  }
   if (const auto delay = object.Find("delay")) form.delay = delay->Unsigned();
   if (const auto shrink = object.Find("shrink")) form.needs_shrinking = shrink->Bool();
   object.Finish();
-  CheckTriggerAndBound(object, form);
+  if (!is_older) CheckTriggerAndBound(object, form);
   return form;
 }
 
 }  // namespace
 
-bool IsBoundOf(const std::string& bound, verdict::Effect effect) {
-  using verdict::Effect;
-  unsigned subject = kOfMessages;
-  if (effect == Effect::kStreamLost || effect == Effect::kStreamUnavailable) subject = kOfStream;
-  if (effect == Effect::kWrongNumber) subject = kOfNumber;
-  if (effect == Effect::kSequenceReused) subject = kOfSequence;
-  if (effect == Effect::kConsumerLost || effect == Effect::kConsumerRewound) subject = kOfConsumer;
-  return effect != Effect::kNone && (SubjectOfBound(bound) & subject) != 0;
-}
-
-std::vector<DefectForm> ParseSignature(const JsonCursor& forms) {
+std::vector<DefectForm> ParseSignature(const JsonCursor& forms, bool is_older) {
   std::vector<DefectForm> signature;
-  for (JsonCursor& item : forms.Items()) signature.push_back(ParseForm(item));
+  for (JsonCursor& item : forms.Items()) signature.push_back(ParseForm(item, is_older));
   return signature;
 }
 

@@ -29,14 +29,14 @@ struct DefectForm {
   Condition step = {};                      // The step that shows the finding.
   std::vector<std::string> logs = {};       // A warning has one of them, from the trigger on.
   size_t delay = 0;  // The starts, from the trigger on, after which the data may still be intact.
-  Condition harm = {};           // Each effect has at least one bound that applies to it.
+  // One bound of each list must hold. Each effect has at least one list that applies to it.
+  std::vector<std::vector<verdict::Bound>> harm = {};
   bool needs_shrinking = false;  // A long history can contain all this by chance.
+  // It is in the older notation, which needs no bound, and whose patterns match any finding.
+  bool is_older = false;
 };
 
-// Whether the bound says anything about this effect.
-bool IsBoundOf(const std::string& bound, verdict::Effect effect);
-
 // Throws scenario::LoadError.
-std::vector<DefectForm> ParseSignature(const scenario::JsonCursor& forms);
+std::vector<DefectForm> ParseSignature(const scenario::JsonCursor& forms, bool is_older = false);
 
 }  // namespace atrest::suite

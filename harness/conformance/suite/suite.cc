@@ -6,10 +6,11 @@
 #include <sstream>
 #include <utility>
 
+#include "harness/base/version.h"
 #include "harness/conformance/suite/choose.h"
 #include "harness/conformance/suite/glob.h"
-#include "harness/conformance/suite/old_variants.h"
 #include "harness/conformance/suite/release.h"
+#include "harness/conformance/suite/variants.h"
 #include "harness/scenario/jetstream/old_stores.h"
 #include "harness/scenario/loader.h"
 #include "reference/base/assign.h"
@@ -67,6 +68,26 @@ bool IsVariantWanted(const std::string& id, bool is_regular,
   });
 }
 
+std::pair<int, int> SeriesNumbers(const std::string& version) {
+  const nats::Release numbers = ReleaseIn(version).value_or(Release()).numbers;
+  return {numbers.major, numbers.minor};
+}
+
+// A root without version.txt was released before its own suite was frozen. One without any frozen
+// suite, such as that of a capture, has no release of its own.
+Result<std::string> ReleaseOfRoot(env::FileSystem& files, const Suite& suite) {
+  const std::string path = suite.root() + "/scenarios/version.txt";
+  ATREST_ASSIGN(const auto stated, ReadIds(files, path));
+  if (files.Exists(path) && (stated.size() != 1 || SeriesOf(*stated.begin()).empty()))
+    return Status(Code::kInvalid,
+                  path + ": one version such as " + SeriesOf(kVersion) + " is expected");
+  if (!stated.empty()) return SeriesOf(*stated.begin());
+  const std::vector<std::string> frozen = suite.VersionNames();
+  if (frozen.empty()) return SeriesOf(kVersion);
+  const auto [major, minor] = SeriesNumbers(frozen.back());
+  return std::to_string(major) + '.' + std::to_string(minor + 1);
+}
+
 }  // namespace
 
 bool MatchesPattern(const std::string& pattern, const std::string& id) {
@@ -79,7 +100,14 @@ Result<Suite> Suite::Open(env::FileSystem& files, const std::string& root) {
   const std::string path = root + "/scenarios/requirements.json";
   ATREST_ASSIGN(const auto json, env::ReadWhole(files, path, kJsonMax));
   ATREST_ASSIGN(suite.requirements_, scenario::Requirements::Parse(path, AsText(json)));
+  ATREST_ASSIGN(suite.release_, ReleaseOfRoot(files, suite));
   return suite;
+}
+
+bool Suite::IsOlderThanProgram() const { return SeriesNumbers(release_) < SeriesNumbers(kVersion); }
+
+verdict::SuiteProfile Suite::ProfileOf(const std::string& version) const {
+  return verdict::SuiteProfile::Of(version).Within(verdict::SuiteProfile::Of(release_));
 }
 
 Result<std::vector<std::string>> Suite::Ids() const {
@@ -112,12 +140,8 @@ Result<std::vector<scenario::Scenario>> Suite::Load(
     ATREST_ASSIGN(const auto json, TextOf(id));
     ATREST_ASSIGN(auto loaded,
                   scenario::LoadScenario("scenarios/" + id + kSuffix, id, json, requirements_));
-    if (!loaded.cluster && is_variant_wanted) {
-      if (std::optional<scenario::Scenario> variant = scenario::OnOldStores(loaded)) {
-        variant->id = OldVariantOf(id);
-        variants.push_back(*std::move(variant));
-      }
-    }
+    if (is_variant_wanted)
+      std::ranges::move(VariantsOf(loaded, {Variant::kOldStores}), std::back_inserter(variants));
     if (is_wanted) scenarios.push_back(std::move(loaded));
   }
   const auto place = std::ranges::find_if(
@@ -156,8 +180,7 @@ std::vector<std::string> Suite::CitedBy(const std::string& id) const {
 
 Result<std::string> Suite::TextOf(const std::string& id) const {
   const bool is_variant = id.starts_with(kOldFolder);
-  const std::string file =
-      is_variant ? std::string(kJetstreamFolder) + id.substr(kOldFolder.size()) : id;
+  const std::string file = is_variant && OriginalOf(id) == id ? LineageOf(id).back() : id;
   ATREST_ASSIGN(const auto json,
                 env::ReadWhole(*files_, root_ + "/scenarios/" + file + kSuffix, kJsonMax));
   std::string text(AsText(json));

@@ -43,6 +43,11 @@ class Suite {
   // The frozen suite of this name. kNotFound if there is none.
   Result<SuiteVersion> Version(const std::string& name) const;
 
+  // The version of the suite that this root holds, which need not be frozen yet.
+  const std::string& release() const { return release_; }
+  bool IsOlderThanProgram() const;
+  // What VERSION has, or without one, the root's own release. It is never more than the latter.
+  verdict::SuiteProfile ProfileOf(const std::string& version = "") const;
   // The names of all frozen suites, the oldest first.
   std::vector<std::string> VersionNames() const;
 
@@ -68,6 +73,7 @@ class Suite {
 
   env::FileSystem* files_;
   std::string root_;
+  std::string release_;
   scenario::Requirements requirements_;
 };
 

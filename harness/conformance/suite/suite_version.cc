@@ -28,11 +28,10 @@ Result<SuiteVersion> ParseSuiteVersion(const std::string& file, std::string_view
   }
 }
 
-verdict::Since ChecksOf(const std::string& name) {
-  if (name == "0.1" || name == "0.2") return verdict::Since::kSuite02;
-  if (name == "0.3" || name == "0.4" || name == "0.5") return verdict::Since::kSuite03;
-  if (name == "0.6") return verdict::Since::kSuite06;
-  return verdict::kLatestSuite;
+std::string SeriesOf(const std::string& version) {
+  const size_t dot = version.find('.');
+  if (dot == version.npos || version.find_first_not_of("0123456789.") != version.npos) return "";
+  return version.substr(0, version.find('.', dot + 1));
 }
 
 Result<std::string> ContentHash(std::string_view json) {

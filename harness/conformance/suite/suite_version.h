@@ -22,8 +22,8 @@ struct SuiteVersion {
 };
 Result<SuiteVersion> ParseSuiteVersion(const std::string& file, std::string_view json);
 
-// The newest checks that count in the suite version NAME; all of them if NAME is empty.
-verdict::Since ChecksOf(const std::string& name);
+// "X.Y" for "X.Y" or "X.Y.Z", because a patch release has the suite of its series. Otherwise "".
+std::string SeriesOf(const std::string& version);
 
 // SHA-256, in hexadecimal, of JSON's canonical form (members sorted, no blanks): formatting is
 // free. kInvalid if it is not JSON.

@@ -7,6 +7,7 @@ file(COPY_FILE ${table}.new ${table} ONLY_IF_DIFFERENT)
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${register} ${generator})
 
 atrest_library(harness_scenario_verdict
-  SOURCES finding.cc impact.cc message_pattern.cc observation.cc requirement_traits.cc
-          verdict.cc weight.cc ${table}
-  TESTS finding_test.cc message_pattern_test.cc verdict_test.cc weight_test.cc)
+  SOURCES bound.cc check.cc finding.cc impact.cc message_pattern.cc observation.cc
+          requirement_traits.cc verdict.cc weight.cc ${table}
+  DEPS reference_base
+  TESTS check_test.cc finding_test.cc message_pattern_test.cc verdict_test.cc weight_test.cc)

@@ -24,6 +24,12 @@ constexpr Named<Oracle> kOracleNames[] = {
     {Oracle::kUnchecked, "unchecked"},
 };
 
+Harm StatedHarmOf(const Finding& finding) {
+  const bool reads_files = finding.oracle == Oracle::kDisk || finding.oracle == Oracle::kCrash ||
+                           finding.oracle == Oracle::kExperiment;
+  return finding.harm.value_or(reads_files ? TraitsOf(finding.requirement).harm : Harm::kNone);
+}
+
 }  // namespace
 
 Finding Contrast(Oracle oracle, const std::string& requirement, const std::string& place,
@@ -49,9 +55,9 @@ std::string Summary(const Finding& finding) {
 }
 
 Harm HarmOf(const Finding& finding) {
-  const bool reads_files = finding.oracle == Oracle::kDisk || finding.oracle == Oracle::kCrash ||
-                           finding.oracle == Oracle::kExperiment;
-  return finding.harm.value_or(reads_files ? TraitsOf(finding.requirement).harm : Harm::kNone);
+  const Harm stated = StatedHarmOf(finding);
+  return stated == Harm::kNone && std::ranges::any_of(finding.impacts, IsLoss) ? Harm::kLoss
+                                                                               : stated;
 }
 
 bool HasEffect(const Finding& finding) {
@@ -66,7 +72,7 @@ bool IsReadablePayload(const Finding& finding) {
 
 void CiteByDefault(const std::string& requirement, Finding& finding) {
   if (!finding.requirement.empty()) return;
-  finding.harm = HarmOf(finding);
+  finding.harm = StatedHarmOf(finding);
   finding.requirement = requirement;
 }
 

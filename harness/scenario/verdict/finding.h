@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/scenario/verdict/check.h"
 #include "harness/scenario/verdict/impact.h"
 #include "harness/scenario/verdict/rule.h"
 
@@ -17,10 +18,6 @@ namespace atrest::verdict {
 
 enum class Suite { kConformance, kCompatibility, kHardening };
 enum class Level { kMust, kShould, kMay, kInfo };
-
-// The first suite version in which a check counts. A run of an earlier version ignores the check.
-enum class Since { kSuite02, kSuite03, kSuite06, kSuite07 };
-inline constexpr Since kLatestSuite = Since::kSuite07;
 
 enum class Oracle {
   kNone,         // The target has crashed or given no answer, or the scenario was skipped.
@@ -45,6 +42,7 @@ struct CrashExample;  // See crash.h.
 struct Finding {
   // The oracle sets the members of this group.
   Oracle oracle = Oracle::kNone;
+  Check check = Check::kNone;    // The judge accepts no finding of an oracle without one.
   std::string requirement = {};  // An oracle leaves it empty to mean the scenario's first.
   Level level = Level::kMust;
   // The whole finding in one line. Lists of known defects match it, so its wording is promised.
@@ -55,23 +53,29 @@ struct Finding {
   std::string seen = {};
   // A constant phrase for the kind of failure, which stays the same while a scenario is shrunk.
   std::string symptom = {};
-  Since since = Since::kSuite02;
-  std::optional<Harm> harm = {};  // It overrides the requirement's. Read it with HarmOf.
+  // For a finding without an effect, in place of the requirement's. Read it with HarmOf.
+  std::optional<Harm> harm = {};
   // If it is set, reports show all findings with this cause as one, whatever they violate.
   std::string cause = {};
   // The bytes that show it: a place in a file of the store, or a message as "CHANNEL:SEQUENCE".
   std::string file = {};
   std::optional<uint64_t> offset = {};
   std::string record = {};
+  std::string secret = {};  // Which key or payload is exposed. It never holds the bytes of a key.
   std::shared_ptr<const CrashExample> crash = {};  // Only crash tests set it.
   // All the harm that the oracle has seen at once. The message is about the first.
   std::vector<Impact> impacts = {};
   size_t step = 0;  // The index of the step that showed it.
 
-  // These two say where an additional finding counts. A primary one counts as its scenario does.
+  // This says where an additional finding counts. A primary one counts as its scenario does.
   Suite suite = Suite::kHardening;
-  bool needs_strict = true;
   bool is_disputed = false;  // In a generated case, the reference shows it too.
+
+  // The policy gathers these facts before it applies its rules.
+  Listing listing = {};
+  bool has_signature = false;      // That of `defect` explains it, where no list can know it.
+  bool is_consequence = false;     // It may follow from a failure that is listed or disputed.
+  std::string beyond_defect = {};  // The id of the known defect whose bound it exceeds.
 
   // The policy sets the members of this group.
   std::string known = {};   // The reason for which it is accepted; empty if it is new.
@@ -97,8 +101,8 @@ const std::string& SeenOf(const Finding& finding);
 // The finding in one line for people, without its place.
 std::string Summary(const Finding& finding);
 
-// The oracles that read files name the requirement that their evidence violates, so they have its
-// harm. The others may cite the requirement of their scenario whatever has gone wrong.
+// A loss follows from the effects. Besides, the oracles that read files name the requirement that
+// their evidence violates, so they have its harm. The others may cite that of their scenario.
 Harm HarmOf(const Finding& finding);
 
 // Whether one of its impacts has an effect.

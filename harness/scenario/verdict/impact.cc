@@ -1,5 +1,7 @@
 #include "harness/scenario/verdict/impact.h"
 
+#include <algorithm>
+
 namespace atrest::verdict {
 
 void MeasurePosition(const std::set<uint64_t>& others, uint64_t bytes, uint64_t block_bytes,
@@ -10,11 +12,18 @@ void MeasurePosition(const std::set<uint64_t>& others, uint64_t bytes, uint64_t 
   // Messages that return fill the gaps between others.
   const bool is_consecutive =
       next == others.end() || *next > harmed.back() || impact.effect == Effect::kMessagesBack;
-  if (harmed.size() == 1) impact.bounds.insert({"one_message", "one_block"});
-  if (is_consecutive && bytes <= block_bytes) impact.bounds.insert("one_block");
-  if (others.empty() || *others.begin() > harmed.back()) impact.bounds.insert("oldest");
-  if (next == others.end()) impact.bounds.insert("newest");
-  if (others.upper_bound(harmed.back()) != others.end()) impact.bounds.insert("not_newest");
+  if (harmed.size() == 1) impact.bounds.insert({Bound::kOneMessage, Bound::kOneBlock});
+  if (is_consecutive && bytes <= block_bytes) impact.bounds.insert(Bound::kOneBlock);
+  if (others.empty() || *others.begin() > harmed.back()) impact.bounds.insert(Bound::kOldest);
+  if (next == others.end()) impact.bounds.insert(Bound::kNewest);
+  if (others.upper_bound(harmed.back()) != others.end()) impact.bounds.insert(Bound::kNotNewest);
+}
+
+bool IsLoss(const Impact& impact) {
+  constexpr Effect kLosses[] = {Effect::kStreamLost, Effect::kStreamUnavailable,
+                                Effect::kConsumerLost, Effect::kMessagesLost,
+                                Effect::kMessagesNotFound};
+  return !impact.may_be_late && std::ranges::count(kLosses, impact.effect) > 0;
 }
 
 // Observations hold an error of the API as text that ends with its number.

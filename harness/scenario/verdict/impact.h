@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/scenario/verdict/bound.h"
 #include "harness/scenario/verdict/enum_names.h"
 
 namespace atrest::verdict {
@@ -45,7 +46,7 @@ inline constexpr Named<Effect> kEffects[] = {{Effect::kNone, ""},
                                              {Effect::kWrongAnswer, "wrong_answer"},
                                              {Effect::kWrongNumber, "wrong_number"}};
 
-// Words such as "key_change" (scenario/history_facts.h) or "one_block" (suite/signature.cc).
+// Words such as "key_change" (scenario/history_facts.h).
 using Facts = std::set<std::string, std::less<>>;
 
 struct Impact {
@@ -55,7 +56,7 @@ struct Impact {
   std::string consumer = {};
   std::vector<uint64_t> sequences = {};  // Ascending. There are none if they are unknown.
 
-  Facts bounds = {};  // Those within which the oracle has shown the harm to lie.
+  Bounds bounds = {};  // Those within which the oracle has shown the harm to lie.
   // The messages were published between these steps.
   size_t first_step = 0;
   size_t last_step = SIZE_MAX;
@@ -66,6 +67,8 @@ struct Impact {
   size_t facts_from = 0;
   std::vector<std::string> warnings = {};
 
+  bool may_be_late = false;  // What is missing may yet come, as a copy or the answer of a node may.
+
   bool operator==(const Impact&) const = default;
 };
 
@@ -73,6 +76,9 @@ struct Impact {
 // messages of the stream, and `bytes` is at most what the harmed ones take up in a block.
 void MeasurePosition(const std::set<uint64_t>& others, uint64_t bytes, uint64_t block_bytes,
                      Impact& impact);
+
+// Whether clients can no longer get what the server had accepted.
+bool IsLoss(const Impact& impact);
 
 // What the error of a JetStream request proves to be lost; kNone if it proves nothing.
 Effect EffectOfError(const std::string& error);

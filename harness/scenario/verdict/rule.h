@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstddef>
+#include <string>
 
 namespace atrest::verdict {
 
@@ -18,6 +19,12 @@ enum class Rule {
   kUnanswered,
   kRegression,
   kNew,
+};
+
+// What the entry of a list says about a failure. The reason is empty if there is no entry.
+struct Listing {
+  std::string reason = {};
+  std::string defect = {};  // The id that the reason cites, if the register has it.
 };
 
 // How often a failure has shown. All counts are 0 if nobody has compared attempts.

@@ -50,9 +50,9 @@ void NoteUnobserved(const std::string& why, Verdict& verdict) {
   }
 }
 
-void LimitSurvey(Since checks, Verdict& verdict) {
+void LimitSurvey(SuiteProfile profile, Verdict& verdict) {
   std::erase_if(verdict.survey, [&](const Finding& seen) {
-    return checks < Since::kSuite06 || checks < seen.since;
+    return !profile.Has(SuiteFeature::kSurvey) || !profile.Has(seen.check);
   });
 }
 

@@ -92,6 +92,9 @@ struct Departure {
   bool operator==(const Departure&) const = default;
 };
 
+// Which of the needs that the rows declare apply to a run (conformance/suite/evidence.h).
+enum class Evidence { kAnyScenario, kOwnFormat, kStreaming, kJetstream };
+
 struct RunSummary {
   std::string target;
   std::string target_version;
@@ -114,8 +117,7 @@ struct RunSummary {
   std::string own_name = {};  // What the target calls itself.
   bool is_ci = false;         // The run has only the exit codes 0, 1 and 2.
   bool has_own_format = false;  // The target may differ from NATS Streaming.
-  // Its rows hold only on the evidence that they declare (suite/evidence.h).
-  bool needs_evidence = false;
+  Evidence evidence = Evidence::kAnyScenario;
   std::set<std::string> left_out = {};  // Scenarios that do not apply, and so have no verdict.
   // What atrest could not do once the scenarios had run, such as to write a list.
   std::string late_error = {};
@@ -127,8 +129,8 @@ bool IsFailure(const Verdict& verdict);
 // Leaves a pass undecided. For a failure, the policy does so once it has accepted that.
 void NoteUnobserved(const std::string& why, Verdict& verdict);
 
-// Removes from the survey what does not count in a suite version with these `checks`.
-void LimitSurvey(Since checks, Verdict& verdict);
+// Removes from the survey what does not count in this version of the suite.
+void LimitSurvey(SuiteProfile profile, Verdict& verdict);
 
 // Process exit codes of every verb of atrest. Documented in docs/test-a-server.md; do not renumber.
 enum class ExitCode {

@@ -1,5 +1,8 @@
 #!/usr/bin/env python3
 """A list of known failures keeps working when the suite grows: older_lists_test.py ATREST."""
+import json
+import sys
+import tarfile
 import unittest
 
 from support import program
@@ -7,6 +10,7 @@ from support.jetstream_client import SERVER, server_series, server_version
 
 NEWER = "jetstream/config/empty_key"  # Since suite 0.3. It fails on every release.
 OLDER = "jetstream/disk/encrypted"
+PROMISES = program.ROOT / "fixtures/promises"
 
 
 @unittest.skipUnless(SERVER, "there is no nats-server")
@@ -65,13 +69,90 @@ class StalledConsumerTest(program.ProgramTest):
         self.assertEqual((code, defects & {"js-87", "js-88"}), (0, {"js-87"}))
 
 
-class UpdateTest(program.ProgramTest):
-    def test_an_update_records_the_latest_suite(self):
+class OwnVersionTest(program.ProgramTest):
+    def setUp(self):
+        super().setUp()
+        self.release = self.ended(0, "--version").stdout.split()[-1]
+        self.series = self.release.rpartition(".")[0]
+
+    def test_an_update_records_it(self):
         known = self.folder / "known.txt"
         self.ended(0, "run", "--target", "inproc", "--known-failures", known, "--update")
-        latest = max((path.stem for path in (program.ROOT / "scenarios/suites").iterdir()),
-                     key=lambda name: list(map(int, name.split("."))))
-        self.assertIn(f"# Suite version: {latest}\n", known.read_text())
+        self.assertIn(f"# Suite version: {self.series}\n", known.read_text(),
+                      "scenarios/version.txt must have the version of the program")
+
+    def test_it_can_be_pinned_but_a_later_one_cannot(self):
+        for code, version in ((0, self.series), (0, self.release), (64, "99.0")):
+            self.ended(code, "run", "crypto/round_trip/aes_restart", "--target", "inproc",
+                       "--suite-version", version)
+
+
+class AdapterListTest(program.ProgramTest):
+    SEALED = "crypto/any_format/payloads_are_sealed"
+
+    def run_with(self, code, traits, known, *more):
+        target = f"stdio:{sys.executable} -BS adapters/testing/journal_store.py {traits}"
+        return " ".join(self.ended(code, "run", "--ci", self.SEALED, "--target", target,
+                                   "--known-failures", known, *more).stdout.split())
+
+    def test_a_list_of_an_earlier_release_covers_the_variants_of_its_entries(self):
+        arguments = ("run", "--ci", "crypto/any_format/short_payloads", "--target",
+                     f"stdio:{sys.executable} -BS {PROMISES}/0.5.0/own_store.py writes-key")
+        self.ended(1, *arguments)
+        for version in ("0.5", "0.7"):
+            known = self.write("known.txt", f"# Suite version: {version}\n\n# See README.md\n"
+                               "crypto/any_format/short_payloads H-key-on-disk # *\n")
+            code, report = self.report(*arguments, "--known-failures", known)
+            self.assertEqual((code, len(report["scenarios"])), (0, 2))
+
+    def test_a_fault_that_only_a_newer_check_finds_fails_and_the_advice_helps(self):
+        known = self.write("known.txt", "# Suite version: 0.6\n")
+        self.assertRegex(self.run_with(1, "forgets", known),
+                         "check that is new .*`--update`.*`--suite-version 0.6`")
+        self.run_with(0, "forgets", known, "--suite-version", "0.6")
+        current = self.write("current.txt", "# Suite version: 0.7\n")
+        self.assertNotIn("check that is new", self.run_with(1, "forgets", current))
+
+
+@unittest.skipUnless(SERVER, "there is no nats-server")
+class OlderRootTest(program.ProgramTest):
+    def unpacked(self, archive):
+        with tarfile.open(archive) as packed:
+            packed.extractall(self.folder)
+        return self.folder / archive.name.removesuffix(".tar.xz")
+
+    def test_the_root_of_each_release_passes_unpinned_and_with_its_own_version(self):
+        roots = {path.parent.name: path for path in PROMISES.glob("*/root.tar.xz")}
+        for release, archive in (roots | {"0.6": PROMISES / "0.7.0/root_of_0_6.tar.xz"}).items():
+            root = self.unpacked(archive).rename(self.folder / release)
+            for pin in ([], ["--suite-version", release]):
+                done = self.ended(0, "run", "--ci", "jetstream/compaction/on_delete", "--server",
+                                  SERVER, *pin, cwd=root)
+                self.assertIn("checks of later releases were not made",
+                              " ".join(done.stdout.split()))
+
+    def test_an_entry_that_the_user_has_added_keeps_its_signature(self):
+        root = self.unpacked(PROMISES / "0.7.0/root_of_0_6.tar.xz")
+        register = root / "scenarios/defects.json"
+        register.write_text(register.read_text().replace('"id": "js-19"', '"id": "ours-1"'))
+        key = "no_key" if server_series() == (2, 9) else "wrong_key"
+        history = root / f"scenarios/jetstream/keys/{key}_and_stream_made.json"
+        path = self.folder / "report.json"
+        program.atrest("replay", self.write("mine.json", history.read_text()), "--root", root,
+                       "--server", SERVER, "--json-file", path)
+        self.assertEqual(json.loads(path.read_text())["scenarios"][0]["defect"], "ours-1")
+
+
+@unittest.skipUnless(SERVER, "there is no nats-server")
+class VariantsTest(program.ProgramTest):
+    def test_every_kind_of_target_runs_a_variant_on_request(self):
+        for target, name in (("nats-server", "jetstream/old/restart/three_starts@AES+kill"),
+                             ("inproc", "crypto/wrong_key/keys_differ_in_case@CHACHA+kill")):
+            code, report = self.report("run", name, "--target", target)
+            [one] = report["scenarios"]
+            self.assertEqual((code, one["id"]), (0, name))
+            self.assertRegex("\n".join(one["trace"]), "(?s)cipher=(AES|CHACHA).*kill")
+        self.ended(64, "run", "crypto/tampering/detect_tag+kill", "--target", "inproc")
 
 
 if __name__ == "__main__":

@@ -53,7 +53,6 @@ verdict::Verdict VerdictOfCase(const runner::Executed& executed) {
   for (const runner::Found& found : executed.findings) {
     verdict::Finding& finding = verdict.findings.emplace_back(found.finding);
     finding.suite = found.suite;
-    finding.needs_strict = found.suite != verdict::Suite::kConformance;
     finding.is_disputed = found.disputed;
   }
   return verdict;

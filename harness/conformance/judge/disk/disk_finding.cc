@@ -42,17 +42,19 @@ std::string Describe(const Finding& finding) {
 verdict::Finding ForVerdict(const Finding& finding) {
   return {
       .oracle = verdict::Oracle::kDisk,
+      .check = finding.reported_as,
       .requirement = finding.requirement,
       .level = finding.level,
       .message = Describe(finding),
       .place = finding.file == "(output)" ? "the server's output" : FileAndOffsetOf(finding),
       .expected = finding.expected,
       .seen = finding.seen,
-      .since = finding.since,
       .harm = finding.is_harmless ? std::optional(verdict::Harm::kNone) : std::nullopt,
       .cause = finding.cause,
       .file = finding.file,
       .offset = HasOffset(finding) ? std::optional(finding.offset) : std::nullopt,
+      .secret =
+          finding.check == Check::kCanary && finding.secret.empty() ? finding.seen : finding.secret,
       .impacts = finding.impact ? std::vector{*finding.impact} : std::vector<verdict::Impact>()};
 }
 

@@ -27,10 +27,11 @@ struct Finding {
   std::string expected;
   std::string seen;
   std::string step;  // label of the look that found it
-  verdict::Since since = verdict::Since::kSuite02;
+  verdict::Check reported_as = verdict::Check::kFiles;
   bool is_harmless = false;  // It loses and exposes nothing, whatever its requirement is about.
   const char* cause = "";    // As in verdict::Finding.
   std::optional<verdict::Impact> impact = {};  // Only checks of JetStream's history set it.
+  std::string secret = {};  // As in verdict::Finding. A search need not set it if that is `seen`.
 };
 using Findings = std::vector<Finding>;
 

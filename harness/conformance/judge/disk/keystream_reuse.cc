@@ -101,7 +101,7 @@ Status KeystreamReuse::Look(stores::Tree& tree, Findings& findings) {
     findings.push_back({Check::kNonces, requirement_, verdict::Level::kShould, entry.path, *offset,
                         "nothing encrypted twice with one key and nonce",
                         "two ciphertexts that differ only as their plaintexts do", "",
-                        verdict::Since::kSuite03});
+                        verdict::Check::kKeystreamReuse});
   }
   return {};
 }

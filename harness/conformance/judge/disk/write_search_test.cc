@@ -58,7 +58,7 @@ TEST_F(WriteSearchTest, AFileThatIsRemovedWithinAStepIsReported) {
             "payload of 24 bytes, as it is: it was written in plaintext to foo/spool, which was "
             "later removed");
   EXPECT_EQ(found_[0].level, verdict::Level::kMust);
-  EXPECT_EQ(found_[0].since, verdict::Since::kSuite03);
+  EXPECT_EQ(found_[0].reported_as, verdict::Check::kRecordedWrites);
 }
 
 TEST_F(WriteSearchTest, EveryWayToDestroyBytesIsNoticed) {

@@ -25,7 +25,7 @@ std::vector<Impact> MissingBlocks(const oracle::JetstreamModel& model,
     const std::string stream = scenario::OwnerOfFile(path).stream;
     const auto same = std::ranges::find(impacts, stream, &Impact::stream);
     if (same == impacts.end()) {
-      impacts.push_back({Effect::kMessagesLost, stream, "", {}, {"one_block"}});
+      impacts.push_back({Effect::kMessagesLost, stream, "", {}, {verdict::Bound::kOneBlock}});
       const oracle::JetstreamStream* known = model.StreamNamed(stream);
       if (known != nullptr && !known->log().all().empty())
         impacts.back().last_step = known->log().all().rbegin()->second.stored.step;

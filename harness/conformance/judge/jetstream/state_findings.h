@@ -1,4 +1,4 @@
-// Holds the findings of JetStream's model that suite version 0.7 has added until a scenario ends.
+// Holds the findings of some checks of the models (verdict::IsHeldToEnd) until a scenario ends.
 // Wrong counters are often the first sign of a loss, which a later read describes better and under
 // the message that lists of known defects have. So each stream keeps only its best evidence.
 // Threads: none shared.
@@ -15,7 +15,7 @@ namespace atrest::judge {
 class StateFindings {
  public:
   static bool Takes(const verdict::Finding& finding) {
-    return finding.oracle == verdict::Oracle::kModel && finding.since == verdict::Since::kSuite07;
+    return finding.oracle == verdict::Oracle::kModel && IsHeldToEnd(finding.check);
   }
 
   void Add(Found found);

@@ -20,6 +20,7 @@ class Judgement {
   Finding& Fail(const std::string& text, Oracle oracle = Oracle::kExpectation) {
     const std::string step = "step \"" + expectation_.step + "\"";
     return findings_.emplace_back(Finding{.oracle = oracle,
+                                          .check = verdict::Check::kExpectation,
                                           .requirement = expectation_.requirement,
                                           .message = step + ": " + text,
                                           .place = step,

@@ -13,7 +13,7 @@ using verdict::Oracle;
 // An oracle returns this among its findings when it could not make a check. It fails nothing, and
 // the reports show SENTENCE once, with the number of scenarios.
 inline Finding Unchecked(const std::string& sentence) {
-  return {Oracle::kUnchecked, "", verdict::Level::kInfo, sentence};
+  return {Oracle::kUnchecked, verdict::Check::kNote, "", verdict::Level::kInfo, sentence};
 }
 
 // A payload for messages: text as it is, other bytes as hex, long ones cut.

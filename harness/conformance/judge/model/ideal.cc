@@ -10,7 +10,8 @@ namespace {
 using Encryption = IdealMode::Encryption;
 
 Finding Blame(const char* requirement, const std::string& message) {
-  return {Oracle::kIdeal, requirement, verdict::Level::kShould, message};
+  return {Oracle::kIdeal, verdict::Check::kHardening, requirement, verdict::Level::kShould,
+          message};
 }
 
 }  // namespace

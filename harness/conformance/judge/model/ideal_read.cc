@@ -9,7 +9,8 @@ using Encryption = IdealMode::Encryption;
 using Kind = Damage::Kind;
 
 Finding Blame(const char* requirement, const std::string& message) {
-  return {Oracle::kIdeal, requirement, verdict::Level::kShould, message};
+  return {Oracle::kIdeal, verdict::Check::kHardening, requirement, verdict::Level::kShould,
+          message};
 }
 
 std::string Where(const std::string& channel, uint64_t sequence) {

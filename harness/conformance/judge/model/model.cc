@@ -285,6 +285,7 @@ void Model::Follow(const scenario::Start& start, const verdict::Started& started
   if (started.ok || may_refuse) return;
   // The documentation does not speak of what a kill or a full disk leaves.
   findings.push_back({.oracle = Oracle::kModel,
+                      .check = verdict::Check::kChannels,
                       .requirement = was_interrupted_ ? "H-starts-again" : "",
                       .level = was_interrupted_ ? Level::kShould : Level::kMust,
                       .message = "the server must start, but refused: " + started.refusal,
@@ -321,7 +322,8 @@ void Model::Follow(const scenario::Publish& publish, const verdict::Published& p
                    Findings& findings) {
   if (!scenario::OwnsChannel(partition_, publish.channel)) {
     if (published.acked == 0) return;
-    findings.push_back({Oracle::kModel, "K-partition-channels", Level::kMust,
+    findings.push_back({Oracle::kModel, verdict::Check::kChannels, "K-partition-channels",
+                        Level::kMust,
                         publish.channel + " is outside the partition, but a message was acked"});
   }
   Messages& messages = (*history_)[publish.channel];
@@ -365,6 +367,7 @@ void Model::JudgeRefusal(const scenario::Publish& publish, const verdict::Publis
   const std::string owed = "message " + std::to_string(published.acked + 1) + " to " +
                            publish.channel + " must be acked";
   findings.push_back({.oracle = Oracle::kModel,
+                      .check = verdict::Check::kChannels,
                       .message = owed + ", but was not: " + published.error,
                       .expected = owed,
                       .seen = "it was not: " + published.error,

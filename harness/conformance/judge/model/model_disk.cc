@@ -33,6 +33,7 @@ bool Contains(const std::vector<std::string>& names, const std::string& name) {
 Finding AboutStored(const std::string& record, const char* requirement, const std::string& text,
                     Harm harm = Harm::kNone, const char* symptom = "") {
   return {.oracle = Oracle::kDisk,
+          .check = verdict::Check::kChannels,
           .requirement = requirement,
           .message = record + " " + text,
           .symptom = symptom,
@@ -99,10 +100,11 @@ void Model::JudgeDisk(const scenario::Inspect& inspect, const verdict::Disk& dis
   const auto canaries = Canaries();
   for (const verdict::ScanHit& hit : disk.hits) {
     if (hit.contents.empty() || !std::ranges::binary_search(canaries, hit.text)) continue;
-    findings.push_back({Oracle::kDisk, "D-01", verdict::Level::kMust,
+    findings.push_back({Oracle::kDisk, verdict::Check::kChannels, "D-01", verdict::Level::kMust,
                         "the payload " + Show(hit.text) +
                             " was published with encryption on, but stands in " +
                             Join(hit.contents)});
+    findings.back().secret = Show(hit.text);
   }
 }
 

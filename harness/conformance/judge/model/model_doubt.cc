@@ -86,6 +86,7 @@ void Model::JudgeDoubtful(const scenario::Read& read, const verdict::Read& seen,
   const std::string from = read.channel + ":" + std::to_string(doubt.from);
   findings.push_back(
       {.oracle = Oracle::kModel,
+       .check = verdict::Check::kChannels,
        .requirement = came_back ? "H-acked-kept" : "",
        .level = came_back ? Level::kShould : Level::kMust,
        .message = "behind the interrupt, from " + from +

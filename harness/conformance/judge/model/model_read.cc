@@ -16,6 +16,7 @@ std::string Where(const std::string& channel, uint64_t sequence) {
 Finding AboutDelivery(const std::string& record, const std::string& text, const char* symptom,
                       const char* requirement = "", Level level = Level::kMust) {
   return {.oracle = Oracle::kModel,
+          .check = verdict::Check::kChannels,
           .requirement = requirement,
           .level = level,
           .message = record + " " + text,
@@ -39,13 +40,15 @@ void Model::JudgeRead(const scenario::Read& read, const verdict::Read& seen,
   if (!IsJudged(read.channel)) return;
   if (!scenario::OwnsChannel(partition_, read.channel)) {
     if (!seen.error.empty()) return;
-    findings.push_back({Oracle::kModel, "K-partition-channels", Level::kMust,
+    findings.push_back({Oracle::kModel, verdict::Check::kChannels, "K-partition-channels",
+                        Level::kMust,
                         read.channel + " is outside the partition, but it was served"});
   }
   const bool may_refuse = may_refuse_ || is_interrupted_;
   if (!seen.error.empty() && !may_refuse && !SomethingCannotBeRead()) {
     findings.push_back(
         {.oracle = Oracle::kModel,
+         .check = verdict::Check::kChannels,
          .message = "a subscription to " + read.channel + " was refused: " + seen.error,
          .symptom = "was refused"});
   }
@@ -85,7 +88,7 @@ void Model::JudgeDelivery(const std::string& channel, const verdict::Delivery& d
       !entry.payload.empty() && delivery.payload == entry.payload) {
     findings.push_back(DeliveredOtherwise(where, "must not be delivered without its key", "was",
                                           "without its key", "D-14"));
-    findings.back().since = verdict::Since::kSuite07;
+    findings.back().check = verdict::Check::kMissingKey;
   }
   if (duty == Duty::kUnspecified) return;
   if (delivery.subject != channel) {

@@ -10,7 +10,9 @@
 namespace atrest::judge {
 namespace {
 
+using verdict::Bound;
 using verdict::Effect;
+using MaybeBound = std::optional<Bound>;
 
 bool BeginsLikeCiphertext(std::string_view payload) {
   return !payload.empty() && (payload[0] == 1 || payload[0] == 2);
@@ -21,10 +23,10 @@ bool NeedsOtherKey(const LedgerEntry& entry, const std::string& key) {
 }
 
 // The bound that says why 0.25.6 fails to decrypt an intact message; empty if it does not.
-std::string DecryptionObstacle(const LedgerEntry& entry, const std::string& key) {
-  if (key.empty()) return "";
-  if (entry.is_explicit_empty) return "explicit_empty";
-  return entry.looks_encrypted ? "looks_encrypted" : "";
+MaybeBound DecryptionObstacle(const LedgerEntry& entry, const std::string& key) {
+  if (key.empty()) return std::nullopt;
+  if (entry.is_explicit_empty) return Bound::kExplicitEmpty;
+  return entry.looks_encrypted ? Bound::kLooksEncrypted : MaybeBound();
 }
 
 }  // namespace
@@ -45,15 +47,17 @@ class ChannelLedger::Comparison {
     const bool is_tampered = ledger_.has_forged_end_ || ledger_.tampered_.contains(sequence);
     if (!sequences_.insert(sequence).second) {
       if (delivery.redelivered) return;
-      const char* displaced = !is_tampered && ++repeats_ <= unacked_ ? "displaced" : "";
-      Note(Effect::kSequenceReused, is_tampered ? "tampered" : displaced, {.sequence = sequence});
+      const auto displaced =
+          !is_tampered && ++repeats_ <= unacked_ ? Bound::kDisplaced : MaybeBound();
+      Note(Effect::kSequenceReused, is_tampered ? Bound::kTampered : displaced,
+           {.sequence = sequence});
     }
     const uint64_t digest = disktruth::ContentDigest(AsBytes(delivery.payload));
     const std::optional<size_t> placed = PlaceOf(sequence);
     if (placed && entries_[*placed].digest == digest) return Accept(*placed);
     if (const auto unplaced = TakeUnplaced(digest)) return Accept(*unplaced);
     if (const auto renumbered = is_tampered ? std::nullopt : Renumbered(sequence, digest)) {
-      Note(Effect::kSequenceReused, "empty", {.sequence = sequence});
+      Note(Effect::kSequenceReused, Bound::kEmpty, {.sequence = sequence});
       return Accept(*renumbered);
     }
     // A forged sequence does not show how far the subscription has come.
@@ -63,24 +67,24 @@ class ChannelLedger::Comparison {
     const bool may_be_encrypted = !placed || is_tampered || !entries_[*placed].key.empty();
     if (key_.empty() && may_be_encrypted && BeginsLikeCiphertext(delivery.payload)) return;
     const LedgerEntry entry = placed ? entries_[*placed] : LedgerEntry{.sequence = sequence};
-    const char* oversized = entry.is_oversized ? "oversized" : "";
-    Note(Effect::kMessagesAltered, is_tampered ? "tampered" : oversized, entry);
+    const auto oversized = entry.is_oversized ? Bound::kOversized : MaybeBound();
+    Note(Effect::kMessagesAltered, is_tampered ? Bound::kTampered : oversized, entry);
   }
 
   // Accounts for the messages that `read` asked for and did not get.
   void FindMissing(const scenario::Read& read, bool is_cut) {
-    std::string blocked;  // The bound of the messages after one that ends the subscription.
+    MaybeBound blocked;  // The bound of the messages after one that ends the subscription.
     size_t displacing = 0;
     for (size_t i = 0; i < (is_cut ? end_ : entries_.size()); ++i) {
       const LedgerEntry& entry = entries_[i];
       if (!entry.is_acked) ++displacing;
       if (is_delivered_[i] || !IsAskedFor(read, entry)) continue;
-      const std::string obstacle = DecryptionObstacle(entry, key_);
+      const MaybeBound obstacle = DecryptionObstacle(entry, key_);
       const bool is_locked = NeedsOtherKey(entry, key_);
       if (entry.is_owed && !is_locked) NoteMissing(entry, blocked, displacing);
-      if (i < end_ || !entry.is_listed || !blocked.empty()) continue;
-      if (entry.is_tampered || !obstacle.empty()) blocked = "after_unreadable";
-      if (is_locked) blocked = "after_other_key";
+      if (i < end_ || !entry.is_listed || blocked) continue;
+      if (entry.is_tampered || obstacle) blocked = Bound::kAfterUnreadable;
+      if (is_locked) blocked = Bound::kAfterOtherKey;
     }
   }
 
@@ -122,7 +126,7 @@ class ChannelLedger::Comparison {
   void Accept(size_t at) {
     is_delivered_[at] = true;
     end_ = std::max(end_, at + 1);
-    if (entries_[at].is_over_limit) Note(Effect::kMessagesBack, "over_limit", entries_[at]);
+    if (entries_[at].is_over_limit) Note(Effect::kMessagesBack, Bound::kOverLimit, entries_[at]);
   }
 
   bool IsAskedFor(const scenario::Read& read, const LedgerEntry& entry) const {
@@ -133,19 +137,20 @@ class ChannelLedger::Comparison {
   }
 
   // Each unacknowledged message can take the place of one later message.
-  void NoteMissing(const LedgerEntry& entry, const std::string& blocked, size_t& displacing) {
-    const std::string obstacle = DecryptionObstacle(entry, key_);
-    if (entry.is_tampered) return Note(Effect::kMessagesLost, "tampered", entry);
-    if (!blocked.empty() || !obstacle.empty())
-      return Note(Effect::kMessagesUndelivered, obstacle.empty() ? blocked : obstacle, entry);
-    Note(Effect::kMessagesLost, displacing > 0 ? "displaced" : "", entry);
+  void NoteMissing(const LedgerEntry& entry, MaybeBound blocked, size_t& displacing) {
+    const MaybeBound obstacle = DecryptionObstacle(entry, key_);
+    if (entry.is_tampered) return Note(Effect::kMessagesLost, Bound::kTampered, entry);
+    if (blocked || obstacle)
+      return Note(Effect::kMessagesUndelivered, obstacle ? obstacle : blocked, entry);
+    Note(Effect::kMessagesLost, displacing > 0 ? Bound::kDisplaced : MaybeBound(), entry);
     if (displacing > 0) --displacing;
   }
 
-  void Note(Effect effect, const std::string& bound, const LedgerEntry& entry) {
+  void Note(Effect effect, MaybeBound bound, const LedgerEntry& entry) {
     const verdict::Impact first{.effect = effect, .first_step = entry.step, .last_step = 0};
-    verdict::Impact& impact = impacts_.try_emplace({effect, bound}, first).first->second;
-    if (!bound.empty()) impact.bounds.insert(bound);
+    verdict::Impact& impact =
+        impacts_.try_emplace({effect, bound ? NameOf(*bound) : ""}, first).first->second;
+    if (bound) impact.bounds.insert(*bound);
     impact.sequences.push_back(entry.sequence);
     impact.first_step = std::min(impact.first_step, entry.step);
     impact.last_step = std::max(impact.last_step, entry.step);
@@ -229,7 +234,7 @@ std::vector<scenario::Read> ChannelLedger::ReadsUnder(const std::string& key,
   bool continues = false;
   for (const LedgerEntry& entry : entries_) {
     const bool is_readable =
-        !entry.is_tampered && !NeedsOtherKey(entry, key) && DecryptionObstacle(entry, key).empty();
+        !entry.is_tampered && !NeedsOtherKey(entry, key) && !DecryptionObstacle(entry, key);
     if (is_readable && !entry.has_sequence) {
       reads.push_back({channel});
       break;

@@ -23,7 +23,7 @@ class ChannelLedgerTest : public testing::Test {
     std::string text;
     for (const verdict::Impact& impact : ledger_.Compare(read, seen, "K")) {
       text += verdict::NameIn(verdict::kEffects, impact.effect);
-      for (const std::string& bound : impact.bounds) text += " " + bound;
+      for (const verdict::Bound bound : impact.bounds) text += std::string(" ") + NameOf(bound);
       for (const uint64_t sequence : impact.sequences) text += " " + std::to_string(sequence);
       text += ";";
     }

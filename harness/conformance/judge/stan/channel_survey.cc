@@ -136,7 +136,8 @@ void ChannelSurvey::Receive(const scenario::Subscribe& durable, const verdict::R
   }
   if (rewound.sequences.empty()) return;
   std::ranges::sort(rewound.sequences);
-  if (channels_[durable.channel].has_tampered_subscriptions()) rewound.bounds.insert("tampered");
+  if (channels_[durable.channel].has_tampered_subscriptions())
+    rewound.bounds.insert(verdict::Bound::kTampered);
   Report(durable.channel, {rewound});
 }
 
@@ -154,14 +155,13 @@ void ChannelSurvey::Report(const std::string& channel, std::vector<verdict::Impa
   if (!impacts.empty()) impacts_.emplace_back();
   for (verdict::Impact& impact : impacts) {
     impact.stream = channel;
-    if (!is_ascii) impact.bounds.insert("non_ascii_name");
+    if (!is_ascii) impact.bounds.insert(verdict::Bound::kNonAsciiName);
     impacts_.push_back(impact);
     // The reads of the plan show whether such messages still exist.
     if (impact.effect == Effect::kMessagesUndelivered) continue;
     Add({.oracle = verdict::Oracle::kModel,
+         .check = verdict::Check::kChannelSurvey,
          .message = DescribeChannelHarm(impact),
-         .since = verdict::Since::kSuite07,
-         .harm = verdict::Harm::kLoss,
          .impacts = {impact},
          .step = step_});
   }

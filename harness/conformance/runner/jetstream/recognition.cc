@@ -85,7 +85,6 @@ void ReportRecognition(Recognition recognition, verdict::RunSummary& summary) {
        "blocks that open with the configured key",
        "blocks that only the server can read, in a trial before the first scenario", ""}));
   finding.suite = verdict::Suite::kConformance;
-  finding.needs_strict = false;
 }
 
 }  // namespace atrest::runner

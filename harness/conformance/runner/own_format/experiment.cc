@@ -17,16 +17,16 @@ namespace {
 
 struct ExperimentRow {
   Result<ExperimentResult> (*run)(const ExperimentSetup& setup);
-  verdict::Since since;
+  verdict::Check check;
 };
 
 constexpr ExperimentRow kExperiments[] = {
-    {FindPlaintextCopy, verdict::Since::kSuite03},
-    {CompareEqualPayloads, verdict::Since::kSuite06},
-    {CompareStoresAcrossKeys, verdict::Since::kSuite06},
-    {ExchangeFiles, verdict::Since::kSuite06},
-    {TryOldKeyOnLeftovers, verdict::Since::kSuite06},
-    {DamageEachFile, verdict::Since::kSuite06},
+    {FindPlaintextCopy, verdict::Check::kPlaintextCopy},
+    {CompareEqualPayloads, verdict::Check::kCiphertexts},
+    {CompareStoresAcrossKeys, verdict::Check::kCiphertexts},
+    {ExchangeFiles, verdict::Check::kCiphertexts},
+    {TryOldKeyOnLeftovers, verdict::Check::kCiphertexts},
+    {DamageEachFile, verdict::Check::kCiphertexts},
 };
 
 }  // namespace
@@ -50,13 +50,14 @@ void NoteNoEvidence(std::string_view requirement, const Status& why, ExperimentR
     result.unanswered = "the " + text;
 }
 
-Result<ExperimentResult> RunExperiments(const ExperimentSetup& setup, verdict::Since checks) {
+Result<ExperimentResult> RunExperiments(const ExperimentSetup& setup,
+                                        verdict::SuiteProfile profile) {
   ExperimentResult all;
   for (const ExperimentRow& row : kExperiments) {
-    if (row.since > checks) continue;
+    if (!profile.Has(row.check)) continue;
     ATREST_ASSIGN(ExperimentResult result, row.run(setup));
     for (verdict::Finding& finding : result.findings) {
-      finding.since = row.since;
+      finding.check = row.check;
       all.findings.push_back(std::move(finding));
     }
     std::ranges::move(result.unchecked, std::back_inserter(all.unchecked));
@@ -69,7 +70,7 @@ Result<ExperimentResult> RunExperiments(const ExperimentSetup& setup, verdict::S
 void ApplyExperiments(const ExperimentResult& result, verdict::Verdict& verdict) {
   for (verdict::Finding finding : result.findings) {
     if (verdict::HasEffect(finding))
-      verdict.survey.emplace_back(finding).since = verdict::Since::kSuite07;
+      verdict.survey.emplace_back(finding).check = verdict::Check::kExtentOfHarm;
     const bool is_cited = std::ranges::count(verdict.requirements, finding.requirement) > 0;
     if (is_cited && verdict::IsPass(verdict)) {
       verdict.kind = verdict::Kind::kFail;
@@ -78,7 +79,6 @@ void ApplyExperiments(const ExperimentResult& result, verdict::Verdict& verdict)
     }
     finding.suite =
         verdict::SuiteOfFurtherFinding(finding.requirement, finding.level, verdict.suite);
-    finding.needs_strict = finding.suite != verdict::Suite::kConformance;
     verdict.findings.push_back(std::move(finding));
   }
   for (const std::string& sentence : result.unchecked) {

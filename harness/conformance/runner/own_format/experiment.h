@@ -37,7 +37,8 @@ Status CheckAnswered(const scenario::Action& action, const verdict::Outcome& out
 void NoteNoEvidence(std::string_view requirement, const Status& why, ExperimentResult& result);
 
 // Runs the experiments that count in a suite version with these `checks`, and merges their results.
-Result<ExperimentResult> RunExperiments(const ExperimentSetup& setup, verdict::Since checks);
+Result<ExperimentResult> RunExperiments(const ExperimentSetup& setup,
+                                        verdict::SuiteProfile profile);
 
 // The first finding against a requirement that the scenario cites fails it, and the others are
 // additional findings. Without such a failure, an inconclusive result turns a pass into a skip.

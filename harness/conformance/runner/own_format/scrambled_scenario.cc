@@ -10,7 +10,7 @@
 #include "harness/conformance/judge/disk/canary_check.h"
 #include "harness/conformance/judge/disk/content_digest.h"
 #include "harness/conformance/judge/model/finding.h"
-#include "harness/conformance/suite/evidence.h"
+#include "harness/conformance/suite/variants.h"
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/needs.h"
 
@@ -78,8 +78,9 @@ void ReplaceEach(const std::string& from, const std::string& to, std::string& te
 }  // namespace
 
 bool NeedsScrambling(const scenario::Scenario& scenario, const driver::TargetInfo& target,
-                     const suite::Suite& suite, verdict::Since checks) {
-  return checks >= verdict::Since::kSuite06 && scenario::HasOwnFormat(target.capabilities) &&
+                     const suite::Suite& suite, verdict::SuiteProfile profile) {
+  return profile.Has(verdict::SuiteFeature::kScrambledTexts) &&
+         scenario::HasOwnFormat(target.capabilities) &&
          suite.TextOf(suite::OriginalOf(scenario.id)).ok();
 }
 

@@ -5,6 +5,8 @@
 
 #include "harness/conformance/runner/own_format/adaptation.h"
 #include "harness/conformance/suite/evidence.h"
+#include "harness/conformance/suite/suite.h"
+#include "harness/conformance/suite/variants.h"
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/needs.h"
 #include "harness/scenario/own_cipher.h"
@@ -22,6 +24,25 @@ bool IsAboutForeignCipher(const scenario::Scenario& scenario, const driver::Targ
     return start != nullptr &&
            scenario::IsForeignCipher(target.ciphers, start->settings.cipher.value_or(""));
   });
+}
+
+// Only a model knows what is right in a variant. A scenario's own expectations, its faults and its
+// prepared files may all depend on a stop or on the cipher.
+std::set<suite::Variant> RequestedVariants(const scenario::Scenario& scenario,
+                                           const std::vector<std::string>& patterns) {
+  const auto handles_files = [](const scenario::Step& step) {
+    return scenario::Is<scenario::Tamper, scenario::Interrupt, scenario::UseGolden>(step.action);
+  };
+  std::set<suite::Variant> kinds;
+  if (scenario.suite != verdict::Suite::kConformance || !scenario.expectations.empty() ||
+      scenario.cluster || std::ranges::any_of(scenario.steps, handles_files))
+    return kinds;
+  for (const std::string& pattern : patterns) {
+    const std::string original = suite::OriginalOf(pattern);
+    if (original != pattern && suite::MatchesPattern(original, scenario.id))
+      kinds.merge(suite::VariantsIn(pattern));
+  }
+  return kinds;
 }
 
 }  // namespace
@@ -54,16 +75,20 @@ std::set<std::string> LeaveOutForeign(const driver::TargetInfo& target,
 
 std::vector<scenario::Scenario> WithVariants(const std::vector<scenario::Scenario>& scenarios,
                                              const driver::TargetInfo& target,
-                                             const suite::ScorecardRules& rules) {
-  const bool can_kill = std::ranges::count(target.capabilities, "kill") > 0;
+                                             const suite::ScorecardRules& rules,
+                                             const std::vector<std::string>& patterns) {
+  const bool has_own_format = scenario::HasOwnFormat(target.capabilities);
   std::vector<scenario::Scenario> all;
   for (const scenario::Scenario& each : scenarios) {
     all.push_back(each);
-    const suite::RowNeed* need = suite::NeedServedBy(each.id, rules, target.ciphers.size());
-    if (need == nullptr || !scenario::IsForKindOfServer(each, target.capabilities) ||
-        !LackedCapability(each, target).empty() || IsAboutForeignCipher(each, target))
+    const suite::RowNeed* need =
+        has_own_format ? suite::NeedServedBy(each.id, rules, target.ciphers.size()) : nullptr;
+    const auto kinds = need != nullptr ? need->variants : RequestedVariants(each, patterns);
+    if (kinds.empty() || !scenario::IsForKindOfServer(each, target.capabilities) ||
+        (has_own_format &&
+         (!LackedCapability(each, target).empty() || IsAboutForeignCipher(each, target))))
       continue;
-    std::ranges::move(suite::VariantsOf(each, *need, target.ciphers, can_kill),
+    std::ranges::move(suite::VariantsOf(each, kinds, {target.capabilities, target.ciphers}),
                       std::back_inserter(all));
   }
   return all;

@@ -1,5 +1,5 @@
-// Fits the scenarios of a run to a store with its own format. It adds the variants of the rows
-// (suite/evidence.h), and leaves out what says nothing about such a store.
+// Fits the scenarios of a run to its target. It adds the variants (suite/variants.h), and leaves
+// out what says nothing about a store with its own format.
 // Threads: pure functions.
 #pragma once
 
@@ -22,9 +22,10 @@ std::set<std::string> LeaveOutForeign(const driver::TargetInfo& target,
                                       const suite::ScorecardRules& rules,
                                       std::vector<scenario::Scenario>& scenarios);
 
-// Each variant follows its original.
+// Adds the variants that the rows need, and those that `patterns` name. Each follows its original.
 std::vector<scenario::Scenario> WithVariants(const std::vector<scenario::Scenario>& scenarios,
                                              const driver::TargetInfo& target,
-                                             const suite::ScorecardRules& rules);
+                                             const suite::ScorecardRules& rules,
+                                             const std::vector<std::string>& patterns);
 
 }  // namespace atrest::runner

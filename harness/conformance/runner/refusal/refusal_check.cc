@@ -8,6 +8,7 @@
 #include "harness/conformance/judge/stan/stored_channels.h"
 #include "harness/conformance/runner/refusal/file_sweep.h"
 #include "harness/conformance/runner/refusal/refusal_trial.h"
+#include "harness/conformance/suite/variants.h"
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/needs.h"
 #include "harness/scenario/sql.h"
@@ -67,16 +68,21 @@ bool CitesRefusalRule(const scenario::Scenario& scenario) {
   return std::ranges::count(scenario.requirements, kRefusalRequirement) > 0;
 }
 
+// The damage of a variant on old stores is undone in its original.
+bool MayUndo(const scenario::Scenario& scenario, verdict::SuiteProfile profile) {
+  return profile.Has(verdict::Check::kRefusal) && !suite::IsOldVariant(scenario.id);
+}
+
 }  // namespace
 
-RefusalCheck::RefusalCheck(const scenario::Scenario& scenario, verdict::Since checks,
+RefusalCheck::RefusalCheck(const scenario::Scenario& scenario, verdict::SuiteProfile profile,
                            bool may_sweep)
-    : checks_(checks), is_cited_(CitesRefusalRule(scenario) && checks >= verdict::Since::kSuite06) {
+    : profile_(profile), is_cited_(CitesRefusalRule(scenario) && MayUndo(scenario, profile)) {
   const bool tampers = std::ranges::any_of(scenario.steps, [](const scenario::Step& step) {
     return scenario::Is<scenario::Tamper>(step.action);
   });
   // Each start of a cluster takes seconds.
-  if (!is_cited_ && (!tampers || scenario.cluster || checks < verdict::Since::kSuite06)) return;
+  if (!is_cited_ && (!tampers || scenario.cluster || !MayUndo(scenario, profile))) return;
   performed_ = scenario;
   for (size_t i = 0; i < scenario.steps.size() && !tampers && may_sweep; ++i) {
     if (scenario::Is<scenario::Start>(scenario.steps[i].action)) swept_start_ = i;
@@ -153,7 +159,7 @@ Status RefusalCheck::Examine(const ExperimentSetup& setup, const Episode& episod
   if (writes_)
     std::erase_if(findings, [&](const auto& one) { return !messages.insert(one.message).second; });
   const size_t newer = std::erase_if(
-      findings, [&](const verdict::Finding& finding) { return finding.since > checks_; });
+      findings, [&](const verdict::Finding& finding) { return !profile_.Has(finding.check); });
   std::ranges::move(findings, std::back_inserter(result.findings));
   if (!tried.ok() || newer == 0) return tried;
   return {Code::kUnsupported, "this suite version counts no loss after a consumer has stalled"};
@@ -188,7 +194,7 @@ Executed ExecuteAndUndo(const scenario::Scenario& scenario, driver::Driver& driv
                         env::FileSystem& fixtures, ExecuteOptions options) {
   if (!CitesRefusalRule(scenario) || options.oracles == ExecuteOptions::Oracles::kNone)
     return ExecuteWith(scenario, driver, suite, fixtures, options);
-  RefusalCheck check(scenario, options.checks, /*may_sweep=*/false);
+  RefusalCheck check(scenario, options.profile, /*may_sweep=*/false);
   BothObservers observers(check, options.observer);
   options.observer = &observers;
   Executed executed = ExecuteWith(scenario, driver, suite, fixtures, options);

@@ -117,7 +117,7 @@ void RefusalTrial::JudgeAnswers(const ServedStore& met, const std::string& damag
     for (verdict::Finding& finding :
          JudgeDamagedAnswer(answer, (*expected_)[i], must_report, damage, scenario_,
                             encounter_.probes[i].stream)) {
-      finding.since = verdict::Since::kSuite07;
+      finding.check = verdict::Check::kDamagedAnswer;
       wrong_answers_.push_back(std::move(finding));
     }
   }
@@ -147,7 +147,7 @@ Status RefusalTrial::Try(const StoreImage& damaged, bool judges_answers) {
     }
     if (HoldsNothing(unexcused)) return {};
     losses_.push_back({undo.DescribeDamage(), undo.DescribeDestruction(), std::move(unexcused)});
-    if (has_stalled_) losses_.back().since = verdict::Since::kSuite07;
+    if (has_stalled_) losses_.back().check = verdict::Check::kRefusalAfterStall;
     for (const StoreProbe& probe : encounter_.probes) {
       verdict::Impact& impact = losses_.back().circumstances.emplace_back();
       impact.stream = scenario::QualifiedStream(probe.account, probe.stream);
@@ -196,6 +196,7 @@ verdict::Finding RefusalTrial::FindingOf(const Loss& loss, size_t probe,
   impact.facts_from = start_;
   if (creates) impact.facts.insert("created_again");
   return {.oracle = verdict::Oracle::kExperiment,
+          .check = loss.check,
           .requirement = kRefusalRequirement,
           .level = verdict::Level::kShould,
           .message = "undoing " + loss.damage + " does not bring back " + lost + ": " + deed,
@@ -203,7 +204,6 @@ verdict::Finding RefusalTrial::FindingOf(const Loss& loss, size_t probe,
           .expected = "everything back",
           .seen = "the loss of " + lost + ", because " + deed,
           .symptom = asked.consumer.empty() ? "messages destroyed" : "a consumer destroyed",
-          .since = loss.since,
           .impacts = {impact},
           .step = start_};
 }

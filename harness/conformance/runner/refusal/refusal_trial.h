@@ -32,7 +32,7 @@ class RefusalTrial {
     std::string damage;
     std::string destruction;
     Holdings missing;
-    verdict::Since since = verdict::Since::kSuite06;
+    verdict::Check check = verdict::Check::kRefusal;
     std::vector<verdict::Impact> circumstances = {};  // For each probe.
   };
 
@@ -54,7 +54,7 @@ class RefusalTrial {
   TrialPlan plan_;
   TrialTarget target_;
   bool has_crashed_ = false;  // The instance of the target must be replaced.
-  // A consumer has waited in vain in a stream that lacks messages. Suite 0.6 ended the trial there.
+  // A consumer has waited in vain in a stream that lacks messages.
   bool has_stalled_ = false;
   std::optional<ServedStore> expected_;
   std::vector<Loss> losses_;

@@ -191,12 +191,12 @@ void DamageUndo::AddCircumstances(verdict::Impact& impact) const {
     if (kind_ == StoreKind::kJetstream && !scenario::IsFileOf(path, impact)) continue;
     impact.facts.merge(scenario::FactsOfDamage(path, !damaged_.files.contains(path)));
   }
-  impact.bounds.insert({"damaged_files", "blocks_kept"});
+  impact.bounds.insert({verdict::Bound::kDamagedFiles, verdict::Bound::kBlocksKept});
   for (const std::string& path : changed_) {
     // A conversion rewrites every file.
     if (IsRewritten(path) || damaged_units.contains(unit_of(path))) continue;
-    impact.bounds.erase("damaged_files");
-    if (path.ends_with(".blk")) impact.bounds.erase("blocks_kept");
+    impact.bounds.erase(verdict::Bound::kDamagedFiles);
+    if (path.ends_with(".blk")) impact.bounds.erase(verdict::Bound::kBlocksKept);
   }
 }
 

@@ -215,7 +215,9 @@ Finding FindingAbout(const StoreFile& file, Check check, const std::string& requ
                      const std::string& expected, const std::string& seen) {
   const auto level =
       requirement.starts_with("J-") ? verdict::Level::kMust : verdict::Level::kShould;
-  return {check, requirement, level, file.shown, 0, expected, seen, "", verdict::Since::kSuite03};
+  return {check,      requirement, level,
+          file.shown, 0,           expected,
+          seen,       "",          verdict::Check::kJetstreamFiles};
 }
 
 }  // namespace atrest::disktruth

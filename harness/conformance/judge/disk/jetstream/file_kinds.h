@@ -59,7 +59,7 @@ struct StoreFile {
 // PATH is relative to the store directory, or to a directory with the stores of several nodes.
 StoreFile ClassifyFile(std::string_view path);
 
-// A finding of suite 0.3 about FILE. Its level follows from the prefix of REQUIREMENT.
+// A finding about FILE. Its level follows from the prefix of REQUIREMENT.
 Finding FindingAbout(const StoreFile& file, Check check, const std::string& requirement,
                      const std::string& expected, const std::string& seen);
 

@@ -124,7 +124,7 @@ void JetstreamHistory::JudgeStored(const std::string& stream, const Copies& copi
   if (!altered.empty()) {
     ReportHistory("J-acked-stored", all, std::to_string(altered.size()) + " with other headers",
                   {Effect::kMessagesAltered, stream, "", altered}, findings);
-    findings.back().since = verdict::Since::kSuite03;
+    findings.back().reported_as = verdict::Check::kJetstreamFiles;
   }
   if (first == nullptr) return;
   std::string seen =

@@ -19,23 +19,24 @@ void JetstreamConsumer::JudgeCounters(const verdict::ConsumerReading& seen, cons
     if (is_open && pending.deliveries > 1) ++repeated;
     if (!is_open || pending.deliveries > 1 || pending.may_be_early) ++maybe_repeated;
   }
-  check.Within("unacknowledged_count", "the number of unacknowledged messages", seen.unacknowledged,
-               open.size(), pending_.size() + doubtful_.size() - stored_acks_.size());
-  check.Within("redelivered_count", "the number of redelivered messages", seen.redelivered,
+  check.Within(Bound::kUnacknowledgedCount, "the number of unacknowledged messages",
+               seen.unacknowledged, open.size(),
+               pending_.size() + doubtful_.size() - stored_acks_.size());
+  check.Within(Bound::kRedeliveredCount, "the number of redelivered messages", seen.redelivered,
                repeated, maybe_repeated);
   uint64_t done = 0;
   for (const auto* sequences : {&acknowledged_, &recent_, &stored_acks_}) {
     if (!sequences->empty() && !may_lag) done = std::max(done, *sequences->rbegin());
   }
   const std::vector<uint64_t> owed = Undelivered(log, next_, UINT64_MAX);
-  check.Within("consumer_position", "the last delivered sequence", seen.delivered,
+  check.Within(Bound::kConsumerPosition, "the last delivered sequence", seen.delivered,
                open.empty() || may_lag ? done : std::max(done, open.back()),
                owed.empty() ? UINT64_MAX : owed.front() - 1);
-  check.Within("ack_floor", "the acknowledgement floor", seen.ack_floor,
+  check.Within(Bound::kAckFloor, "the acknowledgement floor", seen.ack_floor,
                pending_.empty() && doubtful_.size() == stored_acks_.size() ? done : 0,
                open.empty() ? UINT64_MAX : open.front() - 1);
   if (consumer_sequence_ && !may_lag)
-    check.Equal("consumer_sequence", "the number of deliveries", seen.consumer_sequence,
+    check.Equal(Bound::kConsumerSequence, "the number of deliveries", seen.consumer_sequence,
                 *consumer_sequence_);
 }
 
@@ -47,14 +48,14 @@ void JetstreamConsumer::JudgeMetadata(const std::vector<verdict::Delivery>& deli
     if (!delivery.numbers) continue;
     const std::string of = " of message " + std::to_string(delivery.sequence);
     if (previous)
-      check.Equal("consumer_sequence", "the consumer sequence" + of,
+      check.Equal(Bound::kConsumerSequence, "the consumer sequence" + of,
                   delivery.numbers->consumer_sequence, *previous + 1);
     previous = delivery.numbers->consumer_sequence;
     const auto pending = pending_.find(delivery.sequence);
     const bool is_new = pending == pending_.end();
     const bool is_counted = is_new ? delivery.sequence >= next_ : pending->second.is_counted;
     if (!is_counted || was_reconfigured_ || !seen.insert(delivery.sequence).second) continue;
-    check.Equal("delivery_count", "the delivery count" + of, delivery.numbers->count,
+    check.Equal(Bound::kDeliveryCount, "the delivery count" + of, delivery.numbers->count,
                 is_new ? 1 : pending->second.deliveries + 1);
   }
 }

@@ -15,13 +15,13 @@
 
 namespace atrest::oracle {
 
+using verdict::Bound;
 using MessageHeaders = std::map<std::string, std::string>;
 
 // What is wrong with an answer. The text is empty if nothing is.
 struct Objection {
   std::string text = {};
-  verdict::Since since = verdict::Since::kSuite03;
-  bool is_loss = false;
+  verdict::Check check = verdict::Check::kStreamRules;
   const char* symptom = "";                   // As in verdict::Finding.
   std::vector<verdict::Impact> impacts = {};  // The model fills in their stream and consumer.
 
@@ -30,14 +30,14 @@ struct Objection {
 
 // Objections that concern a whole stream or consumer. The text continues after its name.
 inline Objection AboutStream(const std::string& name, const std::string& text,
-                             verdict::Since since = verdict::Since::kSuite03) {
-  return {.text = "the stream " + name + text, .since = since, .symptom = "the stream"};
+                             verdict::Check check = verdict::Check::kStreamRules) {
+  return {.text = "the stream " + name + text, .check = check, .symptom = "the stream"};
 }
 inline Objection AboutConsumer(const std::string& name, const std::string& stream,
                                const std::string& text,
-                               verdict::Since since = verdict::Since::kSuite03) {
+                               verdict::Check check = verdict::Check::kStreamRules) {
   return {.text = "the consumer " + name + " of " + stream + text,
-          .since = since,
+          .check = check,
           .symptom = "the consumer"};
 }
 

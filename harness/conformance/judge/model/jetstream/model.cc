@@ -129,9 +129,8 @@ std::vector<Finding> JetstreamModel::Observe(const scenario::Action& action,
     FollowClient(action, seen.outcome);
   }
   if (seen.state && !is_state_first) JudgeState(*seen.state);
-  // Earlier suite versions judge nothing after damage.
   if (!contents_.damaged.empty()) {
-    for (Finding& finding : findings_) finding.since = verdict::Since::kSuite07;
+    for (Finding& finding : findings_) finding.check = verdict::Check::kStreamsAfterDamage;
   }
   return std::move(findings_);
 }
@@ -262,7 +261,7 @@ void JetstreamModel::StartAll(const scenario::Settings& settings, const verdict:
   if (!seen.ok && !may_refuse_ && !has_empty_key && contents_.damaged.empty()) {
     Report(has_run(true) || has_run(false) ? ChangeOf(contents_.encryption) : Change::kNone,
            {.text = "the server must start, and refused: " + seen.refusal,
-            .since = verdict::Since::kSuite02,
+            .check = verdict::Check::kStreams,
             .symptom = "must start"});
   }
   // After an interrupted change of the key, the previous key may still be needed.
@@ -431,11 +430,10 @@ void JetstreamModel::Report(Change change, const Objection& objection, const std
   if (impacts.empty()) impacts.emplace_back();
   for (verdict::Impact& impact : impacts) impact.stream = stream;
   findings_.push_back({.oracle = Oracle::kModel,
+                       .check = objection.check,
                        .requirement = kRequirements[static_cast<size_t>(change)],
                        .message = objection.text,
                        .symptom = objection.symptom,
-                       .since = objection.since,
-                       .harm = objection.is_loss ? verdict::Harm::kLoss : verdict::Harm::kNone,
                        .impacts = std::move(impacts)});
 }
 
@@ -453,12 +451,11 @@ void JetstreamModel::Report(const Held& held, Change change, Objection objection
   for (verdict::Impact& impact : objection.impacts) {
     if (impact.effect != verdict::Effect::kStreamLost) impact.consumer = consumer;
   }
-  // Earlier suite versions doubt every message of a queue that another stream copies.
   const verdict::Effect effect = objection.impacts.front().effect;
   const bool is_missing = effect == verdict::Effect::kMessagesLost ||
                           effect == verdict::Effect::kMessagesNotFound ||
                           effect == verdict::Effect::kMessagesUndelivered;
-  if (held.stream.is_copied() && is_missing) objection.since = verdict::Since::kSuite07;
+  if (held.stream.is_copied() && is_missing) objection.check = verdict::Check::kCopiedQueue;
   Report(static_cast<const Protection&>(held), change, objection, held.stream.name());
 }
 

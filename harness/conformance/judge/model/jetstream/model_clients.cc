@@ -198,8 +198,7 @@ void JetstreamModel::Follow(const scenario::Read& read, const verdict::Read& see
     if (!IsServed(held->stream.config().replicas)) return;
     const std::string count = std::to_string(held->stream.log().at_least().count);
     Objection loss = AboutStream(name, " is lost (messages: " + count + "): " + seen.error,
-                                 verdict::Since::kSuite02);
-    loss.is_loss = true;
+                                 verdict::Check::kStreams);
     loss.impacts = {{verdict::Effect::kStreamUnavailable}};  // Unless the error says more.
     Report(*held, held->change, loss);
     return Forget(*held);
@@ -273,7 +272,7 @@ void JetstreamModel::Follow(const scenario::MakeStream& step, const std::string&
     const bool is_same = held->stream.config() == EffectiveConfig(step);
     if (!error.empty() && must_succeed && is_same && held->access == Access::kReadable) {
       Objection refusal = AboutStream(NameOf(step.stream), ", made as before, is refused: " + error,
-                                      verdict::Since::kSuite02);
+                                      verdict::Check::kStreams);
       refusal.symptom = "made as before";
       Report(*held, held->change, refusal);
     }
@@ -281,7 +280,7 @@ void JetstreamModel::Follow(const scenario::MakeStream& step, const std::string&
     Add(JetstreamStream(step, NameOf(step.stream), now_));
   } else if (must_succeed && !IsInTheWay(step)) {
     Report(Change::kNone,
-           AboutStream(NameOf(step.stream), " cannot be made: " + error, verdict::Since::kSuite02),
+           AboutStream(NameOf(step.stream), " cannot be made: " + error, verdict::Check::kStreams),
            NameOf(step.stream));
   } else if (NodesDown() > 0) {
     contents_.former[{account_, step.stream}] = false;  // The cluster may yet create it.
@@ -300,7 +299,7 @@ void JetstreamModel::Follow(const scenario::UpdateStream& step, const std::strin
     if (!reason.empty()) {
       Report(*held, held->change,
              AboutStream(held->stream.name(), " is updated although " + reason,
-                         verdict::Since::kSuite06));
+                         verdict::Check::kForbiddenUpdate));
     }
     held->stream.Update(step);
     NoteCopier(held->stream);
@@ -441,7 +440,7 @@ void JetstreamModel::Follow(const scenario::Fetch& step, const verdict::Read& se
   } else if (stream.HasConsumer(step.consumer)) {
     if (IsServed(stream.ReplicasOf(step.consumer))) {
       Objection loss = AboutConsumer(step.consumer, stream.name(), " is lost: " + seen.error,
-                                     verdict::Since::kSuite02);
+                                     verdict::Check::kStreams);
       loss.impacts = {{verdict::Effect::kConsumerLost}};
       Report(*held, held->consumer_change, loss, step.consumer);
     }

@@ -11,7 +11,7 @@ namespace {
 
 Finding StateUnchecked(const std::string& sentence) {
   Finding finding = Unchecked(sentence);
-  finding.since = verdict::Since::kSuite07;
+  finding.check = verdict::Check::kReportedState;
   return finding;
 }
 
@@ -26,7 +26,7 @@ void JetstreamModel::ReportState(const std::string& stream,
     if (finding.impacts.front().effect == verdict::Effect::kWrongNumber)
       finding.requirement = kRightNumbers;
     if (requirement != nullptr) finding.requirement = requirement;
-    finding.since = verdict::Since::kSuite07;
+    finding.check = verdict::Check::kReportedState;
     finding.place = kReportedState;
   }
 }
@@ -85,7 +85,6 @@ void JetstreamModel::JudgeService(verdict::StreamReading reading) {
   if (!reading.error.empty()) {
     const verdict::Effect effect = verdict::EffectOfError(reading.error);
     Objection failure = AboutStream(name, " cannot be checked: " + reading.error);
-    failure.is_loss = effect == verdict::Effect::kStreamLost;
     failure.impacts = stream.ImpactsOf(effect);
     return ReportState(name, {failure});
   }

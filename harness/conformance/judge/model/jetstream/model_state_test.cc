@@ -76,7 +76,7 @@ TEST_F(JetstreamStateTest, EachNumberIsJudgedInBothDirections) {
       *number = wrong;
       Try([&] { return Check(); });
       ASSERT_FALSE(findings_.empty()) << "number " << index << " as " << wrong;
-      EXPECT_EQ(findings_.front().since, verdict::Since::kSuite07);
+      EXPECT_EQ(FirstSuiteOf(findings_.front().check), "0.7");
     }
     *number = right;
     ++index;
@@ -130,7 +130,7 @@ TEST_F(JetstreamStateTest, AKillExcusesOnlyRecentAcknowledgements) {
   KillAndStart();
   EXPECT_EQ(Try([&] { return Fetch(2, {2, 0, 1, 3}); }), "");
   ASSERT_TRUE(Fetch(1, {3, 0, 1, 3}).starts_with("acked and handed out again"));
-  EXPECT_EQ(findings_.front().since, verdict::Since::kSuite07);
+  EXPECT_EQ(FirstSuiteOf(findings_.front().check), "0.7");
 }
 
 TEST_F(JetstreamStateTest, AFilteredSourceTakesOnlyItsOwnJobs) {
@@ -140,8 +140,8 @@ TEST_F(JetstreamStateTest, AFilteredSourceTakesOnlyItsOwnJobs) {
   Do(scenario::MakeStream{.stream = "COPY", .sources = {{"Q", "q.copied"}}});
   EXPECT_EQ(ReadOf("Q", Published({1})), "");
   ASSERT_TRUE(ReadOf("Q", {}).starts_with("acked and lost"));
-  EXPECT_EQ(findings_.front().since, verdict::Since::kSuite07);
-  EXPECT_TRUE(findings_.front().impacts.front().bounds.contains("before_copied"));
+  EXPECT_EQ(FirstSuiteOf(findings_.front().check), "0.7");
+  EXPECT_TRUE(findings_.front().impacts.front().bounds.contains(Bound::kBeforeCopied));
 }
 
 TEST_F(JetstreamStateTest, DamageExcusesOnlyItsOwnStream) {
@@ -149,7 +149,7 @@ TEST_F(JetstreamStateTest, DamageExcusesOnlyItsOwnStream) {
   Damage("jetstream/$G/streams/T/meta.inf");
   EXPECT_EQ(See(scenario::Read{"T"}, verdict::Read{{}, "stream not found (10059)"}), "");
   ASSERT_TRUE(Read({1, 2, 4}).starts_with("acked and lost"));
-  EXPECT_EQ(findings_.front().since, verdict::Since::kSuite07);
+  EXPECT_EQ(FirstSuiteOf(findings_.front().check), "0.7");
 }
 
 class JetstreamNodeDamageTest : public testing::Test, protected JetstreamModelFixture {

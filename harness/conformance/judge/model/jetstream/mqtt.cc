@@ -92,7 +92,7 @@ Objection MqttState::Receive(const scenario::MqttReceive& step, const verdict::R
                        queued.topic;
       // The server keeps all queues in one stream, with a consumer for each subscription.
       objection.impacts = {{.effect = verdict::Effect::kMessagesUndelivered,
-                            .bounds = {"mqtt_queue"},
+                            .bounds = {Bound::kMqttQueue},
                             .first_step = written_step_,
                             .facts = {"has_consumer"},
                             .facts_from = session.subscribed_step}};

@@ -22,22 +22,23 @@ uint64_t CountFrom(const StreamReading& reading, uint64_t from,
 void CheckCounters(const StreamReading& reading, const NumberCheck& check) {
   const verdict::StreamCounters& seen = reading.counters;
   if (seen.messages == 0) {
-    check.Equal("byte_count", "the size without messages", seen.bytes, 0);
+    check.Equal(Bound::kByteCount, "the size without messages", seen.bytes, 0);
     // A stream that was never written has the first sequence 0.
     if (seen.last != 0)
-      check.Equal("first_sequence", "the first sequence without messages", seen.first,
+      check.Equal(Bound::kFirstSequence, "the first sequence without messages", seen.first,
                   seen.last + 1);
     return;
   }
-  if (seen.first == 0) return check.Within("first_sequence", "the first sequence", 0, 1, seen.last);
+  if (seen.first == 0)
+    return check.Within(Bound::kFirstSequence, "the first sequence", 0, 1, seen.last);
   const uint64_t span = seen.last < seen.first ? 0 : seen.last + 1 - seen.first;
-  check.Within("message_count", "the number of messages", seen.messages, 0, span);
+  check.Within(Bound::kMessageCount, "the number of messages", seen.messages, 0, span);
   if (seen.messages > span) return;
-  check.Equal("deleted_count", "the number of deleted messages", seen.deleted,
+  check.Equal(Bound::kDeletedCount, "the number of deleted messages", seen.deleted,
               span - seen.messages);
   if (!reading.has_deleted) return;
-  check.Equal("deleted_list", "the length of the list of deleted messages", reading.deleted.size(),
-              seen.deleted);
+  check.Equal(Bound::kDeletedList, "the length of the list of deleted messages",
+              reading.deleted.size(), seen.deleted);
 }
 
 void CheckMessages(const StreamReading& reading, const NumberCheck& check) {
@@ -49,23 +50,24 @@ void CheckMessages(const StreamReading& reading, const NumberCheck& check) {
     bytes += message.bytes;
     ++subjects[message.subject];
     if (deleted.contains(message.sequence))
-      check.Require(false, "deleted_list", "a message that it serves is listed as deleted");
+      check.Require(false, Bound::kDeletedList, "a message that it serves is listed as deleted");
   }
-  check.Equal("subject_counts", "the number of subjects", seen.subjects, subjects.size());
+  check.Equal(Bound::kSubjectCounts, "the number of subjects", seen.subjects, subjects.size());
   if (reading.has_all_subjects)
-    check.Equal("subject_counts", "the number of listed subjects", reading.subjects.size(),
+    check.Equal(Bound::kSubjectCounts, "the number of listed subjects", reading.subjects.size(),
                 subjects.size());
   for (const auto& [subject, count] : reading.subjects)
-    check.Equal("subject_counts", "the number of messages on " + subject, count, subjects[subject]);
+    check.Equal(Bound::kSubjectCounts, "the number of messages on " + subject, count,
+                subjects[subject]);
   if (reading.messages.empty()) return;
   const ListedMessage& first = reading.messages.front();
   const ListedMessage& last = reading.messages.back();
-  if (bytes != 0) check.Equal("byte_count", "the size in bytes", seen.bytes, bytes);
-  check.Equal("first_sequence", "the first sequence", seen.first, first.sequence);
-  check.Within("last_sequence", "the last sequence", seen.last, last.sequence, UINT64_MAX);
-  check.Require(seen.first != first.sequence || seen.first_time == first.time, "first_time",
+  if (bytes != 0) check.Equal(Bound::kByteCount, "the size in bytes", seen.bytes, bytes);
+  check.Equal(Bound::kFirstSequence, "the first sequence", seen.first, first.sequence);
+  check.Within(Bound::kLastSequence, "the last sequence", seen.last, last.sequence, UINT64_MAX);
+  check.Require(seen.first != first.sequence || seen.first_time == first.time, Bound::kFirstTime,
                 "the first time is not that of the first message");
-  check.Require(seen.last != last.sequence || seen.last_time == last.time, "last_time",
+  check.Require(seen.last != last.sequence || seen.last_time == last.time, Bound::kLastTime,
                 "the last time is not that of the last message");
 }
 
@@ -74,13 +76,14 @@ void CheckCounts(const StreamReading& reading, const NumberCheck& check) {
     std::string what = count.is_direct ? "a direct batch's" : "a new consumer's";
     what += " number of messages from sequence " + std::to_string(count.from);
     for (const std::string& filter : count.filters) what += ", on " + filter;
-    check.Equal("pending_count", what, count.count, CountFrom(reading, count.from, count.filters));
+    check.Equal(Bound::kPendingCount, what, count.count,
+                CountFrom(reading, count.from, count.filters));
   }
 }
 
 }  // namespace
 
-void NumberCheck::Within(const char* bound, const std::string& what, uint64_t seen, uint64_t least,
+void NumberCheck::Within(Bound bound, const std::string& what, uint64_t seen, uint64_t least,
                          uint64_t most) const {
   if (seen >= least && seen <= most) return;
   const char* const side = least == most ? "" : seen < least ? "at least " : "at most ";
@@ -89,7 +92,7 @@ void NumberCheck::Within(const char* bound, const std::string& what, uint64_t se
               std::to_string(seen < least ? least : most));
 }
 
-void NumberCheck::Require(bool holds, const char* bound, const std::string& otherwise) const {
+void NumberCheck::Require(bool holds, Bound bound, const std::string& otherwise) const {
   if (holds) return;
   const std::string owner =
       consumer_.empty() ? "the stream " : "the consumer " + consumer_ + " of ";
@@ -97,7 +100,7 @@ void NumberCheck::Require(bool holds, const char* bound, const std::string& othe
   const auto is_same = [&](const Objection& other) { return other.impacts.front() == impact; };
   if (std::ranges::any_of(found_, is_same)) return;
   found_.push_back({.text = owner + stream_ + " reports a wrong number: " + otherwise,
-                    .symptom = bound,
+                    .symptom = NameOf(bound),
                     .impacts = {impact}});
 }
 
@@ -111,7 +114,7 @@ std::vector<Objection> ContradictionsIn(const StreamReading& reading, const std:
   std::vector<Objection> found;
   const NumberCheck check(found, name);
   if (reading.is_whole)
-    check.Equal("message_count", "the number of messages", reading.counters.messages,
+    check.Equal(Bound::kMessageCount, "the number of messages", reading.counters.messages,
                 reading.messages.size());
   if (!found.empty()) return found;  // The other numbers follow from this one.
   CheckCounters(reading, check);
@@ -122,10 +125,10 @@ std::vector<Objection> ContradictionsIn(const StreamReading& reading, const std:
     const NumberCheck of_consumer(found, name, consumer.name);
     // A server may move the floor over removed messages before it moves the position.
     const uint64_t removed = std::max<uint64_t>(reading.counters.first, 1) - 1;
-    of_consumer.Within("ack_floor", "the acknowledgement floor", consumer.ack_floor, 0,
+    of_consumer.Within(Bound::kAckFloor, "the acknowledgement floor", consumer.ack_floor, 0,
                        std::max(consumer.delivered, removed));
     if (consumer.may_skip) continue;
-    of_consumer.Equal("pending_count", "the number of pending messages", consumer.pending,
+    of_consumer.Equal(Bound::kPendingCount, "the number of pending messages", consumer.pending,
                       CountFrom(reading, consumer.delivered + 1, consumer.filters));
   }
   return found;
@@ -142,8 +145,8 @@ std::vector<Objection> DisagreementsIn(const StreamReading& reading, const std::
   Objection objection = number->consumer.empty() ? AboutStream(name, text)
                                                  : AboutConsumer(number->consumer, name, text);
   objection.symptom = "replicas disagree";
-  objection.impacts = {
-      {verdict::Effect::kWrongNumber, name, number->consumer, {}, {number->bound}}};
+  objection.impacts = {{verdict::Effect::kWrongNumber, name, number->consumer}};
+  if (const auto bound = verdict::BoundNamed(number->bound)) objection.impacts[0].bounds = {*bound};
   return {objection};
 }
 
@@ -157,8 +160,8 @@ verdict::Impact ImpactOfUndelivered(const verdict::ConsumerReading& consumer, ui
                          .consumer = consumer.name,
                          .sequences = {sequence},
                          .first_step = SIZE_MAX};
-  if (sequence <= consumer.delivered) impact.bounds.insert("behind_consumer");
-  if (consumer.ack_floor == 0) impact.bounds.insert("no_ack_floor");
+  if (sequence <= consumer.delivered) impact.bounds.insert(Bound::kBehindConsumer);
+  if (consumer.ack_floor == 0) impact.bounds.insert(Bound::kNoAckFloor);
   return impact;
 }
 
@@ -173,7 +176,7 @@ std::vector<Objection> FailedProbesIn(const StreamReading& reading, const std::s
     add(AboutStream(name, " keeps message " + std::to_string(reading.overdue.front()) +
                               ", whose timer has run out"),
         "has stopped a timer",
-        {verdict::Effect::kMessagesBack, name, "", reading.overdue, {"overdue"}});
+        {verdict::Effect::kMessagesBack, name, "", reading.overdue, {Bound::kOverdue}});
   }
   const uint64_t highest = reading.messages.empty() ? 0 : reading.messages.back().sequence;
   for (const verdict::WriteProbe& probe : reading.probes) {
@@ -195,7 +198,7 @@ std::vector<Objection> FailedProbesIn(const StreamReading& reading, const std::s
       verdict::Impact impact{.effect = verdict::Effect::kMessagesUndelivered,
                              .sequences = {probe.sequence},
                              .first_step = SIZE_MAX};
-      if (probe.is_behind_copy) impact.bounds.insert("behind_copy");
+      if (probe.is_behind_copy) impact.bounds.insert(Bound::kBehindCopy);
       add(AboutStream(name, " does not copy a new message from " + probe.origin), "does not copy",
           impact);
     }

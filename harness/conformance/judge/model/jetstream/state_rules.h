@@ -25,12 +25,12 @@ class NumberCheck {
   NumberCheck(std::vector<Objection>& found, std::string stream, std::string consumer = "")
       : found_(found), stream_(std::move(stream)), consumer_(std::move(consumer)) {}
 
-  void Within(const char* bound, const std::string& what, uint64_t seen, uint64_t least,
+  void Within(Bound bound, const std::string& what, uint64_t seen, uint64_t least,
               uint64_t most) const;
-  void Equal(const char* bound, const std::string& what, uint64_t seen, uint64_t right) const {
+  void Equal(Bound bound, const std::string& what, uint64_t seen, uint64_t right) const {
     Within(bound, what, seen, right, right);
   }
-  void Require(bool holds, const char* bound, const std::string& otherwise) const;
+  void Require(bool holds, Bound bound, const std::string& otherwise) const;
 
  private:
   std::vector<Objection>& found_;

@@ -183,9 +183,11 @@ Objection JetstreamStream::JudgeRefusal(const scenario::Publish& publish,
   if (!AdmissionOf(message).may_refuse && !MayRefuseBatch(publish, config_)) {
     const bool is_absent = error.starts_with("No responders");
     auto impacts = ImpactsOf(is_absent ? verdict::Effect::kStreamLost : verdict::Effect::kNone);
+    // A stream without a leader has no responders either.
+    for (verdict::Impact& impact : impacts) impact.may_be_late = true;
     DoubtAll();
     return {.text = "a message for " + name_ + " is refused: " + error,
-            .since = verdict::Since::kSuite02,
+            .check = verdict::Check::kStreams,
             .symptom = "is refused",
             .impacts = std::move(impacts)};
   }

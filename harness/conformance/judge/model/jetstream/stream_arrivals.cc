@@ -448,7 +448,7 @@ std::optional<Objection> JetstreamStream::Await(const scenario::AwaitStream& ste
   if (*step.messages < log_.at_least().count)
     return AboutStream(name_,
                        holds + "but must hold at least " + std::to_string(log_.at_least().count),
-                       is_copied() ? verdict::Since::kSuite07 : verdict::Since::kSuite03);
+                       is_copied() ? verdict::Check::kCopiedQueue : verdict::Check::kStreamRules);
   if (*step.messages > at_most && !may_have_more_ && !repeats)
     return AboutStream(name_, holds + "but may hold at most " + std::to_string(at_most));
   if (*step.messages > log_.at_least().count) return Objection();

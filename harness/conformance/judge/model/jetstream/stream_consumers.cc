@@ -35,7 +35,7 @@ Objection JetstreamStream::MakeConsumer(const scenario::MakeConsumer& step,
         !IsValidConsumer(step, config_))
       return {};
     return AboutConsumer(step.consumer, name_, " cannot be made: " + error,
-                         verdict::Since::kSuite02);
+                         verdict::Check::kStreams);
   }
   if (is_unknown) return {};  // It may have kept any part of its state.
   if (existing != consumers_.end()) {

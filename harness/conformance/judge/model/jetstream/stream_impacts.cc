@@ -9,20 +9,20 @@
 namespace atrest::oracle {
 namespace {
 
-verdict::Facts BoundsOfRemoval(Removal removal) {
+verdict::Bounds BoundsOfRemoval(Removal removal) {
   switch (removal) {
     case Removal::kDeleted:
     case Removal::kErased:
     case Removal::kAcknowledged:
-      return {"deleted"};
+      return {Bound::kDeleted};
     case Removal::kPurged:
     case Removal::kRollup:
-      return {"purged"};
+      return {Bound::kPurged};
     case Removal::kMessageLimit:
     case Removal::kByteLimit:
-      return {"over_limit"};
+      return {Bound::kOverLimit};
     case Removal::kSubjectLimit:
-      return {"over_limit", "over_subject_limit"};
+      return {Bound::kOverLimit, Bound::kOverSubjectLimit};
     default:
       return {};
   }
@@ -50,7 +50,7 @@ std::vector<verdict::Impact> JetstreamStream::ImpactsOf(verdict::Effect effect,
                                                         std::vector<uint64_t> sequences) const {
   if (sequences.empty()) {
     verdict::Impact impact{effect, name_};
-    if (log_.at_least().count == 0) impact.bounds.insert("empty");
+    if (log_.at_least().count == 0) impact.bounds.insert(Bound::kEmpty);
     return {impact};
   }
   std::ranges::sort(sequences);
@@ -58,9 +58,9 @@ std::vector<verdict::Impact> JetstreamStream::ImpactsOf(verdict::Effect effect,
     return {{effect, name_, "", sequences}};
   std::vector<verdict::Impact> impacts;
   for (const uint64_t sequence : sequences) {
-    const verdict::Facts bounds = effect == verdict::Effect::kMessagesBack
-                                      ? BoundsOfRemoval(log_.Find(sequence)->removal)
-                                      : verdict::Facts();
+    const verdict::Bounds bounds = effect == verdict::Effect::kMessagesBack
+                                       ? BoundsOfRemoval(log_.Find(sequence)->removal)
+                                       : verdict::Bounds();
     auto alike = std::ranges::find(impacts, bounds, &verdict::Impact::bounds);
     if (alike == impacts.end()) alike = impacts.insert(alike, {effect, name_, "", {}, bounds});
     alike->sequences.push_back(sequence);
@@ -83,7 +83,7 @@ void JetstreamStream::MeasureMessages(verdict::Impact& impact) const {
     others.erase(sequence);
   }
   verdict::MeasurePosition(others, bytes, scenario::BlockBytesMax(config_), impact);
-  if (impact.sequences.back() < last_) impact.bounds.insert("not_newest");
+  if (impact.sequences.back() < last_) impact.bounds.insert(Bound::kNotNewest);
   impact.first_step = log_.Find(impact.sequences.front())->stored.step;
   impact.last_step = log_.Find(impact.sequences.back())->stored.step;
 }
@@ -94,30 +94,31 @@ void JetstreamStream::MeasureCauses(verdict::Impact& impact) const {
   for (const auto& [sequence, message] : log_.all()) {
     if (message.removal == Removal::kUnknown) continue;
     last_removal_ms = std::max(last_removal_ms, message.changed_ms);
-    if (!BoundsOfRemoval(message.removal).contains("over_limit"))
+    if (!BoundsOfRemoval(message.removal).contains(Bound::kOverLimit))
       thinned_subjects.insert(message.subject);
   }
-  verdict::Facts bounds = {"copies", "subject_of_removal", "removed_earlier", "dead_letters"};
+  verdict::Bounds bounds = {Bound::kCopies, Bound::kSubjectOfRemoval, Bound::kRemovedEarlier,
+                            Bound::kDeadLetters};
   for (const uint64_t sequence : impact.sequences) {
     const StreamMessage& message = *log_.Find(sequence);
     const auto has_given_up = [&](const auto& named) { return named.second.HasGivenUp(sequence); };
-    if (message.link == StreamMessage::kNoLink) bounds.erase("copies");
-    if (!thinned_subjects.contains(message.subject)) bounds.erase("subject_of_removal");
+    if (message.link == StreamMessage::kNoLink) bounds.erase(Bound::kCopies);
+    if (!thinned_subjects.contains(message.subject)) bounds.erase(Bound::kSubjectOfRemoval);
     if (message.presence != Presence::kGone || message.changed_ms >= last_removal_ms)
-      bounds.erase("removed_earlier");
-    if (std::ranges::none_of(consumers_, has_given_up)) bounds.erase("dead_letters");
+      bounds.erase(Bound::kRemovedEarlier);
+    if (std::ranges::none_of(consumers_, has_given_up)) bounds.erase(Bound::kDeadLetters);
   }
-  if (IsCrowdedOut(log_, impact.sequences.back())) bounds.insert("crowded_out");
+  if (IsCrowdedOut(log_, impact.sequences.back())) bounds.insert(Bound::kCrowdedOut);
   const auto later = log_.all().upper_bound(impact.sequences.back());
   if (std::any_of(later, log_.all().end(), [&](const auto& it) { return IsCopied(it.first); }))
-    bounds.insert("before_copied");
+    bounds.insert(Bound::kBeforeCopied);
   impact.bounds.merge(bounds);
 }
 
 verdict::Impact JetstreamStream::ImpactOfWrong(const std::vector<verdict::Delivery>& deliveries,
                                                std::vector<uint64_t> wrong) const {
   std::ranges::sort(wrong);
-  verdict::Impact impact{verdict::Effect::kMessagesRepeated, name_, "", wrong, {"once"}};
+  verdict::Impact impact{verdict::Effect::kMessagesRepeated, name_, "", wrong, {Bound::kOnce}};
   std::map<std::string_view, size_t> known;
   std::map<std::string_view, size_t> delivered;
   for (const auto& [sequence, message] : log_.all()) ++known[message.payload];

@@ -10,7 +10,7 @@ namespace {
 class JetstreamImpactsTest : public testing::Test, protected JetstreamModelFixture {
  protected:
   using Effect = verdict::Effect;
-  using Facts = verdict::Facts;
+  using Bounds = verdict::Bounds;
 
   // Two of the five messages fit into a block.
   JetstreamImpactsTest() {
@@ -24,15 +24,15 @@ class JetstreamImpactsTest : public testing::Test, protected JetstreamModelFixtu
     Try([&] { return ReadOf("S", deliveries); });
     return findings_.at(0).impacts;
   }
-  Facts BoundsOf(const Sequences& read) { return ImpactsOf(Published(read)).at(0).bounds; }
+  Bounds BoundsOf(const Sequences& read) { return ImpactsOf(Published(read)).at(0).bounds; }
 };
 
 TEST_F(JetstreamImpactsTest, ALargerLossHasFewerBounds) {
-  EXPECT_EQ(BoundsOf({1, 2, 3, 4}), (Facts{"one_message", "one_block", "newest"}));
-  EXPECT_EQ(BoundsOf({3, 4, 5}), (Facts{"one_block", "oldest", "not_newest"}));
-  EXPECT_EQ(BoundsOf({4, 5}), (Facts{"oldest", "not_newest"}));
-  EXPECT_EQ(BoundsOf({1, 3, 5}), Facts{"not_newest"});
-  EXPECT_EQ(BoundsOf({2, 3, 4}), Facts());
+  EXPECT_EQ(BoundsOf({1, 2, 3, 4}), (Bounds{Bound::kOneMessage, Bound::kOneBlock, Bound::kNewest}));
+  EXPECT_EQ(BoundsOf({3, 4, 5}), (Bounds{Bound::kOneBlock, Bound::kOldest, Bound::kNotNewest}));
+  EXPECT_EQ(BoundsOf({4, 5}), (Bounds{Bound::kOldest, Bound::kNotNewest}));
+  EXPECT_EQ(BoundsOf({1, 3, 5}), Bounds{Bound::kNotNewest});
+  EXPECT_EQ(BoundsOf({2, 3, 4}), Bounds());
 }
 
 TEST_F(JetstreamImpactsTest, OneReadShowsALossAndEachKindOfReturn) {
@@ -44,18 +44,18 @@ TEST_F(JetstreamImpactsTest, OneReadShowsALossAndEachKindOfReturn) {
   EXPECT_EQ(impacts[0].sequences, Sequences{3});
   EXPECT_EQ(impacts[1].effect, Effect::kMessagesBack);
   EXPECT_EQ(impacts[1].sequences, (Sequences{1, 2}));
-  EXPECT_THAT(impacts[1].bounds, testing::IsSupersetOf({"purged", "removed_earlier"}));
-  EXPECT_THAT(impacts[2].bounds, testing::IsSupersetOf({"deleted", "one_message"}));
-  EXPECT_FALSE(impacts[2].bounds.contains("removed_earlier"));
+  EXPECT_THAT(impacts[1].bounds, testing::IsSupersetOf({Bound::kPurged, Bound::kRemovedEarlier}));
+  EXPECT_THAT(impacts[2].bounds, testing::IsSupersetOf({Bound::kDeleted, Bound::kOneMessage}));
+  EXPECT_FALSE(impacts[2].bounds.contains(Bound::kRemovedEarlier));
 }
 
 TEST_F(JetstreamImpactsTest, OnlyAKnownPayloadCanBeRepeated) {
   Deliveries read = Published({1, 2, 3, 4, 5});
   read.push_back(Numbered(6, "s.a", 5));
   EXPECT_EQ(ImpactsOf(read).at(0).effect, Effect::kMessagesRepeated);
-  EXPECT_EQ(ImpactsOf(read).at(0).bounds, Facts{"once"});
+  EXPECT_EQ(ImpactsOf(read).at(0).bounds, Bounds{Bound::kOnce});
   read.push_back(Numbered(7, "s.a", 5));
-  EXPECT_EQ(ImpactsOf(read).at(0).bounds, Facts());
+  EXPECT_EQ(ImpactsOf(read).at(0).bounds, Bounds());
   read.push_back(Numbered(8));
   EXPECT_EQ(ImpactsOf(read).at(0).effect, Effect::kMessagesAltered);
 }
@@ -68,8 +68,8 @@ TEST_F(JetstreamImpactsTest, SupersededMessagesDisplaceOnlyWhatExceedsTheTotalLi
   Store({1}, "s.a");
   Store({2}, "s.b");
   Store({3, 4}, "s.c");
-  EXPECT_TRUE(BoundsOf({2, 4}).contains("crowded_out"));
-  EXPECT_FALSE(BoundsOf({4}).contains("crowded_out"));
+  EXPECT_TRUE(BoundsOf({2, 4}).contains(Bound::kCrowdedOut));
+  EXPECT_FALSE(BoundsOf({4}).contains(Bound::kCrowdedOut));
 }
 
 }  // namespace

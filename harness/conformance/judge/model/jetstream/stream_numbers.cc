@@ -16,11 +16,11 @@ uint64_t CountAbove(const std::vector<uint64_t>& ascending, uint64_t sequence) {
 void CheckUnchanged(const verdict::StreamCounters& seen, const verdict::StreamCounters& before,
                     const NumberCheck& check) {
   const std::string kept = ", which no client has changed,";
-  check.Equal("byte_count", "the size in bytes" + kept, seen.bytes, before.bytes);
-  check.Equal("last_sequence", "the last sequence" + kept, seen.last, before.last);
+  check.Equal(Bound::kByteCount, "the size in bytes" + kept, seen.bytes, before.bytes);
+  check.Equal(Bound::kLastSequence, "the last sequence" + kept, seen.last, before.last);
   check.Require(
       seen.messages == 0 || seen.first != before.first || seen.first_time == before.first_time,
-      "first_time", "the first time has changed");
+      Bound::kFirstTime, "the first time has changed");
 }
 
 }  // namespace
@@ -80,16 +80,16 @@ void JetstreamStream::JudgeCounters(const verdict::StreamReading& reading,
                                     const NumberCheck& check) const {
   const verdict::StreamCounters& seen = reading.counters;
   const bool is_closed = IsComplete() && links_.empty();
-  check.Within("message_count", "the number of messages", seen.messages, log_.at_least().count,
+  check.Within(Bound::kMessageCount, "the number of messages", seen.messages, log_.at_least().count,
                is_closed ? log_.at_most().count : UINT64_MAX);
   if (is_closed && is_last_exact_)
-    check.Equal("last_sequence", "the last sequence", seen.last, last_);
+    check.Equal(Bound::kLastSequence, "the last sequence", seen.last, last_);
   if (!IsAtRest()) return;
   std::set<std::string_view> subjects;
   for (const uint64_t sequence : log_.live()) subjects.insert(log_.Find(sequence)->subject);
-  check.Equal("subject_counts", "the number of subjects", seen.subjects, subjects.size());
+  check.Equal(Bound::kSubjectCounts, "the number of subjects", seen.subjects, subjects.size());
   if (!subjects.empty())
-    check.Equal("first_sequence", "the first sequence", seen.first, *log_.live().begin());
+    check.Equal(Bound::kFirstSequence, "the first sequence", seen.first, *log_.live().begin());
   if (counters_ && !may_reuse_sequences_) CheckUnchanged(seen, *counters_, check);
 }
 
@@ -111,10 +111,10 @@ std::vector<Objection> JetstreamStream::JudgeState(verdict::StreamReading readin
     known->second.JudgeCounters(seen, log_, ReplicasOf(seen.name) > 1, {found, name_, seen.name});
     if (ReplicasOf(seen.name) == config_.replicas) ++known_consumers;
   }
-  check.Within("consumer_count", "the number of consumers", reading.consumer_count, known_consumers,
-               UINT64_MAX);
+  check.Within(Bound::kConsumerCount, "the number of consumers", reading.consumer_count,
+               known_consumers, UINT64_MAX);
   for (Objection& objection : found) {
-    if (reading.counters.messages == 0) objection.impacts.front().bounds.insert("empty");
+    if (reading.counters.messages == 0) objection.impacts.front().bounds.insert(Bound::kEmpty);
   }
   counters_ = IsAtRest() ? std::optional(reading.counters) : std::nullopt;
   return found;
@@ -149,7 +149,7 @@ std::vector<Objection> JetstreamStream::JudgeNumbers(const scenario::Fetch& fetc
   const std::vector<uint64_t> matching = Matching(consumer.config().filters);
   for (const verdict::Delivery& delivery : seen.deliveries) {
     if (!delivery.numbers || delivery.redelivered) continue;
-    check.Equal("pending_count",
+    check.Equal(Bound::kPendingCount,
                 "the number of messages after " + std::to_string(delivery.sequence),
                 delivery.numbers->pending, CountAbove(matching, delivery.sequence));
   }
@@ -166,23 +166,23 @@ std::vector<Objection> JetstreamStream::JudgeNumbers(const scenario::LookUp& ste
   uint64_t left = seen.deliveries.size() + seen.batch_end->pending;
   for (const verdict::Delivery& delivery : seen.deliveries) {
     const verdict::DeliveryNumbers numbers = delivery.numbers.value_or(verdict::DeliveryNumbers());
-    check.Equal("last_sequence", "the previous sequence in a direct batch", numbers.previous,
+    check.Equal(Bound::kLastSequence, "the previous sequence in a direct batch", numbers.previous,
                 previous);
     // Release 2.11 counts the message itself.
     if (IsAtRest())
-      check.Within("pending_count", "the number of pending messages in a direct batch",
+      check.Within(Bound::kPendingCount, "the number of pending messages in a direct batch",
                    numbers.pending, left - 1, left);
     previous = delivery.sequence;
     --left;
   }
-  check.Equal("last_sequence", "the last sequence of a direct batch", seen.batch_end->previous,
+  check.Equal(Bound::kLastSequence, "the last sequence of a direct batch", seen.batch_end->previous,
               previous);
   if (!IsComplete() || !links_.empty()) return found;
   std::vector<uint64_t> rest = is_next ? Matching(step.filters) : std::vector<uint64_t>();
   const uint64_t most = CountAbove(rest, previous);
   // A message may leave between the count and the batch, and is then still counted.
   const size_t unsure = std::erase_if(rest, [&](uint64_t one) { return !log_.IsPresent(one); });
-  check.Within("pending_count", "the number of messages after a direct batch",
+  check.Within(Bound::kPendingCount, "the number of messages after a direct batch",
                seen.batch_end->pending, CountAbove(rest, previous), most + unsure);
   return found;
 }

@@ -14,15 +14,16 @@ namespace {
 using verdict::Effect;
 
 // Known-failure lists match the messages of these checks, so they go before all others.
-Objection SinceSuite02(const char* symptom, std::string text) {
-  return {.text = std::move(text), .since = verdict::Since::kSuite02, .symptom = symptom};
+Objection AboutContents(const char* symptom, std::string text) {
+  return {.text = std::move(text), .check = verdict::Check::kStreams, .symptom = symptom};
 }
 
 // The result also has the impacts of the others, so that a known defect cannot hide them.
 Objection FirstOf(std::initializer_list<Objection> objections) {
   const Objection* first = nullptr;
   for (const Objection& objection : objections) {
-    if (objection && (first == nullptr || objection.since < first->since)) first = &objection;
+    if (objection && (first == nullptr || IsOlder(objection.check, first->check)))
+      first = &objection;
   }
   if (first == nullptr) return {};
   Objection all = *first;
@@ -60,7 +61,7 @@ std::string JetstreamStream::Listed(const std::string& what,
 
 Objection JetstreamStream::About(const char* symptom, const char* what, Effect effect,
                                  const std::vector<uint64_t>& sequences) const {
-  Objection objection = SinceSuite02(symptom, Listed(what, sequences));
+  Objection objection = AboutContents(symptom, Listed(what, sequences));
   if (objection) objection.impacts = ImpactsOf(effect, sequences);
   return objection;
 }
@@ -119,10 +120,10 @@ Objection JetstreamStream::JudgeDeliveries(const std::vector<verdict::Delivery>&
       wrong.push_back(delivery.sequence);
       if (first) continue;
       first = message == nullptr
-                  ? SinceSuite02("published by nobody", "published by nobody: " + came())
-                  : SinceSuite02("not as published", "not as published: " + came() + ", and was " +
-                                                         Show(message->payload) + " on " +
-                                                         message->subject);
+                  ? AboutContents("published by nobody", "published by nobody: " + came())
+                  : AboutContents("not as published", "not as published: " + came() + ", and was " +
+                                                          Show(message->payload) + " on " +
+                                                          message->subject);
       continue;
     }
     const std::string difference = HeaderDifference(*message, delivery);
@@ -145,7 +146,7 @@ Objection JetstreamStream::JudgeGone(const std::vector<verdict::Delivery>& deliv
   if (back.empty()) return {};
   const std::string clause = RemovalClause(log_.Find(back.front())->removal);
   return {.text = Listed("removed and back", back) + clause,
-          .since = clause.empty() ? verdict::Since::kSuite02 : verdict::Since::kSuite03,
+          .check = clause.empty() ? verdict::Check::kStreams : verdict::Check::kStreamRules,
           .symptom = "removed and back",
           .impacts = ImpactsOf(Effect::kMessagesBack, back)};
 }
@@ -211,7 +212,7 @@ Objection JetstreamStream::AboutLoss(const std::vector<uint64_t>& lost, Effect e
   const bool is_copy = !lost.empty() && log_.Find(lost.front())->link != StreamMessage::kNoLink;
   const char* const symptom = is_copy ? "copied and lost" : "acked and lost";
   Objection loss = About(symptom, symptom, effect, lost);
-  loss.is_loss = !is_copy;  // A copy may only be late.
+  for (verdict::Impact& impact : loss.impacts) impact.may_be_late = is_copy;
   return loss;
 }
 
@@ -229,8 +230,8 @@ Objection JetstreamStream::JudgeRead(const scenario::Read& read, const verdict::
   Objection disorder;
   for (const verdict::Delivery& delivery : deliveries) {
     if (!disorder && !delivered.empty() && delivery.sequence <= *delivered.rbegin()) {
-      disorder = SinceSuite02("out of order", "out of order: " + NameOf(delivery.sequence) +
-                                                  " came after " + NameOf(*delivered.rbegin()));
+      disorder = AboutContents("out of order", "out of order: " + NameOf(delivery.sequence) +
+                                                   " came after " + NameOf(*delivered.rbegin()));
     }
     delivered.insert(delivery.sequence);
   }
@@ -304,7 +305,7 @@ Objection JetstreamStream::JudgeLookUp(const scenario::LookUp& step, const verdi
   }
   // Only the search may be at fault, so the messages stay owed until a read decides.
   Objection missed = AboutLoss(MissedBy(step, seen), Effect::kMessagesNotFound);
-  if (missed && step.before > last_ + 1) missed.impacts.front().bounds.insert("beyond_end");
+  if (missed && step.before > last_ + 1) missed.impacts.front().bounds.insert(Bound::kBeyondEnd);
   Objection objection = FirstOf({missed,
                                  JudgeGone(seen.deliveries),
                                  JudgeDeliveries(seen.deliveries),
@@ -367,7 +368,7 @@ Objection JetstreamStream::JudgeFetch(const scenario::Fetch& fetch, const verdic
   Objection missing =
       About("not handed out", "not handed out", Effect::kMessagesUndelivered, faults.missing);
   for (verdict::Impact& impact : missing.impacts) {
-    if (faults.were_delivered) impact.bounds.insert("unacknowledged");
+    if (faults.were_delivered) impact.bounds.insert(Bound::kUnacknowledged);
   }
   Objection objection = FirstOf({About("acked and handed out", "acked and handed out again",
                                        Effect::kConsumerRewound, faults.acknowledged),
@@ -376,7 +377,7 @@ Objection JetstreamStream::JudgeFetch(const scenario::Fetch& fetch, const verdic
   if (!objection) {
     objection = About("acked and handed out", "acked and handed out again",
                       Effect::kConsumerRewound, faults.stored);
-    objection.since = verdict::Since::kSuite07;
+    objection.check = verdict::Check::kSettledAcks;
   }
   // A delivery may be a consumer's last, and without acknowledgements it always is.
   for (const verdict::Delivery& delivery : seen.deliveries) {
@@ -411,7 +412,6 @@ Objection JetstreamStream::JudgeObject(const scenario::GetObject& get,
   if (chunks.size() != ChunkCountIn(description)) return {};  // A client has removed some.
   if (!seen.error.empty() || seen.deliveries.empty())
     return {.text = what + " is lost: " + seen.error,
-            .is_loss = true,
             .impacts = ImpactsOf(Effect::kMessagesNotFound, {chunks.begin(), chunks.end()})};
   const std::string& payload = seen.deliveries.front().payload;
   if (payload == data) return {};

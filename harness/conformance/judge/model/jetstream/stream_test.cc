@@ -26,7 +26,7 @@ TEST_F(JetstreamStreamTest, HeadersAreComparedByteForByte) {
   };
   EXPECT_EQ(read_with({{"Name", "value"}}), "");
   EXPECT_EQ(read_with({}), "not as published: S:1 has lost its header \"Name\"");
-  EXPECT_EQ(findings_.front().since, verdict::Since::kSuite03);
+  EXPECT_EQ(findings_.front().check, verdict::Check::kStreamRules);
   EXPECT_THAT(read_with({{"Name", "Value"}}), HasSubstr("has \"Value\" in its header"));
   EXPECT_THAT(read_with({{"Name", "value"}, {"Nats-X", "1"}}), EndsWith("that nobody published"));
 }

@@ -1,4 +1,4 @@
-#include "harness/conformance/suite/old_variants.h"
+#include "harness/conformance/suite/variants.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

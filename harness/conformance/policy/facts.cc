@@ -1,0 +1,99 @@
+#include "harness/conformance/policy/facts.h"
+
+#include <algorithm>
+#include <string>
+#include <utility>
+
+#include "harness/conformance/suite/choose.h"
+#include "harness/conformance/suite/variants.h"
+
+namespace atrest::policy {
+namespace {
+
+using verdict::Finding;
+using verdict::Verdict;
+
+const KnownFailures* WorkloadListFor(const Verdict& verdict, const Lists& lists) {
+  return lists.of_workloads && suite::IsWorkload(verdict.scenario) ? &*lists.of_workloads : nullptr;
+}
+
+void NoteListing(const Lists& lists, const Verdict& verdict, Finding& finding) {
+  if (!finding.known.empty()) return;
+  const Failure failure(verdict, finding);
+  verdict::Listing& listing = finding.listing;
+  const KnownFailures* const workloads = WorkloadListFor(verdict, lists);
+  if (listing.reason.empty() && workloads != nullptr) listing = workloads->ListingOf(failure);
+  if (listing.reason.empty() && lists.known) listing = lists.known->ListingOf(failure);
+  if (listing.reason.empty() && lists.supplement) listing = lists.supplement->ListingOf(failure);
+}
+
+// Whether an additional finding may follow from a failure that is disputed, or listed by its name.
+bool MayBeConsequence(const Failure& additional, const Lists& lists) {
+  const Verdict& verdict = additional.verdict();
+  const KnownFailures* const workloads = WorkloadListFor(verdict, lists);
+  if (verdict.kind == verdict::Kind::kDisputed ||
+      (workloads != nullptr && workloads->Names(verdict)))
+    return true;
+  if (lists.known && !lists.known->ListingOf(Failure(verdict)).reason.empty())
+    return lists.known->Names(verdict);
+  return lists.supplement && lists.supplement->NamesCauseOf(additional);
+}
+
+void NoteDisputeAndConsequences(const Lists& lists, Verdict& verdict) {
+  if (std::string dispute = lists.disputes.Explaining(verdict); !dispute.empty()) {
+    verdict.kind = verdict::Kind::kDisputed;
+    verdict.dispute = std::move(dispute);
+  }
+  for (Finding& finding : verdict.findings)
+    finding.is_consequence = finding.is_consequence || MayBeConsequence({verdict, finding}, lists);
+}
+
+// Signatures take the place of the entries that no list can have: for generated histories, for
+// variants that depend on the target, and for the newer checks of crash workloads.
+void NoteSignatures(const Lists& lists, const Question& question, Verdict& verdict) {
+  const std::string& id = verdict.scenario;
+  const bool is_workload = lists.known && suite::IsWorkload(id);
+  const bool is_derived = lists.known && (suite::IsCorpus(id) || suite::OriginalOf(id) != id);
+  if (question.kind != Question::Kind::kCase && !is_workload && !is_derived) return;
+  for (const auto& [matched, match] : lists.record.Match(verdict)) {
+    const suite::Defect* defect = match.defect;
+    if (match.needs_shrinking) {
+      const auto shrunk = question.when_shrunk.find(defect->id);
+      defect = shrunk == question.when_shrunk.end() ? nullptr : shrunk->second;
+    }
+    if (defect == nullptr || !matched->listing.reason.empty() ||
+        (is_workload && verdict::SuiteProfile::OfCrashLists().Has(matched->check)))
+      continue;
+    Finding& finding =
+        matched == &verdict.primary
+            ? verdict.primary
+            : verdict.findings[static_cast<size_t>(matched - verdict.findings.data())];
+    finding.defect = defect->id;
+    finding.has_signature = true;
+  }
+}
+
+}  // namespace
+
+Verdict WithFacts(Verdict verdict, const Lists& lists, const Question& question) {
+  const bool is_run = question.kind == Question::Kind::kRun;
+  if (is_run) NoteDisputeAndConsequences(lists, verdict);
+  NoteListing(lists, verdict, verdict.primary);
+  for (Finding& finding : verdict.findings) NoteListing(lists, verdict, finding);
+  NoteSignatures(lists, question, verdict);
+  // An entry says which defect bounds the harm, so the survey comes after the entries. A generated
+  // case has all of its harm among its findings already.
+  const bool is_repetition = question.kind == Question::Kind::kRepetition;
+  const size_t reported = verdict.findings.size();
+  if (question.kind != Question::Kind::kCase && !is_repetition) lists.record.Name(verdict);
+  for (size_t i = reported; i < verdict.findings.size(); ++i)
+    NoteListing(lists, verdict, verdict.findings[i]);
+  NarrowToQuestion(question, verdict);
+  if (verdict.unobserved && (is_run || is_repetition)) {
+    lists.record.RefuseUnobserved(verdict);
+    NoteListing(lists, verdict, verdict.primary);
+  }
+  return verdict;
+}
+
+}  // namespace atrest::policy

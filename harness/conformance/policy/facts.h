@@ -1,0 +1,14 @@
+// Gathers what the rules of decision.h need to know about a verdict: its dispute, the entries and
+// signatures that match its findings, their defects, and any harm beyond those. It accepts nothing.
+// Threads: pure functions.
+#pragma once
+
+#include "harness/conformance/policy/lists.h"
+#include "harness/conformance/policy/question.h"
+#include "harness/scenario/verdict/verdict.h"
+
+namespace atrest::policy {
+
+verdict::Verdict WithFacts(verdict::Verdict verdict, const Lists& lists, const Question& question);
+
+}  // namespace atrest::policy
