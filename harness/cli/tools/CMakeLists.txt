@@ -5,5 +5,5 @@ atrest_commands(harness_cli_tools
           login_options.cc private_output.cc run_task.cc selection_options.cc source_options.cc
   DEPS harness_base harness_cli harness_drivers_client harness_stores_archive
        harness_tools_analysis harness_tools_audit harness_tools_common harness_tools_move
-       harness_tools_restore
+       harness_tools_rescue harness_tools_restore
        harness_tools_source harness_tools_tasks reference_base reference_crypto reference_env)

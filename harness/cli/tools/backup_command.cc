@@ -50,6 +50,8 @@ void AddBackupCommand(options::Verb program, RunVerb& chosen) {
   verb.Take("--out", arguments->output.path, "Output directory, which must be new or empty")
       .Required();
   AddSourceOptions(verb, arguments->source);
+  verb.Flag("--verbose", arguments->output.is_verbose,
+            "List every stream and consumer, and not only those with findings");
   verb.Flag("--json", arguments->output.has_json_report, "Print the report as JSON");
   verb.Footer(kBackupFooter);
   verb.WhenChosen(

@@ -98,6 +98,9 @@ void AddExportCommand(options::Verb program, RunVerb& chosen) {
             "CRC-32 polynomial that the server used (its -file_crc_poly), in reversed notation")
       .ShowDefault();
   AddArchiveOptions(verb);
+  verb.Flag(
+      "--json", arguments->task.has_json_report,
+      "Print the summary as JSON, on standard error unless the messages go to --out or --files");
   verb.Footer(kExportFooter);
   verb.WhenChosen(
       [arguments, &chosen] { chosen = [arguments] { return ExportStore(*arguments); }; });

@@ -20,6 +20,7 @@ verdict::ExitCode InspectDirectory(InspectArguments& arguments) {
   arguments.words.SplitInto(task.source);
   task.check |= task.exits_with_answer;
   task.messages |= task.payloads;
+  task.is_verbose |= task.messages;
   return RunTask(task.source, task.json,
                  [&](const tasks::Console& console) { return tasks::Inspect(task, console); });
 }
@@ -58,6 +59,8 @@ void AddInspectCommand(options::Verb program, RunVerb& chosen) {
             "Confirm that the NATS Streaming server already uses the channel limits in "
             "--config or SERVER-OPTIONS. Messages beyond those limits then do not count as lost");
   AddArchiveOptions(verb);
+  verb.Flag("--verbose", arguments->task.is_verbose,
+            "List every stream and consumer, and not only those with findings");
   verb.Flag("--messages", arguments->task.messages, "Also list each message and subscription");
   verb.Flag("--payloads", arguments->task.payloads,
             "Like --messages, and also show the decrypted payloads");

@@ -4,6 +4,7 @@
 #include "harness/cli/key_options.h"
 #include "harness/cli/tools/run_task.h"
 #include "harness/cli/tools/source_options.h"
+#include "harness/tools/rescue/jetstream/rewind.h"
 #include "harness/tools/tasks/rescue.h"
 
 namespace atrest::cli {
@@ -80,7 +81,7 @@ void AddRescueCommand(options::Verb program, RunVerb& chosen) {
   verb.Take("directory", source.paths,
             "The store directory (the server's store_dir or -dir), a tar archive that contains "
             "it, or a backup folder. If you have several copies, such as nodes or backups, list "
-            "the most reliable one first. For an SQL store, give a dump or the server's "
+            "them all. For an SQL store, give a dump or the server's "
             "-sql_source")
       .Required();
   AddConfigOption(verb, source, ConfigUse::kKeys);
@@ -97,10 +98,14 @@ void AddRescueCommand(options::Verb program, RunVerb& chosen) {
             "Restore a lost stream configuration from this file, which holds the saved output of "
             "`nats stream info STREAM --json` or just the configuration. May be repeated")
       .OneEach();
-  verb.Take("--rewind", arguments->task.rewinds,
+  // Without its value, the option takes the next one for it, so the error must come at once.
+  const auto add_rewind = [&task = arguments->task](const std::string& text) {
+    Must(rescue::ParseRewind(text).status());
+    task.rewinds.push_back(text);
+  };
+  verb.Each("--rewind", add_rewind,
             "Make a JetStream consumer deliver again from a sequence, given as "
-            "STREAM/CONSUMER=SEQUENCE. May be repeated")
-      .OneEach();
+            "STREAM/CONSUMER=SEQUENCE. May be repeated");
   const options::Option single =
       verb.Flag("--single-server", arguments->task.for_single_server,
                 "Convert the stores of one or more cluster nodes into a store for a single server");
@@ -124,6 +129,8 @@ void AddRescueCommand(options::Verb program, RunVerb& chosen) {
   AddSqlOutputOptions(verb, arguments->output.store);
   AddServerVersionOption(verb, source);
   AddArchiveOptions(verb);
+  verb.Flag("--verbose", arguments->output.store.is_verbose,
+            "List every stream and consumer, and not only those with findings");
   verb.Flag("--json", arguments->output.store.has_json_report, "Print the report as JSON");
   verb.Footer(kRescueFooter);
   verb.WhenChosen(

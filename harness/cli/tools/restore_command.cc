@@ -15,7 +15,10 @@
 #include "harness/cli/tools/run_task.h"
 #include "harness/cli/tools/source_options.h"
 #include "harness/stores/live/view.h"
+#include "harness/tools/rescue/lost_and_found.h"
 #include "harness/tools/restore/restore_report.h"
+#include "harness/tools/tasks/new_store.h"
+#include "reference/env/posix_env.h"
 
 namespace atrest::cli {
 namespace {
@@ -59,6 +62,8 @@ struct RestoreArguments {
   std::vector<std::string> settings;
   uint32_t patience_s = 60;
   bool json = false;
+  bool is_verbose = false;
+  std::string lost_and_found;
 };
 
 class RestoreProgress : public restore::RestoreWatcher {
@@ -125,6 +130,22 @@ void RefuseAmbiguousSource(const RestoreArguments& arguments,
   }
 }
 
+// This command has no output directory beside which it could leave decrypted messages unasked.
+void SaveSetAside(const std::string& directory, tasks::RecoveredSource& source,
+                  PrivateOutput& guard) {
+  if (source.report().records().value_or(rescue::RecordAccount()).set_aside == 0) return;
+  if (directory.empty()) {
+    source.report().next.emplace_back(
+        "Only the source has the messages that were set aside. Keep it, or run the command again "
+        "with --lost-and-found DIR.");
+    return;
+  }
+  env::PosixFileSystem files;
+  rescue::LostAndFound lost(files, directory, source.selection());
+  guard.NameOnInterrupt(lost.unfinished_path());
+  lost.Finish(source.SaveSetAside(lost), source.report());
+}
+
 ExitCode RestoreStreams(const RestoreArguments& arguments) {
   const restore::RestoreOptions options = RestoreOptionsFrom(arguments);
   ProgressLine line;
@@ -133,6 +154,10 @@ ExitCode RestoreStreams(const RestoreArguments& arguments) {
   choice.source.view = std::make_shared<stores::live::View>();
   tasks::RecoveredSource source(choice);
   Must(source.Open());
+  for (const std::string& path : choice.source.paths) {
+    if (!arguments.lost_and_found.empty())
+      Must(tasks::CheckIsOutside(arguments.lost_and_found, path));
+  }
   PrivateOutput guard;
   guard.SayOnInterrupt(std::string(kRestoreAgain) + ".");
   env::SystemClock clock;
@@ -146,13 +171,14 @@ ExitCode RestoreStreams(const RestoreArguments& arguments) {
   if (const tasks::Ending ending = source.Recover(); !ending.is_complete())
     return ExitCodeOf(ending);
   RefuseAmbiguousSource(arguments, source);
+  SaveSetAside(arguments.lost_and_found, source, guard);
   restore::RestoreReport report{options.server.Shown(), source.report()};
   const Status restored = restorer.Run(source.streams(), report.streams);
   report.error = restored.message();
   if (arguments.json) {
     std::cout << restore::RestoreReportJson(report);
   } else {
-    StandardConsole().Print(restore::RestoreReportText(report));
+    StandardConsole().Print(restore::RestoreReportText(report, arguments.is_verbose));
   }
   std::cout.flush();
   if (!restored.ok()) throw CommandError{exit_code(restored), report.error + ". " + kRestoreAgain};
@@ -183,6 +209,12 @@ void AddRestoreCommand(options::Verb program, RunVerb& chosen) {
           "--wait", arguments->patience_s,
           "Seconds to wait for a server that has gone away, or for replicas that make no progress")
       .ShowDefault();
+  verb.Take("--lost-and-found", arguments->lost_and_found,
+            "A new directory for the messages that no stream can hold beside the others, such as "
+            "those of an earlier stream of the same name. By default, they stay only in the source")
+      .Called("DIR");
+  verb.Flag("--verbose", arguments->is_verbose,
+            "List every stream and consumer, and not only those with findings");
   verb.Flag("--json", arguments->json, "Print the report as JSON");
   verb.Footer(std::string(kRestoreUsage) + kLoginHelp + kRestoreExitCodes);
   verb.WhenChosen(

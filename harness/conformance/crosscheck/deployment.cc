@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <iterator>
 #include <utility>
 
 #include "harness/conformance/crosscheck/jetstream/deployment.h"
@@ -54,6 +55,11 @@ Result<std::unique_ptr<Deployment>> Deployment::Make(const Setup& setup,
   return made;
 }
 
+Result<Served> StartOnce(const Setup& setup, const std::string& directory) {
+  ATREST_ASSIGN(const auto deployment, Deployment::Make(setup, directory));
+  return StartAndRead(*deployment, setup, 0);
+}
+
 Result<Starts> StartThreeTimes(const Setup& setup, const std::string& directory) {
   ATREST_ASSIGN(const auto deployment, Deployment::Make(setup, directory));
   ATREST_ASSIGN(Served first,
@@ -99,23 +105,32 @@ Result<std::vector<Served>> ReadEachReplica(const Setup& setup, const std::strin
   return replicas;
 }
 
-Result<bool> RepeatsSource(const Setup& setup, const std::string& directory, const Served& before) {
+Result<std::map<std::string, bool>> RepeatingStreams(const Setup& setup,
+                                                     const std::string& directory,
+                                                     const Served& before) {
   constexpr int64_t kSourcesResumeMs = 15'000;
   const auto copies = [](const auto& named) { return !named.second.copied.empty(); };
-  if (std::ranges::none_of(before.streams, copies)) return false;
+  std::map<std::string, bool> repeating;
+  if (std::ranges::none_of(before.streams, copies)) return repeating;
   ATREST_ASSIGN(const auto deployment, Deployment::Make(setup, directory));
   ATREST_ASSIGN(const Served later, StartAndRead(*deployment, setup, kSourcesResumeMs));
-  return std::ranges::any_of(before.streams, [&](const auto& named) {
+  for (const auto& named : before.streams) {
     const Stream* const now = later.Find(named.first);
-    if (!copies(named) || now == nullptr) return false;
+    if (!copies(named) || now == nullptr) continue;
     uint64_t last_max = named.second.last;
     for (const auto& [origin, sequence] : now->copied) {
       const auto old = named.second.copied.find(origin);
       last_max +=
           sequence - (old == named.second.copied.end() ? 0 : std::min(sequence, old->second));
     }
-    return now->last > last_max;
-  });
+    if (now->last <= last_max) continue;
+    // A new message that is gone again no longer shows how far its source has advanced.
+    const auto kept =
+        std::distance(now->messages.upper_bound(named.second.last), now->messages.end());
+    repeating[named.first] = !now->has_timers && !named.second.is_moving &&
+                             static_cast<uint64_t>(kept) == now->last - named.second.last;
+  }
+  return repeating;
 }
 
 int64_t NextSecond() { return env::SystemClock().NowNs() / 1'000'000'000 + 1; }

@@ -56,6 +56,8 @@ class Deployment {
   virtual Result<Uses> UseEach(const Served& /*served*/) { return Uses(); }
 };
 
+// Returns what servers serve at once from the store in `directory`, which they change.
+Result<Served> StartOnce(const Setup& setup, const std::string& directory);
 // Starts servers three times on the store in `directory`, which they change. A cluster's first run
 // lasts until the servers have removed the streams that their metadata does not list.
 Result<Starts> StartThreeTimes(const Setup& setup, const std::string& directory);
@@ -68,9 +70,11 @@ Result<Starts> RestartTwice(Deployment& deployment, const Setup& setup, Served f
 Result<std::vector<Served>> ReadEachReplica(const Setup& setup, const std::string& directory);
 
 // Starts servers on the store in `directory`, which they change, and gives its sources time to
-// resume. Returns whether a stream has grown more since `before` than it has advanced in its
-// origins.
-Result<bool> RepeatsSource(const Setup& setup, const std::string& directory, const Served& before);
+// resume. Returns the streams that have grown more since `before` than they have advanced in their
+// origins, as Truth::repeating has them.
+Result<std::map<std::string, bool>> RepeatingStreams(const Setup& setup,
+                                                     const std::string& directory,
+                                                     const Served& before);
 
 // Describes a refused start or a crash; empty for any other outcome.
 std::string FailureIn(const verdict::Observation& seen);

@@ -8,6 +8,7 @@
 #include "harness/conformance/crosscheck/audit_check.h"
 #include "harness/conformance/crosscheck/jetstream/backups.h"
 #include "harness/conformance/crosscheck/jetstream/deployment.h"
+#include "harness/conformance/crosscheck/jetstream/merges.h"
 #include "harness/conformance/crosscheck/plans.h"
 #include "harness/conformance/crosscheck/stan/deployment.h"
 #include "harness/drivers/jetstream/configuration.h"
@@ -72,8 +73,12 @@ class Examiner {
 
   Result<Examination> Run(const Served& before, const std::set<std::string>& verbs) {
     ATREST_ASSIGN(scratch_, driver::TemporaryFolder::Make());
-    if (verbs != std::set<std::string>{"audit"}) ATREST_TRY(CompareWithServers(before, verbs));
-    if (verbs.contains("audit")) Note("audit", Audit(before));
+    ATREST_TRY(WriteKeys());
+    // No single store shows what a server has cut off, so only a merge can be held to it.
+    if (verbs.size() > verbs.count("audit") + verbs.count("merge") && !trial_.HasRunOnDamage())
+      ATREST_TRY(CompareWithServers(before, verbs));
+    if (verbs.contains("merge") && trial_.KeepsOlderCopy()) Note("merge", Merge(before));
+    if (verbs.contains("audit") && !trial_.HasRunOnDamage()) Note("audit", Audit(before));
     result_.log = driver::Replaced(std::move(result_.log), scratch_.path() + "/", "");
     result_.log = driver::Replaced(std::move(result_.log), folder_ + "/", "");
     return std::move(result_);
@@ -81,7 +86,6 @@ class Examiner {
 
  private:
   Status CompareWithServers(const Served& before, const std::set<std::string>& verbs) {
-    ATREST_TRY(WriteKeys());
     truth_ = {before, {}, {}, trial_.IsKilled(), trial_.IsDamaged()};
     truth_.has_stale_node = !trial_.StaleNode().empty();
     if (trial_.family == Family::kSingle)
@@ -90,7 +94,8 @@ class Examiner {
     if (setup_.nodes != 0) ATREST_TRY(CompareReplicas());
     if (!is_stan_ && setup_.nodes == 0) ATREST_TRY(ReadWithoutFlippedBit());
     if (!is_stan_) truth_.unserved = UnservedFolders(setup_, current_stores_, truth_.source.first);
-    result_.is_served_in_full = truth_.IsServedInFull();
+    ATREST_TRY(FindRepetitions());
+    result_.is_served_in_full = truth_.IsServedInFull() && truth_.repeating.empty();
     result_.has_loss = !truth_.Loss().empty();
     Log("the store", truth_.source);
     for (const Change& change : truth_.unserved) result_.log += "  " + change.Text() + "\n";
@@ -105,22 +110,24 @@ class Examiner {
         Note(verb, (this->*check)());
     }
     if (!is_stan_) ExamineBackups(verbs);
-    return ConfirmFalseAlarms();
+    return {};
   }
 
-  // The other starts are too short for sources to resume, so they cannot refute a repetition.
-  Status ConfirmFalseAlarms() {
-    const auto is_alarm = [](const Disagreement& it) {
-      return it.kind == Disagreement::Kind::kFalseAlarm;
-    };
-    if (std::ranges::none_of(result_.disagreements, is_alarm)) return {};
+  // The other starts are too short for sources to resume, so they cannot show a repetition.
+  Status FindRepetitions() {
+    const auto has_sources = [](const auto& named) { return named.second.has_sources; };
+    if (std::ranges::none_of(truth_.source.first.streams, has_sources)) return {};
     const std::string copy = scratch_.path() + "/sources";
     ATREST_TRY(env::CopyFolder(files_, folder_ + "/store", files_, copy));
-    const Result<bool> repeats = RepeatsSource(setup_, copy, truth_.before);
-    if (!repeats.ok() || !repeats.value()) return {};
-    result_.is_served_in_full = false;
-    std::erase_if(result_.disagreements, is_alarm);
+    ATREST_ASSIGN(truth_.repeating, RepeatingStreams(setup_, copy, truth_.before));
     return {};
+  }
+
+  Result<Disagreements> Merge(const Served& before) {
+    Words options = Command("rescue", {});
+    options.erase(options.begin());
+    return CheckMerges({setup_, folder_, scratch_.path(), options, before, trial_.HasRunOnDamage()},
+                       Caller());
   }
 
   void Note(const std::string& verb, Result<Disagreements> found) {
@@ -299,7 +306,7 @@ class Examiner {
       if (merges) stream.config.clear();  // The number of replicas differs.
     }
     if (!merges) truth_.SetDividedAside(output);
-    return JudgeRewrite(truth_, report, output);
+    return JudgeRewrite(truth_, report, output, &result_.uses);
   }
 
   Result<Disagreements> Reseal() {
@@ -355,7 +362,7 @@ class Examiner {
     if (verbs.contains("restore")) {
       Note("restore", CheckBackupAndRestore(truth_, Command("backup", stores_),
                                             PlanRestore(setup_, trial_, servers_), call,
-                                            scratch_.path() + "/restore"));
+                                            scratch_.path() + "/restore", result_.uses));
     }
     if (!verbs.contains("export-backup")) return;
     const std::string copy = scratch_.path() + "/backed-up";

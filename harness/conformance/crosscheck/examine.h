@@ -16,18 +16,19 @@
 
 namespace atrest::crosscheck {
 
-inline constexpr const char* kVerbs[] = {"inspect", "export",        "reseal",
-                                         "rescue",  "rehearse",      "move",
-                                         "restore", "export-backup", "audit"};
+inline constexpr const char* kVerbs[] = {"inspect",  "export", "reseal",  "rescue",
+                                         "rehearse", "move",   "restore", "export-backup",
+                                         "audit",    "merge"};
 
 struct Examination {
-  // Both are false if only `audit` is checked, because no server then reads the store.
+  // Both are false if no check needs a server to read the store.
   bool is_served_in_full = false;
   bool has_loss = false;
   Disagreements disagreements = {};
   std::vector<std::string> judged = {};               // The commands that were compared.
   std::map<std::string, std::string> undecided = {};  // Why the others could not be.
   std::map<std::string, int> audits = {};             // The exit code of `audit` in each case.
+  UseCounts uses = {};
   std::string log = {};  // The commands and their output, with paths relative to the folder.
 };
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "harness/base/text.h"
+#include "harness/conformance/crosscheck/copy_behaviour.h"
 
 namespace atrest::crosscheck {
 namespace {
@@ -51,12 +52,6 @@ class Judgement {
 
 bool IsLoss(const Change& change) {
   return change.kind == Effect::kLost || change.kind == Effect::kAltered;
-}
-
-bool Concerns(const Changes& changes, const std::string& stream) {
-  return std::ranges::any_of(changes, [&](const Change& change) {
-    return change.stream == stream || change.stream.empty();
-  });
 }
 
 bool LosesIn(Changes changes, const std::string& stream) {
@@ -161,39 +156,36 @@ Changes Revived(const Truth& truth, const Served& output) {
   return changes;
 }
 
-// Returns how the streams of `output` behave differently from those of the source in later use. A
-// stream is left out if it differs from the beginning, which is judged elsewhere, if the server
-// changes it by itself, or if the source does not survive its own restarts.
-Changes ChangesInUse(const Truth& truth, const Starts& output) {
-  const Starts& source = truth.source;
-  const Changes at_first = ChangesBetween(source.first, output.first);
-  const auto is_steady = [](const Stream* it) {
-    return it != nullptr && !it->appends && !it->is_moving && !it->expires_soon;
-  };
-  Changes changes;
-  for (const auto& [name, use] : source.uses) {
-    const Stream* const original = source.first.Find(name);
-    const Stream* const copy = output.first.Find(name);
-    if (!is_steady(original) || !is_steady(copy) || !output.uses.contains(name)) continue;
-    if (original->last != copy->last || original->hides_subject || Concerns(at_first, name) ||
-        Concerns(source.at_second, name) || Concerns(source.at_third, name))
-      continue;
-    const Use& of_copy = output.uses.at(name);
-    const auto repaired = truth.undamaged_uses.find(name);
-    if (repaired != truth.undamaged_uses.end() &&
-        DifferenceInUse(repaired->second, of_copy).empty())
-      continue;
-    const std::string difference = DifferenceInUse(use, of_copy);
-    if (!difference.empty()) changes.push_back({Effect::kMoved, name, 0, difference});
-  }
+// The removed messages that the source serves again, and that the copy has set aside.
+MessageIds SavedReturns(const Truth& truth, const Rewritten& report, const Served& output) {
+  MessageIds saved = truth.Returned();
+  std::erase_if(saved, [&](const auto& id) {
+    return output.Find(id.first, id.second) != nullptr ||
+           !IsSaved(truth, report, {Effect::kLost, id.first, id.second});
+  });
+  return saved;
+}
+
+// Returns the positions, settings and last sequences of `output` that differ from the source's.
+Changes ChangesInState(const Truth& truth, const Served& output) {
+  const Changes source = truth.Since(truth.source.first);
+  const Changes since_undamaged = ChangesBetween(truth.undamaged, output);
+  Changes changes = ChangesBetween(truth.source.first, output);
+  std::erase_if(changes, [&](const Change& change) {
+    if (truth.undamaged.Find(change.stream) != nullptr && !Concerns(since_undamaged, change.stream))
+      return true;
+    // Messages that a repair brings back change what the consumers have left to deliver.
+    return change.kind != Effect::kMoved || Concerns(source, change.stream);
+  });
+  for (Change& change : RaisedSequences(truth, output)) changes.push_back(std::move(change));
   return changes;
 }
 
-bool LacksReturned(const Truth& truth, const std::string& name, const Served& output) {
-  const Stream* const stream = truth.before.Find(name);
-  return stream != nullptr && std::ranges::any_of(stream->messages, [&](const auto& it) {
-           return it.second.has_returned && output.Find(name, it.first) == nullptr;
-         });
+// A repetition is a reason for a warning, but not for one about the `named` other streams.
+bool MayWarnOfRepeats(const Truth& truth, const std::set<std::string>& named) {
+  return !truth.repeating.empty() && std::ranges::all_of(named, [&](const std::string& it) {
+    return truth.repeating.contains(it);
+  });
 }
 
 std::string PositionsOf(const Stream& stream) {
@@ -318,7 +310,11 @@ Disagreements JudgeInspect(const Truth& truth, const Answer& answer) {
   const std::string loss = truth.Loss();
   if (answer.exit_code == 0 && !loss.empty()) judgement.Add(Kind::kFalseSafe, loss);
   judgement.CheckProvenFaults(truth.source.first, "at the first start, ");
-  judgement.CheckExitCode();
+  for (const auto& [name, is_certain] : truth.repeating) {
+    if (is_certain && answer.exit_code == 0)
+      judgement.Add(Kind::kFalseSafe, name + ": it copies messages of a source again");
+  }
+  if (truth.repeating.empty()) judgement.CheckExitCode();
   return judgement.Take();
 }
 
@@ -384,7 +380,8 @@ Disagreements JudgeExport(const Truth& truth, const Exported& exported) {
   return judgement.Take();
 }
 
-Disagreements JudgeRewrite(const Truth& truth, const Rewritten& report, const Starts& output) {
+Disagreements JudgeRewrite(const Truth& truth, const Rewritten& report, const Starts& output,
+                           UseCounts* counts) {
   Judgement judgement(truth, report);
   if (!report.is_written) {
     if (report.exit_code == 0) judgement.Add(Kind::kToolFailed, "no store was written");
@@ -406,17 +403,10 @@ Disagreements JudgeRewrite(const Truth& truth, const Rewritten& report, const St
     if (change.kind == Effect::kLost) require_named(change, Kind::kFalseSafe, at_first);
     if (change.kind == Effect::kAltered) require_named(change, Kind::kWrongMessage, at_first);
   }
-  const Changes source = truth.Since(truth.source.first);
-  const Changes since_undamaged = ChangesBetween(truth.undamaged, output.first);
-  for (const Change& change : ChangesBetween(truth.source.first, output.first)) {
-    if (truth.undamaged.Find(change.stream) != nullptr && !Concerns(since_undamaged, change.stream))
-      continue;
-    // Messages that a repair brings back change what the consumers have left to deliver.
-    // So do returned messages that it sets aside.
-    if (change.kind == Effect::kMoved && !Concerns(source, change.stream) &&
-        !LacksReturned(truth, change.stream, output.first))
-      require_named(change, Kind::kWrongMessage, at_first);
-  }
+  const MessageIds set_aside = SavedReturns(truth, report, output.first);
+  const Truth expected = WithoutMessages(truth, set_aside);
+  for (const Change& change : ChangesInState(expected, output.first))
+    require_named(change, Kind::kWrongMessage, at_first);
   for (const Change& change : Returned(truth, output.first))
     require_named(change, Kind::kWrongMessage, at_first);
   for (const Change& change : Dropped(truth, report, output.first)) {
@@ -437,7 +427,9 @@ Disagreements JudgeRewrite(const Truth& truth, const Rewritten& report, const St
   check_restart(output.at_second, {}, "at the second start on the output, ");
   // Some releases lose what is published to any store of this kind.
   check_restart(output.at_third, truth.source.at_third, "at the third start on the output, ");
-  for (const Change& change : ChangesInUse(truth, output))
+  UseCounts uncounted;
+  for (const Change& change :
+       ChangesInUse(expected, set_aside, output, counts != nullptr ? *counts : uncounted))
     require_named(change, Kind::kFalseSafe, "after two restarts on the output, ");
   // A mirror that catches up displaces messages, which a report may name.
   for (const std::string& name : report.named_streams) {
@@ -446,7 +438,9 @@ Disagreements JudgeRewrite(const Truth& truth, const Rewritten& report, const St
     if (before == nullptr || now == nullptr || before->messages.empty()) continue;
     has_difference |= now->appends && IsBelowFirst(now, before->messages.begin()->first);
   }
-  if (!has_difference && !report.warns_only_of_repeats) judgement.CheckExitCode();
+  if (!has_difference && !report.warns_only_of_repeats &&
+      !MayWarnOfRepeats(truth, report.named_streams))
+    judgement.CheckExitCode();
   return judgement.Take();
 }
 
@@ -474,7 +468,8 @@ Disagreements JudgeRehearse(const Truth& truth, const Rehearsed& report, const S
   const bool is_harmless =
       changes.empty() && changed.at_third.empty() &&
       std::ranges::none_of(ChangesBetween(truth.source.first, changed.first), has_moved);
-  if (is_harmless && (!report.has_other_reason || report.exit_code == kDoesNotStart))
+  if (is_harmless && !MayWarnOfRepeats(truth, report.named_streams) &&
+      (!report.has_other_reason || report.exit_code == kDoesNotStart))
     judgement.CheckExitCode();
   return judgement.Take();
 }

@@ -51,6 +51,9 @@ struct Truth {
   bool has_stale_node = false;  // Its store has what the cluster has deleted since.
   // For a backup of a restarted server: the removed messages that had returned at that start.
   MessageIds returned_earlier = {};
+  // The streams that grow beyond what their sources explain. The value tells whether only a
+  // repetition can be the cause.
+  std::map<std::string, bool> repeating = {};
 
   // Sets `divided` from what the cluster serves under different leaders.
   void CompareReplicas(const std::vector<Served>& replicas);
@@ -112,8 +115,15 @@ struct Rewritten : Answer {
   bool warns_only_of_repeats = false;
   bool is_for_other_server = false;  // The copy went to a cluster, possibly of a later release.
 };
+// The streams whose later use was compared between a copy and its source, and the others.
+struct UseCounts {
+  uint64_t compared = 0;
+  uint64_t skipped = 0;
+};
+
 // `output` is what a server serves from the new store, if one was written.
-Disagreements JudgeRewrite(const Truth& truth, const Rewritten& report, const Starts& output);
+Disagreements JudgeRewrite(const Truth& truth, const Rewritten& report, const Starts& output,
+                           UseCounts* counts = nullptr);
 
 struct Rehearsed : Answer {
   std::set<std::string> named_streams = {};  // It predicts a loss or a change in these.

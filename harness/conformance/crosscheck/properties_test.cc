@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/conformance/crosscheck/jetstream/merges.h"
 #include "harness/conformance/crosscheck/tally.h"
 #include "harness/conformance/crosscheck/tool.h"
 
@@ -380,6 +381,114 @@ TEST(CrosscheckReturnTest, AnotherServerMayRemoveOnlyAFinishedJobThatHasReturned
   EXPECT_FALSE(JudgeRewrite(truth, report, {WithoutOrder(3)}).empty());
   report.is_for_other_server = false;
   EXPECT_FALSE(JudgeRewrite(truth, report, {WithoutOrder(2)}).empty());
+}
+
+// The parameter tells whether message 2 had returned, and was set aside.
+class CrosscheckCopyTest : public testing::TestWithParam<bool> {
+ protected:
+  CrosscheckCopyTest() {
+    Stream& stream = truth_.source.first.streams[kOrders];
+    stream.last = truth_.before.streams[kOrders].last = 9;
+    stream.rules = R"({"max_msgs":30})";
+    stream.backlogs["C"].ahead = {2, 3};
+    stream.consumers["C"] = "0 deliveries, 0 unacknowledged, 2 messages ahead";
+    truth_.before.streams[kOrders].consumers["C"].clear();
+    truth_.source.uses[kOrders] = {{10}, {{"C", {2, 3, 10}}}};
+    output_ = truth_.source;
+    if (!GetParam()) return;
+    truth_.before.streams[kOrders].messages[2].has_returned = true;
+    report_.saved = {ExportOf(ThreeOrders()).lines[1]};
+    copy().messages.erase(2);
+    copy().consumers["C"] = "0 deliveries, 0 unacknowledged, 1 message ahead";
+    output_.uses[kOrders] = {{10}, {{"C", {3, 10}}}};
+  }
+
+  Stream& copy() { return output_.first.streams[kOrders]; }
+  std::vector<std::string> Judged() {
+    return KindsOf(JudgeRewrite(truth_, report_, output_, &counts_));
+  }
+
+  Truth truth_ = HealthyStore();
+  Rewritten report_ = WrittenWith(0);
+  Starts output_;
+  UseCounts counts_;
+};
+
+INSTANTIATE_TEST_SUITE_P(SetAside, CrosscheckCopyTest, testing::Bool());
+
+TEST_P(CrosscheckCopyTest, ARightCopyIsComparedAndPasses) {
+  EXPECT_THAT(Judged(), IsEmpty());
+  EXPECT_EQ(counts_.compared, 1U);
+  copy().appends = true;
+  EXPECT_THAT(Judged(), IsEmpty());
+  EXPECT_EQ(counts_.skipped, 1U);
+}
+
+TEST_P(CrosscheckCopyTest, AConsumerMustNotSkipMessages) {
+  copy().consumers["C"] = "0 deliveries, 0 unacknowledged, 0 messages ahead";
+  EXPECT_THAT(Judged(), ElementsAre("wrong_message"));
+}
+
+TEST_P(CrosscheckCopyTest, TheLimitsMustNotDiffer) {
+  copy().rules = "{}";
+  EXPECT_THAT(Judged(), ElementsAre("wrong_message"));
+}
+
+TEST_P(CrosscheckCopyTest, TheLastSequenceMustNotFall) {
+  copy().last = 3;
+  EXPECT_THAT(Judged(), ElementsAre("wrong_message"));
+}
+
+TEST_P(CrosscheckCopyTest, NewMessagesMustNotReuseSequences) {
+  output_.uses[kOrders].published = {4};
+  EXPECT_THAT(Judged(), ElementsAre("false_safe"));
+}
+
+TEST_P(CrosscheckCopyTest, TheLastSequenceMustNotRise) {
+  copy().last = 1000;
+  output_.uses[kOrders] = {{1001}, {{"C", {}}}};
+  EXPECT_THAT(Judged(), ElementsAre("wrong_message"));
+}
+
+TEST_P(CrosscheckCopyTest, ACopyMustHaveBeenUsed) {
+  output_.uses.clear();
+  EXPECT_THAT(Judged(), ElementsAre("false_safe"));
+}
+
+TEST(CrosscheckUseTest, ARunThatSkipsMostStreamsFails) {
+  TrialResult result{"single-1", "single"};
+  result.examination.uses = {20, 40};
+  EXPECT_THAT(FailuresOf({result}), IsEmpty());
+  result.examination.uses = {19, 40};
+  EXPECT_THAT(FailuresOf({DecodeResult(Encode(result))}),
+              ElementsAre(HasSubstr("only 19 compared")));
+}
+
+TEST(CrosscheckTest, ARepetitionMustBeReportedAndExcusesNoOtherAlarm) {
+  Truth truth = HealthyStore();
+  truth.repeating["$G/COPY"] = true;
+  EXPECT_THAT(KindsOf(JudgeInspect(truth, {0})), ElementsAre("false_safe"));
+  EXPECT_THAT(JudgeInspect(truth, {1}), IsEmpty());
+  EXPECT_THAT(KindsOf(JudgeExport(truth, ExportOf(ThreeOrders(), 1))), ElementsAre("false_alarm"));
+  Rewritten report = WrittenWith(1);
+  report.named_streams = {"$G/COPY"};
+  EXPECT_THAT(JudgeRewrite(truth, report, {ThreeOrders()}), IsEmpty());
+  report.named_streams.insert(kOrders);
+  EXPECT_THAT(KindsOf(JudgeRewrite(truth, report, {ThreeOrders()})), ElementsAre("false_alarm"));
+}
+
+TEST(CrosscheckTest, AMergeMayAddWithAWarningButNeverLose) {
+  Rewritten report = WrittenWith(0);
+  EXPECT_THAT(JudgeMerge(ThreeOrders(), report, ThreeOrders()), IsEmpty());
+  EXPECT_THAT(KindsOf(JudgeMerge(ThreeOrders(), report, WithoutOrder(2))),
+              ElementsAre("false_safe"));
+  EXPECT_THAT(KindsOf(JudgeMerge(WithoutOrder(2), report, ThreeOrders())),
+              ElementsAre("wrong_message"));
+  report.exit_code = 1;
+  report.named_streams = {kOrders};
+  EXPECT_THAT(JudgeMerge(WithoutOrder(2), report, ThreeOrders()), IsEmpty());
+  EXPECT_THAT(KindsOf(JudgeMerge(ThreeOrders(), report, WithoutOrder(2))),
+              ElementsAre("wrong_message"));
 }
 
 TEST(CrosscheckBackupTest, OnlyAMessageThatHadReturnedMayBeMarkedWithDoubt) {

@@ -46,6 +46,9 @@ Status ExamineTrial(const RunOptions& options, const std::set<std::string>& verb
   } else {
     env::PosixFileSystem files;
     ATREST_TRY(env::CopyFolder(files, replay + "/store", files, store));
+    if (saved.trial.KeepsOlderCopy())
+      ATREST_TRY(
+          env::CopyFolder(files, replay + "/older", files, examined.folder.path() + "/older"));
   }
   ATREST_ASSIGN(examined.examination, Examine(saved.trial, saved.before, options.servers,
                                               options.tool, verbs, examined.folder.path()));
@@ -79,7 +82,7 @@ Status DoPiece(const RunOptions& options, const Piece& piece, TrialResult& resul
     result.group += " " + options.servers.releases[trial.LastRelease()].name;
   ATREST_TRY(ExamineTrial(options, options.verbs, piece.replay, examined));
   result.is_killed = trial.IsKilled();
-  result.is_damaged = trial.IsDamaged();
+  result.is_damaged = trial.IsDamaged() || trial.HasRunOnDamage();
   result.examination = examined.examination;
   if (std::ranges::none_of(result.examination.disagreements, IsError)) return {};
   result.saved = options.out + "/" + result.name;

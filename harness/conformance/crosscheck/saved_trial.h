@@ -1,5 +1,6 @@
 // A trial saved in a folder, so that it can be examined again:
 //   store/          the store, as the history and the damage left it
+//   older/          an earlier copy of it, if the history has made one
 //   scenario.json   the history, which `atrest run` also takes
 //   trial.json      the seed, the releases, and what the server served before it ended
 //   log.txt         what the servers served, and what the tools were asked and answered

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <ctime>
 
+#include "harness/base/text.h"
 #include "reference/base/bytes.h"
 #include "reference/base/crc32.h"
 
@@ -91,6 +92,28 @@ bool Message::IsSameAs(const Message& other) const {
 
 std::string EnvelopeOf(const std::string& subject, std::string_view headers) {
   return subject + " " + Digest(headers);
+}
+
+bool Concerns(const Changes& changes, const std::string& stream) {
+  return std::ranges::any_of(changes, [&](const Change& change) {
+    return change.stream == stream || change.stream.empty();
+  });
+}
+
+// The nodes of a cluster differ in whether they still count a message that was removed.
+std::string Backlog::Text() const {
+  return std::to_string(deliveries) + " deliveries, " +
+         std::to_string(std::min<uint64_t>(pending, open.size())) + " unacknowledged, " +
+         Counted(ahead.size(), "message") + " ahead";
+}
+
+void Stream::Remove(uint64_t sequence) {
+  messages.erase(sequence);
+  for (auto& [name, backlog] : backlogs) {
+    backlog.open.erase(sequence);
+    backlog.ahead.erase(sequence);
+    if (!consumers[name].empty()) consumers[name] = backlog.Text();
+  }
 }
 
 const Stream* Served::Find(const std::string& stream) const {

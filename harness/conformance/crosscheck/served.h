@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -29,6 +30,16 @@ struct Message {
 };
 std::string EnvelopeOf(const std::string& subject, std::string_view headers);
 
+// What a JetStream consumer has yet to do.
+struct Backlog {
+  uint64_t deliveries = 0;
+  uint64_t pending = 0;          // By the server's count.
+  std::set<uint64_t> open = {};  // Its messages between the ack floor and the last delivery.
+  std::set<uint64_t> ahead = {};
+
+  std::string Text() const;
+};
+
 // A JetStream stream or a NATS Streaming channel.
 struct Stream {
   std::map<uint64_t, Message> messages = {};
@@ -49,6 +60,12 @@ struct Stream {
   // For a mirror or a sourcing stream: the sequence that its newest message from each origin had
   // there. An origin is named as in Served::streams.
   std::map<std::string, uint64_t> copied = {};
+  std::map<std::string, Backlog> backlogs = {};  // What `consumers` was made from.
+  bool has_sources = false;
+  bool has_timers = false;  // Schedules or markers add messages.
+
+  // Takes a message out of the stream, and out of the positions of its consumers.
+  void Remove(uint64_t sequence);
 };
 
 struct Served {
@@ -80,6 +97,8 @@ struct Change {
   std::string Text() const { return stream.empty() ? what : stream + ": " + what; }
 };
 using Changes = std::vector<Change>;
+
+bool Concerns(const Changes& changes, const std::string& stream);
 
 // Returns how `to` differs from `from`. Expiry is not a difference.
 Changes ChangesBetween(const Served& from, const Served& to);

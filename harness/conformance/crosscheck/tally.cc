@@ -20,8 +20,9 @@ NLOHMANN_JSON_SERIALIZE_ENUM(Disagreement::Kind,
                               {Disagreement::Kind::kFalseAlarm, kKindNames[3]},
                               {Disagreement::Kind::kCaution, kKindNames[4]}})
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Disagreement, kind, what, verb)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(UseCounts, compared, skipped)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Examination, is_served_in_full, has_loss, disagreements, judged,
-                                   undecided, audits)
+                                   undecided, audits, uses)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(TrialResult, name, group, is_killed, is_damaged, error,
                                    examination, saved)
 
@@ -32,6 +33,7 @@ using CountTable = std::map<std::string, Counts>;
 
 constexpr uint64_t kFalseAlarmPercentMax = 1;
 constexpr uint64_t kUndecidedPercentMax = 10;
+constexpr uint64_t kFewSkipped = 20;  // A single unlucky store can account for as many.
 constexpr char kTotalRow[] = "total";
 
 // Counts stores, so a store on which several commands are wrong in one way counts once.
@@ -71,6 +73,15 @@ CountTable CountAudits(const std::vector<TrialResult>& results) {
       ++table[name]["exit_" + std::to_string(code)];
   }
   return table;
+}
+
+Counts CountUses(const std::vector<TrialResult>& results) {
+  Counts counts = {{"compared", 0}, {"skipped", 0}};
+  for (const TrialResult& result : results) {
+    counts["compared"] += result.examination.uses.compared;
+    counts["skipped"] += result.examination.uses.skipped;
+  }
+  return counts;
 }
 
 uint64_t CountAlarmedStores(const std::vector<TrialResult>& results, bool by_audit) {
@@ -138,6 +149,12 @@ std::vector<std::string> FailuresOf(const std::vector<TrialResult>& results) {
     failures.push_back("false_alarm on " + std::to_string(alarms) + " of " +
                        Counted(total["full"], "store"));
   }
+  if (Counts uses = CountUses(results);
+      uses["skipped"] > std::max(kFewSkipped, 2 * uses["compared"])) {
+    failures.push_back("the later use of " + Counted(uses["skipped"], "stream") +
+                       " was skipped, and that of only " + std::to_string(uses["compared"]) +
+                       " compared");
+  }
   if (results.empty() || 100 * total["undecided"] > kUndecidedPercentMax * results.size()) {
     failures.push_back("no complete result for " + std::to_string(total["undecided"]) + " of " +
                        Counted(results.size(), "trial"));
@@ -152,15 +169,15 @@ std::string SummaryText(const std::vector<TrialResult>& results) {
                                     "full_damaged"})) +
          PrintCounts(CountAudits(results), "audit", {"exit_0", "exit_1", "exit_2", "exit_64"}) +
          PrintCounts(CountByVerb(results), "command", WithKindNames({"judged"})) +
+         PrintCounts({{"later use", CountUses(results)}}, "streams", {"compared", "skipped"}) +
          (failures.empty() ? "Passed" : "FAILED: " + Join(failures, "; ")) + ".\n";
 }
 
 std::string SummaryJson(const std::vector<TrialResult>& results) {
-  const nlohmann::json json = {{"failures", FailuresOf(results)},
-                               {"stores", CountByGroup(results)},
-                               {"commands", CountByVerb(results)},
-                               {"audits", CountAudits(results)},
-                               {"trials", results}};
+  const nlohmann::json json = {
+      {"failures", FailuresOf(results)},  {"stores", CountByGroup(results)},
+      {"commands", CountByVerb(results)}, {"audits", CountAudits(results)},
+      {"streams", CountUses(results)},    {"trials", results}};
   return JsonText(json, 1) + "\n";
 }
 

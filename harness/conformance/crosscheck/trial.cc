@@ -1,6 +1,7 @@
 #include "harness/conformance/crosscheck/trial.h"
 
 #include <algorithm>
+#include <filesystem>
 #include <utility>
 #include <variant>
 
@@ -16,6 +17,8 @@
 #include "harness/scenario/needs.h"
 #include "reference/base/assign.h"
 #include "reference/base/random.h"
+#include "reference/env/folders.h"
+#include "reference/env/posix_env.h"
 
 namespace atrest::crosscheck {
 namespace {
@@ -83,14 +86,18 @@ void MaybeReplaceEnd(Trial& trial, std::optional<Ending> ending, const Servers& 
   }
   std::vector<Step>& steps = trial.scenario.steps;
   steps.pop_back();
-  if (is_cluster) {
+  if (is_cluster || *ending == Ending::kOlderCopy) {
     // The unreplicated streams of a node that is down cannot be read, so only the start is kept.
+    // A merge is checked only on the streams of its ending.
     const auto start = std::ranges::find_if(
         steps, [](const Step& step) { return scenario::Is<scenario::Start>(step.action); });
     steps.erase(start + 1, steps.end());
   }
-  const std::string account = driver::JetstreamAccountsOf(LastSettings(steps)).front();
-  for (Step& step : StepsOf(*ending, release, account, random)) {
+  const scenario::Settings settings = LastSettings(steps);
+  const std::string account = driver::JetstreamAccountsOf(settings).front();
+  for (Step& step :
+       StepsOf(*ending, servers.releases[trial.LastRelease()].numbers(), account, random)) {
+    if (scenario::Is<scenario::Start>(step.action)) step.action = scenario::Start{settings};
     steps.push_back(std::move(step));
     AddNeedsOfLastStep(trial.scenario);
   }
@@ -154,6 +161,16 @@ bool Trial::IsKilled() const {
 
 bool Trial::IsDamaged() const {
   return !scenario.steps.empty() && scenario::Is<scenario::Tamper>(scenario.steps.back().action);
+}
+
+bool Trial::KeepsOlderCopy() const {
+  return std::ranges::count(scenario.steps, kOlderCopyLabel, &Step::label) > 0;
+}
+
+bool Trial::HasRunOnDamage() const {
+  return KeepsOlderCopy() && std::ranges::any_of(scenario.steps, [](const Step& step) {
+           return scenario::Is<scenario::Tamper>(step.action);
+         });
 }
 
 bool Trial::Damages(std::string stream) const {
@@ -236,6 +253,7 @@ Result<Served> Record(Trial& trial, const Servers& servers, const std::string& d
                 Deployment::Make(setup, directory, servers.releases[trial.older].program));
   driver::Driver& driver = deployment->driver();
   Served before;
+  Served older;
   for (size_t at = 0; at < steps.size(); ++at) {
     if (at == end) {
       // A cluster cannot place the stream for the last messages while one of its nodes is down.
@@ -247,7 +265,21 @@ Result<Served> Record(Trial& trial, const Servers& servers, const std::string& d
       (void)deployment->NoteRemovals(setup.settings);
     if (const auto* restored = scenario::As<scenario::RestoreStream>(steps[at].action))
       deployment->ForgetRemovals(restored->stream);
+    const bool is_copied = steps[at].label == kOlderCopyLabel;
+    if (is_copied) {
+      ATREST_ASSIGN(older, deployment->ReadBeforeEnd(setup.settings, false));
+    }
     ATREST_TRY(Perform(driver, trial.scenario, steps[at]));
+    if (!is_copied) continue;
+    env::PosixFileSystem files;
+    ATREST_TRY(env::CopyFolder(files, directory, files,
+                               std::filesystem::path(directory).replace_filename("older")));
+  }
+  if (trial.HasRunOnDamage()) {
+    // No client removes a message from the stream that was damaged.
+    const std::string name =
+        driver::JetstreamAccountsOf(setup.settings).front() + "/" + kEndingStream;
+    before.streams[name].messages.merge(older.streams[name].messages);
   }
   AwaitExpiry(before);
   if (!std::exchange(trial.awaits_damage, false)) return before;

@@ -56,6 +56,10 @@ struct Trial {
   bool IsDamaged() const;
   // Whether that damage is in the directory of the JetStream stream ACCOUNT/STREAM.
   bool Damages(std::string stream) const;
+  // Whether Record leaves a copy from an earlier stop in "older", beside the store.
+  bool KeepsOlderCopy() const;
+  // Whether the store was damaged after that copy, and servers have run on it since.
+  bool HasRunOnDamage() const;
   // The node of a cluster that was down while the history went on to its end; empty if none was.
   std::string StaleNode() const;
   // The release and the settings of the last start.

@@ -8,7 +8,7 @@ atrest_library(harness_stores_jetstream
           raft_group.cc s2.cc sealed_file.cc sequence_set.cc side_files.cc store.cc stream_files.cc
           stream_folders.cc streams.cc surveyed.cc writer.cc
           cluster_nodes.cc consumer_log.cc proposal_rules.cc raft_log.cc stream_log.cc
-          stream_operations.cc log_scan.cc divergence.cc
+          stream_operations.cc log_scan.cc
           origins.cc
   TESTS block_test.cc recovery_test.cc stream_scan_test.cc config_check_test.cc s2_test.cc
         stream_log_test.cc miswritten_test.cc

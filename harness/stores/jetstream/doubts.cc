@@ -9,8 +9,8 @@ bool IsProven(Doubt doubt) {
 }
 
 bool IsWeak(Doubt doubt) {
-  return doubt == Doubt::kPossiblyEvicted || doubt == Doubt::kPossiblyAcknowledged ||
-         doubt == Doubt::kPossiblyCut;
+  return doubt == Doubt::kDiverged || doubt == Doubt::kPossiblyEvicted ||
+         doubt == Doubt::kPossiblyAcknowledged || doubt == Doubt::kPossiblyCut;
 }
 
 const char* Explain(Doubt doubt) {

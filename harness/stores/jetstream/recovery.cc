@@ -1,10 +1,12 @@
 #include "harness/stores/jetstream/recovery.h"
 
 #include <algorithm>
+#include <nlohmann/json.hpp>
 #include <set>
 #include <string>
 #include <utility>
 
+#include "harness/nats/json_members.h"
 #include "harness/nats/settings.h"
 #include "harness/stores/jetstream/evictions.h"
 #include "harness/stores/jetstream/message_fates.h"
@@ -81,6 +83,14 @@ std::set<uint64_t> SettledBlocks(const StreamFiles& files) {
     if (messages == index.messages) settled.insert(number);
   }
   return settled;
+}
+
+// 2.9 records deletions only in the indexes of its blocks, which a later release removes before it
+// writes its own. Of all releases, only 2.9 stores `mirror_direct` without `compression`.
+bool HasLostIndexesInUpgrade(const StreamFiles& files) {
+  if (files.has_index_file || !files.block_indexes.empty()) return false;
+  const nlohmann::json configuration = nats::JsonOf(files.meta.json);
+  return configuration.contains("mirror_direct") && !configuration.contains("compression");
 }
 
 // Follows the steps of a server's start, in their order.
@@ -232,6 +242,27 @@ class Recoverer {
     return before;
   }
 
+  // Returns the messages that a limit may have spared, because the record of a deletion is lost.
+  // Under the history of a bucket or a limit of one, no deletion saves an older message.
+  Sequences UncertainEvictions() const {
+    const uint64_t per_subject = rules_.max_messages_per_subject;
+    const bool may_have_dropped_tombstones = per_subject == 0 && scan_.damage.empty() &&
+                                             scan_.missing.empty() &&
+                                             rules_.retention == Retention::kLimits &&
+                                             !rules_.is_replica && files_.block_indexes.empty();
+    uint64_t end = may_have_dropped_tombstones ? EndOfLostTombstones(files_, scan_) : 0;
+    if (HasLostIndexesInUpgrade(files_)) end = UINT64_MAX;
+    if (end == 0) return {};
+    MessageFates loaded = fates_;
+    if (per_subject == 1 || (per_subject > 0 && rules_.is_bucket))
+      ApplyLimitPerSubject(loaded, Removal::kOverLimit);
+    Sequences uncertain;
+    loaded.ForEach([&](const HeldMessage& it, std::optional<Removal> removal) {
+      if (!removal && it.sequence < end && !IsProvenRemoved(it)) uncertain.Add(it.sequence);
+    });
+    return uncertain;
+  }
+
   void ApplyLimitsAndAge() {
     const bool is_indexed = index_ == IndexUse::kAccepted ||
                             std::ranges::none_of(scan_.blocks, [&](const BlockScan& block) {
@@ -241,6 +272,7 @@ class Recoverer {
     const bool has_totals = (rules_.max_messages > 0 || rules_.max_bytes > 0) &&
                             (!rules_.discards_new || release_ < release::kHasStreamIndex);
     const bool has_per_subject = rules_.max_messages_per_subject > 0;
+    if (!is_indexed && (has_totals || has_per_subject)) uncertain_ = UncertainEvictions();
     const auto before = FatesBeforeStart(has_totals, has_per_subject);
     if (has_totals) ApplyTotalLimits(fates_, removal);
     // Both of these remove the oldest messages, so their order changes only the reason.
@@ -415,6 +447,8 @@ class Recoverer {
     Recovery recovery{index_};
     Doubts doubts;
     fates_.ForEach([&](const HeldMessage& it, std::optional<Removal> removal) {
+      if (removal == Removal::kOverLimit && uncertain_.Contains(it.sequence))
+        doubts[Doubt::kLikelyEvicted].Add(it.sequence);
       // A message that was gone already cannot expire or be lost.
       if (removal && !WasGoneBefore(*removal) && evictions.likely.Contains(it.sequence)) {
         if (IsLoss(*removal) && !IsProvenRemoved(it))
@@ -450,6 +484,7 @@ class Recoverer {
   // The messages that consumers have acknowledged, although no file records their removal.
   Sequences finished_;
   Sequences possibly_finished_;
+  Sequences uncertain_;  // See UncertainEvictions.
 };
 
 }  // namespace

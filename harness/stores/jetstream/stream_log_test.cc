@@ -5,7 +5,6 @@
 #include <gtest/gtest.h>
 
 #include "harness/stores/jetstream/consumer_log.h"
-#include "harness/stores/jetstream/divergence.h"
 #include "harness/stores/jetstream/named_hash.h"
 
 namespace atrest::stores::jetstream {
@@ -113,20 +112,6 @@ TEST_F(RaftLogTest, NotesAPurgeOfTheEmptyStream) {
   EXPECT_THAT(Replay({0, 0}), ElementsAre("1 a"));
   EXPECT_THAT(tail_.initial_purges, ElementsAre("a"));
   EXPECT_EQ(tail_.last_change, 3U);
-}
-
-TEST_F(RaftLogTest, AReplicaThatIsBehindHasNotDiverged) {
-  for (uint64_t i = 0; i < 3; ++i) Add(Message(i, "a"));
-  Replay({3, 1002});
-  const Replica holder = ReplicaOf(tail_, {}, Sequences::Of({1, 2, 3})).value();
-  Commit();
-  Replay({3, 1002});
-  EXPECT_EQ(DivergedMessages(holder, ReplicaOf(tail_, {}, Sequences::Of({2, 3})).value()),
-            Sequences::Of({1}));
-  Add(Le(6, 1) + R"({"seq":1})");
-  Replay({3, 1002});
-  EXPECT_TRUE(
-      DivergedMessages(holder, ReplicaOf(tail_, {}, Sequences::Of({2, 3})).value()).empty());
 }
 
 TEST_F(RaftLogTest, LearnsOfEarlierRejectionsFromTheLastStoredMessage) {

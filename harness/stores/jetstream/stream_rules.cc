@@ -89,6 +89,11 @@ int64_t SecondsAfter(int64_t timestamp_ns, int64_t seconds) {
   return fits ? timestamp_ns + seconds * kSecondNs : kNeverExpires;
 }
 
+bool IsImpossiblePosition(uint64_t position, uint64_t last) {
+  constexpr uint64_t kAheadMax = uint64_t{1} << 40;
+  return position > last && position - last > kAheadMax;
+}
+
 Acknowledgements::Acknowledgements(const std::vector<ConsumerFiles>& consumers) {
   for (const ConsumerFiles& consumer : consumers) {
     const nats::ConsumerSettings settings(consumer.meta.json);

@@ -45,6 +45,9 @@ int64_t TimeToLive(ByteView headers);
 // Returns the time SECONDS after TIMESTAMP_NS, or kNeverExpires if that is too late to express.
 int64_t SecondsAfter(int64_t timestamp_ns, int64_t seconds);
 
+// Whether the POSITION of a consumer is so far beyond the LAST sequence that it must be damaged.
+bool IsImpossiblePosition(uint64_t position, uint64_t last);
+
 enum class Acknowledged {
   kNo,          // A consumer still needs the message, or none has received it.
   kAboveFloor,  // No consumer needs it, but it is above the ack floors of those that received it.

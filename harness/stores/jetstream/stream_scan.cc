@@ -180,7 +180,8 @@ class BlockScanner {
       if (block_.damage) late_tombstones_.push_back(message.sequence);
     } else if (message.kind == FoundKind::kErased) {
       erased_.push_back(message.sequence);
-      if (CanEvict(context_.rules))
+      // A record without contents only stands for a sequence that was skipped.
+      if (CanEvict(context_.rules) || size > kRecordBytesMin)
         block_.erased_records.push_back({message.sequence, static_cast<uint32_t>(size)});
       Raise(block_.last, place);
     } else if (message.sequence <= block_.last.sequence) {

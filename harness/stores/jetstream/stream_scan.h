@@ -86,6 +86,7 @@ struct BlockScan {
   std::vector<uint32_t> sizes = {};
   std::vector<uint64_t> subject_hashes = {};
   // These are in the order of the file, and empty unless the stream's rules can evict a message.
+  // The second always has the records that once had contents.
   std::vector<Deletion> deletions = {};
   std::vector<ErasedRecord> erased_records = {};
 

@@ -170,8 +170,8 @@ class ConservationTest(program.ProgramTest):
         self.ended(1, "backup", nodes, "--out", self.folder / "backup")
         self.assertIn("canary-payload 7", self.payloads(self.folder / "backup"))
         report = self.ended(1, "rescue", nodes, "--out", self.folder / "out", "--json").stdout
-        self.assertIn(f"that n1/{stream} has removed", report)
-        self.assertEqual(set(self.saved("out")), {"canary-payload 7"})
+        self.assertIn("the replicas have diverged", report)
+        self.assertIn("canary-payload 7", self.payloads(self.folder / "out"))
 
     def test_rescue_of_nats_streaming_saves_what_loses_a_conflict(self):
         for name, last, later_ns in (("a", 5, 1), ("b", 6, 2)):

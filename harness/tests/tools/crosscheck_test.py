@@ -38,7 +38,7 @@ class CrosscheckTest(ProgramTest):
     def test_the_tools_agree_with_the_server(self):
         report = self.crosscheck(0, ATREST, "--single", 7, "--seed", 3, "--steps", 40,
                                  "--shrink", 0)
-        self.assertEqual(report["commands"].keys(),
+        self.assertEqual(report["commands"].keys() - {"merge"},
                          {"inspect", "export", "reseal", "rescue", "rehearse", "restore",
                           "export-backup", "audit"})
         for fact in ("killed", "damaged", "full"):
@@ -87,6 +87,14 @@ class CrosscheckTest(ProgramTest):
             report = self.crosscheck(1, self.write("for-2.10", script, True), *trial, "reseal")
             (found,) = report["trials"][0]["examination"]["disagreements"]
             self.assertEqual(found["kind"], "false_safe")
+
+    def test_a_merge_must_have_the_messages_of_both_copies(self):
+        trial = ("--single", 2, "--seed", 1, "--steps", 8, "--ending", "older-copy",
+                 "--verbs", "merge", "--shrink", 0)
+        self.crosscheck(0, ATREST, *trial)
+        script = f'#!/bin/bash\nexec "{ATREST}" "${{@/%\\/store//older}}"\n'
+        report = self.crosscheck(1, self.write("reads-the-older-copy", script, True), *trial)
+        self.assertIn("false_safe on 2 stores", report["failures"])
 
     def test_a_planted_fault_is_found_shrunk_and_replayed(self):
         faulty = self.write("drops-a-message", f'#!/bin/sh\n"{ATREST}" "$@" | sed 1d\n', True)

@@ -136,6 +136,7 @@ class MembersTest(program.ProgramTest):
                                 lambda data: data[:-5])
         self.see("JETSTREAM_STORE", "inspect", cut, *NATS_KEY, *DETAILS)
         self.see("MESSAGE_LINE", "export", FIXTURES / source, *NATS_KEY)
+        self.see("EXPORT", "export", cut, *NATS_KEY, "--out", self.out(), "--json")
         stateless = self.changed_copy(source, "jetstream/$G/streams/ORDERS/obs/DONE/o.dat",
                                       lambda data: b"")
         self.see("RESCUE", "rescue", stateless, *NATS_KEY, "--out", self.out(), "--json")

@@ -193,7 +193,8 @@ class RecordedStoreTest(program.ProgramTest):
 
     def test_rescue_repairs_an_index_that_hides_a_subject(self):
         self.unpack("2.12.15-subject-misindexed")
-        self.ended(1, "inspect", self.folder / "store", "--check")
+        text = self.ended(1, "inspect", self.folder / "store", "--check").stdout
+        self.assertRegex(" ".join(text.split()), "no message is lost.*upgrade to nats-server 2.14")
         self.ended(0, "rescue", self.folder / "store", "--out", self.folder / "out")
         self.ended(0, "inspect", self.folder / "out", "--check")
 

@@ -20,6 +20,7 @@ enum Trait : unsigned {
   kAsksForInput = 1U << 8,       // The analysis needs more from the user, such as a key.
   kHidesChannel = 1U << 9,       // The store has the channel, but clients may not reach it.
   kNotRehearsed = 1U << 10,      // It concerns settings that a rehearsal server does not get.
+  kLosesNothing = 1U << 11,      // A server serves something wrongly, but keeps every message.
 };
 
 bool Has(const Finding& finding, Trait trait);

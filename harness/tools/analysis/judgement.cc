@@ -42,17 +42,19 @@ void Judgement::NoteKeptMessages(const Finding& finding) {
 
 bool Judgement::is_safe() const { return AnswerOf(RemainingFindings(*this)) == Answer::kSafe; }
 
+bool Judgement::IsOutputNotSafe() const { return output && output->answer() == Answer::kNotSafe; }
+
 const Finding* Judgement::FindInOutput(const char* id) const {
   if (!output) return nullptr;
   const auto found = std::ranges::find(output->findings, id, &Finding::id);
   return found == output->findings.end() ? nullptr : &*found;
 }
 
-std::string Judgement::Text() const {
+std::string Judgement::Text(bool is_verbose) const {
   diagnosis::Paragraphs head;
   if (!is_safe()) head.Add("CHECK", "These findings apply to the new store:");
   // The commands that findings suggest are about the input.
-  const std::string text = head.text() + FindingsText(RemainingFindings(*this), false);
+  const std::string text = head.text() + FindingsWithin(RemainingFindings(*this), is_verbose);
   if (!output || output->answer() == Answer::kSafe) return text;
   return text + AnswerText(*output, "New store") + AssumptionsText(output->assumptions);
 }

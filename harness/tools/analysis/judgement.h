@@ -23,10 +23,11 @@ struct Judgement {
   // Adds a doubt if the new store keeps the messages of FINDING although they may have been gone.
   void NoteKeptMessages(const Finding& finding);
   bool is_safe() const;
+  bool IsOutputNotSafe() const;
   // Returns null unless the analysis of the new store has a finding with this ID.
   const Finding* FindInOutput(const char* id) const;
   // Paragraphs on what is not safe, and on the messages that expire at the first start.
-  std::string Text() const;
+  std::string Text(bool is_verbose = false) const;
   // Adds the members "analysis", "output_analysis" and "carried_over" to REPORT, and a sentence for
   // each finding that is not safe to its array "to_check".
   void AddTo(nlohmann::ordered_json& report) const;

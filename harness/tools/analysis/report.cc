@@ -11,6 +11,7 @@
 #include "harness/base/paragraphs.h"
 #include "harness/base/printable.h"
 #include "harness/base/text.h"
+#include "harness/tools/analysis/finding_kinds.h"
 #include "harness/tools/analysis/next_step.h"
 #include "reference/base/utf8.h"
 
@@ -19,8 +20,11 @@ namespace {
 
 using OrderedJson = nlohmann::ordered_json;
 
-constexpr size_t kPlacesShownMax = 8;
-constexpr size_t kGroupsShownMax = 10;  // For each id.
+struct TextLimits {
+  size_t places = 0;
+  size_t places_of_notes = 0;
+  size_t groups = 0;  // For each id.
+};
 
 // By Effect.
 constexpr std::array kLabels = {"Note",    "Expired", "LOST",     "UNKNOWN", "HIDDEN",
@@ -55,15 +59,16 @@ std::vector<FindingGroup> GroupsOf(const Findings& findings) {
   return groups;
 }
 
-void AddGroup(const FindingGroup& group, diagnosis::Paragraphs& out) {
+void AddGroup(const FindingGroup& group, const TextLimits& limits, diagnosis::Paragraphs& out) {
+  const size_t places = IsSafe(group[0]->effect) ? limits.places_of_notes : limits.places;
   const char* label = kLabels.at(static_cast<size_t>(group[0]->effect));
   out.Add(label, report::Printable(group[0]->cause));
-  for (size_t i = 0; i < std::min(group.size(), kPlacesShownMax); ++i) {
+  for (size_t i = 0; i < std::min(group.size(), places); ++i) {
     const std::string place = PlaceText(*group[i]);
     if (!place.empty()) out.Add(label, "- " + report::Printable(place));
   }
-  if (group.size() > kPlacesShownMax) {
-    out.AddLine(label, "- and " + std::to_string(group.size() - kPlacesShownMax) + " more");
+  if (group.size() > places) {
+    out.AddLine(label, "- and " + std::to_string(group.size() - places) + " more");
   }
 }
 
@@ -75,27 +80,37 @@ OrderedJson CountOrNull(const std::optional<uint64_t>& count) {
   return count ? OrderedJson(*count) : OrderedJson(nullptr);
 }
 
-}  // namespace
-
-std::string FindingsText(const Findings& findings, bool with_next) {
+std::string GroupsText(const Findings& findings, const TextLimits& limits) {
   std::vector<FindingGroup> shown;
   std::map<std::string, size_t> counts;
   size_t omitted = 0;
   for (FindingGroup& group : GroupsOf(findings)) {
-    if (++counts[group[0]->id] <= kGroupsShownMax) {
+    if (++counts[group[0]->id] <= limits.groups) {
       shown.push_back(std::move(group));
     } else {
       omitted += group.size();
     }
   }
   diagnosis::Paragraphs out;
-  for (const FindingGroup& group : shown) AddGroup(group, out);
+  for (const FindingGroup& group : shown) AddGroup(group, limits, out);
   if (omitted > 0) {
     out.Add("Note", "`atrest inspect --json` also lists " + Counted(omitted, "further finding") +
                         " of these kinds.");
   }
+  return out.text();
+}
+
+}  // namespace
+
+std::string FindingsWithin(const Findings& findings, bool is_verbose) {
+  constexpr TextLimits kAll = {SIZE_MAX, SIZE_MAX, SIZE_MAX};
+  constexpr TextLimits kBrief = {6, 3, 3};
+  return GroupsText(findings, is_verbose ? kAll : kBrief);
+}
+
+std::string FindingsText(const Findings& findings, bool with_next) {
   const std::optional<NextStep> step = with_next ? NextStepOf(findings) : std::nullopt;
-  return out.text() + (step ? NextStepText(*step) : "");
+  return FindingsWithin(findings, false) + (step ? NextStepText(*step) : "");
 }
 
 std::string NextStepText(const NextStep& step) {
@@ -118,6 +133,9 @@ std::string AnswerText(const Analysis& analysis, const char* label) {
       analysis.server + (analysis.releases == Releases() ? "" : " " + ToText(analysis.releases));
   const bool has_expired = std::ranges::any_of(
       analysis.findings, [](const Finding& it) { return it.effect == Effect::kExpired; });
+  const bool loses_nothing = std::ranges::all_of(analysis.findings, [](const Finding& it) {
+    return IsSafe(it.effect) || Has(it, kLosesNothing);
+  });
   std::string text;
   switch (analysis.answer()) {
     case Answer::kSafe:
@@ -126,10 +144,15 @@ std::string AnswerText(const Analysis& analysis, const char* label) {
              " and every consumer, at its first and its second start.";
       break;
     case Answer::kNotSafe:
-      text = "NOT SAFE with " + server + ". Do not start a server on the only copy of this store.";
+      text = "NOT SAFE with " + server +
+             (loses_nothing ? ", but no message is lost. Clients can get wrong answers."
+                            : ". Do not start a server on the only copy of this store.");
       break;
     case Answer::kUnknown:
-      text = "UNKNOWN. It is not certain that " + server + " serves everything.";
+      text = loses_nothing
+                 ? "UNKNOWN. No message is lost, but clients may get wrong answers from " + server +
+                       "."
+                 : "UNKNOWN. It is not certain that " + server + " serves everything.";
       if (std::ranges::any_of(analysis.findings, &Finding::depends_on_release)) {
         text += " It depends on the release (--server-version).";
       }

@@ -12,6 +12,8 @@ namespace atrest::analysis {
 // Labelled paragraphs, the worst first, followed by the next step unless WITH_NEXT is false.
 // Findings that differ only in their place are printed as one. Control characters are escaped.
 std::string FindingsText(const Findings& findings, bool with_next = true);
+// The same without the next step. Unless IS_VERBOSE, it has only a few findings of each kind.
+std::string FindingsWithin(const Findings& findings, bool is_verbose);
 // The paragraph that says safe, not safe or unknown.
 std::string AnswerText(const Analysis& analysis, const char* label = "Answer");
 std::string AssumptionsText(const Assumptions& assumed);

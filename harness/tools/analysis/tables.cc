@@ -1,8 +1,12 @@
 #include "harness/tools/analysis/tables.h"
 
+#include <set>
+#include <utility>
+
 #include "harness/base/printable.h"
 #include "harness/base/table.h"
 #include "harness/base/text_parts.h"
+#include "harness/tools/analysis/brevity.h"
 
 namespace atrest::analysis {
 namespace {
@@ -25,7 +29,7 @@ std::string ServedText(const StreamOutcome& stream) {
 
 }  // namespace
 
-std::string StreamsTable(const Analysis& analysis) {
+std::string StreamsTable(const Analysis& analysis, bool is_verbose) {
   using std::to_string;
   inspect::Table table({{"stream"},
                         {"messages", Align::kRight},
@@ -34,7 +38,9 @@ std::string StreamsTable(const Analysis& analysis) {
                         {"bytes", Align::kRight},
                         {"sequences"},
                         {"newest (UTC)"}});
+  const std::set<std::string> listed = StreamsToList(analysis);
   for (const StreamOutcome& it : analysis.streams) {
+    if (!is_verbose && !listed.contains(it.name)) continue;
     const bool has_any = it.held > 0;
     const bool is_unknown = it.is_locked && !has_any && it.removed == 0;
     table.Add({report::Printable(it.name), is_unknown ? "?" : to_string(it.held),
@@ -42,18 +48,30 @@ std::string StreamsTable(const Analysis& analysis) {
                has_any ? to_string(it.first_sequence) + " to " + to_string(it.last_held) : "",
                MinuteText(it.last_ns)});
   }
-  return table.PrintFitted(0);
+  if (is_verbose || analysis.streams.size() <= kBriefRowsMax) return table.PrintFitted(0);
+  return (table.empty() ? "" : table.PrintFitted(0)) +
+         UnlistedText(analysis.streams.size() - listed.size(), "stream") + "\n";
 }
 
-std::string ConsumersTable(const Analysis& analysis) {
+std::string ConsumersTable(const Analysis& analysis, bool is_verbose) {
   inspect::Table table({{"stream"},
                         {"consumer"},
                         {"acknowledged", Align::kRight},
                         {"delivered", Align::kRight},
                         {"pending", Align::kRight},
                         {""}});
+  std::set<std::pair<std::string, std::string>> troubled;
+  for (const Finding& it : analysis.findings) {
+    if (!IsSafe(it.effect) && !it.consumer.empty() && troubled.size() < kBriefRowsMax)
+      troubled.emplace(it.stream, it.consumer);
+  }
+  size_t unlisted = 0;
+  for (const StreamOutcome& stream : analysis.streams) unlisted += stream.consumers.size();
+  const bool lists_all = is_verbose || unlisted <= kBriefRowsMax;
   for (const StreamOutcome& stream : analysis.streams) {
     for (const stores::FoundConsumer& it : stream.consumers) {
+      if (!lists_all && !troubled.contains({stream.name, it.name})) continue;
+      --unlisted;
       const auto known = [&](uint64_t value) {
         return it.remark.empty() ? std::to_string(value) : "";
       };
@@ -61,7 +79,8 @@ std::string ConsumersTable(const Analysis& analysis) {
                  known(it.delivered), known(it.pending), it.remark});
     }
   }
-  return table.empty() ? "" : "\nConsumers:\n" + table.PrintFitted(0);
+  return (table.empty() ? "" : "\nConsumers:\n" + table.PrintFitted(0)) +
+         (unlisted == 0 ? "" : UnlistedText(unlisted, "consumer") + "\n");
 }
 
 }  // namespace atrest::analysis

@@ -79,11 +79,12 @@ Status WriteBackup(const std::vector<RecoveredStream>& streams, const stores::Wo
   });
 }
 
-std::string BackupReportText(const rescue::Report& report, const std::string& out) {
+std::string BackupReportText(const rescue::Report& report, const std::string& out,
+                             bool is_verbose) {
   diagnosis::Paragraphs head;
   if (!report.has_any()) {
     head.Add("Answer", VerdictOf(report) + "Nothing could be recovered, and nothing was written.");
-    return head.text() + rescue::PrintDetails(report);
+    return head.text() + rescue::PrintDetails(report, is_verbose);
   }
   const auto written = std::ranges::count_if(report.streams, &rescue::Rescued::is_written);
   head.Add("Answer",
@@ -95,7 +96,7 @@ std::string BackupReportText(const rescue::Report& report, const std::string& ou
                     ? " The store is in use; see CHECK below."
                     : " Something was lost or needs checking; see LOST and CHECK below."));
   head.Add("Answer", "Backup: " + out);
-  return head.text() + rescue::PrintDetails(report);
+  return head.text() + rescue::PrintDetails(report, is_verbose);
 }
 
 std::string BackupReportJson(const rescue::Report& report,

@@ -21,7 +21,7 @@ Status WriteBackup(const std::vector<rescue::RecoveredStream>& streams,
                    rescue::OutFolder& out);
 
 // REPORT describes what was recovered, and OUT is where the backup of STREAMS lies.
-std::string BackupReportText(const rescue::Report& report, const std::string& out);
+std::string BackupReportText(const rescue::Report& report, const std::string& out, bool is_verbose);
 std::string BackupReportJson(const rescue::Report& report,
                              const std::vector<rescue::RecoveredStream>& streams,
                              const std::string& out);

@@ -4,10 +4,12 @@
 // Threads: values and pure functions.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <nlohmann/json_fwd.hpp>
 #include <string>
 
+#include "harness/stores/proof.h"
 #include "reference/base/status.h"
 
 namespace atrest::rescue {
@@ -16,18 +18,21 @@ struct RecordAccount {
   uint64_t read = 0;
   uint64_t written = 0;
   uint64_t duplicates = 0;  // Further copies of a message that is counted elsewhere.
-  // The store itself has removed these, so no server would serve them. In a cluster, the current
-  // replicas decide.
-  uint64_t removed = 0;
+  std::array<uint64_t, stores::kProofNames.size()> removed_by = {};  // By Proof.
   uint64_t dropped = 0;    // The user's selection leaves these out.
   uint64_t set_aside = 0;  // All others that are not in the output. The report names each group.
 
+  void Remove(stores::Proof proof, uint64_t count) {
+    removed_by.at(static_cast<size_t>(proof)) += count;
+  }
+  uint64_t removed() const;
   RecordAccount& operator+=(const RecordAccount& other);
   // Fails with kCorrupt unless the members add up to `read`. STREAM names the stream in the error.
   Status Check(const std::string& stream) const;
   // "Read 120 message records: 20 written, 100 removed according to the store."
   std::string Text() const;
-  nlohmann::ordered_json Json() const;
+  // Sets the members "records" and "removed_by".
+  void AddTo(nlohmann::ordered_json& report) const;
 };
 
 }  // namespace atrest::rescue

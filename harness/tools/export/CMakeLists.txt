@@ -4,5 +4,5 @@ atrest_library(harness_tools_export
   TESTS export_test.cc file_names_test.cc jetstream/export_test.cc
   DEPS harness_base harness_nats harness_stores harness_stores_jetstream harness_tools_common
        reference_base reference_env nlohmann_json::nlohmann_json harness_tools_analysis
-       harness_tools_copies_jetstream
+       harness_tools_analysis_jetstream harness_tools_copies_jetstream
   TEST_DEPS harness_stores_formats harness_stores_keys harness_tools_inspect)

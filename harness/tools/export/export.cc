@@ -14,6 +14,8 @@ using stores::Unread;
 using stores::UnreadKind;
 
 std::string_view DoubtAbout(const FoundMessage& message, bool is_served) {
+  if (message.is_right && message.why_not_served.empty() && message.is_deleted)
+    return "a server does not serve it, but nothing proves that it was removed";
   if (message.is_right && message.why_not_served.empty() && !is_served)
     return "a server does not serve its stream or file; run atrest inspect to see why";
   if (message.is_right) return message.why_not_served;
@@ -40,6 +42,7 @@ class Exporter : public stores::MessageVisitor {
     }
     summary_.channels = channels.size();
     ATREST_TRY(store.ReadMessages(request, *this));
+    ATREST_TRY(summary_.records.Check("the export"));
     ATREST_TRY(sink_.Finish());
     return std::move(summary_);
   }
@@ -52,17 +55,22 @@ class Exporter : public stores::MessageVisitor {
         message.is_right && is_message && (!message.is_locked() || options_.as_stored) ? 1 : 0;
     rescue::RecordAccount& records = summary_.records;
     records.read += count;
-    if (target.is_merged && message.replica_of.empty()) {
-      (message.is_deleted || message.is_outdated ? records.removed : records.duplicates) += count;
+    if (message.is_right && !is_message) return Status();
+    const bool is_spare = target.is_merged && message.replica_of.empty();
+    const bool seems_removed =
+        message.is_right && (message.is_deleted || (is_spare && message.is_outdated));
+    if (const auto proof =
+            seems_removed && options_.proof_of ? options_.proof_of(message) : std::nullopt) {
+      records.Remove(*proof, count);
       return Status();
     }
-    if (message.is_right && (!is_message || message.is_deleted)) {
-      records.removed += count;
+    if (is_spare && !message.is_outdated) {
+      records.duplicates += count;
       return Status();
     }
     if (message.is_superseded) {
       ++summary_.replaced;
-      records.removed += count;
+      records.Remove(stores::Proof::kReplacement, count);
       return Status();
     }
     if (!options_.selection.Keeps(message)) {

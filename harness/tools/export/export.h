@@ -11,12 +11,15 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "harness/stores/proof.h"
 #include "harness/stores/store.h"
 #include "harness/tools/common/message_selection.h"
 #include "harness/tools/common/record_account.h"
@@ -69,6 +72,8 @@ struct ExportOptions {
   std::set<std::string> unserved_streams = {};
   std::set<std::string> unserved_files = {};
   selection::MessageSelection selection = {};  // It applies to every exported stream.
+  // Why a record that the store marks as removed may be left out. One without a proof is exported.
+  std::function<std::optional<stores::Proof>(const stores::FoundMessage&)> proof_of = {};
 };
 
 struct ExportSummary {

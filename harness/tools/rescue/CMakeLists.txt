@@ -1,7 +1,8 @@
 atrest_library(harness_tools_rescue
   SOURCES report.cc jetstream/bit_repair.cc jetstream/configuration.cc
           jetstream/configuration_guess.cc jetstream/consumer_rescue.cc jetstream/join.cc
-          jetstream/backup_copies.cc jetstream/losses.cc
+          jetstream/backup_copies.cc jetstream/losses.cc jetstream/borrowed_keys.cc
+          jetstream/rescue_advice.cc jetstream/rescue_inputs.cc
           lost_and_found.cc jetstream/unplaced_bytes.cc stan/unplaced_bytes.cc
           jetstream/raft_rescue.cc jetstream/rescue.cc jetstream/rewind.cc
           jetstream/stream_rescue.cc stan/conflicts.cc stan/journals.cc

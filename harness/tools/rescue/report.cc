@@ -2,34 +2,54 @@
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
+#include <utility>
 
 #include "harness/base/paragraphs.h"
 #include "harness/base/print_json.h"
 #include "harness/base/text.h"
 #include "harness/stores/keys/key_readings.h"
+#include "harness/tools/analysis/brevity.h"
 #include "harness/tools/analysis/finding_ids.h"
 
 namespace atrest::rescue {
 namespace {
 
-constexpr size_t kLinesMax = 20;  // of one kind for a stream; JSON has all
+// A brief report begins no further stream once a part of it has this many lines.
+constexpr ptrdiff_t kBriefPartLines = 12;
 
-void AddLines(diagnosis::Paragraphs& text, const std::string& label,
-              const std::vector<std::string>& lines) {
-  for (size_t i = 0; i < std::min(lines.size(), kLinesMax); ++i) {
-    text.Add("", "  " + label + lines[i] + ".");
-  }
-  if (lines.size() > kLinesMax) {
-    text.Add("", "  and " + std::to_string(lines.size() - kLinesMax) +
-                     " more; use --json to list them all.");
-  }
+bool IsFull(const diagnosis::Paragraphs& part, bool is_verbose) {
+  return !is_verbose && std::ranges::count(part.text(), '\n') >= kBriefPartLines;
 }
 
-void AddProblems(diagnosis::Paragraphs& text, const char* label, const Rescued& stream,
-                 const std::vector<std::string>& problems) {
-  if (problems.empty()) return;
-  text.Add(label, stream.name + ":");
-  AddLines(text, "", problems);
+void AddLines(diagnosis::Paragraphs& text, const std::string& label,
+              const std::vector<std::string>& lines, bool is_verbose) {
+  const size_t shown = is_verbose ? lines.size() : std::min(lines.size(), analysis::kBriefRowsMax);
+  for (size_t i = 0; i < shown; ++i)
+    text.Add("", "  " + label + (is_verbose ? lines[i] : analysis::WithShortLists(lines[i])) + ".");
+  if (shown < lines.size())
+    text.Add("", "  " + analysis::UnlistedText(lines.size() - shown, "more line"));
+}
+
+std::string ProblemsText(const Report& report, const char* label,
+                         std::vector<std::string> Rescued::*problems, bool is_verbose) {
+  diagnosis::Paragraphs text;
+  std::vector<std::string> others;
+  for (const Rescued& stream : report.streams) {
+    if ((stream.*problems).empty()) continue;
+    if (IsFull(text, is_verbose)) {
+      others.push_back(stream.name);
+      continue;
+    }
+    text.Add(label, stream.name + ":");
+    AddLines(text, "", stream.*problems, is_verbose);
+  }
+  if (others.empty()) return text.text();
+  const size_t count = others.size();
+  others.resize(std::min(count, analysis::kBriefRowsMax));
+  text.Add(label, "Also in " + Counted(count, "more stream") + ": " + Join(others) +
+                      (others.size() < count ? " and others" : "") +
+                      ". Add --verbose or --json to see all.");
+  return text.text();
 }
 
 // Whether TEXT begins with the cause of a finding about the new store, which is printed anyway.
@@ -54,18 +74,41 @@ std::string Position(const stores::FoundConsumer& consumer) {
          std::to_string(consumer.pending) + " pending";
 }
 
-void AddStream(diagnosis::Paragraphs& text, const Rescued& stream) {
+void AddStream(diagnosis::Paragraphs& text, const Rescued& stream, bool is_verbose) {
   text.Add("Stream", stream.name + ": " +
                          (stream.is_written ? Counted(stream.messages, "message", "messages") + "."
                                             : std::string("not recovered.")));
   if (stream.dropped > 0)
-    AddLines(text, "dropped: ", {Counted(stream.dropped, "message") + ", by the selection"});
-  AddLines(text, "repaired: ", stream.mended);
-  AddLines(text, "note: ", stream.notes);
+    AddLines(text, "dropped: ", {Counted(stream.dropped, "message") + ", by the selection"},
+             is_verbose);
+  AddLines(text, "repaired: ", stream.mended, is_verbose);
+  AddLines(text, "note: ", stream.notes, is_verbose);
   std::vector<std::string> consumers;
   for (const stores::FoundConsumer& consumer : stream.consumers)
     consumers.push_back(Position(consumer));
-  AddLines(text, "consumer ", consumers);
+  AddLines(text, "consumer ", consumers, is_verbose);
+}
+
+bool IsNotable(const Rescued& stream) {
+  return stream.had_finding || !stream.lost.empty() || !stream.to_check.empty() ||
+         stream.dropped > 0 || (stream.records && stream.records->set_aside > 0);
+}
+
+std::string StreamsText(const Report& report, bool is_verbose) {
+  const bool lists_healthy = is_verbose || report.streams.size() <= analysis::kBriefRowsMax;
+  diagnosis::Paragraphs text;
+  size_t unlisted = report.streams.size();
+  for (const bool is_notable : {true, false}) {
+    for (const Rescued& stream : report.streams) {
+      if (IsNotable(stream) != is_notable || !(is_notable || lists_healthy) ||
+          IsFull(text, is_verbose))
+        continue;
+      AddStream(text, stream, is_verbose);
+      --unlisted;
+    }
+  }
+  if (unlisted > 0) text.Add("Stream", analysis::UnlistedText(unlisted, "stream"));
+  return text.text();
 }
 
 }  // namespace
@@ -81,6 +124,7 @@ std::optional<RecordAccount> Report::records() const {
   for (const Rescued& stream : streams) {
     if (stream.records) sum = sum.value_or(RecordAccount()) += *stream.records;
   }
+  for (const auto& [name, own] : deleted_streams) sum = sum.value_or(RecordAccount()) += own;
   return sum;
 }
 
@@ -129,11 +173,11 @@ std::string VerdictOf(const Report& report) {
   return HasLoss(report) ? "INCOMPLETE. " : "NEEDS CHECKING. ";
 }
 
-std::string PrintReport(const Report& report, const std::string& out) {
+std::string PrintReport(const Report& report, const std::string& out, bool is_verbose) {
   diagnosis::Paragraphs text;
   if (!report.has_any()) {
     text.Add("Answer", VerdictOf(report) + "Nothing could be recovered, and nothing was written.");
-    return text.text() + PrintDetails(report);
+    return text.text() + PrintDetails(report, is_verbose);
   }
   const bool has_dropped =
       std::ranges::any_of(report.streams, [](const Rescued& it) { return it.dropped > 0; });
@@ -147,15 +191,15 @@ std::string PrintReport(const Report& report, const std::string& out) {
   text.Add("Answer", "Recovered " + Counted(report.messages(), "message") + " in " +
                          Counted(report.streams.size(), "stream") + " from " + report.what + ".");
   text.Add("Answer", "New store: " + out);
-  return text.text() + PrintDetails(report);
+  return text.text() + PrintDetails(report, is_verbose);
 }
 
-std::string PrintDetails(const Report& report) {
+std::string PrintDetails(const Report& report, bool is_verbose) {
   diagnosis::Paragraphs problems;
   for (const std::string& doubt : report.to_check) problems.Add("CHECK", doubt);
-  for (const Rescued& stream : report.streams) AddProblems(problems, "LOST", stream, stream.lost);
-  for (const Rescued& stream : report.streams)
-    AddProblems(problems, "CHECK", stream, stream.to_check);
+  const std::string head = std::exchange(problems, {}).text() +
+                           ProblemsText(report, "LOST", &Rescued::lost, is_verbose) +
+                           ProblemsText(report, "CHECK", &Rescued::to_check, is_verbose);
   for (const std::string& problem : report.cluster.to_check) {
     if (!RepeatsOutputFinding(report, problem + "."))
       problems.Add("CHECK", "The cluster: " + problem + ".");
@@ -175,15 +219,16 @@ std::string PrintDetails(const Report& report) {
     text.Add("Keys", opened(report.locked) + " could not be decrypted with any of the given keys.");
   }
   for (const std::string& cause : report.causes) {
-    if (!RepeatsOutputFinding(report, cause)) text.Add("Before", cause);
+    if (!RepeatsOutputFinding(report, cause) && !IsFull(text, is_verbose))
+      text.Add("Before", cause);
   }
-  for (const Rescued& stream : report.streams) AddStream(text, stream);
+  const std::string middle = std::exchange(text, {}).text() + StreamsText(report, is_verbose);
   if (const auto records = report.records()) text.Add("Records", records->Text());
   for (const std::string& repair : report.cluster.repaired)
     text.Add("Cluster", "repaired: " + repair + ".");
   for (const std::string& note : report.notes) text.Add("Note", note);
   for (const std::string& next : report.next) text.Add("Next", next);
-  return problems.text() + report.judgement.Text() + text.text();
+  return head + problems.text() + report.judgement.Text(is_verbose) + middle + text.text();
 }
 
 std::string ReportJson(const Report& report, const std::string& out) {
@@ -192,7 +237,7 @@ std::string ReportJson(const Report& report, const std::string& out) {
                {"out", report.has_any() ? Json(out) : Json(nullptr)},
                {"complete", report.is_all()},
                {"messages", report.messages()}};
-  if (const auto records = report.records()) json["records"] = records->Json();
+  if (const auto records = report.records()) records->AddTo(json);
   json["keys"] = Json::array();
   for (const KeyUse& key : report.keys)
     json["keys"].push_back({{"key", key.name}, {"opened", key.opened}});
@@ -220,7 +265,7 @@ std::string ReportJson(const Report& report, const std::string& out) {
                                {"lost", stream.lost},
                                {"notes", stream.notes},
                                {"consumers", std::move(consumers)}});
-    if (stream.records) json["streams"].back()["records"] = stream.records->Json();
+    if (stream.records) stream.records->AddTo(json["streams"].back());
   }
   json["cluster"] = {{"mended", report.cluster.repaired}, {"to_check", report.cluster.to_check}};
   json["lost_and_found"] = report.lost_and_found.empty() ? Json() : Json(report.lost_and_found);

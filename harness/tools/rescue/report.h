@@ -31,6 +31,7 @@ struct Rescued {
   std::vector<std::string> notes = {};
   uint64_t dropped = 0;  // The messages that the selection has left out.
   std::optional<RecordAccount> records = {};
+  bool had_finding = false;  // Something was wrong with it in the input.
 };
 
 // What concerns the Raft groups of a cluster node rather than one stream.
@@ -58,6 +59,8 @@ struct Report {
   analysis::Judgement judgement = {};
   bool is_node_without_streams = false;  // The new store has only the node's cluster metadata.
   std::string lost_and_found = {};  // The folder, if one was written.
+  // The records of the streams that a cluster has deleted, which are not among `streams`.
+  std::map<std::string, RecordAccount> deleted_streams = {};
 
   uint64_t messages() const;
   // The sum over the streams. It is empty for an SQL store, whose rows are all written or lost.
@@ -77,9 +80,9 @@ bool IsUnknown(const Report& report);
 // The words with which the answer begins, such as "COMPLETE. ".
 std::string VerdictOf(const Report& report);
 // The paragraphs that follow the answer: problems, streams, keys and what to do next.
-std::string PrintDetails(const Report& report);
+std::string PrintDetails(const Report& report, bool is_verbose = false);
 // OUT: where the new store is.
-std::string PrintReport(const Report& report, const std::string& out);
+std::string PrintReport(const Report& report, const std::string& out, bool is_verbose = false);
 std::string ReportJson(const Report& report, const std::string& out);
 
 }  // namespace atrest::rescue

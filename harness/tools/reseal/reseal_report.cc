@@ -6,11 +6,12 @@
 #include "harness/base/paragraphs.h"
 #include "harness/base/print_json.h"
 #include "harness/base/text_parts.h"
+#include "harness/tools/analysis/brevity.h"
 
 namespace atrest::reseal {
 namespace {
 
-constexpr size_t kChecksMax = 20;  // JSON has all
+constexpr size_t kChecksMax = analysis::kBriefRowsMax;  // JSON has all
 
 uint64_t Total(const std::map<std::string, uint64_t>& counts) {
   uint64_t total = 0;
@@ -29,7 +30,7 @@ std::string PrintSummary(const Request& request, const Summary& summary, const s
   text.Add("Answer", verdict + "Copied " + what + " and verified the copy against the original.");
   text.Add("Answer", "New store: " + out);
   for (size_t i = 0; i < std::min(summary.to_check.size(), kChecksMax); ++i)
-    text.Add("CHECK", summary.to_check[i]);
+    text.Add("CHECK", analysis::WithShortLists(summary.to_check[i]));
   if (summary.to_check.size() > kChecksMax)
     text.Add("CHECK", std::to_string(summary.to_check.size() - kChecksMax) +
                           " more; use --json to list them all.");
@@ -52,8 +53,11 @@ std::string PrintSummary(const Request& request, const Summary& summary, const s
     return head + text.text();
   }
   text.Add("Next",
-           "Move the copy to the store's location and make the server's user its owner. Start the "
-           "server " +
+           std::string(summary.judgement.IsOutputNotSafe()
+                           ? "First resolve the findings about the new store. Then move"
+                           : "Move") +
+               " the copy to the store's location and make the server's user its owner. Start the "
+               "server " +
                summary.start + (request.key ? ". Give it the new key." : ".") +
                " The original store is unchanged; " +
                (summary.is_complete() ? "delete it once the server works with the copy."
@@ -64,7 +68,7 @@ std::string PrintSummary(const Request& request, const Summary& summary, const s
 std::string SummaryJson(const Request& request, const Summary& summary, const std::string& out) {
   nlohmann::ordered_json json = {{"out", out}, {"messages", Total(summary.messages)}};
   json["streams"] = summary.messages;
-  if (summary.records) json["records"] = summary.records->Json();
+  if (summary.records) summary.records->AddTo(json);
   json["raft_logs"] = summary.log_entries;
   json["opened_by"] = summary.opened_by;
   json["sealed_with"] = nullptr;

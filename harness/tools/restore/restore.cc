@@ -49,8 +49,10 @@ std::string AdviceFor(const Answered& refusal) {
   }
 }
 
-Status OtherStreamExists(const std::string& name, const std::string& how,
-                         const std::string& alternative = std::string("Or ") + kHowToMerge) {
+Status OtherStreamExists(
+    const std::string& name, const std::string& how,
+    const std::string& alternative = std::string("Or, unless a client has created it again, ") +
+                                     kHowToMerge) {
   return {Code::kUnsupported, "the server already has a stream " + name + ", which " + how +
                                   ". It was not changed. Restore under another name with --as. " +
                                   alternative};

@@ -8,6 +8,7 @@
 #include "harness/base/print_json.h"
 #include "harness/base/table.h"
 #include "harness/base/text.h"
+#include "harness/tools/analysis/brevity.h"
 
 namespace atrest::restore {
 namespace {
@@ -33,7 +34,7 @@ ResultWords WordsFor(StreamOutcome::Result result) {
   return {"already there", "already_there"};
 }
 
-std::string OutcomeTable(const std::vector<StreamOutcome>& streams) {
+std::string OutcomeTable(const std::vector<StreamOutcome>& streams, bool is_verbose) {
   using inspect::Align;
   inspect::Table table({{"source"},
                         {"stream"},
@@ -41,7 +42,11 @@ std::string OutcomeTable(const std::vector<StreamOutcome>& streams) {
                         {"consumers", Align::kRight},
                         {"replicas", Align::kRight},
                         {"result"}});
+  const bool lists_all = is_verbose || streams.size() <= analysis::kBriefRowsMax;
+  size_t listed = 0;
   for (const StreamOutcome& stream : streams) {
+    if (!lists_all && (stream.is_verified() || listed == analysis::kBriefRowsMax)) continue;
+    ++listed;
     const auto cell = [&](uint64_t count) {
       return stream.replicas == 0 ? "-" : std::to_string(count);
     };
@@ -49,7 +54,10 @@ std::string OutcomeTable(const std::vector<StreamOutcome>& streams) {
                cell(stream.verified_consumers), cell(stream.replicas),
                WordsFor(stream.result).text});
   }
-  return table.empty() ? "" : "\n" + table.PrintFitted(2);
+  return (table.empty() ? "" : "\n" + table.PrintFitted(2)) +
+         (listed == streams.size()
+              ? ""
+              : analysis::UnlistedText(streams.size() - listed, "stream") + "\n");
 }
 
 // The table has all that there is to say about a stream without remarks.
@@ -57,6 +65,7 @@ rescue::Report OnlyRemarks(rescue::Report source) {
   // What a server would do with the source is of interest only as the reason for a loss.
   if (source.is_all()) source.causes.clear();
   source.next.clear();
+  source.deleted_streams.clear();
   for (rescue::Rescued& stream : source.streams) {
     stream.consumers.clear();
     stream.records.reset();  // The sum must include the streams that are left out here.
@@ -66,6 +75,21 @@ rescue::Report OnlyRemarks(rescue::Report source) {
            stream.notes.empty() && stream.dropped == 0;
   });
   return source;
+}
+
+void AddRemarksOfStreams(const RestoreReport& report, const char* label,
+                         std::vector<std::string> StreamOutcome::*remarks, bool is_verbose,
+                         diagnosis::Paragraphs& text) {
+  size_t count = 0;
+  for (const StreamOutcome& stream : report.streams) {
+    for (const std::string& remark : stream.*remarks) {
+      if (is_verbose || ++count <= analysis::kBriefRowsMax)
+        text.Add(label, stream.name + ": " +
+                            (is_verbose ? remark : analysis::WithShortLists(remark)) + ".");
+    }
+  }
+  if (count > analysis::kBriefRowsMax)
+    text.Add(label, analysis::UnlistedText(count - analysis::kBriefRowsMax, "more remark"));
 }
 
 std::string Conclusion(const RestoreReport& report) {
@@ -105,16 +129,13 @@ bool RestoreReport::is_complete() const {
          std::ranges::all_of(streams, &StreamOutcome::is_verified);
 }
 
-std::string RestoreReportText(const RestoreReport& report) {
+std::string RestoreReportText(const RestoreReport& report, bool is_verbose) {
   diagnosis::Paragraphs head;
   head.Add("Answer", Conclusion(report));
   diagnosis::Paragraphs notes;
   if (const auto records = report.source.records()) notes.Add("Records", records->Text());
-  for (const StreamOutcome& stream : report.streams) {
-    for (const std::string& problem : stream.problems)
-      head.Add("CHECK", stream.name + ": " + problem + ".");
-    for (const std::string& note : stream.notes) notes.Add("Note", stream.name + ": " + note + ".");
-  }
+  AddRemarksOfStreams(report, "CHECK", &StreamOutcome::problems, is_verbose, head);
+  AddRemarksOfStreams(report, "Note", &StreamOutcome::notes, is_verbose, notes);
   diagnosis::Paragraphs next;
   for (const std::string& step : report.source.next) next.Add("Next", step);
   if (report.error.empty() && std::ranges::count(report.streams, StreamOutcome::Result::kRefused,
@@ -135,8 +156,8 @@ std::string RestoreReportText(const RestoreReport& report) {
              "The source is encrypted, but a server without a key stores these streams in "
              "plaintext. Check the target's store with `atrest audit`.");
   }
-  return head.text() + rescue::PrintDetails(OnlyRemarks(report.source)) + notes.text() +
-         OutcomeTable(report.streams) + (next.text().empty() ? "" : "\n") + next.text();
+  return head.text() + rescue::PrintDetails(OnlyRemarks(report.source), is_verbose) + notes.text() +
+         OutcomeTable(report.streams, is_verbose) + (next.text().empty() ? "" : "\n") + next.text();
 }
 
 std::string RestoreReportJson(const RestoreReport& report) {

@@ -21,7 +21,7 @@ struct RestoreReport {
   bool is_complete() const;
 };
 
-std::string RestoreReportText(const RestoreReport& report);
+std::string RestoreReportText(const RestoreReport& report, bool is_verbose);
 std::string RestoreReportJson(const RestoreReport& report);
 
 }  // namespace atrest::restore

@@ -24,9 +24,12 @@ namespace {
 using analysis::Analysis;
 using analysis::Effect;
 using analysis::Finding;
+using analysis::jetstream::StreamObserver;
 
-Result<Analysis> AnalyzeJetStream(const Source& source, const Request& request, Purpose purpose) {
+Result<Analysis> AnalyzeJetStream(const Source& source, const Request& request, Purpose purpose,
+                                  const StreamObserver& observe) {
   analysis::jetstream::Request asked{QuestionAbout(source, request)};
+  asked.observe = observe;
   if (purpose == Purpose::kServer) {
     ATREST_ASSIGN(const StoreAccess access, StoreAccess::Of(source.name));
     ATREST_TRY(access.CheckIsReadable());
@@ -96,10 +99,11 @@ Result<Analyzed> WithoutDiagnosis(Result<Analysis> found) {
   return Analyzed{std::move(found).value()};
 }
 
-Result<Analyzed> AnalyzeByKind(const Source& source, const Request& request, Purpose purpose) {
+Result<Analyzed> AnalyzeByKind(const Source& source, const Request& request, Purpose purpose,
+                               const StreamObserver& observe) {
   switch (source.kind) {
     case Kind::kJetStream:
-      return WithoutDiagnosis(AnalyzeJetStream(source, request, purpose));
+      return WithoutDiagnosis(AnalyzeJetStream(source, request, purpose, observe));
     case Kind::kStanSql:
       return WithoutDiagnosis(AnalyzeSql(source, request, purpose));
     case Kind::kRaftLog:
@@ -127,8 +131,9 @@ void AdviseQuotes(const std::string& config, Analysis& result) {
   }
 }
 
-Result<Analyzed> AnalyzeOnce(const Source& source, const Request& request, Purpose purpose) {
-  auto analyzed = AnalyzeByKind(source, request, purpose);
+Result<Analyzed> AnalyzeOnce(const Source& source, const Request& request, Purpose purpose,
+                             const StreamObserver& observe) {
+  auto analyzed = AnalyzeByKind(source, request, purpose, observe);
   // NATS Streaming takes a key that begins with a dollar sign for a variable that is not set.
   if (purpose == Purpose::kServer && analyzed.status().code() == Code::kInvalid)
     return RefusedConfiguration(ConfigFilesOf(request), analyzed.status().message());
@@ -167,13 +172,18 @@ analysis::Question QuestionAbout(const Source& source, const Request& request) {
 }
 
 Result<Analyzed> Analyze(const Source& source, const Request& request, Purpose purpose) {
+  return Analyze(source, request, purpose, {});
+}
+
+Result<Analyzed> Analyze(const Source& source, const Request& request, Purpose purpose,
+                         const StreamObserver& observe) {
   constexpr int kAttemptsMax = 3;
   constexpr int64_t kPatienceNs = 10'000'000'000;
-  if (!IsViewed(source, request)) return AnalyzeOnce(source, request, purpose);
+  if (!IsViewed(source, request)) return AnalyzeOnce(source, request, purpose, observe);
   stores::live::View& view = *request.view;
   const int64_t end_ns = env::SystemClock().NowNs() + kPatienceNs;
   for (int attempt = 1;; ++attempt) {
-    auto found = AnalyzeOnce(source, request, purpose);
+    auto found = AnalyzeOnce(source, request, purpose, observe);
     view.Compare(!found.ok() || found.value().analysis.answer() == analysis::Answer::kNotSafe);
     if (found.ok() && view.is_in_use()) {
       Analyzed& analyzed = found.value();

@@ -7,6 +7,7 @@
 #include <string>
 
 #include "harness/tools/analysis/analysis.h"
+#include "harness/tools/analysis/jetstream/analyze.h"
 #include "harness/tools/analysis/stan/diagnosis.h"
 #include "harness/tools/source/source.h"
 
@@ -34,6 +35,10 @@ struct Analyzed {
 // A source of Kind::kRaftLog stands for all of its Source::raft_logs. One of Kind::kOtherStore has
 // no findings. If the source changes, its view may be taken again, so call this before reading it.
 Result<Analyzed> Analyze(const Source& source, const Request& request, Purpose purpose);
+
+// The same, and OBSERVE is shown each stream of a JetStream store, again with each new view.
+Result<Analyzed> Analyze(const Source& source, const Request& request, Purpose purpose,
+                         const analysis::jetstream::StreamObserver& observe);
 
 // Asks about a server that starts now on SOURCE.
 analysis::Question QuestionAbout(const Source& source, const Request& request);

@@ -69,7 +69,7 @@ Ending BackUp(const StreamChoice& choice, const NewStore& output, const Console&
   if (output.has_json_report) {
     console.out << backup::BackupReportJson(report, source.streams(), output.path);
   } else {
-    console.Print(backup::BackupReportText(report, output.path));
+    console.Print(backup::BackupReportText(report, output.path, output.is_verbose));
   }
   return OutcomeOfRescue(report);
 }

@@ -15,6 +15,7 @@
 #include <sstream>
 
 #include "harness/stores/jetstream/testing/made_stream.h"
+#include "harness/tools/copies/jetstream/testing/stream_history.h"
 #include "harness/tools/tasks/backup.h"
 #include "harness/tools/tasks/export.h"
 #include "harness/tools/tasks/rescue.h"
@@ -181,7 +182,8 @@ struct Lines {
     std::ifstream lines(file);
     for (std::string text; std::getline(lines, text); ++count) {
       const json line = json::parse(text);
-      const std::string header = line.at("header");
+      if (line.contains("error")) continue;
+      const std::string header = line.value("header", "Name: " + line.at("sequence").dump());
       const size_t begin = header.find("Name: ") + 6;
       const std::string name = header.substr(begin, header.find('\r', begin) - begin);
       all.insert(name);
@@ -212,6 +214,8 @@ class CopyBench {
   }
 
   CopyResult Copy(const std::string& verb, const std::vector<std::string>& stores) {
+    for (const char* suffix : {"", ".lost+found", ".jsonl"})
+      fs::remove_all(*this / (verb + suffix));
     source::Request source;
     for (const std::string& store : stores) source.paths.push_back(*this / store);
     const NewStore output{.path = *this / verb, .has_json_report = true};
@@ -296,6 +300,109 @@ RC_GTEST_PROP(ConservationTest, NoMessageIsLostInAConflictBetweenCopies, (bool i
   CheckAccount(backup, first.published() + second.published());
   RC_ASSERT(Lacking(Lacking(served, backup.output.all), backup.saved.all).empty());
   RC_ASSERT(backup.saved.count == 0 || !backup.is_complete);
+}
+
+uint64_t Between(uint64_t first, uint64_t last) {
+  return *rc::gen::resize(rc::kNominalSize, rc::gen::inRange(first, last + 1));
+}
+
+// Three replicas or backups from any moments of one history. All but one may have lost messages.
+class DamagedCopies {
+ public:
+  DamagedCopies() : is_cluster(Between(0, 2) > 0) {
+    using enum rescue::StreamEvent;
+    std::vector moments = {rescue::StreamMoment({is_cluster, is_cluster, Between(0, 2) == 2})};
+    for (size_t i = 0; i < 4; ++i) moments.back().Apply(kPublish, i);
+    for (uint64_t left = Between(1, 12); left > 0; --left) {
+      moments.push_back(moments.back());
+      const auto event = *rc::gen::element(kPublish, kPublish, kPublish, kDeliver, kAck, kDelete);
+      moments.back().Apply(event, Between(0, 11));
+    }
+    for (const std::string& name : names) {
+      rescue::StreamMoment copy = moments[Between(0, moments.size() - 1)];
+      if (name != names.front() && Between(0, 3) > 0) {
+        const uint64_t first = Between(2, copy.last() - 1);
+        copy.CutOff(first, Between(first, copy.last() - 1));
+      }
+      for (const uint64_t sequence : copy.messages()) {
+        if (moments.back().messages().contains(sequence)) live.insert(std::to_string(sequence));
+      }
+      Write(copy, bench / name / "jetstream");
+    }
+  }
+
+  const bool is_cluster;
+  std::vector<std::string> names = {"all/a", "all/b", "all/c"};
+  CopyBench bench;
+  Names live;  // Some copy has these, and nobody ever removed them.
+
+ private:
+  static void Write(const rescue::StreamMoment& copy, const fs::path& folder) {
+    stores::MemoryTree tree;
+    copy.WriteTo(tree);
+    const std::vector<stores::TreeEntry> files = tree.List().value();
+    for (const stores::TreeEntry& file : files) {
+      fs::create_directories((folder / file.path).parent_path());
+      std::ofstream(folder / file.path) << AsText(tree.Read(file, 0).value());
+    }
+  }
+};
+
+RC_GTEST_PROP(ConservationTest, AbsenceFromAnotherCopyRemovesNoMessage, ()) {
+  DamagedCopies copies;
+  const CopyResult copy = copies.bench.Copy(Between(0, 1) == 0 ? "rescue" : "backup", copies.names);
+  RC_ASSERT(Lacking(copies.live, copy.output.all) == Names());
+  RC_ASSERT(copy.records.at("written") == copy.output.count);
+  RC_ASSERT(copy.records.at("set_aside") == copy.saved.count);
+  if (copies.is_cluster)
+    RC_ASSERT(Lacking(copies.live, copies.bench.Exported("all").all) == Names());
+}
+
+RC_GTEST_PROP(ConservationTest, AFurtherInputLosesNoLiveMessage, ()) {
+  DamagedCopies copies;
+  std::vector<std::string> fewer = copies.names;
+  fewer.erase(fewer.begin() + static_cast<ptrdiff_t>(Between(0, 2)));
+  const Names before = copies.bench.Copy("rescue", fewer).output.all;
+  const Names gone = Lacking(before, copies.bench.Copy("rescue", copies.names).output.all);
+  RC_ASSERT(Lacking(gone, copies.live) == gone);
+}
+
+RC_GTEST_PROP(ConservationTest, TheOrderOfTheInputsDoesNotMatter, ()) {
+  KilledStream first(false);
+  first.Play(AnyHistory(), "both");
+  KilledStream second = first;
+  first.Play(AnyHistory(), "first");
+  second.Play(AnyHistory(), "second");
+  CopyBench bench;
+  first.Write(bench / "first", true);
+  second.Write(bench / "second", true);
+  const CopyResult one = bench.Copy("rescue", {"first", "second"});
+  const CopyResult other = bench.Copy("rescue", {"second", "first"});
+  RC_ASSERT(one.output.all == other.output.all);
+  RC_ASSERT(one.saved.all == other.saved.all);
+  RC_ASSERT(one.is_complete == other.is_complete);
+}
+
+RC_GTEST_PROP(ConservationTest, AnOlderCopyHidesNoUnreadableEnd, ()) {
+  const uint64_t copied = Between(1, 9);
+  const uint64_t last = copied + Between(0, 3);
+  CopyBench bench;
+  MadeStream stream(R"("Created":"2023-01-01T00:00:00Z","storage":"file",)");
+  const auto write = [&](const char* store) {
+    const fs::path folder = bench / store / "jetstream/$G/streams/S";
+    fs::create_directories(folder / "msgs");
+    for (const auto& [path, bytes] : stream.files) std::ofstream(folder / path) << AsText(bytes);
+  };
+  stream.Publish(1, 1, copied);
+  stream.Index({{1, 1, copied}});
+  write("older");
+  stream.Publish(1, copied + 1, last);
+  const auto intact = static_cast<ptrdiff_t>(Between(0, copied - 1) * MadeStream::kRecordBytes);
+  std::fill(stream.Block(1).begin() + intact, stream.Block(1).end(), uint8_t{0xee});
+  write("store");
+  const CopyResult copy = bench.Copy("rescue", {"store", "older"});
+  RC_ASSERT(copy.output.count == copied);
+  RC_ASSERT(copy.is_complete == (last == copied));
 }
 
 }  // namespace

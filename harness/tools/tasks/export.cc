@@ -3,9 +3,11 @@
 #include <algorithm>
 #include <cstdio>
 #include <memory>
+#include <nlohmann/json.hpp>
 #include <set>
 #include <utility>
 
+#include "harness/base/print_json.h"
 #include "harness/base/shell_word.h"
 #include "harness/stores/archive/mounts.h"
 #include "harness/stores/volume_files.h"
@@ -144,7 +146,9 @@ class ExportRun {
       return {Code::kInvalid, "--raft-log applies only to a NATS Streaming store"};
     if (!is_stan && source_.folder.format == nullptr) return source_.Refusal();
     const analysis::Question question = QuestionAbout(source_, request);
-    ATREST_ASSIGN(auto found, Analyze(source_, request, source::Purpose::kMessages));
+    const auto observe = [this](const auto&... stream) { ledger_.Observe(stream...); };
+    task_.options.proof_of = [this](const auto& message) { return ledger_.Of(message); };
+    ATREST_ASSIGN(auto found, Analyze(source_, request, source::Purpose::kMessages, observe));
     analyzed_ = std::move(found.analysis);
     const stores::OpenOptions options{
         files_, exporting::AllReadings(request.keys),
@@ -153,7 +157,7 @@ class ExportRun {
     ATREST_ASSIGN(store_, OpenMessagesAs(source_, options, analyzed_.releases, question.now_ns));
     if (source_.kind == source::Kind::kJetStream) {
       ATREST_ASSIGN(store_, exporting::WithMergedReplicas(std::move(store_), source_.name, options,
-                                                          question));
+                                                          question, ledger_));
     }
     if (!source_.raft_logs.empty()) {
       // This fails unless the whole log could be read.
@@ -206,6 +210,13 @@ class ExportRun {
     return Outcome::kComplete;
   }
 
+  void PrintJson(bool is_complete, const analysis::Findings& findings) const {
+    nlohmann::ordered_json json = {{"complete", is_complete}, {"written", summary_.written}};
+    summary_.records.AddTo(json);
+    json["findings"] = analysis::FindingsJson(findings);
+    (output_.empty() ? console_.err : console_.out) << JsonText(json, 2) << "\n";
+  }
+
   Ending Report() {
     std::vector<std::string> links;
     // The readers of JetStream follow links, as its server does.
@@ -232,8 +243,12 @@ class ExportRun {
     for (const std::string& link : links) head.Add("NOT READ", link);
     diagnosis::Paragraphs details;
     for (size_t i = 1; i < written_.size(); ++i) details.Add("Output", written_[i]);
-    console_.OnErr().Print(head.text() + analysis::FindingsText(findings, false) + details.text() +
-                           ExportStepText(summary_, findings));
+    if (task_.has_json_report) {
+      PrintJson(has_all, findings);
+    } else {
+      console_.OnErr().Print(head.text() + analysis::FindingsText(findings, false) +
+                             details.text() + ExportStepText(summary_, findings));
+    }
     if (is_unknown) return Outcome::kUndecided;
     return is_empty ? Outcome::kNothing : CompleteIf(has_all);
   }
@@ -244,6 +259,7 @@ class ExportRun {
   stores::archive::SourceFileSystem files_;
   source::Source source_;
   analysis::Analysis analyzed_;
+  exporting::ProofLedger ledger_;
   std::unique_ptr<stores::Store> store_;
   std::vector<std::string> channels_;
   exporting::ExportSummary summary_;

@@ -18,6 +18,7 @@ struct ExportTask {
   std::string folder = {};
   BucketArguments bucket = {};
   exporting::ExportOptions options = {};
+  bool has_json_report = false;
 };
 
 // The report goes to Console::err.

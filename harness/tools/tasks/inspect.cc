@@ -49,7 +49,7 @@ Ending EndingOfInspection(const Inspection& inspection, const analysis::Analysis
 
 // Only the verdict on an intact JetStream store has a line of its own.
 void PrintAnalysis(const std::string& what, const analysis::Analysis& found, bool says_intact,
-                   const Console& console) {
+                   bool is_verbose, const Console& console) {
   diagnosis::Paragraphs head;
   head.Add("Store", report::Printable(what));
   for (const analysis::Remark& remark : found.remarks)
@@ -57,14 +57,18 @@ void PrintAnalysis(const std::string& what, const analysis::Analysis& found, boo
   if (says_intact && found.answer() == analysis::Answer::kSafe &&
       !AnyHas(found.findings, analysis::kDamage))
     head.Add("Damage", "No damage found.");
-  console.Print(analysis::AnswerText(found) + analysis::FindingsText(found.findings, false) +
+  console.Print(analysis::AnswerText(found) + analysis::FindingsWithin(found.findings, is_verbose) +
                 analysis::AssumptionsText(found.assumptions) + head.text());
-  console.out << "\n" << analysis::StreamsTable(found) << analysis::ConsumersTable(found);
+  console.out << "\n"
+              << analysis::StreamsTable(found, is_verbose)
+              << analysis::ConsumersTable(found, is_verbose);
 }
 
 Status PrintJetStream(const Source& store, const analysis::Analysis& found,
                       const Inspection& inspection, const Console& console) {
-  if (!inspection.json) PrintAnalysis(store.name + " is a JetStream store.", found, true, console);
+  if (!inspection.json)
+    PrintAnalysis(store.name + " is a JetStream store.", found, true, inspection.is_verbose,
+                  console);
   if (!inspection.json && !inspection.messages) return Status();
   source::ListedStore listed(store, inspection.source, true);
   ATREST_TRY(listed.List());
@@ -82,13 +86,14 @@ Status PrintSql(const Source& store, const analysis::Analysis& found, const Insp
   if (inspection.json) return PrintSqlJson(store, inspection, found, console.out);
   PrintAnalysis(
       store.name + " is " + store.rows->tables().description + " with a NATS Streaming store.",
-      found, false, console);
+      found, false, inspection.is_verbose, console);
   return inspection.messages ? PrintSqlMessages(store, inspection, console.out) : Status();
 }
 
 Status PrintStanFiles(const Source& store, const source::Analyzed& found,
                       const Inspection& inspection, const Console& console) {
-  if (!inspection.json) console.Print(diagnosis::PrintDiagnosis(*found.diagnosis));
+  if (!inspection.json)
+    console.Print(diagnosis::PrintDiagnosis(*found.diagnosis, inspection.is_verbose));
   if (!inspection.json && !inspection.messages) return Status();
   stores::archive::SourceFileSystem files;
   inspect::InspectOptions options{inspection.source.crc_polynomial, inspection.payloads};

@@ -14,6 +14,7 @@ struct Inspection {
   bool payloads = false;           // This needs `messages`.
   bool check = false;              // Without it, every report counts as complete.
   bool exits_with_answer = false;  // See OutcomeOfAnswer.
+  bool is_verbose = false;
 };
 
 Ending Inspect(const Inspection& inspection, const Console& console);

@@ -36,7 +36,39 @@ Status CheckIsNotIn(const std::string& out, const std::string& store) {
                     ", which must not be modified; choose an output path outside it");
 }
 
+bool HasOnlyDirectories(const std::string& path) {
+  std::error_code error;
+  std::filesystem::recursive_directory_iterator entry(path, error);
+  for (; !error && entry != end(entry); entry.increment(error)) {
+    if (entry->is_symlink(error) || !entry->is_directory(error)) return false;
+    if (entry->path().filename() == "lost+found") entry.disable_recursion_pending();
+  }
+  return !error;
+}
+
 }  // namespace
+
+std::vector<std::string> TakeOutEmptyStores(std::vector<source::Source>& stores) {
+  using source::Kind;
+  const bool has_streams = std::ranges::count(stores, Kind::kJetStream, &source::Source::kind) > 0;
+  std::vector<std::string> notes;
+  std::vector<source::Source> rest;
+  for (source::Source& store : stores) {
+    const bool is_unknown = store.kind == Kind::kEmpty || store.kind == Kind::kNoStore;
+    if (is_unknown && store.trouble.ok() && store.folder.nearby.empty() &&
+        (HasOnlyDirectories(store.name + "/jetstream") ||
+         (has_streams && HasOnlyDirectories(store.name)))) {
+      notes.push_back(
+          store.name + " has no streams." +
+          (has_streams ? "" : " If you have a backup or an older copy, name that too."));
+      if (has_streams) continue;
+      store.kind = Kind::kJetStream;
+    }
+    rest.push_back(std::move(store));
+  }
+  stores = std::move(rest);
+  return notes;
+}
 
 Status CheckHasNoSqlSettings(const NewStore& output) {
   if (!output.widens && (output.format.empty() || output.format == "files")) return Status();
@@ -121,7 +153,7 @@ Outcome PrintRescue(const rescue::Report& report, const NewStore& output, const 
   if (output.has_json_report) {
     console.out << rescue::ReportJson(report, output.path);
   } else {
-    console.Print(rescue::PrintReport(report, output.path));
+    console.Print(rescue::PrintReport(report, output.path, output.is_verbose));
   }
   return OutcomeOfRescue(report);
 }

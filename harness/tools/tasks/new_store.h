@@ -33,6 +33,7 @@ struct NewStore {
   std::string format = {};
   bool widens = false;  // A MySQL dump declares its largest column types.
   bool has_json_report = false;
+  bool is_verbose = false;
 };
 
 // Fails if OUTPUT has a setting that applies only to an SQL store.
@@ -43,6 +44,9 @@ Status CheckIsOutside(const std::string& out, const std::string& store);
 Status CheckIsWhollyReadable(const std::string& store);
 // The same, unless STORE does not look like a store, so that the caller has a better error.
 Status CheckIsReadableIfStore(const source::Source& store);
+// A JetStream server that has lost all its streams leaves only empty directories. This takes such
+// STORES out if others remain, and returns a sentence about each.
+std::vector<std::string> TakeOutEmptyStores(std::vector<source::Source>& stores);
 // Adds a sentence to TO_CHECK for each link in STORE that was not followed.
 Status AddSkippedLinks(const std::string& store, std::vector<std::string>& to_check);
 

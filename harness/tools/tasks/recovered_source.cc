@@ -59,11 +59,12 @@ Status RecoveredSource::Open() {
   request_.selection = choice_.selection;
   ATREST_ASSIGN(auto sources, source::Open(given, source::Reach::kStores));
   stores_ = std::move(sources.named);
+  notes_ = TakeOutEmptyStores(stores_);
   for (const source::Source& store : stores_) ATREST_TRY(CheckIsOfJetStream(store));
   request_.question = QuestionAbout(stores_.front(), given);
   request_.for_single_server = true;
   request_.has_earlier_key = given.keys.size() > 1 && given.node_configs.empty();
-  request_.names = given.paths;
+  for (const source::Source& store : stores_) request_.names.push_back(store.name);
   ATREST_ASSIGN(request_.configurations,
                 ReadStreamConfigurations(choice_.configurations, given.releases));
   return Status();
@@ -79,6 +80,7 @@ Ending RecoveredSource::Recover() {
   if (report.status().code() == Code::kUnsupported) return report.status();
   if (!report.ok()) return {Outcome::kFailed, report.status().message()};
   report_ = std::move(report).value();
+  report_.notes.insert(report_.notes.end(), notes_.begin(), notes_.end());
   for (const source::Source& store : stores_)
     ATREST_TRY(AddSkippedLinks(store.name, report_.to_check));
   ATREST_TRY(CheckChoice());
@@ -140,6 +142,7 @@ Status RecoveredSource::CheckChoice() const {
 
 void RecoveredSource::KeepChosenStreams() {
   std::erase_if(streams_, [&](const rescue::RecoveredStream& it) { return !IsChosen(it.shown()); });
+  std::erase_if(report_.deleted_streams, [&](const auto& it) { return !IsChosen(it.first); });
   const uint64_t others =
       std::erase_if(report_.streams, [&](const rescue::Rescued& it) { return !IsChosen(it.name); });
   std::erase_if(report_.judgement.carried_over, [&](const analysis::Finding& finding) {

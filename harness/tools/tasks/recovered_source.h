@@ -61,6 +61,7 @@ class RecoveredSource {
   analysis::AccountNames account_names_;
   std::string account_;  // The chosen account as the stores call it; "" for all.
   std::vector<source::Source> stores_;
+  std::vector<std::string> notes_;  // About the stores without streams.
   std::deque<source::ListedStore> listed_;
   rescue::JetstreamRequest request_;
   std::optional<rescue::JetstreamRescue> rescue_;

@@ -62,6 +62,7 @@ class FileRescue {
 
   Ending Run(const source::Sources& sources) {
     ATREST_TRY(ChooseStores(sources));
+    const std::vector<std::string> empty = TakeOutEmptyStores(stores_);
     ATREST_TRY(CheckStores());
     ATREST_ASSIGN(const std::string path, WithoutLink(task_.output.path));
     ATREST_ASSIGN(const std::string lost_path, LostAndFoundPath(path));
@@ -74,6 +75,7 @@ class FileRescue {
     if (!written.is_complete()) return written;
     if (task_.output.key && task_.output.key->doubt)
       report_.to_check.push_back(*task_.output.key->doubt);
+    report_.notes.insert(report_.notes.end(), empty.begin(), empty.end());
     WarnOfNewKey(task_.output, report_.notes);
     for (const source::Source& store : stores_)
       ATREST_TRY(AddSkippedLinks(store.name, report_.to_check));

@@ -117,7 +117,8 @@ Setup PlanRestore(const Setup& source, const Trial& trial, const Servers& server
 }
 
 Result<Disagreements> CheckBackupAndRestore(const Truth& truth, Words backup, const Setup& target,
-                                            const ToolCall& call, const std::string& scratch) {
+                                            const ToolCall& call, const std::string& scratch,
+                                            UseCounts& counts) {
   std::filesystem::create_directories(scratch);
   const std::string out = scratch + "/backup";
   backup.insert(backup.end(), {"--json", "--out", out});
@@ -146,7 +147,16 @@ Result<Disagreements> CheckBackupAndRestore(const Truth& truth, Words backup, co
   // The replicas differ, and so does each release's description. The rules are still compared.
   for (auto& [name, stream] : first.streams) stream.config.clear();
   ATREST_ASSIGN(const Starts output, RestartTwice(*servers, target, std::move(first)));
-  return JudgeRewrite(truth, report, output);
+  return JudgeRewrite(truth, report, output, &counts);
+}
+
+Result<Served> RestoreAndRead(const std::string& backup, const Setup& target,
+                              const ToolCall& call) {
+  ATREST_ASSIGN(const auto server, StartedOn(target, backup + "-restored"));
+  const std::string url =
+      UrlWithLogin(server->port(), driver::JetstreamAccountsOf(target.settings).front());
+  ATREST_TRY(call({"restore", backup, "--to", url}, [](const Printed&) { return Status(); }));
+  return server->Read(target.settings);
 }
 
 Result<Disagreements> CheckExportOfServerBackup(const Truth& truth, const Setup& setup,

@@ -17,7 +17,11 @@ Setup PlanRestore(const Setup& source, const Trial& trial, const Servers& server
 
 // `backup` is the command up to its own options. `scratch` is a folder that does not exist yet.
 Result<Disagreements> CheckBackupAndRestore(const Truth& truth, Words backup, const Setup& target,
-                                            const ToolCall& call, const std::string& scratch);
+                                            const ToolCall& call, const std::string& scratch,
+                                            UseCounts& counts);
+
+// Restores `backup`, which has the streams of the first account, and returns what `target` serves.
+Result<Served> RestoreAndRead(const std::string& backup, const Setup& target, const ToolCall& call);
 
 // `store` is a copy that servers may change.
 Result<Disagreements> CheckExportOfServerBackup(const Truth& truth, const Setup& setup,

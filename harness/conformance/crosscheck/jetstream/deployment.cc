@@ -195,20 +195,14 @@ Status ReadConsumers(Connection& connection, const json& stream_config, Stream& 
     if (position > stream.last && position >= NumberOf(config, "opt_start_seq"))
       stream.has_consumer_ahead = true;
     // The server's own count, num_pending, is only an estimate in some releases.
-    const auto is_own = [&](const auto& numbered) {
-      return IsForConsumer(numbered.second, config);
-    };
-    const auto next = stream.messages.upper_bound(position);
-    const auto ahead = std::count_if(next, stream.messages.end(), is_own);
-    // The nodes of a cluster differ in whether they still count a message that was removed.
+    Backlog backlog{NumberOf(delivered, "consumer_seq"), NumberOf(info, "num_ack_pending")};
     const uint64_t floor = std::min(position, NumberOf(PartOf(info, "ack_floor"), "stream_seq"));
-    const auto open = std::count_if(stream.messages.upper_bound(floor), next, is_own);
-    const uint64_t pending =
-        std::min(NumberOf(info, "num_ack_pending"), static_cast<uint64_t>(open));
-    stream.consumers[TextOf(info, "name")] =
-        std::to_string(NumberOf(delivered, "consumer_seq")) + " deliveries, " +
-        std::to_string(pending) + " unacknowledged, " +
-        Counted(static_cast<uint64_t>(ahead), "message") + " ahead";
+    for (const auto& [sequence, message] : stream.messages) {
+      if (sequence > floor && IsForConsumer(message, config))
+        (sequence > position ? backlog.ahead : backlog.open).insert(sequence);
+    }
+    stream.consumers[TextOf(info, "name")] = backlog.Text();
+    stream.backlogs[TextOf(info, "name")] = std::move(backlog);
   }
   return {};
 }
@@ -218,9 +212,10 @@ Result<Stream> ReadStream(Connection& connection, const json& info) {
   Stream stream;
   stream.last = client::StateIn(info).last;
   if (!PartOf(config, "subjects").empty()) stream.subject = config["subjects"][0];
-  stream.appends = !PartOf(config, "mirror").is_null() || !PartOf(config, "sources").empty() ||
-                   PartOf(config, "allow_msg_schedules") == true ||
-                   NumberOf(config, "subject_delete_marker_ttl") != 0;
+  stream.has_sources = !PartOf(config, "sources").empty();
+  stream.has_timers = PartOf(config, "allow_msg_schedules") == true ||
+                      NumberOf(config, "subject_delete_marker_ttl") != 0;
+  stream.appends = !PartOf(config, "mirror").is_null() || stream.has_sources || stream.has_timers;
   stream.is_async = TextOf(config, "persist_mode") == "async";
   stream.is_queue = TextOf(config, "retention") != "limits";
   ATREST_TRY(ReadMessages(connection, info, stream));

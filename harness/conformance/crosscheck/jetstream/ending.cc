@@ -13,6 +13,9 @@ constexpr size_t kThirdOfBlock = 10'000;
 constexpr uint64_t kEndingAgeMs = 2'000;
 constexpr int64_t kEndingFlushMs = 500;
 constexpr uint64_t kEndingNodes = 3;
+constexpr char kBusyStream[] = "ENDING_BUSY";
+constexpr uint64_t kBusyMessages = 24;
+constexpr size_t kTenthOfBlock = 3'000;
 
 // With large payloads, the messages fill three blocks.
 scenario::Publish EndingMessages(size_t size) {
@@ -56,6 +59,11 @@ class EndingWriter {
       case Ending::kStaleNode:
         LeaveNodeBehind();
         break;
+      case Ending::kLaggingNode:
+      case Ending::kDamagedReplicas:
+      case Ending::kOlderCopy:
+        OutliveCopy(ending);
+        break;
       case Ending::kEmptiedStreams:
         EmptyStreams();
         break;
@@ -72,10 +80,10 @@ class EndingWriter {
     random_.Below(2) == 0 ? Add(scenario::Stop{}, node) : Add(scenario::Kill{}, node);
   }
 
-  void PublishTo(const std::string& subject, uint64_t count) {
+  void PublishTo(const std::string& subject, uint64_t count, size_t size = 0) {
     scenario::Publish publish{subject, {}};
     for (uint64_t number = 0; number < count; ++number)
-      publish.payloads.push_back("ending " + std::to_string(++published_));
+      publish.payloads.push_back("ending " + std::to_string(++published_) + std::string(size, '.'));
     Add(std::move(publish));
   }
 
@@ -227,6 +235,84 @@ class EndingWriter {
     StopOrKill();
   }
 
+  // The ways in which the busy stream loses messages.
+  enum class Drain {
+    kBytes,
+    kCount,
+    kHistory,
+    kWorkQueue,
+    kInterest,
+    kDelete,
+    kPurge,
+    kPurgeSubject
+  };
+
+  void FillBusyStream(Drain drain, uint64_t replicas) {
+    scenario::MakeStream made{kBusyStream, {"busy.>"}};
+    made.replicas = replicas;
+    made.max_bytes = kEndingBytesMax;
+    if (drain == Drain::kCount) made.max_messages = kBusyMessages;
+    if (drain == Drain::kHistory) made.max_messages_per_subject = kBusyMessages;
+    if (drain == Drain::kWorkQueue) made.retention = scenario::MakeStream::Retention::kWorkQueue;
+    if (drain == Drain::kInterest) made.retention = scenario::MakeStream::Retention::kInterest;
+    Add(made);
+    Add(scenario::MakeConsumer{kBusyStream, kEndingConsumer});
+    const uint64_t first = 1 + random_.Below(6);
+    PublishTo("busy.a", first, kTenthOfBlock);
+    PublishTo("busy.b", kBusyMessages - first - 1, kTenthOfBlock);
+    PublishTo("busy.a", 1, kTenthOfBlock);
+  }
+
+  void DrainBusyStream(Drain drain) {
+    const uint64_t count = 1 + random_.Below(kBusyMessages);
+    if (drain <= Drain::kHistory)
+      return PublishTo("busy.b", kBusyMessages / 2 + count, kTenthOfBlock);
+    if (drain <= Drain::kInterest) Consume(kBusyStream, kEndingConsumer, 1, count);
+    if (drain == Drain::kDelete) Add(scenario::RemoveMessages{kBusyStream, {count}});
+    if (drain >= Drain::kPurge)
+      Add(scenario::Purge{kBusyStream, drain == Drain::kPurge ? "" : "busy.b"});
+    if (random_.Below(2) == 0) PublishTo("busy.a", 2);
+  }
+
+  // Without its index, the server notices the damage at its start, and then writes one that hides it.
+  void CutBlock(const std::string& node) {
+    const std::string block = std::to_string(1 + random_.Below(2));
+    const uint64_t size = random_.Below(3) * kThirdOfBlock + 1 + random_.Below(kTenthOfBlock);
+    Add(scenario::Tamper{{scenario::Truncate{FileOfStream(block + ".blk"), size, {}},
+                          scenario::RemoveFile{
+                              FileOfStream(release_.minor >= 10 ? "index.db" : block + ".idx")}}},
+        node);
+  }
+
+  void OutliveCopy(Ending ending) {
+    const uint64_t replicas = ending == Ending::kOlderCopy ? 1 : kEndingNodes;
+    const auto node = [&](uint64_t number) {
+      return replicas == 1 ? "" : std::string(1, static_cast<char>('a' + number % replicas));
+    };
+    // Release 2.9 can repeat a replicated purge by subject as one of everything (js-49).
+    const auto drain = static_cast<Drain>(random_.Below(
+        static_cast<uint64_t>(Drain::kPurgeSubject) + (release_.minor >= 10 ? 1 : 0)));
+    scenario::MakeStream made{kEndingStream};
+    made.replicas = replicas;
+    made.max_bytes = kEndingBytesMax;
+    Add(made);
+    Add(EndingMessages(kThirdOfBlock));
+    FillBusyStream(drain, replicas);
+    steps_.push_back({kOlderCopyLabel, scenario::Stop{}});
+    const uint64_t first = random_.Below(replicas);
+    const uint64_t damaged =
+        ending == Ending::kLaggingNode ? 0 : random_.Below(2) + (replicas > 1 ? 1 : 0);
+    for (uint64_t i = 0; i < damaged; ++i) CutBlock(node(first + i));
+    Add(scenario::Start{});
+    Add(scenario::UseAccount{account_});
+    // The node that lags is most often one that is intact.
+    if (replicas > 1) StopOrKill(node(first + std::min<uint64_t>(random_.Below(5), 2)));
+    PublishTo(kEndingStream, 1 + random_.Below(5));
+    DrainBusyStream(drain);
+    Add(scenario::Wait{kEndingFlushMs});
+    replicas > 1 ? StopOrKill() : Add(scenario::Stop{});
+  }
+
   const generate::Release& release_;
   const std::string& account_;
   Random& random_;
@@ -237,7 +323,9 @@ class EndingWriter {
 }  // namespace
 
 bool IsPossible(Ending ending, const generate::Release& release, bool is_cluster) {
-  if (is_cluster != (ending == Ending::kStaleNode)) return false;
+  const bool needs_cluster = ending == Ending::kStaleNode || ending == Ending::kLaggingNode ||
+                             ending == Ending::kDamagedReplicas;
+  if (is_cluster != needs_cluster) return false;
   if (ending == Ending::kReturnedMessage) return release.minor >= 10;
   return ending != Ending::kOpenBatch || release.minor >= 12;
 }

@@ -275,9 +275,10 @@ Result<Analysis> Analyze(const stores::StoreToRead& given, const js::StoreLayout
       SurveySurroundings(store, layout.folders, overview.settings, servers, analysis.findings);
   NoteTemporaryBlocks(layout, surroundings);
   ReplicaComparison replicas;
+  replicas.AddNodes(nodes);
   OriginComparison origins(store, layout.folders, nodes, servers);
   const StreamObserver observe = [&](const auto& folder, const auto& files, const auto& scan) {
-    if (nodes.nodes().size() > 1) replicas.Add(folder, files, scan);
+    if (nodes.nodes().size() > 1) replicas.Add(store, nodes, folder, files, scan);
     origins.Add(folder, files, scan);
     if (request.observe) request.observe(folder, files, scan);
   };
@@ -291,7 +292,7 @@ Result<Analysis> Analyze(const stores::StoreToRead& given, const js::StoreLayout
     if (!layout.folders[i].is_raft) analysis.streams.push_back(std::move(results[i].outcome));
     Append(std::move(results[i].findings), analysis.findings);
   }
-  replicas.Report(analysis.findings);
+  replicas.Report(request.question.commands, analysis);
   origins.Report(request.question, ranges, analysis);
   AddNodeFindings(nodes, layout.folders, servers, analysis.findings);
   Append(QuorumFindings(nodes, layout.folders, request.question.commands), analysis.findings);

@@ -207,6 +207,14 @@ class ConsumerCheck {
     // The consumer of a replica can be ahead of it, because each has a Raft group of its own.
     const bool is_replica = facts_.surroundings.is_in_cluster && facts_.settings.replicas != 1;
     const bool is_hidden = std::ranges::any_of(facts_.scan.blocks, &js::BlockScan::is_locked);
+    if (!waits_for_start && !is_hidden &&
+        js::IsImpossiblePosition(delivered, stream_.recovery.last_sequence)) {
+      Report(ids::kLostPosition, Effect::kMissing, "o.dat",
+             "The consumer's position is damaged: it lies far beyond any sequence that the stream "
+             "can have used. The consumer may receive nothing more.",
+             Step::kRescueWithOlderCopy);
+      return;
+    }
     if (waits_for_start || is_replica || is_hidden) return;
     const uint64_t last = stream_.recovery.last_sequence;
     const std::string at = "The consumer is at sequence " + std::to_string(delivered);

@@ -272,13 +272,16 @@ void CheckSubjectStarts(StreamCase& stream) {
   if (count == 0) return;
   // Either command repairs the index.
   const bool is_encrypting = stream.server.has_key && !stream.facts.files.meta.key;
-  stream
-      .Add("subject-misindexed", Effect::kServedWrongly, "msgs/index.db",
-           "The index places a subject in a later block than its oldest message, as releases up to "
-           "2.12 do when the newer of two messages is deleted (js-90). With this index, no release "
-           "finds that message by its subject, and a consumer with a filter can skip it.",
-           is_encrypting ? Step::kReseal : Step::kRescue)
-      .messages = count;
+  Finding& finding = stream.Add(
+      "subject-misindexed", Effect::kServedWrongly, "msgs/index.db",
+      "The index places a subject in a later block than its oldest message, as releases up to "
+      "2.12 do when the newer of two messages is deleted (js-90). With this index, no release "
+      "finds that message by its subject, and a consumer with a filter can skip it.",
+      is_encrypting ? Step::kReseal : Step::kRescue);
+  finding.messages = count;
+  finding.advice +=
+      " The lasting remedy is to upgrade to nats-server 2.14 or later with that copy, because "
+      "earlier releases soon write such an index again.";
 }
 
 // A rebuilt index gives a block that has only tombstones their sequences, so the blocks are no
@@ -429,7 +432,7 @@ const char* IdOf(js::Removal removal) {
   using enum js::Removal;
   switch (removal) {
     case kLoweredLimit:
-      return "over-limit";
+      return ids::kOverLimit;
     case kDisplaced:
     case kOverFullSubject:
       return ids::kDisplacedMessages;
@@ -475,6 +478,23 @@ void ReportRemovals(StreamCase& stream) {
 js::Sequences InDoubt(const js::Recovery& recovery, js::Doubt doubt) {
   const auto found = recovery.doubts.find(doubt);
   return found == recovery.doubts.end() ? js::Sequences() : found->second;
+}
+
+void ReportUncertainEvictions(StreamCase& stream) {
+  const js::Sequences messages = InDoubt(stream.recovery, js::Doubt::kLikelyEvicted)
+                                     .Without(stream.recovery.served)
+                                     .Without(stream.facts.scan.evictions.likely);
+  if (messages.empty()) return;
+  Finding& finding = stream.Add(
+      "messages-may-be-displaced", Effect::kUnpredictable, "",
+      "The stream has lost the record of its deletions, as after an upgrade from 2.9 and an early "
+      "kill, and its files hold more than its limits allow. If a client had deleted or purged "
+      "messages, these return, and a server DELETES older, live ones in their place.",
+      Step::kRescue);
+  finding.messages = messages.size();
+  finding.advice =
+      "Write a repaired copy before a server opens the store. The older messages are saved in its "
+      "lost-and-found folder.";
 }
 
 void ReportAcknowledged(StreamCase& stream) {
@@ -555,7 +575,7 @@ void AddRecoveryFindings(StreamCase& stream) {
   for (const auto check :
        {CheckLastBlock, CheckEmptiedBlock, CheckSubjectTotals, CheckEndMarker, CheckSubjectTables,
         CheckStreamKey, CheckTemporaryBlocks, CheckTombstoneBlocks, ReportReturns,
-        ReportAcknowledged, WarnOfChanges, CheckSubjectStarts}) {
+        ReportAcknowledged, ReportUncertainEvictions, WarnOfChanges, CheckSubjectStarts}) {
     if (stream.is_loaded) check(stream);
   }
 }

@@ -1,53 +1,198 @@
 #include "harness/tools/analysis/jetstream/replica_comparison.h"
 
+#include <algorithm>
+#include <optional>
 #include <utility>
 
-#include "harness/stores/jetstream/cluster_nodes.h"
-#include "harness/stores/jetstream/recovery.h"
+#include "harness/stores/jetstream/block.h"
+#include "harness/stores/jetstream/block_file.h"
+#include "harness/stores/jetstream/keyring.h"
 #include "harness/tools/analysis/jetstream/cluster_findings.h"
-#include "harness/tools/analysis/releases.h"
+#include "harness/tools/analysis/jetstream/conservation.h"
 
 namespace atrest::analysis::jetstream {
 
 namespace js = stores::jetstream;
 
-void ReplicaComparison::Add(const js::StreamFolder& folder, const js::StreamFiles& files,
-                            const js::StreamScan& scan) {
-  // Damage has its own findings.
-  if (scan.log.tail.group == nullptr || !scan.damage.empty() || !scan.missing.empty()) return;
-  const bool is_of_2_9 = !files.block_indexes.empty() && !files.has_index_file;
-  const Release release = is_of_2_9 ? release::Series(9).last : release::kKnownReleases.last;
-  const js::Recovery recovery = Recover(files, scan, {release});
-  // Removed messages that return have their own finding too.
-  auto replica = ReplicaOf(scan.log.tail, scan.rules, recovery.Held().Without(recovery.returned));
-  if (!replica) return;
-  const std::lock_guard lock(mutex_);
-  replicas_[js::QualifiedName(folder.account, folder.stream)].push_back(std::move(*replica));
+namespace {
+
+// A stream that has begun again has other messages under the same sequences.
+js::Sequences SameMessages(const Witness& a, const Witness& b) {
+  js::Sequences shared = a.contents->held.SharedWith(b.contents->held);
+  if (shared.empty()) return shared;
+  const auto time_in = [&](const Witness& copy) {
+    int64_t time_ns = 0;
+    copy.read([&](const stores::FoundMessage& message) {
+      if (message.sequence == shared.first()) time_ns = message.timestamp_ns;
+    });
+    return time_ns;
+  };
+  return time_in(a) == time_in(b) ? shared : js::Sequences();
 }
 
-void ReplicaComparison::Report(Findings& findings) const {
-  for (const auto& [name, replicas] : replicas_) {
-    js::Sequences diverged;
-    for (const js::Replica& holder : replicas) {
-      for (const js::Replica& other : replicas) {
-        const js::Sequences more = DivergedMessages(holder, other);
-        diverged = js::Sequences::UnionOf({&diverged, &more});
-      }
-    }
-    if (diverged.empty()) continue;
-    Finding& finding = findings.emplace_back(Finding{"replicas-differ", Effect::kUnpredictable});
-    finding.stream = name;
-    finding.messages = diverged.size();
-    finding.cause = "Only some replicas have the messages from sequence " +
-                    std::to_string(diverged.first()) + " to " + std::to_string(diverged.last()) +
-                    ", and not because one is behind. A cluster does not repair that, so what "
-                    "clients get depends on which node leads. " +
-                    kGapSpreads;
-    finding.advice =
-        "Back up all nodes, and export the stream from each to see which one is right. Make that "
-        "node the leader before you stop or replace any node. Then reduce the stream to one "
-        "replica and raise the number again.";
+// Judges COPY, one of COPIES, by the peers that the newest metadata gives its stream. No file has
+// the ID of its own node, so the node is known to be removed only if all earlier peers are.
+std::optional<Finding> CheckPeers(const Witness& copy, const std::vector<Witness>& copies,
+                                  const js::Assignment& current, const Ruling& ruling) {
+  const auto may_be_removed = [&](const Witness& it) {
+    return it.assignment != nullptr && !std::ranges::includes(current.peers, it.assignment->peers);
+  };
+  // A node that has learnt of its removal keeps the files for a while.
+  const bool may_be_surplus =
+      copies.size() > current.peers.size() && std::ranges::none_of(copies, may_be_removed);
+  if (!may_be_removed(copy) && !may_be_surplus) return std::nullopt;
+  const js::Sequences live =
+      copy.contents->held.Without(copy.contents->expiring).Without(ruling.removed.All());
+  js::Sequences only = live;
+  uint64_t successors = 0;
+  for (const Witness& other : copies) {
+    if (&other == &copy || may_be_removed(other)) continue;
+    ++successors;
+    only = only.Without(SameMessages(copy, other));
   }
+  if (only.empty() || (may_be_surplus && only != live)) return std::nullopt;
+  const bool is_certain =
+      ShareNoPeer(*copy.assignment, current) && successors >= current.peers.size();
+  Finding finding{"cluster-moved-stream", is_certain ? Effect::kDeleted : Effect::kUnpredictable};
+  finding.messages = only.size();
+  finding.cause =
+      "The newest cluster metadata has taken the stream from a node, as after the removal of a "
+      "peer. Such a node DELETES its copy after its start, and none of the stream's present nodes "
+      "that were given has these messages.";
+  return finding;
+}
+
+// Nodes that have lost their metadata can outvote the one that still lists a stream.
+std::optional<Finding> CheckListing(const std::string& name, const Witness& copy,
+                                    const std::vector<const js::ClusterNode::Metadata*>& nodes) {
+  const js::ClusterNode::Metadata& newest = *nodes.front();
+  if (copy.contents->held.empty() || ProvesDeletion(newest.group, *copy.metadata, name))
+    return std::nullopt;
+  const auto others = std::ranges::count_if(nodes, [&](const auto* it) {
+    return LacksStream(it->group, name, *copy.assignment) &&
+           !ProvesDeletion(*copy.metadata, it->group, name);
+  });
+  const uint64_t size = std::max<uint64_t>(newest.ClusterSize(), nodes.size());
+  if (!LacksStream(newest.group, name, *copy.assignment) &&
+      2 * static_cast<uint64_t>(others) <= size)
+    return std::nullopt;
+  Finding finding{"cluster-lacks-stream", Effect::kUnpredictable};
+  finding.messages = copy.contents->held.size();
+  finding.cause =
+      "The cluster metadata of other nodes does not list this stream, and does not show that a "
+      "client deleted it. If one of them leads, this node DELETES its copy after its start.";
+  return finding;
+}
+
+Finding DividedReplicas(const std::string& name, const js::Sequences& messages) {
+  Finding finding{"replicas-differ", Effect::kUnpredictable, name};
+  finding.messages = messages.size();
+  finding.cause = "Only some replicas have the messages from sequence " +
+                  std::to_string(messages.first()) + " to " + std::to_string(messages.last()) +
+                  ", and nothing proves that the cluster removed them. A cluster does not repair "
+                  "that, so what clients get depends on which node leads. " +
+                  kGapSpreads;
+  return finding;
+}
+
+void NoteDeletedCopy(const js::StreamFolder& folder, Finding finding, Analysis& analysis) {
+  finding.stream = folder.shown;
+  finding.folder = folder.path;
+  const auto outcome = std::ranges::find(analysis.streams, folder.shown, &StreamOutcome::name);
+  if (outcome != analysis.streams.end()) {
+    outcome->served_at_first_start = outcome->served_at_second_start =
+        finding.effect == Effect::kDeleted ? std::optional<uint64_t>(0) : std::nullopt;
+  }
+  analysis.findings.push_back(std::move(finding));
+}
+
+}  // namespace
+
+void ReplicaComparison::AddNodes(const js::ClusterNodes& nodes) {
+  for (const auto& [directory, node] : nodes.nodes()) {
+    if (!node.metadata.empty()) metadata_.push_back(&node.metadata.front());
+  }
+  std::ranges::stable_sort(
+      metadata_, [](const auto* a, const auto* b) { return a->group.log.IsAheadOf(b->group.log); });
+}
+
+void ReplicaComparison::Add(const stores::StoreToRead& store, const js::ClusterNodes& nodes,
+                            const js::StreamFolder& folder, const js::StreamFiles& files,
+                            const js::StreamScan& scan) {
+  if (nodes.NodeOf(folder) == nullptr) return;
+  Copy copy{
+      &store, nodes.NodeOf(folder), folder, {}, ExamineContents(folder, files, scan, std::nullopt)};
+  if (scan.log.tail.group != nullptr)
+    copy.contents = WithLogApplied(std::move(copy.contents), files, scan);
+  copy.files.meta = files.meta;
+  copy.files.consumers = files.consumers;
+  const std::lock_guard lock(mutex_);
+  streams_[js::QualifiedName(folder.account, folder.stream)][store.place + "/" + folder.path] =
+      std::move(copy);
+}
+
+void ReplicaComparison::Read(const Copy& copy, const Witness::Visitor& visit) {
+  uint64_t last = 0;
+  const auto see = [&](const stores::FoundMessage& message) {
+    if (!message.is_right || message.kind != stores::FoundKind::kMessage) return;
+    if (message.sequence > last && copy.contents.held.Contains(message.sequence)) visit(message);
+    last = std::max(last, message.sequence);
+  };
+  js::Keyring keys(copy.store->keys);
+  const js::StreamFiles files = js::ReadStreamFiles(copy.store->tree, copy.folder, keys);
+  for (const uint64_t number : copy.folder.blocks) {
+    const js::KeyFile* key = files.KeyOfBlock(number);
+    if (key != nullptr && !key->opened) continue;
+    js::BlockFile file(copy.store->tree, copy.folder, files, number);
+    js::BlockWalk walk(file.records(), copy.folder.stream, number);
+    std::optional<stores::FoundMessage> message;
+    std::optional<stores::Unread> unread;
+    while (walk.Next(message, unread) && file.status().ok()) {
+      if (message) see(*message);
+    }
+  }
+  if (copy.contents.tail == nullptr) return;
+  for (js::LogCursor cursor(*copy.contents.tail); cursor.Next();) see(cursor.message());
+}
+
+Witness ReplicaComparison::WitnessOf(const std::string& name, const Copy& copy) {
+  Witness witness{&copy.contents, &copy.files,
+                  [&copy](const Witness::Visitor& visit) { Read(copy, visit); },
+                  copy.contents.tail.get()};
+  if (const js::StreamAssignment* assigned = copy.node->FindAssignment(name)) {
+    witness.assignment = &assigned->stream;
+    witness.metadata = &copy.node->metadata.front().group;
+  }
+  return witness;
+}
+
+void ReplicaComparison::Report(const Commands& commands, Analysis& analysis) const {
+  const size_t known = analysis.findings.size();
+  const js::ClusterNode::Metadata* newest = metadata_.empty() ? nullptr : metadata_.front();
+  for (const auto& [name, copies] : streams_) {
+    std::vector<Witness> listed;
+    std::vector<const js::StreamFolder*> folders;
+    for (const auto& [path, copy] : copies) {
+      Witness witness = WitnessOf(name, copy);
+      if (newest != nullptr && witness.assignment != nullptr) {
+        if (auto finding = CheckListing(name, witness, metadata_))
+          NoteDeletedCopy(copy.folder, *std::move(finding), analysis);
+        if (LacksStream(newest->group, name, *witness.assignment)) continue;
+      }
+      listed.push_back(std::move(witness));
+      folders.push_back(&copy.folder);
+    }
+    const Ruling ruling = RuleOnCopies(listed);
+    if (!ruling.divided.empty()) analysis.findings.push_back(DividedReplicas(name, ruling.divided));
+    for (size_t i = 0; newest != nullptr && i < listed.size(); ++i) {
+      if (listed[i].assignment == nullptr || !newest->group.assignments.contains(name)) continue;
+      const js::Assignment& current = newest->group.assignments.at(name).stream;
+      if (auto finding = CheckPeers(listed[i], listed, current, ruling))
+        NoteDeletedCopy(*folders[i], *std::move(finding), analysis);
+    }
+  }
+  for (size_t i = known; i < analysis.findings.size(); ++i)
+    RecommendSingleServer(commands, analysis.findings[i]);
 }
 
 }  // namespace atrest::analysis::jetstream

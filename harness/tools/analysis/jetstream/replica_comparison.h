@@ -1,6 +1,7 @@
-// Collects the replicas of streams from the analyses of several nodes, and reports those that have
-// diverged. No single node shows that.
-// Memory: two bits for each message. Threads: several may call Add at once.
+// Judges a cluster as a whole. It collects the streams of several nodes, and reports replicas that
+// have diverged and copies that the newest metadata makes a node delete. No single node shows that.
+// Memory: a few bits for each message. Ownership: the stores and the nodes are borrowed.
+// Threads: several may call Add at once.
 #pragma once
 
 #include <map>
@@ -8,21 +9,38 @@
 #include <string>
 #include <vector>
 
-#include "harness/stores/jetstream/divergence.h"
+#include "harness/stores/jetstream/cluster_nodes.h"
 #include "harness/stores/jetstream/stream_scan.h"
-#include "harness/tools/analysis/finding.h"
+#include "harness/tools/analysis/analysis.h"
+#include "harness/tools/analysis/jetstream/stream_contents.h"
+#include "harness/tools/analysis/jetstream/witness.h"
 
 namespace atrest::analysis::jetstream {
 
 class ReplicaComparison {
  public:
-  void Add(const stores::jetstream::StreamFolder& folder,
+  void AddNodes(const stores::jetstream::ClusterNodes& nodes);
+  // NODES are those of STORE.
+  void Add(const stores::StoreToRead& store, const stores::jetstream::ClusterNodes& nodes,
+           const stores::jetstream::StreamFolder& folder,
            const stores::jetstream::StreamFiles& files, const stores::jetstream::StreamScan& scan);
-  void Report(Findings& findings) const;
+  void Report(const Commands& commands, Analysis& analysis) const;
 
  private:
+  struct Copy {
+    const stores::StoreToRead* store = nullptr;
+    const stores::jetstream::ClusterNode* node = nullptr;
+    stores::jetstream::StreamFolder folder = {};
+    stores::jetstream::StreamFiles files = {};  // Only the configuration and the consumers.
+    StreamContents contents = {};
+  };
+
+  static Witness WitnessOf(const std::string& name, const Copy& copy);
+  static void Read(const Copy& copy, const Witness::Visitor& visit);
+
+  std::vector<const stores::jetstream::ClusterNode::Metadata*> metadata_;  // The newest first.
   std::mutex mutex_;
-  std::map<std::string, std::vector<stores::jetstream::Replica>> replicas_;  // By ACCOUNT/STREAM.
+  std::map<std::string, std::map<std::string, Copy>> streams_;  // By ACCOUNT/STREAM, then by path.
 };
 
 }  // namespace atrest::analysis::jetstream

@@ -68,7 +68,7 @@ class ReplicaCheck {
     finding.advice =
         "If this is the store of a single server, write a copy with one replica, and start the "
         "server on that copy. If it is that of a cluster node, add the stores of the other nodes "
-        "to the command, or start those nodes first if most of them are intact.";
+        "to the command.";
   }
 
   void CheckOnSingleServer() {
@@ -291,6 +291,7 @@ class ReplicaCheck {
     for (const js::ConsumerFiles& consumer : facts_.files.consumers) {
       const auto& state = consumer.state;
       if (!state || state->delivered.consumer == 0 || state->delivered.stream <= last) continue;
+      if (js::IsImpossiblePosition(state->delivered.stream, last)) continue;
       Add(ids::kConsumerAheadOfNode, Effect::kUnpredictable,
           "The consumer is at sequence " + std::to_string(state->delivered.stream) +
               ", but this node has the stream only up to " + std::to_string(last) +

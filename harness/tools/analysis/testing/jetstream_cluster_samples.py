@@ -48,6 +48,32 @@ def replica_that_alone_has_deleted_a_message(bench: Bench) -> Arguments:
     return inspect(nodes)
 
 
+def after_a_new_placement(bench: Bench, keeps_messages: bool) -> Arguments:
+    """The node n1 has missed that only n2 keeps the stream."""
+    nodes = bench.copy("jetstream/2.10.27/cluster-plain/store")
+    for name in ("n2", "n3"):
+        node = node_at(nodes / name)
+        edits.update(node.stream, num_replicas=1)
+        group = {"name": node.log.name, "peers": ["another1"], "store": "file"}
+        commit(node.metadata, edits.UPDATE_STREAM,
+               {"client": CLIENT, "stream": {"name": STREAM}, "group": group})
+        shutil.rmtree(node.log)
+        if not keeps_messages:
+            shutil.rmtree(node.stream / "msgs")
+    shutil.rmtree(nodes / "n3" / STREAMS)
+    return inspect(nodes)
+
+
+@sample("cluster-moved-stream:deleted")
+def stream_that_has_begun_again_on_another_node(bench: Bench) -> Arguments:
+    return after_a_new_placement(bench, keeps_messages=False)
+
+
+@sample(without=("cluster-moved-stream",))
+def stream_that_has_moved_with_its_messages(bench: Bench) -> Arguments:
+    return after_a_new_placement(bench, keeps_messages=True)
+
+
 @sample("stream-missing-on-node:missing")
 def node_without_the_folder_of_its_stream(bench: Bench) -> Arguments:
     node = first_node(bench)

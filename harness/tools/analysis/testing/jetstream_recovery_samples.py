@@ -160,6 +160,15 @@ def rescue_of_displaced_messages(bench: Bench) -> Arguments:
     return ["rescue", *options, "--out", bench.folder / "rescued"]
 
 
+@sample("messages-may-be-displaced:unpredictable")
+def full_stream_that_has_lost_its_indexes_in_an_upgrade(bench: Bench) -> Arguments:
+    store, stream = golden(bench, "2.9.10/plain")
+    update(stream, max_msgs=10)
+    for index in (*stream.glob("msgs/*.idx"), *stream.glob("msgs/*.fss")):
+        index.unlink()
+    return inspect(store, release="2.15.1")
+
+
 @sample("subject-misindexed:served_wrongly")
 def index_that_hides_the_oldest_message_of_a_subject(bench: Bench) -> Arguments:
     store = bench.copy("jetstream/used/2.12.15-subject-misindexed.tar.xz") / "store"

@@ -4,13 +4,19 @@
 #include <set>
 #include <utility>
 
+#include "harness/stores/jetstream/stream_rules.h"
+#include "harness/tools/analysis/jetstream/conservation.h"
 #include "harness/tools/copies/jetstream/merged_cursor.h"
 #include "reference/base/assign.h"
 
 namespace atrest::rescue {
 namespace {
 
+using analysis::jetstream::Witness;
+using stores::jetstream::ConsumerFiles;
 using stores::jetstream::Doubt;
+using stores::jetstream::Doubts;
+using stores::jetstream::Retention;
 using stores::jetstream::Sequences;
 
 // Tells the versions of contested sequences apart. The copies must come in the order of their
@@ -78,11 +84,79 @@ RecordAccount AccountOfCopy(const StreamContents& contents, const Sequences& wri
   account.duplicates = take(contents.held.SharedWith(written)) + contents.repeats;
   account.set_aside = take(AllIn(contents.set_aside));
   account.dropped = take(contents.unselected);
-  account.removed = take(contents.gone);
+  for (const auto& [proof, messages] : contents.proofs) account.Remove(proof, take(messages));
   return account;
 }
 
+bool HasAllConsumers(const StreamCopy& copy, const std::vector<StreamCopy*>& copies) {
+  std::set<std::string> own;
+  for (const ConsumerFiles& consumer : copy.files.consumers) own.insert(consumer.name);
+  return std::ranges::all_of(copies, [&](const StreamCopy* other) {
+    return std::ranges::all_of(other->files.consumers,
+                               [&](const ConsumerFiles& it) { return own.contains(it.name); });
+  });
+}
+
+// A queue gets back what only the positions of doubtful consumers have removed from COPY.
+Witness CallAsWitness(StreamCopy& copy, const MergedStream& merged) {
+  StreamContents& contents = copy.contents;
+  Witness witness{&contents, &copy.files};
+  witness.read = [&copy](const Witness::Visitor& visit) {
+    const stores::Workers alone;
+    for (CopyCursor cursor(copy, alone); cursor.Next();) visit(cursor.message());
+  };
+  if (copy.replayed) witness.log = copy.replayed->tail.get();
+  if (copy.assignment) witness.assignment = &copy.assignment->stream;
+  witness.metadata = copy.metadata.get();
+  const Retention retention = stores::jetstream::RulesOf(copy.files.meta.json).retention;
+  if (retention == Retention::kLimits || merged.copies.size() < 2) return witness;
+  witness.is_misled =
+      merged.misplaced.contains(&copy) ||
+      analysis::jetstream::HasImpossibleConsumer(copy.files, contents.last.sequence);
+  witness.has_all_consumers =
+      retention == Retention::kWorkQueue || HasAllConsumers(copy, merged.copies);
+  if (witness.is_misled || !witness.has_all_consumers) {
+    contents.held = contents.held.With(contents.acknowledged);
+    contents.removed = contents.removed.Without(contents.acknowledged);
+    contents.proofs = contents.proofs.Without(contents.acknowledged);
+  }
+  return witness;
+}
+
+void SetAside(const Doubts& doubts, StreamContents& contents) {
+  for (const auto& [doubt, messages] : doubts)
+    AddDoubt(doubt, contents.Release(messages), contents.set_aside);
+}
+
 }  // namespace
+
+SettledDoubts Conserve(const MergedStream& merged, DoubtPolicy policy) {
+  std::vector<Witness> witnesses;
+  witnesses.reserve(merged.copies.size());
+  for (StreamCopy* copy : merged.copies) witnesses.push_back(CallAsWitness(*copy, merged));
+  const analysis::jetstream::Ruling ruling = RuleOnCopies(witnesses);
+  SettledDoubts settled;
+  settled.stale = ruling.removed.All().size();
+  Doubts leaving;
+  for (const auto& [doubt, messages] : ruling.doubts)
+    (policy == DoubtPolicy::kKeep || IsWeak(doubt) ? settled.kept : leaving)[doubt] = messages;
+  for (StreamCopy* copy : merged.copies) {
+    for (const auto& [proof, messages] : ruling.removed) copy->contents.Discard(proof, messages);
+    SetAside(leaving, copy->contents);
+    // The repair of a copy may have set messages aside already.
+    for (const auto& [doubt, messages] : copy->contents.set_aside)
+      AddDoubt(doubt, messages, settled.set_aside);
+  }
+  for (StreamCopy* copy : merged.earlier)
+    SetAside({{Doubt::kOtherStream, copy->contents.held}}, copy->contents);
+  for (StreamCopy* copy : merged.deleted) {
+    // The copy may be the backup of a stream whose place a new one has taken.
+    if (policy == DoubtPolicy::kSetAside && !merged.copies.empty())
+      SetAside({{Doubt::kOtherStream, copy->contents.held}}, copy->contents);
+    copy->contents.Discard(stores::Proof::kDeletedStream, Sequences(copy->contents.held));
+  }
+  return settled;
+}
 
 Result<StreamAccount> AccountFor(const std::vector<const StreamCopy*>& copies,
                                  const std::vector<const StreamCopy*>& unused,
@@ -103,7 +177,7 @@ Result<StreamAccount> AccountFor(const std::vector<const StreamCopy*>& copies,
   records.written = written.messages.size();
   records.set_aside += contested.size();
   records.duplicates -= std::min(records.duplicates, records.written + contested.size());
-  ATREST_TRY(records.Check(copies.front()->folder.shown));
+  ATREST_TRY(records.Check((copies.empty() ? unused : copies).front()->folder.shown));
   return account;
 }
 

@@ -1,5 +1,6 @@
-// Accounts for every message record in the copies of a stream, and finds the records that are set
-// aside. A record counts as removed only if the store itself says so, never by an inference.
+// Applies the rule of conservation (analysis/jetstream/conservation.h) to the copies of a stream,
+// and checks it afterwards: each intact record is written, is set aside, is left out by the user's
+// selection, or has a proof of its removal.
 // Memory: about 100 bytes for each record whose sequence has several versions.
 // Errors: kCorrupt if a record is unaccounted for, kIo if a copy has changed since it was examined.
 // Ownership: all is borrowed. Threads: one caller.
@@ -11,9 +12,25 @@
 
 #include "harness/stores/jetstream/doubts.h"
 #include "harness/tools/common/record_account.h"
+#include "harness/tools/copies/jetstream/merge.h"
 #include "harness/tools/copies/jetstream/stream_output.h"
 
 namespace atrest::rescue {
+
+enum class DoubtPolicy {
+  kKeep,
+  // Moves them to StreamContents::set_aside, except where the doubt is weak (see IsWeak).
+  kSetAside,
+};
+
+struct SettledDoubts {
+  stores::jetstream::Doubts kept = {};
+  stores::jetstream::Doubts set_aside = {};
+  uint64_t stale = 0;  // The number of messages that only outdated replicas still had.
+};
+
+// Afterwards, the stream consists of all messages that any of MERGED.copies holds.
+SettledDoubts Conserve(const MergedStream& merged, DoubtPolicy policy);
 
 struct StreamAccount {
   RecordAccount records = {};

@@ -12,7 +12,7 @@
 
 namespace atrest::rescue {
 
-// Call this after SettleDoubts, and only if SELECTION applies to the stream. It reads the messages
+// Call this after Conserve, and only if SELECTION applies to the stream. It reads the messages
 // once. Returns how many it has taken away.
 Result<uint64_t> ApplySelection(const selection::MessageSelection& selection,
                                 const std::vector<StreamCopy*>& copies);

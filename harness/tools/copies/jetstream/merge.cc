@@ -2,18 +2,20 @@
 
 #include <algorithm>
 #include <set>
+#include <tuple>
 #include <utility>
 
 #include "harness/base/text.h"
 #include "harness/nats/settings.h"
 #include "harness/stores/jetstream/cluster_nodes.h"
+#include "harness/tools/analysis/jetstream/conservation.h"
 #include "harness/tools/copies/jetstream/merge_consumers.h"
 #include "harness/tools/copies/jetstream/merge_logs.h"
 
 namespace atrest::rescue {
 namespace {
 
-using stores::jetstream::Assignment;
+using analysis::jetstream::IsCreatedAgain;
 using stores::jetstream::ConsumerFiles;
 using stores::jetstream::MetaGroup;
 using stores::jetstream::Place;
@@ -80,10 +82,6 @@ struct Timeline {
   }
 };
 
-bool IsCreatedAgain(const Assignment& a, const Assignment& b) {
-  return a.created != b.created && a.group != b.group;
-}
-
 // A stream that is deleted and created again starts its sequences anew. The time of creation alone
 // does not show that: up to 2.10 it differs between replicas, and an update can change it.
 bool IsAnotherStream(const StreamCopy& newer, const StreamCopy& older) {
@@ -98,6 +96,12 @@ bool IsAnotherStream(const StreamCopy& newer, const StreamCopy& older) {
          a.last.sequence < b.last.sequence && a.first.sequence == 0;
 }
 
+bool IsUnused(const StreamCopy& copy) {
+  const StreamContents& contents = copy.replayed ? *copy.replayed : copy.contents;
+  const uint64_t first = stores::jetstream::RulesOf(copy.files.meta.json).first_sequence;
+  return contents.damage.empty() && contents.last.sequence < std::max<uint64_t>(first, 1);
+}
+
 void SetAsideEarlierStreams(MergedStream& merged) {
   std::vector<StreamCopy*>& copies = merged.copies;
   if (copies.size() < 2) return;
@@ -108,48 +112,48 @@ void SetAsideEarlierStreams(MergedStream& merged) {
   };
   const bool has_all_times =
       std::ranges::none_of(copies, [&](const StreamCopy* copy) { return age(copy).empty(); });
-  const StreamCopy* newest = has_all_times ? std::ranges::max(copies, {}, age) : copies.front();
+  // A client that finds its stream gone creates it again, which must not displace the messages.
+  const auto rank = [&](const StreamCopy* copy) {
+    return std::pair(!IsUnused(*copy), has_all_times ? age(copy) : "");
+  };
+  const StreamCopy* chosen = std::ranges::max(copies, {}, rank);
   std::erase_if(copies, [&](StreamCopy* copy) {
-    if (copy == newest || !IsAnotherStream(*newest, *copy)) return false;
+    const bool is_newer = has_all_times && age(copy) > age(chosen);
+    if (copy == chosen ||
+        !(is_newer ? IsAnotherStream(*copy, *chosen) : IsAnotherStream(*chosen, *copy)))
+      return false;
+    if (copy->replayed) copy->contents = *copy->replayed;
     merged.earlier.push_back(copy);
+    const std::string text =
+        "the stream was deleted and created again. Its copy in " + copy->store_name;
     merged.remarks.to_check.push_back(
-        "the stream was deleted and created again. Its copy in " + copy->store_name + " (" +
-        Counted(copy->contents.held.size(), "message") +
-        ") belongs to another stream of that "
-        "name and was left out; rescue that store by itself to get these messages");
+        is_newer ? text +
+                       " has never had a message, so the messages, settings and consumers are "
+                       "those of " +
+                       chosen->store_name
+                 : text + " (" + Counted(copy->contents.held.size(), "message") +
+                       ") belongs to another stream of that name and was set aside. To have both "
+                       "on a server, pass that copy alone to `atrest restore` with --as NEW_NAME");
     return true;
-  });
-}
-
-// Nodes that have lost their metadata begin a new history, which lacks streams that nobody has
-// deleted. A stream that both have in common rules that out.
-bool HaveOneHistory(const MetaGroup& a, const MetaGroup& b) {
-  return std::ranges::any_of(a.assignments, [&](const auto& named) {
-    const auto other = b.assignments.find(named.first);
-    return other != b.assignments.end() &&
-           other->second.stream.created == named.second.stream.created;
   });
 }
 
 // Whether the node of COPY lists a stream that NEWEST lacks or has replaced by another one.
 bool IsUnlisted(const StreamCopy& copy, const std::string& name, const MetaGroup& newest) {
-  if (!copy.assignment) return false;
-  const auto current = newest.assignments.find(name);
-  if (current == newest.assignments.end()) return newest.is_complete();
-  return IsCreatedAgain(current->second.stream, copy.assignment->stream);
+  return copy.assignment && analysis::jetstream::LacksStream(newest, name, copy.assignment->stream);
 }
 
 // Sets aside the copies on nodes that have missed the deletion of the stream.
 void SetAsideDeletedStream(const std::string& name, const MetaGroup& newest, MergedStream& merged) {
   const auto is_deleted = [&](const StreamCopy* copy) {
-    return IsUnlisted(*copy, name, newest) && newest.log.IsAheadOf(copy->metadata->log) &&
-           (newest.deleted.contains(name) || HaveOneHistory(*copy->metadata, newest));
+    return copy->assignment && analysis::jetstream::ProvesDeletion(newest, *copy->metadata, name);
   };
   const bool is_listed = newest.assignments.contains(name);
   // Whoever adds a backup of a deleted stream wants it back, and the nodes may complete it.
   if (!is_listed && !std::ranges::all_of(merged.copies, is_deleted)) return;
   std::erase_if(merged.copies, [&](StreamCopy* copy) {
     if (!is_deleted(copy)) return false;
+    if (copy->replayed) copy->contents = *copy->replayed;
     merged.deleted.push_back(copy);
     merged.remarks.notes.push_back(
         "left out the copy in " + copy->store_name + " (" +
@@ -173,6 +177,44 @@ void CheckForDeletion(const std::string& name, const MetaGroup& newest, const No
   if (!merged.may_be_deleted) return;
   merged.remarks.to_check.emplace_back(
       "the cluster had deleted this stream, but one store still had it");
+}
+
+// The copy that was written to last comes first, in whatever order the copies were given. Without
+// a newer message, a stream can only have shrunk.
+void PreferLatestCopies(std::vector<StreamCopy*>& copies) {
+  const auto progress = [](const StreamCopy* copy) {
+    const StreamContents& it = copy->contents;
+    const stores::TreeEntry* meta = copy->folder.Find("meta.inf");
+    // The time of the last message may be gone once a stream is empty.
+    const bool is_undated = it.last.sequence > 0 && it.last.timestamp_ns <= 0;
+    return std::tuple(is_undated ? INT64_MAX : it.last.timestamp_ns, it.last.sequence,
+                      copy->backup == nullptr, UINT64_MAX - it.held.size(),
+                      meta == nullptr ? 0 : meta->modified_ns);
+  };
+  std::ranges::sort(copies, [&](const StreamCopy* a, const StreamCopy* b) {
+    if (progress(a) != progress(b)) return progress(a) > progress(b);
+    return std::tie(a->store_name, a->folder.path) < std::tie(b->store_name, b->folder.path);
+  });
+}
+
+// The limits of the first copy apply to the messages of all.
+void CompareLimits(MergedStream& merged) {
+  const auto limits = [](const StreamCopy* copy) {
+    const auto it = stores::jetstream::RulesOf(copy->files.meta.json);
+    return std::tuple(it.max_messages, it.max_bytes, it.max_messages_per_subject, it.max_age_ns);
+  };
+  const StreamCopy* first = merged.copies.front();
+  for (const StreamCopy* other : merged.copies) {
+    if (other == first || (first->assignment && other->assignment) ||
+        first->files.meta.json.empty() || other->files.meta.json.empty() ||
+        limits(first) == limits(other))
+      continue;
+    merged.remarks.do_limits_differ = true;
+    // The unreadable part of a copy may be the latest.
+    (other->contents.unread_end ? merged.remarks.to_check : merged.remarks.notes)
+        .push_back("the stream has the limits of " + first->store_name +
+                   ", which differ from those of " + other->store_name);
+  }
 }
 
 // A node that was behind may have an outdated configuration. Other copies keep their places.
@@ -205,8 +247,6 @@ const MetaGroup* NewestOf(const NodeMetadata& nodes) {
 //    configuration is restored from the metadata.
 // 3. The Raft logs are applied, which gives each copy the messages that its server would have had.
 // 4. The consumers are merged. Whether one has skipped a message depends on those messages.
-// 5. The removals are reconciled. A queue removes what its consumers have finished with, so the
-//    removals of a copy with a misplaced consumer are not believed.
 // merge_test.cc checks the result against a model of the stream's history.
 MergedStream MergeCopies(std::vector<StreamCopy*> copies, const NodeMetadata& nodes,
                          bool applies_logs) {
@@ -214,16 +254,17 @@ MergedStream MergeCopies(std::vector<StreamCopy*> copies, const NodeMetadata& no
   const std::string name = stores::jetstream::QualifiedName(folder.account, folder.stream);
   const MetaGroup* newest = applies_logs ? NewestOf(nodes) : nullptr;
   MergedStream merged{std::move(copies)};
+  PreferLatestCopies(merged.copies);
   if (newest != nullptr) SetAsideDeletedStream(name, *newest, merged);
   if (merged.copies.empty()) return merged;
   SetAsideEarlierStreams(merged);
   if (newest != nullptr) CheckForDeletion(name, *newest, nodes, merged);
   PreferCurrentNodes(merged.copies);
   RestoreConfigurations(merged.copies, merged.remarks);
+  CompareLimits(merged);
   if (!applies_logs) return merged;
   ApplyRaftLogs(merged.copies, merged.remarks);
-  const auto misplaced = MergeConsumers(merged.copies, name, newest, merged.remarks);
-  ReconcileRemovals(misplaced, merged);
+  merged.misplaced = MergeConsumers(merged.copies, name, newest, merged.remarks);
   return merged;
 }
 

@@ -1,11 +1,12 @@
 // Merges the copies of a stream: the replicas on the nodes of a cluster, older copies and backups.
 // export, rescue, backup and restore all use these rules. A copy that is behind may supply what
-// another one has lost. SettleDoubts (doubtful_messages.h) then decides about the messages that one
+// another one has lost. Conserve (accounting.h) then decides about the messages that one
 // copy holds and another one has removed.
 // Errors: none. Doubts are among the remarks.
 // Ownership: the copies are borrowed and changed. Threads: none shared.
 #pragma once
 
+#include <set>
 #include <string>
 #include <vector>
 
@@ -18,6 +19,7 @@ struct MergeRemarks {
   std::vector<std::string> mended = {};
   std::vector<std::string> to_check = {};
   std::vector<std::string> notes = {};
+  bool do_limits_differ = false;  // Between copies of which no metadata tells the newer one.
 };
 
 struct MergedStream {
@@ -30,16 +32,15 @@ struct MergedStream {
   std::vector<StreamCopy*> deleted = {};
   // The cluster seems to have deleted the stream, but its metadata may have been lost instead.
   bool may_be_deleted = false;
-  // The messages that a replica has removed, although another one that is not behind still serves
-  // them.
-  stores::jetstream::Sequences disputed = {};
+  // The copies with a consumer position that no delivery explains.
+  std::set<const StreamCopy*> misplaced = {};
   MergeRemarks remarks = {};
 };
 
 // Returns the metadata that a cluster of these NODES would go on with; null if there is none.
 const stores::jetstream::MetaGroup* NewestOf(const NodeMetadata& nodes);
 
-// COPIES are all that have one account and name, in the order in which they were given. NODES are
+// COPIES are all that have one account and name, in any order. NODES are
 // all that were given. With APPLIES_LOGS the result needs no Raft logs; without it, there must be
 // only one copy.
 MergedStream MergeCopies(std::vector<StreamCopy*> copies, const NodeMetadata& nodes,

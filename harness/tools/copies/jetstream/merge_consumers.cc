@@ -11,6 +11,7 @@
 #include "harness/nats/subjects.h"
 #include "harness/stores/jetstream/cluster_nodes.h"
 #include "harness/stores/jetstream/consumer_log.h"
+#include "harness/stores/jetstream/stream_rules.h"
 #include "harness/tools/common/message_selection.h"
 #include "harness/tools/copies/jetstream/merge_logs.h"
 
@@ -234,7 +235,7 @@ class ConsumerMerge {
       if (!AreOfOneGroup(own, *other) || !IsCurrentReplica(*other, streams_)) return false;
       bool has_removed = false;
       other->contents.held.Within({0, copy.position()}).ForEach([&](uint64_t sequence) {
-        has_removed = has_removed || own.contents.WasRemoved(sequence);
+        has_removed = has_removed || own.contents.CountsAsRemoved(sequence);
       });
       return has_removed;
     });
@@ -305,6 +306,10 @@ class ConsumerMerge {
                                ", which its deliveries do not explain; that position was not used");
     };
     ReadLogs(copies);
+    RemoveLosers(copies, [](const ConsumerCopy& copy, const ConsumerCopy&) {
+      return stores::jetstream::IsImpossiblePosition(copy.position(),
+                                                     copy.stream->contents.last.sequence);
+    });
     // 1. A node that missed a reset has more deliveries, but an older log. It must go first,
     // because the next two rounds trust the count of deliveries.
     RemoveLosers(copies, [](const ConsumerCopy& copy, const ConsumerCopy& other) {

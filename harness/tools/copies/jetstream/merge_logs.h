@@ -1,9 +1,7 @@
-// The part of a merge (merge.h) that concerns the messages: which Raft logs count, and which copy
-// is believed if one holds a message that another one lacks.
+// The part of a merge (merge.h) that concerns the messages: which Raft logs count.
 // Ownership: the copies are borrowed and changed. Threads: none shared.
 #pragma once
 
-#include <set>
 #include <vector>
 
 #include "harness/tools/copies/jetstream/merge.h"
@@ -19,9 +17,5 @@ bool IsLogBehind(const StreamCopy& a, const StreamCopy& b);
 
 // Applies the Raft logs that a cluster would go on with. COPIES have the most current node first.
 void ApplyRaftLogs(const std::vector<StreamCopy*>& copies, MergeRemarks& remarks);
-
-// Corrects which messages each copy counts as removed. MISPLACED are the copies with a consumer
-// position that no delivery explains. Call this after the logs and the consumers are merged.
-void ReconcileRemovals(const std::set<const StreamCopy*>& misplaced, MergedStream& merged);
 
 }  // namespace atrest::rescue

@@ -9,7 +9,7 @@
 #include <list>
 #include <utility>
 
-#include "harness/tools/copies/jetstream/doubtful_messages.h"
+#include "harness/tools/copies/jetstream/accounting.h"
 #include "harness/tools/copies/jetstream/testing/stream_history.h"
 
 namespace atrest::rescue {
@@ -46,8 +46,7 @@ MergeOutcome MergeMoments(const Moments& moments) {
   }
   const MergedStream merged = MergeCopies(copies, {}, true);
   MergeOutcome outcome;
-  outcome.set_aside =
-      stores::jetstream::AllIn(SettleDoubts(merged, DoubtPolicy::kSetAside).set_aside);
+  outcome.set_aside = stores::jetstream::AllIn(Conserve(merged, DoubtPolicy::kSetAside).set_aside);
   std::vector<stores::jetstream::ConsumerState> states;
   for (const StreamCopy* copy : merged.copies) {
     copy->contents.held.ForEach([&](uint64_t sequence) { outcome.messages.insert(sequence); });

@@ -9,11 +9,6 @@ Status ChangedMeanwhile(const StreamCopy& copy) {
   return {Code::kIo, copy.folder.shown + " changed while it was being read; is a server using it?"};
 }
 
-bool IsRemovedInAny(const std::vector<const StreamCopy*>& copies, uint64_t sequence) {
-  return std::ranges::any_of(
-      copies, [&](const StreamCopy* copy) { return copy->contents.WasRemoved(sequence); });
-}
-
 MergedCursor::MergedCursor(std::vector<const StreamCopy*> copies, const stores::Workers& workers)
     : copies_(std::move(copies)) {
   cursors_.reserve(copies_.size());

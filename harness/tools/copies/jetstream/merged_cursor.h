@@ -13,9 +13,6 @@ namespace atrest::rescue {
 // The error for a copy whose files no longer match what was examined.
 Status ChangedMeanwhile(const StreamCopy& copy);
 
-// Whether one of COPIES shows that the stream has removed the message.
-bool IsRemovedInAny(const std::vector<const StreamCopy*>& copies, uint64_t sequence);
-
 class MergedCursor {
  public:
   // Only the first copy gets the WORKERS, so that memory does not grow with the number of copies.

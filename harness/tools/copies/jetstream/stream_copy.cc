@@ -57,8 +57,9 @@ void AddBackupFacts(const stores::jetstream::BackupNote& backup, StreamCopy& cop
   if (!backup.is_incomplete) return;
   // No server loads a damaged backup, so nothing brings back what its stream had removed.
   if (auto removed = contents.doubts.extract(stores::jetstream::Doubt::kRemoved))
-    contents.Discard(removed.mapped());
+    contents.Discard(stores::Proof::kIndex, removed.mapped());
   if (!backup.state) return;
+  contents.unread_end.reset();
   for (StreamContents::Range& range : contents.unreadable)
     range.first = std::max(range.first, backup.state->first_sequence);
   if (backup.state->last_sequence <= contents.last.sequence) return;
@@ -138,7 +139,7 @@ Result<ExaminedStore> ExamineStore(const stores::StoreToRead& store, const std::
     if (folder.is_raft) return;
     StreamCopy copy{&store, name, folder, WithoutLargeTables(files)};
     ReferToKeys(store.keys, copy.files);
-    copy.contents = ContentsOf(folder, files, scan, question.releases);
+    copy.contents = analysis::jetstream::ExamineContents(folder, files, scan, question.releases);
     if (scan.log.tail.group != nullptr) copy.replayed = WithLogApplied(copy.contents, files, scan);
     const std::lock_guard lock(mutex);
     copies[folder.path] = std::move(copy);

@@ -20,10 +20,12 @@
 #include "harness/stores/jetstream/stream_files.h"
 #include "harness/stores/jetstream/stream_folders.h"
 #include "harness/tools/analysis/analysis.h"
+#include "harness/tools/analysis/jetstream/stream_contents.h"
 #include "harness/tools/common/out_folder.h"
-#include "harness/tools/copies/jetstream/stream_contents.h"
 
 namespace atrest::rescue {
+
+using analysis::jetstream::StreamContents;
 
 // One stream or Raft group as one store has it.
 struct StreamCopy {
@@ -32,7 +34,7 @@ struct StreamCopy {
   stores::jetstream::StreamFolder folder = {};
   // Without the subjects of the index and the entries of the side files, which can be large.
   stores::jetstream::StreamFiles files = {};
-  std::vector<std::string> repaired = {};  // Its files that had one flipped bit.
+  std::vector<std::string> repaired = {};  // A clause for each file that was repaired.
   StreamContents contents = {};            // Empty for a Raft group.
   analysis::Findings findings = {};
   const stores::jetstream::BackupNote* backup = nullptr;  // Set if the copy is a backup.

@@ -7,6 +7,8 @@
 #include <cstdlib>
 
 #include "harness/stores/formats/store_formats.h"
+#include "harness/stores/jetstream/store_tree.h"
+#include "harness/tools/analysis/jetstream/analyze.h"
 #include "harness/tools/export/jetstream/merged_replicas.h"
 #include "reference/env/posix_env.h"
 
@@ -43,13 +45,20 @@ class FoundExportTest : public testing::Test {
  protected:
   // Of a golden store that was written with "golden-key-1".
   ExportSummary Export(const std::string& store, const std::string& key,
-                       const ExportOptions& options = {}) {
+                       ExportOptions options = {}) {
     env::PosixFileSystem files;
     stores::OpenOptions open{files};
     if (!key.empty()) open.keys = {{"the key", stores::Secret(AsBytes(key)), true}};
     const std::string address = "fixtures/jetstream/" + store + "/store";
+    ProofLedger ledger;
+    analysis::jetstream::Request request;
+    request.observe = [&](const auto&... stream) { ledger.Observe(stream...); };
+    stores::jetstream::StoreTree tree(address);
+    EXPECT_TRUE(Analyze({tree, tree.List().value(), address, open.keys}, request).ok());
+    options.proof_of = [&](const auto& message) { return ledger.Of(message); };
     const auto opened =
-        WithMergedReplicas(stores::OpenStore({address}, open).value(), address, open, {}).value();
+        WithMergedReplicas(stores::OpenStore({address}, open).value(), address, open, {}, ledger)
+            .value();
     streams_ = ChannelNames(*opened).value();
     return exporting::Export(*opened, options, kept_).value();
   }

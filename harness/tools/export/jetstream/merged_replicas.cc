@@ -11,6 +11,7 @@
 
 #include "harness/stores/jetstream/cluster_nodes.h"
 #include "harness/stores/jetstream/store_tree.h"
+#include "harness/tools/copies/jetstream/accounting.h"
 #include "harness/tools/copies/jetstream/doubtful_messages.h"
 #include "harness/tools/copies/jetstream/merge.h"
 #include "harness/tools/copies/jetstream/merge_logs.h"
@@ -52,7 +53,7 @@ Sequences CertainIn(const StreamCopy& copy) {
 
 Result<MergedMessages> MergeMessages(const rescue::MergedStream& stream,
                                      const stores::Workers& workers) {
-  MergedMessages merged{{}, SettleDoubts(stream, rescue::DoubtPolicy::kKeep).kept};
+  MergedMessages merged{{}, Conserve(stream, rescue::DoubtPolicy::kKeep).kept};
   rescue::MergedCursor cursor({stream.copies.begin(), stream.copies.end()}, workers);
   while (cursor.Next()) merged.all.Add(cursor.message().sequence);
   ATREST_TRY(cursor.status());
@@ -208,10 +209,31 @@ bool HasSeveralNodes(const stores::StoreToRead& store) {
 
 }  // namespace
 
+void ProofLedger::Observe(const stores::jetstream::StreamFolder& folder,
+                          const stores::jetstream::StreamFiles& files,
+                          const stores::jetstream::StreamScan& scan) {
+  auto contents = analysis::jetstream::ExamineContents(folder, files, scan, std::nullopt);
+  if (scan.log.tail.group != nullptr) contents = WithLogApplied(std::move(contents), files, scan);
+  // Only some releases bring these back, and none does from a damaged backup.
+  contents.proofs.Add(stores::Proof::kIndex, contents.doubts[stores::jetstream::Doubt::kRemoved]);
+  const std::lock_guard lock(mutex_);
+  streams_[folder.shown] = std::move(contents.proofs);
+}
+
+void ProofLedger::Add(const std::string& stream, const analysis::jetstream::Proofs& proofs) {
+  for (const auto& [proof, messages] : proofs) streams_[stream].Add(proof, messages);
+}
+
+std::optional<stores::Proof> ProofLedger::Of(const stores::FoundMessage& message) const {
+  const auto found = streams_.find(message.stream);
+  return found == streams_.end() ? std::nullopt : found->second.Of(message.sequence);
+}
+
 Result<std::unique_ptr<stores::Store>> WithMergedReplicas(std::unique_ptr<stores::Store> store,
                                                           const std::string& address,
                                                           const stores::OpenOptions& options,
-                                                          const analysis::Question& question) {
+                                                          const analysis::Question& question,
+                                                          ProofLedger& ledger) {
   ATREST_ASSIGN(const auto streams, store->ListStreams());
   std::set<std::string> replicas;
   for (const stores::StreamInfo& stream : streams) {
@@ -225,6 +247,9 @@ Result<std::unique_ptr<stores::Store>> WithMergedReplicas(std::unique_ptr<stores
   if (replicas.empty() && !HasSeveralNodes(files)) return store;
   ATREST_ASSIGN(rescue::ExaminedStore examined, rescue::ExamineStore(files, address, question));
   ATREST_ASSIGN(Shares shares, SharesOf(examined, replicas, options.workers));
+  for (const StreamCopy& copy : examined.copies) {
+    if (!copy.folder.is_raft) ledger.Add(copy.folder.shown, copy.contents.proofs);
+  }
   return std::unique_ptr<stores::Store>(
       std::make_unique<MergedStore>(std::move(store), std::move(shares)));
 }

@@ -6,18 +6,40 @@
 // Errors and threads: as harness/stores/store.h.
 #pragma once
 
+#include <map>
 #include <memory>
+#include <mutex>
+#include <optional>
 #include <string>
 
 #include "harness/stores/format.h"
 #include "harness/tools/analysis/analysis.h"
+#include "harness/tools/analysis/jetstream/stream_contents.h"
 
 namespace atrest::exporting {
 
+// The proofs by which the other copying commands leave records out, for ExportOptions::proof_of.
+class ProofLedger {
+ public:
+  // Takes those of a stream by itself. Several threads may call this at once.
+  void Observe(const stores::jetstream::StreamFolder& folder,
+               const stores::jetstream::StreamFiles& files,
+               const stores::jetstream::StreamScan& scan);
+  // STREAM is a StreamInfo::name.
+  void Add(const std::string& stream, const analysis::jetstream::Proofs& proofs);
+  std::optional<stores::Proof> Of(const stores::FoundMessage& message) const;
+
+ private:
+  std::mutex mutex_;
+  std::map<std::string, analysis::jetstream::Proofs> streams_;
+};
+
 // STORE was opened from ADDRESS with OPTIONS. It is returned as it is if it has nothing to merge.
+// LEDGER gets the proofs of the merge.
 Result<std::unique_ptr<stores::Store>> WithMergedReplicas(std::unique_ptr<stores::Store> store,
                                                           const std::string& address,
                                                           const stores::OpenOptions& options,
-                                                          const analysis::Question& question);
+                                                          const analysis::Question& question,
+                                                          ProofLedger& ledger);
 
 }  // namespace atrest::exporting

@@ -7,6 +7,7 @@
 #include "harness/base/paragraphs.h"
 #include "harness/base/table.h"
 #include "harness/base/text_parts.h"
+#include "harness/tools/analysis/brevity.h"
 #include "harness/tools/analysis/finding_kinds.h"
 #include "harness/tools/analysis/report.h"
 #include "harness/tools/inspect/diagnosis/damage_text.h"
@@ -206,7 +207,7 @@ bool FailsBeyondStore(const Diagnosis& diagnosis) {
   return diagnosis.forecast.starts && analysis::PreventsFirstStart(diagnosis.analysis.findings);
 }
 
-std::string ChannelsText(const Diagnosis& diagnosis) {
+std::string ChannelsText(const Diagnosis& diagnosis, bool is_verbose) {
   using inspect::Align;
   std::map<std::string, uint64_t> given;
   for (const auto& channel : diagnosis.forecast.channels) given[channel.name] = channel.given;
@@ -221,19 +222,25 @@ std::string ChannelsText(const Diagnosis& diagnosis) {
                         {"decrypted", Align::kRight},
                         {"deliverable", Align::kRight},
                         {"subscriptions", Align::kRight}});
+  const std::set<std::string> listed = StreamsToList(diagnosis.analysis);
+  size_t unlisted = diagnosis.summary.channels.size();
+  const bool lists_all = is_verbose || unlisted <= analysis::kBriefRowsMax;
   for (const ChannelSummary& it : diagnosis.summary.channels) {
+    if (!lists_all && !listed.contains(it.name)) continue;
+    --unlisted;
     const std::string sequences =
         it.stored == 0 ? "" : to_string(it.first) + " to " + to_string(it.last);
     table.Add({GoQuote(it.name), to_string(it.stored), sequences, to_string(it.sealed),
                to_string(it.opened), starts ? to_string(given[it.name]) : "-",
                to_string(it.subscriptions)});
   }
-  return table.empty() ? "" : "\n" + table.PrintFitted(0);
+  return (table.empty() ? "" : "\n" + table.PrintFitted(0)) +
+         (unlisted == 0 ? "" : analysis::UnlistedText(unlisted, "channel") + "\n");
 }
 
 }  // namespace
 
-std::string PrintDiagnosis(const Diagnosis& diagnosis) {
+std::string PrintDiagnosis(const Diagnosis& diagnosis, bool is_verbose) {
   Paragraphs out;
   PrintHead(diagnosis, out);
   PrintMessages(diagnosis, out);
@@ -247,9 +254,9 @@ std::string PrintDiagnosis(const Diagnosis& diagnosis) {
   const std::string remedy = LesserRemedyText(diagnosis);
   if (!remedy.empty()) causes.Add("Remedy", remedy);
   return analysis::AnswerText(diagnosis.analysis) + causes.text() +
-         analysis::FindingsText(FurtherFindings(diagnosis), false) +
+         analysis::FindingsWithin(FurtherFindings(diagnosis), is_verbose) +
          analysis::AssumptionsText(diagnosis.analysis.assumptions) + out.text() +
-         ChannelsText(diagnosis);
+         ChannelsText(diagnosis, is_verbose);
 }
 
 }  // namespace atrest::diagnosis

@@ -11,6 +11,6 @@
 
 namespace atrest::diagnosis {
 
-std::string PrintDiagnosis(const Diagnosis& diagnosis);
+std::string PrintDiagnosis(const Diagnosis& diagnosis, bool is_verbose = false);
 
 }  // namespace atrest::diagnosis

@@ -1,11 +1,13 @@
 #include "harness/tools/rehearse/jetstream/findings.h"
 
 #include <algorithm>
+#include <deque>
 #include <set>
 #include <utility>
 
 #include "harness/base/text.h"
 #include "harness/stores/file_tree.h"
+#include "harness/stores/jetstream/keyring.h"
 #include "harness/tools/analysis/finding_ids.h"
 #include "harness/tools/analysis/jetstream/analyze.h"
 #include "harness/tools/analysis/jetstream/replica_comparison.h"
@@ -92,21 +94,28 @@ Status AnalyzeCopies(const Folders& copies, const std::vector<analysis::ServerCo
                      analysis::Findings& findings, SourceFinder& sources) {
   const auto release = analysis::ParseReleases(server.substr(server.rfind(' ') + 1));
   std::vector<analysis::Analysis> nodes;
+  std::deque<stores::PosixTree> trees;
+  std::deque<stores::StoreToRead> listed;
+  std::deque<stores::jetstream::ClusterNodes> groups;
   analysis::jetstream::ReplicaComparison replicas;
   for (size_t i = 0; i < copies.size(); ++i) {
     analysis::jetstream::Request request{setup.questions[i], planned[i]};
     if (release.ok()) request.question.releases = release.value();
-    stores::PosixTree tree(copies[i], {.follow_links = true});
+    stores::PosixTree& tree =
+        trees.emplace_back(copies[i], stores::PosixTree::Options{.follow_links = true});
+    ATREST_ASSIGN(auto entries, tree.List());
+    listed.push_back({tree, std::move(entries), copies[i], setup.keys, setup.workers});
+    const stores::StoreToRead& store = listed.back();
+    stores::jetstream::Keyring keys(store.keys);
+    replicas.AddNodes(groups.emplace_back(store, stores::jetstream::FoldersOf(store), keys));
     request.observe = [&](const auto& folder, const auto& files, const auto& scan) {
-      replicas.Add(folder, files, scan);
+      replicas.Add(store, groups.back(), folder, files, scan);
       sources.Add({tree, folder, files}, scan);
     };
     // UntestedSettings has judged these.
     request.check_store_dir = false;
     request.config->not_understood.clear();
     if (copies.size() > 1) request.config->has_cluster_port = true;
-    ATREST_ASSIGN(auto files, tree.List());
-    const stores::StoreToRead store{tree, std::move(files), copies[i], setup.keys, setup.workers};
     ATREST_ASSIGN(analysis::Analysis found, analysis::jetstream::Analyze(store, request));
     // To find out what an unknown release does is the purpose of a rehearsal. What the analysis
     // expects from the nearest known release is then only a doubt.
@@ -127,7 +136,9 @@ Status AnalyzeCopies(const Folders& copies, const std::vector<analysis::ServerCo
   }
   for (analysis::Finding& finding : FindingsOfCluster(nodes))
     findings.push_back(std::move(finding));
-  replicas.Report(findings);
+  analysis::Analysis whole;
+  replicas.Report(setup.questions.front().commands, whole);
+  findings.insert(findings.end(), whole.findings.begin(), whole.findings.end());
   return {};
 }
 

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <deque>
 
+#include "harness/tools/copies/jetstream/accounting.h"
 #include "harness/tools/copies/jetstream/merge.h"
 #include "harness/tools/copies/jetstream/merge_logs.h"
-#include "harness/tools/copies/jetstream/merged_cursor.h"
 #include "reference/base/assign.h"
 
 namespace atrest::rehearse {
@@ -16,19 +16,18 @@ using stores::jetstream::ConsumerFiles;
 // HELD are the messages that COPY had before it was merged with the other REPLICAS.
 void NoteRemoved(const rescue::StreamCopy& copy, const stores::jetstream::Sequences& held,
                  const std::vector<const rescue::StreamCopy*>& replicas, Outdated& outdated) {
-  std::vector<const rescue::StreamCopy*> ahead = replicas;
-  std::erase_if(ahead, [&](const auto* other) { return !rescue::IsLogBehind(copy, *other); });
+  const bool is_behind = std::ranges::any_of(
+      replicas, [&](const auto* other) { return rescue::IsLogBehind(copy, *other); });
   const bool is_queue = stores::jetstream::RulesOf(copy.files.meta.json).retention !=
                         stores::jetstream::Retention::kLimits;
-  const stores::jetstream::Acknowledgements acknowledgements(copy.files.consumers);
-  held.ForEach([&](uint64_t sequence) {
-    if (rescue::IsRemovedInAny(ahead, sequence)) {
-      outdated.messages[copy.folder.shown].Add(sequence);
-    } else if (is_queue && rescue::IsRemovedInAny(replicas, sequence) &&
-               acknowledgements.MayBeAcknowledged(sequence)) {
-      outdated.acknowledged[copy.folder.shown].Add(sequence);
-    }
-  });
+  stores::jetstream::Sequences removed = held;
+  for (const rescue::StreamCopy* replica : replicas)
+    removed = removed.Without(replica->contents.held);
+  if (is_queue) {
+    outdated.acknowledged[copy.folder.shown] = removed;
+  } else if (is_behind) {
+    outdated.messages[copy.folder.shown] = removed;
+  }
 }
 
 // COPIES are those of one stream. Adds to the entry of each copy's store in ALL.
@@ -43,6 +42,7 @@ void NoteOutdated(const std::vector<rescue::StreamCopy*>& copies, const rescue::
       all[copy->store_name].consumers.emplace(copy->folder.shown, consumer.name);
   }
   const rescue::MergedStream merged = rescue::MergeCopies(copies, nodes, true);
+  Conserve(merged, rescue::DoubtPolicy::kKeep);
   // If the merge is in doubt, everything that any node has must be served.
   const bool is_certain = merged.remarks.to_check.empty();
   for (const rescue::StreamCopy* copy : copies) {

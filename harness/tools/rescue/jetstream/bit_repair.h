@@ -15,12 +15,13 @@
 
 namespace atrest::rescue {
 
-// A tree with other contents for some of its files, of the same sizes.
+// A tree with other contents for some of its files. Its listing does not change.
 class RepairedTree : public stores::jetstream::NotedTree {
  public:
   explicit RepairedTree(stores::Tree& tree) : tree_(tree) {}
 
   void Repair(const std::string& path, Bytes bytes) { repaired_[path] = std::move(bytes); }
+  bool IsRepaired(const std::string& path) const { return repaired_.contains(path); }
   Result<std::vector<stores::TreeEntry>> List() override { return tree_.List(); }
   Result<Bytes> Read(const stores::TreeEntry& entry, uint64_t from) override;
   const stores::jetstream::SourceNotes& notes() const override {

@@ -7,6 +7,8 @@
 #include <utility>
 
 #include "harness/base/shell_word.h"
+#include "harness/nats/settings.h"
+#include "harness/stores/jetstream/stream_rules.h"
 #include "harness/tools/analysis/finding_ids.h"
 #include "harness/tools/rescue/jetstream/configuration.h"
 #include "harness/tools/rescue/jetstream/losses.h"
@@ -16,9 +18,6 @@ namespace {
 
 using stores::jetstream::ConsumerFiles;
 using stores::jetstream::ConsumerState;
-
-// A plaintext o.dat has no checksum. A position this far ahead of its stream is damage.
-constexpr uint64_t kAheadMax = uint64_t{1} << 40;
 
 struct ConsumerCopies {
   const ConsumerFiles* any = nullptr;
@@ -77,6 +76,14 @@ bool HasMessages(const std::vector<const StreamCopy*>& copies) {
                              [](const StreamCopy* it) { return !it->contents.held.empty(); });
 }
 
+// Without a state file, the new store would look damaged. But only then does a server apply a
+// deliver policy.
+Bytes InitialState(const std::string& configuration) {
+  const bool delivers_all =
+      nats::ConsumerSettings(configuration).deliver_policy() == nats::DeliverPolicy::kAll;
+  return delivers_all ? stores::jetstream::EncodeConsumerState({}) : Bytes();
+}
+
 std::string RewindAdvice(const std::string& stream, const std::string& consumer) {
   return "consumer " + consumer +
          " was ahead of the stream, and skips all that was published after the stream fell back. "
@@ -100,7 +107,7 @@ Result<uint64_t> RescueConsumers(const std::vector<const StreamCopy*>& copies,
     const std::optional<ConsumerState>& state = found.best->state;
     const uint64_t reached =
         state ? std::max(state->delivered.stream, state->acknowledged.stream) : 0;
-    const bool has_position = state && reached - std::min(reached, last) <= kAheadMax;
+    const bool has_position = state && !stores::jetstream::IsImpossiblePosition(reached, last);
     stores::FoundConsumer& consumer = outcome.consumers.emplace_back();
     consumer.stream = outcome.name;
     consumer.name = name;
@@ -125,7 +132,9 @@ Result<uint64_t> RescueConsumers(const std::vector<const StreamCopy*>& copies,
     }
     const std::string& json = found.best->meta.json;
     ATREST_TRY(output.WriteConsumer(name, is_single_server ? ForSingleServer(json) : json,
-                                    has_position ? found.best->state_bytes : Bytes()));
+                                    has_position                       ? found.best->state_bytes
+                                    : state || found.has_lost_position ? InitialState(json)
+                                                                       : Bytes()));
   }
   return passed;
 }

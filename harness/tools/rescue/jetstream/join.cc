@@ -6,6 +6,7 @@
 
 #include "harness/base/text.h"
 #include "harness/nats/settings.h"
+#include "harness/tools/analysis/finding_ids.h"
 #include "harness/tools/copies/jetstream/accounting.h"
 #include "reference/base/assign.h"
 
@@ -62,9 +63,25 @@ Status AddAccount(const JoinedStream& joined, const WrittenStream& written, Resc
       "set aside " + Counted(account.other_versions, "record") +
       " that a stream cannot hold, because of a conflict over " +
       LostRangesText(account.contested.Ranges()) +
-      ". The first version in the store that was listed first was kept. `atrest export` of each "
+      ". The first version in the copy with the newest message was kept. `atrest export` of each "
       "store writes all versions");
   return {};
+}
+
+void CheckLimitsOfMerge(const JoinedStream& joined, const StreamCopy& merged, Rescued& outcome) {
+  const auto excess = [](const StreamCopy* copy) -> uint64_t {
+    const auto found =
+        std::ranges::find(copy->findings, analysis::ids::kOverLimit, &analysis::Finding::id);
+    return found == copy->findings.end() ? 0 : found->messages;
+  };
+  // Where the copies agree about the limits, the stream itself had no room for these either.
+  if (joined.copies.size() < 2 || excess(&merged) <= excess(joined.copies.front()) ||
+      (joined.doubts.kept.empty() && !joined.remarks.do_limits_differ))
+    return;
+  outcome.to_check.push_back(
+      "the copies together exceed a limit of the stream, so a server removes " +
+      Counted(excess(&merged), "message") +
+      " at its first start. `atrest restore` with --set can raise the limit");
 }
 
 void CompareWithMetadata(const NodeMetadata& nodes, Report& report) {

@@ -2,9 +2,12 @@
 
 #include <algorithm>
 #include <string>
+#include <utility>
 
 #include "harness/base/text.h"
-#include "harness/tools/copies/jetstream/merged_cursor.h"
+#include "harness/stores/jetstream/stream_rules.h"
+#include "harness/tools/analysis/jetstream/witness.h"
+#include "harness/tools/copies/jetstream/merge_logs.h"
 
 namespace atrest::rescue {
 namespace {
@@ -17,34 +20,107 @@ using StreamCopies = std::vector<const StreamCopy*>;
 constexpr uint64_t kSequencesCheckedMax = 1 << 24;
 constexpr size_t kDamageShownMax = 50;
 
-// The ranges in which some copy may lack messages, ordered by their start.
-std::vector<SequenceRange> SuspectRanges(const StreamCopies& copies) {
-  const uint64_t last = LastOf(copies).sequence;
-  std::vector<SequenceRange> ranges;
-  for (const StreamCopy* copy : copies) {
-    for (const SequenceRange& range : copy->contents.missing.Ranges()) ranges.push_back(range);
-    for (const SequenceRange& range : copy->contents.unreadable) {
-      const uint64_t first = range.first != 0 ? range.first : copy->contents.indexed.first();
-      if (first != 0) ranges.push_back({first, std::min(range.last, last)});
-    }
+// The ranges in which COPY may lack messages. Where its own files do not show how far back the
+// damage goes, it begins with the oldest of COPIES.
+std::vector<SequenceRange> SuspectRanges(const StreamCopy& copy, const StreamCopies& copies) {
+  std::vector<SequenceRange> ranges = copy.contents.missing.Ranges();
+  uint64_t oldest = copy.contents.indexed.first();
+  for (const StreamCopy* other : copies) {
+    const StreamContents& contents = other->contents;
+    if (other == &copy || !copy.contents.indexed.empty()) continue;
+    const uint64_t first =
+        contents.held.empty() ? contents.last.sequence + 1 : contents.held.first();
+    if (oldest == 0 || first < oldest) oldest = first;
   }
-  std::ranges::sort(ranges, {}, &SequenceRange::first);
+  for (const SequenceRange& range : copy.contents.unreadable) {
+    const uint64_t first = range.first != 0 ? range.first : oldest;
+    if (first != 0) ranges.push_back({first, std::min(range.last, LastOf(copies).sequence)});
+  }
   return ranges;
 }
 
+// Returns those of MESSAGES, which no copy holds, whose absence from OTHER has a cause besides
+// damage. Without their subjects and sizes, the rules of the stream tell no more than this.
+Sequences ExplainedBy(const StreamCopy& other, const Sequences& messages) {
+  const StreamContents& contents = other.contents;
+  const auto says = analysis::jetstream::TestimonyOn(messages, contents);
+  const auto rules = stores::jetstream::RulesOf(other.files.meta.json);
+  const stores::jetstream::Acknowledgements acknowledgements(other.files.consumers);
+  const bool evicts = rules.max_messages > 0 || rules.max_bytes > 0 || rules.max_age_ns > 0;
+  const bool is_queue = rules.retention != stores::jetstream::Retention::kLimits;
+  Sequences explained;
+  says.Absent().ForEach([&](uint64_t sequence) {
+    if ((evicts && (contents.held.empty() || sequence < contents.held.first())) ||
+        (is_queue && acknowledgements.MayBeAcknowledged(sequence)) ||
+        (rules.max_messages_per_subject > 0 && says.skipped.Contains(sequence)))
+      explained.Add(sequence);
+  });
+  return explained.With(says.recorded.All()).With(says.looks_purged).With(contents.recorded);
+}
+
 std::vector<SequenceRange> LostRanges(const StreamCopies& copies, const Sequences& written) {
-  std::vector<SequenceRange> lost;
-  uint64_t checked = 0;
-  for (const SequenceRange& range : SuspectRanges(copies)) {
-    const uint64_t start = std::max(range.first, checked + 1);
-    for (uint64_t at = start; at <= range.last; at = checked + 1) {
-      checked = at - start < kSequencesCheckedMax ? at : range.last;
-      if (written.Contains(at) || IsRemovedInAny(copies, at)) continue;
-      if (lost.empty() || lost.back().last + 1 != at) lost.push_back({at, at});
-      lost.back().last = checked;
+  std::vector<SequenceRange> parts;
+  for (const StreamCopy* copy : copies) {
+    Sequences lacking;
+    std::vector<SequenceRange> suspect = SuspectRanges(*copy, copies);
+    std::ranges::sort(suspect, {}, &SequenceRange::first);
+    uint64_t checked = 0;
+    for (SequenceRange range : suspect) {
+      range.first = std::max(range.first, checked + 1);
+      checked = std::max(checked, range.last);
+      const uint64_t end = range.first + std::min(range.size(), kSequencesCheckedMax);
+      for (uint64_t at = range.first; at < end; ++at) {
+        if (!written.Contains(at) && !copy->contents.CountsAsRemoved(at)) lacking.Add(at);
+      }
+      if (end <= range.last) parts.push_back({end, range.last});
     }
+    for (const StreamCopy* other : copies) {
+      if (other != copy && !lacking.empty())
+        lacking = lacking.Without(ExplainedBy(*other, lacking));
+    }
+    for (const SequenceRange& range : lacking.Ranges()) parts.push_back(range);
+  }
+  std::ranges::sort(parts, {}, &SequenceRange::first);
+  std::vector<SequenceRange> lost;
+  for (const SequenceRange& part : parts) {
+    if (lost.empty() || part.first > lost.back().last + 1) lost.push_back(part);
+    lost.back().last = std::max(lost.back().last, part.last);
   }
   return lost;
+}
+
+// Whether OTHER has whatever the unreadable end of COPY can have held.
+bool CoversEnd(const StreamCopy& other, const StreamCopy& copy) {
+  const analysis::jetstream::UnreadEnd& end = *copy.contents.unread_end;
+  if (AreOfOneGroup(copy, other) && other.contents.HasWholeLog() && !IsLogBehind(other, copy))
+    return true;
+  if (&other == &copy ||
+      other.contents.last.sequence < std::max(end.first, copy.contents.last.sequence))
+    return false;
+  // Nothing shows how long a truncated file was.
+  if (end.is_torn && !copy.contents.has_index) return false;
+  if (other.backup == nullptr && !other.contents.unread_end && !other.folder.blocks.empty()) {
+    const auto reach = [](const StreamCopy& it, uint64_t block) {
+      return std::pair(block, it.folder.BlockEntry(block).size);
+    };
+    if (reach(other, *other.folder.blocks.rbegin()) >= reach(copy, end.last_block)) return true;
+  }
+  uint64_t bytes = 0;
+  const stores::Workers alone;
+  for (CopyCursor cursor(other, alone);
+       end.first != 0 && bytes < end.bytes && cursor.NextRecord();) {
+    if (cursor.message().sequence >= end.first)
+      bytes += analysis::jetstream::RecordBytesOf(cursor.message());
+  }
+  return bytes >= end.bytes;
+}
+
+bool HasLostEnd(const StreamCopies& copies) {
+  return copies.size() > 1 && std::ranges::any_of(copies, [&](const StreamCopy* copy) {
+           return copy->contents.unread_end && copy->LacksMessages() &&
+                  std::ranges::none_of(
+                      copies, [&](const StreamCopy* other) { return CoversEnd(*other, *copy); });
+         });
 }
 
 std::vector<std::string> DamagedPlaces(const StreamCopies& copies) {
@@ -72,11 +148,18 @@ stores::jetstream::Place LastOf(const StreamCopies& copies) {
 void ReportLosses(const StreamCopies& copies, const Sequences& written, Rescued& outcome) {
   const std::vector<SequenceRange> ranges = LostRanges(copies, written);
   if (!ranges.empty()) outcome.lost.push_back(LostRangesText(ranges));
+  const bool has_lost_end = HasLostEnd(copies);
+  if (has_lost_end) {
+    outcome.lost.push_back(
+        "any messages after " + std::to_string(LastOf(copies).sequence) +
+        ": the end of one copy cannot be read, and no other copy is known to go as far");
+  }
   const bool has_index =
       std::ranges::any_of(copies, [](const StreamCopy* copy) { return copy->contents.has_index; });
   const bool do_all_lack = std::ranges::all_of(copies, &StreamCopy::LacksMessages);
   // Damaged copies complete each other, but only an index shows that nothing is left out.
-  const bool is_lost = !ranges.empty() || (do_all_lack && (copies.size() == 1 || !has_index));
+  const bool is_lost =
+      !ranges.empty() || has_lost_end || (do_all_lack && (copies.size() == 1 || !has_index));
   std::vector<std::string> places = DamagedPlaces(copies);
   if (is_lost && ranges.empty() && places.empty())
     places.emplace_back("messages that the files no longer show");

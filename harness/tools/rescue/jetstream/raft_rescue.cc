@@ -71,8 +71,7 @@ MetaGroup ReadDataGroup(const RaftFolder& folder) {
 }  // namespace
 
 Status RaftRescue::Write(const StreamCopy& group) {
-  for (const std::string& path : group.repaired)
-    findings_.repaired.push_back("corrected a flipped bit in " + path);
+  findings_.repaired.insert(findings_.repaired.end(), group.repaired.begin(), group.repaired.end());
   const RaftGroup raft = ReadRaftGroup(group.store->tree, group.folder);
   if (stores::jetstream::IsGroupInMemory(group.folder)) return CopyMemoryGroup(group, raft);
   const RaftFolder folder{&group.store->tree, group.folder, group.files};

@@ -6,7 +6,6 @@
 
 #include "harness/base/text.h"
 #include "harness/stores/jetstream/cluster_nodes.h"
-#include "harness/stores/jetstream/keyring.h"
 #include "harness/tools/analysis/finding_ids.h"
 #include "harness/tools/common/new_key.h"
 #include "harness/tools/copies/jetstream/apply_selection.h"
@@ -19,72 +18,10 @@ namespace atrest::rescue {
 namespace {
 
 using stores::NamedKey;
-using stores::NamedKeys;
-using stores::StoreToRead;
 using stores::jetstream::KeyFile;
-using stores::jetstream::Keyring;
-
-constexpr char kUnsafeMetadataAdvice[] =
-    "Do not start this node in a cluster yet: the cluster could delete its streams about 30 "
-    "seconds later. Rescue the other nodes first. If more than half of all nodes have intact "
-    "metadata, start those, check that they list every stream, and only then start this node. "
-    "Otherwise, start the cluster on empty directories and pass all old ones to one `atrest "
-    "restore` command. Or pass them to one `atrest rescue --single-server` command and run the "
-    "result without a cluster configuration.";
 
 constexpr size_t kCausesShownMax = 10;
 constexpr size_t kFilesShownMax = 10;
-
-// The keys that decrypt something in COPIES.
-NamedKeys ProvenKeys(const std::vector<StreamCopy>& copies) {
-  NamedKeys proven;
-  for (const StreamCopy& copy : copies) {
-    for (const KeyFile* key : copy.KeyFiles()) {
-      if (!key->opened) continue;
-      const NamedKey& by = *key->opened->by;
-      if (std::ranges::find(proven, by.name, &NamedKey::name) == proven.end()) proven.push_back(by);
-    }
-  }
-  return proven;
-}
-
-// Returns the paths of the files that were repaired in TREE.
-std::vector<std::string> RepairFlippedBits(const StreamCopy& copy, const NamedKeys& proven,
-                                           RepairedTree& tree) {
-  std::vector<std::string> repaired;
-  if (copy.folder.is_raft) repaired = RepairSnapshotBits(copy.folder, tree);
-  const std::vector<std::string> first = RepairBits(copy.folder, copy.files, proven, tree);
-  if (first.empty()) return repaired;
-  repaired.insert(repaired.end(), first.begin(), first.end());
-  // What a repaired key file encrypts may have a flipped bit too.
-  Keyring keys(copy.store->keys);
-  const auto files = stores::jetstream::ReadStreamFiles(tree, copy.folder, keys);
-  for (std::string& path : RepairBits(copy.folder, files, proven, tree))
-    repaired.push_back(std::move(path));
-  return repaired;
-}
-
-// A server that cannot read a block misses its tombstones, and has more room under its limits. It
-// then serves messages from DAMAGED that are gone from REPAIRED. No new store gets them back, but
-// they are saved beside it.
-void SetAsideRevived(const StreamCopy& damaged, StreamCopy& repaired) {
-  if (damaged.files.meta.json.empty()) return;  // No server loads such a stream.
-  const stores::jetstream::Sequences revived =
-      damaged.contents.held.Without(damaged.contents.expiring).SharedWith(repaired.contents.gone);
-  const auto set_aside = [&](StreamContents& contents) {
-    AddDoubt(stores::jetstream::Doubt::kRemoved, revived.SharedWith(contents.gone),
-             contents.set_aside);
-    contents.gone = contents.gone.Without(revived);
-  };
-  set_aside(repaired.contents);
-  if (repaired.replayed) set_aside(*repaired.replayed);
-}
-
-std::string FileList(const std::vector<std::string>& paths) {
-  const size_t shown = std::min(paths.size(), kFilesShownMax);
-  return Join(std::span(paths).first(shown)) +
-         (shown < paths.size() ? " and " + std::to_string(paths.size() - shown) + " more" : "");
-}
 
 std::string AccountOf(const StreamCopy& copy) {
   return copy.folder.account.empty() ? "$G" : copy.folder.account;
@@ -92,35 +29,15 @@ std::string AccountOf(const StreamCopy& copy) {
 
 }  // namespace
 
-Result<ExaminedStore> JetstreamRescue::ReadStore(size_t number) {
-  const StoreToRead& given = request_.stores[number];
-  RepairedTree& tree = trees_.emplace_back(given.tree);
-  const StoreToRead& store =
-      stores_.emplace_back(StoreToRead{tree, given.files, given.place, given.keys, given.workers});
-  ATREST_ASSIGN(ExaminedStore examined,
-                ExamineStore(store, request_.names[number], request_.question));
-  // The input keeps its flipped bits, so the answer about it must not rely on their repair.
-  if (number == 0) report_.judgement.input = examined.analysis;
-  const NamedKeys proven = ProvenKeys(examined.copies);
-  std::map<std::string, StreamCopy> damaged;
-  for (StreamCopy& copy : examined.copies) {
-    copy.repaired = RepairFlippedBits(copy, proven, tree);
-    if (!copy.repaired.empty()) damaged[copy.folder.path] = copy;
-  }
-  if (damaged.empty()) return examined;
-  ATREST_ASSIGN(examined, ExamineStore(store, request_.names[number], request_.question));
-  for (StreamCopy& copy : examined.copies) {
-    const auto before = damaged.find(copy.folder.path);
-    if (before == damaged.end()) continue;
-    copy.repaired = before->second.repaired;
-    SetAsideRevived(before->second, copy);
-  }
-  return examined;
+std::string FileList(const std::vector<std::string>& names) {
+  const size_t shown = std::min(names.size(), kFilesShownMax);
+  return Join(std::span(names).first(shown)) +
+         (shown < names.size() ? " and " + std::to_string(names.size() - shown) + " more" : "");
 }
 
 Status JetstreamRescue::ReadAll() {
-  for (size_t i = 0; i < request_.stores.size(); ++i) {
-    ATREST_ASSIGN(ExaminedStore examined, ReadStore(i));
+  ATREST_ASSIGN(auto all, ReadStores());
+  for (ExaminedStore& examined : all) {
     analyses_.push_back(std::move(examined.analysis));
     for (auto& group : examined.metadata) metadata_.push_back(std::move(group));
     for (StreamCopy& copy : examined.copies) {
@@ -144,30 +61,35 @@ Status JetstreamRescue::ReadAll() {
   is_merged_ = request_.for_single_server || request_.stores.size() > 1 || has_several ||
                raft_names.size() < raft_groups_.size();
   is_single_server_ = is_merged_ || raft_groups_.empty();
-  Merge(streams);
+  ATREST_TRY(Merge(streams));
   ATREST_TRY(RewindConsumers(streams));
   return Select(streams);
 }
 
 // Leaves in STREAMS only the copies that go into the new store.
-void JetstreamRescue::Merge(std::map<Group, std::vector<StreamCopy*>>& streams) {
+Status JetstreamRescue::Merge(std::map<Group, std::vector<StreamCopy*>>& streams) {
   for (auto& [group, copies] : streams) {
     PreferIntactConsumers(copies);
     MergedStream merged = MergeCopies(copies, metadata_, is_single_server_);
     copies = merged.copies;
+    SettledDoubts doubts =
+        Conserve(merged, out_ == nullptr ? DoubtPolicy::kKeep : DoubtPolicy::kSetAside);
     if (!copies.empty()) {
-      JoinedStream& joined = streams_[group] = {
-          {copies.begin(), copies.end()},
-          std::move(merged.remarks),
-          SettleDoubts(merged, out_ == nullptr ? DoubtPolicy::kKeep : DoubtPolicy::kSetAside),
-          {merged.earlier.begin(), merged.earlier.end()}};
+      JoinedStream& joined = streams_[group] = {{copies.begin(), copies.end()},
+                                                std::move(merged.remarks),
+                                                std::move(doubts),
+                                                {merged.earlier.begin(), merged.earlier.end()}};
       joined.unused.insert(joined.unused.end(), merged.deleted.begin(), merged.deleted.end());
       continue;
     }
+    ATREST_ASSIGN(const auto account,
+                  AccountFor({}, {merged.deleted.begin(), merged.deleted.end()}, {}));
+    report_.deleted_streams[group.first + "/" + group.second] = account.records;
     for (const std::string& note : merged.remarks.notes)
       report_.notes.push_back(group.first + "/" + group.second + ": " + note + ".");
   }
   std::erase_if(streams, [](const auto& stream) { return stream.second.empty(); });
+  return {};
 }
 
 Status JetstreamRescue::RewindConsumers(const std::map<Group, std::vector<StreamCopy*>>& streams) {
@@ -253,6 +175,11 @@ void JetstreamRescue::ChooseStanding() {
 // in order, so the first key file has the cipher that it was last configured with.
 void JetstreamRescue::ChooseCipher() {
   std::optional<stores::Cipher> cipher = request_.cipher;
+  for (const auto& [group, joined] : streams_) {
+    for (const KeyFile* key : joined.copies.front()->KeyFiles()) {
+      if (!cipher && stores_.size() > 1) cipher = key->cipher;
+    }
+  }
   bool is_encrypted = false;
   for (const StreamCopy& copy : copies_) {
     // A backup is plaintext even if its stream was not, so a given key is meant to be used.
@@ -267,6 +194,8 @@ void JetstreamRescue::ChooseCipher() {
   analysis::Releases releases = analyses_.front().releases;
   for (const analysis::Analysis& other : analyses_) {
     if (other.releases.first > releases.first) releases = other.releases;
+    if (other.releases.first == releases.first)
+      releases.last = std::min(releases.last, other.releases.last);
   }
   settings_.emplace(
       OutputSettings{out_, sealer, cipher.value_or(stores::Cipher::kChaCha), true, releases});
@@ -400,6 +329,8 @@ Status JetstreamRescue::Verify() {
       return {Code::kCorrupt,
               "verification of the new copy of " + stream.name + " failed (" + difference + ")"};
     }
+    CheckLimitsOfMerge(streams_.at({rescues_[i].place().account, rescues_[i].place().stream}),
+                       *copy, stream);
     const analysis::StreamOutcome* outcome = outcomes[copy->folder.shown];
     if (outcome == nullptr || !rescues_[i].uses_given()) continue;
     const uint64_t served =
@@ -436,102 +367,6 @@ void JetstreamRescue::ReportFindingsOfInput() {
         report_.causes.push_back(finding.cause);
       }
     }
-  }
-}
-
-// Some releases delete a consumer that they cannot decrypt after a rotation, and leave no trace of
-// it. An earlier key that decrypts nothing at all is the only sign, and no proof.
-void JetstreamRescue::WarnOfDeletedConsumers() {
-  const bool is_rotated = request_.has_earlier_key && opened_.size() == 1 && report_.locked == 0;
-  if (!is_rotated || !settings_->releases.Overlaps(release::kDeleteFailedConsumers)) return;
-  report_.notes.emplace_back(
-      "Only one of the keys decrypts anything. If nats-server 2.11 to 2.14 was started with "
-      "`prev_key` and logged error 10104, it has deleted the consumers that it could not "
-      "decrypt. Only a copy of the store from before the rotation still has them: name that "
-      "copy as a second directory to get them back.");
-}
-
-// A user who gives a configuration expects it to be used.
-void JetstreamRescue::SayUnused() {
-  std::map<std::string, bool> is_used;
-  for (const StreamRescue& stream : rescues_) is_used[stream.place().stream] |= stream.uses_given();
-  for (const GivenConfiguration& given : request_.configurations) {
-    const auto found = is_used.find(given.stream);
-    if (found != is_used.end() && found->second) continue;
-    report_.next.push_back(given.source + " was not used because " +
-                           (found != is_used.end() ? "the store still has the configuration of "
-                                                   : "the store has no stream named ") +
-                           given.stream + ".");
-  }
-}
-
-// The new store looks intact and keeps its Raft log, so the cluster need not fill its gaps.
-// Returns whether there are any.
-bool JetstreamRescue::WarnOfIncompleteReplicas() {
-  std::vector<std::string> incomplete;
-  for (size_t i = 0; i < rescues_.size(); ++i) {
-    const StreamWriter::Place& place = rescues_[i].place();
-    const StreamCopy& copy = *streams_.at({place.account, place.stream}).copies.front();
-    if (copy.replayed && copy.LacksMessages() && !report_.streams[i].lost.empty())
-      incomplete.push_back(report_.streams[i].name);
-  }
-  if (incomplete.empty()) return false;
-  report_.next.push_back(
-      "Do not start this store in its cluster if another node has the messages lost from " +
-      FileList(incomplete) +
-      ": the cluster may not copy them back, and then lacks them whenever this node leads. Pass "
-      "all nodes to one `atrest restore` or `atrest rescue --single-server` command instead.");
-  return true;
-}
-
-void JetstreamRescue::SayNext() {
-  if (!report_.has_any()) return;
-  SayUnused();
-  if (is_metadata_unsafe_) report_.next.emplace_back(kUnsafeMetadataAdvice);
-  const bool is_incomplete = !is_single_server_ && WarnOfIncompleteReplicas();
-  const analysis::Finding* cut = report_.judgement.FindInOutput(analysis::ids::kStreamAheadOfLog);
-  if (cut != nullptr) report_.next.push_back(cut->advice);
-  std::string start = is_metadata_unsafe_ || is_incomplete || cut != nullptr
-                          ? "When it is safe to start, run"
-                          : "Start";
-  start += " the server with the new directory as its store_dir";
-  const bool is_encrypted = settings_->sealer != nullptr;
-  if (is_encrypted) {
-    start += std::string(". Configure `cipher: ") +
-             (settings_->cipher == stores::Cipher::kAes ? "aes" : "chacha") +
-             "`, no `prev_key`, and " + standing_->name;
-  } else if (standing_ != nullptr) {
-    start += " and without a key, because the store is not encrypted";
-  }
-  start += ".";
-  report_.next.push_back(start);
-  if (is_encrypted && !HasOpened(*standing_)) {
-    report_.next.push_back(
-        "That key is new: it decrypted nothing in the input. If the server is configured with a "
-        "different key, run the command again and pass that key with --new-key-file.");
-  }
-  if (is_metadata_unsafe_ || cut != nullptr) return;
-  if (is_single_server_) {
-    report_.next.emplace_back(
-        "This store is for a single server. Do not add a cluster configuration: a cluster would "
-        "delete these streams, because its metadata does not list them. To get them into a "
-        "cluster, use `atrest restore`.");
-    if (!is_merged_ && copies_.front().backup == nullptr) {
-      report_.next.emplace_back(
-          "The input has no Raft groups (_js_). If it is a cluster node that has lost them, start "
-          "it only after the other nodes, and only if they list its streams.");
-    } else if (is_merged_ && copies_.front().is_of_node) {
-      report_.next.emplace_back(
-          "It can replace the store of a single node only while the other nodes are running and "
-          "list its streams. Move the node's old store aside with `mv`, because the new one has no "
-          "Raft logs.");
-    }
-  } else {
-    report_.next.emplace_back(
-        "This is one node of a cluster. Keep its server name and system account, and rescue every "
-        "other node into its own directory before you start any of them. To get one store for a "
-        "single server instead, pass all nodes that are left to one "
-        "`atrest rescue --single-server` command.");
   }
 }
 

@@ -33,7 +33,7 @@
 namespace atrest::rescue {
 
 struct JetstreamRequest {
-  // All with the same keys; the first is preferred where they differ.
+  // All with the same keys, in any order.
   std::vector<stores::StoreToRead> stores;
   std::vector<std::string> names;  // as the stores were given
   // The key that is to stand, as it was given, then what it may stand for; empty: none was given.
@@ -46,6 +46,9 @@ struct JetstreamRequest {
   selection::MessageSelection selection = {};
   std::vector<Rewind> rewinds = {};
 };
+
+// The first few of NAMES, and the number of the others.
+std::string FileList(const std::vector<std::string>& names);
 
 class LostAndFound;
 
@@ -71,8 +74,8 @@ class JetstreamRescue {
 
   Status Recover();
   Status ReadAll();
-  Result<ExaminedStore> ReadStore(size_t number);
-  void Merge(std::map<Group, std::vector<StreamCopy*>>& streams);
+  Result<std::vector<ExaminedStore>> ReadStores();
+  Status Merge(std::map<Group, std::vector<StreamCopy*>>& streams);
   Status Select(const std::map<Group, std::vector<StreamCopy*>>& streams);
   Status RewindConsumers(const std::map<Group, std::vector<StreamCopy*>>& streams);
   void CountKeys(const StreamCopy& copy);
@@ -89,6 +92,7 @@ class JetstreamRescue {
   void WarnOfDeletedConsumers();
   void SayUnused();
   bool WarnOfIncompleteReplicas();
+  void SayWhereItRuns();
   void SayNext();
 
   const JetstreamRequest& request_;

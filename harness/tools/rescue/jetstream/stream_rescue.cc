@@ -157,8 +157,9 @@ Status StreamRescue::Write(const stores::Workers& workers) {
     return {};
   }
   for (const StreamCopy* copy : copies_) {
-    for (const std::string& path : copy->repaired)
-      outcome_.mended.push_back("corrected a flipped bit in " + path);
+    outcome_.mended.insert(outcome_.mended.end(), copy->repaired.begin(), copy->repaired.end());
+    outcome_.had_finding |=
+        !copy->repaired.empty() || analysis::AnswerOf(copy->findings) != analysis::Answer::kSafe;
   }
   output_.emplace(settings_, place_, workers);
   const std::string stored = StoredConfiguration();

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <deque>
 #include <optional>
+#include <span>
 
 #include "reference/base/assign.h"
 
@@ -49,7 +50,8 @@ class ChannelAccountant {
     const Selection own = SelectMessages({&runs});
     records.read += read;
     records.dropped += dropped;
-    records.removed += read - dropped - locked - inspect::CountOf(own.kept);
+    records.Remove(stores::Proof::kReplacement,
+                   read - dropped - locked - inspect::CountOf(own.kept));
     locked_ += locked;
     for (ChosenRun part : own.chosen) {
       part.copy = copy;
@@ -76,9 +78,25 @@ class ChannelAccountant {
     const NumberRuns undropped = inspect::DifferenceOf(rest, selection_.dropped);
     account_.records.dropped += inspect::CountOf(rest) - inspect::CountOf(undropped);
     for (const inspect::NumberRun& run : undropped) {
-      if (run.last < copies_.first) account_.records.removed += run.last - run.first + 1;
+      if (run.last >= copies_.first) continue;
+      if (MayHaveLostBeginning()) {
+        account_.records.set_aside += run.last - run.first + 1;
+        account_.unproven.push_back({part.copy, part.run, run.first, run.last});
+      } else {
+        account_.records.Remove(stores::Proof::kLimit, run.last - run.first + 1);
+      }
     }
     return {};
+  }
+
+  // A snapshot only says where the channel began on its node. A limit seldom ends exactly at the
+  // beginning of a file, whereas the loss of the earlier files always does.
+  bool MayHaveLostBeginning() const {
+    return std::ranges::any_of(std::span(copies_.runs).first(copies_.stores),
+                               [&](const RunCollector* copy) {
+                                 return copy != nullptr && !copy->runs.empty() &&
+                                        copy->runs.front().first == copies_.first;
+                               });
   }
 
   // Only an intact record of a store can show a conflict.

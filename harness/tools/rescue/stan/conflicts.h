@@ -28,6 +28,7 @@ struct ChannelCopies {
 struct ChannelAccount {
   RecordAccount records = {};
   std::vector<ChosenRun> conflicting = {};
+  std::vector<ChosenRun> unproven = {};  // Another node lacks them, and may have discarded them.
 };
 
 Result<ChannelAccount> AccountForChannel(env::FileSystem& files, const ChannelCopies& copies,

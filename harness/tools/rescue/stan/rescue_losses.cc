@@ -167,6 +167,14 @@ Status StanRescue::AccountFor(const ChannelCopies& copies, const Selection& sele
       (run.state == RecordState::kDropped ? records.dropped : records.set_aside) += count;
     }
   }
+  for (const ChosenRun& part : account.unproven)
+    set_aside_.push_back(
+        {copies.name, part, "a limit has discarded it, or a node has lost its file"});
+  if (!account.unproven.empty()) {
+    outcome.to_check.push_back(
+        "set aside the messages before sequence " + std::to_string(copies.first) +
+        ". Either a limit has discarded them, or a node has lost their files");
+  }
   NumberRuns contested;
   for (const ChosenRun& part : account.conflicting) {
     set_aside_.push_back({copies.name, part, "another copy has another message with its sequence"});

@@ -111,7 +111,7 @@ class JetstreamReseal {
 
   bool IsCopied(const StreamCopy& copy) const {
     return copy.folder.is_raft || conflicting_.contains(&copy) ||
-           CanCopyFiles(copy.contents, sealer_.has_value(), store_.analysis.releases);
+           rescue::CanCopyFiles(copy.contents, sealer_.has_value(), store_.analysis.releases);
   }
 
   Status Write(size_t number, const stores::Workers& workers) {

@@ -63,6 +63,14 @@ class StreamMoment {
       messages_.erase(sequence);
   }
 
+  // A server has cut these messages off the end of a block, and has written an index without them.
+  // REQUIRES: the stream has used a sequence on both sides.
+  void CutOff(uint64_t first, uint64_t last) {
+    cut_ = {first, last};
+    std::erase_if(messages_, [&](uint64_t it) { return IsCut(it); });
+  }
+
+  uint64_t last() const { return subjects_.size(); }
   const Numbers& messages() const { return messages_; }
   bool IsForConsumer(uint64_t sequence) const {
     return !deployment_.is_filtered || subjects_.at(sequence - 1) == "a";
@@ -80,9 +88,13 @@ class StreamMoment {
     Made stream(R"("Created":"2000-01-01T00:00:00Z","num_replicas":)" + replicas +
                 R"(,"retention":")" + retention + "\",");
     stream.Block(1);
-    for (uint64_t i = 1; i <= subjects_.size(); ++i) stream.Publish(1, i, i, subjects_[i - 1]);
-    for (uint64_t i = 1; i <= subjects_.size(); ++i) {
-      if (!messages_.contains(i)) stream.Delete(1, i);
+    const uint64_t last_block = cut_.last == 0 ? 1 : 2;
+    for (uint64_t i = 1; i <= last(); ++i) {
+      if (!IsCut(i)) stream.Publish(i < cut_.first ? 1 : last_block, i, i, subjects_[i - 1]);
+    }
+    if (last_block == 2) stream.Index({{1, 1, cut_.first - 1}, {2, cut_.last + 1, last()}});
+    for (uint64_t i = 1; i <= last(); ++i) {
+      if (!messages_.contains(i) && !IsCut(i)) stream.Delete(last_block, i);
     }
     stream.PutMeta("obs/C/", "S/C",
                    R"({"Created":")" + std::to_string(2001 + generation_) +
@@ -97,6 +109,8 @@ class StreamMoment {
 
  private:
   using Made = stores::jetstream::MadeStream;
+
+  bool IsCut(uint64_t sequence) const { return cut_.first <= sequence && sequence <= cut_.last; }
 
   static std::string Fixed(uint64_t number, size_t size) {
     Bytes bytes;
@@ -210,6 +224,7 @@ class StreamMoment {
   }
 
   Deployment deployment_;
+  stores::jetstream::SequenceRange cut_;
   std::vector<std::string> subjects_;  // Of all messages that were ever published.
   Numbers messages_;                   // Those that the stream still has.
   Numbers done_;                       // The client has acknowledged them, or asked to skip them.

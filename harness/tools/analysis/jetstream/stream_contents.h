@@ -4,24 +4,39 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <vector>
 
 #include "harness/stores/jetstream/recovery.h"
+#include "harness/stores/proof.h"
+#include "harness/tools/analysis/jetstream/block_gaps.h"
 #include "harness/tools/analysis/releases.h"
 
-namespace atrest::rescue {
+namespace atrest::analysis::jetstream {
+
+// Removed messages by the proof of their removal. Of several proofs, the first in Proof counts.
+class Proofs {
+ public:
+  using Sequences = stores::jetstream::Sequences;
+
+  void Add(stores::Proof proof, const Sequences& messages);
+  std::optional<stores::Proof> Of(uint64_t sequence) const;
+  Sequences All() const;
+  Proofs About(const Sequences& messages) const;
+  Proofs Without(const Sequences& messages) const;
+
+  auto begin() const { return messages_.begin(); }
+  auto end() const { return messages_.end(); }
+
+ private:
+  std::map<stores::Proof, Sequences> messages_;
+};
 
 struct StreamContents {
   using Sequences = stores::jetstream::Sequences;
   using Range = stores::jetstream::SequenceRange;
-
-  // Sequences without a record, which a server may have cut off (cut_messages.h).
-  struct OpenGap {
-    Range range = {};
-    bool looks_purged = false;  // A purge is the more likely cause.
-  };
 
   // The intact messages that a server would serve or would lose only at its start.
   Sequences held = {};
@@ -31,11 +46,13 @@ struct StreamContents {
   Sequences removed = {};  // The other sequences that have a record of any kind.
   // Those among `removed` that only the positions of this copy's consumers remove.
   Sequences acknowledged = {};
-  Sequences missing = {};  // An index or another replica lists them, and no block has them.
+  Sequences missing = {};  // An index lists them, and no block has them.
   // The sequences that damaged or locked blocks may have held. An unknown start is 0.
   std::vector<Range> unreadable = {};
   std::vector<Range> unexplained = {};  // Gaps that a purge or a lost block can have left.
-  std::vector<OpenGap> open_gaps = {};
+  std::vector<BlockGap> gaps = {};
+  std::optional<UnreadEnd> unread_end = {};
+  int64_t now_ns = 0;  // The time by which messages have expired.
   Sequences indexed = {};
   uint64_t indexed_up_to = 0;  // Up to here, a message that is not in `indexed` was removed.
   stores::jetstream::Place last = {};
@@ -47,7 +64,7 @@ struct StreamContents {
   Sequences repeated = {};
   uint64_t repeats = 0;
   // A message that leaves `held` must enter one of these three.
-  Sequences gone = {};  // The store itself has removed them.
+  Proofs proofs = {};  // It may also have messages of which this copy has no record.
   Sequences unselected = {};
   stores::jetstream::Doubts set_aside = {};
 
@@ -61,25 +78,29 @@ struct StreamContents {
   // Whether the blocks are intact and match their index, so that a copy of these files is enough.
   bool is_settled = false;
 
-  // Whether the files show that the stream had this message and removed it.
-  bool WasRemoved(uint64_t sequence) const;
-  // The same, but a mere gap in the blocks does not count.
-  bool RecordsRemovalOf(uint64_t sequence) const;
+  // Whether this copy takes the message for removed rather than for lost. That proves nothing.
+  bool CountsAsRemoved(uint64_t sequence) const;
+  // Whether a Raft log was applied, and lacks nothing.
+  bool HasWholeLog() const;
   // Counts MESSAGES as removed from now on, and returns those that were held.
   Sequences Release(const Sequences& messages);
-  // Releases MESSAGES as gone.
-  void Discard(const Sequences& messages);
+  // Releases MESSAGES without saving them.
+  void Discard(stores::Proof proof, const Sequences& messages);
 };
 
+// Whether the position of a consumer is damaged, so that it proves no acknowledgement. LAST is the
+// last sequence of the stream.
+bool HasImpossibleConsumer(const stores::jetstream::StreamFiles& files, uint64_t last);
+
 // RELEASES are those that will open the new store, if the user has named them.
-StreamContents ContentsOf(const stores::jetstream::StreamFolder& folder,
-                          const stores::jetstream::StreamFiles& files,
-                          const stores::jetstream::StreamScan& scan,
-                          const std::optional<analysis::Releases>& releases);
+StreamContents ExamineContents(const stores::jetstream::StreamFolder& folder,
+                               const stores::jetstream::StreamFiles& files,
+                               const stores::jetstream::StreamScan& scan,
+                               const std::optional<Releases>& releases);
 
 // Returns STORED, the contents of the blocks, with all entries of the stream's Raft log applied.
 // REQUIRES: SCAN has a log.
 StreamContents WithLogApplied(StreamContents stored, const stores::jetstream::StreamFiles& files,
                               const stores::jetstream::StreamScan& scan);
 
-}  // namespace atrest::rescue
+}  // namespace atrest::analysis::jetstream

@@ -1,15 +1,15 @@
-#include "harness/tools/copies/jetstream/stream_contents.h"
+#include "harness/tools/analysis/jetstream/stream_contents.h"
 
 #include <algorithm>
 #include <iterator>
 #include <utility>
 
-#include "harness/nats/json_members.h"
-#include "harness/tools/copies/jetstream/cut_messages.h"
+#include "harness/stores/jetstream/block.h"
 
-namespace atrest::rescue {
+namespace atrest::analysis::jetstream {
 namespace {
 
+using stores::Proof;
 using stores::jetstream::BlockScan;
 using stores::jetstream::Doubt;
 using stores::jetstream::IndexUse;
@@ -20,12 +20,48 @@ using stores::jetstream::Sequences;
 using stores::jetstream::StreamFiles;
 using stores::jetstream::StreamScan;
 
-// 2.9 records deletions only in the indexes of its blocks, which a later release removes before it
-// writes its own. Of all releases, only 2.9 stores `mirror_direct` without `compression`.
-bool HasLostIndexesInUpgrade(const StreamFiles& files) {
-  if (files.has_index_file || !files.block_indexes.empty()) return false;
-  const nlohmann::json configuration = nats::JsonOf(files.meta.json);
-  return configuration.contains("mirror_direct") && !configuration.contains("compression");
+// Returns the proofs for the records that were gone before RECOVERY. A record that is neither held
+// nor proven here makes the account of a copy fail.
+Proofs ProofsOfRecords(const StreamScan& scan, const Recovery& recovery, LogUse log) {
+  Sequences logged = scan.log.block.messages;
+  for (const auto& [stage, messages] : scan.log.stages) {
+    if (log != LogUse::kNone) logged = logged.With(messages);
+  }
+  Proofs proofs;
+  for (const auto& [removal, messages] : recovery.removed) {
+    if (removal == stores::jetstream::Removal::kOverLimit) proofs.Add(Proof::kLimit, messages);
+    if (removal != stores::jetstream::Removal::kDeleted) continue;
+    proofs.Add(Proof::kIndex, messages.Without(logged).Without(scan.tombstones));
+    if (log != LogUse::kNone) proofs.Add(Proof::kRaftEntry, messages.SharedWith(logged));
+  }
+  return proofs;
+}
+
+// Adds the proofs that need no record of the message itself.
+void AddTracesOfRemovals(const StreamScan& scan, const Sequences& recorded, Proofs& proofs) {
+  constexpr uint64_t kSpanMax = 1 << 24;
+  std::vector<uint64_t> erased;
+  std::vector<uint64_t> markers;
+  for (const BlockScan& block : scan.blocks) {
+    for (const auto& record : block.erased_records) {
+      if (record.size > stores::jetstream::kRecordBytesMin) erased.push_back(record.sequence);
+    }
+    // After a cut, a server writes a tombstone only to remember the last sequence.
+    const uint64_t last =
+        block.messages.empty() ? block.tombstones.last() : block.messages.first() - 1;
+    if (!recorded.Contains(last) && !scan.tombstones.Contains(last - 1)) markers.push_back(last);
+  }
+  proofs.Add(Proof::kTombstone,
+             scan.tombstones.Without(Sequences::Of(markers)).With(Sequences::Of(erased)));
+  // An index that lists lost messages is older than their loss.
+  for (const auto& missing : scan.missing) {
+    const SequenceRange span{missing.sequences.first(), missing.sequences.last()};
+    Sequences unlisted;
+    for (uint64_t i = 1; i < std::min(span.size(), kSpanMax); ++i) {
+      if (!scan.indexed.Contains(span.first + i)) unlisted.Add(span.first + i);
+    }
+    proofs.Add(Proof::kIndex, unlisted.Without(missing.sequences));
+  }
 }
 
 // Sets what CONTENTS holds and the doubts about it. That is what a release that reads all indexes
@@ -43,17 +79,15 @@ Recovery FindHeld(const StreamFiles& files, const StreamScan& scan, LogUse log,
     for (BlockScan& block : undamaged.blocks) block.damage.reset();
     recovery = Recover(files, undamaged, {release, false, log});
   }
-  // If some removed messages are seen to return, unseen ones may have displaced those over a limit.
-  const auto over_limit = recovery.removed.find(stores::jetstream::Removal::kOverLimit);
-  if (over_limit != recovery.removed.end() && !recovery.returned.empty() &&
-      HasLostIndexesInUpgrade(files))
-    AddDoubt(Doubt::kLikelyEvicted, over_limit->second, recovery.doubts);
   const Sequences held = recovery.Held().With(AllIn(recovery.doubts));
   stores::jetstream::Doubts doubts = recovery.doubts;
   AddDoubt(Doubt::kRemoved, served.Without(held), doubts);
   // Only a later release writes tombstones, and that release obeys them.
   contents.held = held.With(served).Without(is_of_2_9 ? scan.tombstones : Sequences());
   contents.doubts = DoubtsAbout(contents.held, doubts);
+  contents.proofs = ProofsOfRecords(scan, recovery, log);
+  AddTracesOfRemovals(scan, contents.recorded, contents.proofs);
+  contents.proofs = contents.proofs.Without(contents.held);
   contents.expiring = {};
   for (const auto& [removal, messages] : recovery.removed) {
     if (!WasGoneBefore(removal) && !IsLoss(removal))
@@ -65,8 +99,7 @@ Recovery FindHeld(const StreamFiles& files, const StreamScan& scan, LogUse log,
 // The latest release removes the acknowledged messages that return to an interest stream, but the
 // earliest one that may start on the output can go on serving them.
 void AddDoubtsOfEarliest(const StreamFiles& files, const StreamScan& scan,
-                         const std::optional<analysis::Releases>& releases,
-                         StreamContents& contents) {
+                         const std::optional<Releases>& releases, StreamContents& contents) {
   if (scan.rules.retention != stores::jetstream::Retention::kInterest) return;
   release::Release earliest = release::kHasStreamIndex;
   if (files.is_index_intact)
@@ -133,7 +166,32 @@ bool AreBlocksIntact(const StreamScan& scan) {
 
 }  // namespace
 
-bool StreamContents::WasRemoved(uint64_t sequence) const {
+void Proofs::Add(Proof proof, const Sequences& messages) {
+  if (!messages.empty()) messages_[proof] = messages_[proof].With(messages);
+}
+
+std::optional<Proof> Proofs::Of(uint64_t sequence) const {
+  for (const auto& [proof, own] : messages_) {
+    if (own.Contains(sequence)) return proof;
+  }
+  return std::nullopt;
+}
+
+Sequences Proofs::All() const {
+  Sequences all;
+  for (const auto& [proof, own] : messages_) all = all.With(own);
+  return all;
+}
+
+Proofs Proofs::About(const Sequences& messages) const { return Without(All().Without(messages)); }
+
+Proofs Proofs::Without(const Sequences& messages) const {
+  Proofs rest;
+  for (const auto& [proof, own] : messages_) rest.Add(proof, own.Without(messages));
+  return rest;
+}
+
+bool StreamContents::CountsAsRemoved(uint64_t sequence) const {
   if (sequence > last.sequence || held.Contains(sequence)) return false;
   if (removed.Contains(sequence)) return true;
   if (missing.Contains(sequence)) return false;
@@ -141,9 +199,16 @@ bool StreamContents::WasRemoved(uint64_t sequence) const {
   return !IsInRanges(unreadable, sequence) && !IsInRanges(unexplained, sequence);
 }
 
-bool StreamContents::RecordsRemovalOf(uint64_t sequence) const {
-  return WasRemoved(sequence) &&
-         (removed.Contains(sequence) || (sequence <= indexed_up_to && !indexed.Contains(sequence)));
+bool StreamContents::HasWholeLog() const {
+  return tail != nullptr && tail->log.loss.empty() && tail->log.unknown.empty() && !tail->missing;
+}
+
+bool HasImpossibleConsumer(const StreamFiles& files, uint64_t last) {
+  return std::ranges::any_of(files.consumers, [&](const auto& it) {
+    return it.state &&
+           stores::jetstream::IsImpossiblePosition(
+               std::max(it.state->delivered.stream, it.state->acknowledged.stream), last);
+  });
 }
 
 Sequences StreamContents::Release(const Sequences& messages) {
@@ -155,19 +220,19 @@ Sequences StreamContents::Release(const Sequences& messages) {
   return released;
 }
 
-void StreamContents::Discard(const Sequences& messages) { gone = gone.With(Release(messages)); }
+void StreamContents::Discard(Proof proof, const Sequences& messages) {
+  proofs.Add(proof, Release(messages));
+}
 
-StreamContents ContentsOf(const stores::jetstream::StreamFolder& folder, const StreamFiles& files,
-                          const StreamScan& scan,
-                          const std::optional<analysis::Releases>& releases) {
+StreamContents ExamineContents(const stores::jetstream::StreamFolder& folder,
+                               const StreamFiles& files, const StreamScan& scan,
+                               const std::optional<Releases>& releases) {
   StreamContents contents;
   contents.has_block_indexes = !files.block_indexes.empty();
   contents.has_index = contents.has_block_indexes || files.is_index_intact;
   const bool is_of_2_9 = contents.has_block_indexes && !files.has_index_file;
-  const Recovery recovery = FindHeld(files, scan, LogUse::kNone, contents);
-  if (!is_of_2_9) AddDoubtsOfEarliest(files, scan, releases, contents);
   std::vector<const Sequences*> recorded;
-  std::vector<const Sequences*> removed = {&scan.tombstones, &contents.gone};
+  std::vector<const Sequences*> removed = {&scan.tombstones, &contents.recorded};
   for (const BlockScan& block : scan.blocks) {
     recorded.push_back(&block.messages);
     removed.push_back(&block.erased);
@@ -176,7 +241,8 @@ StreamContents ContentsOf(const stores::jetstream::StreamFolder& folder, const S
   }
   contents.recorded = Sequences::UnionOf(recorded);
   contents.repeated = scan.Repeated();
-  contents.gone = contents.recorded.Without(contents.held);
+  const Recovery recovery = FindHeld(files, scan, LogUse::kNone, contents);
+  if (!is_of_2_9) AddDoubtsOfEarliest(files, scan, releases, contents);
   contents.removed = Sequences::UnionOf(removed).Without(contents.held);
   contents.damage = scan.damage;
   std::vector<const Sequences*> missing;
@@ -193,7 +259,9 @@ StreamContents ContentsOf(const stores::jetstream::StreamFolder& folder, const S
     contents.indexed_up_to = files.block_indexes.rbegin()->second.last.sequence;
   contents.last = scan.last;
   contents.unexplained = scan.unexplained_gaps;
-  contents.open_gaps = OpenGapsOf(scan, contents.removed);
+  contents.gaps = BlockGapsOf(scan, contents.proofs.All());
+  contents.unread_end = UnreadEndOf(folder, files, scan);
+  contents.now_ns = scan.now_ns;
   contents.ends_with_empty_block = !scan.blocks.empty() && scan.blocks.back().file_bytes == 0;
 
   bool is_indexed =
@@ -211,14 +279,15 @@ StreamContents WithLogApplied(StreamContents stored, const StreamFiles& files,
   const stores::jetstream::LogTail& tail = scan.log.tail;
   const Sequences stored_held = stored.held;
   StreamContents contents = std::move(stored);
+  contents.recorded = contents.recorded.With(scan.log.block.messages);
   const Recovery recovery = FindHeld(files, scan, LogUse::kAll, contents);
   // A single server would deliver these jobs to a new consumer.
   const auto done = recovery.removed.find(stores::jetstream::Removal::kAcknowledged);
-  if (done != recovery.removed.end()) contents.acknowledged = done->second;
+  if (done != recovery.removed.end() && !HasImpossibleConsumer(files, tail.last.sequence))
+    contents.acknowledged = done->second;
   contents.held = contents.held.Without(contents.acknowledged);
-  contents.recorded = contents.recorded.With(scan.log.block.messages);
-  contents.gone = contents.recorded.Without(contents.held);
-  contents.removed = contents.removed.With(contents.gone).Without(contents.held);
+  contents.proofs.Add(Proof::kAcknowledgement, contents.acknowledged);
+  contents.removed = contents.removed.With(contents.recorded).Without(contents.held);
   contents.is_settled = contents.is_settled && contents.held == stored_held &&
                         tail.last.sequence <= contents.last.sequence;
   contents.tail = std::make_shared<const stores::jetstream::LogTail>(tail);
@@ -233,4 +302,4 @@ StreamContents WithLogApplied(StreamContents stored, const StreamFiles& files,
   return contents;
 }
 
-}  // namespace atrest::rescue
+}  // namespace atrest::analysis::jetstream

@@ -1,0 +1,28 @@
+// Checks the commands that merge the nodes of a cluster, or a store with an older copy of it.
+// Errors: a Status if a tool or a server could not be run. Threads: one.
+#pragma once
+
+#include <string>
+
+#include "harness/conformance/crosscheck/deployment.h"
+#include "harness/conformance/crosscheck/properties.h"
+#include "harness/conformance/crosscheck/tool.h"
+
+namespace atrest::crosscheck {
+
+struct MergeTrial {
+  Setup setup;
+  std::string folder;   // It has the directories "store" and "older".
+  std::string scratch;  // For the outputs.
+  Words options;        // The keys and the release.
+  // Every message that no client or limit has removed, even if the server has since cut it off.
+  Served wanted;
+  bool is_damaged = false;
+};
+
+// `merged` is what the output of a merge has, and `report` what the command said about it.
+Disagreements JudgeMerge(const Served& wanted, const Rewritten& report, const Served& merged);
+
+Result<Disagreements> CheckMerges(const MergeTrial& trial, const ToolCall& call);
+
+}  // namespace atrest::crosscheck

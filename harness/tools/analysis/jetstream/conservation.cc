@@ -1,0 +1,283 @@
+#include "harness/tools/analysis/jetstream/conservation.h"
+
+#include <algorithm>
+#include <cstdint>
+
+#include "harness/nats/settings.h"
+#include "harness/stores/jetstream/stream_rules.h"
+
+namespace atrest::analysis::jetstream {
+namespace {
+
+namespace js = stores::jetstream;
+using js::Doubt;
+using js::Sequences;
+using stores::Proof;
+
+// How a witness relates to the copy that holds a message.
+enum class Standing {
+  kAhead,     // Its cluster has committed changes that the holder has missed.
+  kProposed,  // Its Raft log has further changes, which may never have been committed.
+  kLevel,     // The holder has all its changes, so the two replicas should be alike.
+  kBehind,
+  // These have no Raft group in common with the holder, as a backup has none.
+  kLater,
+  kEarlier,
+  kUnrelated,  // Its sequences may mean other messages.
+};
+
+bool ShareGroup(const Witness& a, const Witness& b) {
+  return a.log != nullptr && b.log != nullptr &&
+         a.log->group->folder.name == b.log->group->folder.name;
+}
+
+bool IsCurrent(const Witness& copy, const std::vector<Witness>& copies) {
+  return copy.log != nullptr && copy.contents->HasWholeLog() &&
+         std::ranges::none_of(copies, [&](const Witness& other) {
+           return ShareGroup(copy, other) && other.log->log.IsAheadOf(copy.log->log);
+         });
+}
+
+bool ReachesEndOf(const Witness& copy, const Witness& other) {
+  const js::Place& own = copy.contents->last;
+  const js::Place& end = other.contents->last;
+  return end.sequence <= own.sequence &&
+         (own.timestamp_ns == 0 || end.timestamp_ns <= own.timestamp_ns);
+}
+
+Standing StandingOf(const Witness& witness, const Witness& holder,
+                    const std::vector<Witness>& copies) {
+  const bool are_assigned = witness.assignment != nullptr && holder.assignment != nullptr;
+  if (are_assigned && ShareNoPeer(*witness.assignment, *holder.assignment))
+    return Standing::kUnrelated;
+  const bool knows_more = are_assigned && witness.metadata->log.IsAheadOf(holder.metadata->log);
+  if (!ShareGroup(witness, holder)) {
+    if (!ReachesEndOf(witness, holder)) return Standing::kEarlier;
+    return knows_more || IsCurrent(witness, copies) ? Standing::kAhead : Standing::kLater;
+  }
+  const js::RaftLogState& own = holder.log->log;
+  const js::RaftLogState& other = witness.log->log;
+  if (own.IsAheadOf(other)) return Standing::kBehind;
+  // A lower limit removes messages without an entry in the log of the stream.
+  if (knows_more && witness.assignment->configuration != holder.assignment->configuration)
+    return Standing::kAhead;
+  // A later leader may have replaced the holder's last entries.
+  const uint64_t known = own.last_term == other.last_term ? own.last_index : own.commit;
+  if (witness.log->last_change <= known) return Standing::kLevel;
+  const uint64_t committed =
+      std::max(other.commit, js::SnapshotIndexOf(other.snapshot).value_or(0));
+  return committed > known ? Standing::kAhead : Standing::kProposed;
+}
+
+// Hears all other copies on the messages of one holder.
+class Hearing {
+ public:
+  Hearing(const Witness& holder, const std::vector<Witness>& copies)
+      : holder_(holder),
+        contents_(*holder.contents),
+        conceded_(AllIn(contents_.doubts).With(contents_.expiring)) {
+    for (const Witness& witness : copies) {
+      if (&witness == &holder) continue;
+      if (witness.is_misled && ShareGroup(witness, holder) && IsCurrent(holder, copies)) continue;
+      statements_.push_back({&witness, StandingOf(witness, holder, copies),
+                             TestimonyOn(contents_.held, *witness.contents)});
+    }
+  }
+
+  // The records come first, because the rules need a pass over the messages.
+  Ruling Run() {
+    const Sequences spread = SpreadGaps();
+    for (const Statement& it : statements_) Admit(it, it.says.recorded.Without(spread), false);
+    for (const Statement& it : statements_) {
+      if (it.standing > Standing::kLater) continue;
+      Sequences open = it.says.recorded.All().With(it.says.Absent());
+      if (it.witness->log != nullptr) open = open.With(it.says.unreadable);
+      if (it.standing == Standing::kLater) open = open.Without(removed_later_);
+      Admit(it, ProofsByRules(open.Without(ruling_.removed.All()), holder_, *it.witness), true);
+    }
+    ruling_.removed.Add(Proof::kPurge, PurgedOnMajority().Without(spread));
+    for (const Statement& it : statements_) NoteDoubts(it);
+    AddDoubt(Doubt::kRemovedInOtherCopy, removed_later_.Without(ruling_.removed.All()),
+             ruling_.doubts);
+    return ruling_;
+  }
+
+ private:
+  struct Statement {
+    const Witness* witness = nullptr;
+    Standing standing = Standing::kUnrelated;
+    Testimony says = {};
+  };
+
+  // A replica that catches up from one with a gap deletes the same messages, and records that like
+  // any other removal. Its records prove nothing where it lacks the whole gap of another replica.
+  Sequences SpreadGaps() const {
+    Sequences spread;
+    for (const Statement& it : statements_) {
+      if (it.says.cut.empty()) continue;
+      for (const BlockGap& gap : it.witness->contents->gaps) {
+        const bool is_shared = std::ranges::any_of(statements_, [&](const Statement& other) {
+          return &other != &it && ShareGroup(*it.witness, *other.witness) &&
+                 other.witness->contents->held.Within(gap.range).empty();
+        });
+        if (is_shared) spread = spread.With(it.says.cut.Within(gap.range));
+      }
+    }
+    return spread;
+  }
+
+  // Each replica of a queue removes a message when it learns that no consumer needs it, which the
+  // log of the stream does not record.
+  static Sequences ConsumedIn(const Witness& witness, const Sequences& messages) {
+    const js::Retention retention = js::RulesOf(witness.files->meta.json).retention;
+    if (retention != js::Retention::kWorkQueue)
+      return retention == js::Retention::kInterest ? messages : Sequences();
+    const js::Acknowledgements acknowledgements(witness.files->consumers);
+    Sequences consumed;
+    messages.ForEach([&](uint64_t sequence) {
+      if (acknowledgements.MayBeAcknowledged(sequence)) consumed.Add(sequence);
+    });
+    return consumed;
+  }
+
+  // PROOFS follow from the rules of the stream, or else from the witness's own records. A replica
+  // whose records show a removal that the holder cannot have missed has diverged from it.
+  void Admit(const Statement& it, const Proofs& proofs, bool is_by_rules) {
+    for (const auto& [proof, messages] : proofs) {
+      const bool binds_all =
+          is_by_rules && (proof == Proof::kRaftEntry || proof == Proof::kAcknowledgement ||
+                          it.standing == Standing::kProposed);
+      if (it.standing == Standing::kLater) {
+        // A server on the holder alone would still serve the others.
+        ruling_.removed.Add(proof, messages.SharedWith(contents_.expiring));
+        removed_later_ = removed_later_.With(messages);
+      } else if (it.standing == Standing::kAhead || binds_all) {
+        ruling_.removed.Add(proof, messages);
+      } else if (it.standing <= Standing::kBehind) {
+        ruling_.removed.Add(proof, messages.SharedWith(conceded_));
+        if (!is_by_rules) ruling_.removed.Add(proof, ConsumedIn(*it.witness, messages));
+      }
+    }
+  }
+
+  // A snapshot replaces the entry of a purge, and the purge removes the records themselves. What it
+  // leaves in the blocks counts if a majority of the replicas shows it.
+  Sequences PurgedOnMajority() const {
+    std::vector<Sequences> by_votes = {contents_.held};  // Element N has at least N votes.
+    uint64_t replicas = 2;
+    for (const Statement& it : statements_) {
+      if (it.standing > Standing::kProposed || it.witness->log == nullptr) continue;
+      replicas = std::max(replicas, nats::StreamSettings(it.witness->files->meta.json).replicas());
+      const Sequences own = it.says.recorded.All().With(it.says.looks_purged).With(it.says.skipped);
+      by_votes.emplace_back();
+      for (size_t votes = by_votes.size() - 1; votes > 0; --votes)
+        by_votes[votes] = by_votes[votes].With(by_votes[votes - 1].SharedWith(own));
+    }
+    return replicas / 2 + 1 < by_votes.size() ? by_votes[replicas / 2 + 1] : Sequences();
+  }
+
+  void NoteDoubts(const Statement& it) {
+    const Sequences proven = ruling_.removed.All().With(removed_later_);
+    const Sequences recorded = it.says.recorded.All().Without(proven);
+    const Sequences lacking = it.says.Absent().Without(proven).With(recorded);
+    const auto add = [&](Doubt doubt, const Sequences& messages) {
+      AddDoubt(doubt, messages, ruling_.doubts);
+    };
+    if (it.standing <= Standing::kBehind)
+      ruling_.divided = ruling_.divided.With(lacking.Without(conceded_));
+    switch (it.standing) {
+      case Standing::kAhead:
+      case Standing::kLater:
+        add(Doubt::kAbsentFromOtherCopy, lacking.SharedWith(it.says.looks_purged));
+        return add(Doubt::kPossiblyCut, lacking.Without(it.says.looks_purged));
+      case Standing::kProposed:
+      case Standing::kLevel:
+        return add(Doubt::kDiverged, lacking.Without(conceded_));
+      case Standing::kBehind:
+        return add(Doubt::kDiverged, recorded);
+      case Standing::kEarlier:
+        return add(Doubt::kAbsentFromOtherCopy, recorded);
+      case Standing::kUnrelated:
+        return add(Doubt::kPossiblyCut, lacking);
+    }
+  }
+
+  const Witness& holder_;
+  const StreamContents& contents_;
+  const Sequences conceded_;  // The holder's own files suggest that these are removed.
+  std::vector<Statement> statements_;
+  Sequences removed_later_;
+  Ruling ruling_;
+};
+
+// A guess about one copy does not count against a later one that holds the message without doubt.
+void AddOwnDoubts(const Witness& copy, const std::vector<Witness>& copies, js::Doubts& doubts) {
+  for (auto [doubt, messages] : copy.contents->doubts) {
+    for (const Witness& other : copies) {
+      if (!IsProven(doubt) && !ReachesEndOf(copy, other))
+        messages = messages.Without(other.contents->held.Without(AllIn(other.contents->doubts)));
+    }
+    AddDoubt(doubt, messages, doubts);
+  }
+}
+
+// Nodes that have lost their metadata begin a new history, which lacks streams that nobody has
+// deleted. A stream that both have in common rules that out.
+bool HaveOneHistory(const js::MetaGroup& a, const js::MetaGroup& b) {
+  return std::ranges::any_of(a.assignments, [&](const auto& named) {
+    const auto other = b.assignments.find(named.first);
+    return other != b.assignments.end() &&
+           other->second.stream.created == named.second.stream.created;
+  });
+}
+
+}  // namespace
+
+bool IsCreatedAgain(const js::Assignment& a, const js::Assignment& b) {
+  return a.created != b.created && a.group != b.group;
+}
+
+bool LacksStream(const js::MetaGroup& metadata, const std::string& name,
+                 const js::Assignment& assigned) {
+  const auto current = metadata.assignments.find(name);
+  if (current == metadata.assignments.end()) return metadata.is_complete();
+  return IsCreatedAgain(current->second.stream, assigned);
+}
+
+bool ProvesDeletion(const js::MetaGroup& newer, const js::MetaGroup& older,
+                    const std::string& name) {
+  const auto listed = older.assignments.find(name);
+  return listed != older.assignments.end() && LacksStream(newer, name, listed->second.stream) &&
+         newer.log.IsAheadOf(older.log) &&
+         (newer.deleted.contains(name) || HaveOneHistory(older, newer));
+}
+
+bool ShareNoPeer(const js::Assignment& a, const js::Assignment& b) {
+  return !a.peers.empty() &&
+         std::ranges::none_of(a.peers, [&](const auto& peer) { return b.peers.contains(peer); });
+}
+
+// Where the hearings of two holders differ, the one that keeps more prevails.
+Ruling RuleOnCopies(const std::vector<Witness>& copies) {
+  Ruling all;
+  Sequences unproven;
+  Sequences unchallenged;
+  for (const Witness& holder : copies) {
+    const Ruling own = Hearing(holder, copies).Run();
+    const Sequences left = holder.contents->held.Without(own.removed.All());
+    unproven = unproven.With(left);
+    unchallenged = unchallenged.With(left.Without(AllIn(own.doubts)));
+    for (const auto& [proof, messages] : own.removed) all.removed.Add(proof, messages);
+    for (const auto& [doubt, messages] : own.doubts) AddDoubt(doubt, messages, all.doubts);
+    all.divided = all.divided.With(own.divided);
+  }
+  all.removed = all.removed.Without(unproven);
+  Sequences& absent = all.doubts[Doubt::kAbsentFromOtherCopy];
+  absent = absent.Without(all.doubts[Doubt::kPossiblyCut]);
+  all.doubts = DoubtsAbout(unproven.Without(unchallenged), all.doubts);
+  for (const Witness& copy : copies) AddOwnDoubts(copy, copies, all.doubts);
+  all.doubts = DoubtsAbout(unproven, all.doubts);
+  return all;
+}
+
+}  // namespace atrest::analysis::jetstream

@@ -1,0 +1,41 @@
+// The rule of conservation: a message that one copy of a stream holds belongs to the stream until
+// there is a proof of its removal (harness/stores/proof.h). No other code decides between copies.
+// inspect reports the ruling, and the copying commands apply it (copies/jetstream/accounting.h).
+// Ownership: all is borrowed. Threads: pure functions.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "harness/stores/jetstream/doubts.h"
+#include "harness/stores/jetstream/meta_group.h"
+#include "harness/stores/jetstream/sequences.h"
+#include "harness/tools/analysis/jetstream/stream_contents.h"
+#include "harness/tools/analysis/jetstream/witness.h"
+
+namespace atrest::analysis::jetstream {
+
+struct Ruling {
+  // No server would go on serving these from any copy, so they need not be saved.
+  Proofs removed = {};
+  // About the other messages that some copy counts as removed or doubts, with one doubt for each.
+  stores::jetstream::Doubts doubts = {};
+  // The messages that a replica holds, and that another one has dropped without a proof.
+  stores::jetstream::Sequences divided = {};
+};
+
+// The order of COPIES does not matter.
+Ruling RuleOnCopies(const std::vector<Witness>& copies);
+
+// Whether the second assignment is that of another stream of the same name.
+bool IsCreatedAgain(const stores::jetstream::Assignment& a, const stores::jetstream::Assignment& b);
+// Whether METADATA lacks the stream NAME that is ASSIGNED, or has replaced it by another one.
+bool LacksStream(const stores::jetstream::MetaGroup& metadata, const std::string& name,
+                 const stores::jetstream::Assignment& assigned);
+// Whether NEWER proves that a client has deleted the stream NAME, which OLDER lists.
+bool ProvesDeletion(const stores::jetstream::MetaGroup& newer,
+                    const stores::jetstream::MetaGroup& older, const std::string& name);
+// Whether no node keeps the stream under both assignments, so that it may have begun again.
+bool ShareNoPeer(const stores::jetstream::Assignment& a, const stores::jetstream::Assignment& b);
+
+}  // namespace atrest::analysis::jetstream

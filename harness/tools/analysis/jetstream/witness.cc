@@ -1,0 +1,175 @@
+#include "harness/tools/analysis/jetstream/witness.h"
+
+#include <algorithm>
+#include <map>
+#include <optional>
+#include <string>
+
+#include "harness/nats/headers.h"
+#include "harness/nats/settings.h"
+#include "harness/nats/subjects.h"
+#include "harness/stores/jetstream/block.h"
+#include "harness/stores/jetstream/stream_rules.h"
+#include "reference/base/utf8.h"
+
+namespace atrest::analysis::jetstream {
+namespace {
+
+namespace js = stores::jetstream;
+using stores::FoundMessage;
+using stores::Proof;
+
+// The rules of a stream, applied to what one of its copies holds. A limit has certainly removed a
+// message if the newer ones that the copy still has leave no room for it.
+class RemovalRules {
+ public:
+  RemovalRules(const js::Sequences& messages, const Witness& holder, const Witness& witness)
+      : witness_(witness),
+        contents_(*witness.contents),
+        rules_(js::RulesOf(witness.files->meta.json)),
+        acknowledgements_(witness.files->consumers),
+        present_(contents_.held.With(contents_.missing)),
+        is_full_(rules_.max_messages > 0 && present_.size() >= rules_.max_messages) {
+    for (const js::ConsumerFiles& consumer : witness.files->consumers) {
+      const auto own = nats::ConsumerSettings(consumer.meta.json).filters();
+      filters_.insert(filters_.end(), own.begin(), own.end());
+      if (own.empty()) filters_.emplace_back(">");
+    }
+    const bool replaces = rules_.max_messages_per_subject > 0 || rules_.allows_rollup;
+    if (!replaces && rules_.max_bytes == 0) return;
+    uint64_t newest = 0;
+    uint64_t largest = 0;
+    holder.read([&](const FoundMessage& message) {
+      if (!messages.Contains(message.sequence)) return;
+      if (replaces) subjects_.try_emplace(message.subject);
+      if (message.sequence + 1 == present_.first()) newest = RecordBytesOf(message);
+      if (IsOldest(message)) largest = std::max(largest, RecordBytesOf(message));
+    });
+    witness.read([&](const FoundMessage& message) { Count(message); });
+    // The message that no longer fitted may be in neither copy.
+    const uint64_t needed = bytes_ + (newest != 0 ? newest : largest);
+    is_full_ = is_full_ || (rules_.max_bytes > 0 && needed > rules_.max_bytes);
+  }
+
+  std::optional<Proof> ProofOf(const FoundMessage& message) const {
+    if (IsLogged(message)) return Proof::kRaftEntry;
+    if (IsConsumed(message)) return Proof::kAcknowledgement;
+    if (const auto found = subjects_.find(message.subject); found != subjects_.end()) {
+      const Subject& subject = found->second;
+      if (rules_.allows_rollup && message.sequence < std::max(last_rollup_, subject.last_rollup))
+        return Proof::kReplacement;
+      const uint64_t limit = rules_.max_messages_per_subject;
+      if (limit > 0 && !rules_.discards_new_per_subject && subject.messages >= limit &&
+          message.sequence < subject.first)
+        return Proof::kLimit;
+    }
+    const bool is_evicted = is_full_ && !rules_.discards_new && IsOldest(message);
+    return is_evicted || HasExpired(message) ? std::optional(Proof::kLimit) : std::nullopt;
+  }
+
+ private:
+  struct Subject {
+    uint64_t messages = 0;
+    uint64_t first = 0;
+    uint64_t last_rollup = 0;
+  };
+
+  void Count(const FoundMessage& message) {
+    bytes_ += RecordBytesOf(message);
+    const std::string rollup = ToLower(nats::HeaderValue(message.header, "Nats-Rollup"));
+    if (rollup == "all") last_rollup_ = message.sequence;
+    const auto found = subjects_.find(message.subject);
+    if (found == subjects_.end()) return;
+    if (found->second.messages++ == 0) found->second.first = message.sequence;
+    if (rollup == "sub") found->second.last_rollup = message.sequence;
+  }
+
+  bool IsOldest(const FoundMessage& message) const {
+    return present_.empty() || message.sequence < present_.first();
+  }
+
+  // A node applies only committed entries, so a tombstone shows that its entry was committed.
+  bool IsLogged(const FoundMessage& message) const {
+    const js::LogTail* log = witness_.log;
+    if (log == nullptr) return false;
+    return log->removals.Find(message.sequence, message.subject) ||
+           (log->uncommitted_removals.Find(message.sequence, message.subject) &&
+            contents_.proofs.Of(message.sequence) == Proof::kTombstone);
+  }
+
+  bool IsConsumed(const FoundMessage& message) const {
+    if (rules_.retention == js::Retention::kLimits || witness_.is_misled ||
+        !witness_.has_all_consumers)
+      return false;
+    if (acknowledgements_.Of(message.sequence, message.subject) != js::Acknowledged::kNo)
+      return true;
+    const auto matches = [&](const auto& it) { return nats::FilterMatches(it, message.subject); };
+    return rules_.retention == js::Retention::kInterest &&
+           contents_.CountsAsRemoved(message.sequence) && std::ranges::none_of(filters_, matches);
+  }
+
+  bool HasExpired(const FoundMessage& message) const {
+    if (!contents_.CountsAsRemoved(message.sequence)) return false;
+    const int64_t now_ns = std::max(contents_.now_ns, contents_.last.timestamp_ns);
+    const int64_t ttl = rules_.allows_ttl ? js::TimeToLive(message.header) : 0;
+    if (ttl == js::kLivesForever) return false;
+    if (ttl > 0 && js::SecondsAfter(message.timestamp_ns, ttl) <= now_ns) return true;
+    return rules_.max_age_ns > 0 && message.timestamp_ns <= now_ns - rules_.max_age_ns &&
+           (rules_.allows_ttl || IsOldest(message));
+  }
+
+  const Witness& witness_;
+  const StreamContents& contents_;
+  const js::StreamRules rules_;
+  const js::Acknowledgements acknowledgements_;
+  const js::Sequences present_;
+  bool is_full_;
+  std::vector<std::string> filters_;  // Of all consumers.
+  std::map<std::string, Subject> subjects_;
+  uint64_t last_rollup_ = 0;
+  uint64_t bytes_ = 0;
+};
+
+}  // namespace
+
+uint64_t RecordBytesOf(const FoundMessage& message) {
+  return js::kRecordBytesMin + message.subject.size() + message.payload.size() +
+         (message.header.empty() ? 0 : sizeof(uint32_t) + message.header.size());
+}
+
+Testimony TestimonyOn(const js::Sequences& messages, const StreamContents& contents) {
+  const js::Sequences lacking = messages.Without(contents.held).Within({0, contents.last.sequence});
+  Testimony testimony{contents.proofs.About(lacking)};
+  js::Sequences purged;
+  auto gap = contents.gaps.begin();
+  lacking.Without(testimony.recorded.All()).ForEach([&](uint64_t sequence) {
+    while (gap != contents.gaps.end() && gap->range.last < sequence) ++gap;
+    if (!contents.CountsAsRemoved(sequence)) {
+      const bool is_in_snapshot = contents.tail && contents.tail->IsRemoved(sequence, "");
+      (is_in_snapshot ? testimony.cut : testimony.unreadable).Add(sequence);
+    } else if (gap == contents.gaps.end() || sequence < gap->range.first) {
+      testimony.skipped.Add(sequence);
+    } else if (gap->shape == BlockGap::Shape::kCut) {
+      testimony.cut.Add(sequence);
+    } else {
+      (gap->shape == BlockGap::Shape::kPurged ? purged : testimony.looks_purged).Add(sequence);
+    }
+  });
+  testimony.recorded.Add(Proof::kPurge, purged);
+  return testimony;
+}
+
+Proofs ProofsByRules(const js::Sequences& messages, const Witness& holder, const Witness& witness) {
+  if (messages.empty()) return {};
+  const RemovalRules rules(messages, holder, witness);
+  std::map<Proof, js::Sequences> found;
+  holder.read([&](const FoundMessage& message) {
+    if (!messages.Contains(message.sequence)) return;
+    if (const auto proof = rules.ProofOf(message)) found[*proof].Add(message.sequence);
+  });
+  Proofs proofs;
+  for (const auto& [proof, own] : found) proofs.Add(proof, own);
+  return proofs;
+}
+
+}  // namespace atrest::analysis::jetstream
