@@ -15,7 +15,7 @@ enum class Proof : uint8_t {
   kAcknowledgement,  // No consumer of a work queue or an interest stream needs the message.
   kLimit,            // Of count, size or age.
   kReplacement,      // By a rollup, or in NATS Streaming by a later record with its sequence.
-  kPurge,            // The blocks show a purge or a compaction, and not what damage leaves.
+  kPurge,            // The blocks show the marks of a purge.
   kDeletedStream,    // By the metadata of the cluster.
 };
 

@@ -87,6 +87,7 @@ class GoldenInputsTest(CopyTest):
         for payload in (b"one version", b"another"):
             for sequence in range(14, 600, 2):
                 jetstream_edits.append_record(block, sequence, "orders.new", payload)
+        jetstream_edits.append(block, b"torn")
         for verb in ("inspect", "rescue", "backup"):
             for options in ([], ["--verbose"]):
                 out = self.folder / f"{verb}{len(options)}"

@@ -45,6 +45,14 @@ bool ReachesEndOf(const Witness& copy, const Witness& other) {
          (own.timestamp_ns == 0 || end.timestamp_ns <= own.timestamp_ns);
 }
 
+// A replica that has lost the end of its stream can go on from there, with its log intact.
+bool HasFallenBack(const Witness& witness, const Witness& holder) {
+  return ShareGroup(witness, holder) && !holder.log->log.IsAheadOf(witness.log->log) &&
+         witness.contents->HasWholeLog() && witness.contents->damage.empty() &&
+         witness.contents->last.sequence <
+             holder.contents->held.Within({0, holder.log->committed_last}).last();
+}
+
 Standing StandingOf(const Witness& witness, const Witness& holder,
                     const std::vector<Witness>& copies) {
   const bool are_assigned = witness.assignment != nullptr && holder.assignment != nullptr;
@@ -58,6 +66,7 @@ Standing StandingOf(const Witness& witness, const Witness& holder,
   const js::RaftLogState& own = holder.log->log;
   const js::RaftLogState& other = witness.log->log;
   if (own.IsAheadOf(other)) return Standing::kBehind;
+  if (HasFallenBack(witness, holder)) return Standing::kUnrelated;
   // A lower limit removes messages without an entry in the log of the stream.
   if (knows_more && witness.assignment->configuration != holder.assignment->configuration)
     return Standing::kAhead;
@@ -114,13 +123,16 @@ class Hearing {
   Sequences SpreadGaps() const {
     Sequences spread;
     for (const Statement& it : statements_) {
-      if (it.says.cut.empty()) continue;
-      for (const BlockGap& gap : it.witness->contents->gaps) {
-        const bool is_shared = std::ranges::any_of(statements_, [&](const Statement& other) {
-          return &other != &it && ShareGroup(*it.witness, *other.witness) &&
-                 other.witness->contents->held.Within(gap.range).empty();
-        });
-        if (is_shared) spread = spread.With(it.says.cut.Within(gap.range));
+      const Sequences bare = it.says.cut.With(it.says.skipped);
+      for (const Statement& other : statements_) {
+        if (&other == &it || !ShareGroup(*it.witness, *other.witness)) continue;
+        Sequences shared;
+        for (const js::SequenceRange& gap : bare.Ranges()) {
+          if (gap.size() == 1 && !it.says.cut.Contains(gap.first)) continue;
+          if (!other.witness->contents->held.Within(gap).empty()) continue;
+          for (uint64_t i = 0; i < gap.size(); ++i) shared.Add(gap.first + i);
+        }
+        spread = spread.With(shared);
       }
     }
     return spread;
@@ -168,7 +180,7 @@ class Hearing {
     for (const Statement& it : statements_) {
       if (it.standing > Standing::kProposed || it.witness->log == nullptr) continue;
       replicas = std::max(replicas, nats::StreamSettings(it.witness->files->meta.json).replicas());
-      const Sequences own = it.says.recorded.All().With(it.says.looks_purged).With(it.says.skipped);
+      const Sequences own = it.says.recorded.All().With(it.says.looks_purged);
       by_votes.emplace_back();
       for (size_t votes = by_votes.size() - 1; votes > 0; --votes)
         by_votes[votes] = by_votes[votes].With(by_votes[votes - 1].SharedWith(own));
@@ -185,6 +197,8 @@ class Hearing {
     };
     if (it.standing <= Standing::kBehind)
       ruling_.divided = ruling_.divided.With(lacking.Without(conceded_));
+    if (HasFallenBack(*it.witness, holder_))
+      ruling_.divided = ruling_.divided.With(contents_.held.Without(it.witness->contents->held));
     switch (it.standing) {
       case Standing::kAhead:
       case Standing::kLater:
@@ -255,6 +269,25 @@ bool ProvesDeletion(const js::MetaGroup& newer, const js::MetaGroup& older,
 bool ShareNoPeer(const js::Assignment& a, const js::Assignment& b) {
   return !a.peers.empty() &&
          std::ranges::none_of(a.peers, [&](const auto& peer) { return b.peers.contains(peer); });
+}
+
+Sequences RemovedBySpreadGap(const Witness& copy, const std::vector<Witness>& copies) {
+  const js::StreamRules rules = js::RulesOf(copy.files->meta.json);
+  if (rules.retention != js::Retention::kLimits || rules.max_messages_per_subject > 0 ||
+      rules.allows_ttl)
+    return {};
+  const StreamContents& own = *copy.contents;
+  Sequences removed;
+  for (const Witness& other : copies) {
+    if (!ShareGroup(copy, other)) continue;
+    for (const auto& [gap, shape] : other.contents->gaps) {
+      if (shape == BlockGap::Shape::kCut && gap.size() > 1 &&
+          own.held.Within({gap.first - 1, gap.last + 1}) ==
+              Sequences::Of({gap.first - 1, gap.last + 1}))
+        removed = removed.With(own.recorded.Within(gap).Without(other.contents->proofs.All()));
+    }
+  }
+  return removed;
 }
 
 // Where the hearings of two holders differ, the one that keeps more prevails.

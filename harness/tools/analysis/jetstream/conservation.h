@@ -27,6 +27,11 @@ struct Ruling {
 // The order of COPIES does not matter.
 Ruling RuleOnCopies(const std::vector<Witness>& copies);
 
+// Returns the intact records that COPY, one of COPIES, has removed exactly where another replica has
+// cut off a block. It has taken over that gap, so they must be ruled on as if it still held them.
+stores::jetstream::Sequences RemovedBySpreadGap(const Witness& copy,
+                                                const std::vector<Witness>& copies);
+
 // Whether the second assignment is that of another stream of the same name.
 bool IsCreatedAgain(const stores::jetstream::Assignment& a, const stores::jetstream::Assignment& b);
 // Whether METADATA lacks the stream NAME that is ASSIGNED, or has replaced it by another one.

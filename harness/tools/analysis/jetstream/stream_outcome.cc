@@ -70,7 +70,10 @@ StreamOutcome ContentsOf(const StreamFacts& facts, const js::Recovery& recovery)
   outcome.removed += facts.scan.log.block.messages.size();
   outcome.removed -= outcome.held;
   for (const js::ConsumerFiles& consumer : facts.files.consumers) {
-    outcome.consumers.push_back(PositionOf(outcome.name, consumer));
+    auto& found = outcome.consumers.emplace_back(PositionOf(outcome.name, consumer));
+    if (js::IsImpossiblePosition(std::max(found.delivered, found.acknowledged),
+                                 outcome.last_sequence))
+      found.remark = "its position is far beyond the stream";
   }
   return outcome;
 }

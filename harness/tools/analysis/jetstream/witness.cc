@@ -88,13 +88,16 @@ class RemovalRules {
     return present_.empty() || message.sequence < present_.first();
   }
 
-  // A node applies only committed entries, so a tombstone shows that its entry was committed.
+  // A node applies only committed entries, so its blocks can show that the last one is.
   bool IsLogged(const FoundMessage& message) const {
     const js::LogTail* log = witness_.log;
     if (log == nullptr) return false;
-    return log->removals.Find(message.sequence, message.subject) ||
-           (log->uncommitted_removals.Find(message.sequence, message.subject) &&
-            contents_.proofs.Of(message.sequence) == Proof::kTombstone);
+    if (log->removals.Find(message.sequence, message.subject)) return true;
+    if (!log->uncommitted_removals.Find(message.sequence, message.subject)) return false;
+    return contents_.proofs.Of(message.sequence) == Proof::kTombstone ||
+           std::ranges::any_of(contents_.gaps, [&](const BlockGap& gap) {
+             return gap.range.first <= message.sequence && message.sequence <= gap.range.last;
+           });
   }
 
   bool IsConsumed(const FoundMessage& message) const {

@@ -97,6 +97,13 @@ bool HasAllConsumers(const StreamCopy& copy, const std::vector<StreamCopy*>& cop
   });
 }
 
+void HoldAgain(const Sequences& messages, StreamContents& contents) {
+  if (messages.empty()) return;
+  contents.held = contents.held.With(messages);
+  contents.removed = contents.removed.Without(messages);
+  contents.proofs = contents.proofs.Without(messages);
+}
+
 // A queue gets back what only the positions of doubtful consumers have removed from COPY.
 Witness CallAsWitness(StreamCopy& copy, const MergedStream& merged) {
   StreamContents& contents = copy.contents;
@@ -115,11 +122,7 @@ Witness CallAsWitness(StreamCopy& copy, const MergedStream& merged) {
       analysis::jetstream::HasImpossibleConsumer(copy.files, contents.last.sequence);
   witness.has_all_consumers =
       retention == Retention::kWorkQueue || HasAllConsumers(copy, merged.copies);
-  if (witness.is_misled || !witness.has_all_consumers) {
-    contents.held = contents.held.With(contents.acknowledged);
-    contents.removed = contents.removed.Without(contents.acknowledged);
-    contents.proofs = contents.proofs.Without(contents.acknowledged);
-  }
+  if (witness.is_misled || !witness.has_all_consumers) HoldAgain(contents.acknowledged, contents);
   return witness;
 }
 
@@ -134,6 +137,8 @@ SettledDoubts Conserve(const MergedStream& merged, DoubtPolicy policy) {
   std::vector<Witness> witnesses;
   witnesses.reserve(merged.copies.size());
   for (StreamCopy* copy : merged.copies) witnesses.push_back(CallAsWitness(*copy, merged));
+  for (size_t i = 0; i < witnesses.size(); ++i)
+    HoldAgain(RemovedBySpreadGap(witnesses[i], witnesses), merged.copies[i]->contents);
   const analysis::jetstream::Ruling ruling = RuleOnCopies(witnesses);
   SettledDoubts settled;
   settled.stale = ruling.removed.All().size();

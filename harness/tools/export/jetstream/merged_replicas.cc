@@ -133,6 +133,7 @@ class ShareMarker : public stores::MessageVisitor {
           message.kind == stores::FoundKind::kMessage)
         seen.Add(message.sequence);
       marked_.is_outdated = !share.merged->all.Contains(message.sequence);
+      if (share.supplied.Contains(message.sequence)) marked_.is_deleted = false;
       if (const auto doubt = DoubtAbout(message.sequence, share.merged->doubts))
         marked_.why_not_served = Explain(*doubt);
     }
