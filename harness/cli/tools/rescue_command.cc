@@ -81,7 +81,8 @@ void AddRescueCommand(options::Verb program, RunVerb& chosen) {
   verb.Take("directory", source.paths,
             "The store directory (the server's store_dir or -dir), a tar archive that contains "
             "it, or a backup folder. If you have several copies, such as nodes or backups, list "
-            "them all. For an SQL store, give a dump or the server's "
+            "them all; for NATS Streaming, the most reliable one first. For an SQL store, give a "
+            "dump or the server's "
             "-sql_source")
       .Required();
   AddConfigOption(verb, source, ConfigUse::kKeys);

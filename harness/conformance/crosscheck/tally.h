@@ -29,7 +29,8 @@ std::string LinesOf(const TrialResult& result);
 
 // The reasons why a run has failed: any false "safe", wrong message or failure of a tool; any false
 // alarm of `audit`; other false alarms on more than 1% of the undamaged stores that are served in
-// full; too few streams whose later use was compared; or more than 10% of the trials without a complete result.
+// full; too few streams whose later use was compared; or more than
+// 10% of the trials without a complete result.
 std::vector<std::string> FailuresOf(const std::vector<TrialResult>& results);
 
 std::string SummaryText(const std::vector<TrialResult>& results);

@@ -36,6 +36,7 @@ class GoldenInputsTest(CopyTest):
             for inputs in ((empty, store), (store, empty / "jetstream")):
                 self.assertEqual(self.copied(0, verb, *inputs)["messages"], 13)
         self.assertIn("backup", self.copied(3, "rescue", empty)["notes"][0])
+        self.ended(3, "export", empty)
         (empty / "jetstream/letter.txt").write_text("no store")
         self.ended(64, "rescue", empty, store, "--out", self.folder / "refused")
 
@@ -81,7 +82,7 @@ class GoldenInputsTest(CopyTest):
 
     def test_a_report_hides_healthy_streams_and_long_lists(self):
         store = self.golden("2.15.1/plain")
-        for number in range(60):
+        for number in range(20):
             shutil.copytree(store / "jetstream/$G", store / f"jetstream/HEALTHY{number}")
         block = store / ORDERS / "msgs/1.blk"
         for payload in (b"one version", b"another"):
@@ -94,7 +95,7 @@ class GoldenInputsTest(CopyTest):
                 text = self.ended(1, verb, store, *options,
                                   *(["--check"] if verb == "inspect" else ["--out", out])).stdout
                 self.assertIn("$G/ORDERS", text)
-                self.assertEqual("HEALTHY59" in text, bool(options), text)
+                self.assertEqual("HEALTHY19" in text, bool(options), text)
                 self.assertEqual(len(text.splitlines()) > SCREEN, bool(options), text)
 
 

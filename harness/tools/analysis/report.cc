@@ -104,7 +104,7 @@ std::string GroupsText(const Findings& findings, const TextLimits& limits) {
 
 std::string FindingsWithin(const Findings& findings, bool is_verbose) {
   constexpr TextLimits kAll = {SIZE_MAX, SIZE_MAX, SIZE_MAX};
-  constexpr TextLimits kBrief = {6, 3, 3};
+  constexpr TextLimits kBrief = {8, 3, 3};
   return GroupsText(findings, is_verbose ? kAll : kBrief);
 }
 

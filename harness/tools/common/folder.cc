@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "harness/stores/file_tree.h"
 #include "harness/stores/formats/store_formats.h"
 #include "harness/stores/jetstream/store.h"
 #include "harness/stores/stan/store.h"
@@ -136,6 +137,10 @@ Result<Folder> Recognise(env::FileSystem& files, const std::string& path) {
 
 std::string WhatIs(const std::string& path, const Folder& folder) {
   std::string text = path + " is " + Named(folder.kind) + ".";
+  if (folder.kind == FolderKind::kOther && folder.nearby.empty() &&
+      stores::IsJetStreamStoreDir(path))
+    return text +
+           " If its server has lost all streams, `atrest rescue` makes a store from a backup.";
   if (folder.nearby.empty()) return text;
   text += " Did you mean ";
   for (size_t i = 0; i < folder.nearby.size(); ++i)

@@ -229,8 +229,11 @@ class CopyBench {
     CopyResult result{ending.is_complete(), json::parse(report_.str()).at("records")};
     result.output = Exported(verb);
     std::ifstream index(*this / (verb + ".lost+found/index.jsonl"));
-    for (std::string line; std::getline(index, line);)
-      result.saved.Read(*this / (verb + ".lost+found") / json::parse(line).at("saved_as"));
+    for (std::string line; std::getline(index, line);) {
+      const json entry = json::parse(line);
+      if (entry.contains("messages"))
+        result.saved.Read(*this / (verb + ".lost+found") / entry.at("saved_as"));
+    }
     return result;
   }
 
@@ -342,6 +345,7 @@ class DamagedCopies {
     copy.WriteTo(tree);
     const std::vector<stores::TreeEntry> files = tree.List().value();
     for (const stores::TreeEntry& file : files) {
+      if (file.kind != stores::TreeEntry::Kind::kStored) continue;
       fs::create_directories((folder / file.path).parent_path());
       std::ofstream(folder / file.path) << AsText(tree.Read(file, 0).value());
     }

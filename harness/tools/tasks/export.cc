@@ -138,13 +138,14 @@ class ExportRun {
  private:
   Status OpenSource() {
     const source::Request& request = task_.source;
-    ATREST_ASSIGN(const auto sources, source::Open(request, source::Reach::kStores));
+    ATREST_ASSIGN(auto sources, source::Open(request, source::Reach::kStores));
+    const bool has_no_streams = !TakeOutEmptyStores(sources.named).empty();
     source_ = sources.named.front();
     const bool is_stan =
         source_.kind == source::Kind::kStanFiles || source_.kind == source::Kind::kStanSql;
     if (!is_stan && !request.raft_logs.empty())
       return {Code::kInvalid, "--raft-log applies only to a NATS Streaming store"};
-    if (!is_stan && source_.folder.format == nullptr) return source_.Refusal();
+    if (!is_stan && !has_no_streams && source_.folder.format == nullptr) return source_.Refusal();
     const analysis::Question question = QuestionAbout(source_, request);
     const auto observe = [this](const auto&... stream) { ledger_.Observe(stream...); };
     task_.options.proof_of = [this](const auto& message) { return ledger_.Of(message); };

@@ -274,7 +274,7 @@ class EndingWriter {
     if (random_.Below(2) == 0) PublishTo("busy.a", 2);
   }
 
-  // Without its index, the server notices the damage at its start, and then writes one that hides it.
+  // Without its index, the server notices the damage at its start, and its next index hides it.
   void CutBlock(const std::string& node) {
     const std::string block = std::to_string(1 + random_.Below(2));
     const uint64_t size = random_.Below(3) * kThirdOfBlock + 1 + random_.Below(kTenthOfBlock);

@@ -189,8 +189,8 @@ std::string PeerIdOf(const std::string& server_name) {
 
 void RecommendSingleServer(const Commands& commands, Finding& finding) {
   finding.advice =
-      "Start no node on these stores. Move them aside, start the cluster on empty directories, and "
-      "run `" +
+      "Start no node on its only store. Move all stores aside, start the cluster on empty "
+      "directories, and run `" +
       commands.Of("restore", "--to URL") +
       "`. Or write a store for a single server with the command below. Either command needs the "
       "directories of all nodes.";

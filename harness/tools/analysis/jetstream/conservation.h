@@ -27,8 +27,8 @@ struct Ruling {
 // The order of COPIES does not matter.
 Ruling RuleOnCopies(const std::vector<Witness>& copies);
 
-// Returns the intact records that COPY, one of COPIES, has removed exactly where another replica has
-// cut off a block. It has taken over that gap, so they must be ruled on as if it still held them.
+// Returns the intact records that COPY, one of COPIES, has removed exactly where another replica
+// has cut off a block. It has taken over that gap, so it must count as still holding them.
 stores::jetstream::Sequences RemovedBySpreadGap(const Witness& copy,
                                                 const std::vector<Witness>& copies);
 

@@ -175,7 +175,7 @@ class ReplicaCheck {
     if (!stream_.is_loaded || !loses_part) return;
     Add("gap-can-spread", Effect::kHarmless,
         "A cluster does not fill a gap in the older messages of one replica. " +
-            std::string(kGapSpreads) + " Repair this node before you start it.");
+            std::string(kGapSpreads) + " Only a merge with the other nodes fills it.");
   }
 
   void ReportAbsentLog() {

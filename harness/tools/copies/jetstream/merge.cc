@@ -182,14 +182,17 @@ void CheckForDeletion(const std::string& name, const MetaGroup& newest, const No
 // The copy that was written to last comes first, in whatever order the copies were given. Without
 // a newer message, a stream can only have shrunk.
 void PreferLatestCopies(std::vector<StreamCopy*>& copies) {
-  const auto progress = [](const StreamCopy* copy) {
+  const auto progress = [all = copies](const StreamCopy* copy) {
     const StreamContents& it = copy->contents;
     const stores::TreeEntry* meta = copy->folder.Find("meta.inf");
     // The time of the last message may be gone once a stream is empty.
-    const bool is_undated = it.last.sequence > 0 && it.last.timestamp_ns <= 0;
-    return std::tuple(is_undated ? INT64_MAX : it.last.timestamp_ns, it.last.sequence,
-                      copy->backup == nullptr, UINT64_MAX - it.held.size(),
-                      meta == nullptr ? 0 : meta->modified_ns);
+    int64_t time_ns = it.last.timestamp_ns;
+    for (const StreamCopy* other : all) {
+      if (it.last.timestamp_ns <= 0 && other->contents.last.sequence <= it.last.sequence)
+        time_ns = std::max(time_ns, other->contents.last.timestamp_ns);
+    }
+    return std::tuple(time_ns, it.last.sequence, copy->backup == nullptr,
+                      UINT64_MAX - it.held.size(), meta == nullptr ? 0 : meta->modified_ns);
   };
   std::ranges::sort(copies, [&](const StreamCopy* a, const StreamCopy* b) {
     if (progress(a) != progress(b)) return progress(a) > progress(b);
@@ -210,8 +213,10 @@ void CompareLimits(MergedStream& merged) {
         limits(first) == limits(other))
       continue;
     merged.remarks.do_limits_differ = true;
-    // The unreadable part of a copy may be the latest.
-    (other->contents.unread_end ? merged.remarks.to_check : merged.remarks.notes)
+    const bool may_be_later =
+        other->contents.unread_end || (other->contents.held == first->contents.held &&
+                                       (other->backup == nullptr) == (first->backup == nullptr));
+    (may_be_later ? merged.remarks.to_check : merged.remarks.notes)
         .push_back("the stream has the limits of " + first->store_name +
                    ", which differ from those of " + other->store_name);
   }

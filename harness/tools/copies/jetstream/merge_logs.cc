@@ -66,21 +66,29 @@ void DropAbandonedLogs(const std::vector<StreamCopy*>& copies) {
   }
 }
 
-// A log of an earlier term may end with entries that a later leader has replaced. Its committed
+// A log of an earlier term may end with entries that the LEADING one has replaced. Its other
 // messages count all the same, since the other nodes may have lost them.
-void ApplyCommittedMessages(StreamCopy& copy) {
+void ApplyOvertakenLog(const StreamContents& leading, StreamCopy& copy) {
   const LogTail& tail = *TailOf(&copy);
   const StreamContents& replayed = *copy.replayed;
   StreamContents& contents = copy.contents;
   const Sequences logged = replayed.recorded.Without(contents.recorded);
   if (logged.empty()) return;
-  const Sequences committed = logged.Within({0, tail.committed_last});
+  const Sequences uncommitted = logged.Within({tail.committed_last + 1, UINT64_MAX});
+  const Sequences unreplaced =
+      uncommitted.Within({0, leading.last.sequence}).Without(leading.recorded);
+  contents.proofs.Add(stores::Proof::kRaftEntry, uncommitted.Without(unreplaced));
+  for (const auto& [proof, messages] : replayed.proofs.About(logged)) {
+    if (tail.uncommitted_removals.empty() && proof != stores::Proof::kAcknowledgement)
+      contents.proofs.Add(proof, messages);
+  }
   contents.tail = replayed.tail;
   contents.recorded = replayed.recorded;
-  contents.held = contents.held.With(committed);
+  contents.held = contents.held.With(logged.Without(contents.proofs.All()));
+  AddDoubt(stores::jetstream::Doubt::kDiverged, unreplaced.SharedWith(contents.held),
+           contents.doubts);
   contents.is_settled = false;
-  contents.proofs.Add(stores::Proof::kRaftEntry, logged.Without(committed));
-  contents.last.sequence = std::max(contents.last.sequence, committed.last());
+  contents.last.sequence = std::max(contents.last.sequence, contents.held.last());
 }
 
 }  // namespace
@@ -113,7 +121,7 @@ void ApplyRaftLogs(const std::vector<StreamCopy*>& copies, MergeRemarks& remarks
     const LogTail* tail = TailOf(copy);
     if (tail == nullptr) continue;
     if (tail->log.last_term != leading->log.last_term) {
-      ApplyCommittedMessages(*copy);
+      ApplyOvertakenLog(*(*std::ranges::find(copies, leading, TailOf))->replayed, *copy);
       continue;
     }
     // Where another node has applied the same entries, its blocks show what became of them.

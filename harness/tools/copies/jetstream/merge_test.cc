@@ -149,6 +149,24 @@ TEST(MergeOfCopies, KeepsTheJobsThatADeletedConsumerHasSkippedOnOneNode) {
   }
 }
 
+StreamMoment ReplicaWithSixMessages() {
+  StreamMoment moment({.is_cluster = true, .has_logs = true});
+  for (int i = 0; i < 6; ++i) moment.Apply(StreamEvent::kPublish, 0);
+  return moment;
+}
+
+TEST(MergeOfCopies, AGapThatHasSpreadIsNoRemovalButALoggedDeletionIs) {
+  const StreamMoment lagging = ReplicaWithSixMessages();
+  StreamMoment damaged = lagging;
+  damaged.Apply(StreamEvent::kDelete, 0);
+  StreamMoment follower = damaged;
+  damaged.CutOff(3, 4);
+  follower.DeleteAlone({3, 4});
+  for (const Moments& copies : {Moments{damaged, follower, lagging},
+                                Moments{damaged, damaged, lagging}, Moments{damaged, follower}})
+    EXPECT_EQ(MergeMoments(copies).messages, (StreamMoment::Numbers{2, 3, 4, 5, 6}));
+}
+
 RC_GTEST_PROP(MergeOfCopies, TheOrderOfCopiesDoesNotMatter, ()) {
   const GeneratedHistory history;
   Moments copies;

@@ -58,6 +58,13 @@ Sequences ExplainedBy(const StreamCopy& other, const Sequences& messages) {
   return explained.With(says.recorded.All()).With(says.looks_purged).With(contents.recorded);
 }
 
+// The description of a damaged backup still tells how many messages it had.
+bool IsTwinOfBackup(const StreamCopy& other, const StreamCopy& copy) {
+  return copy.backup != nullptr && copy.backup->state && other.contents.damage.empty() &&
+         other.contents.last.sequence == copy.backup->state->last_sequence &&
+         other.contents.held.size() == copy.backup->state->messages;
+}
+
 std::vector<SequenceRange> LostRanges(const StreamCopies& copies, const Sequences& written) {
   std::vector<SequenceRange> parts;
   for (const StreamCopy* copy : copies) {
@@ -75,6 +82,7 @@ std::vector<SequenceRange> LostRanges(const StreamCopies& copies, const Sequence
       if (end <= range.last) parts.push_back({end, range.last});
     }
     for (const StreamCopy* other : copies) {
+      if (other != copy && IsTwinOfBackup(*other, *copy)) lacking = {};
       if (other != copy && !lacking.empty())
         lacking = lacking.Without(ExplainedBy(*other, lacking));
     }
@@ -97,8 +105,10 @@ bool CoversEnd(const StreamCopy& other, const StreamCopy& copy) {
   if (&other == &copy ||
       other.contents.last.sequence < std::max(end.first, copy.contents.last.sequence))
     return false;
-  // Nothing shows how long a truncated file was.
-  if (end.is_torn && !copy.contents.has_index) return false;
+  // Nothing shows how long a truncated file was. But a store without an index is older than
+  // one that has had a clean stop.
+  const bool has_stopped = other.backup == nullptr && other.contents.is_settled;
+  if (end.is_torn && !copy.contents.has_index && !has_stopped) return false;
   if (other.backup == nullptr && !other.contents.unread_end && !other.folder.blocks.empty()) {
     const auto reach = [](const StreamCopy& it, uint64_t block) {
       return std::pair(block, it.folder.BlockEntry(block).size);

@@ -279,7 +279,7 @@ TEST_F(JetstreamRescueTest, SetsAsideWhatAServerServesOnlyBecauseOfAWrongBit) {
   trees_.back()->Put(file, bytes);
   const Report report = Rescue({KeyOf(kFirstKey)});
   EXPECT_THAT(sequences_["$G/S"], ElementsAre(2, 3, 5, 6));
-  EXPECT_EQ(report.records().value().removed, 0U);
+  EXPECT_EQ(report.records().value().removed(), 0U);
   EXPECT_EQ(report.records().value().set_aside, 2U);
   EXPECT_THAT(report.streams.at(0).mended,
               Contains(HasSubstr("set aside 2 messages, sequence 1, 4.")));

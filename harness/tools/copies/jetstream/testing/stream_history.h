@@ -70,6 +70,11 @@ class StreamMoment {
     std::erase_if(messages_, [&](uint64_t it) { return IsCut(it); });
   }
 
+  // One replica deletes these without an entry in its log, as it does to match a snapshot.
+  void DeleteAlone(const Numbers& sequences) {
+    std::erase_if(messages_, [&](uint64_t it) { return sequences.contains(it); });
+  }
+
   uint64_t last() const { return subjects_.size(); }
   const Numbers& messages() const { return messages_; }
   bool IsForConsumer(uint64_t sequence) const {
