@@ -50,6 +50,15 @@ class GoldenInputsTest(CopyTest):
         for inputs in ((store, older), (older, store)):
             self.assertEqual(self.copied(0, "rescue", *inputs, *KEY)["messages"], 13)
 
+    def test_a_deleted_message_of_an_older_copy_displaces_no_live_one(self):
+        store = self.golden("2.15.1/plain")
+        jetstream_edits.update(store / ORDERS, max_msgs=10)
+        older = shutil.copytree(store, self.folder / "older")
+        jetstream_edits.append_record(store / ORDERS / "msgs/1.blk", 1 << 62 | 9, "", b"")
+        jetstream_edits.append_record(store / ORDERS / "msgs/1.blk", 13, "orders.new", b"new")
+        records = self.copied(1, "backup", store, older)["streams"][0]["records"]
+        self.assertEqual((records["written"], records["set_aside"]), (10, 1))
+
     def test_every_command_gives_the_same_proofs(self):
         store = GOLDEN / "2.15.1/aes/store"
         reports = [self.copied(0, *words, store, *KEY)

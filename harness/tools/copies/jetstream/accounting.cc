@@ -126,6 +126,13 @@ Witness CallAsWitness(StreamCopy& copy, const MergedStream& merged) {
   return witness;
 }
 
+bool IsKept(Doubt doubt, DoubtPolicy policy, const MergedStream& merged) {
+  if (policy == DoubtPolicy::kSetAside) return IsWeak(doubt);
+  if (policy == DoubtPolicy::kKeep || doubt != Doubt::kRemovedInOtherCopy) return true;
+  const auto rules = stores::jetstream::RulesOf(merged.copies.front()->files.meta.json);
+  return rules.max_messages == 0 && rules.max_bytes == 0 && rules.max_messages_per_subject == 0;
+}
+
 void SetAside(const Doubts& doubts, StreamContents& contents) {
   for (const auto& [doubt, messages] : doubts)
     AddDoubt(doubt, contents.Release(messages), contents.set_aside);
@@ -141,10 +148,11 @@ SettledDoubts Conserve(const MergedStream& merged, DoubtPolicy policy) {
     HoldAgain(RemovedBySpreadGap(witnesses[i], witnesses), merged.copies[i]->contents);
   const analysis::jetstream::Ruling ruling = RuleOnCopies(witnesses);
   SettledDoubts settled;
+  settled.policy = policy;
   settled.stale = ruling.removed.All().size();
   Doubts leaving;
   for (const auto& [doubt, messages] : ruling.doubts)
-    (policy == DoubtPolicy::kKeep || IsWeak(doubt) ? settled.kept : leaving)[doubt] = messages;
+    (IsKept(doubt, policy, merged) ? settled.kept : leaving)[doubt] = messages;
   for (StreamCopy* copy : merged.copies) {
     for (const auto& [proof, messages] : ruling.removed) copy->contents.Discard(proof, messages);
     SetAside(leaving, copy->contents);

@@ -19,6 +19,8 @@ namespace atrest::rescue {
 
 enum class DoubtPolicy {
   kKeep,
+  // The same, but what a later copy has removed is set aside where it could displace live messages.
+  kKeepWithinLimits,
   // Moves them to StreamContents::set_aside, except where the doubt is weak (see IsWeak).
   kSetAside,
 };
@@ -27,6 +29,7 @@ struct SettledDoubts {
   stores::jetstream::Doubts kept = {};
   stores::jetstream::Doubts set_aside = {};
   uint64_t stale = 0;  // The number of messages that only outdated replicas still had.
+  DoubtPolicy policy = DoubtPolicy::kKeep;
 };
 
 // Afterwards, the stream consists of all messages that any of MERGED.copies holds.

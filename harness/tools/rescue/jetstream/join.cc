@@ -48,7 +48,10 @@ Status AddAccount(const JoinedStream& joined, const WrittenStream& written, Resc
        KeptWarnings(DoubtsAbout(written.messages, doubts.kept), written.configuration))
     outcome.to_check.push_back(std::move(warning));
   for (const auto& [doubt, messages] : doubts.set_aside) {
-    (IsProven(doubt) ? outcome.mended : outcome.to_check)
+    // Whoever makes a backup expects it to have all that any input serves.
+    const bool is_unexpected = doubts.policy != DoubtPolicy::kSetAside &&
+                               doubt == stores::jetstream::Doubt::kRemovedInOtherCopy;
+    (IsProven(doubt) && !is_unexpected ? outcome.mended : outcome.to_check)
         .push_back(
             "set aside " + LostRangesText(messages.Ranges()) +
             ". The reason for each: " + Explain(doubt) +

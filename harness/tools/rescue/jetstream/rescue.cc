@@ -73,7 +73,7 @@ Status JetstreamRescue::Merge(std::map<Group, std::vector<StreamCopy*>>& streams
     MergedStream merged = MergeCopies(copies, metadata_, is_single_server_);
     copies = merged.copies;
     SettledDoubts doubts =
-        Conserve(merged, out_ == nullptr ? DoubtPolicy::kKeep : DoubtPolicy::kSetAside);
+        Conserve(merged, out_ == nullptr ? DoubtPolicy::kKeepWithinLimits : DoubtPolicy::kSetAside);
     if (!copies.empty()) {
       JoinedStream& joined = streams_[group] = {{copies.begin(), copies.end()},
                                                 std::move(merged.remarks),

@@ -3,6 +3,8 @@
 #include <gtest/gtest.h>
 
 #include "harness/stores/stan/frames.h"
+#include "harness/tools/rescue/stan/conflicts.h"
+#include "reference/env/posix_env.h"
 
 namespace atrest::rescue {
 namespace {
@@ -72,6 +74,19 @@ TEST(MessageRuns, OnlyMessagesBeforeAGapAreDiscarded) {
   selection.DiscardBefore(25);
   EXPECT_EQ(ChoicesOf(selection), "20-30@1 ");
   EXPECT_EQ(inspect::CountOf(selection.seen), 11U);
+}
+
+TEST(MessageRuns, ASnapshotThatBeginsWithAFileProvesNoLimit) {
+  env::PosixFileSystem files;
+  const RunCollector behind = CollectedRange(1, 5);
+  const RunCollector current = CollectedRange(20, 30);
+  for (const uint64_t first : {20U, 25U}) {
+    const ChannelCopies copies{"c", {&behind, &current}, {"a", "b"}, 2, first};
+    Selection selection = SelectMessages(copies.runs);
+    selection.DiscardBefore(first);
+    const RecordAccount records = AccountForChannel(files, copies, selection).value().records;
+    EXPECT_EQ(first == 20 ? records.set_aside : records.removed(), 5U);
+  }
 }
 
 }  // namespace
