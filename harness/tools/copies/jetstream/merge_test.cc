@@ -9,7 +9,7 @@
 #include <list>
 #include <utility>
 
-#include "harness/tools/copies/jetstream/doubtful_messages.h"
+#include "harness/tools/copies/jetstream/accounting.h"
 #include "harness/tools/copies/jetstream/testing/stream_history.h"
 
 namespace atrest::rescue {
@@ -46,8 +46,7 @@ MergeOutcome MergeMoments(const Moments& moments) {
   }
   const MergedStream merged = MergeCopies(copies, {}, true);
   MergeOutcome outcome;
-  outcome.set_aside =
-      stores::jetstream::AllIn(SettleDoubts(merged, DoubtPolicy::kSetAside).set_aside);
+  outcome.set_aside = stores::jetstream::AllIn(Conserve(merged, DoubtPolicy::kSetAside).set_aside);
   std::vector<stores::jetstream::ConsumerState> states;
   for (const StreamCopy* copy : merged.copies) {
     copy->contents.held.ForEach([&](uint64_t sequence) { outcome.messages.insert(sequence); });
@@ -148,6 +147,24 @@ TEST(MergeOfCopies, KeepsTheJobsThatADeletedConsumerHasSkippedOnOneNode) {
     EXPECT_EQ(merged.messages, (StreamMoment::Numbers{1, 2}));
     EXPECT_TRUE(merged.IsDue(1) && merged.IsDue(2));
   }
+}
+
+StreamMoment ReplicaWithSixMessages() {
+  StreamMoment moment({.is_cluster = true, .has_logs = true});
+  for (int i = 0; i < 6; ++i) moment.Apply(StreamEvent::kPublish, 0);
+  return moment;
+}
+
+TEST(MergeOfCopies, AGapThatHasSpreadIsNoRemovalButALoggedDeletionIs) {
+  const StreamMoment lagging = ReplicaWithSixMessages();
+  StreamMoment damaged = lagging;
+  damaged.Apply(StreamEvent::kDelete, 0);
+  StreamMoment follower = damaged;
+  damaged.CutOff(3, 4);
+  follower.DeleteAlone({3, 4});
+  for (const Moments& copies : {Moments{damaged, follower, lagging},
+                                Moments{damaged, damaged, lagging}, Moments{damaged, follower}})
+    EXPECT_EQ(MergeMoments(copies).messages, (StreamMoment::Numbers{2, 3, 4, 5, 6}));
 }
 
 RC_GTEST_PROP(MergeOfCopies, TheOrderOfCopiesDoesNotMatter, ()) {
