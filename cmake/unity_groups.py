@@ -100,6 +100,10 @@ class File:
             text = ""  # Only what a header declares matters.
         types = set(TYPE_USED.findall(text)) - {word for _, word in self.own}
         self.used = {(namespace, name) for name in types for namespace in seen_from}
+        if "using enum " in text:  # Any constant that it does not define may be an enumerator.
+            constants = {word for word in self.words if word[0] == "k"}
+            self.used |= {(namespace, word) for word in constants for namespace in seen_from}
+            self.used -= set(self.own)
         self.seen_from, self.values = seen_from, set(VALUE_USED.findall(text))
 
     def add_uses_of_headers(self) -> None:

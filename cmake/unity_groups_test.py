@@ -70,6 +70,10 @@ class UnityGroupsTest(unittest.TestCase):
                                                          namespace="atrest::x")
                     self.assertEqual(together(hiding, user), may_join, expression)
 
+    def test_an_enumerator_without_its_type_is_not_to_be_hidden(self):
+        self.assertFalse(together(unnamed("constexpr int kRefused = 1;"),
+                                  unnamed("using enum Support;", "const Row kRow = {kRefused};")))
+
     def test_another_name_for_a_type_clashes_with_another_meaning_only(self):
         for line, other in (("using verdict::Kind;", "using fault::Kind;"),
                             ("using Json = nlohmann::json;", "using Json = ordered_json;")):
