@@ -189,6 +189,10 @@ void ResolveRows(const suite::Suite& suite, RunArguments& arguments, suite::Scor
     const auto frozen = ValueOr(suite.Version(arguments.version), ExitCode::kUsage).scenarios;
     std::erase_if(available, [&](const auto& it) { return !frozen.contains(it.first); });
   }
+  for (const std::string& word : arguments.patterns) {
+    if (word != suite::OriginalOf(word) && suite::RowCalled(suite::OriginalOf(word), rules))
+      throw CommandError{ExitCode::kUsage, word + ": only a scenario has variants, and not a row"};
+  }
   const auto of_workloads = rules.RowOfRequirement(crash::kAckedSurvives);
   if (arguments.options.is_ci && of_workloads) available["crash/*"] = *of_workloads;
   const suite::RowSelection selection = suite::SelectRows(arguments.patterns, rules, available);

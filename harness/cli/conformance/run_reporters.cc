@@ -152,8 +152,8 @@ void SeparatePrograms(const std::string& root, TargetChoice& choice) {
     return driver::IsOtherThanReference(options);
   };
   const auto stands_alone = [&](const std::string& name) {
-    return name == "reference" ? std::ranges::any_of(choice.servers, is_other)
-                               : driver::IsProgram(name, options);
+    return name == "reference" || name == "inproc" ? std::ranges::any_of(choice.servers, is_other)
+                                                   : driver::IsProgram(name, options);
   };
   if (std::ranges::none_of(choice.names, stands_alone)) return;
   std::vector<std::string> servers;

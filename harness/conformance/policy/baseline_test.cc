@@ -104,40 +104,38 @@ TEST_F(BaselineTest, AFailureStandsForAllThatItsSurveyHasFound) {
   EXPECT_FALSE(Excuses(loss_, wider));
 }
 
-TEST_F(BaselineTest, AFailureWithoutAnEffectIsComparedByItsCheckAndItsSubject) {
-  Finding own = Failing("node a: no answer from port 40123 in /tmp/abc");
-  own.file = "a/jetstream/$G/streams/A/obs/shipping/meta.key";
+TEST_F(BaselineTest, AFailureWithoutAnEffectMustKeepItsNamesAndCounts) {
+  const Verdict own = With({Failing("node a: 3 messages of A from port 40123")});
+  EXPECT_TRUE(Excuses(With({Failing("node b: 3 messages of A from port 51000")}), own));
+  EXPECT_FALSE(Excuses(With({Failing("node a: 4 messages of A from port 40123")}), own));
+  EXPECT_FALSE(Excuses(With({Failing("node a: 3 messages of B from port 40123")}), own));
+}
+
+TEST_F(BaselineTest, WhatAServerMakesUpMayDiffer) {
+  const auto are_same = [&](const char* one, const char* other) {
+    return Excuses(With({Failing(one)}), With({Failing(other)}));
+  };
+  EXPECT_TRUE(are_same("obs/$MQTT_rmsgs_I982ozSBKAR0KBgEjwhWuZ/meta.key",
+                       "obs/$MQTT_rmsgs_q7LmT0aaXc41PzzEjwh9Qe/meta.key"));
+  EXPECT_TRUE(are_same("no answer within 500 ms", "no answer within 1000 ms"));
+  EXPECT_FALSE(are_same("obs/shipping/meta.key", "obs/auditing/meta.key"));
+  EXPECT_TRUE(are_same(R"("a" is "\x01 \"b")", R"("a" is "c\x9f")"));
+  EXPECT_FALSE(are_same(R"("a#000001" is "\x01")", R"("a#000002" is "\x01")"));
+}
+
+TEST_F(BaselineTest, AFailureOfOneMessageIsComparedByItsCheckAndNotByItsWords) {
+  Finding own = Failing("A:1 came as this");
+  own.symptom = "must be unchanged";
+  own.record = "A:1";
   const auto is_excused_if = [&](auto member, auto value) {
     Finding other = own;
     other.*member = value;
     return Excuses(With({other}), With({own}));
   };
-  EXPECT_TRUE(is_excused_if(&Finding::message, "node b: no answer from port 51000 in /tmp/xyz"));
-  EXPECT_TRUE(is_excused_if(&Finding::file, "b/jetstream/$G/streams/A/obs/shipping/meta.key"));
-  EXPECT_FALSE(is_excused_if(&Finding::file, "a/jetstream/$G/streams/A/obs/auditing/meta.key"));
-  EXPECT_FALSE(is_excused_if(&Finding::check, verdict::Check::kStreamRules));
-  EXPECT_FALSE(is_excused_if(&Finding::symptom, "was refused"));
+  EXPECT_TRUE(is_excused_if(&Finding::message, "A:1 came as that"));
+  EXPECT_FALSE(is_excused_if(&Finding::check, verdict::Check::kHardening));
+  EXPECT_FALSE(is_excused_if(&Finding::symptom, "must be delivered"));
   EXPECT_FALSE(is_excused_if(&Finding::record, "A:2"));
-  EXPECT_FALSE(is_excused_if(&Finding::secret, "another payload"));
-  own.file = "jetstream/$G/streams/$MQTT_rmsgs/obs/I982ozSBKAR0/meta.key";
-  EXPECT_TRUE(
-      is_excused_if(&Finding::file, "jetstream/$G/streams/$MQTT_rmsgs/obs/q7LmT0aaXc41/meta.key"));
-}
-
-TEST_F(BaselineTest, ALossOfUnknownExtentMustBeEqual) {
-  Verdict own = With({Lost({})});
-  own.findings[0].seen = "4 messages are missing";
-  Verdict smaller = own;
-  smaller.findings[0].seen = "3 messages are missing";
-  EXPECT_TRUE(Excuses(own, own));
-  EXPECT_FALSE(Excuses(smaller, own));
-}
-
-TEST_F(BaselineTest, AHangExcusesNoCrash) {
-  Verdict crash = Hang(3);
-  crash.kind = Kind::kCrashed;
-  EXPECT_TRUE(Excuses(crash, crash));
-  EXPECT_FALSE(Excuses(Hang(3), crash));
 }
 
 TEST_F(BaselineTest, ALossAtAPowerFailureExcusesNoneAtAKill) {

@@ -247,15 +247,15 @@ std::string KnownFailures::FindingEntry::Line() const {
 bool KnownFailures::FindingEntry::Matches(const verdict::Verdict& verdict,
                                           const verdict::Finding& finding) const {
   const auto& cited = verdict.requirements;
-  // In an older list, a loss cites the first requirement of its scenario.
-  const bool is_renamed =
-      finding.requirement.starts_with("A-kept") && !cited.empty() && cited.front() == requirement;
-  // A kill in place of a stop changes which of these a loss cites.
-  const bool is_of_variant = finding.requirement.starts_with("A-kept") &&
-                             requirement.starts_with("A-kept") &&
-                             !MatchesGlob(scenarios, verdict.scenario);
+  // A loss cites the requirement of its cause, which a kill changes. In an older list, it cites the
+  // first one of its scenario. In a variant, only its message can then show that it is the same.
+  const bool is_first = !cited.empty() && cited.front() == requirement;
+  const bool is_renamed = finding.requirement.starts_with("A-kept") &&
+                          (MatchesGlob(scenarios, verdict.scenario)
+                               ? is_first
+                               : pattern != "*" && (is_first || requirement.starts_with("A-kept")));
   const auto is_named = [&](const std::string& id) { return MatchesGlob(scenarios, id); };
-  if ((finding.requirement != requirement && !is_renamed && !is_of_variant) ||
+  if ((finding.requirement != requirement && !is_renamed) ||
       std::ranges::none_of(suite::LineageOf(verdict.scenario), is_named))
     return false;
   if (scenarios == kAnyScenario && std::ranges::find(cited, requirement) != cited.end())

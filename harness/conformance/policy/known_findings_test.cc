@@ -106,6 +106,12 @@ TEST(KnownFindingsTest, AnEntryCoversOnlyTheSameFailureInTheVariantsOfItsScenari
   EXPECT_FALSE(is_accepted("b@TWO", "lost"));
 }
 
+TEST(KnownFindingsTest, ALossAfterAKillIsTheListedOneOnlyByItsMessage) {
+  const Verdict killed = With(Passing("a+kill"), "A-kept-after-kill", "foo:1 is lost");
+  EXPECT_NE(Marked(List("# Why: x.md\na A-kept # foo:* is lost\n"), killed).findings[0].known, "");
+  EXPECT_EQ(Marked(List("# Why: x.md\na A-kept # *\n"), killed).findings[0].known, "");
+}
+
 TEST(KnownFindingsTest, AListedFailureDoesNotHideAnotherFinding) {
   Verdict verdict = With(Failing("a", "lost"), "J-encrypted", "plaintext");
   verdict.findings[0].suite = verdict::Suite::kConformance;

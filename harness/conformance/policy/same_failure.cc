@@ -4,9 +4,8 @@
 #include <utility>
 
 #include "harness/base/text.h"
-#include "harness/scenario/history_facts.h"
 #include "harness/scenario/verdict/crash.h"
-#include "harness/scenario/verdict/message_pattern.h"
+#include "harness/scenario/verdict/stable_text.h"
 
 namespace atrest::policy {
 namespace {
@@ -20,25 +19,13 @@ using verdict::Impact;
 constexpr Bound kMildBounds[] = {Bound::kOneNode, Bound::kSomeNodes, Bound::kOnce,
                                  Bound::kBlocksKept, Bound::kDamagedFiles};
 
-// The server makes up the names of its consumers for MQTT.
-std::string PlaceOfImpact(const Impact& impact) {
-  const bool is_of_mqtt = impact.stream.find("$MQTT_") != std::string::npos;
-  return impact.stream + '\n' + (is_of_mqtt ? "" : impact.consumer) + '\n';
-}
-
-// What tells a finding from others if no sequences do: its check, and what that has looked at. Any
-// node may hold a file, and the server numbers its files.
+// What tells a finding from others if no sequences do. One check can fail in many ways in one step,
+// so unless it names a message or a crash's symptom, the descriptions must be equal too.
 std::string IdentityOfFinding(const Finding& finding) {
-  const std::string file =
-      PlaceOfImpact(scenario::OwnerOfFile(finding.file)) + verdict::MessagePattern(finding.file);
-  std::string identity = Join(std::vector<std::string>{NameOf(finding.check), finding.symptom,
-                                                       finding.record, finding.secret, file});
-  // A finding of a model has the requirement of its scenario only once it is reported.
-  if (finding.oracle != verdict::Oracle::kModel) identity += finding.requirement;
-  // Where nothing else gives the size of a loss, all that was seen must be equal.
-  if (verdict::HarmOf(finding) == verdict::Harm::kLoss && finding.record.empty() && !finding.crash)
-    identity += verdict::SeenOf(finding);
-  return identity;
+  const std::string check = NameOf(finding.check) + std::string("\n");
+  if (!finding.symptom.empty() && (finding.crash || !finding.record.empty()))
+    return check + finding.symptom + '\n' + finding.record;
+  return check + verdict::StableText(finding.message, finding.oracle == verdict::Oracle::kDisk);
 }
 
 bool HasKnownExtent(const Impact& impact) {
@@ -82,7 +69,7 @@ FailureComparison::Parts FailureComparison::PartsOf(const Finding& finding) {
   Parts parts;
   for (const Impact& impact : finding.impacts) {
     std::string key = verdict::NameIn(verdict::kEffects, impact.effect);
-    key += '\n' + PlaceOfImpact(impact);
+    key += '\n' + impact.stream + '\n' + verdict::StableText(impact.consumer) + '\n';
     // The trials of one step differ in the damage that they do.
     if (!finding.crash) key += Join(impact.facts);
     if (impact.effect == Effect::kNone && verdict::HasEffect(finding)) {
@@ -130,10 +117,7 @@ bool FailureComparison::IsInOther(const Finding& finding) const {
   });
 }
 
-// Without an oracle, only the kind of the verdict tells a crash from a timeout.
 bool FailureComparison::Recurs(const Failure& failure) const {
-  const bool is_ending = failure.is_primary() && failure.kind() != verdict::Kind::kFail;
-  if (is_ending && own_.kind != other_.kind) return false;
   // Harm beyond a defect restates a finding of the survey.
   const Finding& finding = failure.finding();
   const auto seen = std::ranges::find_if(own_.survey, [&](const Finding& each) {

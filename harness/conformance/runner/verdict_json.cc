@@ -132,7 +132,6 @@ Json CommonMembersOf(const verdict::Finding& finding) {
                {"record", finding.record}};
   if (finding.harm) json["harm"] = verdict::NameIn(kHarmNames, *finding.harm);
   for (const verdict::Impact& impact : finding.impacts) json["impacts"].push_back(ToJson(impact));
-  if (!finding.secret.empty()) json["secret"] = finding.secret;
   json["step"] = finding.step;
   // A saved verdict has not been decided yet, so only a pipe carries these.
   if (!finding.known.empty()) json["accepted_by"] = finding.accepted_by;
@@ -158,7 +157,6 @@ bool ReadCommonMembers(const Json& json, verdict::Finding& finding) {
   finding.listing = json.value("listing", verdict::Listing());
   finding.beyond_defect = json.value("beyond_defect", "");
   finding.is_consequence = json.value("is_consequence", false);
-  finding.secret = json.value("secret", "");
   finding.is_disputed = json.value("is_disputed", false);
   finding.place = json.value("place", "");
   finding.expected = json.value("expected", "");

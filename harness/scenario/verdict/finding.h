@@ -53,7 +53,7 @@ struct Finding {
   std::string seen = {};
   // A constant phrase for the kind of failure, which stays the same while a scenario is shrunk.
   std::string symptom = {};
-  // For a finding without an effect, in place of the requirement's. Read it with HarmOf.
+  // It overrides the requirement's. Read it with HarmOf, which also looks at the effects.
   std::optional<Harm> harm = {};
   // If it is set, reports show all findings with this cause as one, whatever they violate.
   std::string cause = {};
@@ -61,7 +61,6 @@ struct Finding {
   std::string file = {};
   std::optional<uint64_t> offset = {};
   std::string record = {};
-  std::string secret = {};  // Which key or payload is exposed. It never holds the bytes of a key.
   std::shared_ptr<const CrashExample> crash = {};  // Only crash tests set it.
   // All the harm that the oracle has seen at once. The message is about the first.
   std::vector<Impact> impacts = {};

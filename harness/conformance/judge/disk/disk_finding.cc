@@ -53,8 +53,6 @@ verdict::Finding ForVerdict(const Finding& finding) {
       .cause = finding.cause,
       .file = finding.file,
       .offset = HasOffset(finding) ? std::optional(finding.offset) : std::nullopt,
-      .secret =
-          finding.check == Check::kCanary && finding.secret.empty() ? finding.seen : finding.secret,
       .impacts = finding.impact ? std::vector{*finding.impact} : std::vector<verdict::Impact>()};
 }
 

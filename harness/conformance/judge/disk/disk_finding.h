@@ -31,7 +31,6 @@ struct Finding {
   bool is_harmless = false;  // It loses and exposes nothing, whatever its requirement is about.
   const char* cause = "";    // As in verdict::Finding.
   std::optional<verdict::Impact> impact = {};  // Only checks of JetStream's history set it.
-  std::string secret = {};  // As in verdict::Finding. A search need not set it if that is `seen`.
 };
 using Findings = std::vector<Finding>;
 

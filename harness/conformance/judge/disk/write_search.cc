@@ -215,7 +215,6 @@ void WriteSearch::Shrink(Pass& pass) {
 
 void WriteSearch::Report(Finding finding, const std::string& where, const char* fate, Pass& pass) {
   if (!reported_.emplace(finding.requirement, where).second) return;
-  finding.secret = finding.seen;
   finding.seen += ": it was written in plaintext to " + where + fate;
   finding.offset = 0;
   finding.reported_as = verdict::Check::kRecordedWrites;

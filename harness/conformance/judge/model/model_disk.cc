@@ -104,7 +104,6 @@ void Model::JudgeDisk(const scenario::Inspect& inspect, const verdict::Disk& dis
                         "the payload " + Show(hit.text) +
                             " was published with encryption on, but stands in " +
                             Join(hit.contents)});
-    findings.back().secret = Show(hit.text);
   }
 }
 

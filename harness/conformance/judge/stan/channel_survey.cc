@@ -162,6 +162,7 @@ void ChannelSurvey::Report(const std::string& channel, std::vector<verdict::Impa
     Add({.oracle = verdict::Oracle::kModel,
          .check = verdict::Check::kChannelSurvey,
          .message = DescribeChannelHarm(impact),
+         .harm = verdict::Harm::kLoss,  // No timing explains any of these effects.
          .impacts = {impact},
          .step = step_});
   }

@@ -180,7 +180,6 @@ void SecretSearch::SearchLines(std::string_view lines, bool logs_payloads,
     Finding& finding = findings.emplace_back(FindingAbout(output, Check::kCanary, "H-secret-in-log",
                                                           found.expected, found.seen + place));
     finding.reported_as = verdict::Check::kFiles;
-    finding.secret = found.seen;
   }
   for (const std::string& seen : KeyMaterialIn(AsBytes(lines))) {
     findings.push_back(
