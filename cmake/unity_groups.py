@@ -59,6 +59,8 @@ FIXED_WORD = re.compile(r"(?:\.|->|::|\b(?:\w*TEST\w*|MATCHER\w*)\()\s*(k?[A-Z]\
 MEMBER_CONSTANT = re.compile(r"^ +static .*?\b(k[A-Z]\w*)", re.M)
 # GoogleTest finds this function by its name.
 HOOKS = {"PrintTo"}
+# Its macros expand to these names, which a test uses without spelling them.
+IN_TEST_MACROS = {"AssertionResult", "Compare", "Message", "Test", "TestBody", "TestInfo"}
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 Name = tuple[str, str]  # A namespace, and a word in it.
 
@@ -80,6 +82,8 @@ class File:
         text = NOISE.sub(without_noise, text)
         self.words = set(WORD.findall(text))
         self.fixed = set(FIXED_WORD.findall(text)) | HOOKS
+        if name.endswith("_test.cc"):
+            self.fixed |= IN_TEST_MACROS
         # A header's other constants are qualified where they are used, or a private one hides them.
         self.exposed = {word for word in self.words if word[0] != "k"}
         self.exposed |= set(MEMBER_CONSTANT.findall(text))
