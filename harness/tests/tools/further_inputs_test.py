@@ -15,6 +15,7 @@ GOLDEN = program.ROOT / "fixtures/jetstream"
 KEY = ("--key", "golden-key-1")
 ORDERS = "jetstream/$G/streams/ORDERS"
 SCREEN = 50
+TOMBSTONE = 1 << 62
 
 
 class CopyTest(program.ProgramTest):
@@ -54,10 +55,31 @@ class GoldenInputsTest(CopyTest):
         store = self.golden("2.15.1/plain")
         jetstream_edits.update(store / ORDERS, max_msgs=10)
         older = shutil.copytree(store, self.folder / "older")
-        jetstream_edits.append_record(store / ORDERS / "msgs/1.blk", 1 << 62 | 9, "", b"")
+        jetstream_edits.append_record(store / ORDERS / "msgs/1.blk", TOMBSTONE | 9, "", b"")
         jetstream_edits.append_record(store / ORDERS / "msgs/1.blk", 13, "orders.new", b"new")
         records = self.copied(1, "backup", store, older)["streams"][0]["records"]
         self.assertEqual((records["written"], records["set_aside"]), (10, 1))
+
+    def test_a_limit_with_room_keeps_what_an_older_copy_has(self):
+        store = self.golden("2.15.1/plain")
+        jetstream_edits.update(store / ORDERS, max_msgs=10, max_bytes=10**6)
+        older = shutil.copytree(store, self.folder / "older")
+        jetstream_edits.append_record(store / ORDERS / "msgs/1.blk", TOMBSTONE | 9, "", b"")
+        records = self.copied(1, "backup", store, older)["streams"][0]["records"]
+        self.assertEqual((records["written"], records["set_aside"]), (10, 0))
+
+    def test_a_copy_from_the_last_stop_hides_no_torn_end(self):
+        store, older = self.golden("2.15.1/plain"), GOLDEN / "2.15.1/plain/store"
+        jetstream_edits.append_record(store / ORDERS / "msgs/1.blk", 13, "orders.new", b"new")
+        jetstream_edits.keep_records(store / ORDERS / "msgs/1.blk", 9)
+        jetstream_edits.cut(store / ORDERS / "msgs/1.blk", 5)
+        self.assertIn("after 12", self.copied(1, "rescue", store, older)["streams"][0]["lost"][0])
+
+    def test_the_answer_is_that_of_the_worst_input(self):
+        store, intact = self.golden("2.15.1/plain"), GOLDEN / "2.15.1/plain/store"
+        (store / ORDERS / "meta.inf").unlink()
+        for inputs in ((store, intact), (intact, store)):
+            self.assertEqual(self.copied(0, "rescue", *inputs)["analysis"]["answer"], "not_safe")
 
     def test_every_command_gives_the_same_proofs(self):
         store = GOLDEN / "2.15.1/aes/store"
@@ -106,6 +128,76 @@ class GoldenInputsTest(CopyTest):
                 self.assertIn("$G/ORDERS", text)
                 self.assertEqual("HEALTHY19" in text, bool(options), text)
                 self.assertEqual(len(text.splitlines()) > SCREEN, bool(options), text)
+
+
+class LostFirstBlockTest(CopyTest):
+    """The store "later" has lost messages 1 to 4 and deleted 5. The store "older" has all 8."""
+
+    def make(self, **settings):
+        older = self.golden("2.15.1/plain")
+        shutil.rmtree((older / ORDERS).with_name("WORK"))
+        for folder in (older / ORDERS).glob("obs/*"):
+            if folder.name != "DONE":
+                shutil.rmtree(folder)
+        (older / ORDERS / "obs/DONE/o.dat").write_bytes(bytes([22, 2, 0, 0, 0, 0, 0, 0]))
+        for file in (older / ORDERS).glob("msgs/*"):
+            file.unlink()
+        jetstream_edits.update(older / ORDERS, **settings)
+        jetstream_edits.update(older / ORDERS / "obs/DONE", filter_subject="")
+        for index in range(8):
+            block = older / ORDERS / f"msgs/{index // 4 + 1}.blk"
+            jetstream_edits.append_record(block, index + 1, "orders.new", b"job")
+        later = shutil.copytree(older, self.folder / "later")
+        (later / ORDERS / "msgs/1.blk").unlink()
+        jetstream_edits.append_record(later / ORDERS / "msgs/2.blk", TOMBSTONE | 5, "", b"")
+        return later, older
+
+    def test_deletions_after_the_gap_prove_no_purge(self):
+        later, older = self.make()
+        jetstream_edits.append_record(later / ORDERS / "msgs/2.blk", TOMBSTONE | 6, "", b"")
+        self.assertEqual(self.copied(1, "rescue", later, older)["messages"], 6)
+
+    def test_only_deliveries_prove_that_the_gap_was_consumed(self):
+        later, older = self.make()
+        for retention in ("workqueue", "interest"):
+            for store in (later, older):
+                jetstream_edits.update(store / ORDERS, retention=retention)
+            for deliveries, code, messages in ((5, 0, 3), (1, 1, 7)):
+                (later / ORDERS / "obs/DONE/o.dat").write_bytes(
+                    bytes([22, 2, deliveries, 5, deliveries, 5, 0, 0]))
+                self.assertEqual(self.copied(code, "rescue", later, older)["messages"], messages)
+
+    def test_only_a_limit_that_is_reached_explains_unreadable_messages(self):
+        later, older = self.make(max_bytes=10**6, max_age=10**18)
+        (older / ORDERS / "msgs/1.blk").write_bytes(b"\xee" * 172)
+        self.assertIn("1 to 4", self.copied(1, "rescue", later, older)["streams"][0]["lost"][0])
+        for store in (later, older):
+            jetstream_edits.update(store / ORDERS, max_msgs=3)
+        self.copied(0, "rescue", later, older)
+
+
+class RecreatedInClusterTest(CopyTest):
+    def test_the_backup_of_a_cluster_is_kept_or_saved(self):
+        name, older = "CANARYSTREAM", GOLDEN / "2.10.27/cluster-plain/store"
+        count = self.copied(0, "backup", older)["messages"]
+        nodes = self.golden("2.10.27/cluster-plain")
+        stream = {"client": {"acc": "$G"}, "stream": {"name": name}}
+        for groups in nodes.glob("*/" + jetstream_edits.GROUPS):
+            jetstream_edits.commit(groups / "_meta_", jetstream_edits.REMOVE_STREAM, stream)
+            jetstream_edits.commit(groups / "_meta_", jetstream_edits.ASSIGN_STREAM, stream | {
+                "created": "2030-01-01T00:00:00Z", "group": {"name": "S-R3F-another1"}})
+            for group in groups.glob("[SC]-*"):
+                shutil.rmtree(group)
+        folders = list(nodes.glob(f"*/{jetstream_edits.STREAMS}/{name}"))
+        for folder in folders:
+            shutil.rmtree(folder / "obs")
+            (folder / "msgs/index.db").unlink()
+            (folder / "msgs/1.blk").write_bytes(b"")
+        self.assertEqual(self.copied(1, "backup", nodes, older)["messages"], count)
+        for folder in folders:
+            jetstream_edits.append_record(folder / "msgs/1.blk", 1, "canary-subject.0", b"new")
+        records = self.copied(1, "backup", nodes, older)["records"]
+        self.assertEqual((records["written"], records["set_aside"]), (1, 3 * count))
 
 
 @unittest.skipUnless(SERVER, "there is no nats-server")

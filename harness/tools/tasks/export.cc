@@ -225,6 +225,11 @@ class ExportRun {
     ATREST_ASSIGN(const auto streams, store_->ListStreams());
     analysis::Findings findings = FindingsOfExport(analyzed_, streams, task_.options.channels);
     AddUseOfSource(task_.source, findings);
+    const Status counted =
+        ledger_.CheckCount(streams, task_.options.channels, summary_.records.read);
+    if (!counted.ok() && !source::HasChangedWhileRead(findings))
+      findings.push_back(
+          source::ChangedWhileRead("Records are missing: " + counted.message() + "."));
     const uint64_t unread =
         summary_.unreadable + summary_.damaged + summary_.locked_files + summary_.doubtful;
     if (unread > summary_.locked_files && task_.source.view && task_.source.view->is_in_use() &&

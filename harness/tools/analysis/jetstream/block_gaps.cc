@@ -32,7 +32,8 @@ BlockGap::Shape ShapeOfGap(const js::StreamScan& scan, const js::Sequences& remo
     return removed.Contains(it) && removed.Contains(it + 1);
   };
   const bool is_leading = gap.first == 1;
-  if (!is_sparse && has_two_from(gap.last + 1) && (is_leading || has_two_from(gap.first - 2)))
+  // Removals on one side show nothing, since clients often delete the oldest messages that they see.
+  if (!is_sparse && !is_leading && has_two_from(gap.last + 1) && has_two_from(gap.first - 2))
     return BlockGap::Shape::kPurged;
   // The last message to be deleted from a block gets no tombstone.
   const bool is_emptied = gap.size() > 2 && removed.Within(gap).size() + 1 >= gap.size();

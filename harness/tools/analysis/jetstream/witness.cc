@@ -4,6 +4,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <utility>
 
 #include "harness/nats/headers.h"
 #include "harness/nats/settings.h"
@@ -51,9 +52,9 @@ class RemovalRules {
     is_full_ = is_full_ || (rules_.max_bytes > 0 && needed > rules_.max_bytes);
   }
 
-  std::optional<Proof> ProofOf(const FoundMessage& message) const {
+  std::optional<Proof> ProofOf(const FoundMessage& message, bool trusts_consumers) const {
     if (IsLogged(message)) return Proof::kRaftEntry;
-    if (IsConsumed(message)) return Proof::kAcknowledgement;
+    if (trusts_consumers && IsConsumed(message)) return Proof::kAcknowledgement;
     if (const auto found = subjects_.find(message.subject); found != subjects_.end()) {
       const Subject& subject = found->second;
       if (rules_.allows_rollup && message.sequence < std::max(last_rollup_, subject.last_rollup))
@@ -133,6 +134,62 @@ class RemovalRules {
   uint64_t bytes_ = 0;
 };
 
+using BySubject = std::map<std::string, js::Sequences>;
+
+js::Sequences MatchingAny(const std::vector<std::string>& filters, const BySubject& messages) {
+  std::vector<const js::Sequences*> parts;
+  for (const std::string& filter : filters) {
+    if (!nats::HasWildcardToken(filter)) {
+      if (messages.contains(filter)) parts.push_back(&messages.at(filter));
+      continue;
+    }
+    for (const auto& [subject, own] : messages) {
+      if (nats::FilterMatches(filter, subject)) parts.push_back(&own);
+    }
+  }
+  return js::Sequences::UnionOf(parts);
+}
+
+// Returns how many messages a consumer can at most have delivered for the first time since BEFORE.
+uint64_t FirstDeliveries(const js::ConsumerState& before, const js::ConsumerState& now) {
+  uint64_t count = now.delivered.consumer;
+  count -= std::min(count, before.delivered.consumer);
+  for (const auto& [sequence, repeats] : now.redelivered) {
+    if (sequence > before.delivered.stream) count -= std::min(count, repeats);
+  }
+  return count;
+}
+
+// Returns those of DUE, the messages of HOLDER that are meant for CONSUMER, that it may have passed
+// without a delivery.
+js::Sequences PassedUndelivered(const js::ConsumerFiles& consumer, const js::Sequences& due,
+                                const Witness& holder) {
+  if (!consumer.state) return {};
+  const js::ConsumerState& now = *consumer.state;
+  const uint64_t position = std::max(now.delivered.stream, now.acknowledged.stream);
+  const nats::ConsumerSettings settings(consumer.meta.json);
+  const auto own =
+      std::ranges::find(holder.files->consumers, consumer.name, &js::ConsumerFiles::name);
+  const bool is_known = own != holder.files->consumers.end();
+  // A new consumer of an interest stream begins after what the others have finished with.
+  if (!is_known && js::RulesOf(holder.files->meta.json).retention == js::Retention::kInterest)
+    return {};
+  const js::ConsumerState start;
+  const js::ConsumerState before = is_known ? own->state.value_or(start) : start;
+  const bool reads_all = settings.deliver_policy() == nats::DeliverPolicy::kAll;
+  if (!reads_all && before.delivered.stream == 0) return {};
+  uint64_t passed = due.Within({before.delivered.stream + 1, position}).size();
+  const uint64_t end = std::max(before.delivered.stream, holder.contents->last.sequence);
+  const auto filters = settings.filters();
+  if (filters.empty() || filters == nats::StreamSettings(holder.files->meta.json).subjects())
+    passed += position - std::min(position, end);
+  if (passed > FirstDeliveries(before, now))
+    return due.Within({before.acknowledged.stream + 1, position});
+  // The holder's own consumer may have followed the one that skipped.
+  const js::Sequences all = due.Within({0, position});
+  return reads_all && all.size() > FirstDeliveries(start, now) ? all : js::Sequences();
+}
+
 }  // namespace
 
 uint64_t RecordBytesOf(const FoundMessage& message) {
@@ -162,13 +219,42 @@ Testimony TestimonyOn(const js::Sequences& messages, const StreamContents& conte
   return testimony;
 }
 
+std::map<std::string, js::Sequences> SkippedByConsumers(const Witness& holder,
+                                                        const Witness& witness) {
+  if (js::RulesOf(witness.files->meta.json).retention == js::Retention::kLimits) return {};
+  const js::Sequences& held = holder.contents->held;
+  const Testimony says = TestimonyOn(held, *witness.contents);
+  const js::Sequences in_gaps = says.cut.With(says.looks_purged).With(says.unreadable);
+  if (in_gaps.empty() || witness.files->consumers.empty()) return {};
+  const RemovalRules rules(held, holder, witness);
+  js::Sequences due;
+  BySubject by_subject;
+  holder.read([&](const FoundMessage& message) {
+    if (rules.ProofOf(message, false)) return;
+    due.Add(message.sequence);
+    by_subject[message.subject].Add(message.sequence);
+  });
+  std::map<std::string, js::Sequences> skipped;
+  for (const js::ConsumerFiles& consumer : witness.files->consumers) {
+    const auto filters = nats::ConsumerSettings(consumer.meta.json).filters();
+    const js::Sequences own = filters.empty() ? due : MatchingAny(filters, by_subject);
+    js::Sequences passed = PassedUndelivered(consumer, own, holder).SharedWith(in_gaps);
+    if (!passed.empty()) skipped[consumer.name] = std::move(passed);
+  }
+  return skipped;
+}
+
 Proofs ProofsByRules(const js::Sequences& messages, const Witness& holder, const Witness& witness) {
   if (messages.empty()) return {};
   const RemovalRules rules(messages, holder, witness);
+  js::Sequences skipped;
+  for (const auto& [consumer, own] : SkippedByConsumers(holder, witness))
+    skipped = skipped.With(own);
   std::map<Proof, js::Sequences> found;
   holder.read([&](const FoundMessage& message) {
     if (!messages.Contains(message.sequence)) return;
-    if (const auto proof = rules.ProofOf(message)) found[*proof].Add(message.sequence);
+    if (const auto proof = rules.ProofOf(message, !skipped.Contains(message.sequence)))
+      found[*proof].Add(message.sequence);
   });
   Proofs proofs;
   for (const auto& [proof, own] : found) proofs.Add(proof, own);

@@ -5,6 +5,8 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
+#include <string>
 #include <vector>
 
 #include "harness/stores/jetstream/meta_group.h"
@@ -50,6 +52,12 @@ Testimony TestimonyOn(const stores::jetstream::Sequences& messages, const Stream
 // WITNESS remove, whatever became of its blocks. It may read both copies.
 Proofs ProofsByRules(const stores::jetstream::Sequences& messages, const Witness& holder,
                      const Witness& witness);
+
+// A consumer passes a lost block as if it had acknowledged its messages. For each consumer of the
+// queue WITNESS that has too few deliveries for its position, this returns the messages of HOLDER
+// that it has passed in such gaps. It may read both copies.
+std::map<std::string, stores::jetstream::Sequences> SkippedByConsumers(const Witness& holder,
+                                                                       const Witness& witness);
 
 // The size of the record of MESSAGE in a block.
 uint64_t RecordBytesOf(const stores::FoundMessage& message);

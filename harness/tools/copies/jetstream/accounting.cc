@@ -1,11 +1,14 @@
 #include "harness/tools/copies/jetstream/accounting.h"
 
 #include <algorithm>
+#include <map>
 #include <set>
+#include <string>
 #include <utility>
 
 #include "harness/stores/jetstream/stream_rules.h"
 #include "harness/tools/analysis/jetstream/conservation.h"
+#include "harness/tools/copies/jetstream/copy_witness.h"
 #include "harness/tools/copies/jetstream/merged_cursor.h"
 #include "reference/base/assign.h"
 
@@ -107,14 +110,7 @@ void HoldAgain(const Sequences& messages, StreamContents& contents) {
 // A queue gets back what only the positions of doubtful consumers have removed from COPY.
 Witness CallAsWitness(StreamCopy& copy, const MergedStream& merged) {
   StreamContents& contents = copy.contents;
-  Witness witness{&contents, &copy.files};
-  witness.read = [&copy](const Witness::Visitor& visit) {
-    const stores::Workers alone;
-    for (CopyCursor cursor(copy, alone); cursor.Next();) visit(cursor.message());
-  };
-  if (copy.replayed) witness.log = copy.replayed->tail.get();
-  if (copy.assignment) witness.assignment = &copy.assignment->stream;
-  witness.metadata = copy.metadata.get();
+  Witness witness = WitnessOf(copy);
   const Retention retention = stores::jetstream::RulesOf(copy.files.meta.json).retention;
   if (retention == Retention::kLimits || merged.copies.size() < 2) return witness;
   witness.is_misled =
@@ -126,11 +122,36 @@ Witness CallAsWitness(StreamCopy& copy, const MergedStream& merged) {
   return witness;
 }
 
-bool IsKept(Doubt doubt, DoubtPolicy policy, const MergedStream& merged) {
+// Whether the limits of the stream have room for the messages of all COPIES, except for REMOVED.
+bool HasRoomForAll(const std::vector<Witness>& copies, const Sequences& removed) {
+  const auto rules = stores::jetstream::RulesOf(copies.front().files->meta.json);
+  if (rules.max_messages == 0 && rules.max_bytes == 0 && rules.max_messages_per_subject == 0)
+    return true;
+  uint64_t messages = 0;
+  uint64_t bytes = 0;
+  uint64_t most_of_subject = 0;
+  std::map<std::string, uint64_t> by_subject;
+  Sequences done = removed;
+  for (const Witness& copy : copies) {
+    copy.read([&](const stores::FoundMessage& message) {
+      if (done.Contains(message.sequence)) return;
+      ++messages;
+      bytes += analysis::jetstream::RecordBytesOf(message);
+      if (rules.max_messages_per_subject > 0)
+        most_of_subject = std::max(most_of_subject, ++by_subject[message.subject]);
+    });
+    done = done.With(copy.contents->held);
+  }
+  const auto fits = [](uint64_t amount, uint64_t limit) { return limit == 0 || amount <= limit; };
+  return fits(messages, rules.max_messages) && fits(bytes, rules.max_bytes) &&
+         fits(most_of_subject, rules.max_messages_per_subject);
+}
+
+bool IsKept(Doubt doubt, DoubtPolicy policy, const std::vector<Witness>& copies,
+            const analysis::jetstream::Ruling& ruling) {
   if (policy == DoubtPolicy::kSetAside) return IsWeak(doubt);
-  if (policy == DoubtPolicy::kKeep || doubt != Doubt::kRemovedInOtherCopy) return true;
-  const auto rules = stores::jetstream::RulesOf(merged.copies.front()->files.meta.json);
-  return rules.max_messages == 0 && rules.max_bytes == 0 && rules.max_messages_per_subject == 0;
+  return policy == DoubtPolicy::kKeep || doubt != Doubt::kRemovedInOtherCopy ||
+         HasRoomForAll(copies, ruling.removed.All());
 }
 
 void SetAside(const Doubts& doubts, StreamContents& contents) {
@@ -152,7 +173,7 @@ SettledDoubts Conserve(const MergedStream& merged, DoubtPolicy policy) {
   settled.stale = ruling.removed.All().size();
   Doubts leaving;
   for (const auto& [doubt, messages] : ruling.doubts)
-    (IsKept(doubt, policy, merged) ? settled.kept : leaving)[doubt] = messages;
+    (IsKept(doubt, policy, witnesses, ruling) ? settled.kept : leaving)[doubt] = messages;
   for (StreamCopy* copy : merged.copies) {
     for (const auto& [proof, messages] : ruling.removed) copy->contents.Discard(proof, messages);
     SetAside(leaving, copy->contents);
@@ -164,7 +185,7 @@ SettledDoubts Conserve(const MergedStream& merged, DoubtPolicy policy) {
     SetAside({{Doubt::kOtherStream, copy->contents.held}}, copy->contents);
   for (StreamCopy* copy : merged.deleted) {
     // The copy may be the backup of a stream whose place a new one has taken.
-    if (policy == DoubtPolicy::kSetAside && !merged.copies.empty())
+    if (policy != DoubtPolicy::kKeep && !merged.copies.empty())
       SetAside({{Doubt::kOtherStream, copy->contents.held}}, copy->contents);
     copy->contents.Discard(stores::Proof::kDeletedStream, Sequences(copy->contents.held));
   }

@@ -143,23 +143,40 @@ bool IsUnlisted(const StreamCopy& copy, const std::string& name, const MetaGroup
   return copy.assignment && analysis::jetstream::LacksStream(newest, name, copy.assignment->stream);
 }
 
+// Whether NODES can be one cluster of which at most half have missed the deletion of the stream.
+// Otherwise some of them may be a backup.
+bool MayOnlyLag(const std::string& name, const MetaGroup& newest, const NodeMetadata& nodes) {
+  const auto behind = std::ranges::count_if(nodes, [&](const auto& node) {
+    return analysis::jetstream::ProvesDeletion(newest, *node, name);
+  });
+  return 2 * static_cast<size_t>(behind) <= nodes.size() &&
+         (!newest.peers || nodes.size() <= newest.peers->cluster_size);
+}
+
 // Sets aside the copies on nodes that have missed the deletion of the stream.
-void SetAsideDeletedStream(const std::string& name, const MetaGroup& newest, MergedStream& merged) {
+void SetAsideDeletedStream(const std::string& name, const MetaGroup& newest,
+                           const NodeMetadata& nodes, MergedStream& merged) {
   const auto is_deleted = [&](const StreamCopy* copy) {
     return copy->assignment && analysis::jetstream::ProvesDeletion(newest, *copy->metadata, name);
   };
   const bool is_listed = newest.assignments.contains(name);
   // Whoever adds a backup of a deleted stream wants it back, and the nodes may complete it.
   if (!is_listed && !std::ranges::all_of(merged.copies, is_deleted)) return;
+  const bool may_displace_backup = is_listed && !MayOnlyLag(name, newest, nodes);
+  const auto is_used_successor = [&](const StreamCopy* it) {
+    return !is_deleted(it) && !IsUnused(*it);
+  };
+  if (may_displace_backup && std::ranges::none_of(merged.copies, is_used_successor)) return;
   std::erase_if(merged.copies, [&](StreamCopy* copy) {
     if (!is_deleted(copy)) return false;
     if (copy->replayed) copy->contents = *copy->replayed;
     merged.deleted.push_back(copy);
-    merged.remarks.notes.push_back(
-        "left out the copy in " + copy->store_name + " (" +
-        Counted(copy->contents.held.size(), "message") +
-        "), because the cluster deleted the stream" + (is_listed ? " and created it again" : "") +
-        " while that node was behind; rescue that node by itself to get these messages");
+    (may_displace_backup ? merged.remarks.to_check : merged.remarks.notes)
+        .push_back("left out the copy in " + copy->store_name + " (" +
+                   Counted(copy->contents.held.size(), "message") +
+                   "), because the cluster deleted the stream" +
+                   (is_listed ? " and created it again" : "") +
+                   " while that node was behind; rescue that node by itself to get these messages");
     return true;
   });
 }
@@ -239,8 +256,13 @@ void PreferCurrentNodes(std::vector<StreamCopy*>& copies) {
 
 const MetaGroup* NewestOf(const NodeMetadata& nodes) {
   const MetaGroup* newest = nullptr;
+  const auto rank = [](const MetaGroup& it) {
+    return std::tuple(it.is_complete(), it.assignments.size(), it.deleted.size());
+  };
   for (const auto& metadata : nodes) {
-    if (newest == nullptr || metadata->log.IsAheadOf(newest->log)) newest = metadata.get();
+    if (newest == nullptr || metadata->log.IsAheadOf(newest->log) ||
+        (!newest->log.IsAheadOf(metadata->log) && rank(*metadata) > rank(*newest)))
+      newest = metadata.get();
   }
   return newest;
 }
@@ -260,7 +282,7 @@ MergedStream MergeCopies(std::vector<StreamCopy*> copies, const NodeMetadata& no
   const MetaGroup* newest = applies_logs ? NewestOf(nodes) : nullptr;
   MergedStream merged{std::move(copies)};
   PreferLatestCopies(merged.copies);
-  if (newest != nullptr) SetAsideDeletedStream(name, *newest, merged);
+  if (newest != nullptr) SetAsideDeletedStream(name, *newest, nodes, merged);
   if (merged.copies.empty()) return merged;
   SetAsideEarlierStreams(merged);
   if (newest != nullptr) CheckForDeletion(name, *newest, nodes, merged);

@@ -12,7 +12,9 @@
 #include "harness/stores/jetstream/cluster_nodes.h"
 #include "harness/stores/jetstream/consumer_log.h"
 #include "harness/stores/jetstream/stream_rules.h"
+#include "harness/tools/analysis/jetstream/witness.h"
 #include "harness/tools/common/message_selection.h"
+#include "harness/tools/copies/jetstream/copy_witness.h"
 #include "harness/tools/copies/jetstream/merge_logs.h"
 
 namespace atrest::rescue {
@@ -191,6 +193,7 @@ class ConsumerMerge {
   // Positions can be compared only within one life of a consumer, so copies of earlier lives go
   // first: by the cluster's metadata, which is proof, and then by their times of creation.
   std::set<const StreamCopy*> Run() {
+    FindSkippedGaps();
     for (auto& [name, copies] : CopiesByConsumer(streams_)) {
       SetAsideDeleted(name, copies);
       SetAsideEarlier(name, copies);
@@ -208,6 +211,42 @@ class ConsumerMerge {
   }
 
  private:
+  // This needs the positions that the copies had before the merge.
+  void FindSkippedGaps() {
+    for (const StreamCopy* copy : streams_) {
+      for (const StreamCopy* holder : streams_) {
+        if (holder == copy) continue;
+        for (const auto& [name, passed] :
+             SkippedByConsumers(WitnessOf(*holder), WitnessOf(*copy))) {
+          // A purge moves a consumer too.
+          const Sequences purged = TestimonyOn(passed, copy->contents).looks_purged;
+          Sequences& skipped = skipped_[{copy, name}];
+          skipped = skipped.With(passed.Without(purged));
+        }
+      }
+    }
+  }
+
+  // A server would never deliver the jobs that another copy adds behind the consumer's position.
+  void ReturnToSkipped(const std::string& name, const CopiesOfConsumer& copies,
+                       ConsumerFiles& chosen) {
+    if (!chosen.state) return;
+    ConsumerState& state = *chosen.state;
+    Sequences skipped;
+    for (const ConsumerCopy& copy : copies) {
+      if (copy.deliveries() == state.delivered.consumer)
+        skipped = skipped.With(skipped_[{copy.stream, name}]);
+    }
+    if (skipped.empty() || state.delivered.stream < skipped.last()) return;
+    MoveBack(skipped.first() - 1, skipped.first() - 1, state);
+    chosen.state_bytes = EncodeConsumerState(state);
+    remarks_.to_check.push_back("consumer " + name +
+                                " has passed messages that one copy has lost, and its deliveries "
+                                "do not explain that. It was set back to sequence " +
+                                std::to_string(skipped.first()) +
+                                ", so it may repeat later messages");
+  }
+
   // Whether the newest metadata shows that the cluster has deleted the consumer of COPY.
   bool IsDeleted(const std::string& name, const ConsumerCopy& copy) const {
     if (newest_ == nullptr || !copy.stream->is_of_node) return false;
@@ -278,6 +317,7 @@ class ConsumerMerge {
     const bool do_differ = !std::ranges::all_of(
         copies, [&](const ConsumerCopy& it) { return HaveSameState(it, copies.front()); });
     const ConsumerCopy best = do_differ ? ChoosePosition(name, copies) : copies.front();
+    ReturnToSkipped(name, copies, *best.files);
     std::optional<ConsumerState>& state = best.files->state;
     if (state && (best.stream->is_of_node || do_differ))
       best.files->state_bytes = EncodeConsumerState(*state);
@@ -426,7 +466,8 @@ class ConsumerMerge {
   MergeRemarks& remarks_;
   std::vector<std::pair<StreamCopy*, std::string>> outdated_;  // With the name of the consumer.
   std::set<const StreamCopy*> misplaced_;
-  std::map<const StreamCopy*, std::map<std::string, Sequences>> matches_;  // Of MatchFilters.
+  std::map<std::pair<const StreamCopy*, std::string>, Sequences> skipped_;  // By copy and consumer.
+  std::map<const StreamCopy*, std::map<std::string, Sequences>> matches_;   // Of MatchFilters.
   std::map<int64_t, uint64_t> last_before_;  // The results of LastStoredBefore.
 };
 

@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <list>
+#include <memory>
 #include <utility>
 
 #include "harness/tools/copies/jetstream/accounting.h"
@@ -165,6 +166,36 @@ TEST(MergeOfCopies, AGapThatHasSpreadIsNoRemovalButALoggedDeletionIs) {
   for (const Moments& copies : {Moments{damaged, follower, lagging},
                                 Moments{damaged, damaged, lagging}, Moments{damaged, follower}})
     EXPECT_EQ(MergeMoments(copies).messages, (StreamMoment::Numbers{2, 3, 4, 5, 6}));
+}
+
+TEST(MergeOfCopies, AConsumerReturnsToTheJobsThatItSkippedInALostBlock) {
+  StreamMoment lagging({.is_cluster = true, .has_logs = true, .is_work_queue = true});
+  for (int i = 0; i < 8; ++i) lagging.Apply(StreamEvent::kPublish, 0);
+  const auto work = [](StreamMoment& moment, int jobs) {
+    for (int i = 0; i < jobs; ++i) {
+      moment.Apply(StreamEvent::kDeliver, 0);
+      moment.Apply(StreamEvent::kAck, 0);
+    }
+  };
+  work(lagging, 4);
+  StreamMoment healthy = lagging;
+  work(healthy, 2);
+  healthy.CutOff(5, 6);
+  EXPECT_EQ(MergeMoments({healthy, healthy, lagging}).messages, (StreamMoment::Numbers{7, 8}));
+  StreamMoment damaged = lagging;
+  damaged.CutOff(5, 6);
+  damaged.Apply(StreamEvent::kDeliver, 0);
+  const MergeOutcome merged = MergeMoments({damaged, damaged, lagging});
+  EXPECT_EQ(merged.messages, (StreamMoment::Numbers{5, 6, 7, 8}));
+  EXPECT_TRUE(merged.IsDue(5) && merged.IsDue(6));
+}
+
+TEST(MergeOfCopies, OfEquallyNewMetadataTheCompleteOneCounts) {
+  const auto whole = std::make_shared<stores::jetstream::MetaGroup>();
+  const auto damaged = std::make_shared<stores::jetstream::MetaGroup>();
+  damaged->log.loss = "an entry is lost";
+  EXPECT_EQ(NewestOf({whole, damaged}), whole.get());
+  EXPECT_EQ(NewestOf({damaged, whole}), whole.get());
 }
 
 RC_GTEST_PROP(MergeOfCopies, TheOrderOfCopiesDoesNotMatter, ()) {

@@ -60,10 +60,15 @@ class FoundExportTest : public testing::Test {
         WithMergedReplicas(stores::OpenStore({address}, open).value(), address, open, {}, ledger)
             .value();
     streams_ = ChannelNames(*opened).value();
-    return exporting::Export(*opened, options, kept_).value();
+    ExportSummary summary = exporting::Export(*opened, options, kept_).value();
+    const auto streams = opened->ListStreams().value();
+    EXPECT_TRUE(ledger.CheckCount(streams, options.channels, summary.records.read).ok());
+    is_all_of_store_ = ledger.CheckCount(streams, {}, summary.records.read).ok();
+    return summary;
   }
 
   Kept kept_;
+  bool is_all_of_store_ = false;
   std::vector<std::string> streams_;
 };
 
@@ -78,6 +83,15 @@ TEST_F(FoundExportTest, LiveMessagesOfTheStreamsThatAreWanted) {
   EXPECT_TRUE(kept_.is_finished);
   EXPECT_EQ(summary.channels, 1U);
   EXPECT_EQ(summary.written, 10U);
+}
+
+TEST_F(FoundExportTest, TheCountOfTheAnalysisShowsRecordsThatWereNotRead) {
+  ExportOptions options;
+  Export("2.10.27/plain", "", options);
+  EXPECT_TRUE(is_all_of_store_);
+  options.channels = {"$G/ORDERS"};
+  Export("2.10.27/plain", "", options);
+  EXPECT_FALSE(is_all_of_store_);
 }
 
 TEST_F(FoundExportTest, EncryptedAndCompressed) {

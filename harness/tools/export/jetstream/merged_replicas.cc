@@ -214,11 +214,29 @@ void ProofLedger::Observe(const stores::jetstream::StreamFolder& folder,
                           const stores::jetstream::StreamFiles& files,
                           const stores::jetstream::StreamScan& scan) {
   auto contents = analysis::jetstream::ExamineContents(folder, files, scan, std::nullopt);
+  const uint64_t records = contents.recorded.size() + contents.repeats;
   if (scan.log.tail.group != nullptr) contents = WithLogApplied(std::move(contents), files, scan);
   // Only some releases bring these back, and none does from a damaged backup.
   contents.proofs.Add(stores::Proof::kIndex, contents.doubts[stores::jetstream::Doubt::kRemoved]);
   const std::lock_guard lock(mutex_);
   streams_[folder.shown] = std::move(contents.proofs);
+  records_[folder.shown] = records;
+}
+
+Status ProofLedger::CheckCount(const std::vector<stores::StreamInfo>& streams,
+                               const std::vector<std::string>& channels, uint64_t accounted) const {
+  uint64_t counted = 0;
+  for (const stores::StreamInfo& stream : streams) {
+    const auto is_named = [&](const std::string& it) {
+      return it == stream.name || it == stream.replica_of;
+    };
+    if (records_.contains(stream.name) &&
+        (channels.empty() || std::ranges::any_of(channels, is_named)))
+      counted += records_.at(stream.name);
+  }
+  if (accounted >= counted) return {};
+  return {Code::kCorrupt, "the export accounts for only " + std::to_string(accounted) + " of the " +
+                              std::to_string(counted) + " message records that the analysis found"};
 }
 
 void ProofLedger::Add(const std::string& stream, const analysis::jetstream::Proofs& proofs) {

@@ -6,11 +6,13 @@
 // Errors and threads: as harness/stores/store.h.
 #pragma once
 
+#include <cstdint>
 #include <map>
 #include <memory>
 #include <mutex>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "harness/stores/format.h"
 #include "harness/tools/analysis/analysis.h"
@@ -28,10 +30,15 @@ class ProofLedger {
   // STREAM is a StreamInfo::name.
   void Add(const std::string& stream, const analysis::jetstream::Proofs& proofs);
   std::optional<stores::Proof> Of(const stores::FoundMessage& message) const;
+  // Fails if an export of CHANNELS, or of all STREAMS if there are none, has accounted for fewer
+  // records than Observe has counted in their blocks.
+  Status CheckCount(const std::vector<stores::StreamInfo>& streams,
+                    const std::vector<std::string>& channels, uint64_t accounted) const;
 
  private:
   std::mutex mutex_;
   std::map<std::string, analysis::jetstream::Proofs> streams_;
+  std::map<std::string, uint64_t> records_;
 };
 
 // STORE was opened from ADDRESS with OPTIONS. It is returned as it is if it has nothing to merge.

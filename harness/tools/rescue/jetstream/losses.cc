@@ -39,23 +39,73 @@ std::vector<SequenceRange> SuspectRanges(const StreamCopy& copy, const StreamCop
   return ranges;
 }
 
+// Returns the sequence up to which the limits of COPY, one of COPIES, leave no room for a message.
+uint64_t EvictedUpTo(const StreamCopy& copy, const StreamCopies& copies) {
+  const StreamContents& contents = copy.contents;
+  const auto rules = stores::jetstream::RulesOf(copy.files.meta.json);
+  const int64_t now_ns = std::max(contents.now_ns, contents.last.timestamp_ns);
+  uint64_t expired = 0;
+  const auto note_age = [&](uint64_t sequence, int64_t time_ns) {
+    if (rules.max_age_ns > 0 && time_ns > 0 && time_ns <= now_ns - rules.max_age_ns)
+      expired = std::max(expired, sequence);
+  };
+  uint64_t bytes = 0;
+  uint64_t largest = 0;
+  const stores::Workers alone;
+  for (const StreamCopy* it : copies) {
+    if (rules.max_age_ns == 0 && (rules.max_bytes == 0 || it != &copy)) continue;
+    note_age(it->contents.last.sequence, it->contents.last.timestamp_ns);
+    for (CopyCursor cursor(*it, alone); cursor.NextRecord();) {
+      const stores::FoundMessage& message = cursor.message();
+      note_age(message.sequence, message.timestamp_ns);
+      if (it != &copy || !contents.held.Contains(message.sequence)) continue;
+      bytes += analysis::jetstream::RecordBytesOf(message);
+      largest = std::max(largest, analysis::jetstream::RecordBytesOf(message));
+    }
+  }
+  const Sequences present = contents.held.With(contents.missing);
+  const bool is_full = (rules.max_messages > 0 && present.size() >= rules.max_messages) ||
+                       (rules.max_bytes > 0 && bytes + largest > rules.max_bytes);
+  const uint64_t before = present.empty() ? contents.last.sequence : present.first() - 1;
+  return is_full && !rules.discards_new ? before : std::min(before, expired);
+}
+
+// Whether the consumers of the queue COPY have made a delivery for each message that they have
+// passed and that is gone. Otherwise they may have skipped a lost block.
+bool HasDeliveredAll(const StreamCopy& copy, const stores::jetstream::StreamRules& rules) {
+  const bool share_work = rules.retention == stores::jetstream::Retention::kWorkQueue;
+  uint64_t deliveries = 0;
+  SequenceRange passed{std::max<uint64_t>(rules.first_sequence, 1), 0};
+  for (const stores::jetstream::ConsumerFiles& consumer : copy.files.consumers) {
+    if (!consumer.state) continue;
+    const auto& own = consumer.state->delivered;
+    deliveries = share_work ? deliveries + own.consumer : std::max(deliveries, own.consumer);
+    passed.last = std::max(passed.last, own.stream);
+  }
+  return deliveries + copy.contents.held.Within(passed).size() >= passed.size();
+}
+
 // Returns those of MESSAGES, which no copy holds, whose absence from OTHER has a cause besides
 // damage. Without their subjects and sizes, the rules of the stream tell no more than this.
-Sequences ExplainedBy(const StreamCopy& other, const Sequences& messages) {
+Sequences ExplainedBy(const StreamCopy& other, const Sequences& messages,
+                      const StreamCopies& copies) {
   const StreamContents& contents = other.contents;
   const auto says = analysis::jetstream::TestimonyOn(messages, contents);
   const auto rules = stores::jetstream::RulesOf(other.files.meta.json);
   const stores::jetstream::Acknowledgements acknowledgements(other.files.consumers);
-  const bool evicts = rules.max_messages > 0 || rules.max_bytes > 0 || rules.max_age_ns > 0;
+  const uint64_t evicted = says.Absent().empty() ? 0 : EvictedUpTo(other, copies);
   const bool is_queue = rules.retention != stores::jetstream::Retention::kLimits;
+  const bool has_delivered_all = HasDeliveredAll(other, rules);
   Sequences explained;
   says.Absent().ForEach([&](uint64_t sequence) {
-    if ((evicts && (contents.held.empty() || sequence < contents.held.first())) ||
-        (is_queue && acknowledgements.MayBeAcknowledged(sequence)) ||
-        (rules.max_messages_per_subject > 0 && says.skipped.Contains(sequence)))
+    const bool is_in_block = says.skipped.Contains(sequence);
+    if (sequence <= evicted || (contents.tail && contents.tail->removals.Find(sequence, "")) ||
+        (is_queue && (is_in_block || has_delivered_all) &&
+         acknowledgements.MayBeAcknowledged(sequence)) ||
+        (rules.max_messages_per_subject > 0 && is_in_block))
       explained.Add(sequence);
   });
-  return explained.With(says.recorded.All()).With(says.looks_purged).With(contents.recorded);
+  return explained.With(says.recorded.All()).With(contents.recorded);
 }
 
 // The description of a damaged backup still tells how many messages it had.
@@ -84,7 +134,7 @@ std::vector<SequenceRange> LostRanges(const StreamCopies& copies, const Sequence
     for (const StreamCopy* other : copies) {
       if (other != copy && IsTwinOfBackup(*other, *copy)) lacking = {};
       if (other != copy && !lacking.empty())
-        lacking = lacking.Without(ExplainedBy(*other, lacking));
+        lacking = lacking.Without(ExplainedBy(*other, lacking, copies));
     }
     for (const SequenceRange& range : lacking.Ranges()) parts.push_back(range);
   }
@@ -109,6 +159,11 @@ bool CoversEnd(const StreamCopy& other, const StreamCopy& copy) {
   // one that has had a clean stop.
   const bool has_stopped = other.backup == nullptr && other.contents.is_settled;
   if (end.is_torn && !copy.contents.has_index && !has_stopped) return false;
+  // An index may date from the same stop as the other copy, with any number of messages after it.
+  const bool is_level_replica = AreOfOneGroup(copy, other) && !IsLogBehind(other, copy);
+  if (end.is_torn && !is_level_replica &&
+      other.contents.last.sequence <= copy.contents.last.sequence)
+    return false;
   if (other.backup == nullptr && !other.contents.unread_end && !other.folder.blocks.empty()) {
     const auto reach = [](const StreamCopy& it, uint64_t block) {
       return std::pair(block, it.folder.BlockEntry(block).size);
