@@ -32,7 +32,7 @@ BlockGap::Shape ShapeOfGap(const js::StreamScan& scan, const js::Sequences& remo
     return removed.Contains(it) && removed.Contains(it + 1);
   };
   const bool is_leading = gap.first == 1;
-  // Removals on one side show nothing, since clients often delete the oldest messages that they see.
+  // Removals on one side show nothing, since clients often delete the oldest messages.
   if (!is_sparse && !is_leading && has_two_from(gap.last + 1) && has_two_from(gap.first - 2))
     return BlockGap::Shape::kPurged;
   // The last message to be deleted from a block gets no tombstone.

@@ -161,7 +161,11 @@ bool CoversEnd(const StreamCopy& other, const StreamCopy& copy) {
   if (end.is_torn && !copy.contents.has_index && !has_stopped) return false;
   // An index may date from the same stop as the other copy, with any number of messages after it.
   const bool is_level_replica = AreOfOneGroup(copy, other) && !IsLogBehind(other, copy);
-  if (end.is_torn && !is_level_replica &&
+  // Overwritten bytes can look like a torn record, but leave the length of the file as it was.
+  const bool has_same_length =
+      other.folder.blocks.contains(end.last_block) &&
+      other.folder.BlockEntry(end.last_block).size == copy.folder.BlockEntry(end.last_block).size;
+  if (end.is_torn && !is_level_replica && !has_same_length &&
       other.contents.last.sequence <= copy.contents.last.sequence)
     return false;
   if (other.backup == nullptr && !other.contents.unread_end && !other.folder.blocks.empty()) {
