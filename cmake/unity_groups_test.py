@@ -131,6 +131,11 @@ class RenamingTest(unittest.TestCase):
                 self.assertTrue(together(*[unnamed(private)] * 2, renames=True), private)
                 self.assertFalse(together(*[unnamed(private) + other] * 2, renames=True), other)
 
+    def test_a_test_keeps_a_name_that_its_assertions_expand_to(self):
+        for suffix, groups in ((".cc", {0}), ("_test.cc", {0, 1})):
+            texts = {name + suffix: unnamed("int Message();") for name in "ab"}
+            self.assertEqual(set(unity_groups.deal(texts).values()), groups)
+
 
 class EditedFilesTest(unittest.TestCase):
     def setUp(self):

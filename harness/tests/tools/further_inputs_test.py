@@ -75,11 +75,11 @@ class GoldenInputsTest(CopyTest):
         jetstream_edits.cut(store / ORDERS / "msgs/1.blk", 5)
         self.assertIn("after 12", self.copied(1, "rescue", store, older)["streams"][0]["lost"][0])
 
-    def test_the_answer_is_that_of_the_worst_input(self):
+    def test_the_analysis_is_that_of_the_first_input(self):
         store, intact = self.golden("2.15.1/plain"), GOLDEN / "2.15.1/plain/store"
         (store / ORDERS / "meta.inf").unlink()
-        for inputs in ((store, intact), (intact, store)):
-            self.assertEqual(self.copied(0, "rescue", *inputs)["analysis"]["answer"], "not_safe")
+        for *inputs, answer in ((store, intact, "not_safe"), (intact, store, "safe")):
+            self.assertEqual(self.copied(0, "rescue", *inputs)["analysis"]["answer"], answer)
 
     def test_every_command_gives_the_same_proofs(self):
         store = GOLDEN / "2.15.1/aes/store"

@@ -81,12 +81,6 @@ Status ApplyRepairs(const stores::StoreToRead& store, const std::string& name,
   return {};
 }
 
-int GravityOf(const ExaminedStore& store) {
-  const analysis::Answer answer = store.analysis.answer();
-  if (answer == analysis::Answer::kSafe) return 0;
-  return answer == analysis::Answer::kUnknown ? 1 : 2;
-}
-
 }  // namespace
 
 Result<std::vector<ExaminedStore>> JetstreamRescue::ReadStores() {
@@ -101,7 +95,7 @@ Result<std::vector<ExaminedStore>> JetstreamRescue::ReadStores() {
       lenders[{copy.folder.account, copy.folder.stream}].push_back(&copy);
   }
   // The input keeps its damage, so the answer about it must not rely on a repair.
-  report_.judgement.input = std::ranges::max_element(all, {}, GravityOf)->analysis;
+  report_.judgement.input = all.front().analysis;
   for (size_t i = 0; i < all.size(); ++i) {
     const NamedKeys proven = ProvenKeys(all[i].copies);
     for (StreamCopy& copy : all[i].copies) {
