@@ -100,7 +100,7 @@ TEST_F(DiskFollowerTest, TornRecordsAfterAnInterruptAreNoFault) {
 // Arguments that do not speak of encryption leave what is sealed a secret, in files of any kind.
 TEST_F(DiskFollowerTest, FilesThatTheFormatDoesNotHaveAreSearchedToo) {
   EXPECT_THAT(Stop(), IsEmpty());
-  EXPECT_THAT(Start({"-clustered"}), IsEmpty());
+  EXPECT_THAT(Start({"-max_channels", "50"}), IsEmpty());
   EXPECT_THAT(Publish(kSecret), IsEmpty());
   EXPECT_THAT(Stop(), IsEmpty());
   ASSERT_TRUE(target_->files().MakeDirectories(target_->directory() + "/raft/a").ok());

@@ -42,6 +42,7 @@ verdict::Verdict Failed(const std::string& id, Suite suite) {
 verdict::Verdict KnownFailure(const std::string& id) {
   verdict::Verdict verdict = Failed(id, Suite::kHardening);
   verdict.primary.known = "It does not check the order: standalone.md 3.7";
+  verdict.primary.listing = {verdict.primary.known, "stan-12"};
   return verdict;
 }
 
@@ -87,10 +88,8 @@ std::string Report(const std::string& format, const verdict::RunSummary& summary
   const auto reporter = MakeReporter(format, out);
   suite::ScorecardRules rules;
   rules.rows = {{"tampering", "Tampering", {}, {"tamper/*"}}, {"other", "Other behaviour"}};
-  rules.defects = {{.id = "stan-12",
-                    .cost = suite::DefectCost::kOther,
-                    .summary = "Messages can be swapped.",
-                    .reasons = {"It does not check the order"}}};
+  rules.defects = {
+      {.id = "stan-12", .cost = suite::DefectCost::kOther, .summary = "Messages can be swapped."}};
   reporter->set_rules(rules);
   reporter->RunStarting(summary);
   for (const verdict::Verdict& verdict : summary.verdicts) reporter->ScenarioEnded(verdict);
