@@ -38,8 +38,8 @@ constexpr size_t kTokenSize = 16;
 
 constexpr char kTargetHelp[] =
     "The server to test: its program, nats-server, nats-streaming-server, reference (included in "
-    "atrest), FILE.json (a target file, which says how to start a server) or stdio:COMMAND (an "
-    "adapter program for any other system). `atrest list --targets` shows all choices";
+    "atrest), FILE.json (a target file) or stdio:COMMAND (an adapter program for any other "
+    "system). `atrest list --targets` shows all choices";
 
 constexpr char kServerHelp[] =
     "Server executable to test. Without --target, atrest asks it whether it is nats-server or NATS "
