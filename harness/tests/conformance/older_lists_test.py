@@ -147,7 +147,7 @@ class OlderRootTest(program.ProgramTest):
 class VariantsTest(program.ProgramTest):
     def test_every_kind_of_target_runs_a_variant_on_request(self):
         for target, name in (("nats-server", "jetstream/old/restart/three_starts@AES+kill"),
-                             ("inproc", "crypto/wrong_key/own_wrong_then_right@CHACHA+kill")):
+                             ("inproc", "crypto/round_trip/default_cipher@CHACHA+kill")):
             code, report = self.report("run", name, "--target", target)
             [one] = report["scenarios"]
             self.assertEqual((code, one["id"]), (0, name))
