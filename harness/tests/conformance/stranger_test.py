@@ -15,6 +15,7 @@ SAMPLE = ("cluster/raft_log", "crypto/plaintext_store/detected_and_returned",
 CODE_BYTE = ("--property", "property/tamper/code_byte", "--seed", 1, "--cases", 3, "--steps", 8)
 KEY_IN_FILE = ("--property", "property/everything", "--seed", 47, "--cases", 1)
 CAPITALS = ("--property", "property/everything", "--seed", 7063, "--cases", 1)
+FORGED = ("--property", "property/tamper/sequence", "--seed", 11056, "--cases", 1, "--steps", 20)
 MISSING_FILE = ("--property", "property/tamper/cut_tail", "--seed", 77, "--cases", 1)
 
 
@@ -50,7 +51,7 @@ class StrangerTest(ProgramTest):
         self.assertEqual(report["scenarios"][0]["verdict"], "differs")
 
     def test_a_sample_of_strict_fuzzing_passes(self):
-        for cases in (CODE_BYTE, KEY_IN_FILE, CAPITALS, ("--cases", 30, "--steps", 10)):
+        for cases in (CODE_BYTE, KEY_IN_FILE, CAPITALS, FORGED, ("--cases", 30, "--steps", 10)):
             self.assertEqual(self.fuzz(0, "--server", SERVER, "--strict", *cases)["undecided"], 0)
 
     def test_a_step_that_cannot_apply_is_no_failure(self):

@@ -211,6 +211,11 @@ std::string InprocDriver::Deliver(const scenario::Read& read, store::Channel& ch
     const Status recorded = channel.subscriptions->AddPending(subscription.id, message.sequence);
     if (recorded.ok()) (void)channel.subscriptions->AckPending(subscription.id, message.sequence);
     if (faults_.stopped()) return "";
+    // A limited read acknowledges each message before the next. The server then resumes after the
+    // highest sequence that it has sent, even if that was forged.
+    if (read.max == UINT64_MAX || message.sequence == next) continue;
+    if (seen.deliveries.size() > kMissingMax) return "a message is delivered without end";
+    next = std::clamp(message.sequence, next - 1, last);
   }
   (void)channel.subscriptions->Delete(subscription.id);
   (void)channel.subscriptions->Flush();
