@@ -51,8 +51,12 @@ class StrangerTest(ProgramTest):
         self.assertEqual(report["scenarios"][0]["verdict"], "differs")
 
     def test_a_sample_of_strict_fuzzing_passes(self):
-        for cases in (CODE_BYTE, KEY_IN_FILE, CAPITALS, FORGED, ("--cases", 30, "--steps", 10)):
+        for cases in (CODE_BYTE, KEY_IN_FILE, CAPITALS, ("--cases", 30, "--steps", 10)):
             self.assertEqual(self.fuzz(0, "--server", SERVER, "--strict", *cases)["undecided"], 0)
+
+    def test_a_message_skipped_behind_a_forged_sequence_is_a_finding_but_no_difference(self):
+        report = self.fuzz(5, "--server", SERVER, "--strict", *FORGED)
+        self.assertEqual({each["oracle"] for each in report["failures"]}, {"ideal"})
 
     def test_a_step_that_cannot_apply_is_no_failure(self):
         for baseline in ((), ("--baseline", SERVER)):
