@@ -5,6 +5,7 @@
 #include <set>
 #include <utility>
 
+#include "harness/scenario/absence.h"
 #include "harness/scenario/jetstream/buckets.h"
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/subject_match.h"
@@ -17,10 +18,10 @@ using verdict::Facts;
 // The name of a step's kind is a fact too.
 constexpr std::string_view kFactWords[] = {
     // The step.
-    "failed", "removal", "erase", "purge_subject", "truncation", "damaged_block",
-    "damaged_block_key", "damaged_index", "damaged_configuration", "damaged_consumer",
-    "damaged_raft", "damaged_key", "damaged_state", "missing_file", "last_of_subject",
-    "up_to_sequence", "rollup", "nak",
+    "failed", "single_node", "empty_disk", "removal", "erase", "purge_subject", "truncation",
+    "damaged_block", "damaged_block_key", "damaged_index", "damaged_configuration",
+    "damaged_consumer", "damaged_raft", "damaged_key", "damaged_state", "missing_file",
+    "last_of_subject", "up_to_sequence", "rollup", "nak",
     // A refusal trial or a crash state.
     "undone", "created_again", "second_start", "torn", "power_loss", "xfs", "unsynced_block",
     "unsynced_block_key", "unsynced_configuration", "unsynced_consumer",
@@ -119,6 +120,7 @@ class FactCollector {
     kind_ = KindOf(step.action).name;
     result_ = result.kind;
     if (result_ == Kind::kFailed) event_.facts.insert("failed");
+    if (step.node.size() == 1) event_.facts.insert("single_node");
     if (result_ != Kind::kOmitted) Apply(step.action);
     if (scenario_.cluster) event_.facts.insert("cluster");
     if (!key_.empty()) event_.facts.insert("encrypted");
@@ -157,6 +159,8 @@ class FactCollector {
   }
 
   void Apply(const Action& action) {
+    // No defect that needs a damaged file may explain what follows.
+    if (EmptiesDisk(action)) return void(event_.facts.insert("empty_disk"));
     if (const auto* step = std::get_if<JetstreamStep>(&action))
       return std::visit([this](const auto& one) { ApplyToStream(one); }, *step);
     event_.streams[""].insert(kind_);

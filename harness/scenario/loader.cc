@@ -200,6 +200,22 @@ Result<Scenario> LoadScenario(const std::string& file, const std::string& id, st
   }
 }
 
+Result<Scenario> LoadHead(const std::string& file, const std::string& id, std::string_view json,
+                          const Requirements& requirements) {
+  try {
+    const auto document = ParseJson(file, json);
+    JsonCursor cursor(file, document);
+    Scenario scenario;
+    scenario.id = id;
+    ParseHead(cursor, requirements, scenario);
+    if (const auto old = cursor.Find(kOldStores); old && old->Bool())
+      scenario.title += kOnOldStores;
+    return scenario;
+  } catch (const LoadError& error) {
+    return Status(Code::kInvalid, error.message);
+  }
+}
+
 // An expectation has a member of the same name, but only the scenario's own is a list.
 std::vector<std::string> CitedIn(std::string_view json) {
   constexpr std::string_view kMember = "\"requirement\"";

@@ -18,6 +18,9 @@ namespace atrest::scenario {
 // FILE is named in errors; ID becomes the scenario's.
 Result<Scenario> LoadScenario(const std::string& file, const std::string& id, std::string_view json,
                               const Requirements& requirements);
+// The same without the steps and the expectations, which are not checked either.
+Result<Scenario> LoadHead(const std::string& file, const std::string& id, std::string_view json,
+                          const Requirements& requirements);
 
 // The requirements that a scenario cites, found without parsing the rest. It checks nothing.
 std::vector<std::string> CitedIn(std::string_view json);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <string_view>
 
+#include "harness/scenario/absence.h"
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/own_cipher.h"
 #include "harness/scenario/partition.h"
@@ -95,7 +96,7 @@ bool HasNeeded(const Scenario& scenario, const std::string& capability) {
 std::vector<std::string> NeedsOf(const Action& action) {
   std::vector<std::string> needed;
   const std::string of_all = KindOf(action).need;
-  if (!of_all.empty()) needed.push_back(of_all);
+  if (!of_all.empty() && !EmptiesDisk(action)) needed.push_back(of_all);
   if (const auto* start = std::get_if<Start>(&action)) {
     needed.push_back(start->settings.store);
     if (OwnCipherIndex(start->settings.cipher.value_or("")))

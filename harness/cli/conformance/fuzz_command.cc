@@ -283,7 +283,10 @@ void SetCaseOptions(const FuzzArguments& arguments, const driver::TargetInfo& in
   options.properties = campaign::PropertiesFor(arguments.selected, options.generate.capabilities);
   // Each step on a cluster that has lost a stream waits for a leader that never comes.
   const bool has_node_faults = std::ranges::any_of(options.properties, [](size_t index) {
-    return generate::Properties()[index].node_faults != generate::NodeFaults::kNone;
+    const generate::Property& property = generate::Properties()[index];
+    return property.node_faults != generate::NodeFaults::kNone ||
+           (property.variants == generate::Property::Variants::kClusters &&
+            property.tell != nullptr);
   });
   if ((has_node_faults || options.generate.capabilities.contains("jetstream")) &&
       !arguments.has_case_time)

@@ -181,7 +181,8 @@ ExitCode List(const ListArguments& arguments) {
   const auto rules =
       arguments.patterns.empty() && !shows_rows ? suite::ScorecardRules() : ScorecardRulesOf(suite);
   const auto patterns = suite::SelectRows(arguments.patterns, rules, rules.scenario_rows).patterns;
-  const auto scenarios = ValueOr(suite.Load(patterns), ExitCode::kHarnessFailed);
+  const auto scenarios = ValueOr(patterns.empty() ? suite.LoadHeads() : suite.Load(patterns),
+                                 ExitCode::kHarnessFailed);
   for (const std::string& pattern : patterns) {
     const auto matches = [&](const auto& each) { return suite::MatchesPattern(pattern, each.id); };
     if (std::ranges::none_of(scenarios, matches))

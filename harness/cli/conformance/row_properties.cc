@@ -19,6 +19,7 @@ bool TestsRow(const generate::Property& property, size_t row, const suite::Score
   };
   if (std::ranges::any_of(rules.rows, names_it)) return names_it(rules.rows[row]);
   return property.node_faults == generate::NodeFaults::kNone &&
+         property.variants == generate::Property::Variants::kNone &&
          rules.RowOfScenario(property.id, property.requirements) == row;
 }
 

@@ -18,6 +18,7 @@
 #include "harness/conformance/runner/run.h"
 #include "harness/conformance/runner/summary.h"
 #include "harness/conformance/suite/choose.h"
+#include "harness/conformance/suite/evidence.h"
 #include "harness/conformance/suite/row_selection.h"
 #include "harness/conformance/suite/variants.h"
 #include "harness/drivers/process/interruption.h"
@@ -213,31 +214,58 @@ void AddCiWorkloads(const RunArguments& arguments, const TargetArguments& target
     scenarios.push_back(std::move(workloads[i]));
 }
 
+// --ci adds its variants to a row or a folder, but not to a single scenario. Those of NATS Streaming
+// say no more about a store with its own format than the variants for its rows.
+std::vector<std::string> VariantPatterns(const RunArguments& arguments, const suite::Suite& suite,
+                                         const driver::TargetInfo& target) {
+  std::vector<std::string> patterns = arguments.given_patterns;
+  const verdict::SuiteProfile profile = suite.ProfileOf(arguments.options.suite_version);
+  if (!arguments.options.is_ci || arguments.quick ||
+      !profile.Has(verdict::SuiteFeature::kVariantsOfHistories) ||
+      suite::EvidenceFor(target.capabilities, profile) == verdict::Evidence::kOwnFormat)
+    return patterns;
+  for (const std::string& id : ValueOr(suite.LoadCiVariants(), ExitCode::kHarnessFailed)) {
+    if (!arguments.names_scenarios ||
+        std::ranges::count(arguments.patterns, suite::OriginalOf(id)) == 0)
+      patterns.push_back(id);
+  }
+  return patterns;
+}
+
+// A pattern without marks also selects the variants of its scenarios.
+bool SelectsVariant(const std::string& pattern, const std::string& id) {
+  const std::string marks = suite::MarksOf(pattern);
+  return suite::MatchesPattern(pattern, id) ||
+         (suite::MatchesPattern(suite::OriginalOf(pattern), suite::OriginalOf(id)) &&
+          (marks.empty() || suite::MatchesPattern(marks, suite::MarksOf(id))));
+}
+
 // A store with its own format gets the variants that its rows need. Unless the user has chosen the
 // scenarios, it does not get those that say nothing about it.
-Scenarios FittedToTarget(const RunArguments& arguments, const suite::ScorecardRules& rules,
-                         Scenarios scenarios, runner::RunOptions& options) {
+Scenarios FittedToTarget(const RunArguments& arguments, const suite::Suite& suite,
+                         const suite::ScorecardRules& rules, Scenarios scenarios,
+                         runner::RunOptions& options) {
   const auto target = ValueOr(runner::Probe(options));
   const driver::TargetInfo info = target->Info();
-  if (verdict::SuiteProfile::Of(options.suite_version)
-          .Has(verdict::SuiteFeature::kEvidenceOfOwnFormats)) {
+  const auto profile = verdict::SuiteProfile::Of(options.suite_version);
+  if (profile.Has(verdict::SuiteFeature::kEvidenceOfOwnFormats)) {
     if (scenario::HasOwnFormat(info.capabilities) && !arguments.names_scenarios &&
         std::ranges::count(arguments.suites, "compatibility") == 0)
       options.left_out = runner::LeaveOutForeign(info, rules, scenarios);
-    scenarios = runner::WithVariants(scenarios, info, rules, arguments.given_patterns);
+    scenarios =
+        runner::WithVariants(scenarios, info, rules, VariantPatterns(arguments, suite, info));
+    std::erase_if(scenarios, [&](const auto& it) { return !suite::HasVariant(profile, it.id); });
   }
   const std::vector<std::string>& patterns = arguments.given_patterns;
   if (patterns == arguments.patterns || target->Trouble()) return scenarios;
   for (const std::string& pattern : patterns) {
-    const auto matches = [&](const auto& each) { return suite::MatchesPattern(pattern, each.id); };
+    const auto matches = [&](const auto& each) { return SelectsVariant(pattern, each.id); };
     if (pattern != suite::OriginalOf(pattern) && std::ranges::none_of(scenarios, matches))
       throw CommandError{ExitCode::kUsage, "the target has no variant " + pattern};
   }
   std::erase_if(scenarios, [&](const scenario::Scenario& each) {
-    return std::ranges::none_of(patterns, [&](const std::string& pattern) {
-      return suite::MatchesPattern(pattern, each.id) ||
-             suite::MatchesPattern(pattern, suite::OriginalOf(each.id));
-    });
+    return std::ranges::none_of(
+        patterns, [&](const std::string& pattern) { return SelectsVariant(pattern, each.id); });
   });
   return scenarios;
 }
@@ -291,7 +319,7 @@ ExitCode RunScenarios(RunArguments arguments) {
   const auto run = [&](const TargetArguments& target, const runner::RunEvents& events) {
     runner::RunOptions options = OptionsFor(arguments, target, root);
     const runner::Recognition recognition = SettleFormat(chosen, options);
-    Scenarios scenarios = FittedToTarget(arguments, rules, chosen, options);
+    Scenarios scenarios = FittedToTarget(arguments, suite, rules, chosen, options);
     if (options.is_ci) AddCiWorkloads(arguments, target, suite, files, options, scenarios);
     if (!arguments.baseline.empty()) AddBaseline(arguments, target, suite, files, chosen, options);
     const auto describe = [&] {
@@ -338,7 +366,8 @@ void AddRunCommand(options::Verb program, RunVerb& chosen) {
             "Rows of the scorecard such as wrong-key, scenario IDs, directories such as "
             "crypto/round_trip, or patterns with * and ? "
             "(default: all scenarios). Name jetstream/old to run the JetStream scenarios on old "
-            "stores, whose closed blocks a start does not load; by default only some run so");
+            "stores, whose closed blocks a start does not load; by default only some run so. "
+            "Append +kill, +cold or +cluster to run a variant");
   verb.Flag("--ci", arguments->options.is_ci,
             "Run the whole CI job: the scenarios as with --strict, and the crash workloads. Each "
             "new failure is tried again alone. Exit with 0 if nothing is new, 1 if something is, "

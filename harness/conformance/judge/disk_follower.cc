@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "harness/scenario/absence.h"
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/needs.h"
 #include "harness/scenario/own_cipher.h"
@@ -134,7 +135,7 @@ disktruth::Mode DiskFollower::ModeOf(const scenario::Settings& settings) const {
 // A node that does not seal has in clear what the others seal.
 bool DiskFollower::MakesNodesDiffer(const scenario::Step& step) const {
   const auto* start = std::get_if<scenario::Start>(&step.action);
-  if (step.node.empty() || start == nullptr) return false;
+  if (step.node.empty() || start == nullptr || scenario::HasOnlyAbsences(scenario_)) return false;
   const auto may_store_plaintext = [this](const scenario::Step& each) {
     const auto* one = std::get_if<scenario::Start>(&each.action);
     if (one == nullptr) return false;

@@ -9,6 +9,7 @@
 #include "harness/conformance/judge/replica_oracle.h"
 #include "harness/conformance/judge/survey.h"
 #include "harness/conformance/judge/trace.h"
+#include "harness/scenario/absence.h"
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/needs.h"
 #include "harness/scenario/verdict/message_pattern.h"
@@ -163,8 +164,12 @@ bool Judge::CanDo(size_t index, const scenario::Step& step) {
   now_ = index;
   if (options_.oracles != Speak::kNone) oracles_.Before(step);
   missed_kill_ = missed_kill_ || NeverCameToItsKill(step.action);
-  if (!NeedsServer(step.action) || !(was_refused_ || refused_nodes_.contains(step.node)))
-    return true;
+  // No node returns to a cluster that has refused to start.
+  const bool is_absence = was_refused_ && !step.node.empty() &&
+                          scenario::HasOnlyAbsences(scenario_) &&
+                          !scenario::Is<scenario::Inspect>(step.action);
+  const bool is_down = was_refused_ || refused_nodes_.contains(step.node);
+  if (!is_absence && !(NeedsServer(step.action) && is_down)) return true;
   is_unseen_ = is_unseen_ || (was_refused_ && !oracles_.FoundReasonToRefuse());
   if (options_.trace)
     verdict_.trace.push_back(scenario::Describe(step.action) + ": (the server does not run)");
@@ -190,7 +195,8 @@ Result<bool> Judge::Observe(const scenario::Step& step, const std::vector<Observ
   NoteResult(seen);
   NoteReports(step.action, seen);
   NoteRefusedNodes(step, seen);
-  is_damaged_ = is_damaged_ || scenario::Is<scenario::Tamper, scenario::Interrupt>(step.action);
+  if (scenario::Is<scenario::Tamper, scenario::Interrupt>(step.action))
+    is_damaged_ = !scenario::HasOnlyAbsences(scenario_);
   if (options_.trace) Note(step, seen);
   if (options_.oracles != Speak::kNone) {
     const bool is_ending = std::ranges::any_of(

@@ -8,6 +8,7 @@
 #include "harness/conformance/judge/model/jetstream/rules.h"
 #include "harness/conformance/judge/replica_oracle.h"
 #include "harness/conformance/judge/stan/channel_survey.h"
+#include "harness/scenario/absence.h"
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/needs.h"
 #include "harness/scenario/sql.h"
@@ -37,6 +38,15 @@ bool BlamesDamagedKey(const oracle::Finding& finding, const std::vector<std::str
          });
 }
 
+std::optional<oracle::Finding> RefusedReturn(const Observation& seen) {
+  const auto* started = std::get_if<verdict::Started>(&seen.outcome);
+  if (started == nullptr || started->ok) return std::nullopt;
+  return oracle::Finding{.oracle = verdict::Oracle::kModel,
+                         .check = verdict::Check::kClusterStart,
+                         .message = "a node must start, and refused: " + started->refusal,
+                         .symptom = "must start"};
+}
+
 // Whether a later check_replicas judges the effect of the step.
 bool IsLeftToReplicaCheck(const scenario::Scenario& scenario, size_t index) {
   const auto step = scenario.steps.begin() + static_cast<std::ptrdiff_t>(index);
@@ -53,13 +63,14 @@ Oracles::Oracles(const scenario::Scenario& scenario, driver::Driver& target, boo
     : model_(scenario.keys, target.Info().platform),
       ideal_(scenario.keys),
       is_clustered_(scenario.cluster),
+      has_own_format_(scenario::HasOwnFormat(target.Info().capabilities)),
       scenario_(scenario) {
   if (scenario.cluster && scenario::HasNeeded(scenario, scenario::kNeedsNodeFaults))
     replicas_ = std::make_unique<ReplicaOracle>(scenario);
   const std::string database = scenario::DatabaseAmong(target.Info().capabilities);
   if (!database.empty())
     model_.UseSqlStore(database == scenario::kMysql && !scenario::NeedsWideColumn(scenario));
-  if (scenario::HasOwnFormat(target.Info().capabilities)) model_.UseOwnFormat();
+  if (has_own_format_) model_.UseOwnFormat();
   if (disk) disk_.emplace(scenario, target);
   if (scenario::IsOfJetstream(scenario)) {
     jetstream_ = std::make_unique<oracle::JetstreamModel>(
@@ -99,6 +110,8 @@ Result<std::vector<Found>> Oracles::Observe(size_t index, const scenario::Step& 
   const scenario::StepKind& kind = scenario::KindOf(step.action);
   if (replicas_ && !is_ending) AskReplicas(index, step, seen, found);
   if (!step.node.empty()) {
+    const bool is_absence = scenario_.expectations.empty() && scenario::HasOnlyAbsences(scenario_);
+    if (is_absence && kind.changes_files) return found;
     if (jetstream_ && (!kind.changes_files || scenario::Is<scenario::Tamper>(step.action))) {
       const auto refused = std::ranges::find_if(seen, [](const Observation& one) {
         const auto* started = std::get_if<verdict::Started>(&one.outcome);
@@ -108,6 +121,9 @@ Result<std::vector<Found>> Oracles::Observe(size_t index, const scenario::Step& 
       if (!is_lost_ && !is_ending) AskJetstream(index, step.action, one, step.node, found);
       is_lost_ = is_lost_ || !jetstream_->judges_intact_streams();
       has_damaged_node_ = has_damaged_node_ || kind.changes_files || jetstream_->is_silent();
+    } else if (is_absence) {
+      if (auto refusal = RefusedReturn(seen.front()))
+        found.push_back({index, verdict::Suite::kConformance, *std::move(refusal), false, true});
     } else {
       // What is done to one node and leaves its files to it changes nothing for clients.
       is_lost_ = is_lost_ || kind.on != scenario::StepKind::On::kNode || kind.changes_files;
@@ -163,7 +179,9 @@ Status Oracles::AskClients(size_t index, const scenario::Action& action, const O
       starts_, [&](const auto& other) { return of_start && other != start->settings; });
   if (of_start && is_clustered_) starts_.push_back(start->settings);
   for (oracle::Finding& finding : model_.Observe(action, seen)) {
-    if (may_refuse) continue;
+    // For an own format, the model already allows the refusal of a wrong key by an empty store.
+    if (may_refuse && !has_own_format_) continue;
+    if (may_refuse) finding.check = verdict::Check::kClusterStart;
     const bool disputed = reference_ && reference_->BreaksToo(finding);
     const verdict::Suite asks = verdict::SuiteOf(finding.requirement);
     found.push_back({index, asks, std::move(finding), disputed, true, of_start});

@@ -1,7 +1,7 @@
 // The oracles that judge a scenario's steps by themselves, each asked about every step: the model,
 // the ideal, the disk oracle and the reference. Which of their findings counts is for found.h.
 // To them a cluster is one server, which is what its clients see, as long as all its nodes are
-// treated alike; once a step is done to single nodes they are silent, except for the model of
+// treated alike or are merely absent (scenario/absence.h). Otherwise they are silent, except for the model of
 // JetStream. The disk oracle goes on: it asks of the files of all nodes what holds whichever node
 // has written them.
 // In a scenario with check_replicas, the replica oracle takes over from the models at that point.
@@ -90,6 +90,7 @@ class Oracles {
   // A node seals its log as well, also while it holds no message: what it was started with before
   // is a reason to refuse.
   const bool is_clustered_;
+  const bool has_own_format_;
   const scenario::Scenario& scenario_;
   std::unique_ptr<ReplicaOracle> replicas_;  // Null unless the scenario needs "node_faults".
   std::vector<scenario::Settings> starts_;  // of a cluster, so far

@@ -49,14 +49,11 @@ void NoteDisputeAndConsequences(const Lists& lists, Verdict& verdict) {
 }
 
 // Signatures take the place of the entries that no list can have: for generated histories, for
-// the newer checks of crash workloads, and unless the user keeps the list, for requested variants.
+// the newer checks of crash workloads, and for variants.
 void NoteSignatures(const Lists& lists, const Question& question, Verdict& verdict) {
   const std::string& id = verdict.scenario;
   const bool is_workload = lists.known && suite::IsWorkload(id);
-  const bool is_derived =
-      lists.known &&
-      (suite::IsCorpus(id) ||
-       (suite::OriginalOf(id) != id && lists.known->origin() != KnownFailures::Origin::kUser));
+  const bool is_derived = lists.known && (suite::IsCorpus(id) || suite::OriginalOf(id) != id);
   if (question.kind != Question::Kind::kCase && !is_workload && !is_derived) return;
   for (const auto& [matched, match] : lists.record.Match(verdict)) {
     const suite::Defect* defect = match.defect;

@@ -149,6 +149,16 @@ bool HasLink(const std::string& reason, const KnownFailures::HasDocument& has_do
   return false;
 }
 
+// The message of a variant in a cluster, without the directories of its nodes.
+std::string AsOnSingleServer(std::string message, const verdict::Verdict& verdict) {
+  if (!suite::VariantsIn(verdict.scenario).contains(suite::Variant::kCluster)) return message;
+  for (const std::string_view node : {" a/", " b/", " c/"}) {
+    for (size_t at = message.find(node); at != message.npos; at = message.find(node, at + 1))
+      message.replace(at, node.size(), " ");
+  }
+  return message;
+}
+
 void AddLine(std::string& text, const std::string& line) {
   if (!text.empty()) text += '\n';
   text += line;
@@ -267,6 +277,7 @@ bool KnownFailures::FindingEntry::Matches(const verdict::Verdict& verdict,
   const bool has_bare =
       finding.crash && !finding.crash->is_comparison && !finding.crash->bare_message.empty();
   return MatchesGlob(pattern, Listed(finding.message)) ||
+         MatchesGlob(pattern, Listed(AsOnSingleServer(finding.message, verdict))) ||
          (has_bare && MatchesGlob(pattern, Listed(finding.crash->bare_message)));
 }
 
@@ -305,13 +316,14 @@ const KnownFailures::Entry* KnownFailures::FindFailure(const verdict::Verdict& v
   if (entries_.contains(verdict.scenario)) return FindFailure(verdict.scenario, finding.message);
   // Another cipher or a kill moves the bytes in a file. All else must be the same.
   const std::string offset = " at " + std::to_string(finding.offset.value_or(0)) + ':';
-  std::string moved = Listed(finding.message);
+  const std::string single = AsOnSingleServer(finding.message, verdict);
+  std::string moved = Listed(single);
   const size_t at = finding.offset ? moved.find(offset) : moved.npos;
   if (at != moved.npos) moved.replace(at, offset.size(), " at *:");
   for (const std::string& id : suite::LineageOf(verdict.scenario)) {
     const auto entry = entries_.find(id);
     if (entry == entries_.end()) continue;
-    if (FindFailure(id, finding.message) != nullptr ||
+    if (FindFailure(id, finding.message) != nullptr || FindFailure(id, single) != nullptr ||
         (at != moved.npos && MatchesGlob(moved, entry->second.message)))
       return &entry->second;
   }

@@ -10,6 +10,7 @@
 #include "harness/conformance/policy/known_failures.h"
 #include "harness/conformance/policy/row_needs.h"
 #include "harness/conformance/suite/glob.h"
+#include "harness/conformance/suite/variants.h"
 #include "harness/scenario/needs.h"
 #include "harness/scenario/verdict/crash.h"
 #include "harness/scenario/verdict/known_race.h"
@@ -179,6 +180,16 @@ class Scorer {
     }
   }
 
+  // A new failure also counts against the cluster if the same history passes on a single server.
+  std::optional<size_t> ClusterRowOf(const Failure& failure) const {
+    const std::string& id = failure.verdict().scenario;
+    if (!failure.is_new() || !suite::VariantsIn(id).contains(suite::Variant::kCluster)) return {};
+    const auto original =
+        std::ranges::find(summary_.verdicts, suite::OriginalOf(id), &Verdict::scenario);
+    if (original != summary_.verdicts.end() && !NewFailuresOf(*original).empty()) return {};
+    return rules_.RowNamed("cluster");
+  }
+
   // A registered weakness that shows in passing, such as a reused keystream, says nothing about the
   // row of the scenario. Any other violation may, and therefore affects that row too.
   void AddViolation(const Failure& failure, std::optional<size_t> own) {
@@ -193,7 +204,7 @@ class Scorer {
     if (subject && defect != nullptr && !is_central) own.reset();
     if (!rules_.rows.empty() && IsHarmlessDifference(failure))
       own = subject = rules_.rows.size() - 1;
-    for (const std::optional<size_t>& index : {own, subject}) {
+    for (const std::optional<size_t>& index : {own, subject, ClusterRowOf(failure)}) {
       if (!index) continue;
       Row& row = score_.rows[*index];
       if (defect != nullptr) row.defects.insert(defect->id);

@@ -7,6 +7,7 @@
 #include "harness/conformance/runner/own_format/adaptation.h"
 #include "harness/conformance/runner/own_format/cipher_switch.h"
 #include "harness/conformance/runner/perform.h"
+#include "harness/conformance/runner/snapshot_watch.h"
 #include "harness/drivers/process/setup_error.h"
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/needs.h"
@@ -32,6 +33,7 @@ class Execution {
         options_(options),
         performer_(scenario, driver, suite, fixtures),
         cipher_switch_(driver.Info().ciphers),
+        snapshots_(scenario, driver),
         judge_(scenario, driver, options, OnReference(fixtures)) {}
 
   Executed Run() {
@@ -47,6 +49,7 @@ class Execution {
       if (!surveyed.ok()) judge_.BreakOffSurvey(surveyed.message());
     }
     Executed executed = judge_.Conclude();
+    snapshots_.Conclude(executed.verdict);
     cipher_switch_.Conclude(executed.verdict);
     notes_.Conclude(executed.verdict);
     return executed;
@@ -131,6 +134,7 @@ class Execution {
     ATREST_ASSIGN(const auto seen, Perform(planned, replacement));
     ATREST_TRY(driver::SetupError());
     const scenario::Step& step = replacement ? *replacement : planned;
+    snapshots_.Observe(step, seen.front());
     cipher_switch_.Observe(step, seen);
     notes_.Observe(step, seen);
     if (options_.observer != nullptr)
@@ -184,6 +188,7 @@ class Execution {
   const ExecuteOptions& options_;
   Performer performer_;
   CipherSwitch cipher_switch_;
+  SnapshotWatch snapshots_;
   EvidenceNotes notes_;
   std::optional<Performer> beside_;  // on the reference
   judge::Judge judge_;

@@ -3,19 +3,23 @@
 #include <algorithm>
 #include <map>
 #include <memory>
+#include <nlohmann/json.hpp>
 #include <optional>
 #include <utility>
 
+#include "harness/base/packed_json.h"
 #include "harness/conformance/policy/baseline.h"
 #include "harness/conformance/reproduction/failure_folder.h"
 #include "harness/conformance/runner/calibrate.h"
 #include "harness/conformance/runner/failure_text.h"
 #include "harness/conformance/runner/kept_run.h"
 #include "harness/conformance/runner/scenario_attempts.h"
+#include "harness/conformance/runner/sharing.h"
 #include "harness/conformance/runner/summary.h"
 #include "harness/conformance/runner/verdict_json.h"
 #include "harness/conformance/runner/verdict_order.h"
 #include "harness/conformance/suite/choose.h"
+#include "harness/conformance/suite/shared_cluster.h"
 #include "harness/drivers/process/interruption.h"
 #include "harness/drivers/process/jobs.h"
 #include "harness/drivers/process/setup_error.h"
@@ -70,27 +74,44 @@ KeptHead HeadOf(const RunOptions& options, const driver::TargetInfo& info,
   return head;
 }
 
+// A scenario that has passed in a shared cluster has left nothing that could be judged again.
+Status DropUnsaved(KeptHead head, const verdict::RunSummary& summary, const std::string& keep,
+                   env::FileSystem& files) {
+  for (const Verdict& verdict : summary.verdicts) {
+    if (verdict::IsPass(verdict) && !files.Exists(keep + "/" + verdict.scenario))
+      std::erase(head.scenarios, verdict.scenario);
+  }
+  return WriteHead(files, keep, head);
+}
+
 // `take` gets each settled verdict with the index of its scenario.
 using TakeVerdict = std::function<void(size_t index, Verdict verdict)>;
 
 Status RunInJobs(const std::vector<Scenario>& scenarios, const RunContext& context,
                  const TakeVerdict& take) {
-  const std::vector<size_t> order = suite::StartingOrder(scenarios, context.options.jobs);
+  const auto groups =
+      suite::SharingGroups(scenarios, suite::StartingOrder(scenarios, context.options.jobs));
   Jobs jobs;
   jobs.jobs = context.options.jobs;
-  jobs.pieces = scenarios.size();
+  jobs.pieces = groups.size();
   jobs.is_stopped = [] { return Interruption::Signal() != 0; };
   jobs.is_urgent = Interruption::IsUrgent;
   jobs.work = [&](size_t piece) {
-    const Verdict verdict = RunScenario(scenarios[order[piece]], context);
-    return Packed(verdict, context.options.baseline && !policy::NewFailuresOf(verdict).empty());
+    nlohmann::json packed;
+    for (const Verdict& verdict : RunGroup(scenarios, groups[piece], context))
+      packed.push_back(
+          Packed(verdict, context.options.baseline && !policy::NewFailuresOf(verdict).empty()));
+    return PackedJson(packed);
   };
   jobs.done = [&](size_t piece, const std::optional<std::string>& answer, const std::string& how) {
-    const size_t index = order[piece];
-    const auto verdict = answer ? Unpacked(*answer) : Status(Code::kIo, how);
-    take(index, verdict.ok()
-                    ? verdict.value()
-                    : LostVerdict(scenarios[index], verdict.status().message(), context.options));
+    const nlohmann::json packed = answer ? UnpackedJson(*answer) : nlohmann::json();
+    for (size_t i = 0; i < groups[piece].size(); ++i) {
+      const size_t index = groups[piece][i];
+      const auto verdict = answer ? Unpacked(packed.at(i)) : Status(Code::kIo, how);
+      take(index, verdict.ok()
+                      ? verdict.value()
+                      : LostVerdict(scenarios[index], verdict.status().message(), context.options));
+    }
   };
   return DoInJobs(jobs);
 }
@@ -265,6 +286,9 @@ Result<verdict::RunSummary> Run(const Suite& suite, const std::vector<Scenario>&
   } else {
     ATREST_TRY(RunAndConfirm(scenarios, context, verdicts, summary));
   }
+  if (!options.keep.empty())
+    summary.late_error =
+        DropUnsaved(HeadOf(options, info, scenarios), summary, options.keep, files).message();
   AddBrokenClaims(suite, summary);
   if (options.launcher && !options.keep.empty()) NoteSavedReports(options, files, summary);
   if (summary.verdicts.size() < scenarios.size()) summary.interrupted = Interruption::Signal();

@@ -1,6 +1,7 @@
 atrest_library(harness_conformance_suite
   SOURCES choose.cc glob.cc release.cc scorecard_rules.cc signature.cc suite.cc suite_version.cc
-          evidence.cc row_selection.cc variants.cc
+          evidence.cc row_selection.cc variants.cc cluster_variants.cc recovery_variants.cc
+          server_runs.cc shared_cluster.cc
   TESTS choose_test.cc release_test.cc scorecard_rules_test.cc
         suite_version_test.cc variants_test.cc
   DEPS harness_base harness_nats harness_scenario harness_scenario_verdict harness_stores

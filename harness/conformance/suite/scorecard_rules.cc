@@ -77,6 +77,7 @@ std::vector<RowNeed> ParseRowNeeds(JsonCursor& row) {
     RowNeed& need = needs.back();
     if (OptionalFlag(object, "each_cipher")) need.variants.insert(Variant::kCipher);
     if (OptionalFlag(object, "kill")) need.variants.insert(Variant::kKill);
+    if (OptionalFlag(object, "cluster")) need.variants.insert(Variant::kCluster);
     if (!verdict::FindIn(kTargetsOfNeeds, OptionalText(object, "for"), need.target))
       object.Fail("a need is for stan or jetstream, or without that member, for own formats");
     if (need.scenarios.empty() == need.any.empty())

@@ -151,6 +151,18 @@ Result<std::vector<scenario::Scenario>> Suite::Load(
   return scenarios;
 }
 
+Result<std::vector<scenario::Scenario>> Suite::LoadHeads() const {
+  ATREST_ASSIGN(const auto ids, Ids());
+  std::vector<scenario::Scenario> heads;
+  for (const std::string& id : ids) {
+    ATREST_ASSIGN(const auto json, TextOf(id));
+    ATREST_ASSIGN(auto head, scenario::LoadHead("scenarios/" + LineageOf(id).back() + kSuffix, id,
+                                                json, requirements_));
+    heads.push_back(std::move(head));
+  }
+  return heads;
+}
+
 Result<std::vector<scenario::Scenario>> Suite::LoadFrozen(
     const SuiteVersion& version, const std::vector<std::string>& patterns) const {
   ATREST_ASSIGN(const auto ids, Ids());
@@ -211,6 +223,10 @@ std::vector<std::string> Suite::VersionNames() const {
 
 Result<std::set<std::string>> Suite::LoadQuick() const {
   return ReadIds(*files_, root_ + "/scenarios/quick.txt");
+}
+
+Result<std::set<std::string>> Suite::LoadCiVariants() const {
+  return ReadIds(*files_, root_ + "/scenarios/variants.txt");
 }
 
 // A comment gives the reason for the patterns that follow it.

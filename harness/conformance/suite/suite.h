@@ -31,6 +31,8 @@ class Suite {
   // loading all scenarios takes far longer than running a few.
   Result<std::vector<scenario::Scenario>> Load(const std::vector<std::string>& patterns) const;
 
+  // All scenarios without their steps and expectations, which is enough to list them.
+  Result<std::vector<scenario::Scenario>> LoadHeads() const;
   // Those of VERSION that match PATTERNS. kInvalid where one is not as it was frozen.
   Result<std::vector<scenario::Scenario>> LoadFrozen(
       const SuiteVersion& version, const std::vector<std::string>& patterns) const;
@@ -55,6 +57,8 @@ class Suite {
   // where there is no such file.
   Result<std::set<std::string>> LoadQuick() const;
 
+  // The ids in scenarios/variants.txt, which `run --ci` adds to their originals.
+  Result<std::set<std::string>> LoadCiVariants() const;
   // Why scenarios/file_store_only.txt excludes a scenario from SQL stores; "" if it does not.
   std::string WhyOnlyForFiles(const std::string& id) const;
 

@@ -2,10 +2,14 @@
 
 #include <algorithm>
 #include <cctype>
+#include <charconv>
 #include <iterator>
 #include <optional>
 #include <utility>
 
+#include "harness/conformance/suite/cluster_variants.h"
+#include "harness/conformance/suite/glob.h"
+#include "harness/conformance/suite/recovery_variants.h"
 #include "harness/scenario/jetstream/old_stores.h"
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/needs.h"
@@ -17,7 +21,6 @@ namespace {
 using scenario::Scenario;
 
 constexpr std::string_view kJetstreamFolder = "jetstream/";
-constexpr std::string_view kKillSuffix = "+kill";
 
 std::vector<Scenario> OldStoreVariants(const Scenario& original, const VariantTarget& /*target*/) {
   const std::string id = OldVariantOf(original.id);
@@ -27,11 +30,6 @@ std::vector<Scenario> OldStoreVariants(const Scenario& original, const VariantTa
   std::vector<Scenario> variants;
   variants.push_back(*std::move(variant));
   return variants;
-}
-
-std::string WithoutOldFolder(std::string id) {
-  if (id.starts_with(kOldFolder)) id.replace(0, kOldFolder.size(), kJetstreamFolder);
-  return id;
 }
 
 // An id is also a path and a word in a list.
@@ -99,39 +97,97 @@ std::vector<Scenario> CipherVariants(const Scenario& original, const VariantTarg
   return variants;
 }
 
-std::string WithoutCipher(std::string id) {
-  if (const size_t at = id.find('@'); at != id.npos) id.erase(at, id.find('+', at) - at);
-  return id;
+// What follows the name of a mark, as in ".log.3".
+struct MarkArguments {
+  std::string word;
+  size_t position = 0;
+};
+
+MarkArguments ArgumentsOfMark(const std::string& mark) {
+  MarkArguments arguments{mark.substr(std::min(mark.find('.'), mark.size()))};
+  const size_t dot = arguments.word.rfind('.');
+  if (dot == std::string::npos) return arguments;
+  const std::string last = arguments.word.substr(dot + 1);
+  std::from_chars(last.data(), last.data() + last.size(), arguments.position);
+  if (arguments.position != 0 && last == std::to_string(arguments.position))
+    arguments.word.erase(dot);
+  return arguments;
 }
 
-std::vector<Scenario> KillVariants(const Scenario& original, const VariantTarget& target) {
-  if (std::ranges::count(target.capabilities, "kill") == 0) return {};
-  std::vector<Scenario> variants(1, original);
-  Scenario& variant = variants.front();
-  variant.id += kKillSuffix;
-  if (!scenario::HasNeeded(variant, "kill")) variant.needs.emplace_back("kill");
-  for (scenario::Step& step : variant.steps) {
-    if (scenario::Is<scenario::Stop>(step.action)) step.action = scenario::Kill{};
+std::optional<Scenario> ClusterVariant(const Scenario& original, const MarkArguments& arguments,
+                                       const VariantTarget& target) {
+  constexpr std::pair<std::string_view, ClusterFault> kFaults[] = {
+      {"", ClusterFault::kSnapshot},
+      {".log", ClusterFault::kLog},
+      {".empty", ClusterFault::kEmptyDisk},
+      {".rolling", ClusterFault::kRolling},
+      {".whole", ClusterFault::kWhole}};
+  for (const auto& [word, fault] : kFaults) {
+    if (arguments.word == word)
+      return InCluster(original, fault, arguments.position, target.capabilities);
   }
-  return variants;
+  return std::nullopt;
 }
 
-std::string WithoutKill(std::string id) {
-  if (const size_t at = id.find(kKillSuffix); at != id.npos) id.erase(at, kKillSuffix.size());
-  return id;
+std::optional<Scenario> KillVariant(const Scenario& original, const MarkArguments& arguments,
+                                    const VariantTarget& target) {
+  if (!arguments.word.empty() || std::ranges::count(target.capabilities, "kill") == 0) return {};
+  return WithKills(original, arguments.position);
 }
 
+std::optional<Scenario> ColdVariant(const Scenario& original, const MarkArguments& arguments,
+                                    const VariantTarget& /*target*/) {
+  return arguments.word.empty() ? OnColdStores(original, arguments.position) : std::nullopt;
+}
+
+template <std::optional<Scenario> (*kDerive)(Scenario)>
+std::optional<Scenario> WithoutArguments(const Scenario& original, const MarkArguments& arguments,
+                                         const VariantTarget& /*target*/) {
+  return arguments.word.empty() && arguments.position == 0 ? kDerive(original) : std::nullopt;
+}
+
+// A row has one of the two functions. The first gives the variants their ids by itself.
 struct Transformation {
   Variant variant;
   verdict::SuiteFeature feature;
-  std::vector<Scenario> (*derive)(const Scenario& original, const VariantTarget& target);
-  std::string (*without)(std::string id);  // It takes the transformation's mark out of an id.
+  std::string_view mark;
+  std::vector<Scenario> (*derive_all)(const Scenario&, const VariantTarget&);
+  std::optional<Scenario> (*derive)(const Scenario&, const MarkArguments&, const VariantTarget&);
 };
+constexpr auto kOfEvidence = verdict::SuiteFeature::kEvidenceOfOwnFormats;
+constexpr auto kOfHistories = verdict::SuiteFeature::kVariantsOfHistories;
 constexpr Transformation kTransformations[] = {
-    {Variant::kOldStores, verdict::SuiteFeature::kOldStores, OldStoreVariants, WithoutOldFolder},
-    {Variant::kCipher, verdict::SuiteFeature::kEvidenceOfOwnFormats, CipherVariants, WithoutCipher},
-    {Variant::kKill, verdict::SuiteFeature::kEvidenceOfOwnFormats, KillVariants, WithoutKill},
+    {Variant::kOldStores, verdict::SuiteFeature::kOldStores, kOldFolder, OldStoreVariants, nullptr},
+    {Variant::kCipher, kOfEvidence, "@", CipherVariants, nullptr},
+    {Variant::kCold, kOfHistories, "+cold", nullptr, ColdVariant},
+    {Variant::kRead, kOfHistories, "+read", nullptr, WithoutArguments<WithEarlyReads>},
+    {Variant::kUnread, kOfHistories, "+unread", nullptr, WithoutArguments<WithoutEarlyReads>},
+    {Variant::kKill, kOfEvidence, "+kill", nullptr, KillVariant},
+    {Variant::kCluster, kOfHistories, "+cluster", nullptr, ClusterVariant},
 };
+
+// The row's mark with its arguments, or "" if the id does not have it.
+std::string MarkIn(const std::string& id, const Transformation& row) {
+  const size_t at = id.find(row.mark);
+  return at == std::string::npos ? "" : id.substr(at, id.find('+', at + 1) - at);
+}
+
+std::string WithoutMark(std::string id, const Transformation& row) {
+  if (row.variant == Variant::kOldStores)
+    return id.starts_with(kOldFolder) ? id.replace(0, kOldFolder.size(), kJetstreamFolder) : id;
+  const std::string mark = MarkIn(id, row);
+  return id.erase(id.find(mark), mark.size());
+}
+
+std::vector<Scenario> DerivedBy(const Transformation& row, std::string_view mark,
+                                const Scenario& original, const VariantTarget& target) {
+  if (row.derive == nullptr) return row.derive_all(original, target);
+  std::vector<Scenario> variants;
+  if (mark.substr(0, mark.find('.')) != row.mark) return variants;
+  if (auto variant = row.derive(original, ArgumentsOfMark(std::string(mark)), target))
+    variants.emplace_back(*std::move(variant)).id += mark;
+  return variants;
+}
 
 }  // namespace
 
@@ -140,36 +196,64 @@ std::vector<Scenario> VariantsOf(const Scenario& original, const std::set<Varian
   std::vector<Scenario> variants;
   for (const Transformation& row : kTransformations) {
     if (!kinds.contains(row.variant)) continue;
-    for (Scenario& earlier : std::exchange(variants, row.derive(original, target))) {
+    for (Scenario& earlier : std::exchange(variants, DerivedBy(row, row.mark, original, target))) {
       variants.push_back(std::move(earlier));
-      std::ranges::move(row.derive(variants.back(), target), std::back_inserter(variants));
+      std::ranges::move(DerivedBy(row, row.mark, variants.back(), target),
+                        std::back_inserter(variants));
     }
   }
   return variants;
 }
 
+std::vector<Scenario> VariantsMarked(const Scenario& original, const std::string& marks,
+                                     const VariantTarget& target) {
+  std::vector<Scenario> variants(1, original);
+  std::set<Variant> applied;
+  for (size_t at = 0; at < marks.size();) {
+    const auto* const row = std::ranges::find_if(kTransformations, [&](const Transformation& each) {
+      return marks.substr(at).starts_with(each.mark);
+    });
+    if (row == std::end(kTransformations) || !applied.insert(row->variant).second) return {};
+    const std::string mark = MarkIn(marks, *row);
+    for (const Scenario& earlier : std::exchange(variants, {}))
+      std::ranges::move(DerivedBy(*row, mark, earlier, target), std::back_inserter(variants));
+    at += mark.size();
+  }
+  std::erase_if(variants,
+                [&](const Scenario& each) { return !MatchesGlob(original.id + marks, each.id); });
+  return variants;
+}
+
+bool AsksForSnapshot(const std::string& id) {
+  const std::string mark =
+      MarkIn(id, *std::ranges::find(kTransformations, Variant::kCluster, &Transformation::variant));
+  return !mark.empty() && ArgumentsOfMark(mark).word.empty();
+}
+
 std::set<Variant> VariantsIn(const std::string& id) {
   std::set<Variant> kinds;
   for (const Transformation& row : kTransformations) {
-    if (row.without(id) != id) kinds.insert(row.variant);
+    if (WithoutMark(id, row) != id) kinds.insert(row.variant);
   }
   return kinds;
 }
 
 bool HasVariant(verdict::SuiteProfile profile, const std::string& id) {
   return std::ranges::all_of(kTransformations, [&](const Transformation& row) {
-    return profile.Has(row.feature) || row.without(id) == id;
+    return profile.Has(row.feature) || WithoutMark(id, row) == id;
   });
 }
 
 std::vector<std::string> LineageOf(const std::string& id) {
   std::vector<std::string> lineage = {id};
   for (const Transformation& row : kTransformations) {
-    const size_t count = row.without(id) == id ? 0 : lineage.size();
-    for (size_t i = 0; i < count; ++i) lineage.push_back(row.without(lineage[i]));
+    const size_t count = WithoutMark(id, row) == id ? 0 : lineage.size();
+    for (size_t i = 0; i < count; ++i) lineage.push_back(WithoutMark(lineage[i], row));
   }
   return lineage;
 }
+
+std::string MarksOf(const std::string& id) { return id.substr(OriginalOf(id).size()); }
 
 std::string OriginalOf(const std::string& id) { return id.substr(0, id.find_first_of("@+")); }
 

@@ -2,9 +2,10 @@
 //
 //   jetstream/old/REST  runs jetstream/REST on old stores (scenario/jetstream/old_stores.h).
 //   ID@CIPHER           begins with another of the target's ciphers.
-//   ID+kill             has a kill for each stop.
+//   ID+kill, ID+cold, ID+read and ID+unread recover in other ways (recovery_variants.h).
+//   ID+cluster          runs on three replicas (cluster_variants.h).
 //
-// They combine in this order, as in "ID@CIPHER+kill".
+// A mark may have arguments after dots. Marks apply from left to right, as in "ID@AES+cold.3+kill".
 // Threads: pure functions.
 #pragma once
 
@@ -18,7 +19,7 @@
 
 namespace atrest::suite {
 
-enum class Variant { kOldStores, kCipher, kKill };
+enum class Variant { kOldStores, kCipher, kKill, kCold, kRead, kUnread, kCluster };
 
 inline constexpr std::string_view kOldFolder = "jetstream/old/";
 
@@ -33,6 +34,13 @@ std::vector<scenario::Scenario> VariantsOf(const scenario::Scenario& original,
                                            const std::set<Variant>& kinds,
                                            const VariantTarget& target = {});
 
+// The variants with these marks, such as "+kill+cluster.log". Only a cipher may have wildcards.
+std::vector<scenario::Scenario> VariantsMarked(const scenario::Scenario& original,
+                                               const std::string& marks,
+                                               const VariantTarget& target);
+// Whether the id is that of a variant in which a node is meant to return from a snapshot.
+bool AsksForSnapshot(const std::string& id);
+
 // The transformations that an id or a pattern names.
 std::set<Variant> VariantsIn(const std::string& id);
 // Whether a suite with this profile has all of those.
@@ -41,6 +49,7 @@ bool HasVariant(verdict::SuiteProfile profile, const std::string& id);
 std::vector<std::string> LineageOf(const std::string& id);
 // An id or a pattern without the transformations that depend on the target. A suite has that id.
 std::string OriginalOf(const std::string& id);
+std::string MarksOf(const std::string& id);  // The rest.
 
 // Whether `path`, which is an id or a pattern, is kOldFolder or lies in it.
 bool IsOldVariant(const std::string& path);

@@ -237,7 +237,9 @@ void JetstreamClusterDriver::Refresh() {
   if (member == nullptr) return;
   poller_.Meet(member->node->server().endpoint());
   polled_at_ = std::chrono::steady_clock::now();
-  const std::vector<std::string>& accounts = member->settings.accounts;
+  std::vector<std::string> accounts = member->settings.accounts;
+  if (is_in_client_step_ && std::ranges::count(accounts, clients_.account()) > 0)
+    accounts = {clients_.account()};
   state_ = poller_.Poll(accounts.empty() ? std::vector<std::string>{scenario::kGlobalAccount}
                                          : accounts);
 }
@@ -386,6 +388,14 @@ void JetstreamClusterDriver::RestartUnlessOneLeads() {
 
 template <typename Step>
 verdict::Observation JetstreamClusterDriver::AtRest(const Step& step) {
+  is_in_client_step_ = true;
+  verdict::Observation seen = AtRestOfAccount(step);
+  is_in_client_step_ = false;
+  return seen;
+}
+
+template <typename Step>
+verdict::Observation JetstreamClusterDriver::AtRestOfAccount(const Step& step) {
   AwaitLeader();
   const bool was_at_rest = Settle();  // a stream whose leader has ended takes nothing
   const ClusterState before = state_;

@@ -109,6 +109,8 @@ class JetstreamClusterDriver : public ServerNodes {
   // A client's step when somebody leads, and what it came to when the cluster is at rest again.
   template <typename Step>
   verdict::Observation AtRest(const Step& step);
+  template <typename Step>
+  verdict::Observation AtRestOfAccount(const Step& step);
 
   const TargetFile target_;
   const TargetFile older_;
@@ -118,6 +120,7 @@ class JetstreamClusterDriver : public ServerNodes {
   LeaderProbe leader_probe_;
   bool is_watching_ = false;
   bool logs_elections_ = false;
+  bool is_in_client_step_ = false;  // Only the account of that step is then polled.
   std::chrono::steady_clock::time_point next_probe_ = std::chrono::steady_clock::time_point::max();
   ClusterState state_;              // by the last poll
   std::set<std::string> given_up_;  // what did not settle in time since the last start

@@ -79,6 +79,10 @@ class Operator {
   }
 
   Status operator()(const scenario::RemoveFile& op) const {
+    if (op.file == ".") {
+      ATREST_TRY(files_.RemoveAll(directory_));
+      return files_.MakeDirectories(directory_);
+    }
     ATREST_ASSIGN(const auto paths, PathsOf(op.file));
     for (const std::string& path : paths) ATREST_TRY(files_.Remove(path));
     return Status();

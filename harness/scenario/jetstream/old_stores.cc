@@ -15,8 +15,6 @@
 namespace atrest::scenario {
 namespace {
 
-constexpr int64_t kShortestWindowMs = 100;  // A server accepts no shorter one.
-constexpr int64_t kAgeingMs = 150;
 // A stream has blocks of the smallest size if its max_bytes is less than four of them.
 constexpr uint64_t kSmallBlockBytes = 32'000;
 constexpr uint64_t kSmallStreamBytes = 127'000;
@@ -224,7 +222,7 @@ std::optional<Scenario> OnOldStores(Scenario scenario) {
   if (!MayCloseBlocks(scenario)) return std::nullopt;
   if (AllowsRestarts(scenario)) RestartBeforeMaintenance(scenario);
   if (!WaitBeforeStarts(scenario)) return std::nullopt;
-  scenario.title += " (on old stores)";
+  scenario.title += kOnOldStores;
   return scenario;
 }
 

@@ -12,6 +12,9 @@ namespace atrest::scenario {
 
 // The member of a scenario file that asks for this.
 inline constexpr char kOldStores[] = "old_stores";
+inline constexpr char kOnOldStores[] = " (on old stores)";  // The end of the title.
+inline constexpr int64_t kShortestWindowMs = 100;           // A server accepts no shorter one.
+inline constexpr int64_t kAgeingMs = 150;
 
 // A server that passes `scenario` for the right reasons also passes the result. There is none if no
 // stream can be given closed blocks that are older than its duplicate window at some start.

@@ -49,6 +49,7 @@ constexpr CheckRow kCheckTable[] = {
     {Check::kCopiedQueue, 7, "copied-queue", kHeldToEnd},
     {Check::kSettledAcks, 7, "settled-acks", kHeldToEnd},
     {Check::kMissingKey, 7, "missing-key", kHeldToEnd},
+    {Check::kClusterStart, 8, "cluster-start"},
 };
 
 struct SuiteFeatureRow {
@@ -64,6 +65,7 @@ constexpr SuiteFeatureRow kSuiteFeatureTable[] = {
     {SuiteFeature::kCauseOfLoss, 7},
     {SuiteFeature::kEvidenceOfOwnFormats, 7},
     {SuiteFeature::kEvidenceOfNatsServers, 8},
+    {SuiteFeature::kVariantsOfHistories, 8},
 };
 
 // Frozen suites do not list the workloads. Those without a row belong to every suite.

@@ -43,6 +43,7 @@ enum class Check {
   kCopiedQueue,
   kSettledAcks,
   kMissingKey,
+  kClusterStart,  // A node returns, or a cluster with an own format starts with new settings.
 };
 
 // What the runner and the policy do besides checks.
@@ -55,6 +56,7 @@ enum class SuiteFeature {
   kCauseOfLoss,           // In an own format, a loss cites the requirement of its cause.
   kEvidenceOfOwnFormats,  // With the variants that it needs.
   kEvidenceOfNatsServers,
+  kVariantsOfHistories,  // In clusters, and through other recoveries.
 };
 
 class SuiteProfile {

@@ -1,5 +1,6 @@
 atrest_library(harness_conformance_fuzz_campaign
-  SOURCES campaign_jobs.cc campaign_log.cc campaign_report.cc case_attempts.cc cases.cc
+  SOURCES variant_cases.cc
+          campaign_jobs.cc campaign_log.cc campaign_report.cc case_attempts.cc cases.cc
           recognition.cc reduce_failure.cc sought_failure.cc tally.cc
   TESTS campaign_test.cc named_bugs_test.cc node_faults_test.cc rapidcheck_properties_test.cc
   DEPS harness_conformance_judge harness_base harness_conformance_report

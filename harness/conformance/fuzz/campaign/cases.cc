@@ -4,6 +4,7 @@
 
 #include "harness/conformance/fuzz/campaign/case_attempts.h"
 #include "harness/conformance/fuzz/campaign/recognition.h"
+#include "harness/conformance/fuzz/campaign/variant_cases.h"
 #include "reference/base/assign.h"
 #include "reference/env/posix_env.h"
 
@@ -45,7 +46,10 @@ std::vector<size_t> PropertiesFor(const std::vector<std::string>& patterns,
 
 scenario::Scenario Cases::ScenarioOf(uint64_t seed) const {
   const generate::Property& property = generate::Properties()[PropertyOf(seed)];
-  return generate::WithNewMessages(generate::Generate(property, seed, options_.generate), seed);
+  return generate::WithNewMessages(property.variants == generate::Property::Variants::kNone
+                                       ? generate::Generate(property, seed, options_.generate)
+                                       : DrawVariant(property, seed, options_.generate, suite_),
+                                   seed);
 }
 
 // Nodes refuse for reasons of their logs, which a server that stands alone does not have.

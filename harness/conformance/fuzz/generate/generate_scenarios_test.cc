@@ -139,7 +139,7 @@ RC_GTEST_PROP(GenerateScenariosProperty, ASeedIsAScenario, (uint64_t seed)) {
 TEST(GenerateScenariosTest, ASeedIsTheSameScenarioEverywhere) {
   uint64_t hash = 14695981039346656037u;
   for (const Property& property : Properties()) {
-    if (!IsFor(property, kAll)) continue;
+    if (!IsFor(property, kAll) || property.variants != Property::Variants::kNone) continue;
     for (const char c : scenario::PrintScenario(Generate(property, 42, {20, kAll})))
       hash = (hash ^ static_cast<unsigned char>(c)) * 1099511628211u;
   }

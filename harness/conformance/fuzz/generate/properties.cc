@@ -4,6 +4,7 @@
 #include <sstream>
 
 #include "harness/base/text.h"
+#include "harness/scenario/absence.h"
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/needs.h"
 
@@ -83,7 +84,7 @@ std::vector<size_t> Turns(const std::vector<size_t>& chosen) {
 
 HistoryOptions HistoryOptionsOf(const Property& property, const GenerateOptions& options) {
   HistoryOptions history = options.history;
-  history.cluster = Needs(property, kNodesNeed);
+  history.cluster = Needs(property, kNodesNeed) && property.variants == Property::Variants::kNone;
   history.known_defects = property.history == Property::History::kMeetsKnownDefects;
   history.extremes = property.history == Property::History::kExtremes;
   // A known leak ends no history, so it rules out no erasure or restore there.
@@ -110,6 +111,7 @@ scenario::Scenario Generate(const Property& property, uint64_t seed,
   }
   Random random(seed);
   std::set<std::string> capabilities = options.capabilities;
+  if (property.variants != Property::Variants::kNone) capabilities.erase(kNodesNeed);
   const bool is_either = capabilities.contains(kFile);
   const bool is_spread = Needs(property, kJetstream)
                              ? Needs(property, kNodesNeed)
@@ -136,7 +138,8 @@ scenario::Scenario Generate(const Property& property, uint64_t seed,
 scenario::Scenario WithNewMessages(scenario::Scenario scenario, uint64_t seed) {
   std::vector<scenario::Step>& steps = scenario.steps;
   const auto damages_node = [](const scenario::Step& step) {
-    return scenario::Is<scenario::Tamper>(step.action) && !step.node.empty();
+    return scenario::Is<scenario::Tamper>(step.action) && !step.node.empty() &&
+           !scenario::EmptiesDisk(step.action);
   };
   if (!scenario::IsOfJetstream(scenario) || std::ranges::any_of(steps, damages_node) ||
       scenario::HasNeeded(scenario, scenario::kNeedsNodeFaults))

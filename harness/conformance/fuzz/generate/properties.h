@@ -38,6 +38,9 @@ struct Property {
   NodeFaults node_faults = NodeFaults::kNone;
   // If this is not empty, only a pattern that begins with it selects the property.
   const char* asked_as = "";
+  // A campaign runs a variant of the generated scenario or of a shipped one (campaign/variant_cases.h).
+  enum class Variants { kNone, kRecoveries, kClusters };
+  Variants variants = Variants::kNone;
 };
 
 const std::vector<Property>& Properties();

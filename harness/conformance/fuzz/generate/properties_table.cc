@@ -1,3 +1,4 @@
+#include <algorithm>
 #include <iterator>
 #include <sstream>
 
@@ -44,6 +45,14 @@ Property OfReplicas(const char* id, const char* requirement, NodeFaults faults,
   Property property = Of(id, requirement, nullptr, sentence, needs);
   property.node_faults = faults;
   property.asked_as = "property/replicas";  // They are slow.
+  return property;
+}
+
+// Those of NATS Streaming run on request, so that its seeds keep their properties.
+Property Varied(Property property) {
+  const bool has_nodes = std::ranges::count(property.needs, "nodes") > 0;
+  property.variants = has_nodes ? Property::Variants::kClusters : Property::Variants::kRecoveries;
+  if (property.tell != nullptr) property.asked_as = "property/variants";
   return property;
 }
 
@@ -261,6 +270,18 @@ const std::vector<Property>& Properties() {
       OfRow(Of("property/rows/key_rotation", "A-key-rotation", focus::KeyRotation,
                "After each rotation, the new key reads everything and the old key nothing",
                "key_rotation")),
+      // Variants of shipped and generated histories.
+      Wide(Varied(OfHistories("property/jetstream/variants", Property::History::kAvoidsKnownDefects,
+                              "A history holds through any restart or kill", "jetstream kill"))),
+      Varied(OfHistories("property/jetstream/cluster/variants",
+                         Property::History::kAvoidsKnownDefects,
+                         "A history holds on every replica, whichever node has missed a part of it",
+                         "jetstream nodes")),
+      Varied(Of("property/variants/recoveries", "D-01", focus::CipherSwitch,
+                "A history holds through any restart or kill", "file kill")),
+      Varied(Of("property/variants/clusters", "D-10", focus::CipherSwitch,
+                "A history holds on every replica, whichever node has missed a part of it",
+                "nodes")),
   };
   return kProperties;
 }

@@ -8,6 +8,7 @@
 #include "harness/conformance/fuzz/shrink/node_faults.h"
 #include "harness/conformance/fuzz/shrink/reduce.h"
 #include "harness/conformance/fuzz/shrink/search.h"
+#include "harness/scenario/absence.h"
 #include "harness/scenario/needs.h"
 #include "harness/scenario/print.h"
 #include "harness/scenario/verdict/weight.h"
@@ -40,6 +41,7 @@ Minimum Minimise(const Scenario& scenario, const Fingerprint& failure, const Run
   Search search(failure, run, limits, on_better);
   if (!search.Begin(scenario)) return search.Finish();
   search.Try([&](Scenario& changed) { NameAfter(changed, failure); });
+  if (scenario::HasOnlyAbsences(scenario)) SimplifyAbsences(search);
   const bool is_jetstream = scenario::IsOfJetstream(scenario);
   std::string before;
   do {

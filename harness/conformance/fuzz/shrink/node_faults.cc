@@ -4,6 +4,8 @@
 #include <utility>
 #include <vector>
 
+#include "harness/conformance/fuzz/shrink/canonical.h"
+#include "harness/scenario/absence.h"
 #include "harness/scenario/kinds.h"
 
 namespace atrest::shrink {
@@ -54,6 +56,25 @@ void DropNodeFaults(Search& search) {
       std::erase_if(changed.steps, [&](const scenario::Step& step) { return step.node == name; });
     });
   }
+}
+
+void SimplifyAbsences(Search& search) {
+  const auto is_of_absence = [](const scenario::Step& step) {
+    return !step.node.empty() && !scenario::Is<scenario::Elect>(step.action);
+  };
+  const auto first = std::ranges::find_if(search.best().steps, is_of_absence);
+  if (first == search.best().steps.end()) return;
+  const std::string absent = first->node;
+  search.Try([&](scenario::Scenario& changed) {
+    std::erase_if(changed.steps, is_of_absence);
+    for (const Change& change : NodeChanges()) change(changed);
+  });
+  search.Try([&](scenario::Scenario& changed) { std::erase_if(changed.steps, is_of_absence); });
+  search.Try([&](scenario::Scenario& changed) {
+    std::erase_if(changed.steps, [&](const scenario::Step& step) {
+      return is_of_absence(step) && (step.node != absent || scenario::EmptiesDisk(step.action));
+    });
+  });
 }
 
 void DropImpossibleNodeSteps(scenario::Scenario& scenario) {

@@ -4,6 +4,7 @@
 
 #include "harness/conformance/fuzz/shrink/jetstream/history_drops.h"
 #include "harness/conformance/fuzz/shrink/node_faults.h"
+#include "harness/scenario/absence.h"
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/needs.h"
 #include "harness/scenario/step_order.h"
@@ -89,7 +90,9 @@ void NeedOnlyWhatIsUsed(Scenario& scenario) {
 }  // namespace
 
 void Repair(Scenario& scenario) {
-  if (scenario::HasNeeded(scenario, scenario::kNeedsNodeFaults)) DropImpossibleNodeSteps(scenario);
+  if (scenario::HasNeeded(scenario, scenario::kNeedsNodeFaults) ||
+      scenario::HasOnlyAbsences(scenario))
+    DropImpossibleNodeSteps(scenario);
   scenario::Order order(scenario);
   Majority majority(scenario);
   std::vector<Step> steps;

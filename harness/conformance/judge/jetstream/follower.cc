@@ -6,6 +6,7 @@
 
 #include "harness/conformance/judge/jetstream/sent_texts.h"
 #include "harness/conformance/judge/model/jetstream/rules.h"
+#include "harness/scenario/absence.h"
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/needs.h"
 #include "harness/scenario/verdict/own_users.h"
@@ -148,7 +149,10 @@ Status JetstreamFollower::CheckOwnFormat(const scenario::Step& step,
 void JetstreamFollower::FollowStart(const scenario::Step& step, const scenario::Settings& settings,
                                     const verdict::Observation& seen) {
   disktruth::JetstreamMode mode = ModeOf(settings);
-  if (!IsOfAllNodes(step) && mode.key.empty()) return truth_.reset();
+  if (!IsOfAllNodes(step) && mode.key.empty()) {
+    if (!scenario::HasOnlyAbsences(scenario_)) truth_.reset();
+    return;
+  }
   if (IsOfAllNodes(step)) {
     nodes_with_key_.reset();
     if (scenario_.cluster && mode.key.empty()) nodes_with_key_.emplace();

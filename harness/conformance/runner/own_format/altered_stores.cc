@@ -154,7 +154,8 @@ Result<TrialFindings> FindUnnoticedDamage(const ExperimentSetup& setup) {
     has_reached_message =
         has_reached_message || answer.has_complained || answer.served.digests != published;
   }
-  if (has_reached_message) return TrialFindings();
+  // A cluster may repair a node without a word.
+  if (has_reached_message || setup.scenario.cluster) return TrialFindings();
   return Status(Code::kUnsupported, "the damage did not reach a message");
 }
 

@@ -2,9 +2,12 @@
 
 #include <algorithm>
 #include <iterator>
+#include <optional>
+#include <utility>
 
 #include "harness/conformance/runner/own_format/adaptation.h"
 #include "harness/conformance/suite/evidence.h"
+#include "harness/conformance/suite/server_runs.h"
 #include "harness/conformance/suite/suite.h"
 #include "harness/conformance/suite/variants.h"
 #include "harness/scenario/kinds.h"
@@ -26,23 +29,36 @@ bool IsAboutForeignCipher(const scenario::Scenario& scenario, const driver::Targ
   });
 }
 
-// Only a model knows what is right in a variant. A scenario's own expectations, its faults and its
-// prepared files may all depend on a stop or on the cipher.
-std::set<suite::Variant> RequestedVariants(const scenario::Scenario& scenario,
-                                           const std::vector<std::string>& patterns) {
-  const auto handles_files = [](const scenario::Step& step) {
-    return scenario::Is<scenario::Tamper, scenario::Interrupt, scenario::UseGolden>(step.action);
-  };
-  std::set<suite::Variant> kinds;
-  if (scenario.suite != verdict::Suite::kConformance || !scenario.expectations.empty() ||
-      scenario.cluster || std::ranges::any_of(scenario.steps, handles_files))
-    return kinds;
+// A cluster is dear, so its variant with kills is also the one in which a node returns from the log.
+std::vector<scenario::Scenario> VariantsForRow(const scenario::Scenario& original,
+                                               std::set<suite::Variant> kinds,
+                                               const suite::VariantTarget& target) {
+  const bool has_cluster = kinds.erase(suite::Variant::kCluster) > 0;
+  std::vector<scenario::Scenario> variants = suite::VariantsOf(original, kinds, target);
+  if (!has_cluster) return variants;
+  const bool kills =
+      kinds.contains(suite::Variant::kKill) && std::ranges::count(target.capabilities, "kill") > 0;
+  std::vector<std::string> marks = {"+cluster", kills ? "+kill+cluster.log" : "+cluster.log"};
+  if (kinds.contains(suite::Variant::kCipher)) marks.emplace_back("@*+cluster");
+  for (const std::string& each : marks)
+    std::ranges::move(suite::VariantsMarked(original, each, target), std::back_inserter(variants));
+  return variants;
+}
+
+void AddRequestedVariants(const scenario::Scenario& original,
+                          const std::vector<std::string>& patterns,
+                          const suite::VariantTarget& target,
+                          std::vector<scenario::Scenario>& variants) {
   for (const std::string& pattern : patterns) {
-    const std::string original = suite::OriginalOf(pattern);
-    if (original != pattern && suite::MatchesPattern(original, scenario.id))
-      kinds.merge(suite::VariantsIn(pattern));
+    const std::string marks = suite::MarksOf(pattern);
+    if (marks.empty() || !suite::MatchesPattern(suite::OriginalOf(pattern), original.id)) continue;
+    const std::optional<scenario::Scenario> history = suite::AsHistory(original);
+    if (!history) return;
+    for (scenario::Scenario& variant : suite::VariantsMarked(*history, marks, target)) {
+      if (std::ranges::count(variants, variant.id, &scenario::Scenario::id) == 0)
+        variants.push_back(std::move(variant));
+    }
   }
-  return kinds;
 }
 
 }  // namespace
@@ -83,13 +99,16 @@ std::vector<scenario::Scenario> WithVariants(const std::vector<scenario::Scenari
     all.push_back(each);
     const suite::RowNeed* need =
         has_own_format ? suite::NeedServedBy(each.id, rules, target.ciphers.size()) : nullptr;
-    const auto kinds = need != nullptr ? need->variants : RequestedVariants(each, patterns);
-    if (kinds.empty() || !scenario::IsForKindOfServer(each, target.capabilities) ||
+    if ((need == nullptr && patterns.empty()) ||
+        !scenario::IsForKindOfServer(each, target.capabilities) ||
         (has_own_format &&
          (!LackedCapability(each, target).empty() || IsAboutForeignCipher(each, target))))
       continue;
-    std::ranges::move(suite::VariantsOf(each, kinds, {target.capabilities, target.ciphers}),
-                      std::back_inserter(all));
+    const suite::VariantTarget traits{target.capabilities, target.ciphers};
+    std::vector<scenario::Scenario> variants;
+    if (need != nullptr) variants = VariantsForRow(each, need->variants, traits);
+    AddRequestedVariants(each, patterns, traits, variants);
+    std::ranges::move(variants, std::back_inserter(all));
   }
   return all;
 }

@@ -7,6 +7,7 @@
 #include "harness/conformance/judge/disk/canary_check.h"
 #include "harness/conformance/judge/disk/content_digest.h"
 #include "harness/drivers/process/interruption.h"
+#include "harness/scenario/absence.h"
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/needs.h"
 #include "harness/scenario/sql.h"
@@ -22,9 +23,9 @@ constexpr int kTrialPatience = 3;
 Status CannotCheck(std::string why) { return {Code::kUnsupported, std::move(why)}; }
 
 bool IsRepeatable(const scenario::Step& step) {
-  return step.node.empty() &&
-         scenario::Is<scenario::Start, scenario::Stop, scenario::Kill, scenario::Publish,
-                      scenario::Wait, scenario::MakeStream>(step.action);
+  return step.node.size() <= 1 &&
+         scenario::Is<scenario::Elect, scenario::Start, scenario::Stop, scenario::Kill,
+                      scenario::Publish, scenario::Wait, scenario::MakeStream>(step.action);
 }
 
 // `unique` numbers the blocks if they must all differ, and is null otherwise.
@@ -49,6 +50,13 @@ bool HasSucceeded(const scenario::Action& action, const verdict::Outcome& outcom
   return std::holds_alternative<verdict::Done>(outcome);
 }
 
+Result<verdict::Observation> DoTrialStep(driver::Driver& driver, const scenario::Step& step,
+                                         const TrialPlan& plan) {
+  if (step.node.empty()) return driver::Do(driver, step.action, plan.keys);
+  ATREST_ASSIGN(auto seen, driver.ActOn({step.node}, step.action, plan.keys));
+  return std::move(seen.front());
+}
+
 Status CheckNotInterrupted() {
   return Interruption::Signal() == 0 ? Status() : CannotCheck("the run was ended early");
 }
@@ -64,7 +72,8 @@ bool HasComplaint(const verdict::Observation& seen) {
 std::vector<std::string> TrialPlan::Payloads(size_t first_step) const {
   std::vector<std::string> payloads;
   for (size_t i = first_step; i < steps.size(); ++i) {
-    if (const auto* publish = scenario::As<scenario::Publish>(steps[i].action))
+    const auto* publish = scenario::As<scenario::Publish>(steps[i].action);
+    if (publish != nullptr && publish->channel != scenario::kBacklogChannel)
       payloads.insert(payloads.end(), publish->payloads.begin(), publish->payloads.end());
   }
   return payloads;
@@ -93,13 +102,14 @@ Result<TrialPlan> PlanTrial(const scenario::Scenario& scenario, TrialVariant var
   for (scenario::Step step : scenario.steps) {
     if (scenario::Is<scenario::Read>(step.action)) continue;
     if (!IsRepeatable(step)) return CannotCheck("it cannot repeat " + Describe(step.action));
-    if (auto* publish = std::get_if<scenario::Publish>(&step.action)) {
+    auto* publish = std::get_if<scenario::Publish>(&step.action);
+    if (publish != nullptr && publish->channel != scenario::kBacklogChannel) {
       for (std::string& payload : publish->payloads)
         payload = BlocksFor(payload, variant.has_other_payloads ? &blocks : nullptr);
       plan.read.channel = publish->channel;
       has_published = true;
     }
-    if (scenario::Is<scenario::Stop, scenario::Kill>(step.action) &&
+    if (scenario::Is<scenario::Stop, scenario::Kill>(step.action) && step.node.empty() &&
         std::exchange(has_published, false))
       needed = plan.steps.size() + 1;
     plan.steps.push_back(std::move(step));
@@ -137,7 +147,7 @@ Result<StoreImage> TrialTarget::Play(const std::function<Status(size_t)>& after)
   for (size_t i = 0; i < plan_.steps.size(); ++i) {
     ATREST_TRY(CheckNotInterrupted());
     const scenario::Action& action = plan_.steps[i].action;
-    ATREST_ASSIGN(const auto seen, driver::Do(*driver_, action, plan_.keys));
+    ATREST_ASSIGN(const auto seen, DoTrialStep(*driver_, plan_.steps[i], plan_));
     ATREST_TRY(CheckAnswered(action, seen.outcome));
     if (const auto* crashed = std::get_if<verdict::Crashed>(&seen.outcome))
       return Status(Code::kIo, "a second instance of the target ended by itself: " + crashed->how);
@@ -192,7 +202,8 @@ size_t AlterationBudget(const ExperimentSetup& setup, const StoreImage& image) {
   // In a known format, the disk oracle has already decrypted each file with the expected key.
   constexpr size_t kKnownFormatMax = 6;
   if (!scenario::HasOwnFormat(setup.finished.Info().capabilities)) return kKnownFormatMax;
-  return std::clamp<size_t>(kCopiedBytesMax / (image.TotalBytes() + 1), 12, 96);
+  return std::clamp<size_t>(kCopiedBytesMax / (image.TotalBytes() + 1), 12,
+                            setup.scenario.cluster ? 36 : 96);
 }
 
 ExperimentResult RunIfCited(

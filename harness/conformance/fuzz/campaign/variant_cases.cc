@@ -1,0 +1,90 @@
+#include "harness/conformance/fuzz/campaign/variant_cases.h"
+
+#include <algorithm>
+#include <initializer_list>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "harness/conformance/suite/server_runs.h"
+#include "harness/conformance/suite/variants.h"
+#include "harness/scenario/loader.h"
+#include "harness/scenario/needs.h"
+#include "reference/base/random.h"
+
+namespace atrest::campaign {
+namespace {
+
+using scenario::Scenario;
+
+constexpr int kHistoryDrawsMax = 500;
+constexpr int kMarkDrawsMax = 20;
+
+// A mark that ends with a dot gets a position.
+std::string DrawMarks(const Scenario& history, bool is_in_cluster, bool may_empty, Random& random) {
+  std::string marks;
+  const auto add_one_of = [&](std::initializer_list<const char*> choices) {
+    marks += *(choices.begin() + random.Below(choices.size()));
+    if (marks.ends_with('.')) marks += std::to_string(1 + random.Below(history.steps.size()));
+  };
+  add_one_of({"", "", "@*"});
+  if (is_in_cluster) {
+    add_one_of({"", "", "+kill"});
+    add_one_of({"+cluster", "+cluster.", "+cluster.", "+cluster.log.",
+                may_empty ? "+cluster.empty." : "+cluster.log", "+cluster.rolling",
+                "+cluster.whole"});
+    add_one_of({"", "", "+kill."});
+  } else {
+    add_one_of({"", "+cold", "+cold.", "+cold."});
+    add_one_of({"", "+read", "+unread"});
+    add_one_of({"", "+kill", "+kill.", "+kill."});
+  }
+  return marks;
+}
+
+std::optional<Scenario> ShippedHistory(const std::string& id, const suite::Suite& suite,
+                                       const suite::VariantTarget& target, Random& random) {
+  const auto text = suite.TextOf(id);
+  if (!text.ok()) return std::nullopt;
+  auto loaded = scenario::LoadScenario(id, id, text.value(), suite.requirements());
+  if (!loaded.ok() || !scenario::IsForKindOfServer(loaded.value(), target.capabilities))
+    return std::nullopt;
+  auto old = suite::VariantsOf(loaded.value(), {suite::Variant::kOldStores});
+  return suite::AsHistory(!old.empty() && random.Below(2) == 0 ? old.front() : loaded.value());
+}
+
+}  // namespace
+
+Scenario DrawVariant(const generate::Property& property, uint64_t seed,
+                     const generate::GenerateOptions& options, const suite::Suite& suite) {
+  const suite::VariantTarget target{{options.capabilities.begin(), options.capabilities.end()}};
+  const auto is_offered = [&](const auto& need) { return options.capabilities.contains(need); };
+  const bool is_in_cluster = property.variants == generate::Property::Variants::kClusters;
+  // Another store may need an operator to replace a disk, and may contain the ordinary words that
+  // the shipped scenarios use as payloads.
+  const bool is_nats = !scenario::HasOwnFormat(target.capabilities);
+  Random random(seed);
+  const auto ids = suite.Ids();
+  const bool is_shipped = random.Below(3) != 0 && is_nats && ids.ok() && !ids.value().empty();
+  for (int i = 0; i < kHistoryDrawsMax; ++i) {
+    const uint64_t drawn = random.Next();
+    const std::optional<Scenario> history =
+        is_shipped ? ShippedHistory(ids.value()[drawn % ids.value().size()], suite, target, random)
+                   : suite::AsHistory(generate::Generate(property, drawn, options));
+    if (!history || suite::RunsOf(*history).empty()) continue;
+    for (int j = 0; j < kMarkDrawsMax; ++j) {
+      const std::string marks = DrawMarks(*history, is_in_cluster, is_nats, random);
+      std::vector<Scenario> variants = suite::VariantsMarked(*history, marks, target);
+      if (variants.empty() || marks.find('+') == std::string::npos) continue;
+      Scenario& variant = variants[random.Below(variants.size())];
+      if (!std::ranges::all_of(variant.needs, is_offered)) break;
+      variant.title = std::exchange(variant.id, property.id);
+      variant.requirements = property.requirements;
+      return std::move(variant);
+    }
+  }
+  return generate::Generate(property, seed, options);
+}
+
+}  // namespace atrest::campaign

@@ -1,0 +1,18 @@
+// The cases of the properties that draw from all variants (suite/variants.h) of shipped and
+// generated histories. A case is a function of its seed, the target and the scenarios of the root.
+// Errors: a file that cannot be loaded is not drawn. Threads: none shared.
+#pragma once
+
+#include <cstdint>
+
+#include "harness/conformance/fuzz/generate/properties.h"
+#include "harness/conformance/suite/suite.h"
+#include "harness/scenario/scenario.h"
+
+namespace atrest::campaign {
+
+// The title of the result names the history and its variant.
+scenario::Scenario DrawVariant(const generate::Property& property, uint64_t seed,
+                               const generate::GenerateOptions& options, const suite::Suite& suite);
+
+}  // namespace atrest::campaign

@@ -1,0 +1,18 @@
+// Gives their verdicts to scenarios that can share a cluster (suite/shared_cluster.h). Only a pass
+// is taken from there: any other scenario runs again alone, so that its reproducer stands by itself.
+// Errors and threads: as in scenario_attempts.h.
+#pragma once
+
+#include <vector>
+
+#include "harness/conformance/runner/scenario_attempts.h"
+#include "harness/scenario/scenario.h"
+#include "harness/scenario/verdict/verdict.h"
+
+namespace atrest::runner {
+
+// Returns a settled verdict for each index in `group`, in that order.
+std::vector<verdict::Verdict> RunGroup(const std::vector<scenario::Scenario>& scenarios,
+                                       const std::vector<size_t>& group, const RunContext& context);
+
+}  // namespace atrest::runner
