@@ -1,6 +1,8 @@
 // What a copying command has done with each intact message record that it read. The total is
 // counted apart from the other members, so a record that a command has lost track of shows as a
 // difference.
+// move, reseal of NATS Streaming and the commands for SQL stores leave nothing out by inference, so
+// they have no such account, and name everything that they could not copy.
 // Threads: values and pure functions.
 #pragma once
 

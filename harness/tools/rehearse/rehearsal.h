@@ -2,6 +2,9 @@
 // is compared with what the files held before. Then clients publish to it, and the copy is audited.
 // Where something is missing or wrong, the settings that differ from the store's are taken back,
 // each on a new copy, until one of them proves to be the cause.
+// Some losses appear only after a restart. On a further copy, a JetStream server gets probes at its
+// first start and is restarted, and nothing is read. A cluster gets that check only if a key is
+// planned and it has messages in plaintext.
 // Errors: those of copies and plan. Threads: one.
 #pragma once
 

@@ -1,6 +1,8 @@
 // Keeps mirrors and sources from getting ahead of their origins in a restore. That happens when the
 // origin was saved earlier than the stream that follows it, which then skips new messages.
 // Also keeps a source from copying its origin again because the origin has a new creation time.
+// That happens from 2.15 on. A single server keeps the time, whereas a cluster sets a new one,
+// which the source can be made to accept only if both streams have one replica.
 // Errors: those of the connection. Ownership: the images are borrowed. Threads: one.
 #pragma once
 

@@ -5,6 +5,8 @@
 //  3. Each stream is read back from the server and compared with its source, whether this run or an
 //     earlier one has sent it. So are its settings, its consumers and the state of its replicas.
 //  4. A message of each block is read, which makes a server with a key encrypt that block.
+// If the snapshot of step 3 has blocks that the server has not decrypted (js-39), a message of each
+// is read and another snapshot is taken. What is still unreadable is unknown.
 // Errors: kIo or kNotFound if the server stays away; kInvalid if it cannot be used at all; kCorrupt
 // if the source has changed meanwhile. What concerns one stream is in its outcome.
 // Ownership: all is borrowed. Threads: one caller; the workers decrypt and compress.

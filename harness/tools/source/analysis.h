@@ -1,4 +1,5 @@
 // The one entry to the analysis of a source, whatever its format.
+// The analysis of a store that changes meanwhile is repeated at most twice.
 // Errors: a Status if the source cannot be read at all. Everything else is a finding.
 // Threads: one caller.
 #pragma once

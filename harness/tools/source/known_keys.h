@@ -2,6 +2,10 @@
 // that key was not given. One such key consists of `x` characters: the Go library of NATS Streaming
 // overwrites the key in its caller's options with that letter, so a program that starts a second
 // server with the same options encrypts with it (secured.md 4).
+// The search tries keys of `x` with up to 256 bytes or the length of a given key, and the texts
+// "changeme", $NAME, ${NAME} and $(NAME). The names come from the configuration, from --key-env,
+// from the name of a key file and its NAME=value lines, from any variable that holds a given key,
+// and from a list of common ones such as JS_KEY.
 // Errors: none. A store that cannot be read yields no keys, and the caller's own reading says why.
 // Threads: none may change the environment meanwhile.
 #pragma once

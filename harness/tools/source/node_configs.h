@@ -1,4 +1,7 @@
 // Pairs the files of a repeated --config with the nodes of a cluster.
+// The nodes within a directory are sorted by name. They may be copies, so store_dir is checked only
+// if at least one lies where its own configuration says. If a single JetStream configuration has a
+// server_name, and its key fits only some nodes, the answer of inspect is unknown.
 // Errors: kInvalid if their numbers differ. Threads: none may change the environment meanwhile.
 #pragma once
 

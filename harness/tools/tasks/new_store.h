@@ -1,4 +1,5 @@
 // What the tasks that write a new store from a given one check and say alike.
+// In an output directory that exists, `jetstream` or `server.dat` appears last (out_folder.h).
 // Errors: a Status that a user can act on. Threads: one.
 #pragma once
 

@@ -1,6 +1,12 @@
 // The findings about accounts in operator mode: whether a server accepts the JWT of a stream's
 // account, and whether that JWT lets it load the stream. Limits that apply to one stream or
 // consumer are checked with those of other accounts, through ServerConfig::AccountNamed.
+//  - A server refuses the account's users if its JWT is missing, invalid, expired or from another
+//    operator, or if other accounts are pinned.
+//  - It starts without a stream if JetStream is off, the stream's tier is absent, the stream lacks
+//    a required max_bytes, or the account reserves more storage than a single server has left.
+//  - Before 2.12.8, it starts without the consumers beyond the JWT's limit. It still serves streams
+//    beyond the limits on their number and bytes.
 // Ownership: the configuration is borrowed. Threads: a check belongs to one.
 #pragma once
 

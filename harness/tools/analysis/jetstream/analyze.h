@@ -1,5 +1,17 @@
 // The analysis of a JetStream store: what its files hold, and what a release of nats-server does
 // with them at its first and second start, with a publish to every stream in between.
+// These are the details of what the files cannot show (docs/reference/analysis.md):
+//  - A lost last block is noticed without an index or a consumer only if the previous block is
+//    compressed, or is full, has at least 100 messages and was written by 2.10 or later.
+//  - A removal leaves no trace if a limit or max_age was raised since the last index, if the
+//    message that replaced it was dropped or erased with its subject, or if it overflowed a queue
+//    whose configuration was written later. Nor does a purge before a kill of 2.10.27, js-80, or a
+//    kill of 2.9 before it has written the index of a block that has had no publish since the
+//    start.
+//  - A lowered history of a bucket is noticed only if the index exceeds it, or if an older value
+//    was deleted later. The answer is then unknown, as for any limit that may be newer than a
+//    message.
+//  - An old key that decrypts nothing is noted, because a rotation may have deleted consumers.
 // Errors: a Status only if the store cannot be read at all. Everything else is a finding.
 // Memory: the metadata of one stream at a time, and a summary of each.
 // Threads: those of StoreToRead::workers.

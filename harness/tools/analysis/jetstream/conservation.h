@@ -1,6 +1,7 @@
 // The rule of conservation: a message that one copy of a stream holds belongs to the stream until
 // there is a proof of its removal (harness/stores/proof.h). No other code decides between copies.
 // inspect reports the ruling, and the copying commands apply it (copies/jetstream/accounting.h).
+// A purge is a proof if removals continue on both sides of the gap, or if most replicas show it.
 // Ownership: all is borrowed. Threads: pure functions.
 #pragma once
 

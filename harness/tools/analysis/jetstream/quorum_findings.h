@@ -1,4 +1,6 @@
 // Whether the Raft groups of a cluster can elect their leaders, without which nothing is served.
+// The size of a cluster comes from its metadata. Of the other groups, only those of streams and
+// durable consumers in files count.
 // Threads: pure functions.
 #pragma once
 

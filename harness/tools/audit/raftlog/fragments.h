@@ -6,6 +6,7 @@
 //  3. At some offset of the keystream of that nonce, every byte decrypts to text or to the fields
 //     between payloads. Bytes that were not encrypted with this keystream would decrypt to noise.
 //  4. At such an offset, it decrypts to exactly the messages that a file store has.
+// A fragment of at most 28 bytes holds no message.
 // Ownership: the audit, the lookup and the bytes of the log are borrowed. Threads: none shared.
 #pragma once
 

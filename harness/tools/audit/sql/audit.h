@@ -1,4 +1,6 @@
 // Audits an SQL store of NATS Streaming, in a dump or in a live database.
+// Values count with their decoded size, and the classes add up to the decompressed size of a dump.
+// Other tables, columns, routines, comments and trailing bytes are unknown.
 // Errors: a Status if the rows cannot be read. Threads: one caller.
 #pragma once
 

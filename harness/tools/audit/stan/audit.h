@@ -1,4 +1,6 @@
 // Audits the file stores, Raft logs and snapshots of NATS Streaming.
+// A payload that begins with the byte 1 or 2, and that no key decrypts, is plaintext only if it is
+// too short or too regular to be ciphertext. Nonces are compared within each source.
 // Errors: none. What cannot be read is entered as unknown. Threads: one caller.
 #pragma once
 

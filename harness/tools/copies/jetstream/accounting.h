@@ -1,6 +1,18 @@
 // Applies the rule of conservation (analysis/jetstream/conservation.h) to the copies of a stream,
 // and checks it afterwards: each intact record is written, is set aside, is left out by the user's
 // selection, or has a proof of its removal.
+// rescue treats a message that a server would serve, but that seems to be removed, as follows:
+//  - It is set aside with exit code 0 if an index, a tombstone, a rollup or a later copy proves its
+//    removal, or if only a flipped bit brings it back.
+//  - It is set aside with exit code 1 if an existing limit or a bucket's history left no room for
+//    it, if it is over a limit and the record of deletions is lost, if a later copy looks purged
+//    there, or if the consumers of a queue have acknowledged it.
+//  - It is kept with exit code 1 if another copy merely lacks it, the replicas have diverged, the
+//    limit may be newer, it overflowed a queue under an existing limit, or the consumers may have
+//    skipped it or given up on it.
+// A limit counts as existing if meta.inf was last modified before the message was stored. An
+// update, a key change and `cp -r` all give that file a later time. A work queue or an interest
+// stream then raises no doubt, because acknowledgements make room there all the time.
 // Memory: about 100 bytes for each record whose sequence has several versions.
 // Errors: kCorrupt if a record is unaccounted for, kIo if a copy has changed since it was examined.
 // Ownership: all is borrowed. Threads: one caller.

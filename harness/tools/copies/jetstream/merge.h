@@ -2,6 +2,10 @@
 // export, rescue, backup and restore all use these rules. A copy that is behind may supply what
 // another one has lost. Conserve (accounting.h) then decides about the messages that one
 // copy holds and another one has removed.
+// Of several versions of a sequence, the first in the copy with the newest message is kept. A
+// stream or consumer that was created again needs checking, unless the metadata shows that at most
+// half of the nodes missed this. So do the jobs that a deleted consumer has made one node remove,
+// which are kept if a current replica has them.
 // Errors: none. Doubts are among the remarks.
 // Ownership: the copies are borrowed and changed. Threads: none shared.
 #pragma once

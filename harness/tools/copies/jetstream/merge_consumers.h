@@ -1,5 +1,8 @@
 // The part of a merge (merge.h) that concerns the consumers. It removes those that were deleted,
 // and gives all remaining readable copies of a consumer the position that counts.
+// That is the position of the node whose Raft log is furthest, or else the furthest one. A position
+// that skips messages without a delivery is not used if another copy contradicts it, and it
+// acknowledges nothing in a lost block.
 // Ownership: the copies are borrowed and changed. Threads: none shared.
 #pragma once
 

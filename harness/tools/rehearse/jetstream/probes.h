@@ -1,6 +1,11 @@
 // Publishes probes to the streams of a running server, and checks what becomes of them: each must
 // get a new sequence, survive a restart, and reach the consumers whose filters match it. A stream
 // or consumer that cannot take part is recorded as skipped, but its position is still checked.
+// The probes are published at the fourth start, and a single server is started a fifth time. A
+// refusal is a fault unless a limit explains it. A consumer that only stays silent is unknown.
+// No probe goes to a mirror, or to a stream that is sealed, has no subjects or has no_ack. A
+// consumer is not read if it is paused, pinned, rate-limited or at max_ack_pending, has more than
+// 1,000 messages or 16 MB to deliver, or delivers to another stream.
 // Errors: kTimeout or kIo if the server falls silent. What it does wrong is added to the Use.
 // Threads: one.
 #pragma once

@@ -2,6 +2,7 @@
 // origins. A server resumes the copying only some time after its start, so a rehearsal waits for
 // that, and can then tell a message that is copied a second time from one that was still due.
 // Origins in other accounts or domains are out of its reach.
+// A stream without a record from a source has had all that is older than its own last message.
 // Errors: those of reading files. Threads: several may call SourceFinder::Add at once.
 #pragma once
 

@@ -1,5 +1,8 @@
 // The configuration of a nats-server: its file and its command line, parsed and validated as the
 // server does it, and reduced to the settings that decide what becomes of a store.
+// A value that begins with digits, a unit and another digit is a string only from 2.15 on. Without
+// --server-version, such a configuration is taken for one of 2.15, and the answer is unknown if
+// only an earlier release can have written the store.
 // Errors: a Status only if the main file cannot be read. A configuration that the server would
 // reject is data (ServerConfig::refusal). No message contains a key.
 // Threads: none may change the environment meanwhile.

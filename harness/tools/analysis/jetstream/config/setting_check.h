@@ -1,6 +1,10 @@
 // Finds the mistakes in a configuration file with which nats-server does not start: unknown fields,
 // malformed values, and settings that contradict each other. Both nats-server and the server that
 // NATS Streaming embeds are judged with it. It does not read files, resolve hosts or bind ports.
+// NATS Streaming refuses an unknown field or a setting of 2.10 within a section, and ignores such a
+// setting at the top level. A warning, as for `ping_interval: 30`, stops it only if it has -sc
+// without -c. A result that depends on the order of reading, as with imports that may form a cycle,
+// is unknown.
 // Errors: SettingProblems, which name settings, accounts and subjects, but quote no other value.
 // Threads: pure functions.
 #pragma once
