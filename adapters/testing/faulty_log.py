@@ -10,16 +10,14 @@ import sys
 import tempfile
 from collections.abc import Iterable
 
-from cryptography.hazmat.primitives.ciphers.aead import AESCCM, AESGCM, ChaCha20Poly1305
-
 from replicated_log import Node, Refused, Settings, Store, serve
 
 
 class Correct(Node):
     """It has no fault. It refuses a relative directory, as many servers do."""
 
-    algorithms = {"GCM": AESGCM, "POLY1305": ChaCha20Poly1305, "CCM": AESCCM}
-    ciphers = tuple(algorithms)
+    algorithms = ("GCM", "POLY1305", "CCM")
+    ciphers = algorithms
     check = Store.check
 
     def open(self, directory: str, settings: Settings) -> None:

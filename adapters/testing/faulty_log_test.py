@@ -17,7 +17,7 @@ SINGLE = "crypto/wrong_key/aes_not_delivered"
 
 
 def target(store):
-    return f"stdio:{sys.executable} -B adapters/testing/faulty_log.py {store}"
+    return f"stdio:{sys.executable} -BS adapters/testing/faulty_log.py {store}"
 
 
 def run(store, *arguments):

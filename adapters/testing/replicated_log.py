@@ -6,7 +6,7 @@ from the longest log. A cipher that a start names is refused unless it is among 
 
 FAULT plants one fault:
   stays-plaintext  A log that began without a key is never encrypted.
-  forgets-chacha   Records in ChaCha20 are dropped when the node starts with another cipher.
+  forgets-chacha   Records in CHACHA are dropped when the node starts with another cipher.
   ignores-key      Every key is replaced by the same one.
   plain-catch-up   A node that catches up writes those records in plaintext.
   no-replay        A node of a cluster forgets its log when it starts.
@@ -15,23 +15,48 @@ FAULT plants one fault:
 """
 import base64
 import hashlib
+import hmac
 import os
 import pathlib
 import sys
 from collections.abc import Iterable
-
-from cryptography.exceptions import InvalidTag
-from cryptography.hazmat.primitives.ciphers.aead import AESGCM, ChaCha20Poly1305
 
 sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "kit"))
 
 from atrest_adapter import Refused, Settings, Store, serve  # noqa: E402
 
 FAULT = sys.argv[1] if len(sys.argv) > 1 else ""
-CIPHERS: dict = {"CHACHA": ChaCha20Poly1305}
-if FAULT != "only-chacha":
-    CIPHERS["AES"] = AESGCM
+CIPHERS = ("CHACHA",) if FAULT == "only-chacha" else ("CHACHA", "AES")
 NONCE_BYTES = 12
+TAG_BYTES = 16
+
+
+class Cipher:
+    """An authenticated stream cipher that differs for each name, and is meant only for tests.
+
+    They start this adapter hundreds of times, and importing `cryptography` triples that cost.
+    """
+
+    def __init__(self, name: str, key: bytes) -> None:
+        self.key = hmac.digest(key, name.encode(), "sha256")
+
+    def encrypt(self, number: int, nonce: bytes, data: bytes) -> bytes:
+        body = nonce + self.apply_keystream(nonce, data)
+        return body + self.tag(number, body)
+
+    def decrypt(self, number: int, record: bytes) -> bytes:
+        body = record[:-TAG_BYTES]
+        if record[-TAG_BYTES:] != self.tag(number, body):
+            raise ValueError("the tag is wrong")
+        return self.apply_keystream(body[:NONCE_BYTES], body[NONCE_BYTES:])
+
+    def apply_keystream(self, nonce: bytes, data: bytes) -> bytes:
+        stream = hashlib.shake_256(self.key + nonce).digest(len(data))
+        mixed = int.from_bytes(data, "big") ^ int.from_bytes(stream, "big")
+        return mixed.to_bytes(len(data), "big")
+
+    def tag(self, number: int, body: bytes) -> bytes:
+        return hmac.digest(self.key, b"%d:" % number + body, "sha256")[:TAG_BYTES]
 
 
 def sync(path: str | pathlib.Path) -> None:
@@ -44,7 +69,7 @@ class Node(Store):
 
     name = "replicated-log"
     capabilities = ("file", "kill", "nodes")
-    algorithms = CIPHERS
+    algorithms: tuple[str, ...] = CIPHERS
 
     def check(self, settings: Settings) -> None:
         if settings.key is None:
@@ -96,19 +121,17 @@ class Node(Store):
             cipher, text = record
             data = base64.b64decode(text)
             if cipher:
-                data = self.algorithms[cipher](self.key).decrypt(
-                    data[:NONCE_BYTES], data[NONCE_BYTES:], b"%d" % number)
+                data = Cipher(cipher, self.key).decrypt(number, data)
             channel, _, payload = data.partition(b"\0")
             return channel.decode(), payload
-        except (InvalidTag, KeyError, ValueError):
+        except ValueError:
             raise Refused(f"record {number} does not open with this key") from None
 
     def write(self, channel: str, payload: bytes, cipher: str) -> None:
         data = channel.encode() + b"\0" + payload
         if cipher:
             nonce = bytes(NONCE_BYTES) if FAULT == "fixed-nonce" else os.urandom(NONCE_BYTES)
-            data = nonce + self.algorithms[cipher](self.key).encrypt(
-                nonce, data, b"%d" % len(self.entries))
+            data = Cipher(cipher, self.key).encrypt(len(self.entries), nonce, data)
         with self.path.open("a") as file:
             file.write(f"{cipher}:{base64.b64encode(data).decode()}\n")
         sync(self.path)

@@ -8,7 +8,7 @@ import unittest
 import runs
 
 ATREST = sys.argv[1]
-TARGET = f"stdio:{sys.executable} adapters/testing/replicated_log.py "
+TARGET = f"stdio:{sys.executable} -S adapters/testing/replicated_log.py "
 RESTARTED_NODE = "cluster/nodes/keys/restarted_node"
 # Each fault has its row and a scenario that shows it.
 FAULTS = {
