@@ -40,6 +40,8 @@ set(promises_test SCRIPT ci/compat/promises_test.py
 atrest_python_test(promises ${promises_test} PromisesTest BrokenProgramTest LossTest)
 atrest_python_test(promises_nats_server ${promises_test} NatsServerTest BrokenMoveTest
   LABELS nats-server)
+# .ci/run also runs this one.
+atrest_python_test(promises_suites ${promises_test} SuitesTest LABELS long)
 atrest_python_test(promises_long ${promises_test} LongTest LABELS long nats-server)
 atrest_python_test(judged_runs SCRIPT ci/compat/judged_test.py ARGS "$<TARGET_FILE:atrest>")
 set(own_stores_test SCRIPT harness/tools/inspect/own_stores_test.py

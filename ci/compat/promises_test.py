@@ -51,6 +51,13 @@ def starts_nats_server(session):
     return any(re.search(r"nats-server|target.jetstream", call.words) for call in session)
 
 
+def runs_a_suite(session):
+    """Whether a call runs all scenarios, or all quick ones, because it names none."""
+    return not starts_nats_server(session) and any(
+        call.exit == "0" and call.words.startswith("atrest run --") and "--target" in call.words
+        and not re.search(r" '?\w+/", call.words) for call in session)
+
+
 def check_calls(test, name, is_chosen=lambda session: True):
     """Replays the file of calls NAME of each release, with one subtest for each session."""
     with concurrent.futures.ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
@@ -86,7 +93,8 @@ class PromisesTest(unittest.TestCase):
             self.assertEqual(promises.checksums(here), manifest)
 
     def test_calls_end_as_they_did_and_their_documents_lose_nothing(self):
-        check_calls(self, "calls.txt", lambda session: not starts_nats_server(session))
+        check_calls(self, "calls.txt",
+                    lambda session: not starts_nats_server(session) and not runs_a_suite(session))
 
     def test_a_saved_run_of_jetstream_gets_the_verdicts_that_it_had(self):
         # Release 0.2.0 saved such runs but refused to judge them, so no call could be recorded.
@@ -121,6 +129,12 @@ class PromisesTest(unittest.TestCase):
 class NatsServerTest(unittest.TestCase):
     def test_calls_end_as_they_did_and_their_documents_lose_nothing(self):
         check_calls(self, "calls.txt", starts_nats_server)
+
+
+class SuitesTest(unittest.TestCase):
+    def test_calls_end_as_they_did_and_their_documents_lose_nothing(self):
+        self.assertTrue(any(map(runs_a_suite, calls.sessions_in(RELEASES[0] / "calls.txt"))))
+        check_calls(self, "calls.txt", runs_a_suite)
 
 
 class LongTest(unittest.TestCase):

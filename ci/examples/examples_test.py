@@ -62,7 +62,7 @@ class ExamplesTest(unittest.TestCase):
         self.home = pathlib.Path(folder.name)
         # Installed, it finds the scenarios by itself; a few will do.
         self.write(self.home / "atrest",
-                   f"exec '{ATREST}' \"$@\" --root '{ROOT}' crypto/round_trip "
+                   f"exec '{ATREST}' \"$@\" --root '{ROOT}' 'crypto/round_trip/golden_*' "
                    "jetstream/disk/encrypted 'jetstream/disk/random_*' jetstream/disk/checksums")
         with tarfile.open(self.home / "archive", "w:gz") as archive:
             archive.add(self.home / "atrest", "atrest-1.0.0-amd64/bin/atrest")

@@ -77,7 +77,8 @@ class OwnVersionTest(program.ProgramTest):
 
     def test_an_update_records_it(self):
         known = self.folder / "known.txt"
-        self.ended(0, "run", "--target", "inproc", "--known-failures", known, "--update")
+        self.ended(0, "run", "--target", "inproc", "--known-failures", known, "--update",
+                   "--root", self.root_with("crypto/tampering/detect_swap"))
         self.assertIn(f"# Suite version: {self.series}\n", known.read_text(),
                       "scenarios/version.txt must have the version of the program")
 

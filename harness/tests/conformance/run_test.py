@@ -57,8 +57,8 @@ class JobsTest(RunTest):
             self.assertEqual(without_times(one[1]), without_times(several[1]))
 
     def test_so_it_is_for_a_server_program(self):
-        one = self.report("crypto/round_trip", "--target", "reference")
-        several = self.report("crypto/round_trip", "--target", "reference", "--jobs", 2)
+        one = self.report("crypto/round_trip/golden_*", "--target", "reference")
+        several = self.report("crypto/round_trip/golden_*", "--target", "reference", "--jobs", 2)
         self.assertEqual(without_times(one[1]), without_times(several[1]))
 
     def test_no_job_outlives_atrest(self):
@@ -162,7 +162,8 @@ class ComparisonTest(RunTest):
 class JunitTest(RunTest):
     def test_every_outcome_has_its_reason_as_text(self):
         junit = self.folder / "junit.xml"
-        code, document = self.report("crypto", "--target", "canary:plain", "--junit", junit)
+        code, document = self.report("crypto", "--target", "canary:plain", "--quick", "--junit",
+                                     junit)
         self.assertEqual(code, 1)
         messages = {each["id"]: each["message"] for each in document["scenarios"]}
         outcomes = 0
@@ -187,14 +188,6 @@ def processes():
 
 
 class ChoiceTest(RunTest):
-    def test_our_list_is_right_and_quick_cites_all_that_the_whole_cites(self):
-        # reference_test.py checks the list of the server program.
-        code, whole = self.report("--target", "inproc", "--strict", "--jobs", 2)
-        self.assertEqual((whole["departures"], code), ([], 0))
-        quick = self.report("--target", "inproc", "--quick")[1]
-        self.assertEqual(*({name for each in run["scenarios"] for name in each["requirements"]}
-                           for run in (quick, whole)))
-
     def test_quick_proves_the_raft_logs_of_the_reference_and_names_its_missing_feature(self):
         code, document = self.report("--target", "reference", "--quick", "cluster/nodes/keys",
                                      "crypto/key_rotation")
@@ -205,8 +198,9 @@ class ChoiceTest(RunTest):
         self.assertEqual(rows["cipher-switch"], ("not-tested", False, "not tested"))
 
     def test_a_shuffled_run_has_the_same_verdicts_in_another_order(self):
-        plain = self.report("crypto", "--target", "inproc", "--quick")[1]["scenarios"]
-        document = self.report("crypto", "--target", "inproc", "--quick", "--shuffle", 5)[1]
+        sample = ("crypto/ideal", "crypto/round_trip", "--target", "inproc")
+        plain = self.report(*sample)[1]["scenarios"]
+        document = self.report(*sample, "--shuffle", 5)[1]
         shuffled = document["scenarios"]
         self.assertEqual(document["configuration"]["shuffle"], "5")
 
@@ -216,7 +210,8 @@ class ChoiceTest(RunTest):
         self.assertEqual(sorted(verdicts(plain)), sorted(verdicts(shuffled)))
 
     def test_one_suite(self):
-        document = self.report("--target", "inproc", "--suite", "hardening")[1]
+        document = self.report("crypto/ideal", "crypto/round_trip", "--target", "inproc",
+                               "--suite", "hardening")[1]
         self.assertEqual({each["suite"] for each in document["scenarios"]}, {"hardening"})
         self.assertEqual(atrest("run", "--target", "inproc", "--suite", "x").returncode, 64)
 
@@ -278,7 +273,8 @@ class KnownFailuresTest(RunTest):
     def test_an_update_makes_the_run_pass(self):
         known = self.write("list.txt", f"# mine: https://example.org/7\n{self.SWAP} # "
                            f"{self.MESSAGE}\ncrypto/x # old\n")
-        arguments = ("--target", "inproc", "--known-failures", known)
+        root = self.root_with(self.SWAP, "crypto/ideal/downgrade", "crypto/round_trip/aes_restart")
+        arguments = ("--target", "inproc", "--known-failures", known, "--root", root)
         done = self.ended(0, "run", *arguments, "--update")
         self.assertIn("\ndropped: crypto/x # old\n", done.stdout)
         self.assertIn("\nadded: ", done.stdout)
@@ -291,7 +287,7 @@ class KnownFailuresTest(RunTest):
     def test_no_update_of_a_target_in_trouble(self):
         known = self.write("list.txt", "# unreviewed\na # b\n")
         done = self.ended(70, "run", "--target", "stdio:exit 5", "--known-failures", known,
-                          "--update")
+                          "--update", "--root", self.root_with(self.SWAP))
         self.assertIn(f"--update left {known} as it was", done.stderr)
         self.assertEqual(known.read_text(), "# unreviewed\na # b\n")
 
@@ -304,7 +300,7 @@ class KnownFailuresTest(RunTest):
 
     def test_a_malformed_list_is_wrong_usage(self):
         known = self.write("list.txt", "a # b\n")
-        done = atrest("run", "--target", "inproc", "--known-failures", known)
+        done = atrest("run", self.SWAP, "--target", "inproc", "--known-failures", known)
         self.assertEqual((done.returncode, done.stderr),
                          (64, f"atrest: {known}:1: no reason stands above the entry\n"))
 
@@ -312,20 +308,19 @@ class KnownFailuresTest(RunTest):
 class VersionTest(RunTest):
     def setUp(self):
         super().setUp()
-        self.root = self.folder / "root"
-        self.root.mkdir()
-        (self.root / "fixtures").symlink_to(ROOT / "fixtures")
-        (self.root / "harness").symlink_to(ROOT / "harness")
-        shutil.copytree(ROOT / "scenarios", self.root / "scenarios")
+        self.root = self.root_with("crypto/round_trip/aes_restart")
+        self.version = self.root / "scenarios/suites/test-1.json"
+
+    def freeze(self):
         (self.root / "ci/data").mkdir(parents=True)
         script = shutil.copy(ROOT / "ci/data/freeze_suite.py", self.root / "ci/data")
         subprocess.run([sys.executable, script, "test-1"], check=True, stdout=subprocess.DEVNULL)
-        self.version = self.root / "scenarios/suites/test-1.json"
 
     def run_version(self, *arguments):
         return self.report(*arguments, "--suite-version", "test-1", "--root", self.root)
 
     def test_what_came_later_is_not_run(self):
+        self.freeze()
         later = self.root / "scenarios/crypto/round_trip/later.json"
         shutil.copy(self.root / "scenarios/crypto/round_trip/aes_restart.json", later)
         document = self.run_version("crypto/round_trip", "--target", "inproc")[1]
@@ -334,6 +329,7 @@ class VersionTest(RunTest):
         self.assertNotIn("crypto/round_trip/later", ids)
 
     def test_a_changed_scenario_is_refused(self):
+        self.freeze()
         path = self.root / "scenarios/crypto/round_trip/aes_restart.json"
         path.write_text(path.read_text().replace("\"title\": \"", "\"title\": \"Not "))
         done = self.ended(70, "run", "--target", "inproc", "--suite-version", "test-1", "--root",
@@ -341,6 +337,8 @@ class VersionTest(RunTest):
         self.assertIn("aes_restart.json is not as it was frozen in test-1", done.stderr)
 
     def test_requirements_that_came_later_do_not_count(self):
+        shutil.copytree(ROOT / "scenarios", self.root / "scenarios", dirs_exist_ok=True)
+        self.freeze()
         frozen = json.loads(self.version.read_text())
         frozen["requirements"] = [each for each in frozen["requirements"] if each == "D-13"]
         self.version.write_text(json.dumps(frozen))

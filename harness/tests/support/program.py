@@ -2,6 +2,7 @@
 import json
 import os
 import pathlib
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -56,6 +57,18 @@ class ProgramTest(unittest.TestCase):
         path.write_text(text)
         path.chmod(0o755 if is_program else 0o644)
         return path
+
+    def root_with(self, *scenarios: str) -> pathlib.Path:
+        """Makes a --root with only these scenarios, for an option that runs the whole suite."""
+        root = self.folder / "root"
+        for name in ("version.txt", "requirements.json", *(f"{one}.json" for one in scenarios)):
+            copy = root / "scenarios" / name
+            copy.parent.mkdir(parents=True, exist_ok=True)
+            shutil.copy(ROOT / "scenarios" / name, copy)
+        shutil.copytree(ROOT / "scenarios/suites", root / "scenarios/suites")
+        for name in ("fixtures", "harness"):
+            (root / name).symlink_to(ROOT / name)
+        return root
 
     def ended(self, code: int, *arguments: object, **how: Any) -> subprocess.CompletedProcess[str]:
         """What atrest() returns of a run that must end with this code."""

@@ -26,9 +26,11 @@ def by_id(document):
 
 
 class ReferenceTest(ProgramTest):
-    def test_every_scenario_is_as_expected_whatever_the_seed(self):
-        code, document = self.report("run", "--target", "inproc", "--seed", 1)
-        self.assertEqual(code, 0)
+    def test_every_scenario_is_as_listed_whatever_the_seed_and_quick_cites_the_same(self):
+        # reference_test.py checks the list of the server program.
+        code, document = self.report("run", "--target", "inproc", "--seed", 1, "--strict",
+                                     "--jobs", 2)
+        self.assertEqual((code, document["departures"]), (0, []))
         counts = document["counts"]
         self.assertGreaterEqual(counts["scenarios"], 190)
         unexpected = {"failed", "differs", "undecided", "errors"}
@@ -41,14 +43,18 @@ class ReferenceTest(ProgramTest):
             for name in ("client", "raw", "program", "cluster", "nodes", "jetstream", "sql",
                          "postgres", "mysql", "key_rotation", "cipher_switch",
                          "format:own")}, set())
-        other = self.report("run", "--target", "inproc", "--seed", 2)[1]
+        code, other = self.report("run", "--target", "inproc", "--seed", 2)
+        self.assertEqual(code, 0)
         self.assertEqual(*({name: each["verdict"] for name, each in by_id(run).items()}
                            for run in (document, other)))
+        quick = self.report("run", "--target", "inproc", "--quick")[1]
+        self.assertEqual(*({name for each in run["scenarios"] for name in each["requirements"]}
+                           for run in (quick, document)))
 
     def test_hardening_findings_count_when_strict(self):
         strict = ("--target", "inproc", "--strict", "--known-failures", "none")
-        self.assertEqual(self.report("run", "crypto/tampering", *strict)[0], 5)
-        self.assertEqual(self.report("run", "crypto/round_trip", *strict)[0], 0)
+        self.assertEqual(self.report("run", "crypto/tampering/detect_swap", *strict)[0], 5)
+        self.assertEqual(self.report("run", "crypto/round_trip/aes_restart", *strict)[0], 0)
 
 
 class CanaryTest(ProgramTest):
