@@ -182,6 +182,8 @@ atrest_python_test(replay_answer SCRIPT harness/tests/conformance/replay_answer_
   ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
 atrest_python_test(false_successes SCRIPT harness/tests/conformance/false_successes_test.py
   ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-server>" LABELS nats-server)
+atrest_python_test(shared_cluster SCRIPT harness/tests/conformance/shared_cluster_test.py
+  ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
 atrest_python_test(older_lists SCRIPT harness/tests/conformance/older_lists_test.py
   ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
 atrest_python_test(findings_program SCRIPT harness/tests/conformance/findings_test.py
@@ -230,7 +232,7 @@ atrest_python_test(sqlcipher_suite ${sqlcipher_test} WholeSuite LABELS long)
 atrest_python_test(planted_store SCRIPT adapters/testing/planted_store_test.py
   ARGS "$<TARGET_FILE:atrest>")
 set(replicated_log_test SCRIPT adapters/testing/replicated_log_test.py ARGS "$<TARGET_FILE:atrest>")
-atrest_python_test(replicated_log ${replicated_log_test} ReplicatedLog Comparison)
+atrest_python_test(replicated_log ${replicated_log_test} ReplicatedLog ClusterEvidence Comparison)
 atrest_python_test(replicated_log_long ${replicated_log_test} LongComparison LABELS long)
 atrest_python_test(faulty_log SCRIPT adapters/testing/faulty_log_test.py
   ARGS "$<TARGET_FILE:atrest>")

@@ -60,6 +60,38 @@ class ReplicatedLog(unittest.TestCase):
         self.assertIn("ok     three nodes agree on a leader", done.stdout)
 
 
+class ClusterEvidence(unittest.TestCase):
+    SHORT = "crypto/any_format/short_payloads"
+
+    def run_on(self, store, *arguments):
+        target = TARGET.replace("replicated_log", "snapshot_log") + store
+        return runs.reported(ATREST, "run", "--target", target, "--jobs", "2", *arguments)
+
+    def test_a_fault_of_the_cluster_fails_only_the_variant_and_counts_in_its_row(self):
+        for store, name in (("PlainSnapshot", self.SHORT), ("RefusesSnapshot", self.SHORT),
+                            ("SecondNodeForgets", self.SHORT),
+                            ("SnapshotWithoutKey", "crypto/ciphertexts/two_keys"),
+                            ("LockedByWrongKey", "crypto/wrong_key/own_wrong_then_right")):
+            with self.subTest(store):
+                done = self.run_on(store, name)
+                verdicts = [done.scenarios[name + marks]["verdict"] for marks in ("", "+cluster")]
+                self.assertEqual((done.code, verdicts, done.rows["cluster"]),
+                                 (1, ["pass", "fail"], "fails"), done.output)
+
+    def test_a_correct_store_passes_each_kind_and_its_snapshot_is_seen(self):
+        kinds = ("", ".log", ".empty", ".rolling", ".whole")
+        done = self.run_on("Correct", *(f"crypto/round_trip/aes_restart+cluster{k}" for k in kinds))
+        self.assertEqual([one["verdict"] for one in done.scenarios.values()], ["pass"] * len(kinds))
+        self.assertNotIn("No snapshot was seen", done.output)
+
+    def test_the_report_says_if_there_was_no_snapshot(self):
+        self.assertIn("No snapshot was seen", run("", self.SHORT).output)
+
+    def test_an_earlier_suite_has_no_such_variant(self):
+        done = self.run_on("PlainSnapshot", self.SHORT, "--suite-version", "0.7")
+        self.assertEqual(done.code, 0, done.output)
+
+
 class Comparison(unittest.TestCase):
     cases = "4"
     faults = ["forgets-chacha"]

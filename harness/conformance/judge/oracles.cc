@@ -135,6 +135,9 @@ Result<std::vector<Found>> Oracles::Observe(size_t index, const scenario::Step& 
                              kind.server == scenario::StepKind::Server::kRunning;
   has_missed_ = has_missed_ ||
                 (is_lost() && is_of_clients && !IsLeftToReplicaCheck(scenario_, index));
+  // Expectations judge these steps, but only the model knows whether a start may be refused.
+  if (is_lost_ && !is_ending && !jetstream_ && scenario::HasOnlyAbsences(scenario_))
+    model_.Observe(step.action, seen.front());
   if (!is_lost_ && !is_ending) ATREST_TRY(AskClients(index, step.action, seen.front(), found));
   if (disk_) ATREST_TRY(AskDisk(index, step, seen, found));
   return found;

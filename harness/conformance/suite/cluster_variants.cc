@@ -195,15 +195,17 @@ class ClusterWriter {
     ReadThrough(kAbsentNode);
   }
 
-  // JetStream takes snapshots when it stops. Nobody knows when another store takes them, so the
-  // backlog grows with the history.
+  // JetStream takes a snapshot when a replica first leads, and usually when it stops. Nobody knows
+  // when another store takes one, so its backlog grows with the history.
   void CompactLogs(const ServerRun& run) {
     constexpr size_t kBacklogMin = 120;
     constexpr size_t kBacklogMax = 1'080;
     constexpr size_t kBacklogPerMessage = 8;
     if (is_jetstream_) {
+      Add(scenario::Elect{}, kStayingNodes[1]);
       for (const char* node : kStayingNodes) Add(scenario::Stop{}, node);
       for (const char* node : kStayingNodes) Add(run.start.action, node);
+      Add(scenario::Elect{}, kStayingNodes[1]);
     } else if (scenario::HasNeeded(variant_, "snapshots")) {
       AddBacklog(2 * kEntriesPerSnapshot);
       for (const char* node : kStayingNodes) Add(scenario::Await{.snapshot = true}, node);

@@ -80,8 +80,9 @@ class Operator {
 
   Status operator()(const scenario::RemoveFile& op) const {
     if (op.file == ".") {
-      ATREST_TRY(files_.RemoveAll(directory_));
-      return files_.MakeDirectories(directory_);
+      ATREST_ASSIGN(const auto entries, files_.List(directory_));
+      for (const auto& entry : entries) ATREST_TRY(files_.RemoveAll(Path(entry.name)));
+      return Status();
     }
     ATREST_ASSIGN(const auto paths, PathsOf(op.file));
     for (const std::string& path : paths) ATREST_TRY(files_.Remove(path));

@@ -1,0 +1,64 @@
+"""The replicated log with snapshots. Usage: snapshot_log.py CLASS
+
+Each class but the first plants a fault that only a cluster shows.
+"""
+import os
+import sys
+from collections.abc import Iterable
+
+from replicated_log import NONCE_BYTES, Cipher, Node, Refused, Settings, serve
+
+FAR_BEHIND = 100
+
+
+class Correct(Node):
+    """A node that was far behind also keeps all that it has received in a snapshot."""
+
+    def replay(self, records: list[list[str]]) -> None:
+        super().replay(records)
+        self.replayed = len(self.entries)
+
+    def open(self, directory: str, settings: Settings) -> None:
+        super().open(directory, settings)
+        if len(self.entries) - self.replayed >= FAR_BEHIND:
+            data = b"".join(payload for _, payload in self.entries)
+            self.path.with_name("snapshot").write_bytes(self.sealed(data))
+
+    def sealed(self, data: bytes) -> bytes:
+        return Cipher("snapshot", self.key).encrypt(0, os.urandom(NONCE_BYTES), data)
+
+
+class PlainSnapshot(Correct):
+    def sealed(self, data: bytes) -> bytes:
+        return data
+
+
+class SnapshotWithoutKey(Correct):
+    def sealed(self, data: bytes) -> bytes:
+        return Cipher("snapshot", b"").encrypt(0, bytes(NONCE_BYTES), data)
+
+
+class RefusesSnapshot(Correct):
+    def sealed(self, data: bytes) -> bytes:
+        raise Refused("the snapshot is too large")
+
+
+class SecondNodeForgets(Correct):
+    def scan(self, channel: str) -> Iterable[tuple[int, bytes]]:
+        return list(super().scan(channel))[:-1 if self.settings.node == "b" else None]
+
+
+class LockedByWrongKey(Correct):
+    """Once a node has refused a key, it refuses the right one too."""
+
+    def replay(self, records: list[list[str]]) -> None:
+        lock = self.path.with_name("lock")
+        if self.settings.node and lock.exists():
+            raise Refused("the log is locked")
+        lock.touch()
+        super().replay(records)
+        lock.unlink()
+
+
+if __name__ == "__main__":
+    serve(globals()[sys.argv[1]])
