@@ -26,9 +26,11 @@ HEADING = "# ci/servers/variant_selection.py has chosen the rest, and replaces i
 # The originals of each kind of variant may take this percentage of the CPU time of all. No history
 # is taken twice within one row.
 BUDGETS = ({"+unread+kill": 10, "+read+kill": 5},
-           {"+cold": 5, "+cold+kill": 4},
-           {"+cluster": 6, "+kill+cluster.log": 3, "+cluster.empty": 3})
+           {"+cold": 3, "+cold+kill": 3},
+           {"+cluster": 4, "+kill+cluster.log": 3, "+cluster.empty": 2})
 USAGE_WEIGHT = 10
+USUAL_STEPS = 10
+EXPIRY = {"max_age_ms", "allow_ttl", "allow_schedules"}
 NO_HISTORY = {"tamper", "interrupt", "golden", "reload", "overlap"}
 
 
@@ -54,8 +56,15 @@ def is_history(scenario: Json) -> bool:
 def shares_nodes(history: Json, marks: str) -> bool:
     """Whether the variant treats its nodes as most others with these marks do."""
     return not any(step.get("start", {"key_option": "K"}) != {"key_option": "K"}
+                   or EXPIRY & set(step[kind_of(step)])
                    or step.get("remove_messages", {}).get("erase")
                    or ("kill" in step and "+kill" not in marks) for step in history["steps"])
+
+
+def priced(candidate: Candidate, marks: str) -> Candidate:
+    """A restart before each step makes a long history far dearer."""
+    factor = len(candidate.history["steps"]) / USUAL_STEPS if "+cold" in marks else 1
+    return dataclasses.replace(candidate, cpu_s=candidate.cpu_s * factor)
 
 
 def chosen_of(candidates: list[Candidate], unit_s: float) -> list[str]:
@@ -63,7 +72,7 @@ def chosen_of(candidates: list[Candidate], unit_s: float) -> list[str]:
     for row in BUDGETS:
         taken: set[str] = set()
         for marks, units in row.items():
-            left = [each for each in candidates if each.name not in taken
+            left = [priced(each, marks) for each in candidates if each.name not in taken
                     and ("+cluster" not in marks or shares_nodes(each.history, marks))]
             names = sorted(each.name for each, _ in corpus.choose(left, set(), units * unit_s))
             taken.update(names)

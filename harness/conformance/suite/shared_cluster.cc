@@ -17,7 +17,7 @@ using scenario::Scenario;
 using scenario::Step;
 
 // A failure makes the others run again, and every election moves the leaders of all.
-constexpr size_t kSharersMax = 12;
+constexpr size_t kSharersMax = 16;
 
 std::string AccountOfSharer(size_t index) {
   return std::string("HISTORY_") + static_cast<char>('A' + index);
@@ -25,6 +25,14 @@ std::string AccountOfSharer(size_t index) {
 
 bool IsDoneToNodes(const Step& step) {
   return scenario::KindOf(step.action).on != scenario::StepKind::On::kService;
+}
+
+// The steps of the other histories would use up the lifetime of its messages.
+bool MakesExpiringStream(const Step& step) {
+  const scenario::MakeStream* stream = scenario::As<scenario::UpdateStream>(step.action);
+  if (stream == nullptr) stream = scenario::As<scenario::MakeStream>(step.action);
+  return stream != nullptr &&
+         (stream->max_age_ms != 0 || stream->allow_ttl || stream->allow_schedules);
 }
 
 // The search for an erased payload could find the equal one of another history.
@@ -41,6 +49,7 @@ std::string TreatmentOfNodes(const Scenario& variant) {
   const auto is_of_jetstream = [](const std::string& id) { return id.starts_with("J-"); };
   if (!VariantsIn(variant.id).contains(Variant::kCluster) || !scenario::IsOfJetstream(variant) ||
       !std::ranges::all_of(variant.requirements, is_of_jetstream) ||
+      std::ranges::any_of(variant.steps, MakesExpiringStream) ||
       std::ranges::any_of(variant.steps, NeedsOwnCluster))
     return "";
   Scenario frame;
