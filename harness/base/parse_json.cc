@@ -79,6 +79,26 @@ size_t BadUtf8In(std::string_view text) {
   return std::string_view::npos;
 }
 
+// In valid JSON, each colon outside a string follows the name of a member.
+size_t MembersWrittenIn(std::string_view text) {
+  size_t count = 0;
+  bool is_in_string = false;
+  for (size_t at = 0; at < text.size(); ++at) {
+    const char c = text[at];
+    if (c == '"') is_in_string = !is_in_string;
+    if (c == '\\') ++at;
+    if (c == ':' && !is_in_string) ++count;
+  }
+  return count;
+}
+
+size_t MembersKeptIn(const nlohmann::json& value) {
+  if (!value.is_structured()) return 0;
+  size_t count = value.is_object() ? value.size() : 0;
+  for (const nlohmann::json& part : value) count += MembersKeptIn(part);
+  return count;
+}
+
 }  // namespace
 
 bool IsTooDeep(std::string_view text) {
@@ -114,6 +134,10 @@ Result<nlohmann::json> ParseJsonFile(const std::string& file, std::string_view b
   const auto refuse = [&](size_t at, const std::string& why) {
     return Status(Code::kInvalid, file + ": " + PlaceOf(text, at) + ": " + why);
   };
+  // The slower parse below is needed only to say what is wrong.
+  if (auto parsed = ParseJsonMessage(text);
+      parsed.ok() && MembersKeptIn(parsed.value()) == MembersWrittenIn(text))
+    return parsed;
   if (const size_t bad = BadUtf8In(text); bad != std::string_view::npos)
     return refuse(bad, "a byte that is no UTF-8; save the file as UTF-8");
   try {

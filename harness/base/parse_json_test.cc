@@ -19,6 +19,7 @@ TEST(ParseJsonTest, TheUsualMistakesAreNamedWithTheirPlace) {
   EXPECT_EQ(ErrorOf("{\"a\": [1, 2"),
             "f: line 1, column 12: the text ends too early; is a bracket or a quote not closed?");
   EXPECT_EQ(ErrorOf("{\"a\": 1, \"a\": 2}"), "f: member \"a\" is given twice");
+  EXPECT_EQ(ErrorOf(R"([{"b": "\":\\", "a": {}, "\u0061": 2}])"), "f: member \"a\" is given twice");
   EXPECT_EQ(ErrorOf(" \n"), "f: line 2, column 1: the file is empty");
   EXPECT_EQ(ErrorOf("{\"a\": \"\xC3\xBC\", \"b\": \"\xFC\"}"),
             "f: line 1, column 18: a byte that is no UTF-8; save the file as UTF-8");

@@ -91,7 +91,7 @@ std::vector<JsonCursor> JsonCursor::Items() const {
 JsonCursor JsonCursor::Need(const std::string& name) {
   auto found = Find(name);
   if (!found) Fail("member \"" + name + "\" is missing");
-  return *found;
+  return *std::move(found);
 }
 
 std::optional<JsonCursor> JsonCursor::Find(const std::string& name) {
@@ -102,6 +102,8 @@ std::optional<JsonCursor> JsonCursor::Find(const std::string& name) {
   return Child(name, *found);
 }
 
+void JsonCursor::Allow(const std::string& name) { taken_.push_back(name); }
+
 std::vector<std::string> JsonCursor::Names() const {
   if (!value_->is_object()) Fail("an object is expected");
   std::vector<std::string> names;
@@ -110,7 +112,8 @@ std::vector<std::string> JsonCursor::Names() const {
 }
 
 void JsonCursor::Finish() const {
-  for (const std::string& name : Names()) {
+  if (!value_->is_object()) Fail("an object is expected");
+  for (const auto& [name, unused] : value_->get_ref<const Json::object_t&>()) {
     if (std::ranges::find(taken_, name) != taken_.end()) continue;
     const std::set<std::string> once(taken_.begin(), taken_.end());
     const std::vector<std::string> known(once.begin(), once.end());

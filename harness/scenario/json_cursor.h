@@ -47,6 +47,8 @@ class JsonCursor {
   // A member of an object, which counts as taken. Need fails if it is missing.
   JsonCursor Need(const std::string& name);
   std::optional<JsonCursor> Find(const std::string& name);
+  // Takes a member without reading it.
+  void Allow(const std::string& name);
   // Names of all members, in order.
   std::vector<std::string> Names() const;
   // Fails on the first member that was never taken.

@@ -1,6 +1,8 @@
 #include "harness/scenario/requirements.h"
 
 #include <algorithm>
+#include <map>
+#include <utility>
 
 #include "harness/scenario/json_cursor.h"
 
@@ -19,7 +21,7 @@ Requirement ParseRequirement(JsonCursor cursor) {
   // The build reads these (verdict/requirement_traits.h), and an older register lacks them.
   for (const char* name :
        {"harm", "needs_format", "needs_cipher", "any_store", "only_differs", "searches_for"})
-    cursor.Find(name);
+    cursor.Allow(name);
   cursor.Finish();
   return requirement;
 }
@@ -29,15 +31,16 @@ Requirement ParseRequirement(JsonCursor cursor) {
 Result<Requirements> Requirements::Parse(const std::string& file, std::string_view json) {
   try {
     const auto document = ParseJson(file, json);
-    Requirements register_;
+    std::map<std::string, Requirement> by_id;
     for (const JsonCursor& item : JsonCursor(file, document).Items()) {
       Requirement requirement = ParseRequirement(item);
-      if (register_.Find(requirement.id) != nullptr)
-        item.Fail("the id " + requirement.id + " is given twice");
-      const auto at =
-          std::ranges::lower_bound(register_.all_, requirement.id, {}, &Requirement::id);
-      register_.all_.insert(at, std::move(requirement));
+      const std::string id = requirement.id;
+      if (!by_id.emplace(id, std::move(requirement)).second)
+        item.Fail("the id " + id + " is given twice");
     }
+    Requirements register_;
+    register_.all_.reserve(by_id.size());
+    for (auto& [id, requirement] : by_id) register_.all_.push_back(std::move(requirement));
     return register_;
   } catch (const LoadError& error) {
     return Status(Code::kInvalid, error.message);

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "harness/base/printable.h"
+#include "harness/cli/conformance/run_scorecard.h"
 #include "harness/cli/root.h"
 #include "harness/conformance/suite/older_register.h"
 #include "harness/conformance/targets/registry.h"
@@ -19,7 +20,7 @@ namespace {
 
 suite::ScorecardRules RegisterOf(const suite::Suite& suite) {
   env::PosixFileSystem files;
-  return ValueOr(suite::LoadWithCurrentSignatures(files, suite.root(), OwnRoot()),
+  return ValueOr(suite::WithCurrentSignatures(LoadedRulesOf(suite), files, suite.root(), OwnRoot()),
                  ExitCode::kHarnessFailed);
 }
 

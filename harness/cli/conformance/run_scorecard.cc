@@ -2,6 +2,7 @@
 
 #include <cstdlib>
 #include <filesystem>
+#include <map>
 #include <string_view>
 
 #include "harness/cli/command.h"
@@ -39,10 +40,18 @@ void LocateDefectPage(const std::filesystem::path& root, suite::ScorecardRules& 
 
 }  // namespace
 
+const suite::LoadedRules& LoadedRulesOf(const suite::Suite& suite) {
+  static std::map<std::string, suite::LoadedRules> by_root;
+  if (!by_root.contains(suite.root())) {
+    env::PosixFileSystem files;
+    by_root.emplace(suite.root(), ValueOr(suite::LoadRulesOfRoot(files, suite.root()),
+                                          verdict::ExitCode::kHarnessFailed));
+  }
+  return by_root.at(suite.root());
+}
+
 suite::ScorecardRules RowRulesOf(const suite::Suite& suite) {
-  env::PosixFileSystem files;
-  auto rules =
-      ValueOr(suite::ScorecardRules::Load(files, suite.root()), verdict::ExitCode::kHarnessFailed);
+  suite::ScorecardRules rules = LoadedRulesOf(suite).rules;
   LocateDefectPage(suite.root(), rules);
   return rules;
 }

@@ -9,9 +9,16 @@
 
 namespace atrest::suite {
 
-// Like ScorecardRules::Load, but each supplied defect in such a register gets the signature that
-// it has in `own_root`, which holds the files of this release. A user's own entry keeps its own.
-Result<ScorecardRules> LoadWithCurrentSignatures(env::FileSystem& files, const std::string& root,
-                                                 const std::string& own_root);
+struct LoadedRules {
+  ScorecardRules rules;
+  bool is_older = false;  // Its signatures have the older notation.
+};
+
+Result<LoadedRules> LoadRulesOfRoot(env::FileSystem& files, const std::string& root);
+
+// `loaded` is from `root`. Each supplied defect in an older register gets the signature that it has
+// in `own_root`, which holds the files of this release. A user's own entry keeps its own.
+Result<ScorecardRules> WithCurrentSignatures(LoadedRules loaded, env::FileSystem& files,
+                                             const std::string& root, const std::string& own_root);
 
 }  // namespace atrest::suite

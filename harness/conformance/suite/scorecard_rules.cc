@@ -241,27 +241,6 @@ void CoverUnmeasured(const std::vector<nats::Release>& measured, std::vector<Def
   }
 }
 
-struct LoadedRules {
-  ScorecardRules rules;
-  bool is_older = false;
-};
-
-Result<LoadedRules> LoadRulesOfRoot(env::FileSystem& files, const std::string& root) {
-  LoadedRules loaded;
-  const auto parse_rows = [&](std::vector<JsonCursor>& rows) {
-    for (JsonCursor& row : rows) ParseScorecardRow(row, loaded.rules);
-  };
-  const auto parse_defects = [&](std::vector<JsonCursor>& defects) {
-    loaded.is_older = HasOlderSignatures(defects);
-    for (JsonCursor& defect : defects) ParseDefect(defect, loaded.is_older, loaded.rules);
-  };
-  ATREST_TRY(LoadEntries(files, root + "/scenarios/scorecard.json", parse_rows));
-  ATREST_TRY(LoadEntries(files, root + "/scenarios/defects.json", parse_defects));
-  CoverUnmeasured(MeasuredReleases(files, root), loaded.rules.defects);
-  CoverUnmeasured({kMeasuredStreamingRelease}, loaded.rules.defects);
-  return loaded;
-}
-
 // A user's own entry may have an id that a later release has given to another defect.
 bool IsSameEntry(const Defect& one, const Defect& other) {
   const auto share = [](const auto& these, const auto& those) {
@@ -295,14 +274,29 @@ bool Defect::Affects(const std::string& release) const {
          });
 }
 
+Result<LoadedRules> LoadRulesOfRoot(env::FileSystem& files, const std::string& root) {
+  LoadedRules loaded;
+  const auto parse_rows = [&](std::vector<JsonCursor>& rows) {
+    for (JsonCursor& row : rows) ParseScorecardRow(row, loaded.rules);
+  };
+  const auto parse_defects = [&](std::vector<JsonCursor>& defects) {
+    loaded.is_older = HasOlderSignatures(defects);
+    for (JsonCursor& defect : defects) ParseDefect(defect, loaded.is_older, loaded.rules);
+  };
+  ATREST_TRY(LoadEntries(files, root + "/scenarios/scorecard.json", parse_rows));
+  ATREST_TRY(LoadEntries(files, root + "/scenarios/defects.json", parse_defects));
+  CoverUnmeasured(MeasuredReleases(files, root), loaded.rules.defects);
+  CoverUnmeasured({kMeasuredStreamingRelease}, loaded.rules.defects);
+  return loaded;
+}
+
 Result<ScorecardRules> ScorecardRules::Load(env::FileSystem& files, const std::string& root) {
   ATREST_ASSIGN(LoadedRules loaded, LoadRulesOfRoot(files, root));
   return std::move(loaded.rules);
 }
 
-Result<ScorecardRules> LoadWithCurrentSignatures(env::FileSystem& files, const std::string& root,
-                                                 const std::string& own_root) {
-  ATREST_ASSIGN(LoadedRules loaded, LoadRulesOfRoot(files, root));
+Result<ScorecardRules> WithCurrentSignatures(LoadedRules loaded, env::FileSystem& files,
+                                             const std::string& root, const std::string& own_root) {
   if (!loaded.is_older) return std::move(loaded.rules);
   LoadedRules own;
   if (!own_root.empty()) {
