@@ -2,6 +2,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <functional>
 #include <iostream>
 #include <iterator>
 #include <memory>
@@ -19,6 +20,7 @@
 #include "harness/cli/conformance/saved_reports.h"
 #include "harness/cli/conformance/target_launcher.h"
 #include "harness/conformance/crash/examine.h"
+#include "harness/conformance/crash/progress_log.h"
 #include "harness/conformance/crash/workloads.h"
 #include "harness/conformance/policy/exit_code.h"
 #include "harness/conformance/runner/failure_text.h"
@@ -101,7 +103,13 @@ class CrashCommand {
     if (arguments_.replay.empty()) {
       workloads = Repeated(Chosen());
       options.examine = [&](const scenario::Scenario& workload, bool /*is_first*/) {
-        return crash::Examine(workload, examine, suite_, files_);
+        env::SystemClock clock;
+        // On a terminal, the line replaces the count of finished workloads.
+        const char* const wipe = ::isatty(STDERR_FILENO) == 1 ? "\r\x1b[K" : "";
+        crash::ProgressLog progress(wipe + workload.id, clock, std::cerr);
+        crash::ExamineOptions how = examine;
+        if (!arguments_.reports.quiet) how.exploration.progress = std::ref(progress);
+        return crash::Examine(workload, how, suite_, files_);
       };
     } else {
       saved = ValueOr(crash::LoadState(files_, arguments_.replay, suite_.requirements()));

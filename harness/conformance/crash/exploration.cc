@@ -152,9 +152,11 @@ class Explorer {
       Note("Crashes were tested only during the first " + std::to_string(limits.calls_max) +
            " calls of each run of the server.");
     const std::vector<size_t> points = AddPoints(run);
+    size_t left = list.states.size();
     for (const State& state : list.states) {
       if (runner::Interruption::Signal() != 0) return Status(Code::kUnsupported, "interrupted");
       ATREST_TRY(JudgeState(index, state, points));
+      if (options_.progress) options_.progress(--left);
       if (HasSeenEnough()) break;
     }
     return Status();

@@ -30,6 +30,8 @@ struct ExplorationOptions {
   std::map<std::string, CrashModel> sought = {};
   // Whether a known defect explains a state. If it is set, the result has `unexplained`.
   std::function<bool(const verdict::Finding&)> is_explained = {};
+  // It is called after each state, with the number that remain in the same run of the server.
+  std::function<void(size_t left)> progress = {};
 };
 
 // The bad states of a workload that have one symptom and one warning in the log.
