@@ -105,7 +105,7 @@ class Store:
 
     name = ""  # Reports show the name, by default that of the class, and the version.
     version = "1"
-    # The kit also supports "memory", "interrupt", "key_rotation" and "nodes".
+    # The kit also supports "memory", "interrupt", "key_rotation", "always_encrypts" and "nodes".
     capabilities: Sequence[str] = ("file", "kill")
     ciphers: Sequence[str] = ()  # The store's own names for its ciphers, with the default first.
     options: Collection[str] = ()  # Further settings that it applies, such as "max_messages".

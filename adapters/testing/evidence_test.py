@@ -94,6 +94,28 @@ class Rows(unittest.TestCase):
         self.assertEqual(fuzzed.returncode, 0, fuzzed.stdout)
         self.assertNotIn("compatibility", fuzzed.stdout)
 
+    def test_a_refused_cipher_switch_is_no_log(self) -> None:
+        done = run("fixed silent two-ciphers no-kill", *runs.evidence_of("logs"), NEXT)
+        self.assertRegex(done.output, "No secrets in logs +partly tested")
+
+    def test_a_store_that_always_encrypts_passes_smoke_if_it_says_so(self) -> None:
+        for traits, code, text in (("needs-key declares-key", 0, "All checks passed"),
+                                   ("keyed-only", 0, "All checks passed"),
+                                   ("needs-key", 1, 'declare the capability "always_encrypts"'),
+                                   ("declares-key", 1, "leave out the capability")):
+            done = runs.call(ATREST, "smoke", "--answer-ms", "60000", "--target", TARGET + traits)
+            self.assertEqual(done.returncode, code, done.stdout)
+            self.assertIn(text, done.stdout)
+
+    def test_a_store_that_always_encrypts_is_still_tried_without_its_key(self) -> None:
+        plain, missing = "crypto/round_trip/not_configured", "crypto/wrong_key/own_none_then_right"
+        done = run("needs-key declares-key no-kill", plain, missing)
+        self.assertEqual((done.code, done.scenarios[plain]["verdict"]), (0, "skipped"), done.output)
+        self.assertEqual(done.scenarios[missing]["verdict"], "pass")
+        self.assertNotIn("could not be started", done.output)
+        done = run("needs-key declares-key discards-on-no-key", missing)
+        self.assertEqual(rows_with("fails", done), {"wrong-key"}, done.output)
+
     def test_a_pinned_suite_has_no_variants_and_ignores_standard_error(self) -> None:
         done = run("prints-key two-ciphers", SEALED, "--strict", "--suite-version", "0.6")
         self.assertEqual((done.code, list(done.scenarios)), (0, [SEALED]), done.output)

@@ -9,6 +9,7 @@ These traits keep the store correct:
   silent         It logs nothing.
   no-kill        It does not declare the capability `kill`.
   keyed-only     It cannot be opened without a key.
+  needs-key      It refuses every start without a key, and `declares-key` says so.
   elsewhere      Its files are outside the directory.
   sparse         It maps a file of 8 GiB, and a thread keeps replacing a temporary file.
 
@@ -57,7 +58,8 @@ def sync(path: str) -> None:
 class JournalStore(atrest_adapter.Store):
     ciphers = CIPHERS[:3 if "three-ciphers" in TRAITS else 2 if "two-ciphers" in TRAITS else 1]
     capabilities = ["file", *([] if "no-kill" in TRAITS else ["kill"]),
-                    *([] if "fixed" in TRAITS else ["key_rotation"])]
+                    *([] if "fixed" in TRAITS else ["key_rotation"]),
+                    *(["always_encrypts"] if "declares-key" in TRAITS else [])]
     last_key: bytes | None = None
 
     def open(self, directory: str, settings: Settings) -> None:
@@ -77,6 +79,8 @@ class JournalStore(atrest_adapter.Store):
         if journal and not data:
             raise Refused("the data file is missing")
         self.key, self.cipher = self.unlock(data[:TAG_BYTES]) if data else wanted
+        if "needs-key" in TRAITS and not settings.key:
+            raise Refused("a key is required")
         self.messages: list[bytes] = []
         self.load(data[TAG_BYTES:], may_be_torn=False)
         if "forgets" not in TRAITS and not ("rotation-drops" in TRAITS and settings.previous_key):

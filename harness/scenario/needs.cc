@@ -62,6 +62,7 @@ const std::vector<std::string>& Capabilities() {
                                                  kMysql,
                                                  kNeedsCipherSwitch,
                                                  kNeedsKeyRotation,
+                                                 kAlwaysEncrypts,
                                                  kNeedsNodeFaults,
                                                  kNeedsPartitioning};
   return names;

@@ -12,6 +12,8 @@
 
 namespace atrest::scenario {
 
+// A store with its own format has no plaintext mode.
+inline constexpr char kAlwaysEncrypts[] = "always_encrypts";
 // An adapter names at least two ciphers of its own.
 inline constexpr char kNeedsCipherSwitch[] = "cipher_switch";
 inline constexpr char kNeedsJetstream[] = "jetstream";

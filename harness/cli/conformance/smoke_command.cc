@@ -92,12 +92,15 @@ class Smoke {
     Clients();
   }
 
+  bool always_encrypts() const { return settings_.key_variable.has_value(); }
+
   // Of a new target.
-  void Nodes() {
+  void Nodes(bool always_encrypts) {
     checks_.That("three nodes agree on a leader, which acknowledges a message", [&] {
       const Status made = driver_.MakeNodes({});
       if (!made.ok())
         checks_.Fail({"three nodes", made.message(), "\"cluster\" in the target file"});
+      if (always_encrypts) UseKey();
       Start(settings_);
       Publish("smoke", {"to three nodes"});
     });
@@ -135,12 +138,36 @@ class Smoke {
       }
       if (!Can("file") && !Can("memory"))
         throw Wrong{"the capability \"file\" or \"memory\"", "neither", "declare one"};
+      if (Can(scenario::kAlwaysEncrypts) && !scenario::HasOwnFormat(info_.capabilities))
+        throw Wrong{"\"always_encrypts\" only with files in the store's own format",
+                    "no such files", "leave out that capability, or the format"};
     });
     std::cout << "         " << info_.name << ' ' << info_.version << ", capabilities:";
     for (const std::string& capability : info_.capabilities) std::cout << ' ' << capability;
     std::cout << '\n';
   }
 
+  void UseKey() {
+    settings_.encrypt = true;
+    settings_.key_variable = kRight;
+  }
+  // A store without a plaintext mode gets a key in all later checks.
+  void StartFirst() {
+    const auto seen = checks_.Seen(driver_.Start(settings_, keys_));
+    if (std::holds_alternative<verdict::Unimplemented>(seen.outcome)) {
+      checks_.Left("starts without a key", "scenarios that begin in plaintext are skipped");
+      UseKey();
+      return Start(settings_);
+    }
+    const auto* started = std::get_if<verdict::Started>(&seen.outcome);
+    if (started == nullptr || !started->ok)
+      checks_.Fail({"a start", SeenText(seen),
+                    "start without a key, or declare the capability \"always_encrypts\""});
+    is_started_ = true;
+    if (Can(scenario::kAlwaysEncrypts))
+      throw Wrong{"a refusal, because there is no key", "a start",
+                  "refuse it, or leave out the capability \"always_encrypts\""};
+  }
   void Start(const scenario::Settings& settings) {
     if (is_started_) Stop();
     const auto seen = checks_.Seen(driver_.Start(settings, keys_));
@@ -191,7 +218,7 @@ class Smoke {
   void Messages() {
     using From = scenario::Read::From;
     checks_.That("starts on an empty directory, store \"" + settings_.store + "\"",
-                 [&] { Start(settings_); });
+                 [&] { StartFirst(); });
     checks_.That("acknowledges a text, an empty payload and a binary payload",
                  [&] { Publish("smoke", payloads_); });
     stored_ = {{1, payloads_[0], "smoke"}, {2, "", "smoke"}, {3, payloads_[2], "smoke"}};
@@ -268,11 +295,12 @@ class Smoke {
     checks_.That("refuses encryption without a key", [&] {
       scenario::Settings settings = settings_;
       settings.encrypt = true;
+      settings.key_variable.reset();
       if (is_started_) Stop();
       const auto seen = checks_.Seen(driver_.Start(settings, keys_));
       const auto* lacking = std::get_if<verdict::Unimplemented>(&seen.outcome);
-      encrypts_ = lacking == nullptr;
-      if (!encrypts_) throw *lacking;
+      encrypts_ = lacking == nullptr || always_encrypts();
+      if (lacking != nullptr) throw *lacking;
       const auto* started = std::get_if<verdict::Started>(&seen.outcome);
       if (started == nullptr || started->ok || started->refusal.empty())
         checks_.Fail({"a refusal with its reason", SeenText(seen),
@@ -338,6 +366,7 @@ class Smoke {
         if (!value || (*setting.need != '\0' && !Can(setting.need))) continue;
         if (setting.name == std::string_view("cipher") && !info_.ciphers.empty()) continue;
         scenario::Settings settings = settings_;
+        if (setting.of_encryption) settings.key_variable.reset();
         scenario::Set(settings, setting, *value);
         if (setting.of_encryption) settings.encrypt = true;
         if (setting.of_encryption && !settings.key_option) settings.key_variable = kRight;
@@ -463,8 +492,10 @@ ExitCode SmokeTarget(const SmokeArguments& arguments) {
       patient.answer_ms = std::max(patient.answer_ms, driver::DriverOptions().answer_ms);
       SmokeJetstream(FactoryFor(patient, root, /*must_start=*/false), checks);
     } else {
-      Smoke(*driver, checks).All();
-      if (std::ranges::find(can, "nodes") != can.end()) Smoke(*ValueOr(make({})), checks).Nodes();
+      Smoke single(*driver, checks);
+      single.All();
+      if (std::ranges::find(can, "nodes") != can.end())
+        Smoke(*ValueOr(make({})), checks).Nodes(single.always_encrypts());
     }
     if (target.starts_with(kStdio))
       SmokeProtocol(target.substr(sizeof kStdio - 1), root, arguments.target.answer_ms, checks);

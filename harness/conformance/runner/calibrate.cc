@@ -17,6 +17,8 @@ constexpr int kRounds = 3;
 constexpr int64_t kGenerous = 50;
 constexpr int64_t kPatienceMax = 12;
 constexpr int64_t kNsPerMs = 1'000'000;
+constexpr char kTrialKeyName[] = "trial";
+constexpr char kTrialKey[] = "Vb7nQx2LmT9cRw4ZkP6dHs3J";
 
 bool HasStarted(const Result<verdict::Observation>& seen) {
   if (!seen.ok()) return false;
@@ -36,6 +38,13 @@ scenario::Settings SettingsFor(const driver::TargetInfo& info) {
   return settings;
 }
 
+Result<verdict::Observation> StartWithKey(driver::Driver& target, scenario::Settings settings) {
+  settings.key_variable = kTrialKeyName;
+  if (std::ranges::count(target.Info().capabilities, scenario::kNeedsJetstream) == 0)
+    settings.encrypt = true;
+  return target.Start(settings, {{kTrialKeyName, kTrialKey}});
+}
+
 }  // namespace
 
 Calibration Calibrate(driver::Driver& driver, int64_t answer_ms, env::Clock& clock) {
@@ -51,8 +60,19 @@ Calibration Calibrate(driver::Driver& driver, int64_t answer_ms, env::Clock& clo
     calibration.slowest_ns = std::max(calibration.slowest_ns, clock.NowNs() - began);
     return seen;
   };
+  bool needs_key = false;
+  const auto start = [&] {
+    return needs_key ? StartWithKey(driver, SettingsFor(info))
+                     : driver.Start(SettingsFor(info), {});
+  };
   for (int round = 0; round < kRounds && Interruption::Signal() == 0; ++round) {
-    if (!HasStarted(measured([&] { return driver.Start(SettingsFor(info), {}); }))) {
+    auto seen = measured(start);
+    if (!needs_key && seen.ok() &&
+        std::holds_alternative<verdict::Unimplemented>(seen.value().outcome)) {
+      needs_key = true;  // The store always encrypts.
+      seen = measured(start);
+    }
+    if (!HasStarted(seen)) {
       calibration.has_failed_to_start = round == 0;
       break;
     }
@@ -112,9 +132,7 @@ std::optional<std::string> WhyItNeverStarts(const driver::DriverFactory& make,
     if (!can("file") && !can("memory")) return std::nullopt;
     scenario::Settings settings;
     settings.store = can("file") ? "file" : "memory";
-    if (has_key) settings.key_variable = "trial";
-    if (has_key && !can(scenario::kNeedsJetstream)) settings.encrypt = true;
-    auto seen = target.Start(settings, {{"trial", "Vb7nQx2LmT9cRw4ZkP6dHs3J"}});
+    auto seen = has_key ? StartWithKey(target, settings) : target.Start(settings, {});
     if (HasStarted(seen)) (void)target.Stop();
     // A broken protocol has a verdict and an exit code of its own.
     if (!seen.ok() || HasStarted(seen) ||

@@ -17,9 +17,10 @@ void EvidenceNotes::Observe(const scenario::Step& step,
     // In the other steps, the adapter kit logs errors by itself.
     has_log_ = has_log_ ||
                (!one.log.empty() && ((started != nullptr && encrypts) || published != nullptr));
-    has_succeeded = has_succeeded && ((started != nullptr && started->ok) ||
-                                      (published != nullptr && published->error.empty()) ||
-                                      std::holds_alternative<verdict::Done>(one.outcome));
+    has_succeeded =
+        has_succeeded && ((started != nullptr && started->ok && !started->refused_switch) ||
+                          (published != nullptr && published->error.empty()) ||
+                          std::holds_alternative<verdict::Done>(one.outcome));
     if (started == nullptr) continue;
     if (started->ok) is_plaintext_ = !encrypts;
     was_encrypted_ = was_encrypted_ || (started->ok && encrypts);

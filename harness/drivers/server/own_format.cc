@@ -5,6 +5,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -13,6 +14,7 @@
 #include "harness/scenario/own_cipher.h"
 #include "reference/base/assign.h"
 #include "reference/base/utf8.h"
+#include "reference/env/folders.h"
 
 namespace atrest::driver {
 namespace {
@@ -63,6 +65,59 @@ bool IsCipherOfNats(const std::string& cipher) {
 verdict::Unimplemented LacksCipher(const std::string& cipher) {
   return {"the target does not offer the cipher " + cipher};
 }
+
+bool Encrypts(const scenario::Settings& settings) {
+  return settings.encrypt.value_or(false) || settings.key_option.has_value();
+}
+
+// The store is still asked, so that a wrong declaration hides no scenario.
+class AlwaysEncrypted : public DriverWrapper {
+ public:
+  using DriverWrapper::DriverWrapper;
+
+  Seen Start(const scenario::Settings& settings, const Keys& keys) override {
+    LookForPreparedFiles();
+    ATREST_ASSIGN(verdict::Observation seen, DriverWrapper::Start(settings, keys));
+    FollowStart("", settings, seen);
+    return seen;
+  }
+
+  Result<std::vector<verdict::Observation>> ActOn(const std::vector<std::string>& nodes,
+                                                  const scenario::Action& action,
+                                                  const Keys& keys) override {
+    const auto* start = std::get_if<scenario::Start>(&action);
+    if (start == nullptr) return DriverWrapper::ActOn(nodes, action, keys);
+    LookForPreparedFiles();
+    ATREST_ASSIGN(auto all, DriverWrapper::ActOn(nodes, action, keys));
+    for (size_t i = 0; i < std::min(nodes.size(), all.size()); ++i)
+      FollowStart(nodes[i], start->settings, all[i]);
+    return all;
+  }
+
+ private:
+  // Experiments and crash states copy a store to a target that has never run.
+  void LookForPreparedFiles() {
+    if (std::exchange(has_looked_, true)) return;
+    const auto paths = env::ListFiles(files(), directory());
+    if (paths.ok() && !paths.value().empty()) with_store_.insert("");
+  }
+
+  // `node` is empty for the target as a whole.
+  void FollowStart(const std::string& node, const scenario::Settings& settings,
+                   verdict::Observation& seen) {
+    const std::optional<bool> is_accepted = WasStartAccepted(seen);
+    if (!is_accepted) return;
+    const bool has_files = settings.store != "memory";
+    if (*is_accepted && has_files) with_store_.insert(node);
+    const bool has_store = node.empty() ? !with_store_.empty()
+                                        : with_store_.contains(node) || with_store_.contains("");
+    if (!*is_accepted && !Encrypts(settings) && !(has_files && has_store))
+      seen.outcome = verdict::Unimplemented{"the store always encrypts"};
+  }
+
+  bool has_looked_ = false;
+  std::set<std::string> with_store_;  // Nodes.
+};
 
 // Whether the target offers each cipher that has been tried. Its drivers share this.
 using OfferedCiphers = std::map<std::string, bool>;
@@ -162,10 +217,6 @@ class NamedCiphers : public DriverWrapper {
   }
 
  private:
-  static bool Encrypts(const scenario::Settings& settings) {
-    return settings.encrypt.value_or(false) || settings.key_option.has_value();
-  }
-
   std::optional<std::string> CipherOf(const scenario::Settings& settings) const {
     return scenario::SelectedCipher(ciphers_, settings.cipher.value_or(""));
   }
@@ -221,6 +272,13 @@ DriverFactory WithCipherProbe(DriverFactory make) {
              const DriverOptions& options) -> Result<std::unique_ptr<Driver>> {
     ATREST_ASSIGN(auto made, make(options));
     if (!scenario::HasOwnFormat(made->Info().capabilities)) return made;
+    const auto can = [&](const char* name) {
+      return std::ranges::count(made->Info().capabilities, name) > 0;
+    };
+    if (can(scenario::kAlwaysEncrypts) && !can(scenario::kNeedsJetstream)) {
+      Driver& store = *made;
+      made = std::make_unique<AlwaysEncrypted>(store, std::move(made));
+    }
     Driver& wrapped = *made;
     if (!made->Info().ciphers.empty())
       return std::unique_ptr<Driver>(std::make_unique<NamedCiphers>(wrapped, std::move(made)));

@@ -16,6 +16,9 @@ namespace atrest::driver {
 // An adapter that names its ciphers needs no such trial. The drivers translate the names of
 // scenario/own_cipher.h for it. If it refuses a start that changes its cipher, they start it with
 // the previous one and set Started::refused_switch, so that the oracles see what is left.
+//
+// If a store that declares `always_encrypts` refuses to begin without encryption, the outcome is
+// Unimplemented as well. Its refusal to open encrypted files without a key remains a refusal.
 DriverFactory WithCipherProbe(DriverFactory make);
 
 // The drivers of the result declare the capability `to` in place of `from`, or none if it is empty.
