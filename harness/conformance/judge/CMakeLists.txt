@@ -2,7 +2,7 @@ atrest_library(harness_conformance_judge
   SOURCES disk_follower.cc disk_tree.cc judge.cc nodes_follower.cc oracles.cc publish_tally.cc
           reference_follower.cc recording_follower.cc trace.cc jetstream/follower.cc
           jetstream/history_follower.cc jetstream/sent_texts.cc replica_ledger.cc replica_oracle.cc
-          derived_keys.cc jetstream/survey.cc
+          derived_keys.cc jetstream/survey.cc jetstream/exact_rules.cc
           jetstream/expected_impacts.cc judge_survey.cc judge_state.cc jetstream/state_findings.cc
           stan/channel_ledger.cc stan/channel_survey.cc stan/stored_channels.cc
           condensed_file.cc loss_requirement.cc random_bytes.cc
@@ -12,5 +12,5 @@ atrest_library(harness_conformance_judge
   DEPS harness_base harness_conformance_judge_cluster harness_conformance_judge_disk
        harness_conformance_judge_model harness_drivers_server harness_scenario
        harness_scenario_verdict harness_stores harness_stores_stan reference_base reference_env
-       harness_drivers_process
+       harness_drivers_process harness_nats
   TEST_DEPS harness_conformance_suite harness_conformance_targets)

@@ -45,7 +45,9 @@ void Judge::NoteFinalCheck(const scenario::Step& step, const verdict::Observatio
   final_trace_.push_back("final check: " + scenario::Describe(step.action) + ": " +
                          Summarise(seen));
   for (verdict::Finding& finding : findings) {
-    finding.check = verdict::Check::kFinalState;
+    if (!IsOlder(verdict::Check::kFinalState, finding.check))
+      finding.check = verdict::Check::kFinalState;
+    if (!options_.profile.Has(finding.check)) continue;
     finding.step = results_.size();
     if (finding.oracle == verdict::Oracle::kUnchecked) {
       NoteUnchecked(finding.message);

@@ -64,7 +64,7 @@ Oracles::Oracles(const scenario::Scenario& scenario, driver::Driver& target, boo
   if (scenario::IsOfJetstream(scenario)) {
     jetstream_ = std::make_unique<oracle::JetstreamModel>(
         scenario.keys, scenario.cluster ? scenario.cluster->nodes : 1);
-    streams_ = std::make_unique<StreamSurvey>(*jetstream_);
+    streams_ = std::make_unique<StreamSurvey>(*jetstream_, scenario, target.Info());
     return;
   }
   channels_ = std::make_unique<ChannelSurvey>(scenario, target);

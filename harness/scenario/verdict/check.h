@@ -43,6 +43,7 @@ enum class Check {
   kCopiedQueue,
   kSettledAcks,
   kMissingKey,
+  kExactRules,  // What the model of JetStream finds only if it knows the release of the server.
 };
 
 // What the runner and the policy do besides checks.

@@ -11,7 +11,8 @@ void StateFindings::Add(Found found) {
   // The same harm shows in every later reading, and makes the stream's numbers wrong.
   const bool is_repeated = std::ranges::any_of(held_, [&](const Found& other) {
     const verdict::Impact& earlier = other.finding.impacts.front();
-    if (earlier.stream != impact.stream) return false;
+    if (earlier.stream != impact.stream || IsOlder(found.finding.check, other.finding.check))
+      return false;
     if (impact.effect == verdict::Effect::kWrongNumber && earlier.effect != impact.effect)
       return true;
     return other.finding.symptom == found.finding.symptom && earlier.effect == impact.effect &&
@@ -32,6 +33,9 @@ std::vector<Found> StateFindings::Take() {
   std::erase_if(held_, [&](const Found& found) {
     return harmed_.contains(found.finding.impacts.front().stream);
   });
+  // A newer check must not change the message of a listed failure.
+  std::ranges::stable_sort(held_, verdict::IsOlder,
+                           [](const Found& found) { return found.finding.check; });
   return std::exchange(held_, {});
 }
 

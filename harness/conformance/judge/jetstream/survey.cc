@@ -11,7 +11,9 @@
 
 namespace atrest::judge {
 
-StreamSurvey::StreamSurvey(oracle::JetstreamModel& model) : model_(model) {}
+StreamSurvey::StreamSurvey(oracle::JetstreamModel& model, const scenario::Scenario& scenario,
+                           const driver::TargetInfo& target)
+    : model_(model), exact_(scenario, target) {}
 StreamSurvey::~StreamSurvey() = default;
 
 std::vector<verdict::Finding> StreamSurvey::Observe(size_t index, const scenario::Action& action,
@@ -22,7 +24,8 @@ std::vector<verdict::Finding> StreamSurvey::Observe(size_t index, const scenario
   if (is_damage && !model_.is_silent())
     undamaged_ = std::make_unique<oracle::JetstreamModel>(model_);
   model_.set_step(index);
-  const std::vector<verdict::Finding> found = model_.Observe(action, seen, node);
+  std::vector<verdict::Finding> found = model_.Observe(action, seen, node);
+  exact_.Observe(index, action, seen, node, found);
   if (!model_.is_silent()) undamaged_.reset();
   if (is_damage) return found;
   const auto* read = std::get_if<scenario::Read>(&action);

@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/conformance/judge/jetstream/exact_rules.h"
 #include "harness/conformance/judge/survey.h"
 
 namespace atrest::oracle {
@@ -21,7 +22,8 @@ namespace atrest::judge {
 
 class StreamSurvey : public Survey {
  public:
-  explicit StreamSurvey(oracle::JetstreamModel& model);
+  StreamSurvey(oracle::JetstreamModel& model, const scenario::Scenario& scenario,
+               const driver::TargetInfo& target);
   ~StreamSurvey() override;
 
   std::vector<verdict::Finding> Observe(size_t index, const scenario::Action& action,
@@ -54,6 +56,7 @@ class StreamSurvey : public Survey {
   std::vector<scenario::Step> Reads() const;
 
   oracle::JetstreamModel& model_;
+  ExactRules exact_;
   std::unique_ptr<oracle::JetstreamModel> undamaged_;  // Null while `model_` is not silent.
   std::vector<WholeRead> reads_;
 };

@@ -18,8 +18,8 @@ constexpr uint64_t kUnknownPosition = UINT64_MAX;
 }  // namespace
 
 JetstreamConsumer::JetstreamConsumer(ConsumerConfig config, const MessageLog& log, uint64_t last,
-                                     bool is_complete)
-    : config_(std::move(config)) {
+                                     bool is_complete, const KnownServer& server)
+    : config_(std::move(config)), server_(server), keeps_start_(server.IsAtLeast(11)) {
   if (config_.start_sequence != 0) {
     // Older releases move a start beyond the end of the stream to its end.
     first_ = std::min(config_.start_sequence, last + 1);
@@ -116,7 +116,8 @@ const char* JetstreamConsumer::FaultOf(const verdict::Delivery& delivery,
   if (is_paused_) return "delivered although the consumer is paused";
   if (!Matches(delivery.subject) && !was_reconfigured_)
     return "delivered although the consumer's filter excludes it";
-  if (delivery.sequence < first_ || (must_skip_ && skipped_.contains(delivery.sequence)))
+  const uint64_t first = std::max(first_, keeps_start_ ? config_.start_sequence : 0);
+  if (delivery.sequence < first || (must_skip_ && skipped_.contains(delivery.sequence)))
     return "delivered although the consumer starts after it";
   const auto found = pending_.find(delivery.sequence);
   if (found == pending_.end() || !found->second.is_certain) return nullptr;
@@ -280,7 +281,8 @@ bool JetstreamConsumer::Interrupt(bool is_killed, const StepClock& now) {
     pending.is_due = false;
   }
   if (reset_ == ResetState::kFollowedByDelivery && !is_killed) reset_ = ResetState::kRecorded;
-  must_skip_ = false;  // Which messages were the last of their subjects is not recorded.
+  keeps_start_ = false;  // A recovery takes a position beyond the end for a sign of lost messages.
+  must_skip_ = false;    // Which messages were the last of their subjects is not recorded.
   return may_forget;
 }
 

@@ -43,7 +43,7 @@ class JetstreamConsumer {
 
   // LAST is the last known sequence of the stream. Without IS_COMPLETE there may be more messages.
   JetstreamConsumer(scenario::MakeConsumer config, const MessageLog& log, uint64_t last,
-                    bool is_complete);
+                    bool is_complete, const KnownServer& server);
 
   const scenario::MakeConsumer& config() const { return config_; }
   const std::set<uint64_t>& acknowledged() const { return acknowledged_; }
@@ -105,12 +105,15 @@ class JetstreamConsumer {
   void Finish(uint64_t sequence, bool is_certain);
   std::vector<uint64_t> Undelivered(const MessageLog& log, uint64_t from, uint64_t to) const;
   std::vector<uint64_t> Overdue(const MessageLog& log, const StepClock& now) const;
+  uint64_t AckFloorMin(const MessageLog& log) const;
   bool HasTooManyPending(const MessageLog& log) const;
 
   scenario::MakeConsumer config_;
-  uint64_t first_ = 1;     // It delivers nothing below this,
-  uint64_t promised_ = 1;  // and everything from this on.
-  uint64_t next_ = 1;      // What it has yet to deliver for the first time begins here.
+  KnownServer server_;
+  bool keeps_start_ = false;  // It has not moved a start that lies beyond the end of the stream.
+  uint64_t first_ = 1;        // It delivers nothing below this,
+  uint64_t promised_ = 1;     // and everything from this on.
+  uint64_t next_ = 1;         // What it has yet to deliver for the first time begins here.
   // Above `first_`, the messages that were not the last of their subjects when it was created.
   std::set<uint64_t> skipped_;
   bool must_skip_ = true;

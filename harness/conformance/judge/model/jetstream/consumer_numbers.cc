@@ -6,6 +6,23 @@
 
 namespace atrest::oracle {
 
+// The floor passes the acknowledged messages before the first open one. A server moves it by
+// consumer sequences, so after a redelivery or a removal it may lag until nothing is open.
+// So may the stored floor, which clusters report, and which 2.9 moves by only one message.
+uint64_t JetstreamConsumer::AckFloorMin(const MessageLog& log) const {
+  if (!server_.IsAtLeast(10, 27) || server_.is_cluster || pending_.empty() || !doubtful_.empty() ||
+      consumer_sequence_ != acknowledged_.size() + recent_.size() + pending_.size())
+    return 0;
+  uint64_t floor = 0;
+  for (const auto* sequences : {&acknowledged_, &recent_}) {
+    for (const uint64_t sequence : *sequences) {
+      if (!log.IsPresent(sequence) || config_.max_deliver == 1) return 0;
+      if (sequence < pending_.begin()->first) floor = std::max(floor, sequence);
+    }
+  }
+  return floor;
+}
+
 void JetstreamConsumer::JudgeCounters(const verdict::ConsumerReading& seen, const MessageLog& log,
                                       bool may_lag, const NumberCheck& check) const {
   if (was_reconfigured_) return;
@@ -32,9 +49,10 @@ void JetstreamConsumer::JudgeCounters(const verdict::ConsumerReading& seen, cons
   check.Within(Bound::kConsumerPosition, "the last delivered sequence", seen.delivered,
                open.empty() || may_lag ? done : std::max(done, open.back()),
                owed.empty() ? UINT64_MAX : owed.front() - 1);
-  check.Within(Bound::kAckFloor, "the acknowledgement floor", seen.ack_floor,
-               pending_.empty() && doubtful_.size() == stored_acks_.size() ? done : 0,
-               open.empty() ? UINT64_MAX : open.front() - 1);
+  check.Within(
+      Bound::kAckFloor, "the acknowledgement floor", seen.ack_floor,
+      pending_.empty() && doubtful_.size() == stored_acks_.size() ? done : AckFloorMin(log),
+      open.empty() ? UINT64_MAX : open.front() - 1);
   if (consumer_sequence_ && !may_lag)
     check.Equal(Bound::kConsumerSequence, "the number of deliveries", seen.consumer_sequence,
                 *consumer_sequence_);

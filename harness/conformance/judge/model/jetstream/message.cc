@@ -12,9 +12,20 @@ constexpr uint64_t kOverheadMin = 16;
 constexpr uint64_t kOverheadMax = 64;
 constexpr uint64_t kServerHeadersMax = 512;
 
+// As in the server's fileStoreMsgSize and memStoreMsgSize.
+uint64_t ExactSizeOf(const StreamMessage& message) {
+  constexpr uint64_t kFileOverhead = 30;
+  constexpr uint64_t kHeaderLengthBytes = 4;
+  const uint64_t size =
+      message.subject.size() + HeaderBlock(message.headers).size() + message.payload.size();
+  if (message.record == RecordKind::kMemory) return size + kOverheadMin;
+  return size + kFileOverhead + (message.headers.empty() ? 0 : kHeaderLengthBytes);
+}
+
 }  // namespace
 
 uint64_t StreamMessage::MinSize() const {
+  if (record != RecordKind::kUnknown) return ExactSizeOf(*this);
   uint64_t size = subject.size() + payload.size() + kOverheadMin;
   for (const auto& [name, value] : headers) {
     if (!has_server_headers || !IsServerHeader(name)) size += name.size() + value.size();
@@ -23,6 +34,7 @@ uint64_t StreamMessage::MinSize() const {
 }
 
 uint64_t StreamMessage::MaxSize() const {
+  if (record != RecordKind::kUnknown) return ExactSizeOf(*this);
   return subject.size() + payload.size() + HeaderBlock(headers).size() + kOverheadMax +
          (has_server_headers ? kServerHeadersMax : 0);
 }

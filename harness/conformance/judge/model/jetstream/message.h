@@ -66,6 +66,9 @@ enum class Removal {
   kScheduleFired,
 };
 
+// Where a message lies whose record has a known size.
+enum class RecordKind { kUnknown, kFile, kMemory };
+
 struct StreamMessage {
   static constexpr int64_t kNeverExpires = -1;
   static constexpr int kNoLink = -1;
@@ -89,8 +92,9 @@ struct StreamMessage {
   bool may_expire = false;              // It stays in doubt when a client sees it, because of time,
   bool is_unstable = false;             // or because the server may yet act on something earlier.
   int64_t changed_ms = 0;               // StepClock::allowed_ms when `presence` was last set.
+  RecordKind record = RecordKind::kUnknown;
 
-  // Bounds for what it counts against a limit on bytes; the exact overhead is not documented.
+  // Bounds for what it counts against a limit on bytes. They are equal if `record` is known.
   uint64_t MinSize() const;
   uint64_t MaxSize() const;
 };

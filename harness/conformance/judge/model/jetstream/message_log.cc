@@ -141,7 +141,7 @@ void MessageLog::Advance(const StepClock& now) {
     Remove(expired_at_.extract(expired_at_.begin()).mapped(), Removal::kExpired);
 }
 
-void MessageLog::SetLimits(const Limits& limits) {
+void MessageLog::SetLimits(const Limits& limits, const KnownServer& server) {
   limits_ = limits;
   may_expire_at_.clear();
   expired_at_.clear();
@@ -151,9 +151,11 @@ void MessageLog::SetLimits(const Limits& limits) {
     Schedule(sequence, message);
   }
   Advance(now_);
+  // An update applies the total limits first. A replica may get it before some of the messages.
+  if (limits_.discards_old && server.is_exact_and_alone()) RemoveOldest();
   EnforceAllLimits();
-  // Releases differ in whether a lower limit applies to a stream that discards new messages.
-  if (!limits_.discards_old) DoubtForRoom({});
+  // Earlier releases apply a lower limit even to a stream that discards new messages.
+  if (!limits_.discards_old && !server.IsAtLeast(10, 6)) DoubtForRoom({});
 }
 
 bool MessageLog::Exceeds(uint64_t count, uint64_t bytes) const {
@@ -174,8 +176,8 @@ void MessageLog::EnforceLimits(const std::string& subject) {
 void MessageLog::EnforceAllLimits() {
   window_start_ = 0;
   window_ = possible_;
-  // Releases differ in which limit they apply first, so the limit on all messages may have removed
-  // more than would be left to remove after the limit per subject.
+  // The limit on all messages may have been applied first, and then it has removed more than would
+  // be left to remove after the limit per subject.
   if (limits_.discards_old) DoubtForRoom({});
   for (const auto& entry : by_subject_) {
     const Sequences& live = entry.second;

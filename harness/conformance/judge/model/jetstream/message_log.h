@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/conformance/judge/model/jetstream/known_server.h"
 #include "harness/conformance/judge/model/jetstream/message.h"
 
 namespace atrest::oracle {
@@ -47,7 +48,7 @@ class MessageLog {
   int64_t LifetimeMs(const StreamMessage& message) const;
 
   // Both apply to the messages that are already stored.
-  void SetLimits(const Limits& limits);
+  void SetLimits(const Limits& limits, const KnownServer& server);
   void Advance(const StepClock& now);
 
   // Adds or replaces a message. The caller then enforces the limits.

@@ -83,8 +83,9 @@ int64_t AllowanceMs(const scenario::Action& action, size_t nodes) {
 
 }  // namespace
 
-JetstreamModel::JetstreamModel(std::map<std::string, std::string> keys, uint64_t nodes)
-    : keys_(std::move(keys)), nodes_(nodes) {}
+JetstreamModel::JetstreamModel(std::map<std::string, std::string> keys, uint64_t nodes,
+                               const KnownServer& server)
+    : keys_(std::move(keys)), nodes_(nodes), server_(server) {}
 
 std::vector<Finding> JetstreamModel::Observe(const scenario::Action& action,
                                              const verdict::Observation& seen,

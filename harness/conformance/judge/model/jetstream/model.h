@@ -35,7 +35,8 @@ namespace atrest::oracle {
 class JetstreamModel {
  public:
   // KEYS: the scenario's, by name. NODES: 1 for a single server.
-  explicit JetstreamModel(std::map<std::string, std::string> keys, uint64_t nodes = 1);
+  explicit JetstreamModel(std::map<std::string, std::string> keys, uint64_t nodes = 1,
+                          const KnownServer& server = {});
 
   // Follows one step and judges its outcome. NODE is the node or the role that the step names, if
   // any; of several nodes, SEEN is one that refused to start, or else any.
@@ -207,6 +208,7 @@ class JetstreamModel {
   std::map<std::string, Contents> copies_;
   std::map<std::string, JetstreamStream> backups_;
   std::vector<Node> nodes_;
+  KnownServer server_;
   Startup startup_;  // Of the latest start.
   bool is_upgrade_ = false;
   std::set<std::string> accounts_;  // Those that certainly have JetStream.

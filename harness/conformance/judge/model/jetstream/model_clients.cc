@@ -122,6 +122,7 @@ std::string JetstreamModel::NameOf(const std::string& stream) const {
 
 void JetstreamModel::Add(JetstreamStream stream) {
   const StreamKey key{account_, stream.config().stream};
+  stream.set_server(server_);
   if (contents_.damaged.contains(key)) {
     contents_.former[key] = false;
     is_silent_ = is_silent_ || stream.config().republish;
@@ -277,6 +278,11 @@ void JetstreamModel::Follow(const scenario::MakeStream& step, const std::string&
       Report(*held, held->change, refusal);
     }
   } else if (error.empty()) {
+    if (IsForbiddenConfig(step, server_)) {
+      const std::string name = NameOf(step.stream);
+      Report(Change::kNone,
+             AboutStream(name, " is made although its options contradict each other"), name);
+    }
     Add(JetstreamStream(step, NameOf(step.stream), now_));
   } else if (must_succeed && !IsInTheWay(step)) {
     Report(Change::kNone,
@@ -295,7 +301,7 @@ void JetstreamModel::Follow(const scenario::UpdateStream& step, const std::strin
     if (contents_.damaged.contains({account_, step.stream}))
       Add(JetstreamStream(step, NameOf(step.stream), now_));
   } else if (error.empty()) {
-    const std::string reason = WhyUpdateIsForbidden(held->stream.config(), step);
+    const std::string reason = WhyUpdateIsForbidden(held->stream.config(), step, server_);
     if (!reason.empty()) {
       Report(*held, held->change,
              AboutStream(held->stream.name(), " is updated although " + reason,
@@ -306,7 +312,7 @@ void JetstreamModel::Follow(const scenario::UpdateStream& step, const std::strin
   } else if (!IsServed(1)) {
     Forget(*held);  // The cluster may yet apply it.
   } else if (IsValidConfig(step, nodes_.size()) && !IsInTheWay(step) &&
-             IsValidUpdate(held->stream.config(), EffectiveConfig(step))) {
+             IsValidUpdate(held->stream.config(), EffectiveConfig(step), server_)) {
     Judge(*held, error, {"the stream " + held->stream.name() + " cannot be updated: " + error});
   }
 }

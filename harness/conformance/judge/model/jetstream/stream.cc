@@ -99,7 +99,8 @@ void JetstreamStream::DoubtAll() {
 void JetstreamStream::SetLimits() {
   log_.SetLimits({config_.max_messages, config_.max_bytes, config_.max_messages_per_subject,
                   config_.max_age_ms, config_.discard == scenario::MakeStream::Discard::kOld,
-                  config_.allow_ttl});
+                  config_.allow_ttl},
+                 server_);
   int64_t window_ms = config_.duplicate_window_ms;
   if (window_ms == 0 && config_.sources.empty()) {
     window_ms = kDefaultDuplicateWindowMs;
@@ -115,12 +116,18 @@ StreamMessage JetstreamStream::MessageOf(const scenario::Publish& publish,
   StreamMessage message{subject, "", publish.headers};
   message.stored = now_;
   message.is_encrypted = is_encrypting_;
-  message.has_server_headers =
-      publish.batch != PublishBatch::kNone ||
-      std::ranges::any_of(publish.headers, [](const auto& header) {
-        const std::string& name = header.first;
-        return IsServerHeader(name) && name != "Nats-Msg-Id" && name != "Nats-Rollup";
-      });
+  message.has_server_headers = publish.batch != PublishBatch::kNone ||
+                               std::ranges::any_of(publish.headers, [&](const auto& header) {
+                                 const std::string& name = header.first;
+                                 const bool is_kept =
+                                     name.starts_with("Nats-Expected-") ||
+                                     (name == "Nats-TTL" && config_.delete_marker_ms == 0);
+                                 return IsServerHeader(name) && name != "Nats-Msg-Id" &&
+                                        name != "Nats-Rollup" && !(is_kept && server_.is_exact());
+                               });
+  // The headers that a server writes differ between releases, and some hold times or random names.
+  if (server_.has_stock_records && !message.has_server_headers)
+    message.record = config_.memory ? RecordKind::kMemory : RecordKind::kFile;
   const std::string* ttl = FindHeader(publish.headers, "Nats-TTL");
   if (ttl == nullptr || !config_.allow_ttl) return message;
   const std::optional<int64_t> ttl_ms = ParseDurationMs(*ttl);
@@ -135,9 +142,24 @@ StreamMessage JetstreamStream::MessageOf(const scenario::Publish& publish,
   return message;
 }
 
-Admission JetstreamStream::AdmissionOf(const StreamMessage& message) const {
+AdmissionState JetstreamStream::StateFor(const StreamMessage& message) const {
   const bool is_known = IsComplete() && is_last_exact_;
-  return Admit(message, {config_, log_, is_known ? std::optional(last_) : std::nullopt});
+  AdmissionState state{config_, log_, is_known ? std::optional(last_) : std::nullopt, server_};
+  state.may_be_unwanted = config_.retention == scenario::MakeStream::Retention::kInterest &&
+                          !IsWanted(last_ + 1, message.subject);
+  const StreamMessage* previous = log_.Find(last_);
+  if (previous == nullptr) return state;
+  if (config_.replicas > 1 && previous->stored.allowed_ms > flushed_ms_ &&
+      !now_.HasPassed(StepClock::kFlushMs, previous->stored))
+    state.in_flight = previous;
+  if (!is_known || HasArrivals() || !server_.is_exact_and_alone()) return state;
+  const std::string* id = FindHeader(previous->headers, "Nats-Msg-Id");
+  state.last_id = id != nullptr ? *id : "";
+  // A start finds the ID only in a stored message within the duplicate window.
+  state.may_forget_last_id =
+      previous->stored.allowed_ms <= run_began_ms_ &&
+      (!log_.IsPresent(last_) || now_.MayHavePassed(duplicate_window_ms_, previous->stored));
+  return state;
 }
 
 Objection JetstreamStream::Publish(const scenario::Publish& publish, const verdict::Published& seen,
@@ -159,6 +181,9 @@ Objection JetstreamStream::Publish(const scenario::Publish& publish, const verdi
   const bool has_sequences = seen.sequences.size() == acked;
   uint64_t duplicates = seen.duplicates;
   Objection objection;
+  const std::string denial = AdmitBatch(publish, message, StateFor(message)).must_refuse;
+  if (acked > 0 && !denial.empty())
+    objection.text = "a batch for " + name_ + " is accepted although " + denial;
   for (size_t i = 0; i < acked; ++i) {
     message.payload = publish.payloads[i];
     const uint64_t sequence = has_sequences ? seen.sequences[i] : 0;
@@ -167,7 +192,7 @@ Objection JetstreamStream::Publish(const scenario::Publish& publish, const verdi
         earlier != message_ids_.end() && earlier->second.sequence == sequence;
     const bool is_duplicate = duplicates > 0 && (repeats_sequence || duplicates == acked - i);
     duplicates -= is_duplicate ? 1 : 0;
-    Objection found = is_duplicate ? AcceptDuplicate(message) : Accept(message, sequence);
+    Objection found = is_duplicate ? AcceptDuplicate(message, sequence) : Accept(message, sequence);
     if (!objection) objection = std::move(found);
     if (!is_duplicate) Republish(*log_.Find(last_), republished);
   }
@@ -180,7 +205,16 @@ Objection JetstreamStream::Publish(const scenario::Publish& publish, const verdi
 
 Objection JetstreamStream::JudgeRefusal(const scenario::Publish& publish,
                                         const StreamMessage& message, const std::string& error) {
-  if (!AdmissionOf(message).may_refuse && !MayRefuseBatch(publish, config_)) {
+  const AdmissionState state = StateFor(message);
+  const Admission admission = Admit(message, state);
+  // A leader does not evaluate a condition on a subject for which a message is in flight.
+  const bool is_too_early = state.in_flight != nullptr && error.ends_with("(10164)") &&
+                            message.headers.contains("Nats-Expected-Last-Subject-Sequence");
+  if (!admission.may_refuse && !is_too_early && !AdmitBatch(publish, message, state).may_refuse) {
+    if (admission.fits_exactly && IsApiError(error)) {
+      return {.text = "a message for " + name_ + " is refused although it fits exactly: " + error,
+              .symptom = "fits exactly"};
+    }
     const bool is_absent = error.starts_with("No responders");
     auto impacts = ImpactsOf(is_absent ? verdict::Effect::kStreamLost : verdict::Effect::kNone);
     // A stream without a leader has no responders either.
@@ -193,13 +227,21 @@ Objection JetstreamStream::JudgeRefusal(const scenario::Publish& publish,
   }
   if (!IsApiError(error) || publish.batch == PublishBatch::kFast) AllowMore();
   // A cluster may remember the ID of a message that it goes on to refuse.
-  if (const std::string* id = FindHeader(message.headers, "Nats-Msg-Id"))
+  const std::string* id = FindHeader(message.headers, "Nats-Msg-Id");
+  if (id != nullptr && !(server_.is_exact_and_alone() && IsApiError(error)))
     message_ids_.try_emplace(*id);
   return {};
 }
 
-Objection JetstreamStream::AcceptDuplicate(const StreamMessage& message) const {
+// An ID may outlast its window, because a start or an update sets the timer that removes it again.
+Objection JetstreamStream::AcceptDuplicate(const StreamMessage& message,
+                                           uint64_t acked_sequence) const {
   const std::string* id = FindHeader(message.headers, "Nats-Msg-Id");
+  const auto earlier = id == nullptr ? message_ids_.end() : message_ids_.find(*id);
+  const uint64_t original = earlier == message_ids_.end() ? 0 : earlier->second.sequence;
+  if (server_.is_exact_and_alone() && IsComplete() && !HasArrivals() && log_.IsPresent(original) &&
+      acked_sequence != original)
+    return {"a duplicate of " + NameOf(original) + " is acknowledged as " + NameOf(acked_sequence)};
   if (id != nullptr && (message_ids_.contains(*id) || may_have_more_)) return {};
   return {"a message for " + name_ +
           " is dropped as a duplicate, but none had its ID: " + Show(message.payload)};
@@ -207,13 +249,15 @@ Objection JetstreamStream::AcceptDuplicate(const StreamMessage& message) const {
 
 Objection JetstreamStream::Accept(StreamMessage message, uint64_t acked_sequence) {
   Objection objection;
-  if (const std::string reason = AdmissionOf(message).must_refuse; !reason.empty())
+  if (const std::string reason = Admit(message, StateFor(message)).must_refuse; !reason.empty())
     objection.text = "a message for " + name_ + " is accepted although " + reason;
   const uint64_t sequence = SequenceFor(acked_sequence);
   if (const std::string* id = FindHeader(message.headers, "Nats-Msg-Id")) {
     // After a restart, a server knows only the IDs of the messages that it still has.
     MessageId& earlier = message_ids_[*id];
-    if (log_.IsPresent(earlier.sequence) &&
+    const bool is_in_memory = server_.is_exact_and_alone() && earlier.sequence != 0 &&
+                              earlier.stored.allowed_ms > run_began_ms_;
+    if ((is_in_memory || log_.IsPresent(earlier.sequence)) &&
         !now_.MayHavePassed(duplicate_window_ms_, earlier.stored)) {
       objection.text = "a duplicate of " + NameOf(earlier.sequence) +
                        " is stored within the duplicate window, as " + NameOf(sequence);
@@ -296,6 +340,12 @@ Objection JetstreamStream::Remove(const scenario::RemoveMessages& step, const st
       distinct.size() == step.sequences.size() &&
       std::ranges::all_of(distinct, [&](uint64_t sequence) { return log_.IsPresent(sequence); });
   if (config_.deny_delete && IsApiError(error)) return {};
+  std::vector<verdict::Delivery> deleted;
+  // A replica that has nothing to delete may still confirm the request.
+  if (error.empty() && server_.is_exact_and_alone()) {
+    for (const uint64_t sequence : distinct) deleted.push_back({sequence, "", ""});
+  }
+  Objection back = JudgeGone(deleted);
   for (const uint64_t sequence : step.sequences) {
     if (log_.Find(sequence) == nullptr) Disturb("");
     if (!error.empty()) log_.Doubt(sequence);
@@ -306,7 +356,7 @@ Objection JetstreamStream::Remove(const scenario::RemoveMessages& step, const st
             .impacts = ImpactsOf(verdict::Effect::kMessagesNotFound, step.sequences)};
   if (error.empty() && config_.deny_delete && !distinct.empty())
     return {"messages of " + name_ + " are deleted although its configuration denies that"};
-  return {};
+  return back;
 }
 
 Objection JetstreamStream::Purge(const scenario::Purge& step, const std::string& error) {
@@ -316,13 +366,18 @@ Objection JetstreamStream::Purge(const scenario::Purge& step, const std::string&
     return AboutStream(name_, " cannot be purged: " + error);
   }
   // Older releases take a purge before sequence 1 for a purge of everything.
-  const bool is_vague = step.before == 1 || (step.keep != 0 && !IsComplete());
+  const bool is_vague = (step.before == 1 && !server_.HasChange({12, 10}, {14, 2})) ||
+                        (step.keep != 0 && !IsComplete());
   log_.KeepNewest(log_.Select(step.subject, step.before), step.keep, Removal::kPurged);
   if (is_vague) {
     for (const uint64_t sequence : log_.Select(step.subject)) log_.Doubt(sequence);
   }
-  // A purge beyond the end moves the end there.
-  if (step.before > last_ + 1) is_last_exact_ = false;
+  // A purge of all subjects beyond the end moves the end there. The leader of a replicated stream
+  // counts its sequences apart from its store.
+  if (step.before > last_ + 1) {
+    is_last_exact_ = is_last_exact_ && server_.is_exact_and_alone() && !HasArrivals();
+    if (is_last_exact_ && (step.subject.empty() || step.subject == ">")) last_ = step.before - 1;
+  }
   Disturb(step.subject);
   if (!config_.deny_purge) return {};
   return AboutStream(name_, " is purged although its configuration denies that");
@@ -412,6 +467,7 @@ void JetstreamStream::LoseUnflushed() {
 }
 
 void JetstreamStream::BeginRun() {
+  run_began_ms_ = now_.allowed_ms;
   for (auto& [name, consumer] : consumers_) consumer.Resume(now_);
   Rewind();
 }

@@ -19,6 +19,7 @@
 #include <utility>
 #include <vector>
 
+#include "harness/conformance/judge/model/jetstream/admission.h"
 #include "harness/conformance/judge/model/jetstream/consumer.h"
 #include "harness/conformance/judge/model/jetstream/message_log.h"
 #include "harness/conformance/judge/model/jetstream/rules.h"
@@ -49,6 +50,7 @@ class JetstreamStream {
   std::vector<StoredMessage> Stored() const;
   StoredStream StoredIn(const std::string& account) const;
 
+  void set_server(const KnownServer& server) { server_ = server; }
   // Must be called before each step that concerns the stream.
   void Advance(const StepClock& now, bool is_encrypting);
   // It may hold messages that the model does not know. If it has limits, they may displace others.
@@ -163,9 +165,9 @@ class JetstreamStream {
 
   // stream.cc
   StreamMessage MessageOf(const scenario::Publish& publish, const std::string& subject) const;
-  Admission AdmissionOf(const StreamMessage& message) const;
+  AdmissionState StateFor(const StreamMessage& message) const;
   Objection Accept(StreamMessage message, uint64_t acked_sequence);
-  Objection AcceptDuplicate(const StreamMessage& message) const;
+  Objection AcceptDuplicate(const StreamMessage& message, uint64_t acked_sequence) const;
   Objection JudgeRefusal(const scenario::Publish& publish, const StreamMessage& message,
                          const std::string& error);
   uint64_t SequenceFor(uint64_t acked_sequence);
@@ -193,6 +195,8 @@ class JetstreamStream {
   bool MustReach(const scenario::AwaitStream& step) const;
 
   // stream_consumers.cc
+  bool IsWanted(uint64_t sequence, const std::string& subject) const;
+  bool KeepsDeadLetters(const JetstreamConsumer& consumer) const;
   void Release(uint64_t sequence, bool is_new);
   bool IsCopied(uint64_t sequence) const;
   void DoubtIfUnwanted(uint64_t sequence);
@@ -225,7 +229,9 @@ class JetstreamStream {
 
   std::string name_;
   scenario::MakeStream config_;
+  KnownServer server_;
   int64_t created_ms_ = 0;
+  int64_t run_began_ms_ = 0;
   StepClock now_;
   bool is_encrypting_ = false;
   int64_t flushed_ms_ = 0;  // When it was last stopped in order.

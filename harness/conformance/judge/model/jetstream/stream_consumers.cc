@@ -25,31 +25,47 @@ Objection JetstreamStream::MakeConsumer(const scenario::MakeConsumer& step,
   const auto existing = consumers_.find(step.consumer);
   const auto former = former_consumers_.find(step.consumer);
   const bool is_unknown = former != former_consumers_.end() && !former->second;
+  const bool is_new = existing == consumers_.end();
+  const bool is_queue = config_.retention == StreamRetention::kWorkQueue;
+  const bool overlaps = std::ranges::any_of(consumers_, [&](const auto& other) {
+    return other.first != step.consumer && FiltersOverlap(step, other.second.config());
+  });
   if (!error.empty()) {
-    const bool is_in_the_way =
-        config_.retention == StreamRetention::kWorkQueue &&
-        (has_unknown_consumers_ || std::ranges::any_of(consumers_, [&](const auto& other) {
-           return FiltersOverlap(step, other.second.config());
-         }));
-    if (existing != consumers_.end() || is_unknown || is_in_the_way ||
-        !IsValidConsumer(step, config_))
+    if (is_unknown || (is_queue && (has_unknown_consumers_ || overlaps)) ||
+        !IsValidConsumer(step, config_, server_) ||
+        (!is_new && !IsValidUpdate(existing->second.config(), step, server_)))
       return {};
     return AboutConsumer(step.consumer, name_, " cannot be made: " + error,
                          verdict::Check::kStreams);
   }
   if (is_unknown) return {};  // It may have kept any part of its state.
-  if (existing != consumers_.end()) {
+  Objection objection;
+  if (!is_new && server_.is_exact() && IsForbiddenUpdate(existing->second.config(), step)) {
+    objection = AboutConsumer(step.consumer, name_,
+                              " is updated although its start and its ack policy cannot change");
+  }
+  // Earlier releases notice only a filter that contains another.
+  if (is_new && is_queue && server_.is_exact() &&
+      (!SuitsWorkQueue(step) || (overlaps && server_.IsAtLeast(10, 27))))
+    objection = AboutConsumer(step.consumer, name_, " is made although the work queue forbids it");
+  if (!is_new) {
     const bool has_other_filters = existing->second.config().filters != step.filters;
+    const bool has_other_limit = existing->second.config().max_deliver != step.max_deliver;
+    for (const uint64_t sequence : log_.Select("")) {
+      if ((has_other_filters || has_other_limit) && existing->second.HasGivenUp(sequence) &&
+          config_.retention != StreamRetention::kLimits)
+        log_.Doubt(sequence, /*is_unstable=*/true);
+    }
     existing->second.Update(step, last_);
     if (has_other_filters) ReleaseAll();
-    return {};
+    return objection;
   }
   former_consumers_.erase(step.consumer);
-  consumers_.try_emplace(step.consumer, step, log_, last_, IsComplete() && is_last_exact_);
+  consumers_.try_emplace(step.consumer, step, log_, last_, IsComplete() && is_last_exact_, server_);
   consumers_.at(step.consumer).Resume(now_);
   // The new consumer may be in time to keep what is leaving.
   if (config_.retention == StreamRetention::kInterest) DoubtLeaving();
-  return {};
+  return objection;
 }
 
 Objection JetstreamStream::RemoveConsumer(const std::string& consumer, const std::string& error) {
@@ -58,8 +74,15 @@ Objection JetstreamStream::RemoveConsumer(const std::string& consumer, const std
     ForgetConsumer(consumer);
     return AboutConsumer(consumer, name_, " cannot be deleted: " + error);
   }
-  consumers_.erase(consumer);
+  const auto removed = consumers_.extract(consumer);
   former_consumers_[consumer] = true;
+  // A server releases what the consumer was still owed. A replica may miss that moment.
+  if (removed && config_.retention == StreamRetention::kInterest && server_.is_exact_and_alone()) {
+    for (const uint64_t sequence : log_.Select("")) {
+      const auto interest = removed.mapped().InterestIn(sequence, log_.Find(sequence)->subject);
+      if (interest == JetstreamConsumer::Interest::kYes) Release(sequence, /*is_new=*/false);
+    }
+  }
   ReleaseAll();
   return {};
 }
@@ -134,6 +157,12 @@ void JetstreamStream::Reply(const scenario::AckFetched& step, const std::string&
   }
 }
 
+// Whether a message stays after its last delivery. Earlier releases and clusters can lose it.
+bool JetstreamStream::KeepsDeadLetters(const JetstreamConsumer& consumer) const {
+  return server_.HasChange({12, 15}, {14, 5}) && !server_.is_cluster &&
+         consumer.config().ack_policy == scenario::MakeConsumer::AckPolicy::kExplicit;
+}
+
 // Applies the retention policy to a message that was just stored, or that a consumer is done with.
 void JetstreamStream::Release(uint64_t sequence, bool is_new) {
   using Interest = JetstreamConsumer::Interest;
@@ -142,8 +171,10 @@ void JetstreamStream::Release(uint64_t sequence, bool is_new) {
   const bool is_queue = config_.retention == StreamRetention::kWorkQueue;
   if (is_queue && is_new) return;
   Interest interest = has_unknown_consumers_ && !is_queue ? Interest::kMaybe : Interest::kNo;
-  for (const auto& [name, consumer] : consumers_)
+  for (const auto& [name, consumer] : consumers_) {
+    if (consumer.HasGivenUp(sequence) && KeepsDeadLetters(consumer)) return;
     interest = std::max(interest, consumer.InterestIn(sequence, log_.Find(sequence)->subject));
+  }
   if (interest == Interest::kMaybe) {
     log_.Doubt(sequence, /*is_unstable=*/true);
   } else if (interest == Interest::kNo && is_new) {
@@ -153,12 +184,15 @@ void JetstreamStream::Release(uint64_t sequence, bool is_new) {
   }
 }
 
-// When the server removes a message that has lost its consumers is not documented.
-void JetstreamStream::DoubtIfUnwanted(uint64_t sequence) {
-  const bool is_wanted = std::ranges::any_of(consumers_, [&](const auto& entry) {
-    return entry.second.InterestIn(sequence, log_.Find(sequence)->subject) ==
-           JetstreamConsumer::Interest::kYes;
+bool JetstreamStream::IsWanted(uint64_t sequence, const std::string& subject) const {
+  return std::ranges::any_of(consumers_, [&](const auto& entry) {
+    return entry.second.InterestIn(sequence, subject) == JetstreamConsumer::Interest::kYes;
   });
+}
+
+// A message that has lost its consumers in another way stays until a periodic check or a start.
+void JetstreamStream::DoubtIfUnwanted(uint64_t sequence) {
+  const bool is_wanted = IsWanted(sequence, log_.Find(sequence)->subject);
   const bool needs_interest = config_.retention == StreamRetention::kInterest;
   if (IsCopied(sequence) || (needs_interest && !is_wanted))
     log_.Doubt(sequence, /*is_unstable=*/true);

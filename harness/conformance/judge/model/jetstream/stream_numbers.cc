@@ -171,7 +171,7 @@ std::vector<Objection> JetstreamStream::JudgeNumbers(const scenario::LookUp& ste
     // Release 2.11 counts the message itself.
     if (IsAtRest())
       check.Within(Bound::kPendingCount, "the number of pending messages in a direct batch",
-                   numbers.pending, left - 1, left);
+                   numbers.pending, left - 1, server_.IsAtLeast(12, 15) ? left - 1 : left);
     previous = delivery.sequence;
     --left;
   }
