@@ -63,6 +63,7 @@ const std::vector<std::string>& Capabilities() {
                                                  kMysql,
                                                  kNeedsCipherSwitch,
                                                  kNeedsKeyRotation,
+                                                 kAlwaysEncrypts,
                                                  kNeedsNodeFaults,
                                                  kNeedsPartitioning};
   return names;

@@ -50,6 +50,7 @@ constexpr CheckRow kCheckTable[] = {
     {Check::kSettledAcks, 7, "settled-acks", kHeldToEnd},
     {Check::kMissingKey, 7, "missing-key", kHeldToEnd},
     {Check::kClusterStart, 8, "cluster-start"},
+    {Check::kExactRules, 8, "exact-rules", kHeldToEnd},
 };
 
 struct SuiteFeatureRow {

@@ -44,6 +44,7 @@ enum class Check {
   kSettledAcks,
   kMissingKey,
   kClusterStart,  // A node returns, or a cluster with an own format starts with new settings.
+  kExactRules,  // What the model of JetStream finds only if it knows the release of the server.
 };
 
 // What the runner and the policy do besides checks.
