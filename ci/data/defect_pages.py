@@ -32,6 +32,7 @@ The other members are optional:
     scenario_releases               For a scenario that shows it only on some of its releases, their
                                     ranges. Any other scenario that is named by its id must show
                                     it on all; of a folder or a pattern, one scenario suffices.
+    unconfirmed                     Releases on which only atrest has seen it, as a listed race.
     backend                         The database on which `atrest replay` tries an SQL defect.
     expected                        True if its scenarios pass on a server that has it.
     follows                         The ids of its causes. Exactly the consequences have it.

@@ -132,6 +132,8 @@ def misplaced_entries(defects: list[Defect], one: List) -> Iterator[str]:
             yield f"{one.name}: this entry must cite one defect of the register: {entry.line}"
             continue
         defect = by_id[entry.defects[0]]
+        if entry.is_race and one.release in defect.get("unconfirmed", ()):
+            continue
         if not has(defect, one.release) and not is_of_older(entry, defect, one.older):
             yield (f"{defect['id']}: `releases` lacks {one.release}, "
                    f"but {one.name} lists it for {entry.scenarios}")

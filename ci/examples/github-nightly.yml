@@ -22,13 +22,13 @@ jobs:
       BASELINE_REPOSITORY: https://example.org/upstream.git # yours: what you have forked
       BASELINE_REVISION: TAG # yours: the upstream release that you last merged
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
       # The cache is found only if zstd is installed both when it is restored and when it is saved.
       - name: Install packages
         run: |
           apt-get update
           apt-get install -y --no-install-recommends ca-certificates git python3 zstd
-      - uses: actions/setup-go@v5
+      - uses: actions/setup-go@v6
         with:
           go-version-file: go.mod
       - name: Build the server
@@ -40,7 +40,7 @@ jobs:
           git -C "$source" checkout "$BASELINE_REVISION"
           (cd "$source" && go build -buildvcs=false -o nats-server .) # yours
           mv "$source/nats-server" nats-server-baseline
-      - uses: actions/cache/restore@v4
+      - uses: actions/cache/restore@v5
         id: cache
         with:
           path: .atrest
@@ -56,7 +56,7 @@ jobs:
             tar -xzf "$source"/build/portable/atrest-*.tar.gz -C .atrest --strip-components=1
           fi
       # Saving here keeps the build even if the server then fails its tests.
-      - uses: actions/cache/save@v4
+      - uses: actions/cache/save@v5
         if: steps.cache.outputs.cache-hit != 'true'
         with:
           path: .atrest
@@ -67,10 +67,12 @@ jobs:
           .atrest/bin/atrest fuzz --server ./nats-server --baseline ./nats-server-baseline --strict \
             --seed "${GITHUB_RUN_NUMBER}00000" --cases 100000 --time 1h \
             --keep atrest-run --shrink-time 20m --json-file atrest.json
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: always()
         with:
           name: atrest
           path: |
             atrest.json
             atrest-run/new
+            atrest-run/flaky
+            atrest-run/baseline

@@ -14,18 +14,18 @@ jobs:
       ATREST_REVISION: COMMIT # yours: a commit or a tag after release 0.5, but not a branch
       ATREST_DOCS_URL: https://example.org/atrest/docs # yours; without it, defects have no links
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
       # The cache is found only if zstd is installed both when it is restored and when it is saved.
       - name: Install packages
         run: |
           apt-get update
           apt-get install -y --no-install-recommends ca-certificates git python3 zstd
-      - uses: actions/setup-go@v5
+      - uses: actions/setup-go@v6
         with:
           go-version-file: go.mod
       - name: Build the server
         run: go build -buildvcs=false -o nats-server . # yours
-      - uses: actions/cache/restore@v4
+      - uses: actions/cache/restore@v5
         id: cache
         with:
           path: .atrest
@@ -41,7 +41,7 @@ jobs:
             tar -xzf "$source"/build/portable/atrest-*.tar.gz -C .atrest --strip-components=1
           fi
       # Saving here keeps the build even if the server then fails its tests.
-      - uses: actions/cache/save@v4
+      - uses: actions/cache/save@v5
         if: steps.cache.outputs.cache-hit != 'true'
         with:
           path: .atrest
@@ -66,7 +66,7 @@ jobs:
               if os.path.isdir(f"atrest-run/{name}"):
                   shutil.copytree(f"atrest-run/{name}", f"atrest-failures/{name}", dirs_exist_ok=True)
           END
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: always()
         with:
           name: atrest

@@ -1,7 +1,11 @@
 #include "harness/conformance/crash/crash_text.h"
 
+#include <algorithm>
+
 #include "harness/conformance/crash/recorded_run.h"
 #include "harness/conformance/crash/requirements.h"
+#include "harness/conformance/judge/model/jetstream/state_rules.h"
+#include "harness/conformance/reproduction/inquiry.h"
 
 namespace atrest::crash {
 namespace {
@@ -33,6 +37,31 @@ std::string DamageTo(const std::string& path, const Image& state) {
     return "the block " + FileNameOf(stem) + ".blk without its key file";
   const auto file = state.files.find(path);
   return file != state.files.end() && file->second.empty() ? FileNameOf(path) + " empty" : "";
+}
+
+// Returns whether the transcript now ends with the requests that show a violation of the state.
+bool AskForState(const Violation& violation, reproduction::Transcript& transcript) {
+  if (violation.check == verdict::Check::kCrashStates || violation.impacts.empty()) return false;
+  const verdict::Impact& impact = violation.impacts.front();
+  const auto is_it = [&](const oracle::Objection& one) {
+    return violation.text.ends_with(one.symptom);
+  };
+  size_t found = transcript.size();
+  for (size_t at = 0; at < transcript.size(); ++at) {
+    const verdict::StreamReading* reading = reproduction::ReadingIn(transcript[at], impact);
+    if (reading == nullptr) continue;
+    // A setting stays as it is, so the last read shows it.
+    if (violation.check == verdict::Check::kDefinitions &&
+        scenario::Is<scenario::Read>(transcript[at].action))
+      found = at;
+    if (std::ranges::any_of(oracle::ContradictionsIn(*reading, ""), is_it) ||
+        std::ranges::any_of(oracle::FailedProbesIn(*reading, ""), is_it)) {
+      found = at;
+      break;
+    }
+  }
+  return found < transcript.size() &&
+         reproduction::EndWithInquiry(found, impact, violation.text, transcript);
 }
 
 }  // namespace
@@ -79,9 +108,12 @@ reproduction::Failure FailureOf(const SymptomGroup& group,
                                 .first_store = "store"};
   const bool is_of_numbers = !violation.impacts.empty() &&
                              violation.impacts.front().effect == verdict::Effect::kWrongNumber;
-  const bool shows_in_answers = violation.requirement != kNoPlaintext && !is_of_numbers;
-  for (reproduction::Exchange& step : failure.transcript)
-    step.shows_failure = shows_in_answers && step.answer.front() != "ok";
+  const bool shows_in_answers = violation.requirement != kNoPlaintext && !is_of_numbers &&
+                                violation.check != verdict::Check::kDefinitions;
+  if (!AskForState(violation, failure.transcript)) {
+    for (reproduction::Exchange& step : failure.transcript)
+      step.shows_failure = shows_in_answers && step.answer.front() != "ok";
+  }
   const auto add = [](std::vector<reproduction::Passage>& to, const char* text,
                       const std::vector<std::string>& lines) {
     if (!lines.empty()) to.push_back({text, lines});

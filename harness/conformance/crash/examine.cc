@@ -93,6 +93,8 @@ class Examination {
     const Status gathered = Gather(explored);
     verdict.history = history;
     verdict.survey = std::move(explored.states);
+    for (verdict::Finding& sporadic : std::exchange(verdict.findings, {}))
+      findings_.push_back(std::move(sporadic));
     AddFindings(std::move(findings_), verdict);
     if (gathered.code() == Code::kUnsupported) {
       verdict.unchecked.push_back("The store tools were not crash-tested: " + gathered.message());

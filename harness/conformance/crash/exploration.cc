@@ -138,8 +138,9 @@ class Explorer {
     for (const RecordedStep& step : run.steps) AddCandidates(step.owed, plan.candidates);
     StateJudge& judge =
         judges_.emplace_back(options_.judge, workload_, std::move(plan), StateJudge::Excused());
-    ATREST_TRY(Excuse(judge, run.trace.base, run.OwedThroughout(0, 1)));
-    if (run.is_stopped) ATREST_TRY(Excuse(judge, run.end, run.steps.back().owed));
+    ATREST_TRY(Excuse(judge, run.trace.base, run.OwedThroughout(0, 1), run.steps.front().index));
+    if (run.is_stopped)
+      ATREST_TRY(Excuse(judge, run.end, run.steps.back().owed, run.steps.back().index));
     if (judge.excused().everything) return Status();
 
     StateLimits limits{options_.model, run.first_prefix};
@@ -160,8 +161,19 @@ class Explorer {
     return Status();
   }
 
-  Status Excuse(StateJudge& judge, const Image& store, const Owed& owed) {
-    ATREST_ASSIGN(const auto failures, judge.ExcuseFailuresOf(store, owed));
+  Status Excuse(StateJudge& judge, const Image& store, const Owed& owed, size_t step) {
+    std::vector<Symptom> sporadic;
+    ATREST_ASSIGN(const auto failures, judge.ExcuseFailuresOf(store, owed, sporadic));
+    for (const Symptom& symptom : sporadic) {
+      verdict::Finding finding =
+          FindingOf(RequirementOf(symptom, /*rests_on_acks=*/false),
+                    "in one of two starts without a crash, " + symptom.text, std::nullopt);
+      finding.check = verdict::Check::kHiddenHarm;
+      finding.impacts = {symptom.impact};
+      finding.step = step;
+      if (verdict::IsLoss(symptom.impact) || verdict::IsPanic(finding))
+        result_.verdict.findings.push_back(std::move(finding));
+    }
     for (const std::string& failure : failures)
       Note("This happens even without a crash, so no crash is blamed for it: " + failure + ".");
     return Status();

@@ -140,6 +140,13 @@ OwedStream OwedOf(const oracle::StoredStream& stored) {
                     .may_drop_new = config.max_age_ms != 0 || config.async_persist ||
                                     config.retention == Retention::kInterest,
                     .is_closed = stored.is_complete};
+  const auto allow = [&](const std::string& owner) {
+    const auto known = stored.settings->find(owner);
+    stream.settings[owner].insert(known == stored.settings->end() ? verdict::ReportedSettings()
+                                                                  : known->second);
+  };
+  allow("");
+  for (const auto& [name, acknowledged] : stored.consumers) allow(name);
   const bool holds_keys = config.max_messages_per_subject != 0 && config.max_messages == 0 &&
                           config.retention == Retention::kLimits;
   for (const oracle::StoredMessage& message : stored.messages) {

@@ -16,6 +16,8 @@ void Loosen(const OwedStream& other, OwedStream& stream) {
   stream.max_per_subject = Tighter(stream.max_per_subject, other.max_per_subject);
   stream.may_drop_new = stream.may_drop_new || other.may_drop_new;
   stream.is_closed = stream.is_closed && other.is_closed;
+  for (const auto& [owner, settings] : other.settings)
+    stream.settings[owner].insert(settings.begin(), settings.end());
   for (const auto& [sequence, digests] : other.published)
     stream.published[sequence].insert(digests.begin(), digests.end());
 }

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "harness/conformance/runner/served.h"
+#include "harness/scenario/verdict/server_state.h"
 
 namespace atrest::crash {
 
@@ -34,6 +35,9 @@ struct OwedStream {
   // also writes messages of its own.
   std::map<uint64_t, std::set<uint64_t>> published = {};
   bool is_closed = true;
+
+  // The settings that the stream, under the name "", and each consumer may have.
+  std::map<std::string, std::set<verdict::ReportedSettings>> settings = {};
 };
 
 // By the name under which the store offers the stream: the channel, or ACCOUNT/STREAM.

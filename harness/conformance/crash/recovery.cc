@@ -113,7 +113,11 @@ class Recoverer {
       const verdict::Outcome outcome = Do(scenario::Read{stream.name});
       if (IsOver()) return;
       Note("read " + key + ": " + DescribeServed(all[key] = runner::ServedOf(outcome)));
-      if (!state_ || !state_->streams.front().error.empty()) continue;
+      if (!state_) continue;
+      if (const std::string& error = state_->streams.front().error; !error.empty()) {
+        result_.unread = key + " does not report its state: " + error;
+        continue;
+      }
       const auto& reading = result_.readings[key].emplace_back(state_->streams.front());
       for (const oracle::Objection& wrong : oracle::ContradictionsIn(reading, key))
         Note(wrong.text);

@@ -51,6 +51,7 @@ struct Recovery {
   std::map<std::string, std::vector<verdict::StreamReading>> readings = {};
   // The last check of each stream that copies another or has timers.
   std::map<std::string, verdict::StreamReading> background = {};
+  std::string unread = {};  // Why the state of a stream that is served could not be read.
 };
 
 // How the server is started, and what is looked for (AddCandidates in owed.h).

@@ -31,6 +31,8 @@ bool ReadMembers(const nlohmann::json& document, SavedState& state) {
   document.at("owed").get_to(state.moment.owed);
   document.at("rests_on_acks").get_to(state.moment.rests_on_acks);
   document.at("candidates").get_to(state.candidates);
+  for (auto& [key, stream] : state.candidates)
+    stream.settings = document.at("candidates").at(key).value("settings", stream.settings);
   state.crash = document.value("crash", "A crash leaves the saved state");
   state.held = document.value("held", Owed());
   document.at("excused").get_to(state.excused);
@@ -51,19 +53,21 @@ bool ReadMembers(const nlohmann::json& document, SavedState& state) {
 Status SaveState(const SavedState& state, env::FileSystem& files, const std::string& folder) {
   if (files.Exists(folder) && !files.Exists(folder + kStateFile))
     return Status(Code::kInvalid, folder + " exists and is not a saved crash state");
-  const nlohmann::json document = {{"format", kStateFormat},
-                                   {"id", state.workload.id},
-                                   {"model", NameOf(state.example.model)},
-                                   {"crash", state.crash},
-                                   {"start_step", state.start_step},
-                                   {"steps", state.example.workload},
-                                   {"calls", state.example.calls},
-                                   {"dropped", state.example.dropped},
-                                   {"owed", state.moment.owed},
-                                   {"rests_on_acks", state.moment.rests_on_acks},
-                                   {"candidates", state.candidates},
-                                   {"held", state.held},
-                                   {"excused", state.excused}};
+  nlohmann::json document = {{"format", kStateFormat},
+                             {"id", state.workload.id},
+                             {"model", NameOf(state.example.model)},
+                             {"crash", state.crash},
+                             {"start_step", state.start_step},
+                             {"steps", state.example.workload},
+                             {"calls", state.example.calls},
+                             {"dropped", state.example.dropped},
+                             {"owed", state.moment.owed},
+                             {"rests_on_acks", state.moment.rests_on_acks},
+                             {"candidates", state.candidates},
+                             {"held", state.held},
+                             {"excused", state.excused}};
+  for (const auto& [key, stream] : state.candidates)
+    document["candidates"][key]["settings"] = stream.settings;
   ATREST_TRY(files.RemoveAll(folder + kStoreFolder));
   ATREST_TRY(files.MakeDirectories(folder));
   ATREST_TRY(env::WriteWhole(files, folder + kStateFile, AsBytes(JsonText(document) + "\n")));

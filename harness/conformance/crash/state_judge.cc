@@ -102,6 +102,11 @@ bool IsAbnormal(int exit_code) {
          exit_code == static_cast<int>(verdict::ExitCode::kHarnessFailed);
 }
 
+verdict::Check CheckOf(const Symptom& symptom) {
+  if (symptom.kind == Symptom::Kind::kSettingChanged) return verdict::Check::kDefinitions;
+  return symptom.is_of_state() ? verdict::Check::kStateAfterCrash : verdict::Check::kCrashStates;
+}
+
 }  // namespace
 
 StateJudge::StateJudge(const StateJudgeOptions& options, const scenario::Scenario& workload,
@@ -125,7 +130,9 @@ Result<StateJudge::Recovered> StateJudge::RecoverPatiently(const Image& state) c
     ATREST_ASSIGN(recovered.driver, options_.make_driver(made));
     if (options_.profile.Has(verdict::Check::kStateAfterCrash)) recovered.driver->WatchState();
     ATREST_ASSIGN(recovered.recovery, Recover(state, plan_, *recovered.driver));
-    if (!recovered.recovery.is_late && recovered.recovery.undecided.empty()) break;
+    Recovery& recovery = recovered.recovery;
+    if (!options_.profile.Has(verdict::Check::kDefinitions)) recovery.unread.clear();
+    if (!recovery.is_late && recovery.undecided.empty() && recovery.unread.empty()) break;
   }
   return recovered;
 }
@@ -151,8 +158,8 @@ std::string StateJudge::PlaintextIn(const Image& state) const {
   return "";
 }
 
-Result<std::vector<std::string>> StateJudge::ExcuseFailuresOf(const Image& store,
-                                                              const Owed& owed) {
+Result<std::vector<std::string>> StateJudge::ExcuseFailuresOf(const Image& store, const Owed& owed,
+                                                              std::vector<Symptom>& sporadic) {
   std::vector<std::string> failures;
   if (!PlaintextIn(store).empty()) {
     excused_.plaintext = true;
@@ -165,8 +172,20 @@ Result<std::vector<std::string>> StateJudge::ExcuseFailuresOf(const Image& store
                                           recovered.recovery.undecided);
   }
   if (!options_.tools.empty()) witnesses_.Add(store, recovered.recovery, plan_.candidates);
-  for (const Symptom& symptom : SymptomsOf(recovered.recovery, owed, plan_.candidates)) {
-    if (symptom.is_of_state()) continue;  // It must not excuse a loss.
+  std::vector<Symptom> symptoms = SymptomsOf(recovered.recovery, owed, plan_.candidates, workload_);
+  std::erase_if(symptoms,
+                [](const Symptom& one) { return one.is_of_state(); });  // They excuse no loss.
+  // `atrest run` finds what always happens, but may never see what has happened only now.
+  if (!symptoms.empty() && options_.profile.Has(verdict::Check::kHiddenHarm)) {
+    ATREST_ASSIGN(const Recovered again, RecoverPatiently(store));
+    const auto repeated = again.recovery.is_late || !again.recovery.undecided.empty()
+                              ? symptoms
+                              : SymptomsOf(again.recovery, owed, plan_.candidates);
+    for (const Symptom& one : symptoms) {
+      if (std::ranges::count(repeated, one.kind, &Symptom::kind) == 0) sporadic.push_back(one);
+    }
+  }
+  for (const Symptom& symptom : symptoms) {
     failures.push_back(symptom.text);
     if (symptom.stream.empty()) {
       excused_.everything = true;
@@ -189,8 +208,10 @@ Result<StateVerdict> StateJudge::Judge(const Image& state, const std::vector<Mom
   for (;; ++moment) {
     symptoms =
         SymptomsOf(verdict.recovery, Unexcused(moments[moment].owed), plan_.candidates, workload_);
-    std::erase_if(symptoms,
-                  [&](const Symptom& one) { return excused_.streams.contains(one.stream); });
+    std::erase_if(symptoms, [&](const Symptom& one) {
+      return excused_.streams.contains(one.stream) ||
+             (one.is_of_state() && !options_.profile.Has(CheckOf(one)));
+    });
     const bool is_harmed = !symptoms.empty() && !symptoms.front().is_of_state();
     if (is_harmed || moment + 1 == moments.size()) break;
   }
@@ -198,14 +219,15 @@ Result<StateVerdict> StateJudge::Judge(const Image& state, const std::vector<Mom
     const Symptom& gravest = symptoms.front();
     verdict.violations.push_back({RequirementOf(gravest, moments[moment].rests_on_acks),
                                   gravest.text, "", moment, MarkOf(gravest), gravest.stream});
-    if (gravest.is_of_state()) verdict.violations.back().check = verdict::Check::kStateAfterCrash;
+    verdict.violations.back().check = CheckOf(gravest);
     for (const Symptom& symptom : symptoms)
       verdict.violations.back().impacts.push_back(symptom.impact);
   }
   if (const std::string file = excused_.plaintext ? "" : PlaintextIn(state); !file.empty())
     verdict.violations.push_back(
         {kNoPlaintext, "a payload or a subject is in plaintext in " + file});
-  if (options_.tools.empty()) return verdict;
+  if (verdict.violations.empty()) verdict.recovery.undecided = verdict.recovery.unread;
+  if (options_.tools.empty() || !verdict.recovery.undecided.empty()) return verdict;
 
   witnesses_.Add(state, verdict.recovery, plan_.candidates);
   ATREST_ASSIGN(const ToolBench bench, ToolBench::Make(options_.tools, state, plan_));

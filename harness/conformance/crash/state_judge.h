@@ -80,7 +80,9 @@ class StateJudge {
 
   // Starts the server on a store that no crash has touched, and excuses what fails there. Returns a
   // sentence for each such failure.
-  Result<std::vector<std::string>> ExcuseFailuresOf(const Image& store, const Owed& owed);
+  // Those that a second attempt does not show are also added to `sporadic`.
+  Result<std::vector<std::string>> ExcuseFailuresOf(const Image& store, const Owed& owed,
+                                                    std::vector<Symptom>& sporadic);
 
   // MOMENTS are in order, the simplest first. LIVE is what the server had when it wrote STATE,
   // whether it had promised to keep it or not. The tools must save as much of that as the files

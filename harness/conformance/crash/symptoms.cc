@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "harness/conformance/crash/requirements.h"
+#include "harness/conformance/judge/model/jetstream/definitions.h"
 #include "harness/conformance/judge/model/jetstream/state_rules.h"
 #include "harness/scenario/history_facts.h"
 
@@ -194,7 +195,7 @@ void JudgeDelivery(const Recovery& recovery, const std::string& key,
                         key,
                         consumer.name,
                         {},
-                        oracle::ImpactOfUndelivered(consumer, sequence)});
+                        oracle::ImpactOfUndelivered(reading, consumer, sequence)});
   }
 }
 
@@ -224,6 +225,27 @@ void JudgeNumbers(const Recovery& recovery, const std::string& key,
                         impact.consumer,
                         {},
                         impact});
+  }
+}
+
+// A crash may undo an update, so any settings that the run has confirmed are right.
+void JudgeSettings(const Recovery& recovery, const std::string& key, const OwedStream& owed,
+                   const OwedStream& candidate, std::vector<Symptom>& symptoms) {
+  for (const verdict::StreamReading& reading : recovery.readings.at(key)) {
+    for (const auto& [owner, seen] : reading.settings) {
+      const auto allowed = candidate.settings.find(owner);
+      if (allowed == candidate.settings.end() || !(owner.empty() || owed.consumers.contains(owner)))
+        continue;
+      std::optional<oracle::SettingChange> change;
+      for (const verdict::ReportedSettings& settings : allowed->second) {
+        change = oracle::ChangeBetween(owner, settings, seen);
+        if (!change) break;
+      }
+      if (!change) continue;
+      const std::string who = owner.empty() ? "a stream " : "a consumer ";
+      return symptoms.push_back({SymptomKind::kSettingChanged,
+                                 who + verdict::kChangedSetting + change->name, key, owner});
+    }
   }
 }
 
@@ -259,6 +281,7 @@ std::vector<Symptom> SymptomsOf(const Recovery& recovery, const Owed& owed, cons
     if (!candidate.may_drop_new) JudgeDelivery(recovery, key, symptoms);
     JudgeBackground(recovery, key, symptoms);
     JudgeNumbers(recovery, key, symptoms);
+    if (stream != owed.end()) JudgeSettings(recovery, key, stream->second, candidate, symptoms);
   }
   for (Symptom& symptom : symptoms) {
     const OwedStream& stream = candidates.at(symptom.stream);

@@ -27,6 +27,7 @@ struct Symptom {
     kNewMessageUndelivered,
     kBackgroundStopped,
     kWrongNumber,
+    kSettingChanged,
   };
 
   Kind kind = Kind::kNoService;

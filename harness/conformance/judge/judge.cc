@@ -502,6 +502,8 @@ Judged Judge::Conclude() {
   const bool is_unseen = verdict_.kind == Kind::kUndecided && is_unseen_;
   if (verdict_.kind == Kind::kPass || verdict_.kind == Kind::kRejectedAsExpected || is_unseen)
     ConcludeWhatPassed();
+  ConcludeStateAfterEnd();
+  NoteWhatWasNotJudged();
   std::erase_if(verdict_.findings, [&](const verdict::Finding& finding) {
     return IsSameDefect(finding, verdict_.primary);
   });

@@ -118,6 +118,8 @@ class Judge {
   void NoteFinalCheck(const scenario::Step& step, const verdict::Observation& seen,
                       std::vector<verdict::Finding> findings);
   void ConcludeState();
+  void ConcludeStateAfterEnd();
+  void NoteWhatWasNotJudged();
   void ConcludeWhatPassed();
   bool Fail(Found found);
   bool FailByRefusal(const verdict::Observation& seen, const std::string& refusal);

@@ -7,6 +7,7 @@
 #include "harness/conformance/judge/model/jetstream/model.h"
 #include "harness/conformance/judge/trace.h"
 #include "harness/scenario/kinds.h"
+#include "harness/scenario/verdict/requirement_traits.h"
 
 namespace atrest::judge {
 
@@ -45,7 +46,9 @@ void Judge::NoteFinalCheck(const scenario::Step& step, const verdict::Observatio
   final_trace_.push_back("final check: " + scenario::Describe(step.action) + ": " +
                          Summarise(seen));
   for (verdict::Finding& finding : findings) {
-    finding.check = verdict::Check::kFinalState;
+    if (!IsOlder(verdict::Check::kFinalState, finding.check))
+      finding.check = verdict::Check::kFinalState;
+    if (!options_.profile.Has(finding.check)) continue;
     finding.step = results_.size();
     if (finding.oracle == verdict::Oracle::kUnchecked) {
       NoteUnchecked(finding.message);
@@ -61,6 +64,7 @@ void Judge::ConcludeState() {
   if (options_.trace && !all.empty())
     verdict_.trace.insert(verdict_.trace.end(), final_trace_.begin(), final_trace_.end());
   for (Found& found : all) {
+    if (!options_.profile.Has(found.finding.check)) continue;
     oracles_.survey().Add(found.finding);
     if (options_.oracles == Options::Oracles::kAll) {
       Gather(std::move(found));
@@ -69,6 +73,42 @@ void Judge::ConcludeState() {
     NoteFurther(found);
     if (!on_disk_ && Counts(found)) on_disk_ = std::move(found);
   }
+}
+
+// If a scenario ends early, its wrong numbers may be consequences, but no loss is forgotten.
+void Judge::ConcludeStateAfterEnd() {
+  if (!options_.profile.Has(verdict::Check::kHiddenHarm)) return;
+  for (const verdict::Finding& surveyed : oracles_.survey().findings())
+    state_findings_.NoteOther(surveyed);
+  for (Found& found : state_findings_.Take()) {
+    verdict::Finding& finding = found.finding;
+    const bool is_grave = finding.check == verdict::Check::kDefinitions ||
+                          verdict::HarmOf(finding) == verdict::Harm::kLoss;
+    if (!is_grave || verdict_.obstacle == verdict::Obstacle::kSetup) continue;
+    finding.check = verdict::Check::kHiddenHarm;
+    if (options_.oracles == Options::Oracles::kAll) {
+      Gather(std::move(found));
+    } else if (verdict_.kind == verdict::Kind::kFail) {
+      oracles_.survey().Add(finding);
+    } else {
+      NoteFurther(found);
+    }
+  }
+}
+
+void Judge::NoteWhatWasNotJudged() {
+  if (verdict_.kind != verdict::Kind::kPass && verdict_.kind != verdict::Kind::kFail) return;
+  if (const std::string why = state_findings_.WhyUnread(); !why.empty())
+    return verdict::NoteUnobserved(why, verdict_);
+  const bool asks_about_data = std::ranges::any_of(scenario_.requirements, [](const auto& id) {
+    return verdict::TraitsOf(id).harm != verdict::Harm::kExposure;
+  });
+  // Other oracles speak in the other suites.
+  const bool asks_model =
+      JudgesItself(scenario_) && scenario_.suite == verdict::Suite::kConformance;
+  if (verdict_.kind == verdict::Kind::kPass && asks_about_data && asks_model &&
+      oracles_.has_unjudged_read())
+    verdict_.obstacle = verdict::Obstacle::kUnjudged;
 }
 
 }  // namespace atrest::judge

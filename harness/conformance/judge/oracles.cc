@@ -97,6 +97,7 @@ Result<std::vector<Found>> Oracles::Observe(size_t index, const scenario::Step& 
                                             const std::vector<Observation>& seen, bool is_ending) {
   std::vector<Found> found;
   const scenario::StepKind& kind = scenario::KindOf(step.action);
+  NoteRead(step.action, seen.front());
   if (replicas_ && !is_ending) AskReplicas(index, step, seen, found);
   if (!step.node.empty()) {
     if (jetstream_ && (!kind.changes_files || scenario::Is<scenario::Tamper>(step.action))) {
@@ -122,6 +123,19 @@ Result<std::vector<Found>> Oracles::Observe(size_t index, const scenario::Step& 
   if (!is_lost_ && !is_ending) ATREST_TRY(AskClients(index, step.action, seen.front(), found));
   if (disk_) ATREST_TRY(AskDisk(index, step, seen, found));
   return found;
+}
+
+void Oracles::NoteRead(const scenario::Action& action, const Observation& seen) {
+  if (scenario::Is<scenario::Start>(action)) has_read_ = false;
+  std::optional<bool> is_judged;
+  if (jetstream_) {
+    is_judged = jetstream_->Judges(action, seen);
+  } else if (scenario::Is<scenario::Read>(action)) {
+    is_judged = !model_.is_silent();
+  }
+  if (!is_judged.has_value()) return;
+  has_unjudged_read_ = !*is_judged || (has_read_ && has_unjudged_read_);
+  has_read_ = true;
 }
 
 std::string Oracles::WhyUndecided() const { return replicas_ ? replicas_->WhyUndecided() : ""; }

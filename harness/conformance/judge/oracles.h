@@ -54,6 +54,8 @@ class Oracles {
   bool FoundReasonToRefuse() const;
   // Whether clients did something that they were silent about.
   bool has_missed() const { return has_missed_; }
+  // Whether the model promises nothing about a read of the latest run that has had any.
+  bool has_unjudged_read() const { return has_unjudged_read_; }
   // Why the replica oracle cannot let the scenario pass; empty if it can.
   std::string WhyUndecided() const;
   Survey& survey();
@@ -64,6 +66,7 @@ class Oracles {
   bool is_lost() const { return is_lost_ || has_damaged_node_; }
 
  private:
+  void NoteRead(const scenario::Action& action, const verdict::Observation& seen);
   void AskReplicas(size_t index, const scenario::Step& step,
                    const std::vector<verdict::Observation>& seen, std::vector<Found>& found);
   void AskJetstream(size_t index, const scenario::Action& action, const verdict::Observation& seen,
@@ -87,6 +90,8 @@ class Oracles {
   bool is_lost_ = false;  // nodes are no longer alike
   bool has_damaged_node_ = false;  // The model of JetStream may still follow the other streams.
   bool has_missed_ = false;
+  bool has_read_ = false;  // Since the last start.
+  bool has_unjudged_read_ = false;
   // A node seals its log as well, also while it holds no message: what it was started with before
   // is a reason to refuse.
   const bool is_clustered_;

@@ -31,10 +31,14 @@ std::vector<Failure> DoubtfulFailuresOf(const verdict::Verdict& verdict, const M
   return failures;
 }
 
+bool CountsOnce(const verdict::Finding& finding) {
+  return verdict::HarmOf(finding) != Harm::kNone || verdict::IsPanic(finding);
+}
+
 AttemptResult ResultOfAttempt(const verdict::Verdict& verdict, const Mode& mode) {
   AttemptResult result = AttemptResult::kClean;
   for (const Failure& failure : DoubtfulFailuresOf(verdict, mode)) {
-    if (verdict::HarmOf(failure.finding()) != Harm::kNone) return AttemptResult::kHarmed;
+    if (failure.is_violation() && CountsOnce(failure.finding())) return AttemptResult::kHarmed;
     result = std::max(result,
                       failure.is_violation() ? AttemptResult::kFailed : AttemptResult::kUnanswered);
   }
@@ -95,7 +99,7 @@ class CountedAttempts {
     if (!Stays() && !failures.empty())
       return text + ", which does not count: " + verdict::Summary(failures.front().finding());
     if (count > 1 || Count(AttemptResult::kHarmed) == 0) return text + ".";
-    return text + ". A lost message or an exposed secret counts even if it is seen only once.";
+    return text + ". A loss, an exposure or a panic counts even if it is seen only once.";
   }
 
  private:
@@ -157,12 +161,15 @@ std::string WhyReplaced(const Attempt& replaced, Retry reason) {
   return reason == Retry::kMorePatiently ? "a first attempt timed out: " + message : "";
 }
 
-void KeepExposures(const verdict::Verdict& replaced, verdict::Verdict& verdict) {
+void KeepHarm(const verdict::Verdict& replaced, bool was_disturbed, verdict::Verdict& verdict) {
   for (const Failure& failure : NewFailuresOf(replaced)) {
     const auto is_same = [&](const Failure& other) {
       return verdict::IsSameDefect(other.finding(), failure.finding());
     };
-    if (!IsExposure(failure) || std::ranges::any_of(FailuresOf(verdict), is_same)) continue;
+    const bool stays = failure.is_violation() &&
+                       (was_disturbed ? IsExposure(failure) || verdict::IsPanic(failure.finding())
+                                      : CountsOnce(failure.finding()));
+    if (!stays || std::ranges::any_of(FailuresOf(verdict), is_same)) continue;
     verdict::Finding& kept = verdict.findings.emplace_back(failure.finding());
     kept.suite = failure.suite();
   }
@@ -222,7 +229,9 @@ verdict::Verdict VerdictOfAttempts(std::span<const Attempt> attempts, const Atte
     if (!why.empty()) verdict.trace.insert(verdict.trace.begin(), why);
   }
   for (size_t at = 0; at < attempts.size(); ++at) {
-    if (WasReplaced(attempts, at)) KeepExposures(attempts[at].verdict, verdict);
+    const Attempt& attempt = attempts[at];
+    if (WasReplaced(attempts, at))
+      KeepHarm(attempt.verdict, attempt.lost_leader || !attempt.disturbance.empty(), verdict);
   }
   return verdict;
 }
@@ -234,10 +243,11 @@ std::vector<verdict::Verdict> AllVerdicts(std::span<const Attempt> attempts,
   for (size_t at = 0; at < attempts.size(); ++at) {
     if (at == deciding) continue;
     verdict::Verdict& other = verdicts.emplace_back(attempts[at].verdict);
+    if (WasReplaced(attempts, at))
+      other.attempts = WhyReplaced(attempts[at], attempts[at + 1].reason);
     const auto outvote = [&](verdict::Finding& finding) {
-      const bool is_certain =
-          verdict::HarmOf(finding) != Harm::kNone ||
-          (finding.recurrence.seen > 1 && Failure(other, finding).is_violation());
+      const bool is_certain = (CountsOnce(finding) || finding.recurrence.seen > 1) &&
+                              Failure(other, finding).is_violation();
       finding.recurrence.is_outvoted =
           FailsRun({other, finding}, rules.mode) && (WasReplaced(attempts, at) || !is_certain);
     };
@@ -245,6 +255,11 @@ std::vector<verdict::Verdict> AllVerdicts(std::span<const Attempt> attempts,
     std::ranges::for_each(other.findings, outvote);
   }
   return verdicts;
+}
+
+bool AddsUp(const Failure& failure) {
+  return failure.finding().recurrence.is_outvoted && failure.is_violation() &&
+         failure.verdict().attempts.empty();
 }
 
 void ConfirmFailures(const Confirm& confirm, verdict::RunSummary& summary) {

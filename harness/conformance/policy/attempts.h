@@ -46,14 +46,21 @@ struct AttemptRules {
 // REQUIRES: there is at least one attempt.
 Retry NextAttempt(std::span<const Attempt> attempts, const AttemptRules& rules);
 
-// Of the attempts that were not replaced, a failure stays if it occurs twice, if it is a loss or an
-// exposure, or if none is clean. An exposure in a replaced attempt stays as an additional finding.
+// Of the attempts that were not replaced, a failure stays if it occurs twice, if it is a loss, an
+// exposure or a panic, or if none is clean. Of a replaced attempt, those three stay as additional
+// findings, except for a loss that a disturbance may have feigned.
 verdict::Verdict VerdictOfAttempts(std::span<const Attempt> attempts, const AttemptRules& rules);
 
 // The same rule for a report that shows what every attempt has seen. The verdict of all attempts
-// comes first. In the others, each failure that does not count is marked as outvoted.
+// comes first. In the others, each failure that does not count is marked as outvoted. A replaced
+// verdict says in its member `attempts` why it was replaced.
 std::vector<verdict::Verdict> AllVerdicts(std::span<const Attempt> attempts,
                                           const AttemptRules& rules);
+
+// Whether a failure of such a verdict is flaky, but neither a timeout nor due to a disturbance.
+// It counts once kFlakyCasesMin cases of a campaign have shown it.
+bool AddsUp(const Failure& failure);
+inline constexpr size_t kFlakyCasesMin = 3;
 
 // Makes the further attempts at the scenario of the verdict with this index, alone, and returns the
 // verdict of all of them. There is no result if the run must end.

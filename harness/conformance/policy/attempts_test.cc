@@ -194,5 +194,23 @@ TEST_F(AttemptsTest, ManyAccidentsAreAllTriedAgain) {
   EXPECT_EQ(Confirmed(std::vector(10, Timeout()), std::deque(10, Pass())), 0);
 }
 
+TEST_F(AttemptsTest, APanicCountsEvenOnceButALackOfMemoryDoesNot) {
+  const auto ended = [](const std::string& how) {
+    return Of(Kind::kCrashed, "the target ended by itself: " + how);
+  };
+  for (const char* how : {"exit 2, panic: nil map", "node b: exit 2", "signal 11"})
+    EXPECT_EQ(Confirmed({ended(how)}, {Pass()}), 1) << how;
+  for (const char* how : {"signal 9", "exit 2, fatal error: runtime: out of memory"})
+    EXPECT_EQ(Confirmed({ended(how)}, {Pass(), Pass()}), 0) << how;
+}
+
+TEST_F(AttemptsTest, ALossOutlastsATimeoutButNotADisturbance) {
+  std::vector<Attempt> attempts = {{With(Timeout(), "J-acked-stored")},
+                                   {Pass(), Retry::kMorePatiently}};
+  EXPECT_EQ(VerdictOfAttempts(attempts, {}).findings.size(), 1U);
+  attempts.front().disturbance = "an election";
+  EXPECT_TRUE(VerdictOfAttempts(attempts, {}).findings.empty());
+}
+
 }  // namespace
 }  // namespace atrest::policy

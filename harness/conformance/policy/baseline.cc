@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <cstddef>
 #include <iterator>
+#include <set>
+#include <utility>
 
 #include "harness/base/text.h"
 #include "harness/conformance/policy/decision.h"
@@ -16,6 +18,7 @@ using verdict::Verdict;
 // For a failure that has shown once, twice and three times. Whatever the rate of a race that both
 // servers have, it is then taken for a regression in less than 2% of the cases that can show it.
 constexpr size_t kBaselineAttempts[] = {20, 10, 5};
+constexpr size_t kFlakyBaselineAttempts = 10;
 // Each of these costs a whole time limit.
 constexpr std::ptrdiff_t kBaselineTimeoutsMax = 3;
 
@@ -24,30 +27,100 @@ bool IsForBaseline(const Failure& failure, const Mode& mode) {
   return failure.is_violation() || mode.is_campaign;
 }
 
+size_t BaselineAttemptsFor(const verdict::Recurrence& recurrence) {
+  return kBaselineAttempts[std::clamp<size_t>(recurrence.seen, 1, std::size(kBaselineAttempts)) -
+                           1];
+}
+
+// The finding of `copy` that corresponds to the failure.
+verdict::Finding& CopyOf(const Failure& failure, Verdict& copy) {
+  if (failure.is_primary()) return copy.primary;
+  return copy.findings[static_cast<size_t>(&failure.finding() - failure.verdict().findings.data())];
+}
+
+// A baseline that has not come as far as the loss has not lost less.
+bool HasReached(const Verdict& baseline, const verdict::Finding& loss) {
+  if (baseline.kind != verdict::Kind::kFail) return baseline.kind == verdict::Kind::kPass;
+  const verdict::Finding& end = baseline.primary;
+  return end.crash || end.oracle == verdict::Oracle::kDisk || IsHeldToEnd(end.check) ||
+         end.step >= loss.step;
+}
+
+// Known races would lead to ever more attempts, so a loss of a later attempt must have recurred.
+void ChallengeLosses(const Verdict& own, std::span<const Attempt> attempts,
+                     std::span<const Verdict> baseline, const Mode& mode, Verdict& counted) {
+  for (const Failure& failure : AcceptedLossesOf(own, mode)) {
+    const verdict::Finding& loss = failure.finding();
+    verdict::Recurrence recurrence{.attempts = attempts.size()};
+    for (const Attempt& attempt : attempts)
+      recurrence.seen += FailureComparison(own, attempt.verdict).RecursInSize(loss) ? 1 : 0;
+    if (recurrence.seen < 2 && &own != &attempts.front().verdict) continue;
+    std::set<std::vector<size_t>> sizes;
+    for (const Verdict& other : baseline) {
+      const bool recurs = FailureComparison(own, other).RecursInSize(loss);
+      if (!recurs && !HasReached(other, loss)) continue;
+      ++recurrence.baseline_attempts;
+      recurrence.baseline_seen += recurs ? 1 : 0;
+      sizes.insert(SizesOfHarm(loss, other));
+    }
+    verdict::Finding& finding = CopyOf(failure, counted);
+    finding.recurrence = recurrence;
+    // If the size varies on both sides, one of them has the largest by chance.
+    const bool is_steady = sizes.size() == 1 || recurrence.seen == recurrence.attempts;
+    if (recurrence.baseline_seen > 0 || !is_steady ||
+        recurrence.baseline_attempts < BaselineAttemptsFor(recurrence))
+      continue;
+    finding.known.clear();
+    finding.has_signature = false;
+    finding.beyond_baseline = "the loss fits " + loss.defect + ", but the baseline loses less";
+  }
+}
+
+bool HasOpenLoss(std::span<const Attempt> compared, size_t baseline_attempts, const Mode& mode) {
+  for (const Attempt& attempt : compared) {
+    for (const Failure& loss : AcceptedLossesOf(attempt.verdict, mode)) {
+      const verdict::Recurrence& counts = loss.finding().recurrence;
+      if (baseline_attempts == 0) return true;
+      if (counts.attempts > 0 && counts.baseline_seen == 0 &&
+          counts.baseline_attempts < BaselineAttemptsFor(counts) &&
+          std::cmp_less(baseline_attempts - counts.baseline_attempts, kBaselineTimeoutsMax))
+        return true;
+    }
+  }
+  return false;
+}
+
+// A campaign adds such failures up, which is right only if the baseline lacks them.
+bool HasFlakyViolation(std::span<const Attempt> compared, const AttemptRules& rules) {
+  return rules.mode.is_campaign && rules.is_alone &&
+         std::ranges::any_of(AllVerdicts(compared, rules), [](const Verdict& verdict) {
+           return std::ranges::any_of(NewFailuresOf(verdict), AddsUp);
+         });
+}
+
 Verdict WithRecurrences(const Verdict& own, std::span<const Attempt> attempts,
                         std::span<const Verdict> baseline, const Mode& mode) {
   const std::vector<Failure> failures = NewFailuresOf(own);
-  if (failures.empty()) return own;
   Verdict counted = own;
-  const auto copy_of = [&](const Failure& failure) -> verdict::Finding& {
-    if (failure.is_primary()) return counted.primary;
-    return counted.findings[static_cast<size_t>(&failure.finding() - own.findings.data())];
-  };
+  if (!baseline.empty()) ChallengeLosses(own, attempts, baseline, mode, counted);
+  if (failures.empty()) return counted;
   for (const Failure& failure : failures)
-    copy_of(failure).recurrence = {.attempts = attempts.size()};
+    CopyOf(failure, counted).recurrence = {.attempts = attempts.size()};
   for (const Attempt& attempt : attempts) {
     const FailureComparison comparison(own, attempt.verdict);
     for (const Failure& failure : failures)
-      copy_of(failure).recurrence.seen += comparison.Covers(failure) ? 1 : 0;
+      CopyOf(failure, counted).recurrence.seen += comparison.Covers(failure) ? 1 : 0;
   }
   for (const Verdict& other : baseline) {
     const FailureComparison comparison(own, other);
     for (const Failure& failure : failures) {
       if (!IsForBaseline(failure, mode)) continue;
-      verdict::Finding& finding = copy_of(failure);
+      verdict::Finding& finding = CopyOf(failure, counted);
       ++finding.recurrence.baseline_attempts;
-      if (!comparison.Recurs(failure)) continue;
-      const std::string excess = comparison.ExcessOf(failure);
+      const bool is_same_race =
+          finding.recurrence.seen < attempts.size() && comparison.CoversInSize(failure);
+      if (!is_same_race && !comparison.Recurs(failure)) continue;
+      const std::string excess = is_same_race ? "" : comparison.ExcessOf(failure);
       if (excess.empty()) ++finding.recurrence.baseline_seen;
       finding.beyond_baseline = finding.recurrence.baseline_seen > 0 ? "" : excess;
     }
@@ -57,12 +130,23 @@ Verdict WithRecurrences(const Verdict& own, std::span<const Attempt> attempts,
 
 }  // namespace
 
+std::vector<Failure> AcceptedLossesOf(const Verdict& verdict, const Mode& mode) {
+  std::vector<Failure> losses = FailuresOf(verdict);
+  std::erase_if(losses, [&](const Failure& failure) {
+    const bool would_count =
+        mode.is_strict || mode.is_ci || failure.suite() == verdict::Suite::kConformance;
+    return !would_count || RuleOf(failure, mode) != verdict::Rule::kKnownDefect ||
+           std::ranges::none_of(failure.finding().impacts, verdict::IsLoss);
+  });
+  return losses;
+}
+
 std::vector<Attempt> Compared(std::span<const Attempt> attempts, std::span<const Verdict> baseline,
                               const Mode& mode) {
   std::vector<Attempt> compared(attempts.begin(), attempts.end());
   if (attempts.size() + baseline.size() == 1) return compared;
-  for (Attempt& attempt : compared)
-    attempt.verdict = WithRecurrences(attempt.verdict, attempts, baseline, mode);
+  for (size_t i = 0; i < attempts.size(); ++i)
+    compared[i].verdict = WithRecurrences(attempts[i].verdict, attempts, baseline, mode);
   return compared;
 }
 
@@ -70,13 +154,13 @@ Retry NextWithBaseline(std::span<const Attempt> compared, std::span<const Verdic
                        const AttemptRules& rules) {
   if (const Retry own = NextAttempt(compared, rules); own != Retry::kNone) return own;
   const Verdict verdict = VerdictOfAttempts(compared, rules);
-  size_t wanted = 0;
-  bool has_violation = false;
+  bool has_violation = HasOpenLoss(compared, baseline.size(), rules.mode);
+  size_t wanted = has_violation ? baseline.size() + 1 : 0;
+  if (HasFlakyViolation(compared, rules)) wanted = std::max(wanted, kFlakyBaselineAttempts);
   for (const Failure& failure : NewFailuresOf(verdict)) {
     if (!FailsRun(failure, rules.mode) || !IsForBaseline(failure, rules.mode)) continue;
-    const size_t seen =
-        std::clamp<size_t>(failure.finding().recurrence.seen, 1, std::size(kBaselineAttempts));
-    wanted = std::max(wanted, rules.is_alone ? kBaselineAttempts[seen - 1] : 1);
+    wanted =
+        std::max(wanted, rules.is_alone ? BaselineAttemptsFor(failure.finding().recurrence) : 1);
     has_violation = has_violation || failure.is_violation();
   }
   const auto timeouts = std::ranges::count(baseline, verdict::Kind::kTimeout, &Verdict::kind);

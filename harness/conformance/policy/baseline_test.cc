@@ -37,6 +37,11 @@ class BaselineTest : public testing::Test {
     verdict.survey = std::move(survey);
     return verdict;
   }
+  static Verdict Accepted(Finding loss) {
+    loss.known = loss.defect = "js-4";
+    loss.accepted_by = verdict::Rule::kKnownDefect;
+    return With({std::move(loss)});
+  }
   static Verdict Hang(size_t step) {
     Verdict verdict;
     verdict.kind = Kind::kTimeout;
@@ -167,7 +172,11 @@ TEST_F(BaselineTest, ALargerLossInARepetitionCounts) {
             "regression, flaky: 1 of 3 here, 0 of 20 on the baseline");
 }
 
-TEST_F(BaselineTest, AHarmlessFailureThatShowsOnceNeedsNoBaseline) {
+TEST_F(BaselineTest, AHarmlessFailureThatShowsOnceNeedsTheBaselineOnlyInACampaign) {
+  const Verdict late = With({Failing("late")});
+  EXPECT_EQ(Outcome({late, pass_}, {pass_}), "flaky, flaky: 1 of 3 here, 0 of 10 on the baseline");
+  EXPECT_EQ(Outcome({late, pass_}, {late}), "baseline, flaky: 1 of 3 here, 1 of 1 on the baseline");
+  rules_.mode.is_campaign = false;
   EXPECT_EQ(Outcome({With({Failing("late")}), pass_}, {pass_}), "flaky, flaky: 1 of 3 here");
   EXPECT_EQ(Outcome({Hang(3), pass_}, {pass_}), "flaky, flaky: 1 of 2 here");
 }
@@ -178,6 +187,32 @@ TEST_F(BaselineTest, OnlyACampaignAcceptsAHangAndOnlyInTheSameStep) {
   EXPECT_TRUE(Excuses(Hang(3), Hang(3)));
   rules_.mode.is_campaign = false;
   EXPECT_EQ(Outcome({Hang(3)}, {Hang(3)}), "unanswered, 2 of 2 here");
+}
+
+TEST_F(BaselineTest, ARaceIsComparedByItsKindAndSize) {
+  const auto excuses = [&](const Finding& other) {
+    return Outcome({loss_, pass_}, {With({other})}).starts_with("baseline");
+  };
+  EXPECT_TRUE(excuses(Lost({8, 9}, "A", 7)));
+  EXPECT_FALSE(excuses(Lost({8})));
+  EXPECT_FALSE(excuses(Lost({8, 9}, "B")));
+  // A loss that both always have does not excuse a further one.
+  EXPECT_TRUE(
+      Outcome({With({Lost({7}, "A", 9), Lost({2, 3})}), loss_}, {loss_}).starts_with("regression"));
+}
+
+TEST_F(BaselineTest, ASignatureYieldsToABaselineThatSteadilyLosesLess) {
+  rules_.is_alone = false;
+  const Verdict known = Accepted(Lost({2, 3}));
+  const Verdict less = With({Lost({2})});
+  EXPECT_EQ(Outcome({known}, {With({Lost({4, 5})})}),
+            "known-defect, 1 of 1 here, 1 of 1 on the baseline");
+  EXPECT_EQ(Outcome({known}, {less}), "regression, 3 of 3 here, 0 of 5 on the baseline");
+  EXPECT_EQ(Outcome({known, pass_}, {pass_}),
+            "regression, flaky: 1 of 3 here, 0 of 20 on the baseline");
+  EXPECT_TRUE(Outcome({known}, {pass_, pass_, loss_}).starts_with("known-defect"));
+  EXPECT_TRUE(Outcome({known, pass_}, {less, pass_}).starts_with("known-defect"));
+  EXPECT_TRUE(Outcome({known}, {Hang(1)}).starts_with("known-defect"));
 }
 
 }  // namespace

@@ -123,6 +123,7 @@ struct FindingPart {
   const suite::Defect* defect = nullptr;
   const DefectForm* form = nullptr;
   std::set<std::string> exceeded = {};  // The defects that lack only a wider bound to explain it.
+  size_t trigger = 0;                   // The step that has caused it, according to `form`.
 };
 
 bool Describes(const DefectForm& form, const FindingPart& part) {
@@ -160,12 +161,14 @@ class DefectMatcher {
     for (const suite::Defect& defect : candidates_.defects) {
       for (const DefectForm& form : defect.signature) {
         if (!Describes(form, part) || !IsCandidate(defect, form)) continue;
-        const Fit fit = FitOf(form, part, IsCited(defect));
+        size_t trigger = 0;
+        const Fit fit = FitOf(form, part, IsCited(defect), trigger);
         if (fit == Fit::kLarger) part.exceeded.insert(defect.id);
         const bool is_better = part.form == nullptr || PrecisionOf(form) > PrecisionOf(*part.form);
         if (fit != Fit::kWithin || !is_better) continue;
         part.defect = &defect;
         part.form = &form;
+        part.trigger = trigger;
       }
     }
   }
@@ -181,6 +184,10 @@ class DefectMatcher {
       return false;
     const StreamHistory own(history_, step, impact.stream, impact);
     const bool is_gone = impact.effect == Effect::kStreamLost;
+    // The reading at a start shows the destruction before the next read does.
+    if (impact.stream == cause.impact.stream && IsHeldToEnd(part.finding.check) && !is_gone &&
+        step >= cause.trigger && step < cause.finding.step)
+      return true;
     if (impact.stream == cause.impact.stream)
       return (!is_gone || cause.impact.effect == Effect::kStreamLost) &&
              own.IsUnsettledSince(cause.finding.step);
@@ -224,7 +231,8 @@ class DefectMatcher {
     return {is_known ? part.impact.stream : ""};
   }
 
-  Fit FitOf(const DefectForm& form, const FindingPart& part, bool is_cited) const {
+  Fit FitOf(const DefectForm& form, const FindingPart& part, bool is_cited,
+            size_t& fitting_trigger) const {
     // Only a client's read can show that a trigger has passed without its effect.
     const bool is_seen_by_client = part.finding.file.empty() && !part.impact.stream.empty();
     Fit fit = Fit::kNone;
@@ -238,6 +246,7 @@ class DefectMatcher {
         const bool lacks_log =
             !is_cited && !form.logs.empty() && std::ranges::none_of(form.logs, is_logged);
         if (is_spent || lacks_log) continue;
+        fitting_trigger = trigger;
         if (history.IsWithin(form.harm, trigger)) return Fit::kWithin;
         fit = Fit::kLarger;
       }

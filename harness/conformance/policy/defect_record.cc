@@ -101,6 +101,7 @@ class Assessment {
                                ? seen.requirement
                                : verdict_.requirements.front(),
             .message = beyond + seen.message,
+            .place = IsHeldToEnd(seen.check) ? seen.place : "",
             .harm = verdict::HarmOf(seen),
             .crash = crash,
             .impacts = seen.impacts,

@@ -6,6 +6,7 @@
 
 #include "harness/conformance/suite/choose.h"
 #include "harness/conformance/suite/variants.h"
+#include "harness/scenario/verdict/circumstances.h"
 
 namespace atrest::policy {
 namespace {
@@ -48,6 +49,28 @@ void NoteDisputeAndConsequences(const Lists& lists, Verdict& verdict) {
     finding.is_consequence = finding.is_consequence || MayBeConsequence({verdict, finding}, lists);
 }
 
+// These checks see known defects in passing, in scenarios that are about something else.
+bool IsLeftToSignatures(const Finding& finding) {
+  return finding.check == verdict::Check::kDefinitions ||
+         finding.check == verdict::Check::kHiddenHarm;
+}
+
+// A failure such as a wait in vain costs what the reads after it have found to be lost.
+void NoteLossBehind(Verdict& verdict) {
+  Finding& primary = verdict.primary;
+  if (verdict.kind != verdict::Kind::kFail || !verdict.history || !primary.defect.empty() ||
+      verdict.suite != verdict::Suite::kConformance ||
+      verdict::HarmOf(primary) != verdict::Harm::kNone)
+    return;
+  const auto is_damage = [](const verdict::Event& event) { return event.facts.contains("tamper"); };
+  const auto is_new_loss = [](const Finding& seen) {
+    return seen.defect.empty() && verdict::HarmOf(seen) == verdict::Harm::kLoss;
+  };
+  if (std::ranges::none_of(verdict.history->events, is_damage) &&
+      std::ranges::any_of(verdict.survey, is_new_loss))
+    primary.harm = verdict::Harm::kLoss;
+}
+
 // Signatures take the place of the entries that no list can have: for generated histories, for
 // the newer checks of crash workloads, and unless the user keeps the list, for requested variants.
 void NoteSignatures(const Lists& lists, const Question& question, Verdict& verdict) {
@@ -57,10 +80,12 @@ void NoteSignatures(const Lists& lists, const Question& question, Verdict& verdi
       lists.known &&
       (suite::IsCorpus(id) ||
        (suite::OriginalOf(id) != id && lists.known->origin() != KnownFailures::Origin::kUser));
-  if (question.kind != Question::Kind::kCase && !is_workload && !is_derived) return;
+  const bool is_for_all = question.kind == Question::Kind::kCase || is_workload || is_derived;
+  if (!is_for_all && !lists.known) return;
   for (const auto& [matched, match] : lists.record.Match(verdict)) {
+    if (!is_for_all && !IsLeftToSignatures(*matched)) continue;
     const suite::Defect* defect = match.defect;
-    if (match.needs_shrinking) {
+    if (match.needs_shrinking && is_for_all) {
       const auto shrunk = question.when_shrunk.find(defect->id);
       defect = shrunk == question.when_shrunk.end() ? nullptr : shrunk->second;
     }
@@ -91,6 +116,7 @@ Verdict WithFacts(Verdict verdict, const Lists& lists, const Question& question)
   if (question.kind != Question::Kind::kCase && !is_repetition) lists.record.Name(verdict);
   for (size_t i = reported; i < verdict.findings.size(); ++i)
     NoteListing(lists, verdict, verdict.findings[i]);
+  if (is_run) NoteLossBehind(verdict);
   NarrowToQuestion(question, verdict);
   if (verdict.unobserved && (is_run || is_repetition)) {
     lists.record.RefuseUnobserved(verdict);

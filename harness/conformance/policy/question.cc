@@ -56,6 +56,11 @@ void NarrowToDefect(const suite::Defect& defect, verdict::Verdict& verdict) {
 }
 
 void NarrowToBug(verdict::Verdict& verdict) {
+  if (verdict.obstacle == verdict::Obstacle::kUnjudged && verdict.kind == verdict::Kind::kPass) {
+    Restate(verdict, verdict::Kind::kUndecided,
+            "the model promises nothing about one of the last reads, so \"expect\" has to list "
+            "what is right");
+  }
   // A busy machine can cause a timeout, so only a hang that is on record counts.
   if (verdict.kind == verdict::Kind::kTimeout && !verdict.primary.defect.empty())
     verdict.kind = verdict::Kind::kFail;

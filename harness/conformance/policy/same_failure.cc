@@ -1,6 +1,8 @@
 #include "harness/conformance/policy/same_failure.h"
 
 #include <algorithm>
+#include <functional>
+#include <set>
 #include <utility>
 
 #include "harness/base/text.h"
@@ -33,11 +35,49 @@ bool HasKnownExtent(const Impact& impact) {
          impact.effect == Effect::kConsumerLost || impact.effect == Effect::kStreamUnavailable;
 }
 
+bool IsNoMilder(const Impact& other, const Impact& impact) {
+  return std::ranges::all_of(kMildBounds, [&](Bound bound) {
+    return impact.bounds.contains(bound) || !other.bounds.contains(bound);
+  });
+}
+
 bool IsNoLarger(const Impact& impact, const Impact& other) {
-  return std::ranges::includes(other.sequences, impact.sequences) &&
-         std::ranges::all_of(kMildBounds, [&](Bound bound) {
-           return impact.bounds.contains(bound) || !other.bounds.contains(bound);
-         });
+  return std::ranges::includes(other.sequences, impact.sequences) && IsNoMilder(other, impact);
+}
+
+bool NeedsWorseCrash(const Finding& other, const Finding& finding) {
+  return finding.crash && other.crash && other.crash->model > finding.crash->model;
+}
+
+bool IsSameKindOfHarm(const Finding& finding, const Impact& impact, const Finding& other,
+                      const Impact& seen) {
+  if (seen.effect != impact.effect || !IsNoMilder(seen, impact) ||
+      verdict::StableText(seen.consumer) != verdict::StableText(impact.consumer))
+    return false;
+  if (impact.effect == Effect::kNone && !verdict::HasEffect(finding))
+    return IdentityOfFinding(other) == IdentityOfFinding(finding);
+  return HasKnownExtent(impact) || verdict::IsLoss(impact) || other.symptom == finding.symptom;
+}
+
+size_t SizeOfHarm(const Finding& finding, const Impact& impact,
+                  const std::vector<const Finding*>& all) {
+  std::set<uint64_t> sequences;
+  size_t least = 0;
+  for (const Finding* other : all) {
+    for (const Impact& seen : other->impacts) {
+      // The trials of one step differ in the damage that they do.
+      if (seen.stream != impact.stream || NeedsWorseCrash(*other, finding) ||
+          (!finding.crash && seen.facts != impact.facts))
+        continue;
+      const bool is_gone = seen.effect == Effect::kStreamLost && other->step <= finding.step;
+      if (is_gone && !finding.crash && impact.effect != seen.effect && verdict::IsLoss(impact))
+        return SIZE_MAX;
+      if (!IsSameKindOfHarm(finding, impact, *other, seen)) continue;
+      least = 1;
+      sequences.insert(seen.sequences.begin(), seen.sequences.end());
+    }
+  }
+  return std::max(least, sequences.size());
 }
 
 // Whether reports show `reported` in the place of what the survey has `seen`.
@@ -95,9 +135,8 @@ std::vector<size_t> FailureComparison::StepsThatShow(const Parts::value_type& so
   std::vector<size_t> steps;
   for (auto [at, end] = parts.equal_range(sought.first); at != end; ++at) {
     const Part& part = at->second;
-    const bool needs_worse_crash =
-        finding->crash && part.finding->crash && part.finding->crash->model > finding->crash->model;
-    if (!needs_worse_crash && (impact == nullptr || IsNoLarger(*impact, *part.impact)))
+    if (!NeedsWorseCrash(*part.finding, *finding) &&
+        (impact == nullptr || IsNoLarger(*impact, *part.impact)))
       steps.push_back(part.finding->step);
   }
   return steps;
@@ -136,6 +175,35 @@ std::string FailureComparison::ExcessOf(const Failure& failure) const {
       return seen->crash ? verdict::SeenOf(*seen) : seen->message;
   }
   return "";
+}
+
+std::vector<size_t> SizesOfHarm(const Finding& finding, const verdict::Verdict& verdict) {
+  std::vector<const Finding*> all;
+  for (const Failure& failure : FailuresOf(verdict)) all.push_back(&failure.finding());
+  for (const Finding& seen : verdict.survey) all.push_back(&seen);
+  const auto is_same = [&](const Finding* other) {
+    return !NeedsWorseCrash(*other, finding) &&
+           IdentityOfFinding(*other) == IdentityOfFinding(finding);
+  };
+  if (finding.impacts.empty()) return {std::ranges::any_of(all, is_same) ? size_t{1} : size_t{0}};
+  std::vector<size_t> sizes;
+  sizes.reserve(finding.impacts.size());
+  for (const Impact& impact : finding.impacts) sizes.push_back(SizeOfHarm(finding, impact, all));
+  return sizes;
+}
+
+bool FailureComparison::RecursInSize(const Finding& finding) const {
+  return verdict::HarmOf(finding) != verdict::Harm::kExposure &&
+         std::ranges::equal(SizesOfHarm(finding, own_), SizesOfHarm(finding, other_),
+                            std::less_equal());
+}
+
+bool FailureComparison::CoversInSize(const Failure& failure) const {
+  const Finding& finding = failure.finding();
+  if (!failure.is_violation() || (own_.unobserved && !other_.unobserved)) return false;
+  return RecursInSize(finding) && std::ranges::all_of(excess_, [&](const Finding* seen) {
+           return !Represents(finding, *seen) || RecursInSize(*seen);
+         });
 }
 
 }  // namespace atrest::policy

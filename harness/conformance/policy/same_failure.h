@@ -15,6 +15,10 @@
 
 namespace atrest::policy {
 
+// For each effect of the finding, how much harm of that kind the verdict shows in the same stream,
+// in any step and at any sequences.
+std::vector<size_t> SizesOfHarm(const verdict::Finding& finding, const verdict::Verdict& verdict);
+
 class FailureComparison {
  public:
   FailureComparison(const verdict::Verdict& own, const verdict::Verdict& other);
@@ -24,6 +28,9 @@ class FailureComparison {
   // Describes further harm that the failure stands for and `other` lacks; empty if there is none.
   std::string ExcessOf(const Failure& failure) const;
   bool Covers(const Failure& failure) const { return Recurs(failure) && ExcessOf(failure).empty(); }
+  // The same two for a race, whose step and sequences vary. An exposure has no size.
+  bool RecursInSize(const verdict::Finding& finding) const;
+  bool CoversInSize(const Failure& failure) const;
 
  private:
   // One effect of a finding, or a whole finding without any.

@@ -53,7 +53,21 @@ std::string ReadStreamCommand(const scenario::Read& step) {
   return BashCommand(std::move(words));
 }
 
+std::string LookUpCommands(const scenario::LookUp& step) {
+  std::string text;
+  if (step.by_time || step.max > 1 || step.find == scenario::LookUp::Find::kLastPerSubject)
+    text = BashCommand({"require_series", "this lookup", "11"});
+  if (step.by_time)
+    text += BashCommand(
+        {"find_time", step.stream, to_string(std::max(step.start_sequence, step.before))});
+  return text + BashCommand({step.direct ? "get_directly" : "get_message", step.stream,
+                             JsonText(driver::LookUpRequest(step, "{time}"))});
+}
+
 std::string StreamCommands(const scenario::Action& action) {
+  if (const auto* step = As<scenario::LookUp>(action)) return LookUpCommands(*step);
+  if (const auto* step = As<scenario::ListStream>(action))
+    return BashCommand({"list_stream", step->stream, step->subject.empty() ? ">" : step->subject});
   if (const auto* step = As<scenario::Read>(action)) return ReadStreamCommand(*step);
   if (const auto* step = As<scenario::MakeStream>(action)) {
     const nlohmann::json config = driver::StreamConfig(*step);
@@ -82,7 +96,7 @@ std::string StreamCommands(const scenario::Action& action) {
                         to_string(step->last_sequence.value_or(0))});
   }
   if (const auto* step = As<scenario::CheckState>(action); step != nullptr && !step->write)
-    return BashCommand({"show", "The script does not check the numbers that the server reports."});
+    return BashCommand({"show", "The script leaves out this check."});
   if (const auto* step = As<scenario::UseAccount>(action)) {
     const client::Login login = driver::LoginOf(step->account);
     return BashCommand({"log_in", login.user, login.password});

@@ -97,6 +97,11 @@ std::string ReportPage(const Failure& failure, const Launcher& launcher, const S
   page += "- **Found by:** atrest " + std::string(suite::kVersion) + ", " +
           EscapedMarkdown(failure.found_by) + "\n";
   page += SectionOf("Expected", failure.expected) + SectionOf("Seen", failure.seen);
+  if (!script.request.empty()) {
+    page += "\nThe script asks for this as follows:\n\n    " +
+            driver::Replaced(script.request.substr(0, script.request.size() - 1), "\n", "\n    ") +
+            "\n";
+  }
   page += "\n## Steps to reproduce\n" + Instructions(failure, launcher, script);
   page += "\nThese are the steps, with the server's answers:\n" +
           CodeBlock(StepLines(failure.transcript));

@@ -197,6 +197,8 @@ class ScriptWriter {
         (scenario::Is<scenario::Stop, scenario::Kill>(step.action) ? SearchAfterStop() : "");
     if (!launcher_.program) return text + CommandWith("reported", step.answer);
     can_decide_ = can_decide_ || step.shows_failure;
+    if (step.shows_failure && scenario::Is<scenario::LookUp, scenario::CheckState>(step.action))
+      script_.request = commands.value();
     return text + FeatureChecks(step.action) + (step.has_ended ? "await_end\n" : "") +
            Comparison(index);
   }
@@ -249,6 +251,8 @@ class ScriptWriter {
 
   Result<std::string> OnServer(const Exchange& step) {
     const scenario::Action& action = step.action;
+    if (!step.inquiry.empty()) return step.inquiry;
+    if (step.shows_numbers) return ClientCommands(action, launcher_, payloads_) + "say_numbers\n";
     const std::string settle = failure_.cluster ? "settle\n" : "";
     if (const auto* start = scenario::As<scenario::Start>(action)) {
       ATREST_ASSIGN(const std::string starts, Start(start->settings, step.nodes));

@@ -20,6 +20,7 @@ struct Script {
   std::string usage = {};        // The command that runs it.
   std::string first_start = {};  // The command with which it first starts a single server.
   std::string limit = {};        // Why it cannot decide, or why there is none; otherwise empty.
+  std::string request = {};      // The commands of a lookup or an inquiry that shows the failure.
 };
 
 Script ScriptOf(const Failure& failure, const Launcher& launcher);

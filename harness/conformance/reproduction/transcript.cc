@@ -54,6 +54,22 @@ std::vector<std::string> AnswerLines(const verdict::Outcome& outcome) {
   return lines;
 }
 
+// This must agree with `fetch` and `get_directly` in shell/jetstream.sh.
+std::vector<std::string> NumberLines(const verdict::Read& read, bool is_fetch) {
+  using std::to_string;
+  std::vector<std::string> lines;
+  const auto add = [&](const std::optional<verdict::DeliveryNumbers>& numbers) {
+    if (!numbers) return;
+    lines.push_back(to_string(numbers->pending) + " pending, " +
+                    (is_fetch ? "delivery " + to_string(numbers->count) + ", consumer sequence " +
+                                    to_string(numbers->consumer_sequence)
+                              : "after " + to_string(numbers->previous)));
+  };
+  for (const verdict::Delivery& each : read.deliveries) add(each.numbers);
+  add(read.batch_end);
+  return lines;
+}
+
 }  // namespace
 
 std::string ShownHashOf(const std::string& payload) {
@@ -76,6 +92,9 @@ Exchange ExchangeOf(const scenario::Action& action, const std::vector<verdict::O
     exchange.has_ended = std::holds_alternative<verdict::Crashed>(one.outcome) ||
                          (started != nullptr && !started->ok);
     exchange.answer = AnswerLines(one.outcome);
+    exchange.state = one.state;
+    if (const auto* read = std::get_if<verdict::Read>(&one.outcome))
+      exchange.numbers = NumberLines(*read, scenario::Is<scenario::Fetch>(action));
   }
   return exchange;
 }

@@ -3,6 +3,7 @@
 // Threads: values.
 #pragma once
 
+#include <memory>
 #include <string>
 #include <vector>
 
@@ -18,6 +19,10 @@ struct Exchange {
   bool has_ended = false;                // The server refused to start, or ended by itself.
   bool has_warned = false;               // It logged a warning or an error.
   bool shows_failure = false;            // A correct server may answer differently.
+  std::shared_ptr<const verdict::ServerState> state = {};  // It came with the answer; may be null.
+  std::vector<std::string> numbers = {};  // Those of the deliveries, as further lines of an answer.
+  bool shows_numbers = false;             // The answer ends with them.
+  std::string inquiry = {};  // If it is not empty, these commands replace the action (inquiry.h).
 };
 using Transcript = std::vector<Exchange>;
 

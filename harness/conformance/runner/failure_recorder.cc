@@ -4,6 +4,7 @@
 
 #include "harness/conformance/judge/condensed_file.h"
 #include "harness/conformance/judge/model/jetstream/state_rules.h"
+#include "harness/conformance/reproduction/inquiry.h"
 #include "harness/conformance/reproduction/server_commands.h"
 #include "harness/conformance/reproduction/shell_text.h"
 #include "harness/conformance/runner/failure_text.h"
@@ -74,10 +75,10 @@ bool IsSilentSinceStart(const reproduction::Transcript& transcript) {
 }  // namespace
 
 Status FailureRecorder::Before(size_t index, driver::Driver& driver) {
-  const scenario::Action& action = scenario_.steps[index].action;
-  if (!needs_copy_ || is_interrupt_armed_ || !running_.empty() ||
-      !scenario::Is<scenario::Start>(action))
-    return {};
+  // A survey begins with a start unless the server runs.
+  const bool is_start = index >= scenario_.steps.size() ||
+                        scenario::Is<scenario::Start>(scenario_.steps[index].action);
+  if (!needs_copy_ || is_interrupt_armed_ || !running_.empty() || !is_start) return {};
   needs_copy_ = false;
   return CopyStoreOf(driver, copies_[transcript_.size()], kCopyRoot);
 }
@@ -91,8 +92,13 @@ Status FailureRecorder::After(size_t index, const scenario::Step& step,
     start->settings.cipher =
         scenario::WithOwnCipherNames(*start->settings.cipher, driver.Info().ciphers);
   transcript_.push_back(reproduction::ExchangeOf(action, seen));
-  indices_.push_back(index);
-  output_ += seen.front().output;
+  // Findings number the steps of a survey from where the scenario has ended.
+  const bool is_own = index < scenario_.steps.size();
+  indices_.push_back(is_own || indices_.empty() ? index : indices_.back() + 1);
+  if (is_own) {
+    own_steps_ = transcript_.size();
+    output_ += seen.front().output;
+  }
   if (!reproduction::IsScriptable(step.action, launcher_)) needs_copy_ = true;
   if (scenario::Is<scenario::Interrupt>(step.action)) is_interrupt_armed_ = true;
   for (const verdict::Observation& one : seen) {
@@ -109,9 +115,24 @@ Status FailureRecorder::After(size_t index, const scenario::Step& step,
   return {};
 }
 
+// Such a finding has not ended the scenario, or comes from the steps after it. Returns whether the
+// transcript now ends with the request that shows it.
+bool FailureRecorder::EndAtHeldFinding(const verdict::Finding& finding,
+                                       reproduction::Transcript& transcript) const {
+  const auto position =
+      static_cast<size_t>(std::ranges::find(indices_, finding.step) - indices_.begin());
+  if (finding.oracle != Oracle::kModel || position == indices_.size()) return false;
+  if (finding.place == oracle::kReportedState)
+    return reproduction::EndWithInquiry(position, finding.impacts.front(), finding.symptom,
+                                        transcript);
+  if (position < own_steps_) return false;
+  transcript.resize(position + 1);
+  transcript.back().shows_failure = true;
+  return true;
+}
+
 // A script compares sequences, subjects, payloads and error codes, but no files and no wording.
 bool FailureRecorder::ShowsInAnswer(const verdict::Finding& finding, size_t step) const {
-  // It does not read the server's state either.
   if (finding.step >= scenario_.steps.size() || finding.place == oracle::kReportedState)
     return false;
   const scenario::Step& failed = scenario_.steps[step];
@@ -161,7 +182,9 @@ Status FailureRecorder::Save(const verdict::Verdict& verdict, size_t step, drive
   const verdict::Finding& finding = blamed.front().finding();
   reproduction::Failure failure{
       .keys = scenario_.keys, .cluster = scenario_.cluster, .transcript = transcript_};
-  const bool shows = blamed.front().is_primary() && ShowsInAnswer(finding, step);
+  const bool is_held = EndAtHeldFinding(finding, failure.transcript);
+  if (!is_held) failure.transcript.resize(own_steps_);
+  const bool shows = !is_held && blamed.front().is_primary() && ShowsInAnswer(finding, step);
   if (shows) {
     while (failure.transcript.size() > 1 && indices_[failure.transcript.size() - 1] > step)
       failure.transcript.pop_back();
@@ -183,7 +206,7 @@ Status FailureRecorder::Save(const verdict::Verdict& verdict, size_t step, drive
   }
   // Several oracles may report the same leak, and not all of them name the file.
   for (const policy::Failure& each : blamed) {
-    if (!shows && !failure.leak && each.finding().requirement == finding.requirement)
+    if (!shows && !is_held && !failure.leak && each.finding().requirement == finding.requirement)
       failure.leak = LeakOf(each.finding(), failure.first_store.empty(), driver);
   }
   if (const std::string store = folder + "/store"; driver.directory() != store) {

@@ -35,6 +35,8 @@ class FailureRecorder : public StepObserver {
               env::FileSystem& files, const std::string& folder);
 
  private:
+  bool EndAtHeldFinding(const verdict::Finding& finding,
+                        reproduction::Transcript& transcript) const;
   bool ShowsInAnswer(const verdict::Finding& finding, size_t step) const;
   std::optional<reproduction::Leak> LeakOf(const verdict::Finding& finding, bool is_from_empty,
                                            driver::Driver& driver) const;
@@ -44,6 +46,7 @@ class FailureRecorder : public StepObserver {
   const Suite& suite_;
   reproduction::Transcript transcript_;
   std::vector<size_t> indices_;  // The index in the scenario of each step of the transcript.
+  size_t own_steps_ = 0;         // Those of a survey or a final check follow them.
   std::string output_;
   std::set<std::string> running_;  // The names of nodes, or "" for a single server.
   bool needs_copy_ = false;

@@ -16,14 +16,16 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ConsumerReading, name, filters, start_sequenc
                                    holds_back, delivered, ack_floor, consumer_sequence, pending,
                                    unacknowledged, redelivered)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(PendingCount, filters, from, is_direct, count)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(WriteProbe, consumer, origin, error, sequence, has_arrived,
-                                   is_behind_copy)
+// The runs of earlier releases lack the last members of the types that have defaults.
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(WriteProbe, consumer, origin, error, sequence,
+                                                has_arrived, is_behind_copy, subject)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ReplicaNumber, consumer, bound, by_node)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(StreamReading, stream, error, counters, consumer_count,
-                                   consumers, has_deleted, deleted, is_whole, messages, subjects,
-                                   has_all_subjects, counts, works_alone, probes, overdue, replicas,
-                                   unchecked)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ServerState, streams)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(StreamReading, stream, error, counters,
+                                                consumer_count, consumers, has_deleted, deleted,
+                                                is_whole, messages, subjects, has_all_subjects,
+                                                counts, works_alone, probes, overdue, replicas,
+                                                unchecked, settings, withheld)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(ServerState, streams, outlines, confirmed)
 
 }  // namespace atrest::verdict
 

@@ -146,7 +146,8 @@ Verdict JudgeOn(driver::Driver& driver, const Scenario& written, const RunContex
   execute.surveys = true;
   // A file that is replayed asks about its own steps only.
   execute.checks_finally = context.suite.TextOf(suite::OriginalOf(scenario.id)).ok();
-  execute.survey_keeper = keeper ? &*keeper : nullptr;
+  EndsEarly keepers({keeper ? &*keeper : nullptr, recorder ? &*recorder : nullptr});
+  execute.survey_keeper = keeper ? &keepers : nullptr;
   Executed executed = ExecuteWith(scenario, driver, context.suite, context.files, execute);
   Verdict& verdict = executed.verdict;
   scrambled.RestoreMessages(verdict);
@@ -277,6 +278,17 @@ Verdict TryOnBaseline(const Scenario& scenario, const RunContext& own, int patie
   return verdict;
 }
 
+// The saved run keeps the first attempt, which is the evidence.
+Attempt RepeatUnsaved(const Scenario& scenario, const RunContext& first, int patience) {
+  RunOptions options = first.options;
+  options.keep.clear();
+  const Verdict repeated;
+  return MakeAttempt(scenario,
+                     {first.suite, options, first.files, first.clock, first.lessons, first.mode,
+                      first.patience, first.record, &repeated},
+                     patience);
+}
+
 // Whoever examines a scenario has a patience of its own.
 policy::AttemptRules RulesFor(const Scenario& scenario, const RunContext& context) {
   const RunOptions& options = context.options;
@@ -310,6 +322,8 @@ Verdict RunScenario(const Scenario& scenario, const RunContext& context) {
     if (reason == Retry::kMorePatiently) patience *= kConfirmingPatience;
     if (reason == Retry::kOnBaseline) {
       baseline.push_back(TryOnBaseline(scenario, context, patience));
+    } else if (reason == Retry::kAlone) {
+      attempts.emplace_back(RepeatUnsaved(scenario, context, patience)).reason = reason;
     } else {
       attempts.emplace_back(MakeAttempt(scenario, context, patience)).reason = reason;
     }

@@ -89,7 +89,8 @@ constexpr verdict::Named<verdict::Obstacle> kObstacleNames[] = {
     {verdict::Obstacle::kOther, ""},
     {verdict::Obstacle::kMissingFeature, "missing-feature"},
     {verdict::Obstacle::kUnimplemented, "unimplemented"},
-    {verdict::Obstacle::kSetup, "setup"}};
+    {verdict::Obstacle::kSetup, "setup"},
+    {verdict::Obstacle::kUnjudged, "unjudged"}};
 
 Json ToJson(const verdict::Impact& impact) {
   Json json = impact;

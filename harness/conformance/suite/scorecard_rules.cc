@@ -170,7 +170,7 @@ void ParseDefect(JsonCursor& object, bool is_older, ScorecardRules& rules) {
     object.Fail("the scorecard has no row " + defect.row);
   // Only the scripts in ci read these.
   for (const char* name :
-       {"section", "log", "see", "scenario_releases", "kind", "follows", "upstream"})
+       {"section", "log", "see", "scenario_releases", "kind", "follows", "upstream", "unconfirmed"})
     object.Find(name);
   rules.defects.push_back(std::move(defect));
 }

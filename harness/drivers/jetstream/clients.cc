@@ -8,6 +8,7 @@
 #include "harness/drivers/client/jetstream/api.h"
 #include "harness/drivers/client/raw_nats.h"
 #include "harness/drivers/jetstream/logins.h"
+#include "harness/drivers/jetstream/state_reader.h"
 #include "harness/scenario/verdict/own_users.h"
 #include "reference/base/assign.h"
 
@@ -89,6 +90,9 @@ JetstreamClients::Answer JetstreamClients::Do(const scenario::JetstreamStep& ste
       return AnswerOf(std::move(read), status);
     } else if constexpr (std::is_same_v<Kind, scenario::CheckState>) {
       return this->Check(each);
+    } else if constexpr (std::is_base_of_v<scenario::MakeStream, Kind> ||
+                         std::is_same_v<Kind, scenario::MakeConsumer>) {
+      return this->Define(each.stream, [&] { return this->Perform(each); });
     } else {
       return AnswerOf(verdict::Answered(), this->Perform(each));
     }
@@ -123,6 +127,7 @@ Status JetstreamClients::Configure(const std::string& subject, const nlohmann::j
   const auto answer = Ask(subject, request);
   Status status = answer.status();
   if (!status.ok() && !IsAnswer(status)) return status;
+  if (answer.ok()) confirmed_ = SettingsIn(answer.value());
   for (const JetstreamFeature& feature : FeaturesIn(config)) {
     const bool is_applied =
         answer.ok() &&

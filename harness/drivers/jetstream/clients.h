@@ -22,13 +22,10 @@
 #include "harness/scenario/jetstream/buckets.h"
 #include "harness/scenario/scenario.h"
 #include "harness/scenario/verdict/observation.h"
+#include "harness/scenario/verdict/server_state.h"
 
 namespace atrest::client {
 class MqttClient;
-}
-
-namespace atrest::verdict {
-struct ListedMessage;
 }
 
 namespace atrest::driver {
@@ -131,7 +128,8 @@ class JetstreamClients {
   // clients_lookups.cc
   Status Perform(const scenario::LookUp& step, verdict::Read& read);
   Status Perform(const scenario::ListStream& step, verdict::Read& read);
-  Result<nlohmann::json> RequestFor(const scenario::LookUp& step);
+  // Returns the answer to STREAM.INFO with the subjects of all its pages.
+  Result<nlohmann::json> AskForSubjects(const std::string& stream, nlohmann::json request);
   Result<std::string> TimeFrom(const std::string& stream, uint64_t sequence);
   Status GetDirectly(const std::string& stream, const nlohmann::json& request, verdict::Read& read);
 
@@ -148,6 +146,8 @@ class JetstreamClients {
   // clients_state.cc
   Answer Check(const scenario::CheckState& step);
   Answer ReadWithState(const std::string& stream);
+  // Performs a step that creates or updates the stream, or one of its consumers.
+  Answer Define(const std::string& stream, const std::function<Status()>& perform);
   std::shared_ptr<verdict::ServerState> EmptyReadings(const std::string& stream);
   // Returns whether the condition came to hold in time.
   static Result<bool> Await(client::Duration limit, const std::function<Result<bool>()>& is_done);
@@ -163,6 +163,7 @@ class JetstreamClients {
   client::Duration answer_max_;
   ServerTraits traits_;
   bool is_watching_ = false;
+  verdict::ReportedSettings confirmed_;                   // By the latest answer to Configure.
   std::map<std::string, std::set<std::string>> streams_;  // Those that steps have made, by account.
   client::Endpoint server_;
   uint16_t mqtt_port_ = 0;

@@ -8,6 +8,7 @@
 #include "harness/base/print_json.h"
 #include "harness/drivers/client/jetstream/api.h"
 #include "harness/drivers/jetstream/clients.h"
+#include "harness/drivers/jetstream/requests.h"
 #include "reference/base/assign.h"
 
 namespace atrest::driver {
@@ -15,8 +16,6 @@ namespace {
 
 using Json = nlohmann::json;
 
-constexpr uint64_t kLookUpBytesMax = uint64_t{24} << 20;
-constexpr uint64_t kLookUpMessagesMax = 1'000'000;
 constexpr char kAfterEveryMessage[] = "2200-01-01T00:00:00Z";
 
 // Removes the value that the server has added to a header, and returns it. The message may have a
@@ -58,7 +57,11 @@ Status JetstreamClients::Perform(const scenario::LookUp& step, verdict::Read& re
   if (step.by_time) ATREST_TRY(Require({"lookups by time", 11}));
   if (step.max > 1 || step.find == scenario::LookUp::Find::kLastPerSubject)
     ATREST_TRY(Require({"lookups of several messages", 11}));
-  ATREST_ASSIGN(const Json request, RequestFor(step));
+  std::string time;
+  if (step.by_time) {
+    ATREST_ASSIGN(time, TimeFrom(step.stream, std::max(step.start_sequence, step.before)));
+  }
+  const Json request = LookUpRequest(step, time);
   if (step.direct) return GetDirectly(step.stream, request, read);
   const auto answer = Ask("STREAM.MSG.GET." + step.stream, request);
   if (answer.status().peer_code() == client::kMessageNotFound) return Status();
@@ -66,31 +69,6 @@ Status JetstreamClients::Perform(const scenario::LookUp& step, verdict::Read& re
   ATREST_ASSIGN(verdict::Delivery delivery, DeliveryIn(answer.value()));
   read.deliveries.push_back(std::move(delivery));
   return Status();
-}
-
-Result<Json> JetstreamClients::RequestFor(const scenario::LookUp& step) {
-  using Find = scenario::LookUp::Find;
-  std::vector<std::string> filters = step.filters;
-  if (filters.empty()) filters.emplace_back(">");
-  Json request = Json::object();
-  std::string time;
-  if (step.by_time) {
-    ATREST_ASSIGN(time, TimeFrom(step.stream, std::max(step.start_sequence, step.before)));
-  }
-  if (step.find == Find::kLast) {
-    request["last_by_subj"] = filters.front();
-  } else if (step.find == Find::kNext) {
-    request["next_by_subj"] = filters.front();
-    if (step.by_time) request["start_time"] = time;
-    if (!step.by_time) request["seq"] = std::max<uint64_t>(step.start_sequence, 1);
-    if (step.max > 1) request["batch"] = std::min(step.max, kLookUpMessagesMax);
-    if (step.max > 1) request["max_bytes"] = 2 * kLookUpBytesMax;
-  } else {
-    request["multi_last"] = filters;
-    if (step.by_time) request["up_to_time"] = time;
-    if (!step.by_time && step.before != 0) request["up_to_seq"] = step.before - 1;
-  }
-  return request;
 }
 
 // Returns the time of the first message from `sequence` on.
@@ -130,10 +108,27 @@ Status JetstreamClients::GetDirectly(const std::string& stream, const Json& requ
   return TooManyResults();
 }
 
+Result<Json> JetstreamClients::AskForSubjects(const std::string& stream, Json request) {
+  constexpr int kPagesMax = 100;
+  const auto subjects_of = [](const Json& answer) -> const Json& {
+    return client::PartOf(client::PartOf(answer, "state"), "subjects");
+  };
+  ATREST_ASSIGN(Json info, Ask("STREAM.INFO." + stream, request));
+  for (int pages = 1; pages < kPagesMax && subjects_of(info).is_object() &&
+                      subjects_of(info).size() < client::NumberOf(info, "total");
+       ++pages) {
+    request["offset"] = subjects_of(info).size();
+    ATREST_ASSIGN(const Json page, Ask("STREAM.INFO." + stream, request));
+    if (!subjects_of(page).is_object()) break;
+    info["state"]["subjects"].update(subjects_of(page));
+  }
+  return info;
+}
+
 Status JetstreamClients::Perform(const scenario::ListStream& step, verdict::Read& read) {
   const Json request = {{"subjects_filter", step.subject.empty() ? ">" : step.subject},
                         {"deleted_details", true}};
-  ATREST_ASSIGN(const Json info, Ask("STREAM.INFO." + step.stream, request));
+  ATREST_ASSIGN(const Json info, AskForSubjects(step.stream, request));
   const Json& subjects = client::PartOf(client::PartOf(info, "state"), "subjects");
   if (client::NumberOf(info, "total") > subjects.size()) return TooManyResults();
   if (subjects.is_object()) {

@@ -51,6 +51,23 @@ JetstreamClients::Answer JetstreamClients::ReadWithState(const std::string& stre
   return answer;
 }
 
+// The step would cover up what a recovery has lost or changed. Only the current account of a single
+// server was read at the start, so the others are read now.
+JetstreamClients::Answer JetstreamClients::Define(const std::string& stream,
+                                                  const std::function<Status()>& perform) {
+  auto state = std::make_shared<verdict::ServerState>();
+  if (is_watching_ && streams_[account_].contains(stream) &&
+      (traits_.is_cluster || streams_.size() > 1)) {
+    verdict::StreamReading reading{stream};
+    reading.error = StateReader(*this, reading).ReadCounters().message();
+    state->outlines.push_back(std::move(reading));
+  }
+  Answer answer = AnswerOf(verdict::Answered(), perform());
+  state->confirmed = std::exchange(confirmed_, {});
+  answer.state = std::move(state);
+  return answer;
+}
+
 JetstreamClients::Answer JetstreamClients::Check(const scenario::CheckState& step) {
   constexpr int kReadingsMax = 3;
   auto state = EmptyReadings(step.stream);
@@ -64,7 +81,7 @@ JetstreamClients::Answer JetstreamClients::Check(const scenario::CheckState& ste
     for (int i = 0; i < kReadingsMax && status.ok() && reading.error.empty() && !reading.is_whole;
          ++i) {
       Deliveries deliveries;
-      reading = {reading.stream};
+      reading = {.stream = reading.stream, .settings = reading.settings};
       note(StateReader(*this, reading).ReadAll(/*counts=*/true, deliveries), reading);
     }
     if (step.write && status.ok() && reading.error.empty())

@@ -16,6 +16,7 @@
 #include "harness/drivers/server/target_security.h"
 #include "harness/scenario/needs.h"
 #include "harness/scenario/settings.h"
+#include "harness/scenario/verdict/impact.h"
 #include "reference/base/assign.h"
 
 namespace atrest::driver {
@@ -93,6 +94,16 @@ TargetFile AsNode(TargetFile target) {
 std::string NewRoutePassword() {
   std::random_device random;
   return "r" + std::to_string(random()) + "x" + std::to_string(random());
+}
+
+// The numbers of a cluster that has not settled prove nothing, but its refusals must not be lost.
+std::shared_ptr<const verdict::ServerState> RefusalsIn(const verdict::ServerState& state) {
+  auto refusals = std::make_shared<verdict::ServerState>();
+  for (const verdict::StreamReading& reading : state.streams) {
+    if (!reading.error.empty() && verdict::EffectOfError(reading.error) == verdict::Effect::kNone)
+      refusals->outlines.push_back({reading.stream, reading.error});
+  }
+  return refusals->outlines.empty() ? nullptr : refusals;
 }
 
 }  // namespace
@@ -413,6 +424,7 @@ verdict::Observation JetstreamClusterDriver::AtRest(const Step& step) {
   if (state_.HasOtherLeadersThan(before) && !MovesLeaders(step))
     NoteDisturbance("a stream or a consumer changed its leader during a step");
   verdict::Observation seen = Seen(std::move(answer.outcome));
+  if (!was_at_rest && answer.state) seen.state = RefusalsIn(*answer.state);
   if (was_at_rest && !state_.HasOtherLeadersThan(before)) seen.state = std::move(answer.state);
   return seen;
 }

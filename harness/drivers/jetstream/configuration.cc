@@ -213,4 +213,14 @@ std::string OptionTooNewFor(const std::string& version, const std::string& refus
   return "";
 }
 
+bool IsTuningTooNewFor(const std::string& version, const std::string& tuning) {
+  const nats::Release since[] = {nats::Release(2, 9, 0), nats::Release(2, 12, 5),
+                                 nats::Release(2, 14, 4)};
+  const auto release = nats::ServerReleaseIn(version);
+  for (size_t i = 0; release && i < std::size(since); ++i) {
+    if (tuning == scenario::kTunings[i]) return *release < since[i];
+  }
+  return true;
+}
+
 }  // namespace atrest::driver

@@ -51,4 +51,7 @@ std::vector<std::string> JetstreamAccountsOf(const scenario::Settings& settings)
 // "nats-server: v2.9.10". A server that tells no version counts as old.
 std::string OptionTooNewFor(const std::string& version, const std::string& refusal);
 
+// Whether such a server may lack an option of this one of scenario::kTunings.
+bool IsTuningTooNewFor(const std::string& version, const std::string& tuning);
+
 }  // namespace atrest::driver

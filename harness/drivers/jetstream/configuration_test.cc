@@ -90,6 +90,8 @@ TEST(JetstreamConfiguration, OnlyAnOldReleaseMayLackAnOption) {
   const std::string refusal = "server.conf:4:2: unknown field \"PREV_EK\"";
   EXPECT_EQ(OptionTooNewFor("nats-server: v2.9.10", refusal), "prev_ek");
   EXPECT_EQ(OptionTooNewFor("unknown", refusal), "prev_ek");
+  EXPECT_TRUE(IsTuningTooNewFor("nats-server: v2.14.3", "queues"));
+  EXPECT_FALSE(IsTuningTooNewFor("nats-server: v2.14.4", "queues"));
   EXPECT_EQ(OptionTooNewFor("nats-server: v2.10.0", refusal), "");
   EXPECT_EQ(OptionTooNewFor("nats-server: v2.9.10", "unknown field \"ek\""), "");
 }

@@ -19,9 +19,6 @@
 namespace atrest::driver {
 namespace {
 
-// Servers before 2.10.
-constexpr char kNoPreviousKey[] = "unknown field \"prev_key\"";
-
 // The first line of the panic in OUTPUT, "" for none.
 std::string PanicIn(const std::string& output) {
   for (const char* begin : {"panic: ", "fatal error: "}) {
@@ -67,8 +64,6 @@ verdict::Outcome WithPanic(verdict::Outcome outcome, const std::string& output,
   } else if (started != nullptr && !started->ok && !panic.empty()) {
     const int code = started->exit_code.value_or(0);
     return verdict::Crashed{"exit " + std::to_string(code) + ", " + panic};
-  } else if (started != nullptr && started->refusal.ends_with(kNoPreviousKey)) {
-    return verdict::Unimplemented{verdict::kWhyNoPreviousKey};
   } else if (started != nullptr) {
     started->refusal = Replaced(std::move(started->refusal), scratch + "/", "");
   }

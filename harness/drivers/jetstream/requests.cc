@@ -140,6 +140,27 @@ Json ConsumerConfig(const scenario::MakeConsumer& step) {
   return WithOptions(std::move(config), step.options);
 }
 
+Json LookUpRequest(const scenario::LookUp& step, const std::string& time) {
+  using Find = scenario::LookUp::Find;
+  std::vector<std::string> filters = step.filters;
+  if (filters.empty()) filters.emplace_back(">");
+  Json request = Json::object();
+  if (step.find == Find::kLast) {
+    request["last_by_subj"] = filters.front();
+  } else if (step.find == Find::kNext) {
+    request["next_by_subj"] = filters.front();
+    if (step.by_time) request["start_time"] = time;
+    if (!step.by_time) request["seq"] = std::max<uint64_t>(step.start_sequence, 1);
+    if (step.max > 1) request["batch"] = std::min(step.max, kLookUpMessagesMax);
+    if (step.max > 1) request["max_bytes"] = 2 * kLookUpBytesMax;
+  } else {
+    request["multi_last"] = filters;
+    if (step.by_time) request["up_to_time"] = time;
+    if (!step.by_time && step.before != 0) request["up_to_seq"] = step.before - 1;
+  }
+  return request;
+}
+
 std::pair<std::string, Json> PeerRequest(const std::string& account, const std::string& stream,
                                          const std::string& peer, bool is_move) {
   if (is_move) return {"ACCOUNT.STREAM.MOVE." + account + "." + stream, Json{{"server", peer}}};

@@ -3,6 +3,7 @@
 // Threads: pure functions.
 #pragma once
 
+#include <cstdint>
 #include <nlohmann/json_fwd.hpp>
 #include <string>
 #include <utility>
@@ -40,5 +41,10 @@ std::string FilterOfOrigin(const nlohmann::json& origin);
 
 // Whether `actual` has all that `wanted` has. Its objects may have further members.
 bool HasAllOf(const nlohmann::json& actual, const nlohmann::json& wanted);
+
+inline constexpr uint64_t kLookUpBytesMax = uint64_t{24} << 20;
+inline constexpr uint64_t kLookUpMessagesMax = 1'000'000;
+// `time` counts only for a lookup by time.
+nlohmann::json LookUpRequest(const scenario::LookUp& step, const std::string& time);
 
 }  // namespace atrest::driver

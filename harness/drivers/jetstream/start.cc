@@ -224,7 +224,8 @@ ServerStarter JetstreamStarter(std::function<std::string()> more) {
         if (!option.empty())
           return Status(Code::kUnsupported, "the server has no option " + option);
       }
-      if (settings.tuning && refusal.find("unknown field") != std::string::npos)
+      if (settings.tuning && refusal.find("unknown field") != std::string::npos &&
+          IsTuningTooNewFor(JetstreamVersionOf(target), *settings.tuning))
         return Status(Code::kUnsupported,
                       "the server is too old for the tuning " + *settings.tuning);
       if (!refusal.ends_with(kPortTaken) || attempt == kStartAttempts)

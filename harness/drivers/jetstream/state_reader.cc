@@ -6,6 +6,7 @@
 #include <string_view>
 #include <utility>
 
+#include "harness/base/print_json.h"
 #include "harness/drivers/client/jetstream/api.h"
 #include "harness/nats/subjects.h"
 #include "reference/base/assign.h"
@@ -66,7 +67,29 @@ std::vector<std::vector<std::string>> FiltersToCount(const verdict::StreamReadin
   return filters;
 }
 
+// Releases differ in how they say that a setting is unset, and keep their own notes in "metadata".
+void AddSetting(const std::string& name, const Json& value, verdict::ReportedSettings& settings) {
+  constexpr std::string_view kUnset[] = {
+      "", "0", "-1", "false", "null", "none", "[]", "{}", "0001-01-01T00:00:00Z"};
+  std::string text = value.is_string() ? value.get<std::string>() : JsonText(value);
+  if (std::ranges::count(kUnset, text) == 0 && !name.starts_with("metadata._nats."))
+    settings[name] = std::move(text);
+}
+
 }  // namespace
+
+verdict::ReportedSettings SettingsIn(const Json& info) {
+  verdict::ReportedSettings settings;
+  for (const auto& [name, value] : PartOf(info, "config").items()) {
+    if (value.is_object()) {
+      for (const auto& [inner, part] : value.items())
+        AddSetting(name + "." + inner, part, settings);
+    } else {
+      AddSetting(name, value, settings);
+    }
+  }
+  return settings;
+}
 
 verdict::ConsumerReading ConsumerIn(const Json& info) {
   const Json& config = PartOf(info, "config");
@@ -97,6 +120,7 @@ Status StateReader::ReadStreamCounters() {
   const std::string endpoint = "STREAM.INFO." + reading_.stream;
   ATREST_ASSIGN(const Json info, clients_.Ask(endpoint, nullptr));
   config_ = PartOf(info, "config");
+  reading_.settings.try_emplace("", SettingsIn(info));  // AllowDirect changes them afterwards.
   const verdict::StreamCounters& counters = reading_.counters = CountersIn(info);
   reading_.consumer_count = NumberOf(PartOf(info, "state"), "consumer_count");
   reading_.works_alone = config_.contains("mirror") || config_.contains("sources") ||
@@ -116,16 +140,25 @@ Status StateReader::ReadStreamCounters() {
 // Push consumers are left out: they belong to mirrors and sources, and never rest.
 Status StateReader::ReadConsumers() {
   reading_.consumers.clear();
-  if (reading_.consumer_count == 0) return {};
-  ATREST_ASSIGN(const Json names, clients_.Ask("CONSUMER.NAMES." + reading_.stream, nullptr));
-  for (const Json& name : PartOf(names, "consumers")) {
-    if (!name.is_string()) continue;
-    const auto info =
-        clients_.Ask("CONSUMER.INFO." + reading_.stream + "." + name.get<std::string>(), nullptr);
-    if (JetstreamClients::IsAnswer(info.status())) continue;
+  reading_.withheld.clear();
+  // The leader of a stream may count only the consumers on its own node.
+  if (reading_.consumer_count == 0 && !clients_.traits_.is_cluster) return {};
+  ATREST_ASSIGN(client::Connection* const connection, clients_.Connection());
+  ATREST_ASSIGN(const client::Answered names,
+                client::ListAll(*connection, "CONSUMER.NAMES." + reading_.stream, "consumers"));
+  ATREST_TRY(names.status());
+  for (const Json& listed : PartOf(names.body, "consumers")) {
+    if (!listed.is_string()) continue;
+    const std::string name = listed;
+    const auto info = clients_.Ask("CONSUMER.INFO." + reading_.stream + "." + name, nullptr);
+    if (JetstreamClients::IsAnswer(info.status())) {
+      reading_.withheld[name] = info.status().message();
+      continue;
+    }
     ATREST_TRY(info.status());
-    if (!PartOf(info.value(), "config").contains("deliver_subject"))
-      reading_.consumers.push_back(ConsumerIn(info.value()));
+    if (PartOf(info.value(), "config").contains("deliver_subject")) continue;
+    reading_.consumers.push_back(ConsumerIn(info.value()));
+    reading_.settings[name] = SettingsIn(info.value());
   }
   std::ranges::sort(reading_.consumers, {}, &verdict::ConsumerReading::name);
   return {};
@@ -153,7 +186,7 @@ Status StateReader::AwaitPendingCounts() {
 
 Status StateReader::ReadSubjects() {
   ATREST_ASSIGN(const Json info,
-                clients_.Ask("STREAM.INFO." + reading_.stream, {{"subjects_filter", ">"}}));
+                clients_.AskForSubjects(reading_.stream, {{"subjects_filter", ">"}}));
   const Json& subjects = PartOf(PartOf(info, "state"), "subjects");
   for (const auto& [subject, count] : subjects.items())
     reading_.subjects[subject] = NumberOf(subjects, subject.c_str());

@@ -14,6 +14,8 @@
 
 namespace atrest::driver {
 
+// Decodes the member "config" of an answer about a stream or a consumer.
+verdict::ReportedSettings SettingsIn(const nlohmann::json& info);
 // Decodes an answer to CONSUMER.INFO.
 verdict::ConsumerReading ConsumerIn(const nlohmann::json& info);
 

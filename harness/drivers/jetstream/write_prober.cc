@@ -90,9 +90,10 @@ Status WriteProber::LeaveOut() {
 Result<verdict::WriteProbe> WriteProber::Publish(const std::string& subject) {
   verdict::Published published;
   const Status status = clients_.PublishEach({subject, {kProbePayload}}, published);
-  if (JetstreamClients::IsAnswer(status)) return verdict::WriteProbe{.error = status.message()};
+  if (JetstreamClients::IsAnswer(status))
+    return verdict::WriteProbe{.error = status.message(), .subject = subject};
   ATREST_TRY(status);
-  return verdict::WriteProbe{.sequence = published.sequences.front()};
+  return verdict::WriteProbe{.sequence = published.sequences.front(), .subject = subject};
 }
 
 Status WriteProber::ProbeStream() {

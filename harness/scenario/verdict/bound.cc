@@ -81,6 +81,8 @@ constexpr BoundRow kBoundTable[] = {
     {Bound::kTampered, kOfAnything, "tampered"},
     {Bound::kOneNode, kOfAnything, "one_node"},
     {Bound::kSomeNodes, kOfAnything, "some_nodes"},
+    {Bound::kBelowForged, kOfMessages, "below_forged"},
+    {Bound::kEmptiedBlock, kOfMessages, "emptied_block"},
 };
 
 const BoundRow& RowOfBound(Bound bound) {

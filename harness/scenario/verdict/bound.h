@@ -70,6 +70,8 @@ enum class Bound {
   kTampered,
   kOneNode,
   kSomeNodes,
+  kBelowForged,
+  kEmptiedBlock,
 };
 using Bounds = std::set<Bound>;
 

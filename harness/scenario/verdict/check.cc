@@ -49,6 +49,8 @@ constexpr CheckRow kCheckTable[] = {
     {Check::kCopiedQueue, 7, "copied-queue", kHeldToEnd},
     {Check::kSettledAcks, 7, "settled-acks", kHeldToEnd},
     {Check::kMissingKey, 7, "missing-key", kHeldToEnd},
+    {Check::kDefinitions, 8, "definitions", kHeldToEnd},
+    {Check::kHiddenHarm, 8, "hidden-harm", kHeldToEnd},
 };
 
 struct SuiteFeatureRow {

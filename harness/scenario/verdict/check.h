@@ -43,6 +43,8 @@ enum class Check {
   kCopiedQueue,
   kSettledAcks,
   kMissingKey,
+  kDefinitions,  // Each stream and consumer of the model can be read, and has kept its settings.
+  kHiddenHarm,   // It lies beside or behind another failure, which does not explain it.
 };
 
 // What the runner and the policy do besides checks.

@@ -1,6 +1,7 @@
 #include "harness/scenario/verdict/finding.h"
 
 #include <algorithm>
+#include <string_view>
 
 #include "harness/scenario/verdict/crash.h"
 #include "harness/scenario/verdict/enum_names.h"
@@ -58,6 +59,17 @@ Harm HarmOf(const Finding& finding) {
   const Harm stated = StatedHarmOf(finding);
   return stated == Harm::kNone && std::ranges::any_of(finding.impacts, IsLoss) ? Harm::kLoss
                                                                                : stated;
+}
+
+// Observations hold the end of a process as text. Go exits with 2 after a panic, and Rust with 101.
+bool IsPanic(const Finding& finding) {
+  constexpr std::string_view kEnds[] = {"exit 2",   "exit 101", "signal 4", "signal 6",
+                                        "signal 7", "signal 8", "signal 11"};
+  const std::string text = finding.message + ' ';
+  const auto has = [&](const std::string& part) { return text.find(part) != std::string::npos; };
+  if (has("out of memory")) return false;
+  return has(" panic: ") || has(" fatal error: ") ||
+         std::ranges::any_of(kEnds, [&](auto end) { return has(": " + std::string(end) + ' '); });
 }
 
 bool HasEffect(const Finding& finding) {

@@ -104,6 +104,8 @@ std::string Summary(const Finding& finding);
 // their evidence violates, so they have its harm. The others may cite that of their scenario.
 Harm HarmOf(const Finding& finding);
 
+// Whether the server has ended by a fault of its own program, which no busy machine explains.
+bool IsPanic(const Finding& finding);
 // Whether one of its impacts has an effect.
 bool HasEffect(const Finding& finding);
 

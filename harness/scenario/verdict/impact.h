@@ -67,7 +67,7 @@ struct Impact {
   size_t facts_from = 0;
   std::vector<std::string> warnings = {};
 
-  bool may_be_late = false;  // What is missing may yet come, as a copy or the answer of a node may.
+  bool may_be_late = false;  // What is missing may yet come, as the answer of a node may.
 
   bool operator==(const Impact&) const = default;
 };

@@ -11,6 +11,15 @@
 
 namespace atrest::verdict {
 
+// The configuration of a stream or a consumer, without the members that are unset. A nested member
+// is named as in "mirror.name". It is empty if it is unknown.
+using ReportedSettings = std::map<std::string, std::string>;
+// Those of a stream under the name "", and those of its pull consumers under their names.
+using SettingsByOwner = std::map<std::string, ReportedSettings>;
+
+// The symptom of a finding about a setting ends with this and the name of the setting.
+inline constexpr char kChangedSetting[] = "has changed its setting ";
+
 struct StreamCounters {
   uint64_t messages = 0;
   uint64_t bytes = 0;
@@ -61,6 +70,7 @@ struct WriteProbe {
   uint64_t sequence = 0;
   bool has_arrived = false;
   bool is_behind_copy = false;  // The stream already held a copy with that sequence or a later one.
+  std::string subject = {};
 };
 
 // One number of a stream or a consumer, as each of its replicas reports it.
@@ -96,10 +106,15 @@ struct StreamReading {
   std::vector<uint64_t> overdue = {};  // Timers should have removed these messages.
   std::vector<ReplicaNumber> replicas = {};
   std::vector<std::string> unchecked = {};  // One sentence for each check that was left out.
+  SettingsByOwner settings = {};
+  std::map<std::string, std::string> withheld = {};  // The errors of consumers that are listed.
 };
 
 struct ServerState {
   std::vector<StreamReading> streams = {};  // They are of the clients' current account.
+  // Of these, only the errors and the settings count. They were read before the step.
+  std::vector<StreamReading> outlines = {};
+  ReportedSettings confirmed = {};  // The answer to a step that creates or updates something.
 };
 
 }  // namespace atrest::verdict

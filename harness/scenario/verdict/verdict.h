@@ -37,6 +37,7 @@ enum class Obstacle {
   kMissingFeature,  // The target lacks a capability.
   kUnimplemented,   // It cannot perform one of the steps.
   kSetup,           // It is not the server's doing: tracing is forbidden, or a hook cannot run.
+  kUnjudged,        // It has passed, but the model promises nothing about one of its last reads.
 };
 
 struct CrashTimeline;  // See crash.h.

@@ -21,6 +21,8 @@ def read(self, request):
     FAULT
     return {"messages": messages}
 planted_store.Adapter.read = read
+STORE, start = [], planted_store.Adapter.start
+planted_store.Adapter.start = lambda self, it: STORE.append(it["directory"]) or start(self, it)
 planted_store.main()
 """
 # FAULT strikes in the folder of the streams, before each start that finds one.
@@ -93,7 +95,16 @@ class AdapterTest(BaselineTest):
     def test_a_crash_that_does_not_repeat_is_flaky(self):
         log, failures = self.fuzz(0, *CASE, *self.pair("if is_first(): os._exit(3)"))
         self.assertEqual([failure["rule"] for failure in failures], ["flaky"])
-        self.assertIn("flaky: 1 of 3 here\n", log)
+        self.assertIn("flaky: 1 of 3 here, 0 of 10 on the baseline\n", log)
+
+    def test_a_flaky_failure_of_three_cases_adds_up(self):
+        # Only the first of each case's three attempts fails.
+        fault = ('note = open(__file__ + ".stores", "a+"); note.write(STORE[0] + "\\n"); '
+                 "note.seek(0); len(set(note)) % 3 == 1 and os._exit(3)")
+        for cases, code, rule in ((2, 0, "flaky"), (3, 1, "new")):
+            _, failures = self.fuzz(code, *CASE[:5], cases, *CASE[6:], "--jobs", 1,
+                                    "--target", self.adapter(fault))
+            self.assertEqual([(one["rule"], one["count"]) for one in failures], [(rule, cases)])
 
     def test_a_build_that_hangs_does_not_pass(self):
         hang = "time.sleep(900)"

@@ -54,8 +54,9 @@ class StrangerTest(ProgramTest):
         for cases in (CODE_BYTE, KEY_IN_FILE, CAPITALS, ("--cases", 30, "--steps", 10)):
             self.assertEqual(self.fuzz(0, "--server", SERVER, "--strict", *cases)["undecided"], 0)
 
-    def test_a_message_skipped_behind_a_forged_sequence_is_a_finding_but_no_difference(self):
-        report = self.fuzz(5, "--server", SERVER, "--strict", *FORGED)
+    def test_a_message_skipped_behind_a_forged_sequence_is_on_record(self):
+        report = self.fuzz(0, "--server", SERVER, "--strict", *FORGED)
+        self.assertIn("stan-12", [defect["id"] for defect in report["known_defects"]])
         self.assertEqual({each["oracle"] for each in report["failures"]}, {"ideal"})
 
     def test_a_step_that_cannot_apply_is_no_failure(self):

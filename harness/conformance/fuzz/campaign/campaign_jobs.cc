@@ -50,6 +50,7 @@ class Campaign {
       jobs.is_over = [&] { return clock.NowNs() - began >= options_.time_ms * kNsPerMs; };
     const Status ran = runner::DoInJobs(jobs);
     if (outcome_->failed.ok()) outcome_->failed = ran;
+    outcome_->tally.AddUpFlaky();
     outcome_->interrupted = runner::Interruption::Signal() != 0;
     jobs.waiting();
     return std::move(outcome_);

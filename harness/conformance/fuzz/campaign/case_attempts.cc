@@ -60,14 +60,17 @@ class CaseAttempts {
 
   Result<std::vector<Verdict>> Run(const std::vector<shrink::Fingerprint>& confirmed) {
     ATREST_TRY(Add(Retry::kNone));
-    const std::vector<policy::Failure> doubtful = Doubtful(own_.front().verdict);
-    if (doubtful.empty()) return std::vector{std::move(own_.front().verdict)};
-    const bool is_confirmed = std::ranges::all_of(doubtful, [&](const policy::Failure& failure) {
+    Verdict& first = own_.front().verdict;
+    const bool has_loss =
+        options_.make_baseline && !policy::AcceptedLossesOf(first, cases_.mode()).empty();
+    if (Doubtful(first).empty() && !has_loss) return std::vector{std::move(first)};
+    const auto is_confirmed = [&](const policy::Failure& failure) {
       return std::ranges::count(confirmed, FingerprintOf(failure)) > 0;
-    });
-    const policy::AttemptRules rules{
-        .mode = cases_.mode(), .trusts_timeouts = true, .is_alone = !is_confirmed};
+    };
+    policy::AttemptRules rules{.mode = cases_.mode(), .trusts_timeouts = true};
     for (;;) {
+      rules.is_alone =
+          rules.is_alone || !std::ranges::all_of(Doubtful(own_.back().verdict), is_confirmed);
       const std::vector<Attempt> compared = policy::Compared(own_, baseline_, rules.mode);
       const Retry next = options_.make_baseline
                              ? policy::NextWithBaseline(compared, baseline_, rules)

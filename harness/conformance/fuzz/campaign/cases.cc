@@ -4,6 +4,7 @@
 
 #include "harness/conformance/fuzz/campaign/case_attempts.h"
 #include "harness/conformance/fuzz/campaign/recognition.h"
+#include "harness/conformance/policy/attempts.h"
 #include "reference/base/assign.h"
 #include "reference/env/posix_env.h"
 
@@ -93,13 +94,16 @@ std::vector<Failure> Cases::KindsOf(uint64_t seed, size_t steps,
                (earlier.rule == rule || (earlier.fails_run() && rule == verdict::Rule::kFlaky));
       };
       if (std::ranges::any_of(kinds, is_same)) continue;
-      std::string message = finding.message;
+      const bool is_repetition = !finding.impacts.empty() && finding.impacts.front().effect ==
+                                                                 verdict::Effect::kMessagesRepeated;
+      std::string message = is_repetition ? verdict::SeenOf(finding) : finding.message;
       if (!finding.beyond_baseline.empty()) message += "; only here: " + finding.beyond_baseline;
       Failure& kind = kinds.emplace_back(Failure::Of(fingerprint, rule, message, seed));
       kind.defect = finding.defect;
       kind.property = PropertyOf(seed);
       kind.step = failure.is_primary() ? steps : finding.step;
       kind.recurrence = finding.recurrence;
+      kind.adding_up = policy::AddsUp(failure) ? 1 : 0;
     }
   }
   return kinds;

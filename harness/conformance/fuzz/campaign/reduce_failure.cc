@@ -74,7 +74,7 @@ Status SaveReport(const Failure& failure, const scenario::Scenario& scenario, co
              failure.kind.str() != verdict::NameOf(verdict.kind)) {
     return {};
   }
-  verdict.primary.defect = failure.defect.str();
+  if (!failure.is_new()) verdict.primary.defect = failure.defect.str();
   verdict.title = generate::Properties()[failure.property].sentence;
   const std::string folder = ReportFolderOf(failure, options);
   ATREST_TRY(files.MakeDirectories(folder));

@@ -23,7 +23,8 @@ class Sieve {
   void Sift(const scenario::Scenario& scenario, runner::Executed& executed) {
     const verdict::Verdict verdict = VerdictOfCase(executed);
     std::vector<policy::Failure> failures = OfSoughtDefect(verdict);
-    if (sought_.recurrence.baseline_attempts > 0) AskBaseline(scenario, verdict, failures);
+    if (sought_.is_new() && sought_.recurrence.baseline_attempts > 0)
+      AskBaseline(scenario, verdict, failures);
     std::vector<runner::Found> kept;
     for (const policy::Failure& failure : failures) {
       if (failure.is_primary()) continue;
@@ -42,7 +43,7 @@ class Sieve {
     std::vector<policy::Failure> failures = policy::FailuresOf(verdict);
     std::erase_if(failures, [&](const policy::Failure& failure) {
       const policy::DefectMatch& match = matches[&failure.finding()];
-      if (sought_.is_new()) return match.defect != nullptr && !match.needs_shrinking;
+      if (sought_.defect == "") return match.defect != nullptr && !match.needs_shrinking;
       return match.defect == nullptr || !(sought_.defect == match.defect->id);
     });
     return failures;
@@ -75,8 +76,11 @@ class Sieve {
     if (!executed.ok()) return failures.clear();
     const verdict::Verdict baseline = VerdictOfCase(executed.value());
     const policy::FailureComparison comparison(own, baseline);
+    const bool is_by_size = sought_.recurrence.is_race() || !(sought_.defect == "");
     const bool is_shared = sought_.recurrence.baseline_seen > 0;
-    std::erase_if(failures, [&](const auto& one) { return comparison.Covers(one) != is_shared; });
+    std::erase_if(failures, [&](const auto& one) {
+      return (comparison.Covers(one) || (is_by_size && comparison.CoversInSize(one))) != is_shared;
+    });
     if (is_shared || failures.empty()) return;
     const OnBaseline result = ResultOf(baseline);
     if (result > clearest_) return failures.clear();

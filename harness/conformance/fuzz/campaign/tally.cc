@@ -1,9 +1,12 @@
 #include "harness/conformance/fuzz/campaign/tally.h"
 
+#include <algorithm>
 #include <cstring>
 #include <memory>
 #include <type_traits>
+#include <vector>
 
+#include "harness/conformance/policy/attempts.h"
 #include "harness/conformance/policy/decision.h"
 #include "reference/base/check.h"
 
@@ -36,7 +39,9 @@ void Tally::Note(const Failure& failure) {
     Failure& ours = failures_[i];
     if (ours.rule != failure.rule || !(ours.defect == defect) || !ours.Is(fingerprint)) continue;
     const uint64_t count = ours.count + failure.count;
+    const uint64_t adding_up = ours.adding_up + failure.adding_up;
     if (failure.seed < ours.seed) ours = failure;
+    ours.adding_up = adding_up;
     ours.count = count;
     return;
   }
@@ -46,6 +51,24 @@ void Tally::Note(const Failure& failure) {
   }
   failures_[failure_count_++] = failure;
   if (!failure.fails_run()) ++other_count_;
+}
+
+void Tally::AddUpFlaky() {
+  using verdict::Rule;
+  const std::vector<Failure> all(failures_.data(), failures_.data() + failure_count_);
+  failure_count_ = other_count_ = 0;
+  for (Failure failure : all) {
+    const bool is_shared = std::ranges::any_of(all, [&](const Failure& other) {
+      return other.rule == Rule::kBaseline && other.Is(failure.fingerprint());
+    });
+    if (failure.rule == Rule::kFlaky && failure.adding_up >= policy::kFlakyCasesMin && !is_shared) {
+      failure.rule = failure.recurrence.baseline_attempts > 0 ? Rule::kRegression : Rule::kNew;
+      OfProperty& counts = properties[failure.property];
+      counts.failed = std::max<uint64_t>(counts.failed, 1);
+      counts.broken = std::max<uint64_t>(counts.broken, 1);
+    }
+    Note(failure);
+  }
 }
 
 void Tally::CountDefect(const std::string& id, uint64_t more) {

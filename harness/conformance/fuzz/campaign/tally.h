@@ -44,6 +44,7 @@ struct Failure {
   FixedText<400> message;
   FixedText<24> defect;  // The id of the known defect; empty if the failure is new.
   uint64_t count = 0;
+  uint64_t adding_up = 0;  // The cases in which policy::AddsUp holds of it.
   uint64_t seed = 0;    // of the first case
   size_t property = 0;  // of that case, an index of generate::Properties()
   size_t step = 0;      // of that case, an index
@@ -60,7 +61,8 @@ struct Failure {
   bool is_cleared() const {
     return rule == verdict::Rule::kBaseline || rule == verdict::Rule::kFlaky;
   }
-  bool is_new() const { return defect == ""; }
+  // A regression is new even if it fits the signature of a defect.
+  bool is_new() const { return defect == "" || rule == verdict::Rule::kRegression; }
   // Whether it is of FINGERPRINT, as far as there is room for that.
   bool Is(const shrink::Fingerprint& of) const {
     return suite == of.suite && kind == of.kind && oracle == of.oracle &&
@@ -79,6 +81,8 @@ class Tally {
 
   // Of the failures with one fingerprint, rule and defect, that of the lowest seed is kept.
   void Note(const Failure& failure);
+  // Lets each flaky failure count that several cases have shown, and the baseline never has.
+  void AddUpFlaky();
   // So many more cases have met a known defect.
   void CountDefect(const std::string& id, uint64_t more);
   // What another job found. The lowest seed of a fingerprint is kept.

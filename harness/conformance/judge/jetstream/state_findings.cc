@@ -1,17 +1,66 @@
 #include "harness/conformance/judge/jetstream/state_findings.h"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
+#include "harness/conformance/judge/model/jetstream/definitions.h"
+
 namespace atrest::judge {
+namespace {
+
+using verdict::Check;
+using verdict::Effect;
+using verdict::Impact;
+
+bool TakesMessages(Effect effect) {
+  return effect == Effect::kMessagesLost || effect == Effect::kMessagesAltered ||
+         effect == Effect::kMessagesRepeated || effect == Effect::kSequenceReused;
+}
+
+// Whether harm to the same stream accounts for what a state check has seen, whatever its sequences.
+bool Explains(const Impact& cause, const verdict::Finding& finding) {
+  const Impact& seen = finding.impacts.front();
+  if (cause.effect == Effect::kStreamLost || cause.effect == Effect::kStreamUnavailable)
+    return true;
+  if (seen.effect == Effect::kStreamLost) return false;
+  if (seen.effect == Effect::kConsumerLost || finding.check == Check::kDefinitions)
+    return cause.effect == Effect::kConsumerLost && cause.consumer == seen.consumer;
+  const bool is_of_messages = TakesMessages(cause.effect) || cause.effect == Effect::kMessagesBack;
+  if (verdict::IsLoss(seen))
+    return TakesMessages(cause.effect) && (cause.sequences.empty() || seen.sequences.empty());
+  if (is_of_messages) return true;
+  // A consumer or a lookup that goes wrong changes no number of the stream.
+  return (!cause.consumer.empty() && cause.consumer == seen.consumer) ||
+         (cause.effect == Effect::kConsumerLost && seen.consumer.empty());
+}
+
+bool FollowsFrom(const std::vector<Impact>& harm, const verdict::Finding& finding) {
+  const Impact& seen = finding.impacts.front();
+  std::set<uint64_t> reported;
+  for (const Impact& cause : harm) {
+    if (cause.stream != seen.stream) continue;
+    if (Explains(cause, finding)) return true;
+    if (cause.effect != Effect::kMessagesBack)
+      reported.insert(cause.sequences.begin(), cause.sequences.end());
+  }
+  return !seen.sequences.empty() && std::ranges::includes(reported, seen.sequences);
+}
+
+}  // namespace
 
 void StateFindings::Add(Found found) {
   if (found.finding.impacts.empty()) found.finding.impacts.emplace_back();
+  if (found.finding.symptom == oracle::kUnreadStateSymptom)
+    return unread_.push_back(std::move(found.finding));
+  // The model reports each of these only once.
+  if (found.finding.check == Check::kDefinitions) return held_.push_back(std::move(found));
   const verdict::Impact& impact = found.finding.impacts.front();
   // The same harm shows in every later reading, and makes the stream's numbers wrong.
   const bool is_repeated = std::ranges::any_of(held_, [&](const Found& other) {
     const verdict::Impact& earlier = other.finding.impacts.front();
-    if (earlier.stream != impact.stream) return false;
+    if (earlier.stream != impact.stream || IsOlder(found.finding.check, other.finding.check))
+      return false;
     if (impact.effect == verdict::Effect::kWrongNumber && earlier.effect != impact.effect)
       return true;
     return other.finding.symptom == found.finding.symptom && earlier.effect == impact.effect &&
@@ -24,15 +73,34 @@ void StateFindings::Add(Found found) {
 void StateFindings::NoteOther(const verdict::Finding& finding) {
   if (finding.level != verdict::Level::kMust) return;
   for (const verdict::Impact& impact : finding.impacts) {
-    if (impact.effect != verdict::Effect::kNone) harmed_.insert(impact.stream);
+    if (impact.effect != verdict::Effect::kNone) harm_.push_back(impact);
   }
 }
 
 std::vector<Found> StateFindings::Take() {
-  std::erase_if(held_, [&](const Found& found) {
-    return harmed_.contains(found.finding.impacts.front().stream);
-  });
-  return std::exchange(held_, {});
+  std::erase_if(held_, [&](const Found& found) { return FollowsFrom(harm_, found.finding); });
+  for (Found& found : held_) {
+    verdict::Finding& finding = found.finding;
+    if (std::ranges::count(harm_, finding.impacts.front().stream, &Impact::stream) > 0)
+      finding.check = std::max(finding.check, Check::kHiddenHarm, verdict::IsOlder);
+  }
+  // A newer check must not change the message of a listed failure.
+  std::ranges::stable_sort(held_, verdict::IsOlder,
+                           [](const Found& found) { return found.finding.check; });
+  std::vector<Found> taken;
+  for (Found& found : std::exchange(held_, {})) {
+    const bool is_newer = IsOlder(Check::kReportedState, found.finding.check);
+    if (is_newer && FollowsFrom(harm_, found.finding)) continue;
+    NoteOther(found.finding);
+    taken.push_back(std::move(found));
+  }
+  return taken;
+}
+
+std::string StateFindings::WhyUnread() const {
+  const auto unread = std::ranges::find_if(
+      unread_, [&](const verdict::Finding& finding) { return !FollowsFrom(harm_, finding); });
+  return unread == unread_.end() ? "" : unread->message;
 }
 
 }  // namespace atrest::judge

@@ -4,7 +4,6 @@
 // Threads: none shared.
 #pragma once
 
-#include <set>
 #include <string>
 #include <vector>
 
@@ -21,12 +20,15 @@ class StateFindings {
   void Add(Found found);
   // Must be told of the findings that it does not take.
   void NoteOther(const verdict::Finding& finding);
-  // Returns the findings that are no consequences of others.
+  // Returns the findings that are no consequences of others, those of the oldest checks first.
   std::vector<Found> Take();
+  // Describes a state that could not be read although its stream is unharmed; empty if none.
+  std::string WhyUnread() const;
 
  private:
   std::vector<Found> held_;
-  std::set<std::string> harmed_;  // The streams of the other findings.
+  std::vector<verdict::Finding> unread_;
+  std::vector<verdict::Impact> harm_;  // Of the other findings, and of those that were taken.
 };
 
 }  // namespace atrest::judge

@@ -81,6 +81,11 @@ void StreamSurvey::Resolve(verdict::Finding& finding) const {
   using verdict::Effect;
   if (finding.impacts.empty()) return;
   verdict::Impact& open = finding.impacts.front();
+  if (open.effect == Effect::kMessagesRepeated && finding.seen.empty() && !open.sequences.empty()) {
+    finding.seen = "the stream " + open.stream +
+                   " has stored messages a second time, from sequence " +
+                   std::to_string(open.sequences.front()) + " on";
+  }
   const bool is_miscount = open.effect == Effect::kMessagesBack && open.sequences.empty();
   if (open.effect != Effect::kMessagesNotFound && !is_miscount) return;
   if (const verdict::Impact* later = LaterImpact(finding.step, open)) {

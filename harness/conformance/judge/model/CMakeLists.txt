@@ -1,7 +1,8 @@
 atrest_library(harness_conformance_judge_model
   SOURCES expectation.cc ideal.cc ideal_damage.cc ideal_mode.cc ideal_read.cc log_wording.cc
           model.cc model_disk.cc model_doubt.cc model_read.cc show.cc
-          jetstream/consumer.cc jetstream/message.cc
+          jetstream/consumer.cc jetstream/definitions.cc jetstream/model_definitions.cc
+          jetstream/message.cc
           jetstream/message_log.cc jetstream/model.cc jetstream/model_clients.cc
           jetstream/model_interrupts.cc jetstream/mqtt.cc jetstream/rules.cc jetstream/stream.cc
           jetstream/stream_arrivals.cc jetstream/stream_consumers.cc jetstream/stream_reads.cc

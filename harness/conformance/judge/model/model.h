@@ -77,6 +77,7 @@ class Model {
   // Whether a start that was refused just now may have been so for what it found in its files,
   // rather than for its settings alone.
   bool FoundReasonToRefuse() const;
+  bool is_silent() const { return tampered_; }
 
  private:
   // How the running server treats payloads, by the documentation.

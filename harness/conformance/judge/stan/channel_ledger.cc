@@ -63,6 +63,11 @@ class ChannelLedger::Comparison {
     // A forged sequence does not show how far the subscription has come.
     if (placed) is_delivered_[*placed] = true;
     if (placed && !is_tampered) Accept(*placed);
+    if (is_tampered && sequence > forged_) {
+      const auto original = std::ranges::find(entries_, digest, &LedgerEntry::digest);
+      if (original != entries_.end()) forged_from_ = std::min(forged_from_, original->sequence);
+      forged_ = sequence;
+    }
     // Without encryption, a server delivers the ciphertext, and nothing is lost.
     const bool may_be_encrypted = !placed || is_tampered || !entries_[*placed].key.empty();
     if (key_.empty() && may_be_encrypted && BeginsLikeCiphertext(delivery.payload)) return;
@@ -142,6 +147,8 @@ class ChannelLedger::Comparison {
     if (entry.is_tampered) return Note(Effect::kMessagesLost, Bound::kTampered, entry);
     if (blocked || obstacle)
       return Note(Effect::kMessagesUndelivered, obstacle ? obstacle : blocked, entry);
+    if (entry.has_sequence && entry.sequence > forged_from_ && entry.sequence < forged_)
+      return Note(Effect::kMessagesUndelivered, Bound::kBelowForged, entry);
     Note(Effect::kMessagesLost, displacing > 0 ? Bound::kDisplaced : MaybeBound(), entry);
     if (displacing > 0) --displacing;
   }
@@ -165,6 +172,9 @@ class ChannelLedger::Comparison {
   size_t end_ = 0;                            // No entry from this one on was delivered.
   size_t unacked_ = 0;
   size_t repeats_ = 0;
+  // A message was delivered under the second sequence instead of the first.
+  uint64_t forged_from_ = UINT64_MAX;
+  uint64_t forged_ = 0;
   std::map<std::pair<Effect, std::string>, verdict::Impact> impacts_;
 };
 

@@ -86,5 +86,14 @@ TEST_F(ChannelLedgerTest, LimitsRemoveMessagesButNotTheirSequences) {
   EXPECT_EQ(Read({{1, "b"}}), "sequence_reused empty 1;");
 }
 
+TEST_F(ChannelLedgerTest, AForgedSequenceBoundsOnlyTheMessagesThatItSkips) {
+  Publish({"a", "b", "c", "d", "e"});
+  ledger_.NoteTampering({{{1, 1}, {2, 2}, {3, 3}, {4, 4}, {5, 5}}},
+                        {{{1, 1}, {3, 3}, {4, 2}, {5, 5}}});
+  EXPECT_EQ(Read({{4, "b"}}),
+            "messages_lost 1 5;messages_lost tampered 2;messages_altered tampered 4;"
+            "messages_undelivered below_forged 3;");
+}
+
 }  // namespace
 }  // namespace atrest::judge

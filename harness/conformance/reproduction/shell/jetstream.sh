@@ -69,6 +69,18 @@ publish() {
   done
 }
 
+# Answers with the message in the latest reply.
+say_message() {
+  local sequence
+  text data
+  base64 -d <<<"$value" >"$work/in"
+  number seq
+  sequence=$value
+  text subject
+  describe "$sequence" "$value"
+  say "$description"
+}
+
 # read_stream STREAM [FIRST [COUNT]]: FIRST is a sequence or "last". If the server finds no next
 # message, each sequence is asked for, because a damaged message hides those after it.
 read_stream() {
@@ -83,13 +95,9 @@ read_stream() {
       1) unset 'answer[-1]'; [[ $how ]] || ((++next, ++holes)); how=''; continue ;;
       2) return ;;
     esac
-    text data
-    base64 -d <<<"$value" >"$work/in"
+    say_message
     number seq
     next=$((value + 1)) how=$skip
-    text subject
-    describe $((next - 1)) "$value"
-    say "$description"
   done
   ((${#answer[@]})) || say 'no messages'
 }
@@ -104,13 +112,16 @@ remove_messages() {
 
 # fetch STREAM CONSUMER COUNT
 fetch() {
-  local parts sequence
+  local parts sequence at
+  numbers=()
   api "CONSUMER.INFO.$1.$2" || return
   printf '{"batch":%s,"no_wait":true}' "$3" >"$work/out"
   send "\$JS.API.CONSUMER.MSG.NEXT.$1.$2" "$inbox.pull"
   while ((${#answer[@]} < $3)) && next_message 3 && [[ $reply ]]; do
     IFS=. read -r -a parts <<<"$reply"
-    sequence=${parts[${#parts[@]} == 9 ? 5 : 7]}
+    at=$((${#parts[@]} == 9 ? 5 : 7))
+    sequence=${parts[at]}
+    numbers+=("${parts[at+3]} pending, delivery ${parts[at-1]}, consumer sequence ${parts[at+1]}")
     ack_subjects[$login.$1.$2.$sequence]=$reply
     describe "$sequence" "$subject"
     say "$description"
@@ -155,4 +166,123 @@ reload() {
     sleep 0.05
   done
   say 'no answer'
+}
+
+# require_series NAME MINOR-VERSION
+require_series() { connect && json='' && require_feature "$1" "$2" none; }
+
+# find_time STREAM SEQUENCE: {time} in the next lookup is that of the first message from there on.
+find_time() {
+  local answer
+  moment=2200-01-01T00:00:00Z
+  api "STREAM.MSG.GET.$1" "{\"seq\":$2,\"next_by_subj\":\">\"}" && text time && moment=$value
+}
+
+# get_message STREAM JSON
+get_message() {
+  if api "STREAM.MSG.GET.$1" "${2/'{time}'/$moment}"; then
+    say_message
+  elif [[ ${answer[-1]} == *'(10037)' ]]; then
+    answer=('no messages')
+  fi
+}
+
+# header NAME: sets value to the last header of this name in the latest message.
+header() {
+  [[ $(<"$work/headers") =~ .*$'\n'$1:\ ([^$'\r']*) ]] && value=${BASH_REMATCH[1]}
+}
+
+# get_directly STREAM JSON: a batch ends with the status 204, and 404 means that nothing matches.
+get_directly() {
+  local sequence pending status key=''
+  numbers=()
+  printf %s "${2/'{time}'/$moment}" >"$work/out"
+  [[ $2 =~ \"last_by_subj\":\"([^\"*\>]+)\" ]] && key=.${BASH_REMATCH[1]} && : >"$work/out"
+  request "\$JS.API.DIRECT.GET.$1$key" || return
+  while :; do
+    header Nats-Num-Pending && pending=$value && header Nats-Last-Sequence &&
+      numbers+=("$pending pending, after $value")
+    header Nats-Sequence || break
+    sequence=$value
+    header Nats-Subject
+    describe "$sequence" "$value"
+    say "$description"
+    [[ $2 =~ \"(batch|multi_last)\": ]] || return 0
+    next_message "$limit" || { say 'no answer'; return; }
+  done
+  read -r _ status _ <"$work/headers"
+  [[ $status == [24]04* ]] || say "error: the lookup ended with the status $status"
+  ((${#answer[@]})) || say 'no messages'
+}
+
+# Adds the numbers that came with the latest fetch or batch to the answer.
+say_numbers() { answer+=("${numbers[@]}"); }
+
+# member PATH: sets value to a member of the latest reply, such as state.messages, or to 0 if it
+# is unset.
+member() {
+  local rest=${json//'\u003e'/>} name pattern='^ ?("([^"]*)"|(\[[^]]*\]|\{[^}]*\}|[^],}]*))'
+  value=0
+  for name in ${1//./ }; do
+    [[ $rest == *"\"$name\":"* ]] || return 0
+    rest=${rest#*"\"$name\":"}
+  done
+  [[ $rest =~ $pattern ]] && value=${BASH_REMATCH[2]}${BASH_REMATCH[3]}
+  case $value in '' | -1 | false | null | none) value=0 ;; esac
+}
+
+# ask ENDPOINT JSON PATH
+ask() { api "$1" "$2" && member "$3" && say "$3 is $value"; }
+
+# list_stream STREAM FILTER: answers with the count of each subject, and the deleted sequences.
+list_stream() {
+  local sequence
+  api "STREAM.INFO.$1" "{\"subjects_filter\":\"$2\",\"deleted_details\":true}" || return
+  member state.subjects
+  while [[ $value =~ \"([^\"]*)\":([0-9]+)(.*) ]]; do
+    say "message 0 on ${BASH_REMATCH[1]}: \"${BASH_REMATCH[2]}\""
+    value=${BASH_REMATCH[3]}
+  done
+  member state.deleted
+  for sequence in ${value//[^0-9]/ }; do ((sequence)) && say "message $sequence on : \"\""; done
+  ((${#answer[@]})) || say 'no messages'
+}
+
+# compare_time STREAM first|last: compares the time in the stream's state with that of the message.
+compare_time() {
+  local reported
+  api "STREAM.INFO.$1" && member "state.$2_ts" && reported=$value && member "state.$2_seq" &&
+    api "STREAM.MSG.GET.$1" "{\"seq\":$value}" && text time || return
+  if [[ $value == "$reported" ]]; then say 'the times agree'; else say 'the times differ'; fi
+}
+
+# count_with_consumer STREAM CONFIGURATION
+count_with_consumer() {
+  ask "CONSUMER.CREATE.$1.counter" "{\"stream_name\":\"$1\",\"config\":$2}" num_pending &&
+    api "CONSUMER.DELETE.$1.counter"
+}
+
+# count_directly STREAM JSON: turns direct gets on, and asks for a batch of one message.
+count_directly() {
+  local before=("${answer[@]}") config count=0
+  api "STREAM.INFO.$1" || return
+  config=${json#*'"config":'} config=${config%%',"created":'*}
+  [[ $config == *'"allow_direct":true'* ]] ||
+    api "STREAM.UPDATE.$1" "${config/'"allow_direct":false'/'"allow_direct":true'}" || return
+  answer=()
+  get_directly "$@"
+  [[ ${answer[-1]} == message* ]] && count=$((${numbers[-1]%% *} + 1))
+  [[ ${answer[-1]} =~ ^(no\ )?message ]] && answer=("num_pending is $count")
+  answer=("${before[@]}" "${answer[@]}")
+}
+
+# send_new SUBJECT STREAM [CONSUMER]: answers whether a new message reaches the stream or consumer.
+send_new() {
+  local new='published by the script' result='does not arrive'
+  publish "$1" '' "$new" || return
+  sleep 3
+  answer=()
+  if [[ $3 ]]; then fetch "$2" "$3" 10000; else read_stream "$2"; fi || return
+  [[ ${answer[*]} == *"$new"* ]] && result=arrives
+  answer=("the new message $result")
 }

@@ -68,6 +68,7 @@ class JetstreamConsumer {
   void Resume(const StepClock& now);
   // Whether the message has had its last delivery, and is not acknowledged.
   bool HasGivenUp(uint64_t sequence) const;
+  bool AwaitsAckOf(uint64_t sequence) const { return pending_.contains(sequence); }
   // The server could not write, or loses what it has not synced, so time has stored nothing.
   void DoubtWrites();
 

@@ -128,9 +128,12 @@ std::vector<Finding> JetstreamModel::Observe(const scenario::Action& action,
   } else if (!FollowInterrupted(action, seen.outcome)) {
     FollowClient(action, seen.outcome);
   }
+  FollowDefinitions(action, seen);
   if (seen.state && !is_state_first) JudgeState(*seen.state);
   if (!contents_.damaged.empty()) {
-    for (Finding& finding : findings_) finding.check = verdict::Check::kStreamsAfterDamage;
+    for (Finding& finding : findings_)
+      finding.check =
+          std::max(verdict::Check::kStreamsAfterDamage, finding.check, verdict::IsOlder);
   }
   return std::move(findings_);
 }
@@ -332,6 +335,7 @@ void JetstreamModel::ForgetReplacements() {
     if (entry->second.access != Access::kReadable) continue;
     for (auto next = std::next(entry); next != streams.end() && next->first == entry->first;) {
       entry->second.stream.AllowMore(/*may_displace=*/false);
+      entry->second.stream.definitions() = {};
       next = streams.erase(next);
     }
   }

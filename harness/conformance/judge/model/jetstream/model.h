@@ -10,7 +10,7 @@
 // - A step that an interrupt cuts short may have had any part of its effect.
 // A finding cites the requirement for what happened to the stream since it was last read in full.
 // docs/reference/state-checks.md lists every place where the model stops judging.
-// The implementation is in model.cc (servers and keys) and model_{clients,interrupts,state}.cc.
+// The implementation is in model.cc (servers and keys) and the files model_*.cc.
 // Threads: none shared.
 #pragma once
 
@@ -52,6 +52,8 @@ class JetstreamModel {
   bool is_silent() const { return is_silent_ || !contents_.damaged.empty(); }
   // Whether it judges all streams except damaged ones.
   bool judges_intact_streams() const { return !is_silent_; }
+  // Whether it promises anything about the answer to the next step; nothing if that is no read.
+  std::optional<bool> Judges(const scenario::Action& action, const verdict::Observation& seen);
   uint64_t NodesDown() const;
 
   // The steps that await what timers owe and then check every stream, with new messages. There are
@@ -188,6 +190,12 @@ class JetstreamModel {
   void WriteObject(const scenario::ObjectWrites& writes, const std::string& error);
   // The MQTT state of the current account, if the step that gave ERROR can be judged.
   HeldMqtt* PrepareMqtt(const std::string& error);
+
+  // model_definitions.cc
+  void FollowDefinitions(const scenario::Action& action, const verdict::Observation& seen);
+  void JudgeDefinitions(const verdict::StreamReading& reading);
+  void JudgeDefinition(Held& held, const std::string& consumer,
+                       const verdict::StreamReading& reading, const std::string& error);
 
   // model_state.cc
   void NoteChanges(const scenario::Action& action);

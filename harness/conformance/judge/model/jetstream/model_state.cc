@@ -49,7 +49,9 @@ void JetstreamModel::NoteChanges(const scenario::Action& action) {
 
 void JetstreamModel::JudgeState(const verdict::ServerState& state) {
   if (is_silent_ || is_interrupted_) return;
+  for (const verdict::StreamReading& outline : state.outlines) JudgeDefinitions(outline);
   for (verdict::StreamReading reading : state.streams) {
+    JudgeDefinitions(reading);
     Held* held = Find({account_, reading.stream});
     if (held == nullptr || held->access != Access::kReadable) continue;
     if (!reading.error.empty()) {

@@ -202,5 +202,36 @@ TEST_F(JetstreamStateTest, AnIntactStreamMustTakeAndCopyMessages) {
   EXPECT_EQ(Check(), "does not copy");
 }
 
+TEST_F(JetstreamStateTest, OnlyInheritedSettingsMayChange) {
+  reading_.settings = {{"", {{"name", "S"}, {"max_msgs", "9"}}}, {"C", {{"ack_wait", "5"}}}};
+  EXPECT_EQ(Check(), "");
+  Restart();
+  reading_.settings["C"]["inactive_threshold"] = "86400000000000";
+  EXPECT_EQ(Try([&] { return Check(); }), "");
+  reading_.settings["C"]["inactive_threshold"] = "120000000000";
+  EXPECT_EQ(Check(), "has changed its setting inactive_threshold");
+  reading_.settings[""].erase("max_msgs");
+  ASSERT_EQ(Check(), "has changed its setting max_msgs");
+  EXPECT_EQ(FirstSuiteOf(findings_.front().check), "0.8");
+}
+
+TEST_F(JetstreamStateTest, ACopyThatWasSeenIsLostAndNotLate) {
+  Do(scenario::MakeStream{.stream = "COPY", .mirror = scenario::StreamSource{"S"}});
+  EXPECT_EQ(ReadOf("COPY", Published({1, 2, 4, 5})), "");
+  Restart();
+  ASSERT_TRUE(ReadOf("COPY", {}).starts_with("copied and lost"));
+  EXPECT_EQ(HarmOf(findings_.front()), verdict::Harm::kLoss);
+}
+
+TEST_F(JetstreamStateTest, OneSmallDeletionEmptiesNoBlockAndOnlyDeliveriesAreUnacknowledged) {
+  const auto bounds_of_read = [&](const Sequences& sequences) {
+    TryRead(sequences);
+    return findings_.at(0).impacts.front().bounds;
+  };
+  EXPECT_FALSE(bounds_of_read({1, 2, 3, 4, 5}).contains(Bound::kEmptiedBlock));
+  EXPECT_TRUE(bounds_of_read({1, 4, 5}).contains(Bound::kUnacknowledged));
+  EXPECT_FALSE(bounds_of_read({1, 5}).contains(Bound::kUnacknowledged));
+}
+
 }  // namespace
 }  // namespace atrest::oracle

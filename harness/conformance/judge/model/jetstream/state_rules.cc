@@ -155,13 +155,16 @@ bool IsAboutMissingOrigin(const std::string& line) {
   return (has("mirror consumer") || has("source consumer")) && has("stream not found");
 }
 
-verdict::Impact ImpactOfUndelivered(const verdict::ConsumerReading& consumer, uint64_t sequence) {
+verdict::Impact ImpactOfUndelivered(const verdict::StreamReading& stream,
+                                    const verdict::ConsumerReading& consumer, uint64_t sequence) {
   verdict::Impact impact{.effect = verdict::Effect::kMessagesUndelivered,
                          .consumer = consumer.name,
                          .sequences = {sequence},
                          .first_step = SIZE_MAX};
   if (sequence <= consumer.delivered) impact.bounds.insert(Bound::kBehindConsumer);
   if (consumer.ack_floor == 0) impact.bounds.insert(Bound::kNoAckFloor);
+  if (stream.counters.messages == 0 || stream.counters.first >= sequence)
+    impact.bounds.insert(Bound::kOldest);
   return impact;
 }
 
@@ -191,7 +194,8 @@ std::vector<Objection> FailedProbesIn(const StreamReading& reading, const std::s
       continue;
     } else if (consumer != reading.consumers.end()) {
       add(AboutConsumer(probe.consumer, name, " does not deliver a new message"),
-          "does not deliver a new message", ImpactOfUndelivered(*consumer, probe.sequence));
+          "does not deliver a new message",
+          ImpactOfUndelivered(reading, *consumer, probe.sequence));
     } else if (probe.origin.empty()) {
       add(AboutStream(name, " does not serve a new message"), "does not serve a new message");
     } else {

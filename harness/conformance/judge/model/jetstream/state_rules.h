@@ -54,6 +54,7 @@ std::vector<Objection> FailedProbesIn(const verdict::StreamReading& reading,
                                       const std::string& name);
 
 // That a consumer with this position has not delivered the new message with this sequence.
-verdict::Impact ImpactOfUndelivered(const verdict::ConsumerReading& consumer, uint64_t sequence);
+verdict::Impact ImpactOfUndelivered(const verdict::StreamReading& stream,
+                                    const verdict::ConsumerReading& consumer, uint64_t sequence);
 
 }  // namespace atrest::oracle

@@ -11,6 +11,8 @@
 #include <string_view>
 #include <vector>
 
+#include "harness/scenario/verdict/server_state.h"
+
 namespace atrest::scenario {
 struct MakeStream;
 }  // namespace atrest::scenario
@@ -41,6 +43,7 @@ struct StoredStream {
   bool is_complete = false;    // It holds no message that the model does not know.
   // The durable consumers, each with the sequences whose acknowledgement it must not forget.
   std::map<std::string, std::set<uint64_t>> consumers = {};
+  const verdict::SettingsByOwner* settings = nullptr;
 };
 
 }  // namespace atrest::oracle

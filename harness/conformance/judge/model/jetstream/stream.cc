@@ -69,6 +69,7 @@ StoredStream JetstreamStream::StoredIn(const std::string& account) const {
                       may_reuse_sequences_ ? 0 : last_};
   stored.is_complete = IsComplete() && !HasArrivals() && !config_.allow_counters;
   for (const auto& [name, consumer] : consumers_) stored.consumers[name] = consumer.acknowledged();
+  stored.settings = &definitions_.settings();
   return stored;
 }
 

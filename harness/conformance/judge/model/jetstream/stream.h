@@ -20,6 +20,7 @@
 #include <vector>
 
 #include "harness/conformance/judge/model/jetstream/consumer.h"
+#include "harness/conformance/judge/model/jetstream/definitions.h"
 #include "harness/conformance/judge/model/jetstream/message_log.h"
 #include "harness/conformance/judge/model/jetstream/rules.h"
 #include "harness/conformance/judge/model/jetstream/stored.h"
@@ -40,6 +41,7 @@ class JetstreamStream {
   const std::string& name() const { return name_; }
   const scenario::MakeStream& config() const { return config_; }  // With all that it implies.
   const MessageLog& log() const { return log_; }
+  Definitions& definitions() { return definitions_; }
   int64_t created_ms() const { return created_ms_; }  // It tells streams of one name apart.
   bool Takes(const std::string& subject) const;
   // Whether the model knows each message that it holds or is about to hold, with its sequence.
@@ -83,6 +85,8 @@ class JetstreamStream {
   Objection ResetConsumer(const scenario::ResetConsumer& step, const std::string& error);
   void Reply(const scenario::AckFetched& step, const std::string& error);
   bool HasConsumer(const std::string& consumer) const { return consumers_.contains(consumer); }
+  std::vector<std::string> ConsumerNames() const;
+  bool HasForgotten(const std::string& consumer) const;
   // The replicas of a consumer; those of the stream if it is unknown.
   uint64_t ReplicasOf(const std::string& consumer) const;
   // Nothing is known of it any more.
@@ -239,6 +243,7 @@ class JetstreamStream {
   std::map<std::string, MessageId> message_ids_;
   int64_t duplicate_window_ms_ = INT64_MAX;  // The shortest that it has had.
   Objection late_objection_;
+  Definitions definitions_;
 
   std::map<std::string, JetstreamConsumer> consumers_;
   std::map<std::string, bool> former_consumers_;  // True if it was removed, false if forgotten.

@@ -95,6 +95,18 @@ Objection JetstreamStream::ResetConsumer(const scenario::ResetConsumer& step,
   return AboutConsumer(step.consumer, name_, " cannot be reset: " + error);
 }
 
+std::vector<std::string> JetstreamStream::ConsumerNames() const {
+  std::vector<std::string> names;
+  names.reserve(consumers_.size());
+  for (const auto& [name, consumer] : consumers_) names.push_back(name);
+  return names;
+}
+
+bool JetstreamStream::HasForgotten(const std::string& consumer) const {
+  const auto former = former_consumers_.find(consumer);
+  return former != former_consumers_.end() && !former->second;
+}
+
 uint64_t JetstreamStream::ReplicasOf(const std::string& consumer) const {
   const auto found = consumers_.find(consumer);
   if (found == consumers_.end()) return config_.replicas;

@@ -44,6 +44,19 @@ bool IsCrowdedOut(const MessageLog& log, uint64_t sequence) {
                             (limits.bytes != 0 && bytes > limits.bytes));
 }
 
+// Whether the messages lie in one run of removed ones, which may have had a block to itself.
+bool MayHaveEmptiedBlock(const MessageLog& log, const std::vector<uint64_t>& sequences) {
+  constexpr uint64_t kFullBlockMin = 24'000;  // Tombstones may take up the rest of the smallest.
+  uint64_t bytes = 0;
+  for (const auto& [sequence, message] : log.all()) {
+    bytes += message.MaxSize();  // The message after the run may be what has closed the block.
+    if (message.presence == Presence::kGone) continue;
+    if (sequence >= sequences.front()) return sequence > sequences.back() && bytes >= kFullBlockMin;
+    bytes = 0;
+  }
+  return bytes >= kFullBlockMin;
+}
+
 }  // namespace
 
 std::vector<verdict::Impact> JetstreamStream::ImpactsOf(verdict::Effect effect,
@@ -108,6 +121,14 @@ void JetstreamStream::MeasureCauses(verdict::Impact& impact) const {
       bounds.erase(Bound::kRemovedEarlier);
     if (std::ranges::none_of(consumers_, has_given_up)) bounds.erase(Bound::kDeadLetters);
   }
+  const auto is_open = [&](uint64_t sequence) {
+    return std::ranges::any_of(
+        consumers_, [&](const auto& named) { return named.second.AwaitsAckOf(sequence); });
+  };
+  if (impact.effect == verdict::Effect::kMessagesLost &&
+      std::ranges::all_of(impact.sequences, is_open))
+    bounds.insert(Bound::kUnacknowledged);
+  if (MayHaveEmptiedBlock(log_, impact.sequences)) bounds.insert(Bound::kEmptiedBlock);
   if (IsCrowdedOut(log_, impact.sequences.back())) bounds.insert(Bound::kCrowdedOut);
   const auto later = log_.all().upper_bound(impact.sequences.back());
   if (std::any_of(later, log_.all().end(), [&](const auto& it) { return IsCopied(it.first); }))

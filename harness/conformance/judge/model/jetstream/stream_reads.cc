@@ -168,6 +168,8 @@ Objection JetstreamStream::JudgeArrivals() {
                                  : "the copy from " + arrival.origin;
     objection = AboutStream(
         name_, " lacks " + what + ": " + Show(message.payload) + " on " + message.subject);
+    if (arrival.kind == Arrival::Kind::kCopy)
+      objection.impacts = {{Effect::kMessagesLost, name_, "", {}, {Bound::kCopies}}};
   }
   if (missing > 1) objection.text += ", and " + std::to_string(missing - 1) + " more";
   if (std::erase_if(arrivals_, [](const Arrival& arrival) { return arrival.has_arrived; }) != 0)
@@ -211,9 +213,7 @@ void JetstreamStream::Adopt(const verdict::Delivery& delivery) {
 Objection JetstreamStream::AboutLoss(const std::vector<uint64_t>& lost, Effect effect) const {
   const bool is_copy = !lost.empty() && log_.Find(lost.front())->link != StreamMessage::kNoLink;
   const char* const symptom = is_copy ? "copied and lost" : "acked and lost";
-  Objection loss = About(symptom, symptom, effect, lost);
-  for (verdict::Impact& impact : loss.impacts) impact.may_be_late = is_copy;
-  return loss;
+  return About(symptom, symptom, effect, lost);
 }
 
 Objection JetstreamStream::JudgeRead(const scenario::Read& read, const verdict::Read& seen) {
