@@ -37,8 +37,7 @@ for text in sys.stdin.buffer:
 AGES = 'api("STREAM.UPDATE.ORDERS", config("STREAM.INFO.ORDERS", max_age=240 * 10**9))'
 EXPIRES = ('api("CONSUMER.DURABLE.CREATE.ORDERS.billing", {"stream_name": "ORDERS", "config": '
            'config("CONSUMER.INFO.ORDERS.billing", inactive_threshold=120 * 10**9)})')
-DENIES = ('authorization {users: [{user: u, password: u, permissions: '
-          '{publish: {deny: "$JS.API.CONSUMER.NAMES.>"}}}]}\nno_auth_user: u')
+NO_LIST = 'mappings: {"$JS.API.CONSUMER.NAMES.ORDERS": "nowhere"}'
 START, STOP = {"start": {"key_option": "K"}}, {"stop": {}}
 STREAM = {"make_stream": {"stream": "ORDERS", "allow_direct": True}}
 CONSUMER = {"make_consumer": {"stream": "ORDERS", "consumer": "billing"}}
@@ -62,7 +61,7 @@ class RecoveredStateTest(ProgramTest):
     def scenario(self, *steps):
         return self.write("steps.json", json.dumps({
             "title": "All is kept", "requirement": ["J-kept"], "suite": "conformance",
-            "level": "MUST", "needs": ["file", "format:jetstream", "jetstream", "kill"],
+            "level": "MUST", "needs": ["file", "jetstream", "kill"],
             "keys": {"K": "the key of today, 32 bytes long!"}, "expect": "model", "steps": steps}))
 
     def replay(self, code, server, *steps):
@@ -114,9 +113,12 @@ class RecoveredStateTest(ProgramTest):
         self.assertIn("in one of two starts", self.crash(1, build))
 
     def test_a_state_that_cannot_be_read_is_undecided(self):
-        build = self.configured(f'echo {shlex.quote(DENIES)} >>"$conf"')
+        build = self.configured(f'echo {shlex.quote(NO_LIST)} >>"$conf"')
         self.assertIn("does not report its state",
                       self.replay(2, build, START, STREAM, CONSUMER, STOP))
+        workload = self.scenario(START, STREAM, CONSUMER, {**PUBLISH, "as": "crash-from"}, STOP)
+        self.ended(2, "crash", workload, "--server", build, "--model", "kill",
+                   "--known-failures", "none")
 
     def test_a_release_must_accept_its_own_options(self):
         build = self.configured('sed -i s/max_file_store/max_folder_store/ "$conf"')
