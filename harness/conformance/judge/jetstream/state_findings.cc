@@ -91,7 +91,9 @@ std::vector<Found> StateFindings::Take() {
   for (Found& found : std::exchange(held_, {})) {
     const bool is_newer = IsOlder(Check::kReportedState, found.finding.check);
     if (is_newer && FollowsFrom(harm_, found.finding)) continue;
-    NoteOther(found.finding);
+    // A consumer that was created again can be lost again, and for another reason.
+    if (!is_newer || found.finding.impacts.front().effect != Effect::kConsumerLost)
+      NoteOther(found.finding);
     taken.push_back(std::move(found));
   }
   return taken;
