@@ -51,6 +51,8 @@ constexpr CheckRow kCheckTable[] = {
     {Check::kMissingKey, 7, "missing-key", kHeldToEnd},
     {Check::kClusterStart, 8, "cluster-start"},
     {Check::kExactRules, 8, "exact-rules", kHeldToEnd},
+    {Check::kDefinitions, 8, "definitions", kHeldToEnd},
+    {Check::kHiddenHarm, 8, "hidden-harm", kHeldToEnd},
 };
 
 struct SuiteFeatureRow {
