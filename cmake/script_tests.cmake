@@ -204,6 +204,8 @@ atrest_python_test(cluster_target SCRIPT harness/conformance/targets/cluster_tar
   ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-server>")
 atrest_python_test(cluster_faults SCRIPT harness/tests/conformance/cluster_faults_test.py
   ARGS "$<TARGET_FILE:atrest>")
+atrest_python_test(overlap SCRIPT harness/tests/conformance/overlap_test.py
+  ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
 atrest_python_test(node_faults SCRIPT harness/tests/conformance/node_faults_test.py
   ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(own_format SCRIPT harness/tests/conformance/own_format_test.py

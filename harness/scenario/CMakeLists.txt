@@ -3,7 +3,7 @@ atrest_library(harness_scenario
           members.cc needs.cc print.cc requirements.cc scenario.cc series.cc settings.cc
           settings_json.cc sql.cc step_order.cc jetstream/buckets.cc jetstream/describe.cc
           jetstream/members.cc partition.cc library_wording.cc history_facts.cc
-          jetstream/old_stores.cc
+          jetstream/old_stores.cc overlap.cc
           jetstream/neutral_options.cc
   TESTS documents_test.cc known_store_test.cc loader_test.cc print_test.cc
         jetstream/members_test.cc library_wording_test.cc jetstream/old_stores_test.cc

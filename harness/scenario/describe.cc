@@ -1,5 +1,6 @@
 #include "harness/scenario/jetstream/describe.h"
 
+#include "harness/scenario/overlap.h"
 #include "harness/scenario/scenario.h"
 #include "harness/scenario/settings.h"
 
@@ -121,6 +122,7 @@ struct Describer {
                ? "execute " + s.sql
                : kVerbs[static_cast<size_t>(s.does)] + std::string(" the database");
   }
+  std::string operator()(const Overlap& s) const { return DescribeOverlap(s); }
   std::string operator()(const JetstreamStep& s) const { return DescribeJetstream(s); }
   std::string operator()(const ClientStep& s) const { return std::visit(ClientDescriber{}, s); }
 };

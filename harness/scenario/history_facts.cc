@@ -20,7 +20,7 @@ constexpr std::string_view kFactWords[] = {
     "failed", "removal", "erase", "purge_subject", "truncation", "damaged_block",
     "damaged_block_key", "damaged_index", "damaged_configuration", "damaged_consumer",
     "damaged_raft", "damaged_key", "damaged_state", "missing_file", "last_of_subject",
-    "up_to_sequence", "rollup", "nak",
+    "up_to_sequence", "rollup", "nak", "early_removal",
     // A refusal trial or a crash state.
     "undone", "created_again", "second_start", "torn", "power_loss", "xfs", "unsynced_block",
     "unsynced_block_key", "unsynced_configuration", "unsynced_consumer",
@@ -30,10 +30,10 @@ constexpr std::string_view kFactWords[] = {
     // The run of the server.
     "cluster", "encrypted", "unreadable", "wrong_key", "no_key", "interrupted", "full_disk",
     // The stream.
-    "compressed", "interest", "work_queue", "replicated", "total_limit", "subject_limit",
-    "first_sequence", "sealed", "mirror", "sourcing", "source_start", "never_written", "no_index",
-    "has_consumer", "max_deliver", "several_filters", "filtered_copy", "several_blocks", "large",
-    "max_age", "ack_all"};
+    "one_per_subject", "compressed", "interest", "work_queue", "replicated", "total_limit",
+    "subject_limit", "first_sequence", "sealed", "mirror", "sourcing", "source_start",
+    "never_written", "no_index", "has_consumer", "max_deliver", "several_filters", "filtered_copy",
+    "several_blocks", "large", "max_age", "ack_all"};
 
 constexpr uint64_t kSmallestBlock = 32'000;
 constexpr uint64_t kLargeBlock = uint64_t{2} << 20;  // The next size that a server chooses.
@@ -85,6 +85,7 @@ struct StreamRecord {
         {"replicated", config.replicas > 1},
         {"total_limit", config.max_messages != 0 || config.max_bytes != 0},
         {"subject_limit", config.max_messages_per_subject != 0},
+        {"one_per_subject", config.max_messages_per_subject == 1},
         {"first_sequence", config.first_sequence != 0},
         {"max_age", config.max_age_ms != 0},
         {"sealed", config.sealed},
@@ -162,6 +163,7 @@ class FactCollector {
     event_.streams[""].insert(kind_);
     if (const auto* publish = As<Publish>(action)) return ApplyToStream(*publish);
     if (const auto* read = As<Read>(action)) return ApplyToStream(*read);
+    if (const auto* overlap = As<Overlap>(action)) return ApplyToStream(*overlap);
     event_.facts.insert(kind_);
     if (const auto* start = As<Start>(action)) ApplyStart(start->settings);
     if (const auto* tamper = As<Tamper>(action)) ApplyDamage(*tamper);
@@ -251,6 +253,22 @@ class FactCollector {
       if (stream.obstacle == nullptr && publish.batch != Publish::Batch::kOpen && IsDone())
         stream.was_written = true;
     }
+  }
+
+  // It also counts as each of the steps that its clients perform.
+  void ApplyToStream(const Overlap& overlap) {
+    for (const Publish& publish : overlap.publishers) ApplyToStream(publish);
+    for (auto& [name, facts] : event_.streams) facts.insert("publish");
+    for (const Overlap::Remover& remover : overlap.removers) {
+      ApplyToStream(RemoveMessages{remover.stream, {}, remover.erase});
+      Touch(remover.stream, {"remove_messages"});
+      if (remover.early) Touch(remover.stream, {"early_removal"});
+    }
+    for (const Overlap::Reader& reader : overlap.readers) {
+      ApplyToStream(AckFetched{reader.channel, reader.consumer, {}});
+      Touch(reader.channel, {"fetch", "ack_fetched"});
+    }
+    if (overlap.kill_after != 0) interruption_ = "interrupted";
   }
 
   void ApplyToStream(const Read& read) {

@@ -4,6 +4,7 @@
 #include <type_traits>
 
 #include "harness/scenario/needs.h"
+#include "harness/scenario/overlap.h"
 #include "harness/scenario/sql.h"
 #include "harness/scenario/verdict/observation.h"
 
@@ -83,6 +84,7 @@ constexpr Row kRows[] = {
     Of<Resume, verdict::Done>("resume", Server::kAny, On::kNode, kNeedsNodeFaults),
     Of<CheckReplicas, verdict::Replicas>("check_replicas", Server::kAny, On::kService,
                                          kNeedsNodeFaults),
+    OfClient<Overlap, verdict::Overlapped>("overlap", kNeedsOverlap),
     OfClient<MakeStream, verdict::Answered>("make_stream", kNeedsJetstream),
     OfClient<RemoveStream, verdict::Answered>("remove_stream", kNeedsJetstream),
     OfClient<RemoveMessages, verdict::Answered>("remove_messages", kNeedsJetstream),
@@ -144,6 +146,16 @@ const StepKind& KindOf(const Action& action) {
   if (const auto* of_client = std::get_if<ClientStep>(&action)) return KindOf(*of_client);
   if (const auto* of_jetstream = std::get_if<JetstreamStep>(&action)) return KindOf(*of_jetstream);
   return kRows[action.index()].kind;
+}
+
+bool IsOutcomeOf(const Action& action, const verdict::Outcome& outcome) {
+  if (outcome.index() != KindOf(action).outcome) return false;
+  const auto* step = As<Overlap>(action);
+  if (step == nullptr) return true;
+  const auto& seen = std::get<verdict::Overlapped>(outcome);
+  return seen.publishers.size() == step->publishers.size() &&
+         seen.removers.size() == step->removers.size() &&
+         seen.readers.size() == step->readers.size();
 }
 
 bool IsRaw(const ClientStep& step) { return std::string_view(KindOf(step).need) == kRaw; }

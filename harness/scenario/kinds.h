@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "harness/scenario/scenario.h"
+#include "harness/scenario/verdict/observation.h"
 
 namespace atrest::scenario {
 
@@ -56,6 +57,9 @@ template <typename... Kinds>
 bool Is(const ClientStep& step) {
   return (... || std::holds_alternative<Kinds>(step));
 }
+
+// Whether the outcome is of the kind, and has the shape, that the step leads to.
+bool IsOutcomeOf(const Action& action, const verdict::Outcome& outcome);
 
 // Whether it sends bytes that no client library does.
 bool IsRaw(const Action& action);

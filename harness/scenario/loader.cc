@@ -10,6 +10,7 @@
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/members.h"
 #include "harness/scenario/needs.h"
+#include "harness/scenario/overlap.h"
 #include "harness/scenario/step_order.h"
 #include "reference/base/nearest.h"
 
@@ -102,6 +103,9 @@ void CheckSteps(const JsonCursor& cursor, const Scenario& scenario) {
     const std::string unknown =
         start != nullptr && IsOfJetstream(scenario) ? UnknownToJetstream(start->settings) : "";
     if (!unknown.empty()) items[i].Fail("a JetStream server has no option \"" + unknown + "\"");
+    const auto* overlap = As<Overlap>(step.action);
+    const std::string unsuitable = overlap == nullptr ? "" : WhyUnsuitable(*overlap, scenario);
+    if (!unsuitable.empty()) items[i].Fail(unsuitable);
     order.Take(step);
   }
 }

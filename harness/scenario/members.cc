@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "harness/scenario/jetstream/members.h"
+#include "harness/scenario/overlap.h"
 #include "harness/scenario/settings.h"
 #include "harness/scenario/settings_json.h"
 #include "reference/base/bytes.h"
@@ -179,6 +180,8 @@ void Say(Database& s, Form& form) {
   form.Refuse(s.sql.empty() == (s.does == Database::Does::kExecute), "",
               "\"execute\" needs \"sql\", and nothing else takes it");
 }
+
+void Say(Overlap& s, Form& form) { OverlapMembers(s, form); }
 
 void Say(Connect& s, Form& form) { form.NeedName("client", s.client); }
 void Say(Disconnect& s, Form& form) { form.NeedName("client", s.client); }

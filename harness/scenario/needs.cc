@@ -4,6 +4,7 @@
 #include <string_view>
 
 #include "harness/scenario/kinds.h"
+#include "harness/scenario/overlap.h"
 #include "harness/scenario/own_cipher.h"
 #include "harness/scenario/partition.h"
 #include "harness/scenario/settings.h"
@@ -57,6 +58,7 @@ const std::vector<std::string>& Capabilities() {
                                                  "power",
                                                  "jetstream",
                                                  "older_server",
+                                                 kNeedsOverlap,
                                                  kNeedsSql,
                                                  kPostgres,
                                                  kMysql,
@@ -109,6 +111,11 @@ std::vector<std::string> NeedsOf(const Action& action) {
     if (!publish->client.empty()) needed.emplace_back("client");
     if (publish->explicit_empty) needed.emplace_back("explicit_empty");
     if (!publish->headers.empty() || publish->batch != Publish::Batch::kNone)
+      needed.emplace_back(kNeedsJetstream);
+  } else if (const auto* overlap = std::get_if<Overlap>(&action)) {
+    const auto has_consumer = [](const Overlap::Reader& it) { return !it.consumer.empty(); };
+    if (overlap->kill_after != 0) needed.emplace_back("kill");
+    if (!overlap->removers.empty() || std::ranges::any_of(overlap->readers, has_consumer))
       needed.emplace_back(kNeedsJetstream);
   } else if (const auto* kill = std::get_if<Kill>(&action)) {
     needed.emplace_back(kill->power ? "power" : "kill");

@@ -292,9 +292,31 @@ struct Database {
   std::string sql = {};
 };
 
-using ActionVariant =
-    std::variant<UseGolden, Start, Publish, Read, Stop, Kill, Wait, Interrupt, Tamper, Inspect,
-                 Elect, Await, Database, Pause, Resume, CheckReplicas, JetstreamStep, ClientStep>;
+// Clients that act at once, each on a connection of its own. The outcome is verdict::Overlapped.
+struct Overlap {
+  // Deletes new messages of a JetStream stream whose sequences are multiples of `every`.
+  struct Remover {
+    std::string stream;
+    uint64_t every = 2;
+    bool erase = false;
+    bool early = false;  // It aims at the next such message that is not yet acknowledged.
+  };
+  // Receives and acknowledges messages: those of a JetStream consumer, or a channel's new ones.
+  struct Reader {
+    std::string channel;
+    std::string consumer = {};
+  };
+  std::vector<Publish> publishers;  // They have only a channel and payloads.
+  std::vector<Remover> removers = {};
+  std::vector<Reader> readers = {};
+  uint64_t window = 8;  // How many unanswered messages a publisher may have.
+  // If not 0, the target is killed when so many publishes are answered. Only a Kill may follow.
+  uint64_t kill_after = 0;
+};
+
+using ActionVariant = std::variant<UseGolden, Start, Publish, Read, Stop, Kill, Wait, Interrupt,
+                                   Tamper, Inspect, Elect, Await, Database, Pause, Resume,
+                                   CheckReplicas, Overlap, JetstreamStep, ClientStep>;
 
 // One of them; what is true of it by its kind alone says kinds.h. Its copying is compiled once, in
 // scenario.cc, as is that of Scenario: in each file that holds one it would cost seconds.

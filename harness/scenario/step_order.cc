@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "harness/scenario/kinds.h"
+#include "harness/scenario/overlap.h"
 
 namespace atrest::scenario {
 namespace {
@@ -45,6 +46,9 @@ std::string Order::WhyNotInCluster(const Step& step) const {
 }
 
 std::string Order::WhyNot(const Step& step) const {
+  const auto* kill = As<Kill>(step.action);
+  if (awaits_kill_ && (kill == nullptr || kill->power || !step.node.empty()))
+    return "a plain \"kill\" must follow an overlap with \"kill_after\"";
   if (scenario_ != nullptr && scenario_->cluster) return WhyNotInCluster(step);
   const Action& action = step.action;
   const StepKind::Server server = KindOf(action).server;
@@ -57,6 +61,7 @@ std::string Order::WhyNot(const Step& step) const {
     return "\"golden\" is only the first step";
   if (std::holds_alternative<Interrupt>(action) && is_interrupted_)
     return "the run is interrupted already";
+  if (Is<Overlap>(action) && is_interrupted_) return "clients cannot overlap in an interrupted run";
   if (server == StepKind::Server::kRunning && !is_running_) return "the server is not running";
   if (server == StepKind::Server::kStopped && is_running_) {
     return std::holds_alternative<Start>(action)
@@ -70,6 +75,7 @@ std::string Order::WhyNot(const Step& step) const {
 
 bool Order::IsIdle(const Action& action) const {
   if (const auto* publish = std::get_if<Publish>(&action)) return publish->payloads.empty();
+  if (const auto* overlap = As<Overlap>(action)) return overlap->publishers.empty();
   if (const auto* wait = std::get_if<Wait>(&action)) return wait->ms <= 0;
   if (const auto* tamper = std::get_if<Tamper>(&action)) return tamper->operations.empty();
   if (const auto* publish = As<MqttPublish>(action)) return publish->payloads.empty();
@@ -90,6 +96,7 @@ bool Order::IsIdle(const Action& action) const {
 
 void Order::Take(const Step& step) {
   has_begun_ = true;
+  awaits_kill_ = EndsInKill(step.action);
   const Action& action = step.action;
   if (const auto* interrupt = std::get_if<Interrupt>(&action)) {
     is_interrupted_ = true;

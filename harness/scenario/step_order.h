@@ -32,8 +32,8 @@ class Order {
   bool has_begun() const { return has_begun_; }
   bool is_running() const { return is_running_; }
   bool is_interrupted() const { return is_interrupted_; }
-  // By the interrupt, at any time: only a kill ends the run.
-  bool is_killed() const { return is_killed_; }
+  // By an interrupt at any time, or by an overlap: only a kill ends the run.
+  bool is_killed() const { return is_killed_ || awaits_kill_; }
   const std::set<std::string>& clients() const { return clients_; }
   const std::map<std::string, Subscribe>& subscriptions() const { return subscriptions_; }
 
@@ -47,6 +47,7 @@ class Order {
   bool is_running_ = false;
   bool is_interrupted_ = false;
   bool is_killed_ = false;
+  bool awaits_kill_ = false;  // The previous step was an overlap that ends in a kill.
   std::set<std::string> clients_;
   std::map<std::string, Subscribe> subscriptions_;  // by their names
 };

@@ -29,6 +29,7 @@
 #include "harness/drivers/process/jobs.h"
 #include "harness/scenario/loader.h"
 #include "harness/scenario/needs.h"
+#include "harness/scenario/overlap.h"
 #include "reference/base/nearest.h"
 #include "reference/env/posix_env.h"
 
@@ -204,9 +205,9 @@ class CrashCommand {
     if (matching.empty())
       throw CommandError{ExitCode::kUsage,
                          "no workload matches " + pattern + DidYouMean(pattern, all_ids())};
-    // A pattern that also matches single servers just passes over the clusters.
-    if (!std::ranges::all_of(matching, [](const auto& one) { return one.cluster.has_value(); }))
-      std::erase_if(matching, [](const auto& one) { return one.cluster.has_value(); });
+    // A pattern that also matches other scenarios just passes over clusters and overlaps.
+    const auto is_unfit = [](const auto& one) { return one.cluster || HasOverlapStep(one); };
+    if (!std::ranges::all_of(matching, is_unfit)) std::erase_if(matching, is_unfit);
     for (scenario::Scenario& workload : matching) Add(std::move(workload), chosen);
   }
 
@@ -214,6 +215,10 @@ class CrashCommand {
     if (workload.cluster) {
       throw CommandError{ExitCode::kUsage,
                          workload.id + " needs a cluster, but crash testing is for single servers"};
+    }
+    if (scenario::HasOverlapStep(workload)) {
+      throw CommandError{ExitCode::kUsage,
+                         workload.id + " has an overlap, but crash testing needs requests in turn"};
     }
     chosen.push_back(std::move(workload));
   }

@@ -5,6 +5,7 @@
 
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/needs.h"
+#include "harness/scenario/overlap.h"
 #include "harness/scenario/own_cipher.h"
 #include "harness/scenario/sql.h"
 #include "reference/base/assign.h"
@@ -23,8 +24,9 @@ bool PublishesUnseen(const scenario::Scenario& scenario) {
 
 bool HasChannelWithoutFiles(const scenario::Scenario& scenario) {
   return std::ranges::any_of(scenario.steps, [](const scenario::Step& step) {
-    const auto* publish = std::get_if<scenario::Publish>(&step.action);
-    return publish != nullptr && !scenario::HasRowFiles(publish->channel);
+    return std::ranges::any_of(scenario::PublishesOf(step.action), [](const auto& publish) {
+      return !scenario::HasRowFiles(publish.channel);
+    });
   });
 }
 
@@ -216,6 +218,9 @@ void DiskFollower::WatchFor(const scenario::Action& action) {
     for (const std::string& payload : publish->payloads) watch_->Publish(payload);
   } else if (const auto* read = std::get_if<scenario::Read>(&action)) {
     watch_->AddName(read->channel);
+  } else if (const auto* overlap = std::get_if<scenario::Overlap>(&action)) {
+    for (const scenario::Publish& publisher : overlap->publishers) WatchFor(publisher);
+    for (const auto& reader : overlap->readers) watch_->AddName(reader.channel);
   } else if (const auto* client = std::get_if<scenario::ClientStep>(&action)) {
     WatchFor(*client);
   }
@@ -236,7 +241,27 @@ void DiskFollower::WatchFor(const scenario::ClientStep& step) {
   }
 }
 
+// Under a limit, only the stored order tells which messages are owed, so the models judge that.
+void DiskFollower::FollowOverlap(const scenario::Overlap& step, const verdict::Outcome& outcome) {
+  const bool has_limits = std::ranges::any_of(scenario_.steps, [this](const scenario::Step& any) {
+    const auto* start = std::get_if<scenario::Start>(&any.action);
+    return start != nullptr && ModeOf(start->settings).limits;
+  });
+  const auto* seen = std::get_if<verdict::Overlapped>(&outcome);
+  for (size_t i = 0; i < step.publishers.size(); ++i) {
+    const scenario::Publish& publish = step.publishers[i];
+    const auto own = seen ? seen->publishers[i] : verdict::Overlapped::Publisher{UINT64_MAX};
+    for (size_t at = 0; at < publish.payloads.size() && at < own.sent; ++at) {
+      const bool is_acked = at < own.acks.size() && own.acks[at].error.empty();
+      truth_->Publish(publish.channel, publish.payloads[at], is_acked && !has_limits);
+    }
+  }
+  if (step.kill_after != 0) truth_->Kill();
+}
+
 void DiskFollower::Follow(const scenario::Action& action, const verdict::Observation& seen) {
+  if (const auto* overlap = std::get_if<scenario::Overlap>(&action))
+    FollowOverlap(*overlap, seen.outcome);
   if (std::holds_alternative<verdict::Crashed>(seen.outcome)) {
     truth_->Kill();
     is_running_ = false;

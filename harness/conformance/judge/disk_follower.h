@@ -50,6 +50,7 @@ class DiskFollower {
   // A start with another polynomial than the first: what it writes has no one format any more.
   bool HasOtherChecksums(const scenario::Action& action) const;
   bool MakesNodesDiffer(const scenario::Step& step) const;
+  void FollowOverlap(const scenario::Overlap& step, const verdict::Outcome& outcome);
   void FollowDeliveries(const std::string& channel, const verdict::Observation& seen);
   void Follow(const scenario::Action& action, const verdict::Observation& seen);
   void WatchFor(const scenario::Action& action);

@@ -64,7 +64,7 @@ std::optional<Ending> EndingOf(const verdict::Outcome& outcome) {
 
 // Whether a driver's outcome is one of a step like ACTION; an ending fits any.
 bool Fits(const scenario::Action& action, const verdict::Outcome& outcome) {
-  return EndingOf(outcome) || outcome.index() == scenario::KindOf(action).outcome;
+  return EndingOf(outcome) || scenario::IsOutcomeOf(action, outcome);
 }
 
 // Whether the harness gave up in the middle of a step, because a hook has failed or because the

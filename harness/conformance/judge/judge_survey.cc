@@ -11,6 +11,7 @@ using verdict::Kind;
 using verdict::Oracle;
 
 std::vector<scenario::Step> Judge::PlanSurvey() {
+  if (oracles_.holds_steps()) return {};
   const Survey& survey = oracles_.survey();
   const bool surveys = oracles_.streams() != nullptr
                            ? options_.profile.Has(verdict::SuiteFeature::kSurvey)

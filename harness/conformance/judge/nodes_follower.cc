@@ -4,6 +4,7 @@
 #include <set>
 
 #include "harness/conformance/judge/cluster/cluster_checks.h"
+#include "harness/scenario/overlap.h"
 
 namespace atrest::judge {
 namespace {
@@ -60,14 +61,15 @@ void NodesFollower::Follow(const scenario::Step& step,
   } else if (std::holds_alternative<scenario::Stop>(step.action) ||
              std::holds_alternative<scenario::Kill>(step.action)) {
     for (cluster::NodeHistory* node : NodesOf(seen)) node->is_up = false;
-  } else if (const auto* publish = std::get_if<scenario::Publish>(&step.action)) {
-    for (const std::string& payload : publish->payloads) {
-      const std::string guid = std::to_string(history_.published.size());
-      history_.published.push_back({publish->channel, guid, ToBytes(payload), 1, {}});
-    }
   } else if (std::holds_alternative<scenario::Tamper>(step.action) ||
              std::holds_alternative<scenario::UseGolden>(step.action)) {
     is_silent_ = true;
+  }
+  for (const scenario::Publish& publish : scenario::PublishesOf(step.action)) {
+    for (const std::string& payload : publish.payloads) {
+      const std::string guid = std::to_string(history_.published.size());
+      history_.published.push_back({publish.channel, guid, ToBytes(payload), 1, {}});
+    }
   }
 }
 

@@ -124,7 +124,11 @@ Result<std::vector<Found>> Oracles::Observe(size_t index, const scenario::Step& 
   return found;
 }
 
-std::string Oracles::WhyUndecided() const { return replicas_ ? replicas_->WhyUndecided() : ""; }
+std::string Oracles::WhyUndecided() const {
+  if (overlaps_.has_missed())
+    return "no whole read of a channel showed the order of its overlapping messages in time";
+  return replicas_ ? replicas_->WhyUndecided() : "";
+}
 
 void Oracles::AskReplicas(size_t index, const scenario::Step& step,
                           const std::vector<Observation>& seen, std::vector<Found>& found) {
@@ -153,6 +157,23 @@ Status Oracles::AskClients(size_t index, const scenario::Action& action, const O
     if (needs_history && scenario::Is<scenario::Publish>(action)) model_.Observe(action, seen);
     return {};
   }
+  if (!overlaps_.Concerns(action)) return AskChannels(index, action, seen, found);
+  auto released = overlaps_.Follow({index, action, seen}, index + 1 == scenario_.steps.size());
+  for (oracle::Finding& finding : released.findings) {
+    if (!tampered_)
+      found.push_back({index, verdict::Suite::kConformance, std::move(finding), false, true});
+  }
+  for (const OverlapOrder::Step& step : released.steps) {
+    std::vector<Found> late;
+    ATREST_TRY(AskChannels(step.index, step.action, step.seen, late));
+    // A shorter scenario would not show the order, and so might not show the finding.
+    for (Found& one : late) found.emplace_back(std::move(one)).step = index;
+  }
+  return {};
+}
+
+Status Oracles::AskChannels(size_t index, const scenario::Action& action, const Observation& seen,
+                            std::vector<Found>& found) {
   std::vector<oracle::Finding> differences;
   if (reference_) {
     ATREST_ASSIGN(differences, reference_->Observe(action, seen));

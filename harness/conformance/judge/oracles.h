@@ -20,6 +20,7 @@
 #include "harness/conformance/judge/model/model.h"
 #include "harness/conformance/judge/nodes_follower.h"
 #include "harness/conformance/judge/reference_follower.h"
+#include "harness/conformance/judge/stan/overlap_order.h"
 
 namespace atrest::oracle {
 class JetstreamModel;
@@ -54,8 +55,10 @@ class Oracles {
   bool FoundReasonToRefuse() const;
   // Whether clients did something that they were silent about.
   bool has_missed() const { return has_missed_; }
-  // Why the replica oracle cannot let the scenario pass; empty if it can.
+  // Why they cannot let the scenario pass; empty if they can.
   std::string WhyUndecided() const;
+  // Whether the models are behind, because the order of an overlap is not known yet.
+  bool holds_steps() const { return overlaps_.holds_steps(); }
   Survey& survey();
   // Null unless the scenario is of JetStream.
   const StreamSurvey* streams() const { return streams_.get(); }
@@ -70,6 +73,8 @@ class Oracles {
                     const std::string& node, std::vector<Found>& found);
   Status AskClients(size_t index, const scenario::Action& action, const verdict::Observation& seen,
                     std::vector<Found>& found);
+  Status AskChannels(size_t index, const scenario::Action& action, const verdict::Observation& seen,
+                     std::vector<Found>& found);
   Status AskDisk(size_t index, const scenario::Step& step,
                  const std::vector<verdict::Observation>& seen, std::vector<Found>& found);
 
@@ -79,6 +84,7 @@ class Oracles {
   std::unique_ptr<ChannelSurvey> channels_;  // It is null if `streams_` is not.
   oracle::Model model_;
   oracle::Ideal ideal_;
+  OverlapOrder overlaps_;  // Outside JetStream, the steps reach the models through this.
   std::optional<DiskFollower> disk_;
   std::optional<NodesFollower> nodes_;
   std::optional<ReferenceFollower> reference_;

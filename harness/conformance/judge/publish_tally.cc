@@ -8,6 +8,13 @@ void PublishTally::Add(const verdict::Outcome& outcome) {
   if (const auto* published = std::get_if<verdict::Published>(&outcome)) {
     has_stored_ = has_stored_ || published->acked > 0;
     if (refusal_.empty()) refusal_ = published->error;
+  } else if (const auto* overlapped = std::get_if<verdict::Overlapped>(&outcome)) {
+    for (const verdict::Overlapped::Publisher& publisher : overlapped->publishers) {
+      for (const verdict::Overlapped::Ack& ack : publisher.acks) {
+        has_stored_ = has_stored_ || ack.error.empty();
+        if (refusal_.empty()) refusal_ = ack.error;
+      }
+    }
   } else if (const auto* started = std::get_if<verdict::Started>(&outcome)) {
     if (start_refusal_.empty()) start_refusal_ = started->refusal;
   }

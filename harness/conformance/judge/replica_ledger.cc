@@ -31,7 +31,7 @@ void ReplicaLedger::Follow(const scenario::Action& action, const verdict::Outcom
   AgeAcks(action, is_kill_pending);
   const auto* answered = std::get_if<verdict::Answered>(&outcome);
   const bool is_accepted = answered != nullptr && answered->error.empty();
-  bool is_known = true;
+  bool is_known = !scenario::Is<scenario::Overlap>(action);
   if (const auto* publish = std::get_if<scenario::Publish>(&action)) {
     is_known = FollowPublish(*publish, std::get<verdict::Published>(outcome));
   } else if (const auto* start = std::get_if<scenario::Start>(&action)) {

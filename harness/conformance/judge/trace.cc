@@ -60,6 +60,7 @@ struct Summariser {
     }
     return text;
   }
+  std::string operator()(const verdict::Overlapped& seen) const { return Describe(seen); }
   std::string operator()(const verdict::Crashed& c) const { return "the target ended: " + c.how; }
   std::string operator()(const verdict::Answered& a) const {
     return a.error.empty() ? "accepted" : "refused: " + a.error;

@@ -43,6 +43,8 @@ std::vector<std::string> AnswerLines(const verdict::Outcome& outcome) {
       for (const verdict::ReplicaReading& each : replicas->starts[i])
         lines.push_back("start " + std::to_string(i + 1) + ": " + verdict::Describe(each));
     }
+  } else if (const auto* overlapped = std::get_if<verdict::Overlapped>(&outcome)) {
+    return {verdict::Describe(*overlapped)};
   } else if (const auto* reply = std::get_if<verdict::Reply>(&outcome)) {
     return {reply->answered ? "reply: " + reply->bytes : "no answer"};
   } else if (!std::holds_alternative<verdict::Done>(outcome) &&

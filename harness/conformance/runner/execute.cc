@@ -10,6 +10,7 @@
 #include "harness/drivers/process/setup_error.h"
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/needs.h"
+#include "harness/scenario/overlap.h"
 #include "harness/scenario/sql.h"
 #include "reference/base/assign.h"
 #include "reference/env/folders.h"
@@ -131,6 +132,8 @@ class Execution {
     ATREST_ASSIGN(const auto seen, Perform(planned, replacement));
     ATREST_TRY(driver::SetupError());
     const scenario::Step& step = replacement ? *replacement : planned;
+    if (scenario::Is<scenario::Start>(step.action)) last_start_ = step.action;
+    is_killed_ = scenario::EndsInKill(step.action);
     cipher_switch_.Observe(step, seen);
     notes_.Observe(step, seen);
     if (options_.observer != nullptr)
@@ -148,6 +151,9 @@ class Execution {
     std::vector<scenario::Step> steps;
     if (adaptation_ == nullptr) steps = judge_.PlanSurvey();
     if (steps.empty() && options_.checks_finally) steps = judge_.PlanFinalCheck();
+    // The plans take the server to be running until a kill step.
+    if (is_killed_ && !steps.empty())
+      steps.insert(steps.begin(), {{"", scenario::Kill{}}, {"", last_start_}});
     const bool restores = options_.survey_keeper != nullptr && !steps.empty() &&
                           scenario::Is<scenario::Start>(steps.front().action) &&
                           scenario::DatabaseAmong(driver_.Info().capabilities).empty();
@@ -185,6 +191,8 @@ class Execution {
   Performer performer_;
   CipherSwitch cipher_switch_;
   EvidenceNotes notes_;
+  scenario::Action last_start_;
+  bool is_killed_ = false;           // By the latest step, which was an overlap.
   std::optional<Performer> beside_;  // on the reference
   judge::Judge judge_;
 };

@@ -67,6 +67,7 @@ class KeptDriver : public driver::Driver {
   }
   Result<Observation> Publish(const scenario::Publish&) override { return Replay(); }
   Result<Observation> Read(const scenario::Read&) override { return Replay(); }
+  Result<Observation> Overlap(const scenario::Overlap&) override { return Replay(); }
   Result<Observation> Stop() override { return Replay(); }
   Result<Observation> Kill() override { return Replay(); }
   Result<Observation> Wait(const scenario::Wait&) override { return Replay(); }

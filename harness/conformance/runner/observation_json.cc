@@ -40,6 +40,18 @@ std::string BytesFrom(const Json& value) {
   return std::string(AsText(*bytes));
 }
 
+Json AcksToJson(const std::vector<verdict::Overlapped::Ack>& acks) {
+  Json list = Json::array();
+  for (const auto& ack : acks) list.push_back(Json::array({ack.sequence, BytesToJson(ack.error)}));
+  return list;
+}
+
+std::vector<verdict::Overlapped::Ack> AcksFrom(const Json& list) {
+  std::vector<verdict::Overlapped::Ack> acks;
+  for (const Json& ack : list) acks.push_back({ack.at(0), BytesFrom(ack.at(1))});
+  return acks;
+}
+
 struct Shower {
   Json operator()(const verdict::Done&) const { return {{"kind", "done"}}; }
   Json operator()(const verdict::Started& s) const {
@@ -83,6 +95,16 @@ struct Shower {
       }
     }
     return {{"kind", "replicas"}, {"starts", starts}};
+  }
+  Json operator()(const verdict::Overlapped& seen) const {
+    Json json = {{"kind", "overlapped"}};
+    for (const char* group : {"publishers", "removers", "readers"}) json[group] = Json::array();
+    for (const auto& one : seen.publishers)
+      json["publishers"].push_back({{"sent", one.sent}, {"acks", AcksToJson(one.acks)}});
+    for (const auto& one : seen.removers)
+      json["removers"].push_back({{"acks", AcksToJson(one.acks)}, {"unanswered", one.unanswered}});
+    for (const verdict::Read& one : seen.readers) json["readers"].push_back((*this)(one));
+    return json;
   }
   Json operator()(const verdict::Disk&) const { return {{"kind", "disk"}}; }
   Json operator()(const verdict::Crashed& c) const { return Because("crashed", c.how); }
@@ -138,6 +160,16 @@ verdict::Replicas ReplicasFrom(const Json& json) {
   return replicas;
 }
 
+verdict::Overlapped OverlappedFrom(const Json& json) {
+  verdict::Overlapped seen;
+  for (const Json& one : json.at("publishers"))
+    seen.publishers.push_back({one.at("sent"), AcksFrom(one.at("acks"))});
+  for (const Json& one : json.at("removers"))
+    seen.removers.push_back({AcksFrom(one.at("acks")), one.at("unanswered")});
+  for (const Json& one : json.at("readers")) seen.readers.push_back(ReadFrom(one));
+  return seen;
+}
+
 verdict::Started StartedFrom(const Json& json) {
   verdict::Started started{json.at("ok"), BytesFrom(json.at("refusal"))};
   if (json.contains("exit")) started.exit_code = json.at("exit").get<int>();
@@ -158,6 +190,7 @@ verdict::Outcome OutcomeFrom(const Json& json) {
   if (kind == "published") return PublishedFrom(json);
   if (kind == "read") return ReadFrom(json);
   if (kind == "replicas") return ReplicasFrom(json);
+  if (kind == "overlapped") return OverlappedFrom(json);
   if (kind == "answered") return verdict::Answered{BytesFrom(json.at("error"))};
   if (kind == "reply")
     return verdict::Reply{BytesFrom(json.at("bytes")), json.at("answered"), json.at("closed")};

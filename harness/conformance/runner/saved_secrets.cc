@@ -8,6 +8,7 @@
 #include "harness/conformance/judge/condensed_file.h"
 #include "harness/conformance/judge/disk/jetstream/file_kinds.h"
 #include "harness/scenario/kinds.h"
+#include "harness/scenario/overlap.h"
 #include "harness/stores/jetstream/block.h"
 #include "harness/stores/jetstream/named_hash.h"
 #include "harness/stores/jetstream/raft_group.h"
@@ -98,10 +99,10 @@ SavedSecrets::SavedSecrets(Redactor secrets, const scenario::Scenario& scenario)
   // A short payload is not searched for, and could equal a short password.
   constexpr size_t kPreservedMin = 12;
   for (const scenario::Step& step : scenario.steps) {
-    const auto* publish = scenario::As<scenario::Publish>(step.action);
-    if (publish == nullptr) continue;
-    for (const std::string& payload : publish->payloads) {
-      if (payload.size() >= kPreservedMin) secrets_.Preserve(payload);
+    for (const scenario::Publish& publish : scenario::PublishesOf(step.action)) {
+      for (const std::string& payload : publish.payloads) {
+        if (payload.size() >= kPreservedMin) secrets_.Preserve(payload);
+      }
     }
   }
 }

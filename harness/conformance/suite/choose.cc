@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "harness/scenario/needs.h"
+#include "harness/scenario/overlap.h"
 #include "reference/base/random.h"
 
 namespace atrest::suite {
@@ -23,6 +24,9 @@ struct StepCost {
   }
   uint64_t operator()(const scenario::Publish& publish) const {
     return 1 + publish.payloads.size() / 10;
+  }
+  uint64_t operator()(const scenario::Overlap& overlap) const {
+    return 200 + scenario::MessageCountOf(overlap);
   }
   template <typename Other>
   uint64_t operator()(const Other&) const {

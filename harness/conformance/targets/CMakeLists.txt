@@ -1,6 +1,6 @@
 atrest_library(harness_conformance_targets
   SOURCES preflight.cc registry.cc inproc/canary.cc inproc/cluster_driver.cc inproc/driver.cc
-          inproc/node_files.cc inproc/settings.cc inproc/targets.cc
+          inproc/node_files.cc inproc/overlap.cc inproc/settings.cc inproc/targets.cc
   TESTS server_program_test.cc inproc/driver_test.cc
   DEPS harness_base harness_conformance_sim harness_drivers_database reference_database
        harness_drivers_jetstream harness_drivers_server

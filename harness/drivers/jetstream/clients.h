@@ -33,6 +33,8 @@ struct ListedMessage;
 
 namespace atrest::driver {
 
+class OverlapRun;
+
 struct ServerTraits {
   bool has_own_format = false;
   bool is_cluster = false;
@@ -59,6 +61,7 @@ class JetstreamClients {
     Status error = {};  // What the outcome has as text: a trouble, or an error of the server.
     std::shared_ptr<const verdict::ServerState> state = {};
   };
+  std::unique_ptr<OverlapRun> RunOf(const scenario::Overlap& step) const;
   Answer Do(const scenario::Publish& publish);
   Answer Do(const scenario::Read& read);
   Answer Do(const scenario::JetstreamStep& step);

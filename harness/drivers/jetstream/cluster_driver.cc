@@ -12,6 +12,7 @@
 #include "harness/drivers/jetstream/start.h"
 #include "harness/drivers/jetstream/version.h"
 #include "harness/drivers/process/setup_error.h"
+#include "harness/drivers/server/overlap_run.h"
 #include "harness/drivers/server/slow_answer.h"
 #include "harness/drivers/server/target_security.h"
 #include "harness/scenario/needs.h"
@@ -419,6 +420,23 @@ verdict::Observation JetstreamClusterDriver::AtRest(const Step& step) {
 
 Result<verdict::Observation> JetstreamClusterDriver::Publish(const scenario::Publish& publish) {
   return AtRest(publish);
+}
+
+Result<verdict::Observation> JetstreamClusterDriver::Overlap(const scenario::Overlap& step) {
+  AwaitLeader();
+  const bool was_at_rest = Settle();
+  const ClusterState before = state_;
+  const Member* const first = FirstRunning();
+  if (first == nullptr) return Seen(verdict::Undecided{"no node runs"});
+  clients_.Meet(first->node->server().endpoint(), MqttPortOf(*first->node));
+  return clients_.RunOf(step)->Perform(*this, [&](verdict::Outcome outcome, const Status& trouble) {
+    (void)Settle();
+    const bool has_moved = state_.HasOtherLeadersThan(before);
+    if (has_moved) NoteDisturbance("a stream or a consumer changed its leader during a step");
+    if (trouble.code() == Code::kTimeout && was_at_rest && !has_moved && !HasActiveFault())
+      return Seen(NoAnswerWithin(target_.answer_max * patience_));
+    return trouble.ok() ? Seen(std::move(outcome)) : Seen(verdict::Undecided{trouble.message()});
+  });
 }
 
 Result<verdict::Observation> JetstreamClusterDriver::Read(const scenario::Read& read) {

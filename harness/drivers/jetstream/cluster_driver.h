@@ -42,6 +42,7 @@ class JetstreamClusterDriver : public ServerNodes {
 
   TargetInfo Info() const override;
   Result<verdict::Observation> Publish(const scenario::Publish& publish) override;
+  Result<verdict::Observation> Overlap(const scenario::Overlap& step) override;
   Result<verdict::Observation> Read(const scenario::Read& read) override;
   Result<verdict::Observation> ActOnStream(const scenario::JetstreamStep& step) override;
   void WatchState() override { is_watching_ = true; }

@@ -9,6 +9,7 @@
 #include "harness/drivers/jetstream/start.h"
 #include "harness/drivers/jetstream/version.h"
 #include "harness/drivers/server/fill_in.h"
+#include "harness/drivers/server/overlap_run.h"
 #include "harness/drivers/server/target_security.h"
 #include "harness/drivers/stan/process_driver.h"
 #include "harness/scenario/kinds.h"
@@ -145,6 +146,12 @@ Result<verdict::Observation> JetstreamDriver::Publish(const scenario::Publish& p
   if (std::ranges::any_of(publish.payloads, is_large))
     disturbance_ = "the server may have dropped a large block from its cache";
   return Seen(clients_.Do(publish));
+}
+
+Result<verdict::Observation> JetstreamDriver::Overlap(const scenario::Overlap& step) {
+  return clients_.RunOf(step)->Perform(*this, [&](verdict::Outcome outcome, const Status& trouble) {
+    return Seen({std::move(outcome), trouble});
+  });
 }
 
 Result<verdict::Observation> JetstreamDriver::Read(const scenario::Read& read) {

@@ -20,6 +20,7 @@ Seen Act(Driver& d, const scenario::Start& s, const Keys& keys) {
 }
 Seen Act(Driver& d, const scenario::Publish& s, const Keys&) { return d.Publish(s); }
 Seen Act(Driver& d, const scenario::Read& s, const Keys&) { return d.Read(s); }
+Seen Act(Driver& d, const scenario::Overlap& s, const Keys&) { return d.Overlap(s); }
 Seen Act(Driver& d, const scenario::Stop&, const Keys&) { return d.Stop(); }
 Seen Act(Driver& d, const scenario::Kill& s, const Keys&) {
   return s.power ? d.LosePower() : d.Kill();

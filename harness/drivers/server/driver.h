@@ -138,6 +138,12 @@ class Driver {
     return Status(Code::kInvalid, "the target has no streams");
   }
 
+  // The outcome is Overlapped. If the step kills the target, the Kill after it has nothing to do.
+  // REQUIRES: the capability "overlap".
+  virtual Result<verdict::Observation> Overlap(const scenario::Overlap&) {
+    return Status(Code::kInvalid, "the target's clients cannot overlap");
+  }
+
   // The next four functions are for a target with the capability "sql". Its directory shows the
   // rows as files (harness/drivers/database/target_store.h).
   // Adapts the database and the time limits to a scenario, before its first step.

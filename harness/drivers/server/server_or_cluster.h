@@ -41,6 +41,7 @@ class ServerOrCluster : public Driver {
   }
   Seen Publish(const scenario::Publish& publish) override { return now_->Publish(publish); }
   Seen Read(const scenario::Read& read) override { return now_->Read(read); }
+  Seen Overlap(const scenario::Overlap& step) override { return now_->Overlap(step); }
   Seen Stop() override { return now_->Stop(); }
   Seen Kill() override { return now_->Kill(); }
   Seen LosePower() override { return now_->LosePower(); }

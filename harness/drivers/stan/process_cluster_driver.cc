@@ -10,6 +10,7 @@
 #include "harness/drivers/client/timeout_now.h"
 #include "harness/drivers/server/fill_in.h"
 #include "harness/drivers/server/older_server.h"
+#include "harness/drivers/server/overlap_run.h"
 #include "harness/drivers/server/slow_answer.h"
 #include "harness/drivers/stan/process_driver.h"
 #include "harness/drivers/stan/secured_hub.h"
@@ -335,6 +336,15 @@ Result<verdict::Observation> ProcessClusterDriver::Publish(const scenario::Publi
   if (published != nullptr && published->acked > 0) channels_.insert(publish.channel);
   if (answer.trouble.code() == Code::kTimeout) NoteDisturbance(answer.trouble.message());
   return AtRest({std::move(answer.outcome)});
+}
+
+Result<verdict::Observation> ProcessClusterDriver::Overlap(const scenario::Overlap& step) {
+  PrepareClients();
+  for (const scenario::Publish& publish : step.publishers) channels_.insert(publish.channel);
+  return clients_.RunOf(step)->Perform(*this, [&](verdict::Outcome outcome, const Status& trouble) {
+    if (LostLeaderUnasked()) NoteDisturbance("the leader changed while clients overlapped");
+    return AtRest({std::move(outcome), trouble});
+  });
 }
 
 Result<verdict::Observation> ProcessClusterDriver::Read(const scenario::Read& read) {

@@ -42,6 +42,7 @@ class ProcessClusterDriver : public ServerNodes {
   Result<verdict::Observation> Start(const scenario::Settings& settings,
                                      const std::map<std::string, std::string>& keys) override;
   Result<verdict::Observation> Publish(const scenario::Publish& publish) override;
+  Result<verdict::Observation> Overlap(const scenario::Overlap& step) override;
   Result<verdict::Observation> Read(const scenario::Read& read) override;
   Result<verdict::Observation> Act(const scenario::ClientStep& step) override;
   void PrepareFor(const scenario::Scenario& scenario) override;

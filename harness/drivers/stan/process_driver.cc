@@ -6,7 +6,9 @@
 
 #include "harness/drivers/server/command_line.h"
 #include "harness/drivers/server/older_server.h"
+#include "harness/drivers/server/overlap_run.h"
 #include "harness/scenario/needs.h"
+#include "harness/scenario/overlap.h"
 #include "harness/scenario/sql.h"
 #include "reference/base/assign.h"
 
@@ -50,6 +52,8 @@ TargetInfo InfoOf(const TargetFile& target) {
   };
   if (has("nodes") && !has(scenario::kNeedsNodeFaults))
     info.capabilities.emplace_back(scenario::kNeedsNodeFaults);
+  if ((has("client") || has(scenario::kNeedsJetstream)) && !has(scenario::kNeedsOverlap))
+    info.capabilities.emplace_back(scenario::kNeedsOverlap);
   return info;
 }
 
@@ -119,6 +123,14 @@ Result<verdict::Observation> ProcessDriver::Publish(const scenario::Publish& pub
   // A connection may break a moment before it can be seen that the server is gone.
   if (!answer.trouble.ok()) (void)node_.HasEnded(kEndMax * node_.patience());
   return Seen(std::move(answer.outcome));
+}
+
+Result<verdict::Observation> ProcessDriver::Overlap(const scenario::Overlap& step) {
+  if (node_.has_lost_database())
+    return Seen(verdict::Undecided{"clients cannot overlap in a run that has lost its database"});
+  return clients_.RunOf(step)->Perform(*this, [&](verdict::Outcome outcome, const Status& trouble) {
+    return Seen(std::move(outcome), trouble);
+  });
 }
 
 Result<verdict::Observation> ProcessDriver::Read(const scenario::Read& read) {

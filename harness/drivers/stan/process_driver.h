@@ -35,6 +35,7 @@ class ProcessDriver : public LoneServer {
   Result<verdict::Observation> Start(const scenario::Settings& settings,
                                      const std::map<std::string, std::string>& keys) override;
   Result<verdict::Observation> Publish(const scenario::Publish& publish) override;
+  Result<verdict::Observation> Overlap(const scenario::Overlap& step) override;
   Result<verdict::Observation> Read(const scenario::Read& read) override;
   Result<verdict::Observation> Stop() override;
   Result<verdict::Observation> Kill() override;

@@ -32,6 +32,8 @@
 
 namespace atrest::driver {
 
+class OverlapRun;
+
 class WireClients {
  public:
   static constexpr char kBarrierChannel[] = "atrest.barrier";
@@ -54,6 +56,8 @@ class WireClients {
   // MAY_FAIL: a disk is full, so that what goes wrong besides the deliveries is no trouble.
   Answer Read(const scenario::Read& read, bool may_fail);
   Answer Act(const scenario::ClientStep& step);
+  // The run borrows this object.
+  std::unique_ptr<OverlapRun> RunOf(const scenario::Overlap& step);
 
   // Connects our own client if it is not.
   Status ConnectOwn() { return OwnClient().status(); }
@@ -77,6 +81,8 @@ class WireClients {
   void RenewOwn();
 
  private:
+  class Overlapping;
+
   std::string OwnName() const { return "atrest" + own_suffix_; }
   // kInvalid if no partition owns CHANNEL and a request for it is indeed ignored.
   Status RequireAnswer(const std::string& channel, bool is_publish);
@@ -115,6 +121,7 @@ class WireClients {
   ControlChannel* control_ = nullptr;
   std::vector<Partition> partitions_;
   uint64_t renewals_ = 0;
+  uint64_t overlapping_clients_ = 0;
   std::string own_suffix_;
   uint64_t explicit_publishes_ = 0;
   std::unique_ptr<StanClient> own_;

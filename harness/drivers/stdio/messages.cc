@@ -8,6 +8,7 @@
 #include "harness/drivers/server/fill_in.h"
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/needs.h"
+#include "harness/scenario/overlap.h"
 #include "harness/scenario/own_cipher.h"
 #include "harness/scenario/settings.h"
 #include "harness/stores/base64.h"
@@ -205,6 +206,7 @@ TargetInfo HelloAnswer(const Json& answer) {
   if (info.name.empty() || info.version.empty())
     Expect("a \"name\" and a \"version\", not empty,", answer);
   info.capabilities = NeedTexts(answer, "capabilities");
+  std::erase(info.capabilities, scenario::kNeedsOverlap);  // Its requests come one at a time.
   // The format of NATS Streaming has the ciphers of NATS Streaming.
   if (std::ranges::count(info.capabilities, scenario::kNeedsStanFiles) == 0)
     info.ciphers = CiphersOf(answer);

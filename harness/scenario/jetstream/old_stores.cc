@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "harness/scenario/kinds.h"
+#include "harness/scenario/overlap.h"
 #include "reference/base/utf8.h"
 
 namespace atrest::scenario {
@@ -219,7 +220,7 @@ bool WaitBeforeStarts(Scenario& scenario) {
 }  // namespace
 
 std::optional<Scenario> OnOldStores(Scenario scenario) {
-  if (!ShortenWindows(scenario)) return std::nullopt;
+  if (HasOverlapStep(scenario) || !ShortenWindows(scenario)) return std::nullopt;
   SpreadOverSmallBlocks(scenario);
   if (!MayCloseBlocks(scenario)) return std::nullopt;
   if (AllowsRestarts(scenario)) RestartBeforeMaintenance(scenario);

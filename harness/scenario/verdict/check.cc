@@ -49,6 +49,7 @@ constexpr CheckRow kCheckTable[] = {
     {Check::kCopiedQueue, 7, "copied-queue", kHeldToEnd},
     {Check::kSettledAcks, 7, "settled-acks", kHeldToEnd},
     {Check::kMissingKey, 7, "missing-key", kHeldToEnd},
+    {Check::kOverlap, 8, "overlap"},
 };
 
 struct SuiteFeatureRow {

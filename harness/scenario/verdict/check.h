@@ -43,6 +43,7 @@ enum class Check {
   kCopiedQueue,
   kSettledAcks,
   kMissingKey,
+  kOverlap,  // The order and the deliveries of overlapping clients.
 };
 
 // What the runner and the policy do besides checks.

@@ -64,6 +64,28 @@ struct Read {
   std::optional<DeliveryNumbers> batch_end = {};  // What ended a direct batch.
 };
 
+// What the clients of an overlap saw, in the order in which the step lists them.
+struct Overlapped {
+  struct Ack {
+    uint64_t sequence = 0;  // NATS Streaming tells none.
+    std::string error = {};
+  };
+  struct Publisher {
+    uint64_t sent = 0;
+    std::vector<Ack> acks = {};  // One for each payload that was sent, unless a kill came first.
+  };
+  struct Remover {
+    std::vector<Ack> acks = {};  // The refusals of an early remover are left out.
+    uint64_t unanswered = 0;     // The sequence of a request that a kill has cut short.
+  };
+  std::vector<Publisher> publishers;
+  std::vector<Remover> removers = {};
+  std::vector<Read> readers = {};
+};
+
+// An example is "80 of 96 acked, 12 deleted, 70 delivered".
+std::string Describe(const Overlapped& seen);
+
 // What one node served, as leader, of a channel or stream, or of one of its consumers.
 struct ReplicaReading {
   std::string node;
@@ -172,8 +194,9 @@ struct Unimplemented {
   std::string why;
 };
 
-using OutcomeVariant = std::variant<Done, Started, Published, Read, Disk, Crashed, Answered, Reply,
-                                    Undecided, TimedOut, Violated, Unimplemented, Replicas>;
+using OutcomeVariant =
+    std::variant<Done, Started, Published, Read, Disk, Crashed, Answered, Reply, Undecided,
+                 TimedOut, Violated, Unimplemented, Replicas, Overlapped>;
 
 // One of them. Its copying is compiled once, in observation.cc: in each file that holds one it
 // would cost more than a second.

@@ -63,6 +63,7 @@ scenario::Scenario JetstreamHistory(uint64_t seed, const generate::GenerateOptio
 // JetStream depends on its random keys. A block under another name is compared with its timestamps.
 bool IsComparable(const generate::Property& property) {
   return property.tell != nullptr && std::ranges::count(property.needs, "interrupt") == 0 &&
+         std::ranges::count(property.needs, "overlap") == 0 &&
          property.requirements.front() != "H-js-damage" &&
          property.requirements.front() != "H-channel-moved";
 }

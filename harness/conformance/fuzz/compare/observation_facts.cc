@@ -28,6 +28,7 @@ class Teller {
     }
     Say("outcome", std::to_string(number) + " delivered");
   }
+  void operator()(const verdict::Overlapped& seen) { Say("outcome", verdict::Describe(seen)); }
   void operator()(const verdict::Replicas& seen) {
     size_t number = 0;
     for (const auto& readings : seen.starts) {

@@ -8,8 +8,10 @@ atrest_library(harness_conformance_fuzz_generate
           jetstream/mqtt_actions.cc jetstream/server_actions.cc jetstream/stream_actions.cc
           jetstream/stream_state.cc node_faults.cc jetstream/lookup_actions.cc
           jetstream/refusal_actions.cc jetstream/record_damage.cc jetstream/threshold_actions.cc
+          focus_overlap.cc
   TESTS coverage_test.cc generate_scenarios_test.cc jetstream/history_test.cc
         jetstream/known_defects_test.cc jetstream/vocabulary_test.cc jetstream/thresholds_test.cc
+        focus_overlap_test.cc
   DEPS harness_base harness_nats harness_scenario harness_scenario_verdict reference_base
   TEST_DEPS harness_conformance_suite reference_env
             harness_drivers_client harness_drivers_jetstream nlohmann_json::nlohmann_json)

@@ -88,6 +88,10 @@ void Durables(Story& story);
 void Queues(Story& story);
 void Redeliveries(Story& story);
 
+// Clients that overlap, on either kind of server.
+void Overlaps(Story& story);
+void ClusterOverlaps(Story& story);
+
 // Everything at once.
 void Everything(Story& story);
 

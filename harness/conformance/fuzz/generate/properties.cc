@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <sstream>
+#include <string_view>
 
 #include "harness/base/text.h"
 #include "harness/scenario/kinds.h"
@@ -79,6 +80,23 @@ std::vector<size_t> Turns(const std::vector<size_t>& chosen) {
   }
   if (next == 0) turns.insert(turns.end(), wide.begin(), wide.end());
   return turns;
+}
+
+std::vector<size_t> WithOverlaps(const std::vector<size_t>& turns,
+                                 const std::set<std::string>& capabilities) {
+  constexpr size_t kRounds = 12;
+  const auto overlaps = std::ranges::find_if(Properties(), [&](const Property& property) {
+    return std::string_view(property.asked_as) == kOverlapProperties &&
+           IsFor(property, capabilities);
+  });
+  if (overlaps == Properties().end()) return turns;
+  const auto index = static_cast<size_t>(overlaps - Properties().begin());
+  std::vector<size_t> all;
+  for (size_t round = 0; round < kRounds; ++round) {
+    for (size_t i = 0; i < turns.size(); ++i)
+      all.push_back((round + i + 1) % kRounds == 0 ? index : turns[i]);
+  }
+  return all;
 }
 
 HistoryOptions HistoryOptionsOf(const Property& property, const GenerateOptions& options) {

@@ -53,6 +53,13 @@ bool IsFor(const Property& property, const std::set<std::string>& capabilities);
 // every fourth is a wide one, if there is any.
 std::vector<size_t> Turns(const std::vector<size_t>& chosen);
 
+inline constexpr char kOverlapProperties[] = "property/overlap";
+
+// Gives one in twelve of each property's turns to overlapping clients, if the target can have them.
+// All other seeds keep their properties.
+std::vector<size_t> WithOverlaps(const std::vector<size_t>& turns,
+                                 const std::set<std::string>& capabilities);
+
 struct GenerateOptions {
   size_t steps = 20;  // about
   std::set<std::string> capabilities;

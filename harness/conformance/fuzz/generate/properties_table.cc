@@ -47,6 +47,11 @@ Property OfReplicas(const char* id, const char* requirement, NodeFaults faults,
   return property;
 }
 
+Property OfOverlaps(Property property) {
+  property.asked_as = kOverlapProperties;
+  return property;
+}
+
 // For a row of the scorecard that the other properties test rarely or never.
 Property OfRow(Property property) {
   property.asked_as = "property/rows";
@@ -261,6 +266,13 @@ const std::vector<Property>& Properties() {
       OfRow(Of("property/rows/key_rotation", "A-key-rotation", focus::KeyRotation,
                "After each rotation, the new key reads everything and the old key nothing",
                "key_rotation")),
+      // Clients that overlap.
+      OfOverlaps(Of("property/overlap/stan", "D-01", focus::Overlaps,
+                    "Overlapping clients lose nothing, and share no nonce", "overlap")),
+      OfOverlaps(Of("property/overlap/jetstream", "J-kept", focus::Overlaps,
+                    "Overlapping clients lose nothing, and share no nonce", "jetstream overlap")),
+      OfOverlaps(Of("property/overlap/cluster", "J-kept", focus::ClusterOverlaps,
+                    "The same holds for a JetStream cluster", "jetstream nodes overlap")),
   };
   return kProperties;
 }

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "harness/scenario/needs.h"
+#include "harness/scenario/overlap.h"
 
 namespace atrest::generate {
 namespace {
@@ -153,6 +154,16 @@ void Story::Remember(const std::string& channel, const std::vector<std::string>&
     const bool sealed = seals_ && !payload.empty();
     state.records.push_back({payload.size() + (sealed ? kSealOverhead : 0), sealed});
   }
+}
+
+void Story::Overlap(scenario::Overlap overlap) {
+  if (!order_.is_running() || order_.is_interrupted() || !Can(scenario::kNeedsOverlap)) return;
+  for (const scenario::Publish& publish : overlap.publishers) {
+    Remember(publish.channel, publish.payloads);
+    channels_[publish.channel].known = false;
+  }
+  Push(std::move(overlap));
+  if (order_.is_killed()) Kill();
 }
 
 void Story::Read(scenario::Read read) {

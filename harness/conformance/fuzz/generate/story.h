@@ -80,6 +80,7 @@ class Story {
   // that differ in nothing else.
   void Publish(const std::string& name, std::vector<std::string> payloads,
                bool explicit_empty = false, const std::string& client = "");
+  void Overlap(scenario::Overlap overlap);  // With the kill that must follow it, if any.
   void Read(scenario::Read read);
   void ReadAll(const std::string& channel) { Read({channel}); }
   void Wait(int64_t ms);  // only where time passes at no cost

@@ -136,7 +136,8 @@ bool IsBeyondUs(const Scenario& scenario) {
                std::holds_alternative<scenario::RestoreCopy>(operation);
       });
     }
-    return scenario::IsRaw(step.action);
+    // The order of overlapping messages is open.
+    return scenario::IsRaw(step.action) || scenario::Is<scenario::Overlap>(step.action);
   });
 }
 

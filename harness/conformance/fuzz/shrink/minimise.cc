@@ -6,6 +6,7 @@
 #include "harness/conformance/fuzz/shrink/jetstream/history_drops.h"
 #include "harness/conformance/fuzz/shrink/jetstream/simpler_options.h"
 #include "harness/conformance/fuzz/shrink/node_faults.h"
+#include "harness/conformance/fuzz/shrink/overlaps.h"
 #include "harness/conformance/fuzz/shrink/reduce.h"
 #include "harness/conformance/fuzz/shrink/search.h"
 #include "harness/scenario/needs.h"
@@ -47,6 +48,7 @@ Minimum Minimise(const Scenario& scenario, const Fingerprint& failure, const Run
     if (scenario::HasNeeded(search.best(), scenario::kNeedsNodeFaults)) DropNodeFaults(search);
     if (is_jetstream) DropGroupsOfSteps(search);
     DropSteps(search);
+    SimplifyOverlaps(search);
     if (search.best().cluster) search.TryMost(NodeChanges());
     if (is_jetstream) search.TryMost(OptionResets(search.best()));
     search.TryMost(BoldChanges());

@@ -74,6 +74,13 @@ void VisitStep(const Scenario& scenario, Step& step, Shared what, const Visit& v
     return;
   if (publish != nullptr && what == Shared::kPayload) {
     for (std::string& payload : publish->payloads) visit(payload);
+  } else if (auto* overlap = std::get_if<scenario::Overlap>(&step.action)) {
+    for (scenario::Publish& each : overlap->publishers) {
+      if (!scenario::IsOfJetstream(scenario) || each.channel.find('.') == std::string::npos)
+        VisitNames(each, what, visit);
+    }
+    for (auto& each : overlap->removers) VisitNames(each, what, visit);
+    for (auto& each : overlap->readers) VisitNames(each, what, visit);
   } else if (auto* start = std::get_if<scenario::Start>(&step.action)) {
     if (what == Shared::kAccount) std::ranges::for_each(start->settings.accounts, visit);
     if (what != Shared::kKey) return;

@@ -8,6 +8,7 @@
 #include "harness/conformance/judge/model/jetstream/rules.h"
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/needs.h"
+#include "harness/scenario/overlap.h"
 #include "harness/scenario/verdict/own_users.h"
 #include "reference/base/assign.h"
 
@@ -106,7 +107,7 @@ Result<disktruth::Findings> JetstreamFollower::Observe(const scenario::Step& ste
   auto findings = truth_->Look(tree_, step.label, target, seen.recording.get());
   // An interrupt may leave a key file unfinished. What that costs shows as lost messages.
   const auto is_interrupt = [](const auto& one) {
-    return scenario::Is<scenario::Interrupt>(one.action);
+    return scenario::Is<scenario::Interrupt>(one.action) || scenario::EndsInKill(one.action);
   };
   if (findings.ok() && std::ranges::any_of(scenario_.steps, is_interrupt))
     std::erase_if(findings.value(),

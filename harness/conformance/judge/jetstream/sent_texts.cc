@@ -22,6 +22,10 @@ class TextCollector {
       Add(is_instruction ? Kind::kName : Kind::kContent, value, "a header value");
     }
   }
+  void operator()(const scenario::Overlap& overlap) {
+    for (const scenario::Publish& publish : overlap.publishers) (*this)(publish);
+  }
+
   void operator()(const scenario::MakeStream& stream) {
     Add(Kind::kDirectory, stream.stream);
     for (const std::string& subject : stream.subjects) Add(Kind::kName, subject, "a subject");

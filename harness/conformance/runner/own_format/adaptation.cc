@@ -9,6 +9,7 @@
 #include "harness/conformance/runner/own_format/blind_damage.h"
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/needs.h"
+#include "harness/scenario/overlap.h"
 #include "harness/scenario/verdict/known_race.h"
 #include "harness/scenario/verdict/requirement_traits.h"
 #include "reference/base/assign.h"
@@ -99,8 +100,8 @@ void ClearChecks(scenario::Expectation& expectation) {
 std::vector<std::string*> PayloadsOf(scenario::Scenario& scenario) {
   std::vector<std::string*> payloads;
   for (scenario::Step& step : scenario.steps) {
-    if (auto* publish = std::get_if<scenario::Publish>(&step.action)) {
-      for (std::string& payload : publish->payloads) payloads.push_back(&payload);
+    for (scenario::Publish& publish : scenario::PublishesOf(step.action)) {
+      for (std::string& payload : publish.payloads) payloads.push_back(&payload);
     }
   }
   return payloads;

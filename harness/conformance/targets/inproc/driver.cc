@@ -4,6 +4,7 @@
 
 #include "harness/base/version.h"
 #include "harness/conformance/targets/inproc/settings.h"
+#include "harness/scenario/overlap.h"
 #include "harness/scenario/partition.h"
 #include "reference/base/assign.h"
 #include "reference/options/channel_limits.h"
@@ -65,7 +66,7 @@ TargetInfo InprocDriver::Info() const {
   return {options_.name,
           std::string(suite::kVersion) + kModel,
           {"file", "memory", "kill", "format:stan-file-1", "interrupt", "explicit_empty",
-           scenario::kNeedsPartitioning},
+           scenario::kNeedsPartitioning, scenario::kNeedsOverlap},
           options_.is_reference && !options_.never_encrypt && options_.fault == Fault::kNone};
 }
 

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <chrono>
 #include <condition_variable>
+#include <deque>
 #include <mutex>
 #include <optional>
 #include <thread>
@@ -226,12 +227,30 @@ class LibraryClient : public StanClient {
 
   // Not by the library's own blocking call, which waits for a server that is gone.
   Status Publish(const std::string& channel, const std::string& payload) override {
+    ATREST_TRY(BeginPublish(channel, payload));
+    const std::shared_ptr<Answer> answer = std::move(unanswered_.back());
+    unanswered_.pop_back();
+    for (int64_t waited = 0; waited < answer_ms_; waited += kLookMs) {
+      if (auto status = AnswerOf(*answer, kLookMs)) return *std::move(status);
+    }
+    return Status(Code::kTimeout, kSilence);
+  }
+
+  Status BeginPublish(const std::string& channel, const std::string& payload) override {
     ATREST_TRY(CheckName(channel));
     const auto answer = std::make_shared<Answer>();
     ATREST_TRY(Failure(stanConnection_PublishAsync(connection_, channel.c_str(), payload.data(),
                                                    static_cast<int>(payload.size()), AckCame,
                                                    client::Callees<Answer>::NumberOf(answer))));
-    return AnswerOf(*answer);
+    unanswered_.push_back(answer);
+    return Status();
+  }
+
+  std::optional<Status> TakeAnswer() override {
+    if (unanswered_.empty()) return std::nullopt;
+    std::optional<Status> status = AnswerOf(*unanswered_.front(), 0);
+    if (status) unanswered_.pop_front();
+    return status;
   }
 
   Status Subscribe(const scenario::Subscribe& subscribe) override {
@@ -319,16 +338,14 @@ class LibraryClient : public StanClient {
 
   // An error is the server's word, unless the library has closed the connection; of its own limit
   // it has none that could come first.
-  Status AnswerOf(Answer& answer) {
+  std::optional<Status> AnswerOf(Answer& answer, int64_t wait_ms) {
     const std::string closed = natsStatus_GetText(NATS_CONNECTION_CLOSED);
-    for (int64_t waited = 0; waited < answer_ms_; waited += kLookMs) {
-      const bool is_lost = natsConnection_Status(nats_) != NATS_CONN_STATUS_CONNECTED;
-      const auto error = answer.WaitFor(std::chrono::milliseconds(kLookMs));
-      if (error && *error != closed)
-        return error->empty() ? Status() : Status(Code::kInvalid, WithoutPlace(*error));
-      if (error || is_lost) return Status(Code::kIo, closed);
-    }
-    return Status(Code::kTimeout, kSilence);
+    const bool is_lost = natsConnection_Status(nats_) != NATS_CONN_STATUS_CONNECTED;
+    const auto error = answer.WaitFor(std::chrono::milliseconds(wait_ms));
+    if (error && *error != closed)
+      return error->empty() ? Status() : Status(Code::kInvalid, WithoutPlace(*error));
+    if (error || is_lost) return Status(Code::kIo, closed);
+    return std::nullopt;
   }
 
   static Status SetStart(const scenario::Subscribe& subscribe, stanSubOptions* options) {
@@ -405,6 +422,7 @@ class LibraryClient : public StanClient {
   natsSubscription* echo_subscription_ = nullptr;
   std::shared_ptr<Echoes> echoes_ = std::make_shared<Echoes>();
   uint64_t echoes_sent_ = 0;
+  std::deque<std::shared_ptr<Answer>> unanswered_;
 };
 
 }  // namespace

@@ -11,6 +11,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -34,6 +35,9 @@ class StanClient {
   virtual ~StanClient() = default;
 
   virtual Status Publish(const std::string& channel, const std::string& payload) = 0;
+  // Publishes without waiting. TakeAnswer returns the oldest outstanding answer, if it has come.
+  virtual Status BeginPublish(const std::string& channel, const std::string& payload) = 0;
+  virtual std::optional<Status> TakeAnswer() = 0;
   // Opens a subscription called subscribe.name, a name not in use.
   virtual Status Subscribe(const scenario::Subscribe& subscribe) = 0;
   virtual bool Has(const std::string& subscription) const = 0;

@@ -10,6 +10,7 @@
 #include "harness/conformance/judge/model/jetstream/state_rules.h"
 #include "harness/scenario/history_facts.h"
 #include "harness/scenario/kinds.h"
+#include "harness/scenario/overlap.h"
 
 namespace atrest::oracle {
 namespace {
@@ -72,8 +73,9 @@ int64_t AllowanceMs(const scenario::Action& action, size_t nodes) {
   constexpr int64_t kMessageMs = 5;
   constexpr int64_t kSlowStepMs = 10'000;
   int64_t ms = kStepMs;
-  if (const auto* publish = scenario::As<scenario::Publish>(action))
-    ms += kMessageMs * static_cast<int64_t>(publish->payloads.size());
+  for (const scenario::Publish& publish : scenario::PublishesOf(action))
+    ms += kMessageMs * static_cast<int64_t>(publish.payloads.size());
+  if (scenario::Is<scenario::Overlap>(action)) ms += kSlowStepMs;
   if (scenario::Is<scenario::Start, scenario::Stop, scenario::Kill, scenario::Elect,
                    scenario::Await, scenario::AwaitStream, scenario::StepDown,
                    scenario::MqttReceive, scenario::RemovePeer, scenario::MoveStream>(action))
@@ -125,6 +127,8 @@ std::vector<Finding> JetstreamModel::Observe(const scenario::Action& action,
     HandOver(RunEnd::kHandover);
   } else if (const auto* check = scenario::As<scenario::CheckState>(action)) {
     Follow(*check, seen.state.get());
+  } else if (const auto* overlap = scenario::As<scenario::Overlap>(action)) {
+    FollowOverlap(*overlap, std::get<verdict::Overlapped>(seen.outcome));
   } else if (!FollowInterrupted(action, seen.outcome)) {
     FollowClient(action, seen.outcome);
   }

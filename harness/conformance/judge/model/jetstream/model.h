@@ -10,7 +10,7 @@
 // - A step that an interrupt cuts short may have had any part of its effect.
 // A finding cites the requirement for what happened to the stream since it was last read in full.
 // docs/reference/state-checks.md lists every place where the model stops judging.
-// The implementation is in model.cc (servers and keys) and model_{clients,interrupts,state}.cc.
+// The implementation is in model.cc (servers and keys) and the files model_*.cc.
 // Threads: none shared.
 #pragma once
 
@@ -196,6 +196,13 @@ class JetstreamModel {
   void Follow(const scenario::CheckState& step, const verdict::ServerState* state);
   void ReportState(const std::string& stream, const std::vector<Objection>& objections,
                    const char* requirement = nullptr);
+
+  // model_overlap.cc
+  void FollowOverlap(const scenario::Overlap& step, const verdict::Overlapped& seen);
+  void FollowPublishers(Held& held, const scenario::Overlap& step, const verdict::Overlapped& seen);
+  void FollowReaders(const scenario::Overlap& step, const verdict::Overlapped& seen);
+  void FollowRemovers(const scenario::Overlap& step, const verdict::Overlapped& seen,
+                      bool is_accepted);
 
   // model_interrupts.cc
   // Returns false, and does nothing, unless the step has failed while an interrupt was armed.

@@ -268,6 +268,7 @@ void JetstreamStream::Increment(StreamMessage& message) const {
 
 void JetstreamStream::Store(uint64_t sequence, StreamMessage message) {
   last_ = std::max(last_, sequence);
+  if (fleeting_.contains(sequence)) message.presence = Presence::kDoubtful;
   log_.Put(sequence, std::move(message));
   const StreamMessage& stored = *log_.Find(sequence);
   Release(sequence, /*is_new=*/true);

@@ -15,6 +15,7 @@
 #include <list>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -88,6 +89,16 @@ class JetstreamStream {
   // Nothing is known of it any more.
   void ForgetConsumer(const std::string& consumer);
 
+  // Overlapping clients.
+  bool HasSizeLimit() const;
+  // These messages are removed at unknown moments, so they may or may not count against a limit.
+  void SetFleeting(std::set<uint64_t> sequences);
+  // A kill has left open whether these messages are stored, and under which sequences.
+  void AllowUnanswered(const scenario::Publish& publish);
+  // Follows deliveries that were made and acknowledged at any moments of the present step.
+  Objection JudgeConsumed(const std::string& consumer,
+                          const std::vector<verdict::Delivery>& deliveries);
+
   // Arrivals.
 
   // The names of the streams that it copies from.
@@ -145,7 +156,7 @@ class JetstreamStream {
     bool is_removed = false;        // An update has taken it out of the configuration.
   };
   struct Arrival {
-    enum class Kind { kCopy, kRepublished, kScheduled, kMarker };
+    enum class Kind { kCopy, kRepublished, kScheduled, kMarker, kUnanswered };
     Kind kind = Kind::kCopy;
     StreamMessage message;
     std::string origin = {};    // The stream that it comes from, if it is another.
@@ -239,6 +250,7 @@ class JetstreamStream {
   std::map<std::string, MessageId> message_ids_;
   int64_t duplicate_window_ms_ = INT64_MAX;  // The shortest that it has had.
   Objection late_objection_;
+  std::set<uint64_t> fleeting_;
 
   std::map<std::string, JetstreamConsumer> consumers_;
   std::map<std::string, bool> former_consumers_;  // True if it was removed, false if forgotten.
