@@ -1,5 +1,6 @@
 // The overlapping clients of a JetStream server.
 #include <algorithm>
+#include <chrono>
 #include <cstdint>
 #include <cstdlib>
 #include <map>
@@ -64,6 +65,10 @@ std::string RefusalIn(const client::Received& answer) {
   return (heard.ok() ? client::ReadAnswer(answer.payload).status() : heard).message();
 }
 
+uint64_t DeliveryCountIn(const client::Answered& info) {
+  return client::NumberOf(client::PartOf(info.body, "delivered"), "consumer_seq");
+}
+
 class OverlappingStreamClients : public OverlapRun {
  public:
   OverlappingStreamClients(const scenario::Overlap& step, client::Duration answer_max,
@@ -85,6 +90,7 @@ class OverlappingStreamClients : public OverlapRun {
     std::unique_ptr<client::Answers> inbox;
     bool sends_acks = true;
     uint64_t wanted = 0;  // What the open pull may still bring.
+    std::chrono::steady_clock::time_point pull_ends;
     bool is_last_pull = false;
     bool is_done = false;
   };
@@ -100,6 +106,7 @@ class OverlappingStreamClients : public OverlapRun {
                     client::AskApi(reader.acks.connection(), "CONSUMER.INFO." + ConsumerOf(i)));
       seen_.readers[i].error = info.status().message();
       reader.is_done = !info.ok();
+      received_[ConsumerOf(i)] = DeliveryCountIn(info);
       reader.sends_acks =
           client::TextOf(client::PartOf(info.body, "config"), "ack_policy") != "none";
     }
@@ -135,7 +142,19 @@ class OverlappingStreamClients : public OverlapRun {
       if (reader.wanted == 0 && !reader.is_done) ATREST_TRY(Pull(i, is_publishing));
       have_finished = have_finished && reader.is_done && reader.acks.unanswered() == 0;
     }
-    return have_finished;
+    if (!have_finished || is_publishing) return false;
+    return AreConsumersIdle();
+  }
+
+  // Whether no pull is open, and every delivery has arrived.
+  Result<bool> AreConsumersIdle() {
+    for (const auto& [consumer, count] : received_) {
+      ATREST_ASSIGN(const client::Answered info, client::AskApi(readers_.front().acks.connection(),
+                                                                "CONSUMER.INFO." + consumer));
+      if (client::NumberOf(info.body, "num_waiting") > 0 || DeliveryCountIn(info) > count)
+        return false;
+    }
+    return true;
   }
 
   // The next sequence that a remover deletes, or 0 if there is none yet.
@@ -180,12 +199,14 @@ class OverlappingStreamClients : public OverlapRun {
     return step_.readers[index].channel + "." + step_.readers[index].consumer;
   }
 
-  // Unlike a pull that does not wait, one that expires is answered even by a stalled consumer.
+  // A stalled consumer keeps a pull that has no expiry. Release 2.9 may drop an expired one
+  // without a word, so the reader also has a limit of its own.
   Status Pull(size_t index, bool is_publishing) {
     constexpr uint64_t kExpiryNs = 50'000'000;
     Reader& reader = readers_[index];
     reader.wanted = step_.window;
     reader.is_last_pull = !is_publishing;
+    reader.pull_ends = std::chrono::steady_clock::now() + answer_max_ / 10;
     const std::string request =
         JsonText(nlohmann::json{{"batch", reader.wanted}, {"expires", kExpiryNs}});
     return reader.acks.connection().Send(
@@ -199,9 +220,10 @@ class OverlappingStreamClients : public OverlapRun {
     std::vector<verdict::Delivery>& deliveries = seen_.readers[index].deliveries;
     while (deliveries.size() < kDeliveriesMax) {
       ATREST_ASSIGN(auto message, reader.inbox->Next(client::Duration(0)));
-      if (!message) return {};
-      ATREST_TRY(client::CheckResponders(*message));
-      if (message->reply.empty() && !message->status.empty()) {
+      if (!message && (reader.wanted == 0 || std::chrono::steady_clock::now() < reader.pull_ends))
+        return {};
+      if (message) ATREST_TRY(client::CheckResponders(*message));
+      if (!message || (message->reply.empty() && !message->status.empty())) {
         reader.wanted = 0;
         reader.is_done = reader.is_last_pull;
         continue;
@@ -212,6 +234,8 @@ class OverlappingStreamClients : public OverlapRun {
       deliveries.push_back({ack->sequence, std::move(message->payload), std::move(message->subject),
                             ack->deliveries > 1, std::move(message->headers)});
       deliveries.back().numbers = {ack->pending, 0, ack->deliveries, ack->consumer_sequence};
+      uint64_t& received = received_[ConsumerOf(index)];
+      received = std::max(received, ack->consumer_sequence);
       if (reader.wanted > 0) --reader.wanted;
       if (ack->deliveries == 1) NoteProgress();
     }
@@ -233,6 +257,7 @@ class OverlappingStreamClients : public OverlapRun {
   std::vector<Remover> removers_;
   std::vector<Reader> readers_;
   std::map<std::string, std::set<uint64_t>> acknowledged_;  // By stream.
+  std::map<std::string, uint64_t> received_;  // The latest consumer sequence of each consumer.
 };
 
 }  // namespace

@@ -35,6 +35,7 @@ class OverlapStory {
     }
     Round();
     for (int i = 1; i < kRoundsMax && !is_cluster_ && !story_.IsFull(); ++i) Round();
+    story_.Stop();
   }
 
  private:
@@ -87,14 +88,20 @@ class OverlapStory {
     }
   }
 
+  bool MayKill() const { return has_stopped_ || !story_.Avoids("js-22"); }
+
   void Round() {
     scenario::Overlap overlap;
     for (const Place& place : places_) AddClients(place, overlap);
     overlap.window = uint64_t{1} << random_.Below(6);
-    const bool kills = Happens(35) && story_.Can("kill");
+    const bool kills = Happens(35) && story_.Can("kill") && MayKill();
     if (kills) overlap.kill_after = 1 + random_.Below(scenario::MessageCountOf(overlap));
     story_.Overlap(std::move(overlap));
-    if (kills || Happens(50)) story_.Start(settings_);
+    if (kills || Happens(50)) {
+      story_.Stop();
+      has_stopped_ = has_stopped_ || !kills;
+      story_.Start(settings_);
+    }
     for (const Place& place : places_) story_.ReadAll(place.config.stream);
   }
 
@@ -104,6 +111,7 @@ class OverlapStory {
   const bool is_cluster_;
   scenario::Settings settings_;
   std::vector<Place> places_;
+  bool has_stopped_ = false;
 };
 
 }  // namespace

@@ -158,6 +158,7 @@ void JetstreamModel::FollowRemovers(const scenario::Overlap& step, const verdict
       held->stream.Remove({remover.stream, {own.unanswered}}, "no answer came");
     for (const verdict::Overlapped::Ack& ack : own.acks) {
       if (ack.error.empty() != is_accepted) continue;
+      if (is_accepted && held != nullptr) held->stream.NoteDeleted(ack.sequence);
       Follow(scenario::RemoveMessages{remover.stream, {ack.sequence}, remover.erase}, ack.error);
     }
   }

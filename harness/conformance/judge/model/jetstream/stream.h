@@ -93,6 +93,8 @@ class JetstreamStream {
   bool HasSizeLimit() const;
   // These messages are removed at unknown moments, so they may or may not count against a limit.
   void SetFleeting(std::set<uint64_t> sequences);
+  // A client has deleted it, so no limit has, although one would have done so later.
+  void NoteDeleted(uint64_t sequence);
   // A kill has left open whether these messages are stored, and under which sequences.
   void AllowUnanswered(const scenario::Publish& publish);
   // Follows deliveries that were made and acknowledged at any moments of the present step.

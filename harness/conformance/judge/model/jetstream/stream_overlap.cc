@@ -19,6 +19,11 @@ void JetstreamStream::SetFleeting(std::set<uint64_t> sequences) {
   for (const uint64_t sequence : fleeting_) log_.Doubt(sequence);
 }
 
+void JetstreamStream::NoteDeleted(uint64_t sequence) {
+  if (log_.Find(sequence) != nullptr && !log_.live().contains(sequence))
+    log_.Set(sequence, Presence::kGone, Removal::kDeleted);
+}
+
 void JetstreamStream::AllowUnanswered(const scenario::Publish& publish) {
   is_opaque_ = is_opaque_ || config_.delete_marker_ms != 0;
   if (config_.transform || is_opaque_) return AllowMore();
