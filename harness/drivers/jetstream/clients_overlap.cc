@@ -43,7 +43,13 @@ class NumberedRequests {
   // The answer to the oldest unanswered request, if it has come.
   Result<std::optional<client::Received>> Take() {
     for (uint64_t left = unanswered(); left > 0 && !answers_.contains(taken_); --left) {
-      ATREST_ASSIGN(auto answer, inbox_->Next(client::Duration(0)));
+      auto next = inbox_->Next(client::Duration(0));
+      // The library drops the notice that nobody listens, and with it the request's number.
+      if (next.status().code() == Code::kNotFound) {
+        answers_[taken_].status = "503";
+        break;
+      }
+      ATREST_ASSIGN(auto answer, std::move(next));
       if (!answer) break;
       const std::string number = answer->subject.substr(answer->subject.rfind('.') + 1);
       answers_.emplace(std::strtoull(number.c_str(), nullptr, 10), *std::move(answer));

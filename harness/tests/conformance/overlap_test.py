@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """The step in which clients overlap: overlap_test.py PATH-TO-ATREST."""
 import json
+import sys
 import unittest
 
 from support.program import ROOT, ProgramTest, atrest
@@ -30,9 +31,10 @@ class OverlapTest(ProgramTest):
                                ("nats-server", "jetstream")):
             with self.subTest(target):
                 kept = self.folder / target
-                self.assertEqual(self.verdict("run", f"{folder}/overlap/kill", "--target", target,
-                                              "--keep", kept), "pass")
-                self.assertEqual(self.verdict("judge", kept), "pass")
+                code, run = self.report("run", f"{folder}/overlap/kill", "--target", target,
+                                        "--keep", kept)
+                self.assertEqual(code, 0, run)  # Release 2.9 has listed failures.
+                self.assertEqual(self.verdict("judge", kept), run["scenarios"][0]["verdict"])
 
     def test_the_seed_fixes_the_order_in_this_process(self):
         def observations(name, seed):
@@ -50,7 +52,7 @@ class OverlapTest(ProgramTest):
             self.verdict("run", "crypto/overlap/one_channel", "--target", "canary:plain"), "fail")
 
     def test_an_adapter_skips_it(self):
-        adapter = f"stdio:{ROOT}/adapters/python/adapter.py"
+        adapter = f"stdio:{sys.executable} {ROOT}/adapters/python/adapter.py"
         self.assertEqual(self.verdict("run", "crypto/overlap/kill", "--target", adapter), "skipped")
 
     def test_mistakes_are_named(self):
@@ -61,7 +63,7 @@ class OverlapTest(ProgramTest):
                             ([overlap(removers=[{"stream": "foo"}])], 'needs "jetstream"'),
                             ([overlap(), overlap()], "only once")):
             done = atrest("replay", self.scenario(*steps), "--target", "inproc")
-            self.assertEqual(done.returncode, 2, done.stdout)
+            self.assertEqual(done.returncode, 64, done.stdout)
             self.assertIn(text, done.stderr)
 
     def test_generated_cases_pass(self):

@@ -27,6 +27,7 @@ struct WriteRun {
   uint64_t offset = 0;
   std::string data;
   bool is_whole = true;
+  size_t certain_bytes = 0;  // A write that a kill has cut off may never have reached the file.
 };
 
 std::vector<WriteRun> WriteRunsOf(const verdict::Recording& recording) {
@@ -41,6 +42,7 @@ std::vector<WriteRun> WriteRunsOf(const verdict::Recording& recording) {
     }
     runs[last->second].data += call.data;
     if (call.is_cut_off) runs[last->second].is_whole = false;
+    if (runs[last->second].is_whole) runs[last->second].certain_bytes += call.data.size();
   }
   // A log may hold subjects, and it is searched as a part of the output.
   std::erase_if(runs, [](const WriteRun& run) {
@@ -206,8 +208,10 @@ Status JetstreamAudit::Look(stores::Tree& tree, const std::vector<TreeEntry>& fi
   for (const auto& [path, read] : changed) {
     SeeKeyFile(version_of(read), !is_stopped || !read.file.IsPermanent(), findings);
   }
-  for (const FileVersion& write : writes) {
+  for (size_t i = 0; i < writes.size(); ++i) {
+    FileVersion& write = writes[i];
     const DataKey* key = SeeContents(write, findings);
+    write.bytes = write.bytes.first(runs[i].certain_bytes);
     // Whether a Raft log is ever truncated and rewritten depends on the timing of elections.
     if (key != nullptr && !is_disturbed_ && write.file.group != StoreFile::Group::kRaft) {
       check_.CheckKeystream(write, *key, findings);

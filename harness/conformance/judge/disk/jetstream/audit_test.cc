@@ -231,6 +231,20 @@ TEST_F(JetstreamAuditTest, TellsTheKindsOfKeystreamReuseApart) {
                                             Has("H-js-keystream", "overwritten in place")));
 }
 
+TEST_F(JetstreamAuditTest, AWriteThatAKillCutsOffUsesNoKeystream) {
+  const Bytes plain = PlainBlock();
+  const Bytes other(plain.begin() + (LoadLe32(plain.data()) & 0xFFFF), plain.end());
+  Write("msgs/1.blk", Encrypted(BlockSeed(), other));
+  recording_.calls.back().is_cut_off = true;
+  Write("msgs/1.blk", At("msgs/1.blk"));
+  EXPECT_THAT(Look(Target::kRunning), IsEmpty());
+  // What did reach the file still counts.
+  Write("msgs/1.blk", Encrypted(BlockSeed(), other));
+  recording_.calls.back().is_cut_off = true;
+  Put("msgs/1.blk", Encrypted(BlockSeed(), other));
+  EXPECT_THAT(Look(Target::kRunning), Has("H-js-keystream", "other contents"));
+}
+
 TEST_F(JetstreamAuditTest, NamesTheFlawOfAKeyDerivation) {
   Write("jetstream/SALES/streams/S/meta.key",
         KeyFile("S", RandomBytes("a", 32), RandomBytes("b", 16)));
