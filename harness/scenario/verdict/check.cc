@@ -53,6 +53,7 @@ constexpr CheckRow kCheckTable[] = {
     {Check::kExactRules, 8, "exact-rules", kHeldToEnd},
     {Check::kDefinitions, 8, "definitions", kHeldToEnd},
     {Check::kHiddenHarm, 8, "hidden-harm", kHeldToEnd},
+    {Check::kOverlap, 8, "overlap"},
 };
 
 struct SuiteFeatureRow {

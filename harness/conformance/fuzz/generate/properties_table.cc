@@ -56,6 +56,11 @@ Property Varied(Property property) {
   return property;
 }
 
+Property OfOverlaps(Property property) {
+  property.asked_as = kOverlapProperties;
+  return property;
+}
+
 // For a row of the scorecard that the other properties test rarely or never.
 Property OfRow(Property property) {
   property.asked_as = "property/rows";
@@ -282,6 +287,13 @@ const std::vector<Property>& Properties() {
       Varied(Of("property/variants/clusters", "D-10", focus::CipherSwitch,
                 "A history holds on every replica, whichever node has missed a part of it",
                 "nodes")),
+      // Clients that overlap.
+      OfOverlaps(Of("property/overlap/stan", "D-01", focus::Overlaps,
+                    "Overlapping clients lose nothing, and share no nonce", "overlap")),
+      OfOverlaps(Of("property/overlap/jetstream", "J-kept", focus::Overlaps,
+                    "Overlapping clients lose nothing, and share no nonce", "jetstream overlap")),
+      OfOverlaps(Of("property/overlap/cluster", "J-kept", focus::ClusterOverlaps,
+                    "The same holds for a JetStream cluster", "jetstream nodes overlap")),
   };
   return kProperties;
 }

@@ -206,6 +206,13 @@ class JetstreamModel {
   void ReportState(const std::string& stream, const std::vector<Objection>& objections,
                    const char* requirement = nullptr);
 
+  // model_overlap.cc
+  void FollowOverlap(const scenario::Overlap& step, const verdict::Overlapped& seen);
+  void FollowPublishers(Held& held, const scenario::Overlap& step, const verdict::Overlapped& seen);
+  void FollowReaders(const scenario::Overlap& step, const verdict::Overlapped& seen);
+  void FollowRemovers(const scenario::Overlap& step, const verdict::Overlapped& seen,
+                      bool is_accepted);
+
   // model_interrupts.cc
   // Returns false, and does nothing, unless the step has failed while an interrupt was armed.
   bool FollowInterrupted(const scenario::Action& action, const verdict::Outcome& outcome);
