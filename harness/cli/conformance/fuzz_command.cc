@@ -282,7 +282,8 @@ void SetCaseOptions(const FuzzArguments& arguments, const driver::TargetInfo& in
   options.generate.has_own_users = info.lacks.contains(verdict::kOwnAccounts);
   options.properties = campaign::PropertiesFor(arguments.selected, options.generate.capabilities);
   if (arguments.selected.empty())
-    options.properties = generate::WithOverlaps(options.properties, options.generate.capabilities);
+    options.properties =
+        generate::WithGuestTurns(options.properties, options.generate.capabilities);
   // Each step on a cluster that has lost a stream waits for a leader that never comes.
   const bool has_node_faults = std::ranges::any_of(options.properties, [](size_t index) {
     const generate::Property& property = generate::Properties()[index];

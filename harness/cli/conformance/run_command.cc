@@ -214,8 +214,8 @@ void AddCiWorkloads(const RunArguments& arguments, const TargetArguments& target
     scenarios.push_back(std::move(workloads[i]));
 }
 
-// --ci adds its variants to a row or a folder, but not to a single scenario. Those of NATS Streaming
-// say no more about a store with its own format than the variants for its rows.
+// --ci adds its variants to a row or a folder, but not to a single scenario. A store with its own
+// format has the variants for its rows instead.
 std::vector<std::string> VariantPatterns(const RunArguments& arguments, const suite::Suite& suite,
                                          const driver::TargetInfo& target) {
   std::vector<std::string> patterns = arguments.given_patterns;

@@ -1,9 +1,9 @@
 // The oracles that judge a scenario's steps by themselves, each asked about every step: the model,
 // the ideal, the disk oracle and the reference. Which of their findings counts is for found.h.
 // To them a cluster is one server, which is what its clients see, as long as all its nodes are
-// treated alike or are merely absent (scenario/absence.h). Otherwise they are silent, except for the model of
-// JetStream. The disk oracle goes on: it asks of the files of all nodes what holds whichever node
-// has written them.
+// treated alike or are merely absent (scenario/absence.h). Otherwise they are silent, except for
+// the model of JetStream. The disk oracle goes on: it asks of the files of all nodes what holds
+// whichever node has written them.
 // In a scenario with check_replicas, the replica oracle takes over from the models at that point.
 // Ownership: everything given is borrowed.
 // Threads: none shared.

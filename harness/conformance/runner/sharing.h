@@ -1,5 +1,5 @@
 // Gives their verdicts to scenarios that can share a cluster (suite/shared_cluster.h). Only a pass
-// is taken from there: any other scenario runs again alone, so that its reproducer stands by itself.
+// is taken from there: any other runs again alone, so that its reproducer stands by itself.
 // Errors and threads: as in scenario_attempts.h.
 #pragma once
 

@@ -44,10 +44,10 @@ enum class Check {
   kSettledAcks,
   kMissingKey,
   kClusterStart,  // A node returns, or a cluster with an own format starts with new settings.
-  kExactRules,  // What the model of JetStream finds only if it knows the release of the server.
-  kDefinitions,  // Each stream and consumer of the model can be read, and has kept its settings.
-  kHiddenHarm,   // It lies beside or behind another failure, which does not explain it.
-  kOverlap,  // The order and the deliveries of overlapping clients.
+  kExactRules,    // What the model of JetStream finds only if it knows the release of the server.
+  kDefinitions,   // Each stream and consumer of the model can be read, and has kept its settings.
+  kHiddenHarm,    // It lies beside or behind another failure, which does not explain it.
+  kOverlap,       // The order and the deliveries of overlapping clients.
 };
 
 // What the runner and the policy do besides checks.

@@ -47,10 +47,11 @@ std::vector<size_t> PropertiesFor(const std::vector<std::string>& patterns,
 
 scenario::Scenario Cases::ScenarioOf(uint64_t seed) const {
   const generate::Property& property = generate::Properties()[PropertyOf(seed)];
-  return generate::WithNewMessages(property.variants == generate::Property::Variants::kNone
-                                       ? generate::Generate(property, seed, options_.generate)
-                                       : DrawVariant(property, seed, options_.generate, suite_),
-                                   seed);
+  return generate::WithNewMessages(
+      property.variants == generate::Property::Variants::kNone
+          ? generate::Generate(property, seed, options_.generate)
+          : DrawVariant(property, seed, options_.generate, suite_, options_.known.record.Present()),
+      seed);
 }
 
 // Nodes refuse for reasons of their logs, which a server that stands alone does not have.

@@ -43,6 +43,15 @@ std::string DrawMarks(const Scenario& history, bool is_in_cluster, bool may_empt
   return marks;
 }
 
+bool ReproducesOneOf(const std::vector<const suite::Defect*>& defects, const std::string& id) {
+  const auto matches = [&, file = suite::LineageOf(id).back()](const std::string& pattern) {
+    return suite::MatchesPattern(pattern, id) || suite::MatchesPattern(pattern, file);
+  };
+  return std::ranges::any_of(defects, [&](const suite::Defect* defect) {
+    return std::ranges::any_of(defect->scenarios, matches);
+  });
+}
+
 std::optional<Scenario> ShippedHistory(const std::string& id, const suite::Suite& suite,
                                        const suite::VariantTarget& target, Random& random) {
   const auto text = suite.TextOf(id);
@@ -57,7 +66,8 @@ std::optional<Scenario> ShippedHistory(const std::string& id, const suite::Suite
 }  // namespace
 
 Scenario DrawVariant(const generate::Property& property, uint64_t seed,
-                     const generate::GenerateOptions& options, const suite::Suite& suite) {
+                     const generate::GenerateOptions& options, const suite::Suite& suite,
+                     const std::vector<const suite::Defect*>& known) {
   const suite::VariantTarget target{{options.capabilities.begin(), options.capabilities.end()}};
   const auto is_offered = [&](const auto& need) { return options.capabilities.contains(need); };
   const bool is_in_cluster = property.variants == generate::Property::Variants::kClusters;
@@ -72,7 +82,8 @@ Scenario DrawVariant(const generate::Property& property, uint64_t seed,
     const std::optional<Scenario> history =
         is_shipped ? ShippedHistory(ids.value()[drawn % ids.value().size()], suite, target, random)
                    : suite::AsHistory(generate::Generate(property, drawn, options));
-    if (!history || suite::RunsOf(*history).empty()) continue;
+    if (!history || suite::RunsOf(*history).empty() || ReproducesOneOf(known, history->id))
+      continue;
     for (int j = 0; j < kMarkDrawsMax; ++j) {
       const std::string marks = DrawMarks(*history, is_in_cluster, is_nats, random);
       std::vector<Scenario> variants = suite::VariantsMarked(*history, marks, target);

@@ -4,15 +4,19 @@
 #pragma once
 
 #include <cstdint>
+#include <vector>
 
 #include "harness/conformance/fuzz/generate/properties.h"
+#include "harness/conformance/suite/scorecard_rules.h"
 #include "harness/conformance/suite/suite.h"
 #include "harness/scenario/scenario.h"
 
 namespace atrest::campaign {
 
-// The title of the result names the history and its variant.
+// The title of the result names the history and its variant. The reproducers of the `known` defects
+// are not drawn, because some defects are recognised only in those very scenarios.
 scenario::Scenario DrawVariant(const generate::Property& property, uint64_t seed,
-                               const generate::GenerateOptions& options, const suite::Suite& suite);
+                               const generate::GenerateOptions& options, const suite::Suite& suite,
+                               const std::vector<const suite::Defect*>& known);
 
 }  // namespace atrest::campaign

@@ -118,11 +118,11 @@ TEST_F(HistoryVariantsTest, ACampaignDrawsValidVariantsOfEveryKind) {
   std::string titles;
   for (const char* kind : {"jetstream", "client"}) {
     const generate::GenerateOptions options{20, {"file", "kill", "nodes", kind}, {.steps = 20}};
-    const auto chosen = PropertiesFor({"*/variants", "property/variants"}, options.capabilities);
+    const auto chosen = PropertiesFor({"property/variants"}, options.capabilities);
     ASSERT_FALSE(chosen.empty());
     for (uint64_t seed = 0; seed < 40; ++seed) {
       const generate::Property& property = generate::Properties()[chosen[seed % chosen.size()]];
-      const scenario::Scenario variant = DrawVariant(property, seed, options, suite_);
+      const scenario::Scenario variant = DrawVariant(property, seed, options, suite_, {});
       ExpectLoads(variant);
       EXPECT_NE(suite::MarksOf(variant.title), "");
       titles += ' ' + variant.title;

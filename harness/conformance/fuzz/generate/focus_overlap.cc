@@ -82,7 +82,7 @@ class OverlapStory {
     }
     for (uint64_t left = is_jetstream_ ? random_.Below(3) : 0; left > 0; --left) {
       scenario::Overlap::Remover remover{name, 2 + random_.Below(5)};
-      const bool may_drop = place.config.max_messages_per_subject == 1 && story_.Avoids("js-140");
+      const bool may_drop = place.config.max_messages_per_subject == 1 && story_.Avoids("js-126");
       remover.early = Happens(40) && !is_cluster_ && !may_drop;
       overlap.removers.push_back(std::move(remover));
     }

@@ -21,7 +21,7 @@ TEST(FocusOverlapTest, EachStoryOverlapsAndLoadsAgain) {
   env::PosixFileSystem files;
   const suite::Suite suite = suite::Suite::Open(files, ".").value();
   for (const Property& property : Properties()) {
-    if (!std::string(property.id).starts_with(kOverlapProperties)) continue;
+    if (!std::string(property.id).starts_with("property/overlap")) continue;
     std::set<std::string> capabilities = {"file", "kill"};
     capabilities.insert(property.needs.begin(), property.needs.end());
     for (uint64_t seed = 0; seed < 10; ++seed) {
@@ -35,20 +35,26 @@ TEST(FocusOverlapTest, EachStoryOverlapsAndLoadsAgain) {
   }
 }
 
-TEST(FocusOverlapTest, ElevenOfTwelveSeedsKeepTheirProperty) {
+TEST(FocusOverlapTest, TwoThirdsOfTheSeedsKeepTheirProperty) {
   const std::vector<size_t> turns = {0, 1, 2, 3};
-  EXPECT_EQ(WithOverlaps(turns, {"file"}), turns);
-  const std::vector<size_t> all = WithOverlaps(turns, {"file", "jetstream", "nodes", "overlap"});
+  EXPECT_EQ(WithGuestTurns(turns, {"file"}), turns);
+  const std::vector<size_t> all =
+      WithGuestTurns(turns, {"file", "kill", "jetstream", "nodes", "overlap"});
   ASSERT_EQ(all.size(), 48U);
   std::map<size_t, int> kept;
+  std::map<std::string, int> guests;
   for (size_t seed = 0; seed < all.size(); ++seed) {
     if (all[seed] == turns[seed % turns.size()]) {
       ++kept[all[seed]];
     } else {
-      EXPECT_STREQ(Properties()[all[seed]].id, "property/overlap/jetstream");
+      ++guests[Properties()[all[seed]].id];
     }
   }
-  for (const size_t turn : turns) EXPECT_EQ(kept[turn], 11);
+  for (const size_t turn : turns) EXPECT_EQ(kept[turn], 8);
+  const std::map<std::string, int> expected = {{"property/overlap/jetstream", 4},
+                                               {"property/variants/jetstream/clusters", 4},
+                                               {"property/variants/jetstream/recoveries", 8}};
+  EXPECT_EQ(guests, expected);
 }
 
 }  // namespace

@@ -90,6 +90,7 @@ TEST(GenerateScenariosTest, JetstreamIsAskedForWhatItHasAndNoOtherServerIs) {
                                               "program", "nodes", "older_server"};
   size_t made_count = 0;
   for (const Property& property : Properties()) {
+    if (property.variants != Property::Variants::kNone) continue;
     const bool is_of_jetstream = std::string(property.id).starts_with("property/jetstream");
     EXPECT_EQ(IsFor(property, capabilities), is_of_jetstream) << property.id;
     EXPECT_FALSE(is_of_jetstream && IsFor(property, kAll));

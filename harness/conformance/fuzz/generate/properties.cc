@@ -1,8 +1,11 @@
 #include "harness/conformance/fuzz/generate/properties.h"
 
 #include <algorithm>
+#include <array>
+#include <optional>
 #include <sstream>
 #include <string_view>
+#include <utility>
 
 #include "harness/base/text.h"
 #include "harness/scenario/absence.h"
@@ -83,19 +86,27 @@ std::vector<size_t> Turns(const std::vector<size_t>& chosen) {
   return turns;
 }
 
-std::vector<size_t> WithOverlaps(const std::vector<size_t>& turns,
-                                 const std::set<std::string>& capabilities) {
+std::vector<size_t> WithGuestTurns(const std::vector<size_t>& turns,
+                                   const std::set<std::string>& capabilities) {
   constexpr size_t kRounds = 12;
-  const auto overlaps = std::ranges::find_if(Properties(), [&](const Property& property) {
-    return std::string_view(property.asked_as) == kOverlapProperties &&
-           IsFor(property, capabilities);
-  });
-  if (overlaps == Properties().end()) return turns;
-  const auto index = static_cast<size_t>(overlaps - Properties().begin());
+  // The round that each takes. A cluster of NATS Streaming is too slow beside its other cases.
+  constexpr std::pair<size_t, std::string_view> kGuests[] = {
+      {0, "property/overlap/stan"},
+      {0, "property/overlap/jetstream"},
+      {9, "property/variants/stan/recoveries"},
+      {9, "property/variants/jetstream/recoveries"},
+      {5, "property/variants/jetstream/recoveries"},
+      {7, "property/variants/jetstream/clusters"}};
+  std::array<std::optional<size_t>, kRounds> guests;
+  for (const auto& [round, id] : kGuests) {
+    const auto guest = std::ranges::find(Properties(), id, &Property::id);
+    if (IsFor(*guest, capabilities))
+      guests[round] = static_cast<size_t>(guest - Properties().begin());
+  }
   std::vector<size_t> all;
   for (size_t round = 0; round < kRounds; ++round) {
     for (size_t i = 0; i < turns.size(); ++i)
-      all.push_back((round + i + 1) % kRounds == 0 ? index : turns[i]);
+      all.push_back(guests[(round + i + 1) % kRounds].value_or(turns[i]));
   }
   return all;
 }

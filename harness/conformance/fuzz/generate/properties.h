@@ -38,7 +38,7 @@ struct Property {
   NodeFaults node_faults = NodeFaults::kNone;
   // If this is not empty, only a pattern that begins with it selects the property.
   const char* asked_as = "";
-  // A campaign runs a variant of the generated scenario or of a shipped one (campaign/variant_cases.h).
+  // A campaign runs a variant of a generated or a shipped history (campaign/variant_cases.h).
   enum class Variants { kNone, kRecoveries, kClusters };
   Variants variants = Variants::kNone;
 };
@@ -56,12 +56,10 @@ bool IsFor(const Property& property, const std::set<std::string>& capabilities);
 // every fourth is a wide one, if there is any.
 std::vector<size_t> Turns(const std::vector<size_t>& chosen);
 
-inline constexpr char kOverlapProperties[] = "property/overlap";
-
-// Gives one in twelve of each property's turns to overlapping clients, if the target can have them.
-// All other seeds keep their properties.
-std::vector<size_t> WithOverlaps(const std::vector<size_t>& turns,
-                                 const std::set<std::string>& capabilities);
+// Gives some of each property's turns to overlapping clients and to variants, if the target can
+// have them. All other seeds keep their properties.
+std::vector<size_t> WithGuestTurns(const std::vector<size_t>& turns,
+                                   const std::set<std::string>& capabilities);
 
 struct GenerateOptions {
   size_t steps = 20;  // about

@@ -48,16 +48,15 @@ Property OfReplicas(const char* id, const char* requirement, NodeFaults faults,
   return property;
 }
 
-// Those of NATS Streaming run on request, so that its seeds keep their properties.
 Property Varied(Property property) {
   const bool has_nodes = std::ranges::count(property.needs, "nodes") > 0;
   property.variants = has_nodes ? Property::Variants::kClusters : Property::Variants::kRecoveries;
-  if (property.tell != nullptr) property.asked_as = "property/variants";
+  property.asked_as = "property/variants";
   return property;
 }
 
 Property OfOverlaps(Property property) {
-  property.asked_as = kOverlapProperties;
+  property.asked_as = "property/overlap";
   return property;
 }
 
@@ -276,15 +275,16 @@ const std::vector<Property>& Properties() {
                "After each rotation, the new key reads everything and the old key nothing",
                "key_rotation")),
       // Variants of shipped and generated histories.
-      Wide(Varied(OfHistories("property/jetstream/variants", Property::History::kAvoidsKnownDefects,
-                              "A history holds through any restart or kill", "jetstream kill"))),
-      Varied(OfHistories("property/jetstream/cluster/variants",
+      Varied(OfHistories("property/variants/jetstream/recoveries",
+                         Property::History::kAvoidsKnownDefects,
+                         "A history holds through any restart or kill", "jetstream kill")),
+      Varied(OfHistories("property/variants/jetstream/clusters",
                          Property::History::kAvoidsKnownDefects,
                          "A history holds on every replica, whichever node has missed a part of it",
                          "jetstream nodes")),
-      Varied(Of("property/variants/recoveries", "D-01", focus::CipherSwitch,
+      Varied(Of("property/variants/stan/recoveries", "D-01", focus::CipherSwitch,
                 "A history holds through any restart or kill", "file kill")),
-      Varied(Of("property/variants/clusters", "D-10", focus::CipherSwitch,
+      Varied(Of("property/variants/stan/clusters", "D-10", focus::CipherSwitch,
                 "A history holds on every replica, whichever node has missed a part of it",
                 "nodes")),
       // Clients that overlap.

@@ -13,5 +13,6 @@ atrest_library(harness_conformance_judge_model
         log_wording_test.cc show_test.cc jetstream/consumer_test.cc
         jetstream/model_clients_test.cc jetstream/lookups_test.cc jetstream/known_server_test.cc
         jetstream/model_test.cc jetstream/stream_arrivals_test.cc jetstream/stream_test.cc
-        jetstream/stream_impacts_test.cc jetstream/model_state_test.cc jetstream/model_overlap_test.cc
+        jetstream/stream_impacts_test.cc jetstream/model_state_test.cc
+        jetstream/model_overlap_test.cc
   DEPS harness_scenario harness_scenario_verdict)

@@ -29,7 +29,7 @@ bool IsAboutForeignCipher(const scenario::Scenario& scenario, const driver::Targ
   });
 }
 
-// A cluster is dear, so its variant with kills is also the one in which a node returns from the log.
+// A cluster is dear, so a node returns from the log in the same variant that has the kills.
 std::vector<scenario::Scenario> VariantsForRow(const scenario::Scenario& original,
                                                std::set<suite::Variant> kinds,
                                                const suite::VariantTarget& target) {
