@@ -69,9 +69,10 @@ uint64_t CostOnServersOf(const Scenario& scenario) {
   constexpr uint64_t kBytesPerUnit = 500;
   uint64_t cost = CostOf(scenario) + (scenario.cluster ? ClusterCostOf(scenario) : 0);
   for (const scenario::Step& step : scenario.steps) {
-    const auto* publish = std::get_if<scenario::Publish>(&step.action);
-    if (publish == nullptr) continue;
-    for (const std::string& payload : publish->payloads) cost += 1 + payload.size() / kBytesPerUnit;
+    for (const scenario::Publish& publish : scenario::PublishesOf(step.action)) {
+      for (const std::string& payload : publish.payloads)
+        cost += 1 + payload.size() / kBytesPerUnit;
+    }
   }
   return cost;
 }
