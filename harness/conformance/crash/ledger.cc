@@ -167,6 +167,10 @@ class JetstreamLedger : public Ledger {
     if (const auto* start = std::get_if<scenario::Start>(&action)) start_ = *start;
     if (const auto* started = std::get_if<verdict::Started>(&seen.outcome)) runs_ = started->ok;
     if (scenario::Is<scenario::Stop, scenario::Kill>(action)) runs_ = false;
+    // The answer to an update of a consumer may have its old settings.
+    const auto* made = scenario::As<scenario::MakeConsumer>(action);
+    if (made != nullptr && !consumers_.emplace(made->stream, made->consumer).second)
+      return HasNoViolation(model_.Observe(action, {seen.outcome, seen.log}));
     return HasNoViolation(model_.Observe(action, seen));
   }
 
@@ -187,6 +191,7 @@ class JetstreamLedger : public Ledger {
  private:
   oracle::JetstreamModel model_;
   scenario::Start start_;
+  std::set<std::pair<std::string, std::string>> consumers_;  // All that were ever created.
   bool runs_ = false;
 };
 

@@ -7,6 +7,7 @@
 #include "harness/base/print_json.h"
 #include "harness/drivers/client/jetstream/api.h"
 #include "harness/drivers/jetstream/clients.h"
+#include "harness/drivers/jetstream/state_reader.h"
 #include "harness/nats/subjects.h"
 #include "reference/base/assign.h"
 
@@ -34,8 +35,15 @@ bool MayHoldBack(const Json& info) {
 Status JetstreamClients::Perform(const scenario::MakeConsumer& step) {
   const Json config = ConsumerConfig(step);
   const char* const endpoint = step.ephemeral ? "CONSUMER.CREATE." : "CONSUMER.DURABLE.CREATE.";
-  return Configure(endpoint + step.stream + "." + step.consumer,
-                   {{"stream_name", step.stream}, {"config", config}}, config);
+  const std::string name = step.stream + "." + step.consumer;
+  ATREST_TRY(
+      Configure(endpoint + name, {{"stream_name", step.stream}, {"config", config}}, config));
+  // A recovered consumer answers its first update with its old settings, so they are read again.
+  if (is_watching_ || traits_.is_cluster) confirmed_.clear();
+  if (!is_watching_) return {};
+  if (const auto info = Ask("CONSUMER.INFO." + name, nullptr); info.ok())
+    confirmed_ = SettingsIn(info.value());
+  return {};
 }
 
 Status JetstreamClients::Perform(const scenario::RemoveConsumer& step) {

@@ -89,6 +89,10 @@ class RecoveredStateTest(ProgramTest):
             self.assertIn(text, self.replay(1, build, *steps))
             self.check_script(request, {build: 1, SERVER: 0})
 
+    def test_a_client_may_update_a_recovered_consumer(self):
+        update = {"make_consumer": {**CONSUMER["make_consumer"], "description": "a later remark"}}
+        self.replay(0, SERVER, START, STREAM, CONSUMER, STOP, START, update, {"kill": {}}, START)
+
     def test_an_earlier_suite_does_not_compare_settings(self):
         job = ("run", "--ci", "jetstream/restart/three_starts", "--server", self.build(AGES))
         self.assertIn("max_age", self.ended(1, *job).stdout)
