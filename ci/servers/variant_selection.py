@@ -3,8 +3,8 @@
 
 Each shipped history runs once on an instrumented nats-server. Every kind of variant then takes the
 histories that reach the most statements and states for their CPU time, until its budget is spent.
-A variant is left out if it fails on one of the given releases, unless a known defect of a single
-server explains that. The lines above the heading of the selection stay as they are.
+A variant is left out up to the newest given release on which it fails, unless a known defect of a
+single server explains that. The lines above the heading of the selection stay as they are.
 
 Exit code: 0, or 1 after an error.
 """
@@ -12,6 +12,7 @@ import argparse
 import dataclasses
 import json
 import pathlib
+import re
 import subprocess
 import sys
 import tempfile
@@ -30,6 +31,7 @@ BUDGETS = ({"+unread+kill": 10, "+read+kill": 5},
            {"+cluster": 4, "+kill+cluster.log": 3, "+cluster.empty": 2})
 USAGE_WEIGHT = 10
 USUAL_STEPS = 10
+VERSION_MAX_S = 60
 EXPIRY = {"max_age_ms", "allow_ttl", "allow_schedules"}
 NO_HISTORY = {"tamper", "interrupt", "golden", "reload", "overlap"}
 
@@ -120,6 +122,20 @@ def holding_on(server: pathlib.Path, ids: list[str], selection: corpus.Selection
     return [name for name in ids if name not in failed]
 
 
+def release_of(server: pathlib.Path) -> list[int]:
+    version = subprocess.check_output([server, "--version"], text=True, timeout=VERSION_MAX_S)
+    return [int(number) for number in re.findall(r"\d+", version)[:3]]
+
+
+def lines_of(ids: list[str], selection: corpus.Selection) -> list[str]:
+    """Each id with the releases from which on it holds, unless those are all."""
+    ranges: dict[str, str] = {}
+    for server in sorted(selection.options.servers, key=release_of, reverse=True):
+        ids = holding_on(server, ids, selection)
+        ranges |= dict.fromkeys(ids, f" {'.'.join(map(str, release_of(server)))}..")
+    return [f"{name}{'' if name in ids else since}\n" for name, since in ranges.items()]
+
+
 def main() -> int:
     def path(text: str) -> pathlib.Path:
         return pathlib.Path(text).absolute()
@@ -138,9 +154,8 @@ def main() -> int:
             fixed = file.read_text().partition(HEADING)[0]
             ids = [name for name in chosen_of(candidates, sum(it.cpu_s for it in candidates) / 100)
                    if name not in fixed.split()]
-            for server in options.servers:
-                ids = holding_on(server, ids, selection)
-        file.write_text(fixed + HEADING + "".join(f"{name}\n" for name in ids))
+            lines = lines_of(ids, selection)
+        file.write_text(fixed + HEADING + "".join(lines))
     except (OSError, ValueError, subprocess.TimeoutExpired) as error:
         print(f"variant_selection: {error}", file=sys.stderr)
         return 1

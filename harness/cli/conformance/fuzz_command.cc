@@ -270,6 +270,17 @@ void LearnKnownDefects(const FuzzArguments& arguments, const suite::Suite& suite
   }
 }
 
+// Before 2.12, variants meet more defects than the signatures bound, so they run only on request.
+std::set<std::string> GuestCapabilities(const generate::GenerateOptions& options) {
+  std::set<std::string> capabilities = options.capabilities;
+  const generate::Release oldest = options.history.older_server.value_or(options.history.server);
+  if (capabilities.contains("jetstream") && oldest < generate::Release{2, 12, 0}) {
+    capabilities.erase("kill");
+    capabilities.erase("nodes");
+  }
+  return capabilities;
+}
+
 void SetCaseOptions(const FuzzArguments& arguments, const driver::TargetInfo& info,
                     const std::string& root, campaign::CaseOptions& options) {
   options.driver_seed = arguments.driver_seed;
@@ -283,7 +294,7 @@ void SetCaseOptions(const FuzzArguments& arguments, const driver::TargetInfo& in
   options.properties = campaign::PropertiesFor(arguments.selected, options.generate.capabilities);
   if (arguments.selected.empty())
     options.properties =
-        generate::WithGuestTurns(options.properties, options.generate.capabilities);
+        generate::WithGuestTurns(options.properties, GuestCapabilities(options.generate));
   // Each step on a cluster that has lost a stream waits for a leader that never comes.
   const bool has_node_faults = std::ranges::any_of(options.properties, [](size_t index) {
     const generate::Property& property = generate::Properties()[index];

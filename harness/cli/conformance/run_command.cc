@@ -224,7 +224,8 @@ std::vector<std::string> VariantPatterns(const RunArguments& arguments, const su
       !profile.Has(verdict::SuiteFeature::kVariantsOfHistories) ||
       suite::EvidenceFor(target.capabilities, profile) == verdict::Evidence::kOwnFormat)
     return patterns;
-  for (const std::string& id : ValueOr(suite.LoadCiVariants(), ExitCode::kHarnessFailed)) {
+  for (const std::string& id :
+       ValueOr(suite.LoadCiVariants(target.version), ExitCode::kHarnessFailed)) {
     if (!arguments.names_scenarios ||
         std::ranges::count(arguments.patterns, suite::OriginalOf(id)) == 0)
       patterns.push_back(id);

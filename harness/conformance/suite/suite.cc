@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <map>
 #include <optional>
 #include <sstream>
 #include <utility>
@@ -41,18 +42,26 @@ bool IsWanted(const std::string& id, const std::vector<std::string>& patterns) {
          });
 }
 
-// The first word of each line that is not a comment. A missing file has none.
-Result<std::set<std::string>> ReadIds(env::FileSystem& files, const std::string& path) {
+// The first two words of each line that is not a comment. A missing file has none.
+Result<std::map<std::string, std::string>> ReadSelection(env::FileSystem& files,
+                                                         const std::string& path) {
   constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
-  std::set<std::string> ids;
-  if (!files.Exists(path)) return ids;
+  std::map<std::string, std::string> selection;
+  if (!files.Exists(path)) return selection;
   ATREST_ASSIGN(const auto text, env::ReadWhole(files, path, kJsonMax));
   std::istringstream lines{std::string(AsText(text))};
   for (std::string line; std::getline(lines, line);) {
     if (line.starts_with(kByteOrderMark)) line.erase(0, kByteOrderMark.size());
-    std::string id;
-    if (std::istringstream(line) >> id && id[0] != '#') ids.insert(id);
+    std::istringstream words(line);
+    if (std::string id; words >> id && id[0] != '#') words >> selection[id];
   }
+  return selection;
+}
+
+Result<std::set<std::string>> ReadIds(env::FileSystem& files, const std::string& path) {
+  ATREST_ASSIGN(const auto selection, ReadSelection(files, path));
+  std::set<std::string> ids;
+  for (const auto& [id, second] : selection) ids.insert(id);
   return ids;
 }
 
@@ -225,8 +234,18 @@ Result<std::set<std::string>> Suite::LoadQuick() const {
   return ReadIds(*files_, root_ + "/scenarios/quick.txt");
 }
 
-Result<std::set<std::string>> Suite::LoadCiVariants() const {
-  return ReadIds(*files_, root_ + "/scenarios/variants.txt");
+Result<std::set<std::string>> Suite::LoadCiVariants(const std::string& version) const {
+  const std::string path = root_ + "/scenarios/variants.txt";
+  ATREST_ASSIGN(const auto selection, ReadSelection(*files_, path));
+  const std::optional<nats::Release> release = nats::ServerReleaseIn(version);
+  std::set<std::string> ids;
+  for (const auto& [id, releases] : selection) {
+    const std::optional<ReleaseRange> range = ReleaseRange::Parse(releases);
+    if (!range && !releases.empty())
+      return Status(Code::kInvalid, path + ": only releases such as 2.10.27.. may follow " + id);
+    if (!range || !release || range->Contains(*release)) ids.insert(id);
+  }
+  return ids;
 }
 
 // A comment gives the reason for the patterns that follow it.

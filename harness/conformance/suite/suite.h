@@ -57,8 +57,9 @@ class Suite {
   // where there is no such file.
   Result<std::set<std::string>> LoadQuick() const;
 
-  // The ids in scenarios/variants.txt, which `run --ci` adds to their originals.
-  Result<std::set<std::string>> LoadCiVariants() const;
+  // The ids in scenarios/variants.txt, which `run --ci` adds to their originals. It leaves out
+  // those whose line has a range of releases without the one in the target's `version`.
+  Result<std::set<std::string>> LoadCiVariants(const std::string& version) const;
   // Why scenarios/file_store_only.txt excludes a scenario from SQL stores; "" if it does not.
   std::string WhyOnlyForFiles(const std::string& id) const;
 

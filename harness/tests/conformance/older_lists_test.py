@@ -104,7 +104,7 @@ class AdapterListTest(program.ProgramTest):
             known = self.write("known.txt", f"# Suite version: {version}\n\n# See README.md\n"
                                "crypto/any_format/short_payloads H-key-on-disk # *\n")
             code, report = self.report(*arguments, "--known-failures", known)
-            self.assertEqual((code, len(report["scenarios"])), (0, 2))
+            self.assertEqual((code, len(report["scenarios"])), (0, 4))
 
     def test_a_fault_that_only_a_newer_check_finds_fails_and_the_advice_helps(self):
         known = self.write("known.txt", "# Suite version: 0.6\n")

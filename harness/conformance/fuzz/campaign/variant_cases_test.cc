@@ -109,9 +109,15 @@ TEST_F(HistoryVariantsTest, OnlyThoseThatTreatTheirNodesAlikeShareThem) {
 }
 
 TEST_F(HistoryVariantsTest, EachVariantOfTheCiJobExists) {
-  const std::set<std::string> ids = suite_.LoadCiVariants().value();
+  const std::set<std::string> ids = suite_.LoadCiVariants("").value();
   ASSERT_FALSE(ids.empty());
   for (const std::string& id : ids) EXPECT_EQ(Derived(id).size(), 1U) << id;
+}
+
+TEST_F(HistoryVariantsTest, TheCiJobLeavesAVariantOutOnlyForTheReleasesBeforeItsRange) {
+  const std::string id = "jetstream/compaction/whole_blocks+cluster";
+  EXPECT_FALSE(suite_.LoadCiVariants("nats-server: v2.9.10").value().contains(id));
+  EXPECT_TRUE(suite_.LoadCiVariants("nats-server: v2.14.5").value().contains(id));
 }
 
 TEST_F(HistoryVariantsTest, ACampaignDrawsValidVariantsOfEveryKind) {
