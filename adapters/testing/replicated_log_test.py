@@ -52,7 +52,7 @@ class ReplicatedLog(unittest.TestCase):
         done = run("only-chacha", "crypto/round_trip/aes_restart", RESTARTED_NODE,
                    "crypto/cipher_switch/chacha_to_aes")
         self.assertEqual([one["verdict"] for one in done.scenarios.values()],
-                         ["pass", "pass", "skipped", "skipped", "pass"], done.output)
+                         ["pass", "pass", *["skipped"] * 4, "pass"], done.output)
 
     def test_smoke_accepts_it(self):
         done = runs.call(ATREST, "smoke", "--target", TARGET, "--answer-ms", "30000")

@@ -5,6 +5,7 @@
 
 #include "harness/conformance/runner/execute.h"
 #include "harness/conformance/targets/registry.h"
+#include "harness/scenario/overlap.h"
 #include "harness/scenario/sketch.h"
 #include "reference/env/posix_env.h"
 
@@ -105,6 +106,7 @@ TEST_P(ClusterSweepTest, EachPassesOnTheSimulator) {
   EXPECT_GE(all.size(), 90u);
   // What is expected does not depend on who is elected first, nor on when snapshots are taken.
   for (const scenario::Scenario& scenario : all) {
+    if (scenario::HasOverlapStep(scenario)) continue;  // It needs a cluster of processes.
     for (uint64_t seed = 1; seed <= GetParam().seeds; ++seed) {
       const verdict::Verdict verdict = On("sim", scenario, seed);
       EXPECT_EQ(verdict.kind, Kind::kPass)

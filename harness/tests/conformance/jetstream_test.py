@@ -65,7 +65,7 @@ class JetstreamTest(ProgramTest):
             steps = json.loads((self.folder / name / scenario / "kept.json").read_text())["steps"]
             states = [one["observation"]["state"] for one in steps if "state" in one["observation"]]
             if pin:
-                self.assertEqual(states, [])
+                self.assertEqual([one for one in states if one["streams"] or one["outlines"]], [])
             else:
                 self.assertTrue(states[-1]["streams"][0]["probes"][0]["has_arrived"])
 

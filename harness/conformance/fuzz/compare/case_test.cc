@@ -85,8 +85,8 @@ TEST(CaseTest, CoversEveryKindOfStep) {
       }
     }
   }
-  // All but golden, inspect, interrupt, database, the five steps of clusters and JetStream's steps.
-  EXPECT_EQ(actions.size(), std::variant_size_v<scenario::ActionVariant> - 10);
+  // All but golden, inspect, interrupt, database, overlap, five steps of clusters and JetStream's.
+  EXPECT_EQ(actions.size(), std::variant_size_v<scenario::ActionVariant> - 11);
   EXPECT_GE(client_steps.size(), 8u);
   // All but those that forge, roll back, run SQL, add a block, and remove parts of a Raft log.
   EXPECT_EQ(operations.size(), std::variant_size_v<scenario::TamperOperation> - 8);

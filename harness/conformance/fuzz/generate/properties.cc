@@ -140,7 +140,10 @@ scenario::Scenario Generate(const Property& property, uint64_t seed,
   }
   Random random(seed);
   std::set<std::string> capabilities = options.capabilities;
-  if (property.variants != Property::Variants::kNone) capabilities.erase(kNodesNeed);
+  if (property.variants != Property::Variants::kNone) {
+    capabilities.erase(kNodesNeed);
+    capabilities.insert(kFile);
+  }
   const bool is_either = capabilities.contains(kFile);
   const bool is_spread = Needs(property, kJetstream)
                              ? Needs(property, kNodesNeed)

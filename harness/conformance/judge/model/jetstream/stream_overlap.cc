@@ -21,7 +21,7 @@ void JetstreamStream::SetFleeting(std::set<uint64_t> sequences) {
 
 void JetstreamStream::NoteDeleted(uint64_t sequence) {
   if (log_.Find(sequence) != nullptr && !log_.live().contains(sequence))
-    log_.Set(sequence, Presence::kGone, Removal::kDeleted);
+    log_.Set(sequence, Presence::kDoubtful, Removal::kDeleted);
 }
 
 void JetstreamStream::AllowUnanswered(const scenario::Publish& publish) {
