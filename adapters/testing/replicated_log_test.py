@@ -84,6 +84,11 @@ class ClusterEvidence(unittest.TestCase):
         self.assertEqual([one["verdict"] for one in done.scenarios.values()], ["pass"] * len(kinds))
         self.assertNotIn("No snapshot was seen", done.output)
 
+    def test_a_constant_key_is_told_from_a_crc(self):
+        for store, broken in (("ConstantKey", {"H-wrong-key-noticed"}), ("CorrectWithCrc", set())):
+            done = self.run_on(store, "--ci", "crypto/ciphertexts/exchanged_files+cluster")
+            self.assertEqual((done.code, done.broken), (len(broken), broken), done.output)
+
     def test_the_report_says_if_there_was_no_snapshot(self):
         self.assertIn("No snapshot was seen", run("", self.SHORT).output)
 

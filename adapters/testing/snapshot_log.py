@@ -1,9 +1,10 @@
 """The replicated log with snapshots. Usage: snapshot_log.py CLASS
 
-Each class but the first plants a fault that only a cluster shows.
+Each class plants a fault that only a cluster shows, unless its name begins with Correct.
 """
 import os
 import sys
+import zlib
 from collections.abc import Iterable
 
 from replicated_log import NONCE_BYTES, Cipher, Node, Refused, Settings, serve
@@ -36,6 +37,34 @@ class PlainSnapshot(Correct):
 class SnapshotWithoutKey(Correct):
     def sealed(self, data: bytes) -> bytes:
         return Cipher("snapshot", b"").encrypt(0, bytes(NONCE_BYTES), data)
+
+
+class CorrectWithCrc(Correct):
+    """A start checks only the CRC of the snapshot, and so accepts one under any key."""
+
+    def sealed(self, data: bytes) -> bytes:
+        body = super().sealed(data)
+        return body + zlib.crc32(body).to_bytes(4, "big")
+
+    def verify(self, record: bytes) -> None:
+        if record[-4:] != zlib.crc32(record[:-4]).to_bytes(4, "big"):
+            raise ValueError("the CRC is wrong")
+
+    def replay(self, records: list[list[str]]) -> None:
+        super().replay(records)
+        try:
+            for snapshot in self.path.parent.glob("snapshot"):
+                self.verify(snapshot.read_bytes())
+        except ValueError as error:
+            raise Refused(str(error)) from None
+
+
+class ConstantKey(CorrectWithCrc):
+    def sealed(self, data: bytes) -> bytes:
+        return Cipher("snapshot", b"").encrypt(0, os.urandom(NONCE_BYTES), data)
+
+    def verify(self, record: bytes) -> None:
+        Cipher("snapshot", b"").decrypt(0, record)
 
 
 class RefusesSnapshot(Correct):

@@ -10,7 +10,7 @@ atrest_library(harness_conformance_runner
           own_format/scrambled_scenario.cc own_format/store_image.cc own_format/trial_target.cc
           refusal/encounter.cc refusal/file_sweep.cc refusal/holdings.cc refusal/refusal_check.cc
           refusal/refusal_trial.cc refusal/undo.cc refusal/write_starts.cc evidence_notes.cc
-          own_format/selection.cc sharing.cc snapshot_watch.cc
+          own_format/selection.cc sharing.cc snapshot_watch.cc own_format/keyless_file.cc
           jetstream/recognition.cc
           jetstream/disk.cc measured/measured.cc measured/measured_damage.cc
           measured/measured_judge.cc measured/measured_stores.cc measured/measured_transcripts.cc

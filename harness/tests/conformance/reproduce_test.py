@@ -62,8 +62,10 @@ class ReplayTest(InAFolder):
             return document["scenarios"][0]["verdict"]
         read = {"read": {"channel": "a", "from": "first"}}
         self.assertEqual(verdict({}, read), "pass")
-        self.assertEqual(verdict({"node": "b"}, read), "undecided")
-        self.assertEqual(verdict({"node": "b"}), "pass")
+        self.assertEqual(verdict({"node": "b"}, read), "pass")
+        differs = ({"stop": {}, "node": "b"}, {"start": {"max_messages": 9}, "node": "b"})
+        self.assertEqual(verdict({}, *differs, read), "undecided")
+        self.assertEqual(verdict({}, *differs), "pass")
 
 
 class MinimiseTest(InAFolder):

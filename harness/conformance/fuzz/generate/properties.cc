@@ -103,6 +103,7 @@ std::vector<size_t> WithGuestTurns(const std::vector<size_t>& turns,
     if (IsFor(*guest, capabilities))
       guests[round] = static_cast<size_t>(guest - Properties().begin());
   }
+  if (guests == decltype(guests)()) return turns;
   std::vector<size_t> all;
   for (size_t round = 0; round < kRounds; ++round) {
     for (size_t i = 0; i < turns.size(); ++i)

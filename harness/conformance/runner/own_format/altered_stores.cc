@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "harness/conformance/runner/own_format/alterations.h"
+#include "harness/conformance/runner/own_format/keyless_file.h"
 #include "harness/conformance/runner/own_format/trial_target.h"
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/needs.h"
@@ -99,6 +100,17 @@ Result<TrialFindings> FindMixtureThatOpens(const ExperimentSetup& setup) {
   mixtures = AtMost(budget, std::move(mixtures));
   ATREST_ASSIGN(const auto opening, FirstThatDelivers(plan.Digests(), store.after, mixtures,
                                                       plan.FirstSettings(), second));
+  if (!opening && setup.scenario.cluster &&
+      scenario::HasOwnFormat(setup.finished.Info().capabilities)) {
+    ATREST_ASSIGN(const std::string file,
+                  FindKeylessFile(other.after, store.after, other_plan, second));
+    if (!file.empty()) {
+      return AlteredStoreFinding(
+          "H-wrong-key-noticed", verdict::Level::kShould, "the file " + file,
+          "a file that only the store's key authenticates",
+          "a start that notices any change in it, but accepts that of a store with another key");
+    }
+  }
   if (!opening) return TrialFindings();
   const std::string place =
       opening->empty() ? "the unchanged store" : "after a change to " + EditedPaths(*opening);
