@@ -39,6 +39,7 @@ EXPIRES = ('api("CONSUMER.DURABLE.CREATE.ORDERS.billing", {"stream_name": "ORDER
            'config("CONSUMER.INFO.ORDERS.billing", inactive_threshold=120 * 10**9)})')
 NO_LIST = 'mappings: {"$JS.API.CONSUMER.NAMES.ORDERS": "nowhere"}'
 START, STOP = {"start": {"key_option": "K"}}, {"stop": {}}
+PLAIN = {"start": {}}  # On 2.10, a kill would cost an encrypted stream (js-22).
 STREAM = {"make_stream": {"stream": "ORDERS", "allow_direct": True}}
 CONSUMER = {"make_consumer": {"stream": "ORDERS", "consumer": "billing"}}
 PUBLISH = {"publish": {"channel": "ORDERS", "payloads": [{"series": "order number", "count": 3}]}}
@@ -99,7 +100,7 @@ class RecoveredStateTest(ProgramTest):
         self.ended(0, *job, "--suite-version", "0.7")
 
     def crash(self, code, build, *more):
-        workload = self.scenario(START, STREAM, CONSUMER, PUBLISH, {**PUBLISH, "as": "crash-from"},
+        workload = self.scenario(PLAIN, STREAM, CONSUMER, PUBLISH, {**PUBLISH, "as": "crash-from"},
                                  STOP)
         done = self.ended(code, "replay", workload, "--server", build, "--exit-code", "--model",
                           "kill", *more)
@@ -120,7 +121,7 @@ class RecoveredStateTest(ProgramTest):
         build = self.configured(f'echo {shlex.quote(NO_LIST)} >>"$conf"')
         self.assertIn("does not report its state",
                       self.replay(2, build, START, STREAM, CONSUMER, STOP))
-        workload = self.scenario(START, STREAM, CONSUMER, {**PUBLISH, "as": "crash-from"}, STOP)
+        workload = self.scenario(PLAIN, STREAM, CONSUMER, {**PUBLISH, "as": "crash-from"}, STOP)
         self.ended(2, "crash", workload, "--server", build, "--model", "kill",
                    "--known-failures", "none")
 
