@@ -65,7 +65,8 @@ verdict::RunSummary ReplayFileOn(const TargetArguments& target, const ReplayArgu
     options.make_reference = file.bench().make_reference;
   std::optional<policy::Lists> lists;  // A scenario that passes does not need them.
   options.settle = [&](verdict::Verdict& verdict) {
-    if (verdict.kind == verdict::Kind::kPass && verdict.findings.empty()) return;
+    const bool is_judged = verdict.obstacle != verdict::Obstacle::kUnjudged;
+    if (verdict.kind == verdict::Kind::kPass && verdict.findings.empty() && is_judged) return;
     if (!lists) {
       lists = {.record = RecordOf(file.suite(), ListNameOf(target.name, target.store),
                                   [&] { return ValueOr(options.make_driver({}))->Info(); })};
