@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <optional>
 #include <string>
 #include <utility>
 
@@ -27,6 +28,23 @@ bool IsCleanPass(const Verdict& verdict) {
          std::ranges::none_of(verdict.findings, is_loss);
 }
 
+// A new violation in the shared cluster, as one of the members sees it.
+struct SharedViolation {
+  size_t member;
+  verdict::Finding finding;
+  bool is_of_bystander;  // Another member has ended the run.
+};
+
+// A bystander's harm was judged beside the failure of another, so its own list may yet explain it.
+bool Reproduces(const Verdict& alone, const SharedViolation& seen) {
+  const verdict::Harm harm = verdict::HarmOf(seen.finding);
+  return std::ranges::any_of(policy::FailuresOf(alone), [&](const policy::Failure& failure) {
+    return failure.is_violation() && (failure.is_new() || seen.is_of_bystander) &&
+           failure.finding().requirement == seen.finding.requirement &&
+           verdict::HarmOf(failure.finding()) == harm;
+  });
+}
+
 class SharingRun {
  public:
   explicit SharingRun(const RunContext& context) : context_(context) {}
@@ -37,25 +55,24 @@ class SharingRun {
     const Verdict whole = RunTogether(shared, members, nullptr);
     const auto culprit = shared.OwnerOf(whole.primary);
     std::vector<const Scenario*> left;
-    const Scenario* unconfirmed = nullptr;
-    bool is_confirmed = false;
+    std::vector<SharedViolation> violations;
     for (size_t i = 0; i < members.size(); ++i) {
-      if (whole.kind != verdict::Kind::kPass && culprit.value_or(i) != i) {
-        left.push_back(members[i]);
-        continue;
+      const bool is_bystander = whole.kind != verdict::Kind::kPass && culprit.value_or(i) != i;
+      Verdict part = PartOf(whole, shared, members, i);
+      const size_t earlier = violations.size();
+      for (const policy::Failure& failure : policy::NewFailuresOf(part)) {
+        if (failure.is_violation() && (!is_bystander || IsHarmOf(i, shared, failure)))
+          violations.push_back({i, failure.finding(), is_bystander});
       }
-      Verdict& verdict = verdicts_[members[i]] = PartOf(whole, shared, members, i);
-      if (IsCleanPass(verdict) && RemoveEarlierSave(*members[i])) continue;
-      if (HasNewViolation(verdict)) unconfirmed = members[i];
-      verdict = RunScenario(*members[i], context_);
-      is_confirmed = is_confirmed || HasNewViolation(verdict);
+      if (is_bystander && violations.size() == earlier) {
+        left.push_back(members[i]);
+      } else {
+        const bool is_taken = IsCleanPass(part) && RemoveEarlierSave(*members[i]);
+        verdicts_[members[i]] = is_taken ? std::move(part) : RunAlone(*members[i], part);
+      }
     }
-    // A race or the other histories have caused the failure, and the usual rules say if it counts.
-    if (unconfirmed != nullptr && !is_confirmed) {
-      const Verdict first = Settled(whole);
-      Verdict again = RunTogether(shared, members, &first);
-      if (HasNewViolation(again)) verdicts_[unconfirmed] = Renamed(std::move(again), *unconfirmed);
-    }
+    std::erase_if(violations, [&](const auto& it) { return IsReproduced(it, shared, members); });
+    if (!violations.empty()) Confirm(whole, violations, shared, members);
     return left;
   }
 
@@ -65,6 +82,54 @@ class SharingRun {
   }
 
  private:
+  static bool IsHarmOf(size_t member, const suite::SharedCluster& shared,
+                       const policy::Failure& failure) {
+    return shared.OwnerOf(failure.finding()) == member &&
+           verdict::HarmOf(failure.finding()) != verdict::Harm::kNone;
+  }
+
+  Verdict RunAlone(const Scenario& member, const Verdict& part) const {
+    Verdict alone = RunScenario(member, context_);
+    if (part.kind == verdict::Kind::kTimeout && alone.kind != part.kind) {
+      alone.unchecked.emplace_back(
+          "A cluster that several histories shared has timed out, so they were judged apart.");
+    }
+    return alone;
+  }
+
+  // Any member can reproduce a violation that has no owner.
+  bool IsReproduced(const SharedViolation& seen, const suite::SharedCluster& shared,
+                    const std::vector<const Scenario*>& members) const {
+    const auto reproduces = [&](const Scenario* member) {
+      return verdicts_.contains(member) && Reproduces(verdicts_.at(member), seen);
+    };
+    return shared.OwnerOf(seen.finding) ? reproduces(members[seen.member])
+                                        : std::ranges::any_of(members, reproduces);
+  }
+
+  // A race or the other histories have caused the violations, and the usual rules say which count.
+  // Each goes to its owner, and one without an owner to the first member that has seen any.
+  void Confirm(const Verdict& whole, const std::vector<SharedViolation>& violations,
+               const suite::SharedCluster& shared, const std::vector<const Scenario*>& members) {
+    const Verdict first = Settled(whole);
+    const Verdict again = RunTogether(shared, members, &first);
+    for (const policy::Failure& failure : policy::NewFailuresOf(again)) {
+      const std::optional<size_t> owner = shared.OwnerOf(failure.finding());
+      const auto seen = std::ranges::find_if(
+          violations, [&](const auto& it) { return owner.value_or(it.member) == it.member; });
+      if (!failure.is_violation() || seen == violations.end()) continue;
+      Verdict& verdict = verdicts_.at(members[seen->member]);
+      const bool has_failed = HasNewViolation(verdict);
+      if (failure.is_primary() && !has_failed) {
+        verdict = Renamed(again, *members[seen->member]);
+        std::erase_if(verdict.findings, [](const auto& it) { return it.known.empty(); });
+        continue;
+      }
+      verdict.findings.emplace_back(failure.finding()).suite = failure.suite();
+      if (!has_failed) verdict.replay = again.replay;
+    }
+  }
+
   static Verdict Renamed(Verdict verdict, const Scenario& member) {
     verdict.scenario = member.id;
     verdict.title = member.title;
