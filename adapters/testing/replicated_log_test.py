@@ -92,6 +92,12 @@ class ClusterEvidence(unittest.TestCase):
     def test_the_report_says_if_there_was_no_snapshot(self):
         self.assertIn("No snapshot was seen", run("", self.SHORT).output)
 
+    def test_the_report_says_if_no_damage_had_an_effect(self):
+        for store, is_noted in (("CorrectWithSpareLog", True), ("Correct", False)):
+            done = self.run_on(store, "crypto/ciphertexts/damage_in_each_file+cluster")
+            self.assertEqual([one["verdict"] for one in done.scenarios.values()], ["pass"])
+            self.assertEqual("No damage to the cluster" in done.output, is_noted, done.output)
+
     def test_an_earlier_suite_has_no_such_variant(self):
         done = self.run_on("PlainSnapshot", self.SHORT, "--suite-version", "0.7")
         self.assertEqual(done.code, 0, done.output)

@@ -2,7 +2,9 @@
 
 Each class plants a fault that only a cluster shows, unless its name begins with Correct.
 """
+import contextlib
 import os
+import pathlib
 import sys
 import zlib
 from collections.abc import Iterable
@@ -65,6 +67,20 @@ class ConstantKey(CorrectWithCrc):
 
     def verify(self, record: bytes) -> None:
         Cipher("snapshot", b"").decrypt(0, record)
+
+
+class CorrectWithSpareLog(Node):
+    """A start silently restores the log from a second copy, if that is intact."""
+
+    def open(self, directory: str, settings: Settings) -> None:
+        spare = pathlib.Path(directory, "spare")
+        with contextlib.suppress(FileNotFoundError, zlib.error):
+            spare.with_name("log").write_bytes(zlib.decompress(spare.read_bytes()))
+        super().open(directory, settings)
+
+    def write(self, channel: str, payload: bytes, cipher: str) -> None:
+        super().write(channel, payload, cipher)
+        self.path.with_name("spare").write_bytes(zlib.compress(self.path.read_bytes(), 0))
 
 
 class RefusesSnapshot(Correct):

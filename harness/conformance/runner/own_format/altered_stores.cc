@@ -21,6 +21,7 @@ using TrialFindings = std::vector<verdict::Finding>;
 constexpr char kKeyRequired[] = "A-key-required";
 constexpr char kOldKey[] = "H-old-key";
 constexpr char kDamagedFile[] = "H-damaged-file";
+constexpr char kNoMessageReached[] = "the damage did not reach a message";
 
 TrialFindings AlteredStoreFinding(const char* requirement, verdict::Level level,
                                   const std::string& place, const char* expected,
@@ -166,9 +167,8 @@ Result<TrialFindings> FindUnnoticedDamage(const ExperimentSetup& setup) {
     has_reached_message =
         has_reached_message || answer.has_complained || answer.served.digests != published;
   }
-  // A cluster may repair a node without a word.
-  if (has_reached_message || setup.scenario.cluster) return TrialFindings();
-  return Status(Code::kUnsupported, "the damage did not reach a message");
+  if (has_reached_message) return TrialFindings();
+  return Status(Code::kUnsupported, kNoMessageReached);
 }
 
 }  // namespace
@@ -182,7 +182,15 @@ Result<ExperimentResult> TryOldKeyOnLeftovers(const ExperimentSetup& setup) {
 }
 
 Result<ExperimentResult> DamageEachFile(const ExperimentSetup& setup) {
-  return RunIfCited(kDamagedFile, setup, FindUnnoticedDamage);
+  ExperimentResult result = RunIfCited(kDamagedFile, setup, FindUnnoticedDamage);
+  // A correct cluster may repair a node without a word, so it passes with a note.
+  if (setup.scenario.cluster && result.is_inconclusive &&
+      result.unchecked.back().find(kNoMessageReached) != std::string::npos) {
+    return ExperimentResult{
+        .unchecked = {"No damage to the cluster's files had a visible effect. It was either "
+                      "repaired, or it did not reach a message."}};
+  }
+  return result;
 }
 
 TrialFindings JudgeDamagedAnswer(const TrialAnswer& answer, const Served& intact, bool must_report,
