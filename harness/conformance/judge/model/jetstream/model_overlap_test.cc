@@ -75,6 +75,16 @@ TEST_F(ModelOverlapTest, ADeleteMayOrMayNotHaveMadeRoom) {
   EXPECT_NE(TryRead({1, 2, 3, 5}), "");
 }
 
+TEST_F(ModelOverlapTest, ADeleteMayPrecedeTheLimitThatWouldRemoveItsMessage) {
+  stream_.max_messages = 3;
+  Do(stream_);
+  AddPublisher({1, 2, 3, 4, 5, 6});
+  AddRemover({{{1, ""}}});
+  EXPECT_EQ(Overlap(), "");
+  EXPECT_EQ(TryRead({4, 5, 6}), "");
+  EXPECT_TRUE(TryRead({1, 4, 5, 6}).starts_with("removed and back: S:1"));
+}
+
 TEST_F(ModelOverlapTest, AKillLeavesOnlyUnansweredRequestsOpen) {
   stream_.max_messages = 100;
   Do(stream_);
