@@ -6,6 +6,7 @@
 #include "harness/conformance/crash/requirements.h"
 #include "harness/conformance/judge/model/jetstream/state_rules.h"
 #include "harness/conformance/reproduction/inquiry.h"
+#include "harness/scenario/kinds.h"
 
 namespace atrest::crash {
 namespace {

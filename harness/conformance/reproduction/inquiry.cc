@@ -9,6 +9,7 @@
 #include "harness/base/print_json.h"
 #include "harness/conformance/reproduction/shell_text.h"
 #include "harness/drivers/jetstream/requests.h"
+#include "harness/scenario/kinds.h"
 
 namespace atrest::reproduction {
 namespace {

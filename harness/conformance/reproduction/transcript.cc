@@ -4,6 +4,7 @@
 
 #include "harness/base/text.h"
 #include "harness/conformance/reproduction/shell_text.h"
+#include "harness/scenario/kinds.h"
 #include "harness/stores/sealing.h"
 #include "reference/base/bytes.h"
 

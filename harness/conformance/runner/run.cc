@@ -24,6 +24,7 @@
 #include "harness/drivers/process/jobs.h"
 #include "harness/drivers/process/setup_error.h"
 #include "harness/scenario/needs.h"
+#include "harness/scenario/verdict/known_race.h"
 #include "reference/base/assign.h"
 
 namespace atrest::runner {

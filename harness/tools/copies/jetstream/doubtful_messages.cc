@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "harness/base/text.h"
+#include "harness/stores/jetstream/stream_rules.h"
 
 namespace atrest::rescue {
 

@@ -8,6 +8,7 @@
 
 #include "harness/base/shell_word.h"
 #include "harness/nats/settings.h"
+#include "harness/stores/jetstream/consumer_log.h"
 #include "harness/stores/jetstream/stream_rules.h"
 #include "harness/tools/analysis/finding_ids.h"
 #include "harness/tools/rescue/jetstream/configuration.h"

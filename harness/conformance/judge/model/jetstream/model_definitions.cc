@@ -4,6 +4,7 @@
 #include "harness/conformance/judge/model/jetstream/definitions.h"
 #include "harness/conformance/judge/model/jetstream/model.h"
 #include "harness/conformance/judge/model/jetstream/state_rules.h"
+#include "harness/scenario/kinds.h"
 
 namespace atrest::oracle {
 namespace {
