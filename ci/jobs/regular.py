@@ -76,6 +76,6 @@ def job_compilers(run: Run) -> None:
     The test simulated_hashes shows that clang's build gives the same results as that of g++.
     """
     run.install("clang")
-    run.build("dev")
+    run.build("separate")
     run.build("clang")
     run.test("clang", *NOT_LONG)

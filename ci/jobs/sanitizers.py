@@ -24,7 +24,10 @@ TESTS = {
     "selection": (*NOT_LONG, "-E", f"^({'|'.join(NOT_SELECTED)})$"),
     "codec": ("-L", "^codec$"),
     "ladder": ("-R", "DamageLadder"),
+    "overlap": ("-R", "^(overlap|shared_cluster)$"),
 }
+# The build targets of the values that do not need everything.
+TARGETS = {"codec": ["tests_codec"], "overlap": ["atrest", "atrest-server"]}
 
 
 def test_sanitized(run: Run, preset: str, tests: str) -> None:
@@ -43,7 +46,7 @@ def test_sanitized(run: Run, preset: str, tests: str) -> None:
 
 def build_and_test(run: Run, preset: str) -> None:
     run.install()
-    run.build(preset, *(["tests_codec"] if run.options.tests == "codec" else []))
+    run.build(preset, *TARGETS.get(run.options.tests, []))
     test_sanitized(run, preset, run.options.tests)
 
 
