@@ -2,7 +2,6 @@
 
 Each class plants a fault that only a cluster shows, unless its name begins with Correct.
 """
-import contextlib
 import os
 import pathlib
 import sys
@@ -70,17 +69,20 @@ class ConstantKey(CorrectWithCrc):
 
 
 class CorrectWithSpareLog(Node):
-    """A start silently restores the log from a second copy, if that is intact."""
+    """A start silently restores the log by a majority of three copies in another file."""
 
     def open(self, directory: str, settings: Settings) -> None:
         spare = pathlib.Path(directory, "spare")
-        with contextlib.suppress(FileNotFoundError, zlib.error):
-            spare.with_name("log").write_bytes(zlib.decompress(spare.read_bytes()))
+        if spare.exists():
+            data = spare.read_bytes()
+            size = len(data) // 3
+            spare.with_name("log").write_bytes(
+                bytes(sorted(data[at::size])[1] for at in range(size)))
         super().open(directory, settings)
 
     def write(self, channel: str, payload: bytes, cipher: str) -> None:
         super().write(channel, payload, cipher)
-        self.path.with_name("spare").write_bytes(zlib.compress(self.path.read_bytes(), 0))
+        self.path.with_name("spare").write_bytes(self.path.read_bytes() * 3)
 
 
 class RefusesSnapshot(Correct):
