@@ -9,6 +9,7 @@
 #include <algorithm>
 #include <cctype>
 #include <exception>
+#include <memory>
 #include <vector>
 
 namespace atrest::crypto {
@@ -85,8 +86,11 @@ bool BeginsLikeSeed(std::string_view text) {
   return text.starts_with("SO") || text.starts_with("SA") || text.starts_with("SU");
 }
 
-Botan::Ed25519_PrivateKey KeyOfSeed(const Secret& seed) {
-  return Botan::Ed25519_PrivateKey(NkeyBytes(seed.view().begin(), seed.view().end()));
+// Keys are destroyed only through their base class, which rules out std::make_unique. Otherwise
+// clang emits a destructor that displaces the one in a static Botan from g++, but lacks its thunks.
+std::unique_ptr<Botan::Private_Key> KeyOfSeed(const Secret& seed) {
+  return std::unique_ptr<Botan::Private_Key>(
+      new Botan::Ed25519_PrivateKey(NkeyBytes(seed.view().begin(), seed.view().end())));
 }
 
 }  // namespace
@@ -103,8 +107,9 @@ bool VerifyNkey(std::string_view public_key, std::string_view nonce,
   std::ranges::replace(standard, '-', '+');
   std::ranges::replace(standard, '_', '/');
   const NkeyBytes bytes = Botan::base64_decode(standard);
-  const Botan::Ed25519_PublicKey verifying(key.data(), key.size());
-  return Botan::PK_Verifier(verifying, "Pure")
+  const std::unique_ptr<Botan::Public_Key> verifying(
+      new Botan::Ed25519_PublicKey(key.data(), key.size()));
+  return Botan::PK_Verifier(*verifying, "Pure")
       .verify_message(AsBytes(nonce).data(), nonce.size(), bytes.data(), bytes.size());
 } catch (const std::exception&) {
   return false;
@@ -132,13 +137,13 @@ std::string ReadUserJwt(std::string_view file) {
 }
 
 std::string PublicNkey(const Secret& seed) {
-  return EncodeNkey(kUserPrefix, KeyOfSeed(seed).public_key_bits());
+  return EncodeNkey(kUserPrefix, KeyOfSeed(seed)->public_key_bits());
 }
 
 std::string SignNonce(const Secret& seed, std::string_view nonce) {
   Botan::Null_RNG unused;
-  const Botan::Ed25519_PrivateKey key = KeyOfSeed(seed);
-  return Base64Url(Botan::PK_Signer(key, unused, "Pure")
+  const auto key = KeyOfSeed(seed);
+  return Base64Url(Botan::PK_Signer(*key, unused, "Pure")
                        .sign_message(AsBytes(nonce).data(), nonce.size(), unused));
 }
 
