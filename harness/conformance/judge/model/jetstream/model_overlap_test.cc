@@ -76,6 +76,9 @@ TEST_F(ModelOverlapTest, ADeleteMayOrMayNotHaveMadeRoom) {
 }
 
 TEST_F(ModelOverlapTest, ADeleteMayPrecedeTheLimitThatWouldRemoveItsMessage) {
+  // Only a known release is blamed for deleting a message that is gone.
+  model_ = JetstreamModel({{"K", "the key"}}, 1, {.version = {14, 5}});
+  Require(Start());
   stream_.max_messages = 3;
   Do(stream_);
   AddPublisher({1, 2, 3, 4, 5, 6});
