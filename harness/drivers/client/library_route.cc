@@ -1,14 +1,28 @@
 #include "harness/drivers/client/library_route.h"
 
 #include <algorithm>
+#include <atomic>
 
 #include "harness/drivers/client/access.h"
 #include "harness/drivers/client/callees.h"
 #include "harness/drivers/client/login_check.h"
+#include "harness/drivers/process/jobs.h"
 #include "reference/base/assign.h"
 
 namespace atrest::client {
 namespace {
+
+std::atomic<size_t> route_count = 0;
+
+// A fork would inherit the open library without the threads that run its timers and callbacks and
+// free its messages.
+Status CloseIdleLibrary() {
+  constexpr int64_t kCloseMaxMs = 60'000;
+  if (route_count > 0) return {};
+  const natsStatus closed = nats_CloseAndWait(kCloseMaxMs);
+  if (closed == NATS_OK || closed == NATS_NOT_INITIALIZED) return {};
+  return {Code::kIo, std::string("cannot close the client library: ") + natsStatus_GetText(closed)};
+}
 
 // A server never answers a request that it denies. Closing the connection ends the wait at once.
 void CloseIfDenied(natsConnection* connection, natsSubscription* /*subscription*/,
@@ -30,6 +44,13 @@ Status InWordsOfLibrary(const Status& failure) {
 }
 
 }  // namespace
+
+LibraryRoute::LibraryRoute() {
+  ++route_count;
+  runner::BeforeForkingWorkers(CloseIdleLibrary);
+}
+
+LibraryRoute::~LibraryRoute() { --route_count; }
 
 Status LibraryRoute::Open(const Endpoint& server, Duration wait_max, natsOptions* options) {
   server_ = server;

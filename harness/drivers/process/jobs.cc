@@ -72,6 +72,7 @@ void Alarm(int64_t ms) {
 }
 
 int64_t own_piece_ms = 0;  // Of the worker that this process is.
+std::atomic<Status (*)()> before_forking = nullptr;
 
 // The pieces that have been told of. They end about in their order, so that little is kept of many.
 class Told {
@@ -152,6 +153,7 @@ class Pool {
   }
 
   Status Hire(size_t place) {
+    if (const auto end_threads = before_forking.load()) ATREST_TRY(end_threads());
     int ends[2];
     if (::pipe2(ends, O_CLOEXEC) != 0) return {Code::kIo, "no pipe for a job"};
     board_.doing[place] = kNothing;
@@ -318,6 +320,8 @@ Result<std::string> DoApart(int64_t limit_ms, const std::function<std::string()>
   ATREST_TRY(done);
   return result;
 }
+
+void BeforeForkingWorkers(Status (*end_threads)()) { before_forking = end_threads; }
 
 void RenewPieceTime() {
   if (own_piece_ms > 0) Alarm(own_piece_ms);

@@ -55,6 +55,10 @@ Status DoInJobs(const Jobs& jobs);
 // error says how the process has ended. A worker that calls this is not timed meanwhile.
 Result<std::string> DoApart(int64_t limit_ms, const std::function<std::string()>& work);
 
+// Has `end_threads` called before each worker is forked. It is for the client library, whose
+// threads outlive its connections. Its error ends the work.
+void BeforeForkingWorkers(Status (*end_threads)());
+
 // Gives the current piece its whole time again. Does nothing outside a worker with a limit.
 void RenewPieceTime();
 

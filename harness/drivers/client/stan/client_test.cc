@@ -8,6 +8,7 @@
 #include <string>
 
 #include "harness/drivers/client/testing/fake_nats.h"
+#include "harness/drivers/process/jobs.h"
 #include "reference/wire/stan_messages.pb.h"
 
 namespace atrest::driver {
@@ -84,6 +85,30 @@ scenario::Subscribe To(const std::string& channel, bool manual_acks = false) {
   subscribe.channel = channel;
   subscribe.manual_acks = manual_acks;
   return subscribe;
+}
+
+// A thread of the library delivers the acknowledgement. The client vanishes with work in flight.
+std::string PublishAndVanish() {
+  const Streaming server([](Client&, const Message& it) { return it.subject == "pub.silent"; });
+  const auto client = server.Connect();
+  EXPECT_TRUE(client->Subscribe(To("foo")).ok());
+  const Status published = client->Publish("foo", "payload");
+  EXPECT_TRUE(client->BeginPublish("silent", "payload").ok());
+  return published.ok() ? "acknowledged" : published.message();
+}
+
+TEST(StanClientTest, AWorkerAndItsParentCanUseTheLibraryInTurn) {
+  ASSERT_EQ(PublishAndVanish(), "acknowledged");
+  const auto apart = runner::DoApart(4 * kLong.count(), PublishAndVanish);
+  EXPECT_EQ(apart.ok() ? apart.value() : apart.status().message(), "acknowledged");
+  EXPECT_EQ(PublishAndVanish(), "acknowledged");
+}
+
+TEST(StanClientTest, AnOpenConnectionSurvivesTheForkOfAWorker) {
+  const Streaming server;
+  const auto client = server.Connect();
+  EXPECT_TRUE(runner::DoApart(kLong.count(), [] { return std::string(); }).ok());
+  EXPECT_TRUE(client->Publish("foo", "payload").ok());
 }
 
 TEST(StanClientTest, ARefusedSubscriptionMayStillGetMessages) {
