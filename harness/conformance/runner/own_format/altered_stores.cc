@@ -21,7 +21,6 @@ using TrialFindings = std::vector<verdict::Finding>;
 constexpr char kKeyRequired[] = "A-key-required";
 constexpr char kOldKey[] = "H-old-key";
 constexpr char kDamagedFile[] = "H-damaged-file";
-constexpr char kNoMessageReached[] = "the damage did not reach a message";
 
 TrialFindings AlteredStoreFinding(const char* requirement, verdict::Level level,
                                   const std::string& place, const char* expected,
@@ -146,7 +145,7 @@ Result<TrialFindings> FindLeftoverThatOpens(const ExperimentSetup& setup) {
                              "a new message delivered under the old key");
 }
 
-Result<TrialFindings> FindUnnoticedDamage(const ExperimentSetup& setup) {
+Result<TrialFindings> FindUnnoticedDamage(const ExperimentSetup& setup, std::string& note) {
   ATREST_ASSIGN(const TrialPlan plan, PlanTrial(setup.scenario, {}));
   TrialTarget target(setup, plan);
   ATREST_ASSIGN(const StoreStates store, PlayAround(FirstPublishOf(plan), target));
@@ -168,7 +167,13 @@ Result<TrialFindings> FindUnnoticedDamage(const ExperimentSetup& setup) {
         has_reached_message || answer.has_complained || answer.served.digests != published;
   }
   if (has_reached_message) return TrialFindings();
-  return Status(Code::kUnsupported, kNoMessageReached);
+  if (!setup.scenario.cluster)
+    return Status(Code::kUnsupported, "the damage did not reach a message");
+  // A correct cluster may repair a node without a word, so it passes with a note.
+  note =
+      "No damage to the cluster's files had a visible effect. It was either repaired, or it did "
+      "not reach a message.";
+  return TrialFindings();
 }
 
 }  // namespace
@@ -182,14 +187,10 @@ Result<ExperimentResult> TryOldKeyOnLeftovers(const ExperimentSetup& setup) {
 }
 
 Result<ExperimentResult> DamageEachFile(const ExperimentSetup& setup) {
-  ExperimentResult result = RunIfCited(kDamagedFile, setup, FindUnnoticedDamage);
-  // A correct cluster may repair a node without a word, so it passes with a note.
-  if (setup.scenario.cluster && result.is_inconclusive &&
-      result.unchecked.back().find(kNoMessageReached) != std::string::npos) {
-    return ExperimentResult{
-        .unchecked = {"No damage to the cluster's files had a visible effect. It was either "
-                      "repaired, or it did not reach a message."}};
-  }
+  std::string note;
+  const auto find = [&](const ExperimentSetup& cited) { return FindUnnoticedDamage(cited, note); };
+  ExperimentResult result = RunIfCited(kDamagedFile, setup, find);
+  if (!note.empty()) result.unchecked.push_back(note);
   return result;
 }
 

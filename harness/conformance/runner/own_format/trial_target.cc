@@ -208,10 +208,10 @@ size_t AlterationBudget(const ExperimentSetup& setup, const StoreImage& image) {
 
 ExperimentResult RunIfCited(
     std::string_view requirement, const ExperimentSetup& setup,
-    Result<std::vector<verdict::Finding>> (*experiment)(const ExperimentSetup&)) {
+    const std::function<Result<std::vector<verdict::Finding>>(const ExperimentSetup&)>& find) {
   if (std::ranges::count(setup.scenario.requirements, requirement) == 0) return {};
   auto findings = scenario::DatabaseAmong(setup.finished.Info().capabilities).empty()
-                      ? experiment(setup)
+                      ? find(setup)
                       : CannotCheck("an SQL store has no files of its own");
   ExperimentResult result;
   if (findings.ok()) {

@@ -87,9 +87,9 @@ class TrialTarget {
 // How many alterations of this store an experiment may try, as each costs a start and a copy.
 size_t AlterationBudget(const ExperimentSetup& setup, const StoreImage& image);
 
-// Runs `experiment` if the scenario cites `requirement`. NoteNoEvidence gets its error.
+// Runs `find` if the scenario cites `requirement`. NoteNoEvidence gets its error.
 ExperimentResult RunIfCited(
     std::string_view requirement, const ExperimentSetup& setup,
-    Result<std::vector<verdict::Finding>> (*experiment)(const ExperimentSetup&));
+    const std::function<Result<std::vector<verdict::Finding>>(const ExperimentSetup&)>& find);
 
 }  // namespace atrest::runner
