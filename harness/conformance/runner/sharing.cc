@@ -1,12 +1,14 @@
 #include "harness/conformance/runner/sharing.h"
 
 #include <algorithm>
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
 #include <utility>
 
 #include "harness/conformance/policy/failure.h"
+#include "harness/conformance/policy/same_failure.h"
 #include "harness/conformance/runner/summary.h"
 #include "harness/conformance/suite/shared_cluster.h"
 #include "harness/drivers/process/interruption.h"
@@ -35,14 +37,15 @@ struct SharedViolation {
   bool is_of_bystander;  // Another member has ended the run.
 };
 
-// A bystander's harm was judged beside the failure of another, so its own list may yet explain it.
-bool Reproduces(const Verdict& alone, const SharedViolation& seen) {
-  const verdict::Harm harm = verdict::HarmOf(seen.finding);
-  return std::ranges::any_of(policy::FailuresOf(alone), [&](const policy::Failure& failure) {
-    return failure.is_violation() && (failure.is_new() || seen.is_of_bystander) &&
-           failure.finding().requirement == seen.finding.requirement &&
-           verdict::HarmOf(failure.finding()) == harm;
-  });
+bool LosesAsMuch(const Verdict& alone, verdict::Finding shared) {
+  std::erase_if(shared.impacts, std::not_fn(verdict::IsLoss));
+  // A history that runs alone has its streams in the global account.
+  for (verdict::Impact& loss : shared.impacts) loss.stream.erase(0, loss.stream.find('/') + 1);
+  const auto is_within = [](const verdict::Impact& loss, size_t size) {
+    return size > 0 && loss.sequences.size() <= size;
+  };
+  return shared.impacts.empty() ||
+         std::ranges::equal(shared.impacts, policy::SizesOfHarm(shared, alone), is_within);
 }
 
 class SharingRun {
@@ -101,7 +104,8 @@ class SharingRun {
   bool IsReproduced(const SharedViolation& seen, const suite::SharedCluster& shared,
                     const std::vector<const Scenario*>& members) const {
     const auto reproduces = [&](const Scenario* member) {
-      return verdicts_.contains(member) && Reproduces(verdicts_.at(member), seen);
+      return verdicts_.contains(member) &&
+             ReproducesAlone(verdicts_.at(member), seen.finding, seen.is_of_bystander);
     };
     return shared.OwnerOf(seen.finding) ? reproduces(members[seen.member])
                                         : std::ranges::any_of(members, reproduces);
@@ -186,6 +190,15 @@ class SharingRun {
 };
 
 }  // namespace
+
+bool ReproducesAlone(const Verdict& alone, const verdict::Finding& shared, bool is_of_bystander) {
+  const bool may_be_known = is_of_bystander && LosesAsMuch(alone, shared);
+  return std::ranges::any_of(policy::FailuresOf(alone), [&](const policy::Failure& failure) {
+    return failure.is_violation() && (failure.is_new() || may_be_known) &&
+           failure.finding().requirement == shared.requirement &&
+           verdict::HarmOf(failure.finding()) == verdict::HarmOf(shared);
+  });
+}
 
 std::vector<Verdict> RunGroup(const std::vector<Scenario>& scenarios,
                               const std::vector<size_t>& group, const RunContext& context) {

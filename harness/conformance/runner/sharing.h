@@ -11,6 +11,12 @@
 
 namespace atrest::runner {
 
+// Whether the verdict of a history that has run alone accounts for a new violation in the shared
+// cluster. A bystander's harm was judged beside the failure of another history, so a known failure
+// of its own may explain it, unless that loses less.
+bool ReproducesAlone(const verdict::Verdict& alone, const verdict::Finding& shared,
+                     bool is_of_bystander);
+
 // Returns a settled verdict for each index in `group`, in that order.
 std::vector<verdict::Verdict> RunGroup(const std::vector<scenario::Scenario>& scenarios,
                                        const std::vector<size_t>& group, const RunContext& context);
