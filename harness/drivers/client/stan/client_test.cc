@@ -87,21 +87,21 @@ scenario::Subscribe To(const std::string& channel, bool manual_acks = false) {
   return subscribe;
 }
 
-// A thread of the library delivers the acknowledgement. The client vanishes with work in flight.
-std::string PublishAndVanish() {
+// A thread that all connections share delivers the echo. The client vanishes with work in flight.
+std::string EchoAndVanish() {
   const Streaming server([](Client&, const Message& it) { return it.subject == "pub.silent"; });
   const auto client = server.Connect();
   EXPECT_TRUE(client->Subscribe(To("foo")).ok());
-  const Status published = client->Publish("foo", "payload");
+  const Status echoed = client->Echo();
   EXPECT_TRUE(client->BeginPublish("silent", "payload").ok());
-  return published.ok() ? "acknowledged" : published.message();
+  return echoed.ok() ? "echoed" : echoed.message();
 }
 
 TEST(StanClientTest, AWorkerAndItsParentCanUseTheLibraryInTurn) {
-  ASSERT_EQ(PublishAndVanish(), "acknowledged");
-  const auto apart = runner::DoApart(4 * kLong.count(), PublishAndVanish);
-  EXPECT_EQ(apart.ok() ? apart.value() : apart.status().message(), "acknowledged");
-  EXPECT_EQ(PublishAndVanish(), "acknowledged");
+  ASSERT_EQ(EchoAndVanish(), "echoed");
+  const auto apart = runner::DoApart(4 * kLong.count(), EchoAndVanish);
+  EXPECT_EQ(apart.ok() ? apart.value() : apart.status().message(), "echoed");
+  EXPECT_EQ(EchoAndVanish(), "echoed");
 }
 
 TEST(StanClientTest, AnOpenConnectionSurvivesTheForkOfAWorker) {
