@@ -2,7 +2,8 @@
 """Freezes the suite as it is: freeze_suite.py VERSION writes scenarios/suites/VERSION.json.
 
 A version lists every scenario with a hash of its content, and the requirements that count in it
-(docs/test-a-server.md). One that is there is never written again.
+(docs/test-a-server.md). VERSION.variants.txt beside it keeps the variants that `--ci` selects. A
+version that is there is never written again.
 """
 import hashlib
 import json
@@ -67,6 +68,9 @@ def freeze(root, version):
     path.parent.mkdir(exist_ok=True)
     with path.open("x") as file:
         file.write(text)
+    variants = root / "scenarios/variants.txt"
+    path.with_suffix(".variants.txt").write_bytes(
+        variants.read_bytes() if variants.exists() else b"")
     return path
 
 

@@ -88,6 +88,13 @@ class TreeTest(unittest.TestCase):
         (self.root / "scenarios/a/claim.json").unlink()
         self.assertIn("scenarios/suites/1.0.json: a/claim is frozen there and gone", self.errors())
 
+    def test_a_version_keeps_its_selection_of_variants(self):
+        self.write("variants.txt", "a/claim+kill\n")
+        path = freeze_suite.freeze(self.root, "1.0")
+        self.write("variants.txt", "a/claim+cold\n")
+        self.assertRaises(FileExistsError, freeze_suite.freeze, self.root, "1.0")
+        self.assertEqual(path.with_name("1.0.variants.txt").read_text(), "a/claim+kill\n")
+
     def test_a_version_is_never_written_again(self):
         path = freeze_suite.freeze(self.root, "1.0")
         before = path.read_text()

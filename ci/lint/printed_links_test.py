@@ -31,6 +31,8 @@ PRINTED = {
            """ + " ".join(f"docs/server-defects.md#js-{number}" for number in range(78, 93)),
     "0.7": "docs/reference/state-checks.md " + " ".join(
         f"docs/server-defects.md#js-{number}" for number in (*range(93, 100), *range(110, 126))),
+    "0.8": "docs/reference/cluster-faults.md " + " ".join(
+        f"docs/server-defects.md#js-{number}" for number in range(126, 135)),
 }
 # Release 0.1 also prints these, which no later release has had.
 PRINTED_AND_MOVED = """LANGUAGE.md RAFT.md bug-catalogue.md documentation.md

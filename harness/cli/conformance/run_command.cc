@@ -225,7 +225,7 @@ std::vector<std::string> VariantPatterns(const RunArguments& arguments, const su
       suite::EvidenceFor(target.capabilities, profile) == verdict::Evidence::kOwnFormat)
     return patterns;
   for (const std::string& id :
-       ValueOr(suite.LoadCiVariants(target.version), ExitCode::kHarnessFailed)) {
+       ValueOr(suite.LoadCiVariants(target.version, arguments.version), ExitCode::kHarnessFailed)) {
     if (!arguments.names_scenarios ||
         std::ranges::count(arguments.patterns, suite::OriginalOf(id)) == 0)
       patterns.push_back(id);

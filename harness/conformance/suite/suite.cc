@@ -234,8 +234,10 @@ Result<std::set<std::string>> Suite::LoadQuick() const {
   return ReadIds(*files_, root_ + "/scenarios/quick.txt");
 }
 
-Result<std::set<std::string>> Suite::LoadCiVariants(const std::string& version) const {
-  const std::string path = root_ + "/scenarios/variants.txt";
+Result<std::set<std::string>> Suite::LoadCiVariants(const std::string& version,
+                                                    const std::string& frozen) const {
+  std::string path = root_ + "/scenarios/" + kVersions + frozen + ".variants.txt";
+  if (frozen.empty() || !files_->Exists(path)) path = root_ + "/scenarios/variants.txt";
   ATREST_ASSIGN(const auto selection, ReadSelection(*files_, path));
   const std::optional<nats::Release> release = nats::ServerReleaseIn(version);
   std::set<std::string> ids;

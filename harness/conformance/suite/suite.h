@@ -58,8 +58,10 @@ class Suite {
   Result<std::set<std::string>> LoadQuick() const;
 
   // The ids in scenarios/variants.txt, which `run --ci` adds to their originals. It leaves out
-  // those whose line has a range of releases without the one in the target's `version`.
-  Result<std::set<std::string>> LoadCiVariants(const std::string& version) const;
+  // those whose line has a range of releases without the one in the target's `version`. The
+  // suite `frozen` has its own copy of that file, unless release 0.8 or an earlier one froze it.
+  Result<std::set<std::string>> LoadCiVariants(const std::string& version,
+                                               const std::string& frozen = "") const;
   // Why scenarios/file_store_only.txt excludes a scenario from SQL stores; "" if it does not.
   std::string WhyOnlyForFiles(const std::string& id) const;
 

@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """A list of known failures keeps working when the suite grows: older_lists_test.py ATREST."""
 import json
+import shutil
 import sys
 import tarfile
 import unittest
@@ -154,6 +155,19 @@ class VariantsTest(program.ProgramTest):
             self.assertEqual((code, one["id"]), (0, name))
             self.assertRegex("\n".join(one["trace"]), "(?s)cipher=(AES|CHACHA).*kill")
         self.ended(64, "run", "crypto/tampering/detect_tag+kill", "--target", "inproc")
+
+    def test_a_pinned_suite_keeps_its_selection_of_variants(self):
+        root = self.folder / "root"
+        shutil.copytree(program.ROOT / "scenarios", root / "scenarios")
+        for name in ("fixtures", "harness"):
+            (root / name).symlink_to(program.ROOT / name)
+        name = "crypto/round_trip/several_channels"
+        (root / "scenarios/variants.txt").write_text(f"{name}+cold\n")
+        for pin, marks in (([], "+cold"), (["--suite-version", "0.8"], "+read+kill")):
+            code, report = self.report("run", "--ci", f"{name}*", "--target", "inproc", "--root",
+                                       root, *pin)
+            ran = {one["id"] for one in report["scenarios"] if one["verdict"] == "pass"}
+            self.assertEqual((code, ran), (0, {name, name + marks}))
 
 
 if __name__ == "__main__":
