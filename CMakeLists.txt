@@ -1,6 +1,6 @@
 cmake_minimum_required(VERSION 3.25)
 # The only source of the version. It names the release that this tree will become.
-project(atrest VERSION 0.8.0 LANGUAGES NONE)
+project(atrest VERSION 0.9.0 LANGUAGES NONE)
 
 # A project that includes this one gets atrest_add_conformance_test and atrest::embedded, but none
 # of our options or tests. The programs and the library are prebuilt, or are built separately.
@@ -28,7 +28,8 @@ option(ATREST_TESTS "Build the tests, which need more packages than the programs
 set(ATREST_TEST_TIMEOUT_S 600 CACHE STRING "Seconds after which CTest ends one test")
 option(ATREST_LIBFUZZER "Link fuzz targets with libFuzzer; else with a main that replays seeds" OFF)
 option(ATREST_UNITY "Compile the files of a folder in groups: twice as fast, all at once" OFF)
-option(ATREST_WERROR "Treat compiler warnings as errors" OFF)
+option(ATREST_QUICK "Compile quickly and optimise little, see cmake/quick.cmake" OFF)
+option(ATREST_WERROR "Treat the warnings of any compiler as errors" OFF)
 option(ATREST_FAULTS "Build in the faults that can be switched on, reference/base/fault.h" ON)
 
 find_program(CCACHE ccache)
@@ -42,6 +43,9 @@ include(cmake/flags.cmake)
 include(GNUInstallDirs)
 include(cmake/packages.cmake)
 include(cmake/atrest.cmake)
+if(ATREST_QUICK)
+  include(cmake/quick.cmake)
+endif()
 if(ATREST_TESTS)
   enable_testing()
   include(GoogleTest)
@@ -72,4 +76,7 @@ if(ATREST_TESTS)
   add_subdirectory(adapters/cpp)
   atrest_shared_test_programs()
   include(cmake/script_tests.cmake)
+endif()
+if(ATREST_QUICK)
+  atrest_precompile_all()
 endif()

@@ -26,7 +26,9 @@ describe() {
     g++) echo "g++ 12 or later, or clang 14 or later" ;;
     cmake) echo "CMake 3.25 or later" ;;
     ninja-build) echo "Ninja" ;;
-    ccache | mold) echo "$1 (optional)" ;;
+    ccache) echo "ccache (optional)" ;;
+    clang) echo "clang 14 or later (optional; the quick build needs it)" ;;
+    mold) echo "mold (optional; the quick build needs it)" ;;
     python3) echo "Python 3.11 or later" ;;
     libboost*) echo "Boost 1.81 or later" ;;
     libbotan*) echo "Botan 2.19 or 3" ;;
@@ -58,7 +60,7 @@ programs=(g++ cmake ninja-build pkg-config ccache mold python3 "${boost[@]}" "$b
           libarchive-dev libdeflate-dev libisal-dev libpugixml-dev libssl-dev zlib1g-dev libpq-dev
           libmariadb-dev libzstd-dev)
 demo=("${programs[@]}" python3-cryptography libgtest-dev libgmock-dev librapidcheck-dev
-      libprotobuf-dev protobuf-compiler nats-server)
+      libprotobuf-dev protobuf-compiler nats-server clang)
 list=
 exit_after_naming=1
 case "${1:-}" in

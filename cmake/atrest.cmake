@@ -35,8 +35,8 @@
 # Without ATREST_TESTS there are libraries and programs only.
 #
 # LABELS codec puts a test among those that `ci/run.py asan --tests codec` runs. The
-# target tests_LABEL builds the programs of a label; tests_plain those without one, and the programs
-# that scripts test.
+# target tests_LABEL builds the programs of a label; tests_plain those without one, and
+# tests_script those that scripts test.
 
 include(${CMAKE_CURRENT_LIST_DIR}/test_labels.cmake)
 
@@ -70,10 +70,21 @@ function(atrest_unity target)
   endif()
   list(FILTER ARGN INCLUDE REGEX "\\.cc$")
   list(TRANSFORM ARGN PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/ REGEX "^[^/]")
+  # The files that the quick build optimises have groups of their own. These come first, because
+  # the linker keeps the first copy of an inline function.
+  set(hot ${ARGN})
+  list(REMOVE_ITEM ARGN ${ATREST_HOT})
+  list(REMOVE_ITEM hot ${ARGN})
+  if(hot)
+    atrest_group(${target} ${CMAKE_CURRENT_BINARY_DIR}/${target}_hot ${hot})
+  endif()
+  atrest_group(${target} ${CMAKE_CURRENT_BINARY_DIR}/${target} ${ARGN})
+endfunction()
+
+function(atrest_group target prefix)
   if(ATREST_SANITIZE)
     list(PREPEND ARGN --small)
   endif()
-  set(prefix ${CMAKE_CURRENT_BINARY_DIR}/${target})
   execute_process(
     COMMAND ${ATREST_PYTHON} ${PROJECT_SOURCE_DIR}/cmake/unity_groups.py
             --base=${ATREST_UNITY_BASE} --out=${prefix} ${ARGN}
@@ -241,7 +252,11 @@ function(atrest_executable name)
   target_include_directories(${name} PRIVATE ${PROJECT_SOURCE_DIR})
   target_link_libraries(${name} PRIVATE ${ARG_DEPS})
   set_target_properties(${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
-  atrest_label_target(${name})
+  atrest_label_target(${name} script)
+  # A link to the quick build (ci/jobs/quick_build.py) must not pass for this build's program.
+  if(IS_SYMLINK ${CMAKE_BINARY_DIR}/bin/${name})
+    file(REMOVE ${CMAKE_BINARY_DIR}/bin/${name})
+  endif()
 endfunction()
 
 function(atrest_fuzzer name)
@@ -312,5 +327,11 @@ function(atrest_python_test name)
     # The first line of unittest has one character for each test, "s" for a skipped one.
     SKIP_REGULAR_EXPRESSION "^s+\n-+\nRan [^\n]+\n\nOK \\(skipped="
     ENVIRONMENT "${environment}")
+  if(NOT ARG_ARGS MATCHES "_test>")
+    list(APPEND ARG_LABELS script)
+  endif()
+  if(NOT (name IN_LIST ATREST_FIRST_SCRIPTS OR long IN_LIST ARG_LABELS))
+    list(APPEND ARG_LABELS extended)
+  endif()
   atrest_label_test(${name} ${ARG_LABELS})
 endfunction()

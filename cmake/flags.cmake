@@ -10,8 +10,9 @@ endif()
 if(ATREST_TESTS)
   add_compile_options(-Wall -Wextra -Wconversion)
 endif()
-# A user's compiler may warn of more than ours, so only developers and CI switch this on.
-if(ATREST_WERROR)
+# A user's compiler may warn of more than ours, so only those of Debian 12 stop at a warning.
+set(compiler "${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION} ${CMAKE_LIBRARY_ARCHITECTURE}")
+if(ATREST_WERROR OR (ATREST_TESTS AND compiler MATCHES "^(GNU 12.2.0|Clang 14.0.6) x86_64-linux"))
   add_compile_options(-Werror)
 endif()
 # g++ 12 sees overlapping copies in operator+ of std::string where there are none (GCC bug 105651).

@@ -1,7 +1,14 @@
 # Tests that are scripts: of the tree itself, of the fixtures, and of the programs as their users
 # meet them. A *_test.py that is not named here is an error. What needs more than half a minute of
-# processor time has the label "long": ./ci/test leaves it out, `ci/run.py long` runs it. A test
-# that starts nats-server needs the label "nats-server" (test_labels.cmake).
+# processor time has the label "long", and a test that starts nats-server needs the label
+# "nats-server" (test_labels.cmake).
+
+# ./ci/test runs only these, so that it stays short. They use every command at least once.
+set(ATREST_FIRST_SCRIPTS
+  tidy citations scenarios_tree fixtures_manifest quick_build_test quick_build_notice demo_test
+  rows_by_name replay_defect adapter_guide adapter_kit simulated_hashes server_process
+  server_cluster fuzz_program compare_program crash_program inspect_program audit_program
+  rescue_program reseal_program restore_program move_program)
 
 atrest_python_test(tidy SCRIPT ci/lint/tidy.py)
 atrest_python_test(tidy_test SCRIPT ci/lint/tidy_test.py)
@@ -10,7 +17,8 @@ atrest_python_test(suite_tests_test SCRIPT cmake/suite_tests_test.py
   ARGS ${CMAKE_CTEST_COMMAND} ${CMAKE_COMMAND})
 atrest_python_test(machine_test SCRIPT ci/jobs/machine_test.py)
 atrest_python_test(demo_test SCRIPT ci/jobs/demo_test.py
-  ARGS "$<TARGET_FILE:atrest-demo>" "$<TARGET_FILE:atrest>" LABELS nats-server)
+  ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
+atrest_python_test(quick_build_test SCRIPT ci/jobs/quick_build_test.py)
 atrest_python_test(affected_test SCRIPT ci/jobs/affected_test.py)
 atrest_python_test(gates_test SCRIPT ci/jobs/gates_test.py)
 atrest_python_test(jobs_test SCRIPT ci/jobs/jobs_test.py ARGS "$<TARGET_FILE_DIR:atrest>")
@@ -40,8 +48,7 @@ set(promises_test SCRIPT ci/compat/promises_test.py
 atrest_python_test(promises ${promises_test} PromisesTest BrokenProgramTest LossTest)
 atrest_python_test(promises_nats_server ${promises_test} NatsServerTest BrokenMoveTest
   LABELS nats-server)
-# .ci/run also runs this one.
-atrest_python_test(promises_suites ${promises_test} SuitesTest LABELS long)
+atrest_python_test(promises_suites ${promises_test} SuitesTest)
 atrest_python_test(promises_long ${promises_test} LongTest LABELS long nats-server)
 atrest_python_test(judged_runs SCRIPT ci/compat/judged_test.py ARGS "$<TARGET_FILE:atrest>")
 set(own_stores_test SCRIPT harness/tools/inspect/own_stores_test.py
@@ -274,7 +281,7 @@ if(NODE)
       ${ATREST_PYTHON}
     WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
   set_tests_properties(node_client PROPERTIES
-    TIMEOUT ${ATREST_TEST_TIMEOUT_S} SKIP_RETURN_CODE 77
+    TIMEOUT ${ATREST_TEST_TIMEOUT_S} SKIP_RETURN_CODE 77 LABELS "extended;script"
     ENVIRONMENT NODE_PATH=${PROJECT_SOURCE_DIR}/build/npm/node_modules)
 endif()
 atrest_python_test(packaging SCRIPT packaging/packaging_test.py
@@ -303,5 +310,5 @@ atrest_python_test(hostile_clients SCRIPT harness/conformance/bench/load/hostile
   ARGS "$<TARGET_FILE:atrest-server>" "$<TARGET_FILE:atrest-load>")
 # The longest begin first, also where no earlier run has told which they are.
 math(EXPR timeout_s "${ATREST_TEST_TIMEOUT_S} * 5 / 2")
-set_tests_properties(reference_over_the_wire run_program rehearse_program PROPERTIES
+set_tests_properties(reference_over_the_wire run_program rehearse_program promises_suites PROPERTIES
   COST 200 TIMEOUT ${timeout_s})

@@ -1,5 +1,9 @@
 # Gives a test its labels. Both CMake and ctest read this file.
 #
+#   extended   ./ci/test leaves the test out, and ./ci/test --all and .ci/run run it.
+#   long       Only `ci/run.py long` runs it.
+#   script     It needs no program of unit tests, so that a build of tests_script can run it.
+#
 # The tests that start nats-server have the label "nats-server", so that ci/run.py can repeat them
 # with other releases. Every other test finds a program of that name first in its PATH that refuses
 # to start, so a test cannot lack the label unnoticed. The folder ATREST_TEST_PATH, if it is set,

@@ -16,8 +16,7 @@ macro(atrest_add_folders)
   endforeach()
 endmacro()
 
-# What `atrest run` needs for a server program. Nothing here may link the reference server, so that
-# ./ci/demo has its first verdict early.
+# What `atrest run` needs for a server program.
 atrest_begin_union(harness_reading)
 atrest_add_folders(base nats stores stores/stan stores/raftlog stores/jetstream stores/archive)
 set(scenario_folders scenario/verdict conformance/judge/disk scenario drivers/tamper)

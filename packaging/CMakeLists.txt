@@ -56,7 +56,7 @@ if(NOT CMAKE_CROSSCOMPILING OR CMAKE_CROSSCOMPILING_EMULATOR)
     DEPENDS atrest atrest-server atrest-load make_texts.py manual_page.py completion.py
     VERBATIM)
   add_custom_target(texts ALL DEPENDS ${texts}/made)
-  atrest_label_target(texts)
+  atrest_label_target(texts script)
   install(DIRECTORY ${texts}/man/ DESTINATION ${CMAKE_INSTALL_MANDIR}/man1)
   install(DIRECTORY ${texts}/bash/
           DESTINATION ${CMAKE_INSTALL_DATADIR}/bash-completion/completions)
@@ -78,7 +78,7 @@ if(NOT ATREST_SANITIZE)
   target_link_options(portable_launcher PRIVATE -static -s)
   if(ATREST_TESTS)
     set_target_properties(portable_launcher PROPERTIES EXCLUDE_FROM_ALL OFF)
-    atrest_label_target(portable_launcher)
+    atrest_label_target(portable_launcher script)
   endif()
 endif()
 

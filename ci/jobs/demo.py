@@ -1,84 +1,83 @@
 """The job behind ./ci/demo."""
-import pathlib
-from typing import NamedTuple
+import re
+import shlex
+import subprocess
+import textwrap
 
-from jobs.runner import REPORTS, ROOT, Failed, Run, say
+from jobs import quick_build
+from jobs.runner import ATREST, REPORTS, ROOT, Failed, Run, say
 
 HARNESS_FAILED = 70
 INTERRUPTED = 128  # a higher exit code means that a signal ended the command
 DEMO_REPORTS = {"--html": "html", "--junit": "xml", "--json-file": "json", "--markdown": "md"}
-ATREST = "build/release/bin/atrest"
 MAIN_ROWS = ["plaintext-store", "cipher-switch", "wrong-key", "raft-logs"]
+SERVERS = {
+    "reference": "Our reference server has the defects of NATS Streaming 0.25.6 on purpose.",
+    "nats-server": "The same four scenarios now run on the installed nats-server.",
+}
 PLANTED_BUG = ["--target", "canary:cipher-switch"]
 FOUND = "build/found"
+# The parts of atrest's output that the demo shows.
+SCORECARD = r"^Scorecard.*\n(?:.+\n){4}|^Known defects that lose data.*\n(?:  .+\n)+"
+SHRINKING = r"^  \d+ steps.*\n"
+FAILURE = r"^  (?:required|expected|seen|step \d+) .*\n"
+ENDING = """
+The demo succeeded: neither server has a new failure, and the bug was found.
+The reports are build/reports/nats-server.html and build/reports/reference.html.
+Next, test your own server, or try the examples of README.md:
+    export PATH="$PWD/build/release/bin:$PATH"
+    atrest run --server PROGRAM --ci --html report.html"""
 
 
-class Stage(NamedTuple):
-    """The programs that are built, of which the first then tests a target with these scenarios."""
-    notice: str
-    programs: list[str]
-    target: str
-    scenarios: list[str]
+def show(arguments: list[str], excerpt: str, expected: int, *unshown: str) -> int:
+    """Runs atrest, and prints all of its output only if the exit code is not as expected."""
+    say(" \\\n    ".join(textwrap.wrap(f"$ atrest {shlex.join(arguments)}", 74,
+                                       break_on_hyphens=False)))
+    done = subprocess.run([ATREST, *arguments, *unshown], cwd=ROOT, check=False, text=True,
+                          errors="replace", stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+    code = done.returncode if done.returncode >= 0 else INTERRUPTED - done.returncode
+    parts = re.findall(excerpt, done.stdout, re.MULTILINE) if code == expected else []
+    say(("".join(parts) or done.stdout).rstrip())
+    if code > INTERRUPTED:
+        raise Failed(f"signal {code - INTERRUPTED} ended atrest {arguments[0]}", code)
+    return code
 
 
-STAGES = [
-    Stage("First, only the part of atrest that tests nats-server is built.",
-          ["atrest-demo"], "nats-server", ["jetstream/*"]),
-    Stage("Now the other commands, the store tools and the reference server are built.",
-          ["atrest", "atrest-server"], "reference", []),
-]
+def judge(target: str) -> int:
+    say(f"\n{SERVERS[target]}")
+    reports = {option: REPORTS / f"{target}.{suffix}" for option, suffix in DEMO_REPORTS.items()}
+    options = []
+    for option, report in reports.items():
+        report.unlink(missing_ok=True)
+        options += [option, str(report)]
+    code = show(["run", *MAIN_ROWS, "--quick", "--target", target], SCORECARD, 0, *options)
+    if code == 0 and not all(report.exists() for report in reports.values()):
+        raise Failed("atrest run ended with 0 but left no report", HARNESS_FAILED)
+    return code
 
 
-def report_path(stage: Stage, suffix: str) -> pathlib.Path:
-    return REPORTS / f"{stage.target}.{suffix}"
-
-
-def build(run: Run, stage: Stage) -> None:
-    try:
-        if stage is STAGES[0]:
-            run.install(base="demo")
-        say(f"\n{stage.notice}")
-        run.build("release", *stage.programs)
-    except Failed as failed:
-        raise Failed(str(failed), HARNESS_FAILED) from failed
-
-
-def judge(run: Run, stage: Stage) -> int:
-    options: list[str | pathlib.Path] = []
-    for option, suffix in DEMO_REPORTS.items():
-        report_path(stage, suffix).unlink(missing_ok=True)
-        options += [option, report_path(stage, suffix).relative_to(ROOT)]
-    return run.step(f"build/release/bin/{stage.programs[0]}", "run", "--target", stage.target,
-                    "--quick", *stage.scenarios, *options, ok=range(INTERRUPTED))
-
-
-def show_side_by_side(run: Run) -> int:
-    say("\nThe four main scenarios now run on both servers.")
-    return run.step(ATREST, "run", *MAIN_ROWS, "--quick", "--target", "reference", "--target",
-                    "nats-server", ok=range(INTERRUPTED))
-
-
-def show_planted_bug(run: Run) -> None:
-    say("\nLast, a property finds a planted bug, and shrinks it. These two commands must fail.")
-    run.step(ATREST, "fuzz", "cipher-switch", *PLANTED_BUG, "--cases", 3, "--keep", FOUND, ok=[1])
-    run.step(ATREST, "replay", f"{FOUND}/conformance-D-08-disk.json", *PLANTED_BUG, ok=[1])
+def show_planted_bug() -> None:
+    say("\nLast, a property finds a bug that we have planted, and shrinks its case.")
+    fuzz = ["fuzz", "cipher-switch", *PLANTED_BUG, "--cases", "3", "--keep", FOUND]
+    replay = ["replay", f"{FOUND}/conformance-D-08-disk.json", *PLANTED_BUG]
+    for arguments, excerpt in ((fuzz, SHRINKING), (replay, FAILURE)):
+        if (code := show(arguments, excerpt, 1)) != 1:
+            raise Failed(f"atrest {arguments[0]} did not show the planted bug", code or 1)
 
 
 def job_demo(run: Run) -> None:
     """Judge Debian's nats-server and the reference server, and write reports, as ./ci/demo does."""
+    run.shows_times = False
+    try:
+        run.install(base="demo")
+        quick_build.build(run, "atrest", "atrest-server")
+    except Failed as failed:
+        raise Failed(str(failed), HARNESS_FAILED) from failed
     REPORTS.mkdir(parents=True, exist_ok=True)
-    codes = {}
-    for stage in STAGES:
-        build(run, stage)
-        codes[stage.target] = judge(run, stage)
-    codes["reference --target nats-server"] = show_side_by_side(run)
-    show_planted_bug(run)
-    reports = [report_path(stage, suffix) for stage in STAGES for suffix in DEMO_REPORTS.values()]
-    written = " ".join(report.name for report in reports if report.exists())
-    say(f"\nreports in {REPORTS.relative_to(ROOT)}: {written}")
+    codes = {target: judge(target) for target in SERVERS}
     for target, code in codes.items():
         if code != 0:
             raise Failed(f"atrest run --target {target} ended with {code}: see "
                          "docs/test-a-server.md, exit codes", code)
-    if not all(report.exists() for report in reports):
-        raise Failed("atrest run ended with 0 but left no report", HARNESS_FAILED)
+    show_planted_bug()
+    say(ENDING)

@@ -1,88 +1,66 @@
 #!/usr/bin/env python3
-"""The job `demo` with stand-ins, and its first program: demo_test.py DEMO-ATREST ATREST."""
+"""The job `demo` without its build, on the real program and on stand-ins: demo_test.py ATREST."""
 import contextlib
 import io
 import json
 import pathlib
-import subprocess
 import sys
-import tempfile
 import unittest
 from unittest import mock
 
+from support import program
+
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
-from jobs import demo, runner  # noqa: E402
+import run  # noqa: E402
+from jobs import demo, quick_build, runner  # noqa: E402
+
+TWO_SCREENS = 60
+WRITES_REPORTS = 'for word; do case "$word" in */reports/*) touch "$word" ;; esac; done'
 
 
-class DemoTest(unittest.TestCase):
-    def demo(self, codes, writes_reports=True):
-        """Runs the job; `codes` gives the exit code of atrest by target. Returns the job's own."""
-        self.targets = []
-        codes = {"canary:cipher-switch": 1} | codes
+class DemoTest(program.ProgramTest):
+    def demo(self, atrest, build=None):
+        with (contextlib.redirect_stdout(io.StringIO()) as output,
+              mock.patch.object(quick_build, "build", side_effect=build),
+              mock.patch.multiple(demo, ATREST=atrest, ROOT=self.folder,
+                                  REPORTS=self.folder / "build/reports")):
+            code = run.main(["demo", "--no-install"])
+        self.output = output.getvalue()
+        self.assertEqual("The demo succeeded" in self.output, code == 0, self.output)
+        return code
 
-        def execute(command, _watch):
-            if "--target" not in command:
-                return 0
-            self.targets.append(command[command.index("--target") + 1])
-            if "--html" not in command:
-                return codes.get(self.targets[-1], 0)
-            for option in demo.DEMO_REPORTS if writes_reports else ():
-                (runner.ROOT / command[command.index(option) + 1]).touch()
-            return codes.get(self.targets[-1], 0)
+    def stand_in(self, target="none", action="", first=WRITES_REPORTS):
+        return self.write("atrest", f'#!/bin/sh\n{first}\necho "ran $*"\ncase "$*" in\n'
+                          f'*"--target {target}"*) {action} ;;\n*canary*) exit 1 ;;\nesac\n', True)
 
-        with tempfile.TemporaryDirectory() as folder, contextlib.redirect_stdout(io.StringIO()):
-            root = pathlib.Path(folder)
-            with (mock.patch.multiple(runner, ROOT=root, execute=execute),
-                  mock.patch.multiple(demo, ROOT=root, REPORTS=root / "reports")):
-                try:
-                    demo.job_demo(runner.Run(mock.Mock(no_install=True)))
-                except runner.Failed as failed:
-                    return failed.code
-        return 0
+    def test_it_shows_both_scorecards_and_the_shrunk_case_on_two_screens(self):
+        self.assertEqual(self.demo(program.ATREST), 0, self.output)
+        self.assertRegex(self.output, "(?s)(Scorecard of .*Cluster Raft logs.*){2}minimal.*step 1 ")
+        self.assertNotIn("FAILED", self.output)
+        self.assertLessEqual(len(self.output.splitlines()), TWO_SCREENS, self.output)
+        self.assertTrue(self.output.endswith(demo.ENDING + "\n"))
+        for name in demo.SERVERS:
+            report = json.loads((self.folder / f"build/reports/{name}.json").read_text())
+            self.assertIn("pass", {each["verdict"] for each in report["scenarios"]})
 
     def test_both_servers_are_judged_even_if_one_fails(self):
-        for codes, expected in (({}, 0), ({"reference": 2}, 2), ({"nats-server": 1}, 1)):
-            self.assertEqual(self.demo(codes), expected)
-            self.assertEqual(self.targets, ["atrest-demo", "nats-server", "atrest", "reference",
-                                            "reference", *["canary:cipher-switch"] * 2])
+        for target, code in (("none", 0), ("reference", 2), ("nats-server", 1)):
+            self.assertEqual(self.demo(self.stand_in(target, f"exit {code}")), code)
+            self.assertEqual(self.output.count("ran run"), 2)
 
     def test_the_planted_bug_must_be_found(self):
-        self.assertEqual(self.demo({"canary:cipher-switch": 0}), 1)
+        self.assertEqual(self.demo(self.stand_in("canary", "exit 0")), 1)
 
     def test_an_interruption_ends_the_demo(self):
-        self.assertEqual(self.demo({"nats-server": 130}), 130)
-        self.assertEqual(self.targets, ["atrest-demo", "nats-server"])
+        self.assertEqual(self.demo(self.stand_in("reference", "kill $$")), 143)
+        self.assertEqual(self.output.count("ran run"), 1)
 
     def test_a_failed_build_is_no_verdict(self):
-        self.assertEqual(self.demo({"atrest": 1}), demo.HARNESS_FAILED)
+        self.assertEqual(self.demo(self.stand_in(), runner.Failed("cmake")), demo.HARNESS_FAILED)
 
     def test_a_missing_report_is_an_error_of_the_harness(self):
-        self.assertEqual(self.demo({}, writes_reports=False), demo.HARNESS_FAILED)
-
-
-class FirstProgramTest(unittest.TestCase):
-    def run_program(self, program, *arguments):
-        return subprocess.run([program, "run", *arguments], cwd=runner.ROOT, check=False,
-                              capture_output=True, text=True, timeout=300)
-
-    def test_it_judges_nats_server_as_the_whole_program_does(self):
-        verdicts = []
-        for program in sys.argv[1:3]:
-            with tempfile.NamedTemporaryFile("r") as report:
-                done = self.run_program(program, "--target", "nats-server", "--quick",
-                                        "jetstream/disk", "--json-file", report.name)
-                self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
-                scenarios = json.loads(pathlib.Path(report.name).read_text())["scenarios"]
-            verdicts.append({each["id"]: each["verdict"] for each in scenarios})
-        self.assertIn("pass", verdicts[0].values())
-        self.assertEqual(*verdicts)
-
-    def test_it_refuses_what_it_cannot_judge(self):
-        for arguments in (["--target", "inproc"], ["--target", "nats-server", "--ci"]):
-            done = self.run_program(sys.argv[1], *arguments)
-            self.assertIn(done.returncode, (64, demo.HARNESS_FAILED))
-            self.assertIn("use build/release/bin/atrest", done.stdout + done.stderr)
+        self.assertEqual(self.demo(self.stand_in(first="")), demo.HARNESS_FAILED)
 
 
 if __name__ == "__main__":
-    unittest.main(argv=sys.argv[:1])
+    unittest.main()

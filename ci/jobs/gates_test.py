@@ -125,7 +125,7 @@ class GatesTest(unittest.TestCase):
         (self.root / "ci/run.py").write_text(f"""\
 import os, pathlib, sys, time
 name = sys.argv[1]
-print(name, os.environ["ATREST_WERROR"], file=open("build/ran", "a"), flush=True)
+print(name, *sys.argv[2:], file=open("build/ran", "a"), flush=True)
 if name == "portable":
     os.makedirs("build/portable")
     pathlib.Path("build/portable/atrest-1.tar.gz").touch()
@@ -156,8 +156,8 @@ if name == "test" and not os.path.exists("build/pid"):
         job = start()
         output = job.communicate(timeout=TIMEOUT_S)[0]
         ran = (self.root / "build/ran").read_text().splitlines()
-        self.assertEqual(ran[0], "test ON")
-        self.assertNotIn("portable ON", ran)
+        self.assertEqual(ran[0], "test --all")
+        self.assertNotIn("portable", ran)
         for name in release.GATES:
             self.assertRegex(output, rf"\n{name} +(passed|skipped|FAILED) ")
         # The stand-in makes no Debian package.

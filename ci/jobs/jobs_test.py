@@ -20,7 +20,7 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 sys.path[:0] = [str(ROOT / "ci"), str(ROOT / "ci/lint")]
 import run  # noqa: E402
 import tidy  # noqa: E402
-from jobs import options, release, runner, sanitizers, servers  # noqa: E402
+from jobs import affected, options, quick_build, release, runner, sanitizers, servers  # noqa: E402
 
 PROGRAMS = pathlib.Path(sys.argv.pop(1)).resolve()
 TIMEOUT_S = 120
@@ -28,7 +28,7 @@ FILES = {name: (ROOT / name).read_text(errors="replace") for name in tidy.file_n
          if not name.startswith(("fixtures/", "scenarios/")) and (ROOT / name).is_file()}
 CMAKE = "".join(text for name, text in FILES.items() if name.endswith((".cmake", "CMakeLists.txt")))
 PRESETS = json.loads(FILES["CMakePresets.json"])
-LABELS = {label for listed in re.findall(r"\bLABELS ([a-z -]+)", CMAKE) for label in listed.split()}
+LABELS = {label for listed in re.findall(r"LABELS ([a-z -]+)", CMAKE) for label in listed.split()}
 TARGETS = {"all", *(f"tests_{label}" for label in ("plain", *LABELS)),
            *re.findall(r"(?:_executable|add_custom_target)\(([\w-]+)", CMAKE)}
 # These two have tests of their own.
@@ -61,6 +61,8 @@ def commands_of(arguments):
                     stack.enter_context(
                         mock.patch.object(module, member, root / value.relative_to(ROOT)))
         for patch in (mock.patch.object(runner.Run, "step", step),
+                      mock.patch.object(quick_build, "preset", return_value="quick"),
+                      mock.patch.object(affected, "listed_tests", return_value=[]),
                       mock.patch("os.getuid", return_value=0),
                       mock.patch("shutil.which", return_value=None),
                       mock.patch.multiple(servers.jetstream_versions, archive=lambda: "",
@@ -106,8 +108,8 @@ def faults_of_cmake(words, built):
             built.add((preset, target))
             if target not in TARGETS:
                 yield f"there is no target {target}"
-    for label in (*after(words, "-L"), *after(words, "-LE")):
-        if label.strip("^$") not in LABELS:
+    for label in re.findall(r"[\w-]+", " ".join(after(words, "-L") + after(words, "-LE"))):
+        if label not in LABELS:
             yield f"there is no label {label}"
     for name in re.findall(r"\w+", " ".join(after(words, "-E"))) if words[0] == "ctest" else ():
         if f"atrest_python_test({name} " not in CMAKE:

@@ -49,8 +49,10 @@ def parse(arguments: list[str], jobs: Collection[str], description: str) -> argp
                         help="campaign, corpus: the number of seeds (default: 200)")
     parser.add_argument("--tests", choices=sanitizers.TESTS, default="all",
                         help="asan, tsan: the tests to run (default: all); see CONTRIBUTING.md")
+    parser.add_argument("--all", action="store_true",
+                        help="test: also run the slower tests, as the job `extended` does")
     parser.add_argument("--since", metavar="REV",
-                        help="test: only the tests that the changes since REV can affect")
+                        help="test, extended: only the tests that changes since REV can affect")
     parser.add_argument("--base", metavar="REV",
                         help="analyze: only the source files that have changed since REV")
     parser.add_argument("--suite", choices=["bookworm", "trixie"], default="trixie",

@@ -2,8 +2,14 @@
 import shutil
 import sys
 
-from jobs import affected
+from jobs import affected, quick_build
 from jobs.runner import LONG, NOT_LONG, ROOT, Run, say
+
+# Options of ctest. cmake/test_labels.cmake describes the labels.
+FIRST = ("-LE", "^(extended|long)$")
+EXTENDED = ("-L", "^extended$")
+SCRIPTS = ("-L", "^script$", *NOT_LONG)
+UNIT_TESTS = ("-LE", "^(script|long)$")
 
 
 def install_node_client(run: Run) -> None:
@@ -21,31 +27,58 @@ def install_node_client(run: Run) -> None:
              "--no-package-lock", "--silent", ok=range(256))
 
 
-def selection_for(changed: list[str]) -> tuple[str, ...]:
-    """The options of ctest for the regular tests that these files can affect."""
-    regular = affected.listed_tests("release", *NOT_LONG)
-    chosen = affected.affected(regular, changed)
-    say(f"\n{len(chosen)} of {len(regular)} tests are selected; changed files: {len(changed)}.")
-    numbers = [number for number, test in enumerate(affected.listed_tests("release"), 1)
-               if test in chosen]
-    # ctest reads a range, which is empty here, and then further numbers.
-    listing = ROOT / "build/release/selected_tests.txt"
-    listing.write_text(",".join(map(str, [0, 0, 1, *numbers])))
-    return "-I", str(listing)
+def test_affected(run: Run, preset: str, *selection: str) -> None:
+    """Runs the tests of `selection`, or with --since, those that the changes can affect."""
+    if run.options.since is not None:
+        changed = affected.changed_since(run.options.since)
+        tests = affected.listed_tests(preset, *selection)
+        chosen = affected.affected(tests, changed)
+        say(f"\n{len(chosen)} of {len(tests)} tests are selected; changed files: {len(changed)}.")
+        if not chosen:
+            return
+        numbers = [number for number, test in enumerate(affected.listed_tests(preset), 1)
+                   if test in chosen]
+        # ctest reads a range, which is empty here, and then further numbers.
+        listing = ROOT / "build" / preset / "selected_tests.txt"
+        listing.write_text(",".join(map(str, [0, 0, 1, *numbers])))
+        selection = ("-I", str(listing))
+    run.test(preset, *selection)
+
+
+def build_unit_tests_and_optimised_programs(run: Run) -> dict[tuple[str, ...], str]:
+    """Returns the preset for each kind of test."""
+    run.build("release", "tests_script")
+    quick_build.build(run)
+    return {UNIT_TESTS: quick_build.preset(), SCRIPTS: "release"}
 
 
 def job_test(run: Run) -> None:
-    """Run the regular tests, as ./ci/test does."""
-    since = run.options.since
-    changed = None if since is None else affected.changed_since(since)
+    """Run the unit tests and an end-to-end test of each command, as ./ci/test does."""
+    if run.options.since is not None:
+        affected.changed_since(run.options.since)  # A wrong revision fails before the build.
+    run.install()
+    quick_build.build(run)
+    preset = quick_build.preset()
+    test_affected(run, preset, *FIRST)
+    if run.options.all:
+        job_extended(run)
+    else:
+        run.last_lines.append(f"{len(affected.listed_tests(preset, *EXTENDED))} slower tests were "
+                              "left out. `./ci/test --all` runs them too.")
+    run.last_lines.append(f"{len(affected.listed_tests(preset, *LONG))} long runs were left out. "
+                          "They have their own job, `ci/run.py long`.")
+
+
+def job_extended(run: Run) -> None:
+    """Run the tests that ./ci/test --all adds. The scripts among them test optimised programs."""
     run.install()
     install_node_client(run)
-    run.build("release", "tests_plain", "tests_codec")
-    run.test("release", *(NOT_LONG if changed is None else selection_for(changed)))
+    for kind, preset in build_unit_tests_and_optimised_programs(run).items():
+        test_affected(run, preset, *EXTENDED, *kind)
 
 
 def job_long(run: Run) -> None:
-    """Run the tests that take too long for ./ci/test.
+    """Run the tests that take too long for .ci/run.
 
     These are the fault gate, all scenarios on the adapters, the server and both databases, 100
     kills under load, and the full form of the sweeps that regular tests only sample.
@@ -71,11 +104,8 @@ def job_analyze(run: Run) -> None:
 
 
 def job_compilers(run: Run) -> None:
-    """Compile each file by itself with g++, then build with clang and run the regular tests.
-
-    The test simulated_hashes shows that clang's build gives the same results as that of g++.
-    """
-    run.install("clang")
+    """Compile each file by itself with g++, and run the unit tests as g++ has built them."""
+    run.install()
     run.build("separate")
-    run.build("clang")
-    run.test("clang", *NOT_LONG)
+    run.build("release")
+    run.test("release", *UNIT_TESTS)

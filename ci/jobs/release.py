@@ -9,13 +9,13 @@ from jobs.platforms import ARCHIVE, DEB
 from jobs.runner import ROOT, Run
 
 # The files to publish and the cheap gates come first. No two gates build the same preset with
-# different flags, or run a test on the same build. `other-server` is missing because `clean-root`
-# runs all tests with that nats-server.
+# different flags, or run a test on the same build and server.
 GATES: dict[str, list[str]] = {
     "portable": [],
     "deb": [],
     "lint": [],
-    "test": [],
+    "test": ["--all"],
+    "other-server": [],
     "arm64": [],
     "fuzz": ["--seconds", "20"],
     "long": [],
@@ -36,7 +36,6 @@ def obstacle(gate: str) -> str:
 
 def job_release(run: Run) -> None:
     """Run the release gates that this commit has not passed, and make the files to publish."""
-    os.environ.update(ATREST_WERROR="ON")
     # These signals must also stop the running gate, as Ctrl-C does. nohup still works.
     for number in (signal.SIGTERM, signal.SIGHUP):
         if signal.getsignal(number) != signal.SIG_IGN:

@@ -52,6 +52,8 @@ class Run:
         self.options = options
         self.steps: list[tuple[float, str]] = []
         self.closings: list[tuple[str, str]] = []
+        self.last_lines: list[str] = []
+        self.shows_times = True
         self.began = time.monotonic()
 
     def step(self, *command: object, watch: Watch | None = None, ok: Container[int] = (0,)) -> int:
@@ -68,7 +70,8 @@ class Run:
         except OSError as error:
             raise Failed(f"{text} ({error.strerror})", 127) from error
         seconds = time.monotonic() - began
-        say(f"[{seconds:.1f} s]")
+        if self.shows_times:
+            say(f"[{seconds:.1f} s]")
         self.steps.append((seconds, text))
         if code not in ok:
             raise Failed(f"{text} (exit {code}, after {seconds:.1f} s)", code if code > 0 else 1)
@@ -79,7 +82,7 @@ class Run:
             self.step(ROOT / "ci/install.sh", "--or-name", base, *groups)
 
     def build(self, preset: str, *targets: str) -> None:
-        self.step("cmake", "--preset", preset)
+        self.step("cmake", "--preset", preset, "--log-level=WARNING")
         of = ["--target", *targets] if targets else []
         self.step("cmake", "--build", "--preset", preset, "-j", compilers(), *of)
 
@@ -99,8 +102,11 @@ class Run:
         self.step(*path, "ctest", "--preset", preset, "-j", cores() + 2, *selection, watch=watch)
 
     def summary(self, name: str, outcome: str) -> None:
-        say(f"\n== {name}: {outcome} after {time.monotonic() - self.began:.1f} s")
-        for seconds, text in self.steps:
-            say(f"{seconds:8.1f} s  {text}")
+        if self.shows_times:
+            say(f"\n== {name}: {outcome} after {time.monotonic() - self.began:.1f} s")
+            for seconds, text in self.steps:
+                say(f"{seconds:8.1f} s  {text}")
         for what, closing in self.closings:
             say(f"{what}\n{closing}")
+        for line in self.last_lines:
+            say(line)

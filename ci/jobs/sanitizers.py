@@ -11,7 +11,7 @@ NOT_SELECTED = (
     # These run many scenarios through code that the unit tests and shorter scripts also reach.
     "run_program reference_over_the_wire promises atrest_program prove_program crash_program "
     "saved_failures findings_program false_successes foreign_server secured_target store_option "
-    "promises_nats_server rehearse_stan secured_stan "
+    "promises_nats_server promises_suites demo_test rehearse_stan secured_stan "
     "older_lists option_spellings bench_program adapters sqlcipher replicated_log "
     # These mostly wait for clusters or for real servers, or repeat a tool on more data.
     "cluster_faults cluster_target node_faults server_partitions rehearse_program crosscheck "

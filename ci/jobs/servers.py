@@ -6,7 +6,8 @@ import sys
 import tempfile
 from collections.abc import Iterable
 
-from jobs.runner import ATREST, NATS, NOT_LONG, REPORTS, ROOT, Failed, Run
+from jobs.regular import build_unit_tests_and_optimised_programs
+from jobs.runner import ATREST, NATS, REPORTS, ROOT, Failed, Run
 
 sys.path.append(str(ROOT / "ci/servers"))
 import jetstream_versions  # noqa: E402
@@ -16,14 +17,15 @@ SERVERS = ROOT / "build" / "servers"
 
 def test_with_servers(run: Run, programs: Iterable[pathlib.Path]) -> None:
     """Runs the regular tests that start nats-server with each of these programs."""
-    run.build("release", "tests_plain", "tests_codec")
+    presets = build_unit_tests_and_optimised_programs(run)
     for program in programs:
         # The copy remains, so that the printed command can be repeated.
         copy = SERVERS / jetstream_versions.version_of(program) / "nats-server"
         copy.parent.mkdir(parents=True, exist_ok=True)
         if not (copy.exists() and copy.samefile(program)):
             shutil.copy(program, copy)
-        run.test("release", "-L", "^nats-server$", *NOT_LONG, server=copy)
+        for kind, preset in presets.items():
+            run.test(preset, "-L", "^nats-server$", *kind, server=copy)
 
 
 def job_other_server(run: Run) -> None:

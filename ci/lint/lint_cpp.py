@@ -24,8 +24,6 @@ FLAGS = ["-std=c++20", f"-I{ROOT}", "-DATREST_FAULTS", "-DNATS_HAS_STREAMING",
          f"-I{ROOT}/harness/embedded/include"]
 # clang-tidy generates no code, so it has memory for larger groups than the compiler.
 GROUP_BYTES = 3 * unity_groups.SMALL_GROUP_BYTES
-# This file defines functions in place of other files.
-ALONE = {"harness/cli/conformance/demo_program.cc"}
 INCLUDE = re.compile(r'^\s*#\s*include\s*"([^"]+)"', re.MULTILINE)
 
 
@@ -59,10 +57,10 @@ class CacheKeys:
 
 def groups_of(sources: list[str]) -> list[list[str]]:
     """Tests get groups of their own, so that the others do not parse the test frameworks."""
-    groups: dict[object, list[str]] = {name: [name] for name in sources if name in ALONE}
+    groups: dict[object, list[str]] = {}
     for of_tests in (False, True):
         texts = {name: (ROOT / name).read_text() for name in sources
-                 if name not in ALONE and name.endswith("_test.cc") == of_tests}
+                 if name.endswith("_test.cc") == of_tests}
         # clang-tidy would not check a name that a macro replaces.
         for name, group in unity_groups.deal(texts, GROUP_BYTES, renames=False).items():
             groups.setdefault(name if group is None else (of_tests, group), []).append(name)

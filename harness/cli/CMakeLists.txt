@@ -1,7 +1,8 @@
 # What the commands of both products use.
 atrest_library(harness_cli
-  SOURCES key_options.cc
+  SOURCES key_options.cc quick_build.cc
   DEPS harness_base harness_base_options harness_stores_keys reference_base reference_env)
+target_compile_definitions(harness_cli PRIVATE $<$<BOOL:${ATREST_QUICK}>:ATREST_QUICK>)
 
 # All of a program except for its commands.
 atrest_commands(harness_cli_program
@@ -11,7 +12,7 @@ atrest_commands(harness_cli_program
 
 atrest_executable(atrest
   SOURCES commands.cc
-  DEPS harness_cli_conformance harness_cli_program harness_cli_run harness_cli_tools)
+  DEPS harness_cli_conformance harness_cli_program harness_cli_tools)
 
 # From the program to the data that is installed with it, see packaging/CMakeLists.txt.
 file(RELATIVE_PATH data ${CMAKE_INSTALL_FULL_BINDIR} ${CMAKE_INSTALL_FULL_DATADIR}/atrest)

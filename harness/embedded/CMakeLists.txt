@@ -14,6 +14,7 @@ set_target_properties(atrest_embedded PROPERTIES
   SOVERSION 0.3)
 
 if(ATREST_TESTS)
+  atrest_label_target(atrest_embedded script)
   atrest_test_program(harness_embedded
     SOURCES embedded_test.cc
     DEPS atrest_embedded reference_base atrest::nats)

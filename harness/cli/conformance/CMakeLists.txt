@@ -1,20 +1,12 @@
-# The command `run`, without the crash workloads and the registry of targets.
-atrest_commands(harness_cli_run
-  SOURCES run_command.cc run_lists.cc run_reporters.cc run_scorecard.cc saved_reports.cc
-          baseline_option.cc target_launcher.cc target_runs.cc
-  DEPS harness_base harness_base_options harness_conformance_policy harness_conformance_report
-       harness_conformance_runner
-       harness_conformance_suite harness_drivers_process harness_drivers_server harness_drivers_stan
-       harness_scenario harness_scenario_verdict reference_base reference_env
-       nlohmann_json::nlohmann_json)
-
 atrest_commands(harness_cli_conformance
   SOURCES bench_command.cc capture_command.cc compare_command.cc crash_command.cc fuzz_command.cc
           judge_command.cc list_command.cc measured_command.cc minimise_command.cc prove_command.cc
           record_command.cc registers.cc replay_command.cc replay_defect.cc run_workloads.cc
           scenario_file.cc simulate_command.cc smoke_command.cc smoke_jetstream.cc
           answer_printer.cc replay_answer.cc row_properties.cc smoke_rows.cc
-  DEPS harness_base harness_cli harness_conformance_answer
+          run_command.cc run_lists.cc run_reporters.cc run_scorecard.cc saved_reports.cc
+          baseline_option.cc target_launcher.cc target_runs.cc
+  DEPS harness_base harness_base_options harness_cli harness_conformance_answer
        harness_conformance_bench harness_conformance_crash
        harness_conformance_fuzz_campaign harness_conformance_fuzz_compare
        harness_conformance_fuzz_shrink harness_conformance_judge harness_conformance_judge_cluster
@@ -22,19 +14,11 @@ atrest_commands(harness_cli_conformance
        harness_conformance_runner
        harness_conformance_runner_capture harness_conformance_sim harness_conformance_suite
        harness_conformance_targets harness_drivers_process harness_drivers_server
+       harness_drivers_stan
        harness_drivers_stdio harness_scenario harness_scenario_verdict harness_stores_keys
        harness_conformance_reproduction reference_base reference_env nlohmann_json::nlohmann_json)
 
 if(ATREST_TESTS)
-  # The first program of ./ci/demo. It compiles the registry itself, because the registry's library
-  # needs the whole reference.
-  set(targets ${PROJECT_SOURCE_DIR}/harness/conformance/targets)
-  atrest_executable(atrest-demo
-    SOURCES demo_program.cc ${targets}/preflight.cc ${targets}/registry.cc
-    DEPS harness_cli_program harness_cli_run harness_drivers_database harness_drivers_jetstream
-         harness_drivers_stdio)
-  atrest_unoptimised(atrest-demo)
-
   # Real servers judge the store tools. This program is not installed.
   atrest_executable(atrest-crosscheck
     SOURCES crosscheck_main.cc

@@ -7,6 +7,7 @@
 #include "harness/cli/connection_options.h"
 #include "harness/cli/output_file.h"
 #include "harness/cli/progress_line.h"
+#include "harness/cli/quick_build.h"
 #include "harness/conformance/bench/bench_report.h"
 #include "harness/conformance/runner/run.h"
 #include "harness/conformance/runner/summary.h"
@@ -106,6 +107,7 @@ ExitCode RunBench(const BenchArguments& arguments) {
   }
   OutputFile json(arguments.json);
   OutputFile html(arguments.html);
+  NoteQuickBuild();
   bench::Report report;
   report.about = {{"date", runner::Rfc3339(env::SystemClock().NowNs() / 1'000'000'000)},
                   {"machine", std::to_string(Processors()) + " x " + driver::ProcessorName()},

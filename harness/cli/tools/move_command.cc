@@ -131,8 +131,7 @@ class MoveProgress : public moving::MoveWatcher {
 ExitCode MoveStore(MoveArguments& arguments) {
   ProgressLine line;
   arguments.words.SplitInto(arguments.source);
-  arguments.source.progress = ProgressOn(line);
-  arguments.source.view = std::make_shared<stores::live::View>();
+  PrepareReading(arguments.source, line);
   const source::Source opened =
       ValueOr(tasks::OpenMoveSource(arguments.source, arguments.options.source));
   stores::archive::SourceFileSystem files;

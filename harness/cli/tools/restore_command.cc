@@ -150,8 +150,7 @@ ExitCode RestoreStreams(const RestoreArguments& arguments) {
   const restore::RestoreOptions options = RestoreOptionsFrom(arguments);
   ProgressLine line;
   tasks::StreamChoice choice = arguments.source.Read();
-  choice.source.progress = ProgressOn(line);
-  choice.source.view = std::make_shared<stores::live::View>();
+  PrepareReading(choice.source, line);
   tasks::RecoveredSource source(choice);
   Must(source.Open());
   for (const std::string& path : choice.source.paths) {

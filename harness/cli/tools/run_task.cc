@@ -7,6 +7,7 @@
 #include <memory>
 #include <utility>
 
+#include "harness/cli/quick_build.h"
 #include "harness/cli/tools/private_output.h"
 #include "harness/stores/live/view.h"
 #include "harness/tools/tasks/store_in_use.h"
@@ -39,9 +40,11 @@ ExitCode ExitCodeOf(const tasks::Ending& ending) {
   return code;
 }
 
-source::Progress ProgressOn(ProgressLine& line, bool is_streamed) {
-  if (is_streamed && ::isatty(STDOUT_FILENO) == 1) return {};
-  return [&line](size_t done, size_t all, const char* what, uint64_t bytes) {
+void PrepareReading(source::Request& request, ProgressLine& line, bool is_streamed) {
+  NoteQuickBuildIfLarge(request.paths);
+  request.view = std::make_shared<stores::live::View>();
+  if (is_streamed && ::isatty(STDOUT_FILENO) == 1) return;
+  request.progress = [&line](size_t done, size_t all, const char* what, uint64_t bytes) {
     line.Show(done, all, what, bytes);
   };
 }
@@ -55,8 +58,7 @@ tasks::Console StandardConsole() {
 
 ExitCode RunTask(source::Request& request, bool is_streamed, const Task& task) {
   ProgressLine line;
-  request.progress = ProgressOn(line, is_streamed);
-  request.view = std::make_shared<stores::live::View>();
+  PrepareReading(request, line, is_streamed);
   return ExitCodeOf(tasks::BlameChanges(request, task(StandardConsole())));
 }
 

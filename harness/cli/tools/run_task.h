@@ -14,9 +14,9 @@ namespace atrest::cli {
 // Throws CommandError if ENDING has an error to print.
 verdict::ExitCode ExitCodeOf(const tasks::Ending& ending);
 
-// Shows progress on LINE, which is borrowed. If IS_STREAMED, results go to stdout as they come, so
-// that they take the place of the line on a terminal.
-source::Progress ProgressOn(ProgressLine& line, bool is_streamed = false);
+// Lets REQUEST notice changing files, and show progress on LINE, which is borrowed. If IS_STREAMED,
+// results go to stdout as they come, so that they take the place of the line on a terminal.
+void PrepareReading(source::Request& request, ProgressLine& line, bool is_streamed = false);
 
 // The standard streams, with colour where it is wanted.
 tasks::Console StandardConsole();

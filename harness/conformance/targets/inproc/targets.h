@@ -1,5 +1,5 @@
 // The targets that run inside this process: the reference's store, the simulated cluster and the
-// canaries. The demo's program has none of them (harness/cli/conformance/demo_program.cc).
+// canaries.
 // Threads: pure functions.
 #pragma once
 
