@@ -5,7 +5,7 @@
 
 # ./ci/test runs only these, so that it stays short. They use every command at least once.
 set(ATREST_FIRST_SCRIPTS
-  tidy citations scenarios_tree fixtures_manifest quick_build_test quick_build_notice demo_test
+  tidy citations scenarios_tree fixtures_manifest quick_build_test each_command demo_test
   rows_by_name replay_defect adapter_guide adapter_kit simulated_hashes server_process
   server_cluster fuzz_program compare_program crash_program inspect_program audit_program
   rescue_program reseal_program restore_program move_program)
@@ -38,6 +38,8 @@ atrest_python_test(citations_test SCRIPT ci/lint/citations_test.py)
 atrest_python_test(printed_links SCRIPT ci/lint/printed_links_test.py)
 atrest_python_test(manual SCRIPT harness/tests/usage/manual_test.py
   ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
+atrest_python_test(each_command SCRIPT harness/tests/usage/commands_test.py
+  ARGS "$<TARGET_FILE:atrest>" "$<IF:$<BOOL:${ATREST_QUICK}>,quick,optimised>" LABELS nats-server)
 atrest_python_test(scenarios_tree SCRIPT ci/data/scenarios_tree.py)
 atrest_python_test(scenarios_tree_test SCRIPT ci/data/scenarios_tree_test.py)
 atrest_python_test(fixtures_manifest SCRIPT fixtures/verify.py)
