@@ -5,9 +5,14 @@
 # A suite is one test: to start a program for each of its cases takes longer than most cases do. A
 # suite called ...Ladder computes long and MisbehavingTest waits long, for adapters that do not
 # answer: each of their cases is a test, so that they run side by side. A parameterised suite that
-# is instantiated as "Long" gets the label "long", so ./ci/test leaves it out.
+# is instantiated as "Long" gets the label "long".
 set(suites_of_long_cases "Ladder$|^MisbehavingTest$")
 set(suites_that_start_nats_server "^(Jetstream(Clients|Cluster|Driver|Start)|SlowServer)Test\\.")
+# These sweep over many seeds, scenarios or bytes, and get the label "extended".
+string(JOIN | extended_suites [A-Za-z]*Ladder [A-Za-z]*SweepTest CaseTest ClusterRandomTest
+  CompareTest ConservationTest GenerateScenariosTest GoldenClusterDamageTest HistoryShrinkTest
+  KeptRunTest MisbehavingTest NamedBugsTest PlantedTest RecordAllTest SimTrialTest Simulation
+  VocabularyTest)
 
 include(${CMAKE_CURRENT_LIST_DIR}/test_labels.cmake)
 
@@ -23,6 +28,8 @@ function(atrest_add_suite_test name filter)
   endif()
   if(filter MATCHES "^Long/")
     list(APPEND test_labels long)
+  elseif(filter MATCHES "(^|/)(${extended_suites})\\.")
+    list(APPEND test_labels extended)
   endif()
   atrest_label_test(${name} ${test_labels})
 endfunction()

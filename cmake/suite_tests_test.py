@@ -82,6 +82,10 @@ class SuiteTestsTest(unittest.TestCase):
         self.assertEqual(set(self.results(HAS_A_LONG_SUITE, "-LE", "^long$")),
                          {"Quick/Sweep", "LongName"}, self.output)
 
+    def test_a_sweep_is_either_extended_or_long(self):
+        program = HAS_A_LONG_SUITE.replace("Sweep", "SweepTest")
+        self.assertEqual(set(self.results(program, "-L", "^extended$")), {"Quick/SweepTest"})
+
     def test_a_script_is_skipped_only_if_all_of_its_tests_are(self):
         cases = {"Runs.test_skips": "Skipped", "Absent": "Skipped",
                  "Absent Runs.test_skips": "Skipped", "Runs.test_passes": "Passed",
