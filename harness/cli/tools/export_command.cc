@@ -29,7 +29,6 @@ constexpr char kExportFooter[] =
     "  70  The output could not be written.";
 
 struct ExportArguments {
-  std::string directory;
   std::string raft_log;
   SelectionArguments selection;
   tasks::ExportTask task;
@@ -37,7 +36,6 @@ struct ExportArguments {
 
 verdict::ExitCode ExportStore(ExportArguments& arguments) {
   tasks::ExportTask& task = arguments.task;
-  task.source.paths = {arguments.directory};
   if (!arguments.raft_log.empty()) task.source.raft_logs = {arguments.raft_log};
   task.options.selection = SelectionToRead(arguments.selection);
   return RunWritingTask(task.source, (task.out + task.folder).empty(),
@@ -68,14 +66,16 @@ void AddExportCommand(options::Verb program, RunVerb& chosen) {
       program.Add("export", "Decrypt the messages of a store and write them as JSON or files");
   auto arguments = std::make_shared<ExportArguments>();
   source::Request& source = arguments->task.source;
-  verb.Take("directory", arguments->directory,
+  verb.Take("directory", source.paths,
             "Store directory: the store_dir of JetStream, the -dir of NATS Streaming, a tar "
             "archive that contains one, or a folder of `nats stream backup` or `nats account "
-            "backup`. For an SQL store, give a dump or the server's -sql_source")
+            "backup`. For an SQL store, give a dump or the server's -sql_source. Several "
+            "JetStream stores or backups are merged, with the report and the exit code of `backup`")
       .Required();
   AddConfigOption(verb, source, ConfigUse::kKeys);
   AddKeyOptions(verb, source.keys);
   AddSqlOptions(verb, source);
+  AddOlderCopyOption(verb, source);
   AddServerVersionOption(verb, source);
   const options::Option out = verb.Take(
       "--out", arguments->task.out,

@@ -128,6 +128,7 @@ void AddRescueCommand(options::Verb program, RunVerb& chosen) {
       .ShowDefault();
   AddSqlOptions(verb, source);
   AddSqlOutputOptions(verb, arguments->output.store);
+  AddOlderCopyOption(verb, source);
   AddServerVersionOption(verb, source);
   AddArchiveOptions(verb);
   verb.Flag("--verbose", arguments->output.store.is_verbose,

@@ -83,6 +83,12 @@ void AddSqlOptions(options::Verb verb, source::Request& request) {
       .Called("NAME");
 }
 
+void AddOlderCopyOption(options::Verb verb, source::Request& request) {
+  verb.Flag("--set-aside-older", request.sets_older_aside,
+            "In a merge of JetStream stores, set aside the messages that only an older copy has, "
+            "such as purged ones. By default they are kept unless their own removal is recorded");
+}
+
 void AddServerVersionOption(options::Verb verb, source::Request& request) {
   const auto take = [&request](const std::string& text) {
     const auto parsed = analysis::ParseReleases(text);
@@ -158,8 +164,7 @@ void AddSourceOptions(options::Verb verb, SourceArguments& arguments) {
   tasks::StreamChoice& choice = arguments.choice;
   verb.Take("directory", choice.source.paths,
             "A JetStream store (the server's store_dir), a tar archive that contains one, or a "
-            "backup. If you have several copies, such as the nodes of a cluster, list them all, "
-            "beginning with the most reliable one")
+            "backup. If you have several copies, such as the nodes of a cluster, list them all")
       .Required();
   AddConfigOption(verb, choice.source, ConfigUse::kKeys, &choice.resolver);
   AddKeyOptions(verb, choice.source.keys);
@@ -177,6 +182,7 @@ void AddSourceOptions(options::Verb verb, SourceArguments& arguments) {
             "Replace a lost stream configuration with the one in this file, as `atrest rescue` "
             "does. May be repeated")
       .OneEach();
+  AddOlderCopyOption(verb, choice.source);
   AddServerVersionOption(verb, choice.source);
   AddArchiveOptions(verb);
 }

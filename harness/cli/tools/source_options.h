@@ -18,6 +18,7 @@ std::optional<stores::Cipher> CipherCalled(const std::string& given);
 
 void AddArchiveOptions(options::Verb verb);
 void AddSqlOptions(options::Verb verb, source::Request& request);
+void AddOlderCopyOption(options::Verb verb, source::Request& request);
 void AddServerVersionOption(options::Verb verb, source::Request& request);
 
 // Refuses a directory as the value of --config.

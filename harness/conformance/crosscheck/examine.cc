@@ -126,8 +126,11 @@ class Examiner {
   Result<Disagreements> Merge(const Served& before) {
     Words options = Command("rescue", {});
     options.erase(options.begin());
-    return CheckMerges({setup_, folder_, scratch_.path(), options, before, trial_.HasRunOnDamage()},
-                       Caller());
+    const bool has_accident =
+        std::ranges::count(trial_.scenario.steps, kAccidentLabel, &scenario::Step::label) > 0;
+    return CheckMerges(
+        {setup_, folder_, scratch_.path(), options, before, trial_.HasRunOnDamage(), has_accident},
+        Caller());
   }
 
   void Note(const std::string& verb, Result<Disagreements> found) {

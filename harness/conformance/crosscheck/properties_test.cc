@@ -491,6 +491,14 @@ TEST(CrosscheckTest, AMergeMayAddWithAWarningButNeverLose) {
               ElementsAre("wrong_message"));
 }
 
+TEST(CrosscheckTest, AMergeMustKeepOrSaveWhatAnAccidentHasRemoved) {
+  Rewritten report = WrittenWith(0);
+  EXPECT_THAT(KindsOf(JudgeMerge(WithoutOrder(2), report, WithoutOrder(2), ThreeOrders())),
+              ElementsAre("false_safe"));
+  report.saved = {{kOrders, 2}};
+  EXPECT_THAT(JudgeMerge(WithoutOrder(2), report, WithoutOrder(2), ThreeOrders()), IsEmpty());
+}
+
 TEST(CrosscheckBackupTest, OnlyAMessageThatHadReturnedMayBeMarkedWithDoubt) {
   Truth truth = HealthyStore();
   truth.returned_earlier = Truth{WithoutOrder(2), {ThreeOrders()}}.Returned();

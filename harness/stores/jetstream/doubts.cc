@@ -10,7 +10,8 @@ bool IsProven(Doubt doubt) {
 
 bool IsWeak(Doubt doubt) {
   return doubt == Doubt::kDiverged || doubt == Doubt::kPossiblyEvicted ||
-         doubt == Doubt::kPossiblyAcknowledged || doubt == Doubt::kPossiblyCut;
+         doubt == Doubt::kPossiblyAcknowledged || doubt == Doubt::kPossiblyCut ||
+         doubt == Doubt::kOnlyInOlderCopy;
 }
 
 const char* Explain(Doubt doubt) {
@@ -23,8 +24,10 @@ const char* Explain(Doubt doubt) {
       return "a later copy of the stream has removed it";
     case Doubt::kLikelyEvicted:
       return "a limit of the stream seems to have removed it, but no file records that";
-    case Doubt::kAbsentFromOtherCopy:
-      return "another copy of the stream lacks it, and may have removed it";
+    case Doubt::kOnlyInOlderCopy:
+      return "only an older copy has it. It may have been purged on purpose, or lost";
+    case Doubt::kRemovedInEarlierCopy:
+      return "another copy of the stream has removed it, but that copy may be the older one";
     case Doubt::kPossiblyEvicted:
       return "a server serves it, but a limit of the stream may have removed it before";
     case Doubt::kOtherVersion:

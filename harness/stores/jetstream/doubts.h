@@ -18,8 +18,9 @@ enum class Doubt : uint8_t {
   kDiverged,            // Another replica lacks it, although this one is not behind.
   kRemoved,             // A tombstone, an index or a rollup in its own files proves its removal.
   kRemovedInOtherCopy,  // Such a record in a later copy proves its removal.
+  kOnlyInOlderCopy,     // A later copy lacks it, without a record of its own removal.
   kLikelyEvicted,       // See Evictions in stream_scan.h.
-  kAbsentFromOtherCopy,
+  kRemovedInEarlierCopy,
   kPossiblyEvicted,
   // A stream cannot hold these beside its other messages.
   kOtherVersion,
@@ -35,7 +36,7 @@ using Doubts = std::map<Doubt, Sequences>;
 
 // Whether the files prove that the message was removed.
 bool IsProven(Doubt doubt);
-// Whether the message may just as well belong to the stream, so that no tool sets it aside.
+// Whether the message may just as well belong to the stream, so that the tools keep it.
 bool IsWeak(Doubt doubt);
 // A clause about the message, which it calls "it".
 const char* Explain(Doubt doubt);

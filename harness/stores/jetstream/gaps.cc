@@ -49,18 +49,23 @@ class GapFinder {
     const BlockScan* before = nullptr;
     bool is_beside_damage = false;  // The damage explains the gap.
     bool is_leading = true;         // The blocks so far hold only removed messages.
+    bool has_empty_block = false;   // Since the last block with messages.
     for (const BlockScan& block : scan_.blocks) {
       is_beside_damage = is_beside_damage || block.damage;
+      has_empty_block = has_empty_block || IsEmptiedBlock(block);
       if (block.damage || block.messages.empty()) continue;
       const Gap gap = before != nullptr ? Between(*before, block) : Before(block);
       const bool is_explained =
-          is_beside_damage || IsExplained(gap) || (is_leading && HasFirstMoved(gap));
+          is_beside_damage ||
+          (has_empty_block ? IsRecorded(gap.range)
+                           : IsExplained(gap) || (is_leading && HasFirstMoved(gap)));
       if (!is_explained) gaps.push_back(gap.range);
       before = &block;
       is_leading = is_leading && HoldsOnlyRemoved(block);
-      is_beside_damage = false;
+      is_beside_damage = has_empty_block = false;
     }
-    if (IsLastBlockFull()) gaps.push_back({scan_.last.sequence + 1, scan_.last.sequence + 1});
+    if (IsLastBlockFull() || (has_empty_block && !is_beside_damage))
+      gaps.push_back({scan_.last.sequence + 1, scan_.last.sequence + 1});
     return gaps;
   }
 
@@ -83,6 +88,21 @@ class GapFinder {
     const uint64_t indexed = index_ == nullptr ? 0 : index_->first.sequence;
     const uint64_t from = std::max({uint64_t{1}, rules_.first_sequence, indexed});
     return {{from, first.messages.first() - 1}, std::max<uint64_t>(first.number, 1) - 1, first};
+  }
+
+  // A server begins a block only if the last one has no room, and deletes one whose messages are
+  // all removed. A power loss instead leaves the file without its contents. The loss of a block
+  // that an index lists as closed shows in that index.
+  bool IsEmptiedBlock(const BlockScan& block) const {
+    return block.file_bytes == 0 && &block != &scan_.blocks.back() &&
+           (index_ == nullptr || block.number >= index_->last_block);
+  }
+
+  // Whether a tombstone or the index accounts for every sequence in RANGE.
+  bool IsRecorded(SequenceRange range) const {
+    if (!scan_.indexed.Within(range).Without(scan_.tombstones).empty()) return false;
+    if (index_ != nullptr) range.first = std::max(range.first, index_->last.sequence + 1);
+    return range.size() == 0 || scan_.tombstones.Within(range).size() == range.size();
   }
 
   // A server keeps such a block for as long as it needs the tombstones in it.

@@ -275,6 +275,10 @@ void LoggedRemovals::Sort() {
   for (auto& [filter, removals] : by_filter_) std::ranges::sort(removals);
 }
 
+bool LoggedRemovals::Deletes(uint64_t sequence) const {
+  return std::ranges::binary_search(deleted_, sequence, {}, &Removals::value_type::first);
+}
+
 std::optional<uint64_t> LoggedRemovals::Find(uint64_t sequence, std::string_view subject) const {
   constexpr auto kSequence = &Removals::value_type::first;
   std::optional<uint64_t> position;

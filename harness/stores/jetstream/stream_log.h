@@ -42,6 +42,8 @@ class LoggedRemovals {
   void Sort();
   // Returns the position at which a message is removed, or nullopt if it is not.
   std::optional<uint64_t> Find(uint64_t sequence, std::string_view subject) const;
+  // Whether the message was deleted by its own sequence.
+  bool Deletes(uint64_t sequence) const;
   bool empty() const { return deleted_.empty() && by_subject_.empty() && by_filter_.empty(); }
   bool depends_on_subjects() const {
     return !by_subject_.empty() || by_filter_.size() > by_filter_.count("");

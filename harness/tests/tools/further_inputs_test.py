@@ -57,16 +57,16 @@ class GoldenInputsTest(CopyTest):
         older = shutil.copytree(store, self.folder / "older")
         jetstream_edits.append_record(store / ORDERS / "msgs/1.blk", TOMBSTONE | 9, "", b"")
         jetstream_edits.append_record(store / ORDERS / "msgs/1.blk", 13, "orders.new", b"new")
-        records = self.copied(1, "backup", store, older)["streams"][0]["records"]
+        records = self.copied(0, "backup", store, older)["streams"][0]["records"]
         self.assertEqual((records["written"], records["set_aside"]), (10, 1))
 
-    def test_a_limit_with_room_keeps_what_an_older_copy_has(self):
+    def test_a_limit_with_room_brings_no_deleted_message_back(self):
         store = self.golden("2.15.1/plain")
         jetstream_edits.update(store / ORDERS, max_msgs=10, max_bytes=10**6)
         older = shutil.copytree(store, self.folder / "older")
         jetstream_edits.append_record(store / ORDERS / "msgs/1.blk", TOMBSTONE | 9, "", b"")
-        records = self.copied(1, "backup", store, older)["streams"][0]["records"]
-        self.assertEqual((records["written"], records["set_aside"]), (10, 0))
+        records = self.copied(0, "backup", store, older)["streams"][0]["records"]
+        self.assertEqual((records["written"], records["set_aside"]), (9, 1))
 
     def test_a_copy_from_the_last_stop_hides_no_torn_end(self):
         store, older = self.golden("2.15.1/plain"), GOLDEN / "2.15.1/plain/store"
@@ -162,7 +162,7 @@ class LostFirstBlockTest(CopyTest):
         for retention in ("workqueue", "interest"):
             for store in (later, older):
                 jetstream_edits.update(store / ORDERS, retention=retention)
-            for deliveries, code, messages in ((5, 0, 3), (1, 1, 7)):
+            for deliveries, code, messages in ((5, 0, 3), (1, 1, 7), (11, 1, 7)):
                 (later / ORDERS / "obs/DONE/o.dat").write_bytes(
                     bytes([22, 2, deliveries, 5, deliveries, 5, 0, 0]))
                 self.assertEqual(self.copied(code, "rescue", later, older)["messages"], messages)

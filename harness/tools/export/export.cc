@@ -64,6 +64,10 @@ class Exporter : public stores::MessageVisitor {
       records.Remove(*proof, count);
       return Status();
     }
+    if (seems_removed && options_.is_set_aside && options_.is_set_aside(message)) {
+      records.set_aside += count;
+      return Status();
+    }
     if (is_spare && !message.is_outdated) {
       records.duplicates += count;
       return Status();

@@ -74,6 +74,8 @@ struct ExportOptions {
   selection::MessageSelection selection = {};  // It applies to every exported stream.
   // Why a record that the store marks as removed may be left out. One without a proof is exported.
   std::function<std::optional<stores::Proof>(const stores::FoundMessage&)> proof_of = {};
+  // Whether a merge leaves out a record all the same.
+  std::function<bool(const stores::FoundMessage&)> is_set_aside = {};
 };
 
 struct ExportSummary {

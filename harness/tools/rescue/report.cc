@@ -1,6 +1,7 @@
 #include "harness/tools/rescue/report.h"
 
 #include <algorithm>
+#include <functional>
 #include <nlohmann/json.hpp>
 #include <utility>
 
@@ -34,7 +35,12 @@ std::string ProblemsText(const Report& report, const char* label,
                          std::vector<std::string> Rescued::*problems, bool is_verbose) {
   diagnosis::Paragraphs text;
   std::vector<std::string> others;
-  for (const Rescued& stream : report.streams) {
+  // A brief report must not hide the streams to which messages have returned.
+  std::vector<std::reference_wrapper<const Rescued>> streams(report.streams.begin(),
+                                                             report.streams.end());
+  std::stable_partition(streams.begin(), streams.end(),
+                        [](const Rescued& it) { return it.from_older_copy > 0; });
+  for (const Rescued& stream : streams) {
     if ((stream.*problems).empty()) continue;
     if (IsFull(text, is_verbose)) {
       others.push_back(stream.name);
@@ -183,7 +189,7 @@ std::string PrintReport(const Report& report, const std::string& out, bool is_ve
       std::ranges::any_of(report.streams, [](const Rescued& it) { return it.dropped > 0; });
   const char* all = "All data in the store's files was recovered.";
   if (report.records().value_or(RecordAccount()).set_aside > 0)
-    all = "Only messages that the files prove to be removed were set aside.";
+    all = "Only messages that their stream no longer had were set aside.";
   if (has_dropped) all = "Only what the selection leaves out is missing.";
   const char* const rest =
       HasLoss(report) ? "Something was lost; see LOST and CHECK below." : "See CHECK below.";
@@ -194,8 +200,16 @@ std::string PrintReport(const Report& report, const std::string& out, bool is_ve
   return text.text() + PrintDetails(report, is_verbose);
 }
 
+std::string OlderMessagesText(uint64_t count) {
+  return "Kept " + Counted(count, "message") +
+         " that only an older copy has. To leave such messages out, add --set-aside-older.";
+}
+
 std::string PrintDetails(const Report& report, bool is_verbose) {
   diagnosis::Paragraphs problems;
+  uint64_t older = 0;
+  for (const Rescued& stream : report.streams) older += stream.from_older_copy;
+  if (older > 0) problems.Add("Answer", OlderMessagesText(older));
   for (const std::string& doubt : report.to_check) problems.Add("CHECK", doubt);
   const std::string head = std::exchange(problems, {}).text() +
                            ProblemsText(report, "LOST", &Rescued::lost, is_verbose) +

@@ -32,6 +32,7 @@ struct Rescued {
   uint64_t dropped = 0;  // The messages that the selection has left out.
   std::optional<RecordAccount> records = {};
   bool had_finding = false;  // Something was wrong with it in the input.
+  uint64_t from_older_copy = 0;  // The kept messages that a later copy lacks.
 };
 
 // What concerns the Raft groups of a cluster node rather than one stream.
@@ -69,6 +70,9 @@ struct Report {
   // Nothing is lost, and nothing is a guess.
   bool is_all() const;
 };
+
+// What the answer of a command says if it has kept COUNT messages that a later copy lacks.
+std::string OlderMessagesText(uint64_t count);
 
 // OPENED: how much, by the names of keys. Of what a key may stand for besides, only what was of use
 // is told; and of the key itself then nothing.

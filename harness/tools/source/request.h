@@ -46,6 +46,7 @@ struct Request {
   std::optional<analysis::Releases> releases = {};
   bool has_same_limits = false;           // The server has already run with its planned limits.
   forecast::LimitsByChannel limits = {};  // If set, they replace the limits in an SQL store.
+  bool sets_older_aside = false;          // A merge leaves out what only an older copy has.
 
   Progress progress = {};
   // If it is set, Open takes this view of the stores, so that their servers may be running.

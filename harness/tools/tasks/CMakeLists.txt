@@ -8,7 +8,8 @@ atrest_library(harness_tools_tasks
        harness_stores_keys harness_stores_raftlog harness_stores_sql harness_tools_analysis
        harness_tools_analysis_jetstream harness_tools_analysis_jetstream_config
        harness_tools_analysis_sql harness_tools_audit harness_tools_backup harness_tools_common
-       harness_tools_common_dry_run harness_tools_export harness_tools_inspect
+       harness_tools_common_dry_run harness_tools_copies_jetstream
+       harness_tools_export harness_tools_inspect
        harness_tools_inspect_diagnosis harness_tools_move harness_tools_rehearse
        harness_tools_rescue harness_tools_reseal harness_tools_source reference_base reference_env
        nlohmann_json::nlohmann_json)

@@ -15,6 +15,7 @@
 #include <sstream>
 
 #include "harness/stores/jetstream/testing/made_stream.h"
+#include "harness/tools/copies/jetstream/merged_cursor.h"
 #include "harness/tools/copies/jetstream/testing/stream_history.h"
 #include "harness/tools/tasks/backup.h"
 #include "harness/tools/tasks/export.h"
@@ -291,6 +292,11 @@ RC_GTEST_PROP(ConservationTest, NoMessageIsLostInAConflictBetweenCopies, (bool i
   second.Write(bench / "second", true);
   Names served = first.Served();
   served.merge(second.Served());
+  // Either copy may have removed a message for good, unless the other has another in its place.
+  std::erase_if(served, [&](const std::string& name) {
+    return name.starts_with("both") &&
+           !(first.Live().contains(name) && second.Live().contains(name));
+  });
 
   const CopyResult copy = bench.Copy("rescue", {"first", "second"});
   CheckAccount(copy, first.published() + second.published());
@@ -302,7 +308,8 @@ RC_GTEST_PROP(ConservationTest, NoMessageIsLostInAConflictBetweenCopies, (bool i
   const CopyResult backup = bench.Copy("backup", {"first", "second"});
   CheckAccount(backup, first.published() + second.published());
   RC_ASSERT(Lacking(Lacking(served, backup.output.all), backup.saved.all).empty());
-  RC_ASSERT(backup.saved.count == 0 || !backup.is_complete);
+  for (const std::string& name : backup.saved.all)
+    RC_ASSERT(name.starts_with("both") || !backup.is_complete);
 }
 
 uint64_t Between(uint64_t first, uint64_t last) {
@@ -339,7 +346,6 @@ class DamagedCopies {
   CopyBench bench;
   Names live;  // Some copy has these, and nobody ever removed them.
 
- private:
   static void Write(const rescue::StreamMoment& copy, const fs::path& folder) {
     stores::MemoryTree tree;
     copy.WriteTo(tree);
@@ -360,6 +366,46 @@ RC_GTEST_PROP(ConservationTest, AbsenceFromAnotherCopyRemovesNoMessage, ()) {
   RC_ASSERT(copy.records.at("set_aside") == copy.saved.count);
   if (copies.is_cluster)
     RC_ASSERT(Lacking(copies.live, copies.bench.Exported("all").all) == Names());
+}
+
+// What `restore` uploads.
+Names Restored(const fs::path& input) {
+  RecoveredSource source({{{input}}});
+  RC_ASSERT(source.Open().ok() && source.Recover().is_complete());
+  Names names;
+  for (rescue::MergedCursor cursor(source.streams().at(0).copies, source.workers()); cursor.Next();)
+    names.insert(std::to_string(cursor.message().sequence));
+  return names;
+}
+
+RC_GTEST_PROP(ConservationTest, AllCommandsGiveAMessageOfAnOlderCopyTheSameFate,
+              (bool is_cluster, bool is_queue)) {
+  using enum rescue::StreamEvent;
+  rescue::StreamMoment now({is_cluster, is_cluster, is_queue});
+  for (size_t i = 0; i < 8; ++i) now.Apply(kPublish, i);
+  const rescue::StreamMoment older = now;
+  for (uint64_t left = Between(0, 6); left > 0; --left)
+    now.Apply(*rc::gen::element(kDeliver, kAck, kDelete), Between(0, 11));
+  Names wanted;
+  for (const uint64_t sequence : now.messages()) wanted.insert(std::to_string(sequence));
+  // The model's purge leaves tombstones, which only a log tells from those of acknowledgements.
+  const bool is_purged = (is_cluster || !is_queue) && Between(0, 1) == 1;
+  if (is_purged) now.Apply(kPurge, 0);
+  now.Apply(kPublish, 0);
+  wanted.insert(std::to_string(now.last()));
+  CopyBench bench;
+  for (int node = is_cluster ? 3 : 1; node > 0; --node) {
+    DamagedCopies::Write(now, bench / "all/now" / std::to_string(node) / "jetstream");
+    DamagedCopies::Write(older, bench / "all/older" / std::to_string(node) / "jetstream");
+  }
+  const CopyResult rescued = bench.Copy("rescue", {"all/now", "all/older"});
+  const CopyResult backup = bench.Copy("backup", {"all/older", "all/now"});
+  RC_ASSERT(backup.output.all == rescued.output.all);
+  RC_ASSERT(backup.saved.all == rescued.saved.all);
+  RC_ASSERT(Restored(bench / "all") == rescued.output.all);
+  RC_ASSERT(bench.Exported("all").all == rescued.output.all);
+  RC_ASSERT(Lacking(wanted, rescued.output.all) == Names());
+  RC_ASSERT(is_purged ? !rescued.is_complete && !backup.is_complete : rescued.output.all == wanted);
 }
 
 RC_GTEST_PROP(ConservationTest, AFurtherInputLosesNoLiveMessage, ()) {

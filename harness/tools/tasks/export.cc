@@ -4,6 +4,7 @@
 #include <cstdio>
 #include <memory>
 #include <nlohmann/json.hpp>
+#include <optional>
 #include <set>
 #include <utility>
 
@@ -24,6 +25,8 @@
 #include "harness/tools/source/store_access.h"
 #include "harness/tools/source/store_in_use.h"
 #include "harness/tools/tasks/new_store.h"
+#include "harness/tools/tasks/recovered_source.h"
+#include "harness/tools/tasks/recovered_store.h"
 #include "harness/tools/tasks/store_in_use.h"
 #include "reference/base/assign.h"
 
@@ -122,7 +125,8 @@ class ExportRun {
 
   Ending Run() {
     ATREST_TRY(source::CheckIsNoDataSource(task_.out + task_.folder));
-    ATREST_TRY(OpenSource());
+    Ending opened = task_.source.paths.size() > 1 ? MergeSources() : OpenSource();
+    if (!opened.is_complete()) return opened;
     ATREST_TRY(ChooseChannels());
     if (!task_.out.empty() && stores::IsEmptyVolume(files_, output_)) {
       output_ += "/" + std::string(task_.bucket.is_given() ? BucketLinesName(task_.bucket)
@@ -132,10 +136,42 @@ class ExportRun {
     if (!task_.out.empty()) console_.on_output(output_ + exporting::kPartial);
     if (!task_.folder.empty()) console_.on_output(exporting::PartialFolderOf(files_, output_));
     Ending written = task_.bucket.is_given() ? WriteBucket() : WriteMessages();
-    return written.is_complete() ? Report() : written;
+    if (!written.is_complete()) return written;
+    return merged_ ? ReportMerge() : Report();
   }
 
  private:
+  Ending MergeSources() {
+    if (!task_.source.raft_logs.empty())
+      return Status(Code::kInvalid, "--raft-log applies only to a NATS Streaming store");
+    for (const std::string& path : task_.source.paths) {
+      if (!output_.empty()) ATREST_TRY(CheckIsOutside(output_, path));
+    }
+    merged_.emplace(StreamChoice{.source = task_.source, .streams = task_.options.channels});
+    if (const Status opened = merged_->Open(); !opened.ok())
+      return opened.WithPrefix("the inputs cannot be merged: ");
+    if (Ending recovered = merged_->Recover(); !recovered.is_complete()) return recovered;
+    source_.name = task_.source.paths.front();
+    store_ = std::make_unique<RecoveredStore>(merged_->streams(), merged_->workers());
+    return Outcome::kComplete;
+  }
+
+  Ending ReportMerge() {
+    rescue::Report& report = merged_->report();
+    AddUseOfSource(task_.source, report.judgement.carried_over);
+    if (summary_.doubtful > 0) report.to_check.emplace_back("Some exported lines have an error.");
+    if (report.records().value_or(rescue::RecordAccount()).set_aside > 0)
+      report.next.emplace_back("Only the inputs have the messages that were set aside.");
+    if (task_.has_json_report) {
+      (output_.empty() ? console_.err : console_.out) << ReportJson(report, output_);
+    } else {
+      diagnosis::Paragraphs head;
+      head.Add("Answer", VerdictOf(report) + written_.front());
+      console_.OnErr().Print(head.text() + PrintDetails(report, false));
+    }
+    return report.is_all() && summary_.written == 0 ? Outcome::kNothing : OutcomeOfRescue(report);
+  }
+
   Status OpenSource() {
     const source::Request& request = task_.source;
     ATREST_ASSIGN(auto sources, source::Open(request, source::Reach::kStores));
@@ -149,6 +185,7 @@ class ExportRun {
     const analysis::Question question = QuestionAbout(source_, request);
     const auto observe = [this](const auto&... stream) { ledger_.Observe(stream...); };
     task_.options.proof_of = [this](const auto& message) { return ledger_.Of(message); };
+    task_.options.is_set_aside = [this](const auto& it) { return ledger_.IsSetAside(it); };
     ATREST_ASSIGN(auto found, Analyze(source_, request, source::Purpose::kMessages, observe));
     analyzed_ = std::move(found.analysis);
     const stores::OpenOptions options{
@@ -157,8 +194,9 @@ class ExportRun {
         request.crc_polynomial};
     ATREST_ASSIGN(store_, OpenMessagesAs(source_, options, analyzed_.releases, question.now_ns));
     if (source_.kind == source::Kind::kJetStream) {
-      ATREST_ASSIGN(store_, exporting::WithMergedReplicas(std::move(store_), source_.name, options,
-                                                          question, ledger_));
+      ATREST_ASSIGN(
+          store_, exporting::WithMergedReplicas(std::move(store_), source_.name, options, question,
+                                                request.sets_older_aside, ledger_));
     }
     if (!source_.raft_logs.empty()) {
       // This fails unless the whole log could be read.
@@ -245,6 +283,10 @@ class ExportRun {
     const char* const verdict = has_all ? "COMPLETE. " : is_unknown ? "UNKNOWN. " : "INCOMPLETE. ";
     diagnosis::Paragraphs head;
     head.Add("Answer", (is_empty ? "NOTHING. " : verdict) + written_.front());
+    const auto older =
+        summary_.not_served.find(Explain(stores::jetstream::Doubt::kOnlyInOlderCopy));
+    if (older != summary_.not_served.end())
+      head.Add("Answer", rescue::OlderMessagesText(older->second));
     exporting::AddNotExported(summary_, head);
     for (const std::string& link : links) head.Add("NOT READ", link);
     diagnosis::Paragraphs details;
@@ -266,6 +308,7 @@ class ExportRun {
   source::Source source_;
   analysis::Analysis analyzed_;
   exporting::ProofLedger ledger_;
+  std::optional<RecoveredSource> merged_;  // Set if there are several inputs.
   std::unique_ptr<stores::Store> store_;
   std::vector<std::string> channels_;
   exporting::ExportSummary summary_;

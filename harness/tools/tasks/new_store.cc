@@ -58,9 +58,10 @@ std::vector<std::string> TakeOutEmptyStores(std::vector<source::Source>& stores)
     if (is_unknown && store.trouble.ok() && store.folder.nearby.empty() &&
         (HasOnlyDirectories(store.name + "/jetstream") ||
          (has_streams && HasOnlyDirectories(store.name)))) {
-      notes.push_back(
-          store.name + " has no streams." +
-          (has_streams ? "" : " If you have a backup or an older copy, name that too."));
+      notes.push_back(store.name + " has no streams." +
+                      (has_streams
+                           ? " Only the other inputs have them, which may include deleted ones."
+                           : " If you have a backup or an older copy, name that too."));
       if (has_streams) continue;
       store.kind = Kind::kJetStream;
     }

@@ -63,6 +63,7 @@ Status RecoveredSource::Open() {
   for (const source::Source& store : stores_) ATREST_TRY(CheckIsOfJetStream(store));
   request_.question = QuestionAbout(stores_.front(), given);
   request_.for_single_server = true;
+  request_.sets_older_aside = given.sets_older_aside;
   request_.has_earlier_key = given.keys.size() > 1 && given.node_configs.empty();
   for (const source::Source& store : stores_) request_.names.push_back(store.name);
   ATREST_ASSIGN(request_.configurations,

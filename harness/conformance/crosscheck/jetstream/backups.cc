@@ -150,12 +150,13 @@ Result<Disagreements> CheckBackupAndRestore(const Truth& truth, Words backup, co
   return JudgeRewrite(truth, report, output, &counts);
 }
 
-Result<Served> RestoreAndRead(const std::string& backup, const Setup& target,
+Result<Served> RestoreAndRead(Words restore, const Setup& target, const std::string& directory,
                               const ToolCall& call) {
-  ATREST_ASSIGN(const auto server, StartedOn(target, backup + "-restored"));
+  ATREST_ASSIGN(const auto server, StartedOn(target, directory));
   const std::string url =
       UrlWithLogin(server->port(), driver::JetstreamAccountsOf(target.settings).front());
-  ATREST_TRY(call({"restore", backup, "--to", url}, [](const Printed&) { return Status(); }));
+  restore.insert(restore.end(), {"--to", url});
+  ATREST_TRY(call(restore, [](const Printed&) { return Status(); }));
   return server->Read(target.settings);
 }
 

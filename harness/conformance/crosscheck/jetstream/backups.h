@@ -20,8 +20,10 @@ Result<Disagreements> CheckBackupAndRestore(const Truth& truth, Words backup, co
                                             const ToolCall& call, const std::string& scratch,
                                             UseCounts& counts);
 
-// Restores `backup`, which has the streams of the first account, and returns what `target` serves.
-Result<Served> RestoreAndRead(const std::string& backup, const Setup& target, const ToolCall& call);
+// Completes and runs the command `restore`, whose source has the streams of the first account.
+// Returns what `target` then serves from `directory`.
+Result<Served> RestoreAndRead(Words restore, const Setup& target, const std::string& directory,
+                              const ToolCall& call);
 
 // `store` is a copy that servers may change.
 Result<Disagreements> CheckExportOfServerBackup(const Truth& truth, const Setup& setup,

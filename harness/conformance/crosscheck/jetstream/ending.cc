@@ -13,7 +13,7 @@ constexpr size_t kThirdOfBlock = 10'000;
 constexpr uint64_t kEndingAgeMs = 2'000;
 constexpr int64_t kEndingFlushMs = 500;
 constexpr uint64_t kEndingNodes = 3;
-constexpr char kBusyStream[] = "ENDING_BUSY";
+constexpr char kObjectStream[] = "OBJ_ending";
 constexpr uint64_t kBusyMessages = 24;
 constexpr size_t kTenthOfBlock = 3'000;
 
@@ -243,6 +243,7 @@ class EndingWriter {
     kWorkQueue,
     kInterest,
     kDelete,
+    kLostConsumer,
     kPurge,
     kPurgeSubject
   };
@@ -254,7 +255,8 @@ class EndingWriter {
     if (drain == Drain::kCount) made.max_messages = kBusyMessages;
     if (drain == Drain::kHistory) made.max_messages_per_subject = kBusyMessages;
     if (drain == Drain::kWorkQueue) made.retention = scenario::MakeStream::Retention::kWorkQueue;
-    if (drain == Drain::kInterest) made.retention = scenario::MakeStream::Retention::kInterest;
+    if (drain == Drain::kInterest || drain == Drain::kLostConsumer)
+      made.retention = scenario::MakeStream::Retention::kInterest;
     Add(made);
     Add(scenario::MakeConsumer{kBusyStream, kEndingConsumer});
     const uint64_t first = 1 + random_.Below(6);
@@ -269,9 +271,20 @@ class EndingWriter {
       return PublishTo("busy.b", kBusyMessages / 2 + count, kTenthOfBlock);
     if (drain <= Drain::kInterest) Consume(kBusyStream, kEndingConsumer, 1, count);
     if (drain == Drain::kDelete) Add(scenario::RemoveMessages{kBusyStream, {count}});
+    if (drain == Drain::kLostConsumer) Add(scenario::RemoveConsumer{kBusyStream, kEndingConsumer});
     if (drain >= Drain::kPurge)
       Add(scenario::Purge{kBusyStream, drain == Drain::kPurge ? "" : "busy.b"});
+    if (drain >= Drain::kLostConsumer) steps_.back().label = kAccidentLabel;
     if (random_.Below(2) == 0) PublishTo("busy.a", 2);
+  }
+
+  // Puts a version of an object, whose chunks fill more than a block, as a client library does.
+  void PutObject(const std::string& version) {
+    PublishTo("$O.ending.C." + version, 5, kThirdOfBlock);
+    scenario::Publish description{"$O.ending.M.YQ==",
+                                  {R"({"name":"a","nuid":")" + version + "\"}"}};
+    description.headers["Nats-Rollup"] = "sub";
+    Add(std::move(description));
   }
 
   // Without its index, the server notices the damage at its start, and its next index hides it.
@@ -298,6 +311,12 @@ class EndingWriter {
     Add(made);
     Add(EndingMessages(kThirdOfBlock));
     FillBusyStream(drain, replicas);
+    scenario::MakeStream objects{kObjectStream, {"$O.ending.>"}};
+    objects.replicas = replicas;
+    objects.max_bytes = kEndingBytesMax;
+    objects.allow_rollup = true;
+    Add(objects);
+    PutObject("old");
     steps_.push_back({kOlderCopyLabel, scenario::Stop{}});
     const uint64_t first = random_.Below(replicas);
     const uint64_t damaged =
@@ -309,6 +328,10 @@ class EndingWriter {
     if (replicas > 1) StopOrKill(node(first + std::min<uint64_t>(random_.Below(5), 2)));
     PublishTo(kEndingStream, 1 + random_.Below(5));
     DrainBusyStream(drain);
+    if (release_.minor >= 10 || replicas == 1) {
+      PutObject("new");
+      Add(scenario::Purge{kObjectStream, "$O.ending.C.old"});
+    }
     Add(scenario::Wait{kEndingFlushMs});
     replicas > 1 ? StopOrKill() : Add(scenario::Stop{});
   }

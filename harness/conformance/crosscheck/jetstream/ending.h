@@ -34,9 +34,13 @@ inline constexpr const char* kEndingNames[] = {
 
 // The label of the stop after which the store is copied.
 inline constexpr char kOlderCopyLabel[] = "older";
+// The label of a later step that removes messages of kBusyStream, possibly by accident.
+inline constexpr char kAccidentLabel[] = "accident";
 
 // The stream that an ending fills. If a removed message of it returns, its files prove that.
 inline constexpr char kEndingStream[] = "ENDING";
+// The stream that loses messages after the older copy was made.
+inline constexpr char kBusyStream[] = "ENDING_BUSY";
 
 // Whether a cluster or a single server of `release` can run `ending`.
 bool IsPossible(Ending ending, const generate::Release& release, bool is_cluster);

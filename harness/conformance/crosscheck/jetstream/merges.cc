@@ -7,6 +7,8 @@
 #include "harness/conformance/crosscheck/jetstream/backups.h"
 #include "harness/conformance/crosscheck/jetstream/ending.h"
 #include "reference/base/assign.h"
+#include "reference/env/folders.h"
+#include "reference/env/posix_env.h"
 
 namespace atrest::crosscheck {
 namespace {
@@ -24,30 +26,55 @@ uint64_t BytesOfEndingBlocks(const std::string& store) {
 
 class MergeCheck {
  public:
-  MergeCheck(const MergeTrial& trial, const ToolCall& call) : trial_(trial), call_(call) {}
+  MergeCheck(const MergeTrial& trial, const ToolCall& call)
+      : trial_(trial), call_(call), single_(trial.setup) {
+    single_.nodes = 0;
+  }
 
   Result<Disagreements> Run() {
     Words inputs = trial_.setup.StoresIn(trial_.folder + "/store");
     const Words older = trial_.setup.StoresIn(trial_.folder + "/older");
     if (trial_.setup.nodes != 0) {
       ATREST_TRY(Inspect(inputs, older));
-      ATREST_TRY(Export());
-      ATREST_TRY(Rescue("the nodes", inputs, true).status());
-      ATREST_TRY(BackUp("the nodes", inputs, true));
+      ATREST_TRY(ExportNodes());
+      ATREST_TRY(Write("rescue", "the nodes", inputs).status());
+      ATREST_TRY(Write("backup", "the nodes", inputs).status());
     }
-    inputs.push_back(older.back());
-    ATREST_TRY(BackUp("all and an older copy", inputs, false));
-    ATREST_ASSIGN(const Served one, Rescue("all and an older copy", inputs, false));
+    if (trial_.has_accident) ATREST_TRY(ReadOlderCopy());
+    inputs.insert(inputs.end(), older.begin(), older.end());
+    ATREST_ASSIGN(const Served rescued, Write("rescue", "all and an older copy", inputs));
     std::ranges::reverse(inputs);
-    ATREST_ASSIGN(const Served other, Rescue("an older copy and all", inputs, false));
-    for (const Changes& changes : {ChangesBetween(one, other), ChangesBetween(other, one)}) {
-      for (const Change& change : changes)
-        Note("in another order", {{Disagreement::Kind::kWrongMessage, change.Text()}});
+    for (const char* verb : {"rescue", "backup"}) {
+      ATREST_ASSIGN(const Served other, Write(verb, "an older copy and all", inputs));
+      Compare(verb, rescued, other);
     }
+    ATREST_ASSIGN(const Served restored,
+                  RestoreAndRead(Command({"restore"}, inputs), single_, NewPath(), call_));
+    Compare("restore", rescued, restored);
+    ATREST_ASSIGN(const Exported exported, Export(inputs));
+    Compare("export", rescued, AsServed(exported, rescued));
     return std::move(found_);
   }
 
  private:
+  Status ReadOlderCopy() {
+    env::PosixFileSystem files;
+    const std::string copy = NewPath();
+    ATREST_TRY(env::CopyFolder(files, trial_.folder + "/older", files, copy));
+    ATREST_ASSIGN(lost_, StartOnce(trial_.setup, copy));
+    std::erase_if(lost_.streams, [](const auto& it) { return !it.first.ends_with(kBusyStream); });
+    return lost_.streams.empty() ? Status(Code::kIo, "the older copy is not served") : Status();
+  }
+
+  void Compare(const std::string& verb, const Served& rescued, const Served& other) {
+    for (const Changes& changes :
+         {ChangesBetween(rescued, other), ChangesBetween(other, rescued)}) {
+      for (const Change& change : changes)
+        Note(verb + " differs from the first rescue",
+             {{Disagreement::Kind::kWrongMessage, change.Text()}});
+    }
+  }
+
   void Note(const std::string& what, const Disagreements& more) {
     for (const Disagreement& each : more) {
       if (std::ranges::count(found_, each.kind, &Disagreement::kind) == 0)
@@ -83,62 +110,73 @@ class MergeCheck {
     return {};
   }
 
-  Status Export() {
+  Result<Exported> Export(const Words& inputs) {
     Exported exported;
-    ATREST_TRY(call_(Command({"export"}, {trial_.folder + "/store"}),
+    ATREST_TRY(call_(Command({"export"}, inputs),
                      [&](const Printed& printed) { return AddExport(printed, exported); }));
-    Served lines = trial_.wanted;
+    return exported;
+  }
+
+  // Lines with a doubt count only if `served` has their messages.
+  static Served AsServed(const Exported& exported, const Served& served) {
+    Served lines = served;
     for (auto& [name, stream] : lines.streams) stream.messages.clear();
     for (const Exported::Line& line : exported.lines) {
-      if (!line.has_doubt || trial_.wanted.Find(line.stream, line.sequence) != nullptr)
+      if (!line.has_doubt || served.Find(line.stream, line.sequence) != nullptr)
         lines.streams[line.stream].messages[line.sequence] = line.message;
     }
-    Note("export", JudgeMerge(trial_.wanted, {{exported.exit_code, exported.text}}, lines));
+    return lines;
+  }
+
+  Status ExportNodes() {
+    ATREST_ASSIGN(const Exported exported, Export({trial_.folder + "/store"}));
+    Note("export", JudgeMerge(trial_.wanted, {{exported.exit_code, exported.text}},
+                              AsServed(exported, trial_.wanted)));
     NoteAlarm("export", exported);
     return {};
   }
 
-  // Returns the path of the output.
-  Result<std::string> Write(const std::string& verb, const Words& inputs, Rewritten& report) {
-    const std::string out = trial_.scratch + "/merge-" + std::to_string(++outputs_);
+  std::string NewPath() { return trial_.scratch + "/merge-" + std::to_string(++outputs_); }
+
+  // Runs `rescue` or `backup`, and returns what a server makes of its output.
+  Result<Served> Write(const std::string& verb, const std::string& what, const Words& inputs) {
+    const std::string out = NewPath();
+    Rewritten report;
     ATREST_TRY(call_(Command({verb, "--json", "--out", out}, inputs),
                      [&](const Printed& printed) { return AddRewrite(printed, report); }));
     ATREST_TRY(AddSavedMessages(out + ".lost+found", report));
-    return out;
-  }
-
-  Result<Served> Rescue(const std::string& what, const Words& inputs, bool must_be_quiet) {
-    Rewritten report;
-    ATREST_ASSIGN(const std::string out, Write("rescue", inputs, report));
-    Setup single = trial_.setup;
-    single.nodes = 0;
-    ATREST_ASSIGN(Served served, StartOnce(single, out));
-    Note("rescue of " + what, JudgeMerge(trial_.wanted, report, served));
-    if (must_be_quiet) NoteAlarm("rescue", report);
+    ATREST_ASSIGN(Served served, verb == "rescue"
+                                     ? StartOnce(single_, out)
+                                     : RestoreAndRead({"restore", out}, single_, NewPath(), call_));
+    Note(verb + " of " + what, JudgeMerge(trial_.wanted, report, served, lost_));
+    if (lost_.streams.empty()) NoteAlarm(verb + " of " + what, report);
     return served;
-  }
-
-  Status BackUp(const std::string& what, const Words& inputs, bool must_be_quiet) {
-    Rewritten report;
-    ATREST_ASSIGN(const std::string out, Write("backup", inputs, report));
-    Setup single = trial_.setup;
-    single.nodes = 0;
-    ATREST_ASSIGN(const Served served, RestoreAndRead(out, single, call_));
-    Note("backup of " + what, JudgeMerge(trial_.wanted, report, served));
-    if (must_be_quiet) NoteAlarm("backup", report);
-    return {};
   }
 
   const MergeTrial& trial_;
   const ToolCall& call_;
+  Setup single_;
+  // What the older copy serves of a stream that has had an accident since.
+  Served lost_;
   int outputs_ = 0;
   Disagreements found_;
 };
 
 }  // namespace
 
-Disagreements JudgeMerge(const Served& wanted, const Rewritten& report, const Served& merged) {
+Disagreements JudgeMerge(const Served& wanted, const Rewritten& report, const Served& merged,
+                         const Served& lost) {
   Disagreements found;
+  MessageIds saved;
+  for (const Exported::Line& line : report.saved) saved.emplace(line.stream, line.sequence);
+  for (const auto& [name, stream] : lost.streams) {
+    for (const auto& [sequence, message] : stream.messages) {
+      if (merged.Find(name, sequence) != nullptr || saved.contains({name, sequence})) continue;
+      found.push_back(
+          {Disagreement::Kind::kFalseSafe,
+           name + ": the lost message " + std::to_string(sequence) + " is neither kept nor saved"});
+    }
+  }
   for (const Change& change : ChangesBetween(wanted, merged)) {
     const bool is_named = report.exit_code != 0 && report.named_streams.contains(change.stream);
     // A removed message may return with a warning. No warning excuses the lack of a live one.

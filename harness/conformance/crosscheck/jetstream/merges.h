@@ -18,10 +18,13 @@ struct MergeTrial {
   // Every message that no client or limit has removed, even if the server has since cut it off.
   Served wanted;
   bool is_damaged = false;
+  bool has_accident = false;  // See kAccidentLabel.
 };
 
-// `merged` is what the output of a merge has, and `report` what the command said about it.
-Disagreements JudgeMerge(const Served& wanted, const Rewritten& report, const Served& merged);
+// `merged` is what the output of a merge has, and `report` what the command said about it. The
+// messages of `lost` must be in it or saved beside it.
+Disagreements JudgeMerge(const Served& wanted, const Rewritten& report, const Served& merged,
+                         const Served& lost = {});
 
 Result<Disagreements> CheckMerges(const MergeTrial& trial, const ToolCall& call);
 

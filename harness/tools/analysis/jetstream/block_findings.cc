@@ -229,6 +229,13 @@ void ReportSequences(StreamCase& stream) {
                Step::kRescueWithOlderCopy);
   }
   for (const js::SequenceRange& gap : scan.unexplained_gaps) {
+    if (gap.first > scan.last.sequence && scan.blocks.back().messages.empty()) {
+      stream.Add("unexplained-gap", Effect::kNotUnderstood, "",
+                 "A block is empty although a later one follows it, as after a power loss. The "
+                 "newest messages may be missing.",
+                 Step::kRescueWithOlderCopy);
+      continue;
+    }
     if (gap.first > scan.last.sequence) {
       stream.Add("full-last-block", Effect::kNotUnderstood, FileOfBlock(scan.blocks.back().number),
                  "The last block is full, and no index shows that the stream ends at sequence " +

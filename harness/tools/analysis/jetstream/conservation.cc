@@ -20,8 +20,7 @@ enum class Standing {
   kProposed,  // Its Raft log has further changes, which may never have been committed.
   kLevel,     // The holder has all its changes, so the two replicas should be alike.
   kBehind,
-  // These have no Raft group in common with the holder, as a backup has none.
-  kLater,
+  kLater,  // The holder may be its backup.
   kEarlier,
   kUnrelated,  // Its sequences may mean other messages.
 };
@@ -88,23 +87,37 @@ class Hearing {
     for (const Witness& witness : copies) {
       if (&witness == &holder) continue;
       if (witness.is_misled && ShareGroup(witness, holder) && IsCurrent(holder, copies)) continue;
-      statements_.push_back({&witness, StandingOf(witness, holder, copies),
-                             TestimonyOn(contents_.held, *witness.contents)});
+      Statement it{&witness, StandingOf(witness, holder, copies),
+                   TestimonyOn(contents_.held, *witness.contents)};
+      // A stream can be emptied without an entry in its log.
+      const bool is_emptied = !it.says.looks_purged.empty() || !witness.abandoned.empty();
+      if (holder.is_among_older_copies &&
+          (it.standing < Standing::kLevel || (it.standing == Standing::kLevel && is_emptied)))
+        it.standing = Standing::kLater;
+      statements_.push_back(std::move(it));
     }
   }
 
   // The records come first, because the rules need a pass over the messages.
   Ruling Run() {
     const Sequences spread = SpreadGaps();
-    for (const Statement& it : statements_) Admit(it, it.says.recorded.Without(spread), false);
+    for (const Statement& it : statements_) {
+      if (holder_.is_among_older_copies && it.standing != Standing::kUnrelated)
+        Remove(it, Proof::kTombstone, contents_.held.SharedWith(it.witness->contents->erased));
+      if (it.standing < Standing::kLater)
+        Admit(it, it.says.recorded.Without(spread.With(it.witness->abandoned)), false);
+    }
     for (const Statement& it : statements_) {
       if (it.standing > Standing::kLater) continue;
       Sequences open = it.says.recorded.All().With(it.says.Absent());
       if (it.witness->log != nullptr) open = open.With(it.says.unreadable);
-      if (it.standing == Standing::kLater) open = open.Without(removed_later_);
-      Admit(it, ProofsByRules(open.Without(ruling_.removed.All()), holder_, *it.witness), true);
+      const Proofs proofs =
+          ProofsByRules(open.Without(ruling_.removed.All()), holder_, *it.witness);
+      it.standing == Standing::kLater ? AdmitOfLaterCopy(it, proofs, spread)
+                                      : Admit(it, proofs, true);
     }
-    ruling_.removed.Add(Proof::kPurge, PurgedOnMajority().Without(spread));
+    if (!holder_.is_among_older_copies)
+      ruling_.removed.Add(Proof::kPurge, PurgedOnMajority().Without(spread));
     for (const Statement& it : statements_) NoteDoubts(it);
     AddDoubt(Doubt::kRemovedInOtherCopy, removed_later_.Without(ruling_.removed.All()),
              ruling_.doubts);
@@ -159,17 +172,54 @@ class Hearing {
       const bool binds_all =
           is_by_rules && (proof == Proof::kRaftEntry || proof == Proof::kAcknowledgement ||
                           it.standing == Standing::kProposed);
-      if (it.standing == Standing::kLater) {
-        // A server on the holder alone would still serve the others.
-        ruling_.removed.Add(proof, messages.SharedWith(contents_.expiring));
-        removed_later_ = removed_later_.With(messages);
-      } else if (it.standing == Standing::kAhead || binds_all) {
+      if (it.standing == Standing::kAhead || binds_all) {
         ruling_.removed.Add(proof, messages);
-      } else if (it.standing <= Standing::kBehind) {
+      } else {
         ruling_.removed.Add(proof, messages.SharedWith(conceded_));
         if (!is_by_rules) ruling_.removed.Add(proof, ConsumedIn(*it.witness, messages));
       }
     }
+  }
+
+  // Once two copies have gone separate ways, a removal may concern another message.
+  void Remove(const Statement& it, Proof proof, const Sequences& messages) {
+    ruling_.removed.Add(
+        proof, messages.Within({0, std::min(holder_.forks_after, it.witness->forks_after)}));
+    removed_later_ = removed_later_.With(messages);
+  }
+
+  // Returns the recorded removals that a purge explains better than deletions do. Since 2.10, each
+  // deletion has a tombstone. A purge may have them too, and then shows by leaving nothing.
+  Sequences RecordedPurge(const Statement& it) const {
+    const StreamContents& later = *it.witness->contents;
+    const js::StreamRules rules = js::RulesOf(it.witness->files->meta.json);
+    if (rules.retention != js::Retention::kLimits) return {};
+    if (contents_.held.Without(ruling_.removed.All()).size() > 1 &&
+        contents_.held.SharedWith(later.held).empty())
+      return contents_.held;
+    if (later.has_block_indexes || rules.max_messages_per_subject > 0) return {};
+    return it.says.recorded.By(Proof::kIndex)
+        .Without(it.says.recorded.By(Proof::kTombstone))
+        .Within({0, later.held.first()});
+  }
+
+  // The policy for older copies: only a message's own removal counts, or a limit that has certainly
+  // applied. A tombstone may also come from a purge by subject, so its message is saved if the
+  // later copy's intact record shows that nobody has erased it.
+  void AdmitOfLaterCopy(const Statement& it, const Proofs& by_rules, const Sequences& spread) {
+    const Sequences purged = by_rules.By(Proof::kPurge);
+    for (const auto& [proof, messages] : by_rules.Without(purged)) Remove(it, proof, messages);
+    const Sequences unproven = purged.With(it.says.recorded.By(Proof::kPurge))
+                                   .With(RecordedPurge(it))
+                                   .With(it.witness->abandoned)
+                                   .With(spread);
+    for (const auto& [proof, messages] : it.says.recorded.Without(unproven)) {
+      Remove(it, proof, messages.Without(it.witness->contents->recorded));
+      removed_later_ = removed_later_.With(messages);
+    }
+    if (contents_.doubts.contains(Doubt::kRemoved))
+      Remove(it, Proof::kIndex,
+             contents_.doubts.at(Doubt::kRemoved).Without(it.witness->contents->held));
   }
 
   // A snapshot replaces the entry of a purge, and the purge removes the records themselves. What it
@@ -200,17 +250,16 @@ class Hearing {
     if (HasFallenBack(*it.witness, holder_))
       ruling_.divided = ruling_.divided.With(contents_.held.Without(it.witness->contents->held));
     switch (it.standing) {
-      case Standing::kAhead:
       case Standing::kLater:
-        add(Doubt::kAbsentFromOtherCopy, lacking.SharedWith(it.says.looks_purged));
-        return add(Doubt::kPossiblyCut, lacking.Without(it.says.looks_purged));
+        return add(Doubt::kOnlyInOlderCopy, lacking);
       case Standing::kProposed:
       case Standing::kLevel:
         return add(Doubt::kDiverged, lacking.Without(conceded_));
       case Standing::kBehind:
         return add(Doubt::kDiverged, recorded);
       case Standing::kEarlier:
-        return add(Doubt::kAbsentFromOtherCopy, recorded);
+        return add(Doubt::kRemovedInEarlierCopy, recorded);
+      case Standing::kAhead:
       case Standing::kUnrelated:
         return add(Doubt::kPossiblyCut, lacking);
     }
@@ -305,8 +354,8 @@ Ruling RuleOnCopies(const std::vector<Witness>& copies) {
     all.divided = all.divided.With(own.divided);
   }
   all.removed = all.removed.Without(unproven);
-  Sequences& absent = all.doubts[Doubt::kAbsentFromOtherCopy];
-  absent = absent.Without(all.doubts[Doubt::kPossiblyCut]);
+  Sequences& removed = all.doubts[Doubt::kRemovedInOtherCopy];
+  removed = removed.Without(all.doubts[Doubt::kOnlyInOlderCopy]);
   all.doubts = DoubtsAbout(unproven.Without(unchallenged), all.doubts);
   for (const Witness& copy : copies) AddOwnDoubts(copy, copies, all.doubts);
   all.doubts = DoubtsAbout(unproven, all.doubts);

@@ -1,7 +1,8 @@
 // The rule of conservation: a message that one copy of a stream holds belongs to the stream until
 // there is a proof of its removal (harness/stores/proof.h). No other code decides between copies.
 // inspect reports the ruling, and the copying commands apply it (copies/jetstream/accounting.h).
-// A purge is a proof if removals continue on both sides of the gap, or if most replicas show it.
+// Between replicas, a purge is a proof if removals continue on both sides of the gap, or if most
+// replicas show it. Against an older copy it is none, because it may be the accident.
 // Ownership: all is borrowed. Threads: pure functions.
 #pragma once
 
@@ -17,7 +18,7 @@
 namespace atrest::analysis::jetstream {
 
 struct Ruling {
-  // No server would go on serving these from any copy, so they need not be saved.
+  // These were removed on purpose, and are not saved.
   Proofs removed = {};
   // About the other messages that some copy counts as removed or doubts, with one doubt for each.
   stores::jetstream::Doubts doubts = {};

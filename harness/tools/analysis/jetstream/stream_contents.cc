@@ -38,7 +38,9 @@ Proofs ProofsOfRecords(const StreamScan& scan, const Recovery& recovery, LogUse 
 }
 
 // Adds the proofs that need no record of the message itself.
-void AddTracesOfRemovals(const StreamScan& scan, const Sequences& recorded, Proofs& proofs) {
+void AddTracesOfRemovals(const StreamScan& scan, StreamContents& contents) {
+  const Sequences& recorded = contents.recorded;
+  Proofs& proofs = contents.proofs;
   constexpr uint64_t kSpanMax = 1 << 24;
   std::vector<uint64_t> erased;
   std::vector<uint64_t> markers;
@@ -51,8 +53,9 @@ void AddTracesOfRemovals(const StreamScan& scan, const Sequences& recorded, Proo
         block.messages.empty() ? block.tombstones.last() : block.messages.first() - 1;
     if (!recorded.Contains(last) && !scan.tombstones.Contains(last - 1)) markers.push_back(last);
   }
+  contents.erased = Sequences::Of(erased);
   proofs.Add(Proof::kTombstone,
-             scan.tombstones.Without(Sequences::Of(markers)).With(Sequences::Of(erased)));
+             scan.tombstones.Without(Sequences::Of(markers)).With(contents.erased));
   // An index that lists lost messages is older than their loss.
   for (const auto& missing : scan.missing) {
     const SequenceRange span{missing.sequences.first(), missing.sequences.last()};
@@ -86,7 +89,7 @@ Recovery FindHeld(const StreamFiles& files, const StreamScan& scan, LogUse log,
   contents.held = held.With(served).Without(is_of_2_9 ? scan.tombstones : Sequences());
   contents.doubts = DoubtsAbout(contents.held, doubts);
   contents.proofs = ProofsOfRecords(scan, recovery, log);
-  AddTracesOfRemovals(scan, contents.recorded, contents.proofs);
+  AddTracesOfRemovals(scan, contents);
   contents.proofs = contents.proofs.Without(contents.held);
   contents.expiring = {};
   for (const auto& [removal, messages] : recovery.removed) {
@@ -175,6 +178,10 @@ std::optional<Proof> Proofs::Of(uint64_t sequence) const {
     if (own.Contains(sequence)) return proof;
   }
   return std::nullopt;
+}
+
+Sequences Proofs::By(Proof proof) const {
+  return messages_.contains(proof) ? messages_.at(proof) : Sequences();
 }
 
 Sequences Proofs::All() const {

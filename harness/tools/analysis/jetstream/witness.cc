@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "harness/nats/headers.h"
+#include "harness/nats/json_members.h"
 #include "harness/nats/settings.h"
 #include "harness/nats/subjects.h"
 #include "harness/stores/jetstream/block.h"
@@ -19,6 +20,15 @@ namespace {
 namespace js = stores::jetstream;
 using stores::FoundMessage;
 using stores::Proof;
+
+// If MESSAGE describes an object that exists, returns the subject of its chunks.
+std::optional<std::string> ChunksOfObject(const FoundMessage& message) {
+  if (!nats::FilterMatches("$O.*.M.>", message.subject)) return std::nullopt;
+  const nlohmann::json object = nats::JsonOf(AsText(message.payload));
+  if (nats::FlagOf(object, "deleted")) return std::nullopt;
+  return message.subject.substr(0, message.subject.find('.', 3)) + ".C." +
+         nats::TextOf(object, "nuid");
+}
 
 // The rules of a stream, applied to what one of its copies holds. A limit has certainly removed a
 // message if the newer ones that the copy still has leave no room for it.
@@ -41,6 +51,10 @@ class RemovalRules {
     uint64_t newest = 0;
     uint64_t largest = 0;
     holder.read([&](const FoundMessage& message) {
+      if (const auto chunks = ChunksOfObject(message)) {
+        objects_[*chunks] = {message.subject, message.sequence};
+        subjects_.try_emplace(message.subject);
+      }
       if (!messages.Contains(message.sequence)) return;
       if (replaces) subjects_.try_emplace(message.subject);
       if (message.sequence + 1 == present_.first()) newest = RecordBytesOf(message);
@@ -53,8 +67,16 @@ class RemovalRules {
   }
 
   std::optional<Proof> ProofOf(const FoundMessage& message, bool trusts_consumers) const {
-    if (IsLogged(message)) return Proof::kRaftEntry;
-    if (trusts_consumers && IsConsumed(message)) return Proof::kAcknowledgement;
+    const bool is_logged = IsLogged(message);
+    const bool is_purged = is_logged && witness_.is_among_older_copies &&
+                           !witness_.log->removals.Deletes(message.sequence) &&
+                           !witness_.log->uncommitted_removals.Deletes(message.sequence);
+    // A cluster also logs what it removes for want of a consumer.
+    if (!witness_.abandoned.Contains(message.sequence)) {
+      if (is_logged && !is_purged) return Proof::kRaftEntry;
+      if (trusts_consumers && IsConsumed(message)) return Proof::kAcknowledgement;
+    }
+    if (IsOfReplacedObject(message)) return Proof::kReplacement;
     if (const auto found = subjects_.find(message.subject); found != subjects_.end()) {
       const Subject& subject = found->second;
       if (rules_.allows_rollup && message.sequence < std::max(last_rollup_, subject.last_rollup))
@@ -65,7 +87,8 @@ class RemovalRules {
         return Proof::kLimit;
     }
     const bool is_evicted = is_full_ && !rules_.discards_new && IsOldest(message);
-    return is_evicted || HasExpired(message) ? std::optional(Proof::kLimit) : std::nullopt;
+    if (is_evicted || HasExpired(message)) return Proof::kLimit;
+    return is_purged ? std::optional(Proof::kPurge) : std::nullopt;
   }
 
  private:
@@ -77,12 +100,20 @@ class RemovalRules {
 
   void Count(const FoundMessage& message) {
     bytes_ += RecordBytesOf(message);
+    if (const auto chunks = ChunksOfObject(message)) objects_.erase(*chunks);
     const std::string rollup = ToLower(nats::HeaderValue(message.header, "Nats-Rollup"));
     if (rollup == "all") last_rollup_ = message.sequence;
     const auto found = subjects_.find(message.subject);
     if (found == subjects_.end()) return;
     if (found->second.messages++ == 0) found->second.first = message.sequence;
     if (rollup == "sub") found->second.last_rollup = message.sequence;
+  }
+
+  // A client that replaces or deletes an object rolls up its description, and purges its chunks.
+  bool IsOfReplacedObject(const FoundMessage& message) const {
+    const auto object = objects_.find(message.subject);
+    return object != objects_.end() &&
+           subjects_.at(object->second.first).last_rollup > object->second.second;
   }
 
   bool IsOldest(const FoundMessage& message) const {
@@ -130,6 +161,8 @@ class RemovalRules {
   bool is_full_;
   std::vector<std::string> filters_;  // Of all consumers.
   std::map<std::string, Subject> subjects_;
+  // The subject and sequence of each description that only the holder has, by that of its chunks.
+  std::map<std::string, std::pair<std::string, uint64_t>> objects_;
   uint64_t last_rollup_ = 0;
   uint64_t bytes_ = 0;
 };
@@ -161,9 +194,9 @@ uint64_t FirstDeliveries(const js::ConsumerState& before, const js::ConsumerStat
 }
 
 // Returns those of DUE, the messages of HOLDER that are meant for CONSUMER, that it may have passed
-// without a delivery.
+// without a delivery. If it has had redeliveries, its count says nothing about those in SUSPECT.
 js::Sequences PassedUndelivered(const js::ConsumerFiles& consumer, const js::Sequences& due,
-                                const Witness& holder) {
+                                const Witness& holder, const js::Sequences& suspect) {
   if (!consumer.state) return {};
   const js::ConsumerState& now = *consumer.state;
   const uint64_t position = std::max(now.delivered.stream, now.acknowledged.stream);
@@ -185,9 +218,15 @@ js::Sequences PassedUndelivered(const js::ConsumerFiles& consumer, const js::Seq
     passed += position - std::min(position, end);
   if (passed > FirstDeliveries(before, now))
     return due.Within({before.acknowledged.stream + 1, position});
+  const js::SequenceRange since{before.delivered.stream + 1, position};
+  const uint64_t at_most = filters.empty()
+                               ? since.size()
+                               : due.Within(since).size() + position - std::min(position, end);
+  const bool has_repeated = FirstDeliveries(before, now) > at_most + before.pending.size();
   // The holder's own consumer may have followed the one that skipped.
   const js::Sequences all = due.Within({0, position});
-  return reads_all && all.size() > FirstDeliveries(start, now) ? all : js::Sequences();
+  if (reads_all && all.size() > FirstDeliveries(start, now)) return all;
+  return has_repeated ? due.Within(since).SharedWith(suspect) : js::Sequences();
 }
 
 }  // namespace
@@ -225,12 +264,16 @@ std::map<std::string, js::Sequences> SkippedByConsumers(const Witness& holder,
   const js::Sequences& held = holder.contents->held;
   const Testimony says = TestimonyOn(held, *witness.contents);
   const js::Sequences in_gaps = says.cut.With(says.looks_purged).With(says.unreadable);
-  if (in_gaps.empty() || witness.files->consumers.empty()) return {};
+  const bool is_strict = witness.is_among_older_copies;
+  const js::Sequences lacking =
+      is_strict ? in_gaps.With(says.skipped).With(says.recorded.All()) : in_gaps;
+  const js::Sequences suspect = is_strict ? in_gaps : js::Sequences();
+  if (lacking.empty() || witness.files->consumers.empty()) return {};
   const RemovalRules rules(held, holder, witness);
   js::Sequences due;
   BySubject by_subject;
   holder.read([&](const FoundMessage& message) {
-    if (rules.ProofOf(message, false)) return;
+    if (rules.ProofOf(message, false).value_or(Proof::kPurge) != Proof::kPurge) return;
     due.Add(message.sequence);
     by_subject[message.subject].Add(message.sequence);
   });
@@ -238,16 +281,30 @@ std::map<std::string, js::Sequences> SkippedByConsumers(const Witness& holder,
   for (const js::ConsumerFiles& consumer : witness.files->consumers) {
     const auto filters = nats::ConsumerSettings(consumer.meta.json).filters();
     const js::Sequences own = filters.empty() ? due : MatchingAny(filters, by_subject);
-    js::Sequences passed = PassedUndelivered(consumer, own, holder).SharedWith(in_gaps);
+    js::Sequences passed = PassedUndelivered(consumer, own, holder, suspect).SharedWith(lacking);
     if (!passed.empty()) skipped[consumer.name] = std::move(passed);
   }
   return skipped;
 }
 
+js::Sequences OwedTo(const js::ConsumerFiles& consumer, const Witness& holder) {
+  const std::vector<js::ConsumerFiles> alone = {consumer};
+  const js::Acknowledgements acknowledgements(alone);
+  const auto filters = nats::ConsumerSettings(consumer.meta.json).filters();
+  js::Sequences owed;
+  holder.read([&](const FoundMessage& message) {
+    const auto matches = [&](const auto& it) { return nats::FilterMatches(it, message.subject); };
+    if ((filters.empty() || std::ranges::any_of(filters, matches)) &&
+        acknowledgements.Of(message.sequence, message.subject) == js::Acknowledged::kNo)
+      owed.Add(message.sequence);
+  });
+  return owed;
+}
+
 Proofs ProofsByRules(const js::Sequences& messages, const Witness& holder, const Witness& witness) {
   if (messages.empty()) return {};
   const RemovalRules rules(messages, holder, witness);
-  js::Sequences skipped;
+  js::Sequences skipped = witness.undelivered;
   for (const auto& [consumer, own] : SkippedByConsumers(holder, witness))
     skipped = skipped.With(own);
   std::map<Proof, js::Sequences> found;

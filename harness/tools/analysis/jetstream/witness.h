@@ -31,6 +31,14 @@ struct Witness {
   // Whether it has every consumer that decides what the stream keeps.
   bool has_all_consumers = true;
   bool is_misled = false;  // A consumer has a position that no delivery explains.
+
+  // Only a merge sets the rest. Without the first, the copies are the replicas of one cluster.
+  bool is_among_older_copies = false;
+  uint64_t forks_after = UINT64_MAX;  // Later sequences may mean other messages in other copies.
+  // A consumer has passed these without a delivery.
+  stores::jetstream::Sequences undelivered = {};
+  // An interest stream may have removed these only because it lost their consumer.
+  stores::jetstream::Sequences abandoned = {};
 };
 
 // Sorts the messages that a copy has passed and does not hold by what its files show of them.
@@ -49,15 +57,20 @@ struct Testimony {
 Testimony TestimonyOn(const stores::jetstream::Sequences& messages, const StreamContents& contents);
 
 // Returns those of MESSAGES, which HOLDER holds, that the Raft log, the consumers or the limits of
-// WITNESS remove, whatever became of its blocks. It may read both copies.
+// WITNESS remove, whatever became of its blocks. Among older copies, a purge in the log is told
+// from a deletion. It may read both copies.
 Proofs ProofsByRules(const stores::jetstream::Sequences& messages, const Witness& holder,
                      const Witness& witness);
 
-// A consumer passes a lost block as if it had acknowledged its messages. For each consumer of the
-// queue WITNESS that has too few deliveries for its position, this returns the messages of HOLDER
-// that it has passed in such gaps. It may read both copies.
+// A consumer passes lost or purged messages as if it had acknowledged them. For each consumer of
+// the queue WITNESS whose deliveries do not match its position, this returns the messages of HOLDER
+// that it may have passed so. It may read both copies.
 std::map<std::string, stores::jetstream::Sequences> SkippedByConsumers(const Witness& holder,
                                                                        const Witness& witness);
+
+// Returns the messages that CONSUMER, one of HOLDER, has yet to acknowledge. It reads HOLDER.
+stores::jetstream::Sequences OwedTo(const stores::jetstream::ConsumerFiles& consumer,
+                                    const Witness& holder);
 
 // The size of the record of MESSAGE in a block.
 uint64_t RecordBytesOf(const stores::FoundMessage& message);

@@ -1,7 +1,6 @@
 #include "harness/tools/copies/jetstream/accounting.h"
 
 #include <algorithm>
-#include <map>
 #include <set>
 #include <string>
 #include <utility>
@@ -9,7 +8,10 @@
 #include "harness/stores/jetstream/stream_rules.h"
 #include "harness/tools/analysis/jetstream/conservation.h"
 #include "harness/tools/copies/jetstream/copy_witness.h"
+#include "harness/tools/copies/jetstream/merge_consumers.h"
+#include "harness/tools/copies/jetstream/merge_logs.h"
 #include "harness/tools/copies/jetstream/merged_cursor.h"
+#include "harness/tools/copies/jetstream/older_copies.h"
 #include "reference/base/assign.h"
 
 namespace atrest::rescue {
@@ -111,47 +113,31 @@ void HoldAgain(const Sequences& messages, StreamContents& contents) {
 Witness CallAsWitness(StreamCopy& copy, const MergedStream& merged) {
   StreamContents& contents = copy.contents;
   Witness witness = WitnessOf(copy);
+  witness.is_among_older_copies = merged.has_older_copies;
+  const StreamCopy& latest = *merged.copies.front();
+  if (merged.has_older_copies && !AreOfOneGroup(copy, latest) &&
+      contents.held != latest.contents.held.Within({0, contents.last.sequence}))
+    witness.forks_after = EndOfCommonHistory(copy, latest);
   const Retention retention = stores::jetstream::RulesOf(copy.files.meta.json).retention;
   if (retention == Retention::kLimits || merged.copies.size() < 2) return witness;
   witness.is_misled =
       merged.misplaced.contains(&copy) ||
       analysis::jetstream::HasImpossibleConsumer(copy.files, contents.last.sequence);
+  for (const auto& [consumer, messages] : merged.undelivered)
+    witness.undelivered = witness.undelivered.With(messages);
+  if (merged.abandoned.contains(&copy)) witness.abandoned = merged.abandoned.at(&copy);
   witness.has_all_consumers =
       retention == Retention::kWorkQueue || HasAllConsumers(copy, merged.copies);
   if (witness.is_misled || !witness.has_all_consumers) HoldAgain(contents.acknowledged, contents);
+  // The abandoned messages are all that the missing consumers still needed.
+  witness.has_all_consumers = witness.has_all_consumers || merged.has_older_copies;
   return witness;
 }
 
-// Whether the limits of the stream have room for the messages of all COPIES, except for REMOVED.
-bool HasRoomForAll(const std::vector<Witness>& copies, const Sequences& removed) {
-  const auto rules = stores::jetstream::RulesOf(copies.front().files->meta.json);
-  if (rules.max_messages == 0 && rules.max_bytes == 0 && rules.max_messages_per_subject == 0)
-    return true;
-  uint64_t messages = 0;
-  uint64_t bytes = 0;
-  uint64_t most_of_subject = 0;
-  std::map<std::string, uint64_t> by_subject;
-  Sequences done = removed;
-  for (const Witness& copy : copies) {
-    copy.read([&](const stores::FoundMessage& message) {
-      if (done.Contains(message.sequence)) return;
-      ++messages;
-      bytes += analysis::jetstream::RecordBytesOf(message);
-      if (rules.max_messages_per_subject > 0)
-        most_of_subject = std::max(most_of_subject, ++by_subject[message.subject]);
-    });
-    done = done.With(copy.contents->held);
-  }
-  const auto fits = [](uint64_t amount, uint64_t limit) { return limit == 0 || amount <= limit; };
-  return fits(messages, rules.max_messages) && fits(bytes, rules.max_bytes) &&
-         fits(most_of_subject, rules.max_messages_per_subject);
-}
-
-bool IsKept(Doubt doubt, DoubtPolicy policy, const std::vector<Witness>& copies,
-            const analysis::jetstream::Ruling& ruling) {
-  if (policy == DoubtPolicy::kSetAside) return IsWeak(doubt);
-  return policy == DoubtPolicy::kKeep || doubt != Doubt::kRemovedInOtherCopy ||
-         HasRoomForAll(copies, ruling.removed.All());
+bool IsKept(Doubt doubt, DoubtPolicy policy) {
+  if (doubt == Doubt::kOnlyInOlderCopy) return !policy.sets_older_aside;
+  if (doubt == Doubt::kRemovedInOtherCopy || doubt == Doubt::kRemovedInEarlierCopy) return false;
+  return IsWeak(doubt) || !policy.sets_returned_aside;
 }
 
 void SetAside(const Doubts& doubts, StreamContents& contents) {
@@ -161,19 +147,24 @@ void SetAside(const Doubts& doubts, StreamContents& contents) {
 
 }  // namespace
 
-SettledDoubts Conserve(const MergedStream& merged, DoubtPolicy policy) {
+SettledDoubts Conserve(MergedStream& merged, DoubtPolicy policy) {
   std::vector<Witness> witnesses;
   witnesses.reserve(merged.copies.size());
   for (StreamCopy* copy : merged.copies) witnesses.push_back(CallAsWitness(*copy, merged));
   for (size_t i = 0; i < witnesses.size(); ++i)
     HoldAgain(RemovedBySpreadGap(witnesses[i], witnesses), merged.copies[i]->contents);
-  const analysis::jetstream::Ruling ruling = RuleOnCopies(witnesses);
+  analysis::jetstream::Ruling ruling = RuleOnCopies(witnesses);
+  if (merged.is_only_in_older_copies) {
+    Sequences held;
+    for (const StreamCopy* copy : merged.copies) held = held.With(copy->contents.held);
+    AddDoubt(Doubt::kOnlyInOlderCopy, held, ruling.doubts);
+    ruling.doubts = DoubtsAbout(held.Without(ruling.removed.All()), ruling.doubts);
+  }
   SettledDoubts settled;
-  settled.policy = policy;
   settled.stale = ruling.removed.All().size();
   Doubts leaving;
   for (const auto& [doubt, messages] : ruling.doubts)
-    (IsKept(doubt, policy, witnesses, ruling) ? settled.kept : leaving)[doubt] = messages;
+    (IsKept(doubt, policy) ? settled.kept : leaving)[doubt] = messages;
   for (StreamCopy* copy : merged.copies) {
     for (const auto& [proof, messages] : ruling.removed) copy->contents.Discard(proof, messages);
     SetAside(leaving, copy->contents);
@@ -185,10 +176,11 @@ SettledDoubts Conserve(const MergedStream& merged, DoubtPolicy policy) {
     SetAside({{Doubt::kOtherStream, copy->contents.held}}, copy->contents);
   for (StreamCopy* copy : merged.deleted) {
     // The copy may be the backup of a stream whose place a new one has taken.
-    if (policy != DoubtPolicy::kKeep && !merged.copies.empty())
+    if (!merged.copies.empty())
       SetAside({{Doubt::kOtherStream, copy->contents.held}}, copy->contents);
     copy->contents.Discard(stores::Proof::kDeletedStream, Sequences(copy->contents.held));
   }
+  ReturnToUndelivered(merged);
   return settled;
 }
 

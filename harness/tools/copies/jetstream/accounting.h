@@ -1,15 +1,15 @@
 // Applies the rule of conservation (analysis/jetstream/conservation.h) to the copies of a stream,
 // and checks it afterwards: each intact record is written, is set aside, is left out by the user's
 // selection, or has a proof of its removal.
-// rescue treats a message that a server would serve, but that seems to be removed, as follows:
-//  - It is set aside with exit code 0 if an index, a tombstone, a rollup or a later copy proves its
-//    removal, or if only a flipped bit brings it back.
+// What copies say about each other has the same effect in every command. Where a store's own files
+// suggest that a message which its server would serve was removed, only rescue acts on that:
+//  - It is set aside with exit code 0 if an index, a tombstone or a rollup proves its removal, or
+//    if only a flipped bit brings it back.
 //  - It is set aside with exit code 1 if an existing limit or a bucket's history left no room for
-//    it, if it is over a limit and the record of deletions is lost, if a later copy looks purged
-//    there, or if the consumers of a queue have acknowledged it.
-//  - It is kept with exit code 1 if another copy merely lacks it, the replicas have diverged, the
-//    limit may be newer, it overflowed a queue under an existing limit, or the consumers may have
-//    skipped it or given up on it.
+//    it, if it is over a limit and the record of deletions is lost, or if the consumers of a queue
+//    have acknowledged it.
+//  - It is kept with exit code 1 if the limit may be newer, it overflowed a queue under an existing
+//    limit, or the consumers may have skipped it or given up on it.
 // A limit counts as existing if meta.inf was last modified before the message was stored. An
 // update, a key change and `cp -r` all give that file a later time. A work queue or an interest
 // stream then raises no doubt, because acknowledgements make room there all the time.
@@ -29,23 +29,20 @@
 
 namespace atrest::rescue {
 
-enum class DoubtPolicy {
-  kKeep,
-  // The same, but what a later copy has removed is set aside where it could displace live messages.
-  kKeepWithinLimits,
-  // Moves them to StreamContents::set_aside, except where the doubt is weak (see IsWeak).
-  kSetAside,
+// Which further messages move to StreamContents::set_aside.
+struct DoubtPolicy {
+  bool sets_older_aside = false;     // Those that only an older copy has.
+  bool sets_returned_aside = false;  // Those that their own store doubts, unless IsWeak holds.
 };
 
 struct SettledDoubts {
   stores::jetstream::Doubts kept = {};
   stores::jetstream::Doubts set_aside = {};
-  uint64_t stale = 0;  // The number of messages that only outdated replicas still had.
-  DoubtPolicy policy = DoubtPolicy::kKeep;
+  uint64_t stale = 0;  // The number of messages that only outdated copies still had.
 };
 
 // Afterwards, the stream consists of all messages that any of MERGED.copies holds.
-SettledDoubts Conserve(const MergedStream& merged, DoubtPolicy policy);
+SettledDoubts Conserve(MergedStream& merged, DoubtPolicy policy);
 
 struct StreamAccount {
   RecordAccount records = {};

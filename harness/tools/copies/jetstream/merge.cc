@@ -11,6 +11,7 @@
 #include "harness/tools/analysis/jetstream/conservation.h"
 #include "harness/tools/copies/jetstream/merge_consumers.h"
 #include "harness/tools/copies/jetstream/merge_logs.h"
+#include "harness/tools/copies/jetstream/older_copies.h"
 
 namespace atrest::rescue {
 namespace {
@@ -143,13 +144,13 @@ bool IsUnlisted(const StreamCopy& copy, const std::string& name, const MetaGroup
   return copy.assignment && analysis::jetstream::LacksStream(newest, name, copy.assignment->stream);
 }
 
-// Whether NODES can be one cluster of which at most half have missed the deletion of the stream.
+// Whether NODES can be one cluster of which a minority has missed the deletion of the stream.
 // Otherwise some of them may be a backup.
 bool MayOnlyLag(const std::string& name, const MetaGroup& newest, const NodeMetadata& nodes) {
   const auto behind = std::ranges::count_if(nodes, [&](const auto& node) {
     return analysis::jetstream::ProvesDeletion(newest, *node, name);
   });
-  return 2 * static_cast<size_t>(behind) <= nodes.size() &&
+  return 2 * static_cast<size_t>(behind) < nodes.size() &&
          (!newest.peers || nodes.size() <= newest.peers->cluster_size);
 }
 
@@ -162,7 +163,7 @@ void SetAsideDeletedStream(const std::string& name, const MetaGroup& newest,
   const bool is_listed = newest.assignments.contains(name);
   // Whoever adds a backup of a deleted stream wants it back, and the nodes may complete it.
   if (!is_listed && !std::ranges::all_of(merged.copies, is_deleted)) return;
-  const bool may_displace_backup = is_listed && !MayOnlyLag(name, newest, nodes);
+  const bool may_displace_backup = !MayOnlyLag(name, newest, nodes);
   const auto is_used_successor = [&](const StreamCopy* it) {
     return !is_deleted(it) && !IsUnused(*it);
   };
@@ -191,9 +192,6 @@ void CheckForDeletion(const std::string& name, const MetaGroup& newest, const No
         nodes, [&](const auto& metadata) { return metadata->assignments.contains(name); });
     merged.may_be_deleted = newest.deleted.contains(name) || (was_listed && newest.is_complete());
   }
-  if (!merged.may_be_deleted) return;
-  merged.remarks.to_check.emplace_back(
-      "the cluster had deleted this stream, but one store still had it");
 }
 
 // The copy that was written to last comes first, in whatever order the copies were given. Without
@@ -286,12 +284,22 @@ MergedStream MergeCopies(std::vector<StreamCopy*> copies, const NodeMetadata& no
   if (merged.copies.empty()) return merged;
   SetAsideEarlierStreams(merged);
   if (newest != nullptr) CheckForDeletion(name, *newest, nodes, merged);
+  merged.has_older_copies = MayIncludeOlderCopies(merged.copies, nodes);
+  merged.is_only_in_older_copies =
+      merged.may_be_deleted || std::ranges::all_of(merged.copies, &StreamCopy::is_gone_later);
+  if (merged.is_only_in_older_copies) {
+    merged.remarks.to_check.push_back(
+        merged.may_be_deleted
+            ? "the cluster had deleted this stream, but one store still had it"
+            : "only an older copy (" + merged.copies.front()->store_name +
+                  ") has this stream. It may have been deleted on purpose, or lost");
+  }
   PreferCurrentNodes(merged.copies);
   RestoreConfigurations(merged.copies, merged.remarks);
   CompareLimits(merged);
   if (!applies_logs) return merged;
   ApplyRaftLogs(merged.copies, merged.remarks);
-  merged.misplaced = MergeConsumers(merged.copies, name, newest, merged.remarks);
+  MergeConsumers(name, newest, merged);
   return merged;
 }
 

@@ -3,13 +3,14 @@
 // another one has lost. Conserve (accounting.h) then decides about the messages that one
 // copy holds and another one has removed.
 // Of several versions of a sequence, the first in the copy with the newest message is kept. A
-// stream or consumer that was created again needs checking, unless the metadata shows that at most
-// half of the nodes missed this. So do the jobs that a deleted consumer has made one node remove,
-// which are kept if a current replica has them.
+// stream or consumer that was created again needs checking, unless the metadata shows that only a
+// minority of the nodes missed this. So do the jobs that a deleted consumer has made one node
+// remove, which are kept if a current replica has them.
 // Errors: none. Doubts are among the remarks.
 // Ownership: the copies are borrowed and changed. Threads: none shared.
 #pragma once
 
+#include <map>
 #include <set>
 #include <string>
 #include <vector>
@@ -38,6 +39,11 @@ struct MergedStream {
   bool may_be_deleted = false;
   // The copies with a consumer position that no delivery explains.
   std::set<const StreamCopy*> misplaced = {};
+  bool has_older_copies = false;  // See MayIncludeOlderCopies.
+  bool is_only_in_older_copies = false;
+  // By consumer, the messages that it may have passed without a delivery.
+  std::map<std::string, stores::jetstream::Sequences> undelivered = {};
+  std::map<const StreamCopy*, stores::jetstream::Sequences> abandoned = {};  // See Witness.
   MergeRemarks remarks = {};
 };
 

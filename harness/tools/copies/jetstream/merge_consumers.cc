@@ -186,16 +186,20 @@ std::map<std::string, Sequences> MatchFilters(StreamCopy copy,
 
 class ConsumerMerge {
  public:
-  ConsumerMerge(const std::vector<StreamCopy*>& streams, const std::string& stream,
-                const MetaGroup* newest, MergeRemarks& remarks)
-      : streams_(streams), stream_(stream), newest_(newest), remarks_(remarks) {}
+  ConsumerMerge(const std::string& stream, const MetaGroup* newest, MergedStream& merged)
+      : merged_(merged),
+        streams_(merged.copies),
+        stream_(stream),
+        newest_(newest),
+        remarks_(merged.remarks) {}
 
   // Positions can be compared only within one life of a consumer, so copies of earlier lives go
   // first: by the cluster's metadata, which is proof, and then by their times of creation.
-  std::set<const StreamCopy*> Run() {
+  void Run() {
     FindSkippedGaps();
     for (auto& [name, copies] : CopiesByConsumer(streams_)) {
-      SetAsideDeleted(name, copies);
+      if (merged_.has_older_copies) FindAbandoned(name, copies);
+      if (!KeepsFromOlderCopy(name, copies)) SetAsideDeleted(name, copies);
       SetAsideEarlier(name, copies);
       std::erase_if(copies, [](const ConsumerCopy& it) { return it.files->meta.json.empty(); });
       if (!copies.empty()) Settle(name, copies);
@@ -207,7 +211,6 @@ class ConsumerMerge {
       std::erase_if(outdated.first->findings,
                     [&](const analysis::Finding& finding) { return finding.consumer == name; });
     }
-    return std::move(misplaced_);
   }
 
  private:
@@ -216,35 +219,44 @@ class ConsumerMerge {
     for (const StreamCopy* copy : streams_) {
       for (const StreamCopy* holder : streams_) {
         if (holder == copy) continue;
-        for (const auto& [name, passed] :
-             SkippedByConsumers(WitnessOf(*holder), WitnessOf(*copy))) {
-          // A purge moves a consumer too.
-          const Sequences purged = TestimonyOn(passed, copy->contents).looks_purged;
-          Sequences& skipped = skipped_[{copy, name}];
-          skipped = skipped.With(passed.Without(purged));
-        }
+        analysis::jetstream::Witness witness = WitnessOf(*copy);
+        witness.is_among_older_copies = merged_.has_older_copies;
+        for (const auto& [name, passed] : SkippedByConsumers(WitnessOf(*holder), witness))
+          skipped_[{copy, name}] = skipped_[{copy, name}].With(passed);
       }
     }
   }
 
-  // A server would never deliver the jobs that another copy adds behind the consumer's position.
-  void ReturnToSkipped(const std::string& name, const CopiesOfConsumer& copies,
-                       ConsumerFiles& chosen) {
-    if (!chosen.state) return;
-    ConsumerState& state = *chosen.state;
-    Sequences skipped;
-    for (const ConsumerCopy& copy : copies) {
-      if (copy.deliveries() == state.delivered.consumer)
-        skipped = skipped.With(skipped_[{copy.stream, name}]);
+  // An interest stream drops what a consumer was waiting for when it loses that consumer.
+  void FindAbandoned(const std::string& name, const CopiesOfConsumer& copies) {
+    for (const StreamCopy* stream : streams_) {
+      const auto retention = stores::jetstream::RulesOf(stream->files.meta.json).retention;
+      if (retention != stores::jetstream::Retention::kInterest) continue;
+      const auto own = std::ranges::find(copies, stream, &ConsumerCopy::stream);
+      for (const ConsumerCopy& copy : copies) {
+        if (own != copies.end() && !own->files->meta.json.empty() && !IsEarlierConsumer(copy, *own))
+          continue;
+        const Sequences gone = OwedTo(*copy.files, WitnessOf(*copy.stream))
+                                   .Without(stream->contents.held)
+                                   .Within({0, stream->contents.last.sequence});
+        merged_.abandoned[stream] = merged_.abandoned[stream].With(gone);
+        skipped_[{stream, name}] = skipped_[{stream, name}].With(gone);
+      }
     }
-    if (skipped.empty() || state.delivered.stream < skipped.last()) return;
-    MoveBack(skipped.first() - 1, skipped.first() - 1, state);
-    chosen.state_bytes = EncodeConsumerState(state);
-    remarks_.to_check.push_back("consumer " + name +
-                                " has passed messages that one copy has lost, and its deliveries "
-                                "do not explain that. It was set back to sequence " +
-                                std::to_string(skipped.first()) +
-                                ", so it may repeat later messages");
+  }
+
+  // Names a durable consumer that only older copies have.
+  bool KeepsFromOlderCopy(const std::string& name, const CopiesOfConsumer& copies) {
+    const auto is_gone = [&](const ConsumerCopy& it) {
+      return it.stream->consumers_gone_later.contains(name) || IsDeleted(name, it);
+    };
+    if (!merged_.has_older_copies || !std::ranges::all_of(copies, is_gone) ||
+        !nats::ConsumerSettings(copies.front().files->meta.json).is_durable())
+      return false;
+    remarks_.to_check.push_back("only an older copy (" + copies.front().stream->store_name +
+                                ") has the consumer " + name +
+                                ", which was kept. It may have been deleted on purpose, or lost");
+    return true;
   }
 
   // Whether the newest metadata shows that the cluster has deleted the consumer of COPY.
@@ -279,7 +291,7 @@ class ConsumerMerge {
       return has_removed;
     });
     if (!is_disputed) return;
-    misplaced_.insert(&own);
+    merged_.misplaced.insert(&own);
     remarks_.to_check.push_back("the deleted consumer " + name + " had reached sequence " +
                                 std::to_string(copy.position()) + " in " + own.store_name +
                                 ", but a current replica still has messages up to there. They may "
@@ -317,7 +329,10 @@ class ConsumerMerge {
     const bool do_differ = !std::ranges::all_of(
         copies, [&](const ConsumerCopy& it) { return HaveSameState(it, copies.front()); });
     const ConsumerCopy best = do_differ ? ChoosePosition(name, copies) : copies.front();
-    ReturnToSkipped(name, copies, *best.files);
+    for (const ConsumerCopy& copy : copies) {
+      if (copy.deliveries() == best.deliveries())
+        merged_.undelivered[name] = merged_.undelivered[name].With(skipped_[{copy.stream, name}]);
+    }
     std::optional<ConsumerState>& state = best.files->state;
     if (state && (best.stream->is_of_node || do_differ))
       best.files->state_bytes = EncodeConsumerState(*state);
@@ -340,7 +355,7 @@ class ConsumerMerge {
   // position that is too far loses messages, whereas one that is too near only repeats them.
   ConsumerCopy ChoosePosition(const std::string& name, CopiesOfConsumer copies) {
     const auto note_misplaced = [&](const ConsumerCopy& copy) {
-      misplaced_.insert(copy.stream);
+      merged_.misplaced.insert(copy.stream);
       remarks_.notes.push_back("consumer " + name + " had reached sequence " +
                                std::to_string(copy.position()) + " in " + copy.stream->store_name +
                                ", which its deliveries do not explain; that position was not used");
@@ -460,12 +475,12 @@ class ConsumerMerge {
     return last = std::min(last, end);
   }
 
+  MergedStream& merged_;
   const std::vector<StreamCopy*>& streams_;
   const std::string& stream_;
   const MetaGroup* const newest_;
   MergeRemarks& remarks_;
   std::vector<std::pair<StreamCopy*, std::string>> outdated_;  // With the name of the consumer.
-  std::set<const StreamCopy*> misplaced_;
   std::map<std::pair<const StreamCopy*, std::string>, Sequences> skipped_;  // By copy and consumer.
   std::map<const StreamCopy*, std::map<std::string, Sequences>> matches_;   // Of MatchFilters.
   std::map<int64_t, uint64_t> last_before_;  // The results of LastStoredBefore.
@@ -473,10 +488,29 @@ class ConsumerMerge {
 
 }  // namespace
 
-std::set<const StreamCopy*> MergeConsumers(const std::vector<StreamCopy*>& copies,
-                                           const std::string& stream, const MetaGroup* newest,
-                                           MergeRemarks& remarks) {
-  return ConsumerMerge(copies, stream, newest, remarks).Run();
+void MergeConsumers(const std::string& stream, const MetaGroup* newest, MergedStream& merged) {
+  ConsumerMerge(stream, newest, merged).Run();
+}
+
+void ReturnToUndelivered(MergedStream& merged) {
+  Sequences kept;
+  for (const StreamCopy* copy : merged.copies) kept = kept.With(copy->contents.held);
+  for (const auto& [name, copies] : CopiesByConsumer(merged.copies)) {
+    const uint64_t first = merged.undelivered[name].SharedWith(kept).first();
+    bool has_moved = false;
+    for (const ConsumerCopy& copy : copies) {
+      if (first == 0 || copy.position() < first) continue;
+      MoveBack(first - 1, first - 1, *copy.files->state);
+      copy.files->state_bytes = EncodeConsumerState(*copy.files->state);
+      has_moved = true;
+    }
+    if (!has_moved) continue;
+    merged.remarks.to_check.push_back(
+        "consumer " + name +
+        " has passed messages that one copy lacks, and its deliveries do not "
+        "prove that it got them. It was set back to sequence " +
+        std::to_string(first) + ", so it may repeat later messages");
+  }
 }
 
 }  // namespace atrest::rescue

@@ -6,19 +6,19 @@
 // Ownership: the copies are borrowed and changed. Threads: none shared.
 #pragma once
 
-#include <set>
 #include <string>
-#include <vector>
 
 #include "harness/tools/copies/jetstream/merge.h"
 
 namespace atrest::rescue {
 
-// COPIES are those of STREAM ("ACCOUNT/STREAM"), with their Raft logs applied and the most current
-// node first. NEWEST may be null. Returns the copies with a position that no delivery explains.
-std::set<const StreamCopy*> MergeConsumers(const std::vector<StreamCopy*>& copies,
-                                           const std::string& stream,
-                                           const stores::jetstream::MetaGroup* newest,
-                                           MergeRemarks& remarks);
+// The copies of STREAM ("ACCOUNT/STREAM") must have their Raft logs applied, and the most current
+// node first. NEWEST may be null.
+void MergeConsumers(const std::string& stream, const stores::jetstream::MetaGroup* newest,
+                    MergedStream& merged);
+
+// Sets each consumer back to the first message that the merge keeps and that it has passed without
+// a delivery. A server would otherwise never deliver that message.
+void ReturnToUndelivered(MergedStream& merged);
 
 }  // namespace atrest::rescue

@@ -31,7 +31,7 @@ struct MergeOutcome {
   }
 };
 
-MergeOutcome MergeMoments(const Moments& moments) {
+MergeOutcome MergeMoments(const Moments& moments, bool sets_older_aside = false) {
   std::list<stores::MemoryTree> trees;
   std::list<stores::StoreToRead> inputs;
   std::list<ExaminedStore> examined;
@@ -45,9 +45,10 @@ MergeOutcome MergeMoments(const Moments& moments) {
       if (!copy.folder.is_raft) copies.push_back(&copy);
     }
   }
-  const MergedStream merged = MergeCopies(copies, {}, true);
+  MergedStream merged = MergeCopies(copies, {}, true);
   MergeOutcome outcome;
-  outcome.set_aside = stores::jetstream::AllIn(Conserve(merged, DoubtPolicy::kSetAside).set_aside);
+  outcome.set_aside =
+      stores::jetstream::AllIn(Conserve(merged, {sets_older_aside, true}).set_aside);
   std::vector<stores::jetstream::ConsumerState> states;
   for (const StreamCopy* copy : merged.copies) {
     copy->contents.held.ForEach([&](uint64_t sequence) { outcome.messages.insert(sequence); });
@@ -210,13 +211,13 @@ RC_GTEST_PROP(MergeOfCopies, TheOrderOfCopiesDoesNotMatter, ()) {
   RC_ASSERT(EncodeConsumerState(first.consumer) == EncodeConsumerState(second.consumer));
 }
 
-RC_GTEST_PROP(MergeOfCopies, AddingAStaleCopyChangesNothing, ()) {
+RC_GTEST_PROP(MergeOfCopies, AStaleCopyAddsOnlyWhatCanBeSetAside, ()) {
   const GeneratedHistory history;
   // After a reset, a single node cannot be told from one with the defect of 2.9. A majority can.
   Moments copies(history.has_resets() ? 2 : 1, history.now());
   for (int added = 0; added <= 2; ++added) {
     if (added > 0) history.AddCopy(copies);
-    const MergeOutcome merged = MergeMoments(copies);
+    const MergeOutcome merged = MergeMoments(copies, true);
     RC_ASSERT(merged.messages == history.now().messages());
     StreamMoment::Numbers owed;
     for (const uint64_t sequence : merged.messages) {

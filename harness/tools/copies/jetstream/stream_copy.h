@@ -9,6 +9,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -38,6 +39,9 @@ struct StreamCopy {
   StreamContents contents = {};            // Empty for a Raft group.
   analysis::Findings findings = {};
   const stores::jetstream::BackupNote* backup = nullptr;  // Set if the copy is a backup.
+  // Whether a store that is not older lacks the stream, and the consumers that such a store lacks.
+  bool is_gone_later = false;
+  std::set<std::string> consumers_gone_later = {};
   // These concern a stream on a cluster node.
   bool is_of_node = false;
   std::optional<StreamContents> replayed = {};  // The contents once its Raft log is applied.

@@ -16,6 +16,7 @@
 #include "harness/tools/copies/jetstream/merge.h"
 #include "harness/tools/copies/jetstream/merge_logs.h"
 #include "harness/tools/copies/jetstream/merged_cursor.h"
+#include "harness/tools/copies/jetstream/older_copies.h"
 #include "reference/base/assign.h"
 
 namespace atrest::exporting {
@@ -51,9 +52,11 @@ Sequences CertainIn(const StreamCopy& copy) {
   return contents.held.Within({0, last}).Without(contents.acknowledged);
 }
 
-Result<MergedMessages> MergeMessages(const rescue::MergedStream& stream,
+Result<MergedMessages> MergeMessages(rescue::MergedStream& stream, bool sets_older_aside,
                                      const stores::Workers& workers) {
-  MergedMessages merged{{}, Conserve(stream, rescue::DoubtPolicy::kKeep).kept};
+  rescue::SettledDoubts settled = Conserve(stream, {sets_older_aside});
+  MergedMessages merged{{}, std::move(settled.kept)};
+  merged.doubts.merge(settled.set_aside);
   rescue::MergedCursor cursor({stream.copies.begin(), stream.copies.end()}, workers);
   while (cursor.Next()) merged.all.Add(cursor.message().sequence);
   ATREST_TRY(cursor.status());
@@ -91,27 +94,29 @@ void DealMessages(const rescue::MergedStream& stream,
 
 // REPLICAS are the streams that their configuration shows to be replicas, on a node or not.
 Result<Shares> SharesOf(rescue::ExaminedStore& examined, const std::set<std::string>& replicas,
-                        const stores::Workers& workers) {
+                        bool sets_older_aside, const stores::Workers& workers) {
   std::map<std::string, std::vector<StreamCopy*>> streams;
-  // Without metadata, nothing shows that unreplicated streams of the same name belong together.
-  const bool has_metadata = rescue::NewestOf(examined.metadata) != nullptr;
+  rescue::MarkWhatLaterStoresLack(examined.copies);
   for (StreamCopy& copy : examined.copies) {
-    if (copy.folder.is_raft) continue;
-    if (replicas.contains(copy.folder.shown) ||
-        (has_metadata && copy.is_of_node && !copy.IsLeftover()))
+    if (!copy.folder.is_raft && (replicas.contains(copy.folder.shown) || !copy.IsLeftover()))
       streams[copy.folder.called].push_back(&copy);
   }
   Shares shares;
   for (const auto& [name, copies] : streams) {
-    const rescue::MergedStream merged = rescue::MergeCopies(copies, examined.metadata, true);
+    rescue::MergedStream merged = rescue::MergeCopies(copies, examined.metadata, true);
+    // Separate servers can have streams of the same name.
+    if (!merged.earlier.empty() && examined.metadata.empty() &&
+        !replicas.contains(copies.front()->folder.shown))
+      continue;
+    const bool is_merged = copies.size() > 1 || merged.is_only_in_older_copies;
     for (const StreamCopy* copy : copies) {
       const bool is_used = std::ranges::count(merged.copies, copy) > 0;
       Share& share = shares[copy->folder.shown];
       share.is_deleted = !is_used || merged.may_be_deleted;
-      if (is_used && copies.size() > 1) share.channel = name;
+      if (is_used && is_merged) share.channel = name;
     }
-    if (merged.copies.empty() || copies.size() == 1) continue;
-    ATREST_ASSIGN(MergedMessages messages, MergeMessages(merged, workers));
+    if (merged.copies.empty() || !is_merged) continue;
+    ATREST_ASSIGN(MergedMessages messages, MergeMessages(merged, sets_older_aside, workers));
     DealMessages(merged, std::make_shared<const MergedMessages>(std::move(messages)), shares);
   }
   return shares;
@@ -239,8 +244,17 @@ Status ProofLedger::CheckCount(const std::vector<stores::StreamInfo>& streams,
                               std::to_string(counted) + " message records that the analysis found"};
 }
 
-void ProofLedger::Add(const std::string& stream, const analysis::jetstream::Proofs& proofs) {
-  for (const auto& [proof, messages] : proofs) streams_[stream].Add(proof, messages);
+void ProofLedger::Add(const std::string& stream, const rescue::StreamContents& merged) {
+  for (const auto& [proof, messages] : merged.proofs) streams_[stream].Add(proof, messages);
+  set_aside_[stream] = merged.set_aside;
+}
+
+// Unlike a stream, an export has room for the messages on which copies contradict each other.
+bool ProofLedger::IsSetAside(const stores::FoundMessage& message) const {
+  using stores::jetstream::Doubt;
+  if (!set_aside_.contains(message.stream)) return false;
+  const auto doubt = DoubtAbout(message.sequence, set_aside_.at(message.stream));
+  return doubt == Doubt::kRemovedInOtherCopy || doubt == Doubt::kOnlyInOlderCopy;
 }
 
 std::optional<stores::Proof> ProofLedger::Of(const stores::FoundMessage& message) const {
@@ -252,10 +266,13 @@ Result<std::unique_ptr<stores::Store>> WithMergedReplicas(std::unique_ptr<stores
                                                           const std::string& address,
                                                           const stores::OpenOptions& options,
                                                           const analysis::Question& question,
+                                                          bool sets_older_aside,
                                                           ProofLedger& ledger) {
   ATREST_ASSIGN(const auto streams, store->ListStreams());
   std::set<std::string> replicas;
+  std::set<std::string> names;
   for (const stores::StreamInfo& stream : streams) {
+    names.insert(stream.served_as);
     if (!stream.replica_of.empty()) replicas.insert(stream.name);
   }
   stores::jetstream::StoreTree tree(address, {.follow_links = true});
@@ -263,11 +280,11 @@ Result<std::unique_ptr<stores::Store>> WithMergedReplicas(std::unique_ptr<stores
   const std::string place = std::filesystem::canonical(address, error).string();
   stores::StoreToRead files{tree, {}, error ? address : place, options.keys, options.workers};
   ATREST_ASSIGN(files.files, tree.List());
-  if (replicas.empty() && !HasSeveralNodes(files)) return store;
+  if (replicas.empty() && names.size() == streams.size() && !HasSeveralNodes(files)) return store;
   ATREST_ASSIGN(rescue::ExaminedStore examined, rescue::ExamineStore(files, address, question));
-  ATREST_ASSIGN(Shares shares, SharesOf(examined, replicas, options.workers));
+  ATREST_ASSIGN(Shares shares, SharesOf(examined, replicas, sets_older_aside, options.workers));
   for (const StreamCopy& copy : examined.copies) {
-    if (!copy.folder.is_raft) ledger.Add(copy.folder.shown, copy.contents.proofs);
+    if (!copy.folder.is_raft) ledger.Add(copy.folder.shown, copy.contents);
   }
   return std::unique_ptr<stores::Store>(
       std::make_unique<MergedStore>(std::move(store), std::move(shares)));

@@ -1,5 +1,5 @@
-// Applies the merge of `rescue` (copies/jetstream/merge.h) to a JetStream store that holds several
-// nodes of a cluster. The store still passes on every record, but FoundMessage::replica_of is set
+// Applies the merge of `rescue` (copies/jetstream/merge.h) to a directory that holds several
+// nodes or copies. The store still passes on every record, but FoundMessage::replica_of is set
 // only in those that make up the merged stream. Messages of a stream that the cluster has deleted
 // are marked as not served. Where the replicas conflict, every version is passed on with a doubt.
 // Memory: a few bits for each message of each replica.
@@ -28,7 +28,8 @@ class ProofLedger {
                const stores::jetstream::StreamFiles& files,
                const stores::jetstream::StreamScan& scan);
   // STREAM is a StreamInfo::name.
-  void Add(const std::string& stream, const analysis::jetstream::Proofs& proofs);
+  void Add(const std::string& stream, const analysis::jetstream::StreamContents& merged);
+  bool IsSetAside(const stores::FoundMessage& message) const;
   std::optional<stores::Proof> Of(const stores::FoundMessage& message) const;
   // Fails if an export of CHANNELS, or of all STREAMS if there are none, has accounted for fewer
   // records than Observe has counted in their blocks.
@@ -38,6 +39,7 @@ class ProofLedger {
  private:
   std::mutex mutex_;
   std::map<std::string, analysis::jetstream::Proofs> streams_;
+  std::map<std::string, stores::jetstream::Doubts> set_aside_;
   std::map<std::string, uint64_t> records_;
 };
 
@@ -47,6 +49,7 @@ Result<std::unique_ptr<stores::Store>> WithMergedReplicas(std::unique_ptr<stores
                                                           const std::string& address,
                                                           const stores::OpenOptions& options,
                                                           const analysis::Question& question,
+                                                          bool sets_older_aside,
                                                           ProofLedger& ledger);
 
 }  // namespace atrest::exporting

@@ -41,8 +41,8 @@ void NoteOutdated(const std::vector<rescue::StreamCopy*>& copies, const rescue::
     for (const ConsumerFiles& consumer : copy->files.consumers)
       all[copy->store_name].consumers.emplace(copy->folder.shown, consumer.name);
   }
-  const rescue::MergedStream merged = rescue::MergeCopies(copies, nodes, true);
-  Conserve(merged, rescue::DoubtPolicy::kKeep);
+  rescue::MergedStream merged = rescue::MergeCopies(copies, nodes, true);
+  Conserve(merged, {});
   // If the merge is in doubt, everything that any node has must be served.
   const bool is_certain = merged.remarks.to_check.empty();
   for (const rescue::StreamCopy* copy : copies) {

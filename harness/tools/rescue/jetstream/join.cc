@@ -44,18 +44,21 @@ Status AddAccount(const JoinedStream& joined, const WrittenStream& written, Resc
   ATREST_ASSIGN(const StreamAccount account, AccountFor(joined.copies, joined.unused, written));
   outcome.records = account.records;
   const SettledDoubts& doubts = joined.doubts;
-  for (std::string& warning :
-       KeptWarnings(DoubtsAbout(written.messages, doubts.kept), written.configuration))
-    outcome.to_check.push_back(std::move(warning));
+  using stores::jetstream::Doubt;
+  stores::jetstream::Doubts kept = DoubtsAbout(written.messages, doubts.kept);
+  const std::vector<std::string> warnings = KeptWarnings(kept, written.configuration);
+  outcome.from_older_copy = kept[Doubt::kOnlyInOlderCopy].size();
+  outcome.to_check.insert(
+      outcome.from_older_copy > 0 ? outcome.to_check.begin() : outcome.to_check.end(),
+      warnings.begin(), warnings.end());
   for (const auto& [doubt, messages] : doubts.set_aside) {
-    // Whoever makes a backup expects it to have all that any input serves.
-    const bool is_unexpected = doubts.policy != DoubtPolicy::kSetAside &&
-                               doubt == stores::jetstream::Doubt::kRemovedInOtherCopy;
-    (IsProven(doubt) && !is_unexpected ? outcome.mended : outcome.to_check)
+    const bool is_expected = IsProven(doubt) || doubt == Doubt::kOnlyInOlderCopy;
+    const bool do_all_agree = is_expected || doubt == Doubt::kRemovedInEarlierCopy;
+    (is_expected ? outcome.mended : outcome.to_check)
         .push_back(
             "set aside " + LostRangesText(messages.Ranges()) +
             ". The reason for each: " + Explain(doubt) +
-            (IsProven(doubt) ? "" : ". `atrest reseal` and `atrest backup` keep such messages"));
+            (do_all_agree ? "" : ". `atrest reseal` and `atrest backup` keep such messages"));
   }
   if (doubts.stale > 0) {
     outcome.mended.push_back("left out " + Counted(doubts.stale, "message") +

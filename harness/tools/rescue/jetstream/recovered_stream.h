@@ -15,6 +15,7 @@ struct RecoveredStream {
   std::vector<const StreamCopy*> copies = {};  // A MergedCursor reads the messages from these.
   WrittenStream contents = {};
   analysis::Releases releases = {};  // Those that can have written it.
+  stores::jetstream::Doubts doubts = {};
 
   // The name under which reports list the stream.
   std::string shown() const { return account + "/" + name; }

@@ -9,6 +9,7 @@
 #include "harness/tools/analysis/finding_ids.h"
 #include "harness/tools/common/new_key.h"
 #include "harness/tools/copies/jetstream/apply_selection.h"
+#include "harness/tools/copies/jetstream/older_copies.h"
 #include "harness/tools/rescue/jetstream/backup_copies.h"
 #include "harness/tools/rescue/jetstream/raft_rescue.h"
 #include "harness/tools/rescue/jetstream/unplaced_bytes.h"
@@ -46,6 +47,7 @@ Status JetstreamRescue::ReadAll() {
     }
   }
   ATREST_TRY(AssignAccountsToBackups(copies_));
+  MarkWhatLaterStoresLack(copies_);
   std::set<Group> raft_names;
   std::map<Group, std::vector<StreamCopy*>> streams;
   for (StreamCopy& copy : copies_) {
@@ -72,8 +74,7 @@ Status JetstreamRescue::Merge(std::map<Group, std::vector<StreamCopy*>>& streams
     PreferIntactConsumers(copies);
     MergedStream merged = MergeCopies(copies, metadata_, is_single_server_);
     copies = merged.copies;
-    SettledDoubts doubts =
-        Conserve(merged, out_ == nullptr ? DoubtPolicy::kKeepWithinLimits : DoubtPolicy::kSetAside);
+    SettledDoubts doubts = Conserve(merged, {request_.sets_older_aside, out_ != nullptr});
     if (!copies.empty()) {
       JoinedStream& joined = streams_[group] = {{copies.begin(), copies.end()},
                                                 std::move(merged.remarks),
@@ -390,10 +391,10 @@ Result<Report> JetstreamRescue::Plan(std::vector<RecoveredStream>& streams) {
       request_.question.releases.value_or(analysis::Releases{settings_->releases.first});
   auto joined = streams_.begin();
   for (StreamRescue& stream : rescues_) {
-    const std::vector<const StreamCopy*>& copies = (joined++)->second.copies;
+    const JoinedStream& own = (joined++)->second;
     if (!stream.outcome().is_written) continue;
-    streams.push_back(
-        {stream.place().account, stream.place().stream, copies, stream.written(), releases});
+    streams.push_back({stream.place().account, stream.place().stream, own.copies, stream.written(),
+                       releases, own.doubts.kept});
   }
   WarnOfDeletedConsumers();
   ReportFindingsOfInput();

@@ -43,6 +43,7 @@ struct JetstreamRequest {
   std::optional<stores::Cipher> cipher = {};  // Of the new store; by default, that of the input.
   bool has_earlier_key = false;    // The user gave the key that the store had before a rotation.
   bool for_single_server = false;  // Even if the input is one node of a cluster.
+  bool sets_older_aside = false;  // See DoubtPolicy.
   selection::MessageSelection selection = {};
   std::vector<Rewind> rewinds = {};
 };
@@ -66,7 +67,7 @@ class JetstreamRescue {
   Status SaveUnplaced(const Report& report, LostAndFound& lost) const;
   // A dry run, which writes nothing. Adds what can be recovered to STREAMS, which are valid as long
   // as this object. They keep their number of replicas, and the messages that Run would set aside
-  // as removed.
+  // because their own store doubts them.
   Result<Report> Plan(std::vector<RecoveredStream>& streams);
 
  private:
