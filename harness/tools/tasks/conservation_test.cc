@@ -405,7 +405,8 @@ RC_GTEST_PROP(ConservationTest, AllCommandsGiveAMessageOfAnOlderCopyTheSameFate,
   RC_ASSERT(Restored(bench / "all") == rescued.output.all);
   RC_ASSERT(bench.Exported("all").all == rescued.output.all);
   RC_ASSERT(Lacking(wanted, rescued.output.all) == Names());
-  RC_ASSERT(is_purged ? !rescued.is_complete && !backup.is_complete : rescued.output.all == wanted);
+  if (is_purged) RC_ASSERT(!rescued.is_complete && !backup.is_complete);
+  if (!is_purged) RC_ASSERT(rescued.output.all == wanted);
 }
 
 RC_GTEST_PROP(ConservationTest, AFurtherInputLosesNoLiveMessage, ()) {
