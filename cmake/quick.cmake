@@ -21,13 +21,14 @@ function(atrest_precompile name)
   cmake_parse_arguments(PARSE_ARGV 1 ARG "" "HEADER;AFTER;OPTIMISE" "FOR")
   set(folder ${CMAKE_BINARY_DIR}/precompiled)
   set(out ${folder}/${name})
+  separate_arguments(flags UNIX_COMMAND "${CMAKE_CXX_FLAGS}")
   # An upgraded system header may have an old date. Ninja misses that, but clang would refuse it.
-  execute_process(COMMAND ${CMAKE_CXX_COMPILER} -verify-pch ${out}.pch
+  execute_process(COMMAND ${CMAKE_CXX_COMPILER} -std=c++20 ${flags} -fPIC -include-pch ${out}.pch
+                          -Xclang -fmodules-validate-system-headers -fsyntax-only -x c++ /dev/null
                   RESULT_VARIABLE is_outdated OUTPUT_QUIET ERROR_QUIET)
   if(is_outdated)
     file(REMOVE ${out}.pch)
   endif()
-  separate_arguments(flags UNIX_COMMAND "${CMAKE_CXX_FLAGS}")
   set(compile ${CMAKE_CXX_COMPILER_LAUNCHER} ${CMAKE_CXX_COMPILER} -std=c++20 ${flags}
       $<TARGET_PROPERTY:reference_basics,COMPILE_OPTIONS> -w)
   get_directory_property(options COMPILE_DEFINITIONS)
