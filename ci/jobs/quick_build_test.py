@@ -18,6 +18,15 @@ project(it CXX)
 include("{ROOT}/cmake/atrest.cmake")
 atrest_executable(atrest SOURCES main.cc)
 """
+PRECOMPILING_PROJECT = f"""\
+cmake_minimum_required(VERSION 3.25)
+project(it CXX)
+include("{ROOT}/cmake/quick.cmake")
+add_compile_options(-std=c++20 -isystem${{PROJECT_SOURCE_DIR}})
+add_executable(reference_basics ${{PROJECT_SOURCE_DIR}}/main.cc)
+target_include_directories(reference_basics PRIVATE cmake)
+atrest_precompile(base HEADER base.h FOR reference_basics)
+"""
 
 
 class QuickBuildTest(program.ProgramTest):
@@ -56,6 +65,23 @@ class QuickBuildTest(program.ProgramTest):
             self.assertEqual(self.call(atrest), 7)
             self.assertEqual(self.call("cmake", "--build", "build/release"), 0)
             self.assertEqual((self.call(atrest), self.call(quick)), (code, 7))
+
+    def test_a_header_is_precompiled_again_only_if_it_has_changed_whatever_its_date(self):
+        quick_build.preset.cache_clear()
+        if quick_build.preset() != "quick":
+            self.skipTest("the quick build needs clang and mold")
+        (self.folder / "cmake/quick").mkdir(parents=True)
+        self.write("cmake/quick/base.h", "#include <system.h>\n")
+        self.write("CMakeLists.txt", PRECOMPILING_PROJECT)
+        self.write("main.cc", "int main() { return Code(); }\n")
+        built, times = self.folder / "build/reference_basics", set()
+        for code in (3, 3, 4):
+            header = self.write("system.h", f"inline int Code() {{ return {code}; }}\n")
+            os.utime(header, (code, code))
+            self.call("cmake", "-G", "Ninja", "-B", "build", "-DCMAKE_CXX_COMPILER=clang++")
+            self.assertEqual((self.call("cmake", "--build", "build"), self.call(built)), (0, code))
+            times.add(built.stat().st_mtime_ns)
+        self.assertEqual(len(times), 2)
 
     def test_each_hot_file_exists(self):
         for line in (ROOT / "cmake/quick/hot.txt").read_text().splitlines():
