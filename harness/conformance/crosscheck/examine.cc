@@ -126,11 +126,12 @@ class Examiner {
   Result<Disagreements> Merge(const Served& before) {
     Words options = Command("rescue", {});
     options.erase(options.begin());
-    const bool has_accident =
-        std::ranges::count(trial_.scenario.steps, kAccidentLabel, &scenario::Step::label) > 0;
-    return CheckMerges(
-        {setup_, folder_, scratch_.path(), options, before, trial_.HasRunOnDamage(), has_accident},
-        Caller());
+    const auto has = [&](const char* label) {
+      return std::ranges::count(trial_.scenario.steps, label, &scenario::Step::label) > 0;
+    };
+    return CheckMerges({setup_, folder_, scratch_.path(), options, before, trial_.HasRunOnDamage(),
+                        has(kAccidentLabel), has(kPartialPurgeLabel)},
+                       Caller());
   }
 
   void Note(const std::string& verb, Result<Disagreements> found) {

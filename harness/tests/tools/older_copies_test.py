@@ -8,6 +8,7 @@ import unittest
 from support import program
 from support.jetstream_client import Client, Server, server_series
 
+KEY = "secret"
 SMALL_BLOCKS = 120_000  # This max_bytes gives blocks of 32,000 bytes.
 THIRD_OF_BLOCK = 10_000
 
@@ -24,7 +25,7 @@ class OlderCopyTest(program.ProgramTest):
 
     def start(self, name):
         (self.folder / name).mkdir(exist_ok=True)
-        self.server = Server(self.folder / name)
+        self.server = Server(self.folder / name, jetstream=f"key: {KEY}")
         self.addCleanup(self.server.stop)
         self.client = Client(self.server.port)
         self.addCleanup(self.client.close)
@@ -69,7 +70,8 @@ class OlderCopyTest(program.ProgramTest):
     def assert_merges(self, code, wanted, *options, saved=frozenset(), says="COMPLETE"):
         """Leaves a server running on the result of `rescue`."""
         self.server.stop()
-        inputs, out = (self.store, self.night, *options), self.folder / f"out{len(options)}"
+        inputs = (self.store, self.night, "--key", KEY, *options)
+        out = self.folder / f"out{len(options)}"
         self.start(f"restored{len(options)}")
         out.mkdir()
         for verb, *more in (["restore", "--to", f"127.0.0.1:{self.server.port}",
@@ -132,6 +134,15 @@ class OlderCopyTest(program.ProgramTest):
         for name in ("GONE", "AGAIN"):
             self.assertEqual(len(self.client.receive(name, "worker", 4)), 4)
 
+    def test_erased_messages_never_return_even_if_they_look_purged(self):
+        self.create("USERS")
+        self.publish("USERS.old", 10)
+        self.copy_at_night()
+        later = self.publish("USERS.new", 1)
+        for number in range(10):
+            self.ask("STREAM.MSG.DELETE.USERS", seq=number + 1)
+        self.assert_merges(1, later, says="left out 10 messages, sequence 1 to 10, without saving")
+
     def test_a_deleted_stream_is_named(self):
         self.create("LOG")
         self.create("JOBS")
@@ -149,8 +160,9 @@ class OlderCopyTest(program.ProgramTest):
         self.server.stop(signal.SIGKILL)
         for number, code in ((3, 0), (2, 1)):
             (self.store / f"jetstream/$G/streams/LOG/msgs/{number}.blk").write_bytes(b"")
-            self.ended(code, "rescue", self.store, "--out", self.folder / f"out{number}")
-        self.assertIn("UNKNOWN", self.ended(2, "inspect", self.store, "--check").stdout)
+            self.ended(code, "rescue", self.store, "--key", KEY, "--out", self.folder / f"{number}")
+        done = self.ended(1, "inspect", self.store, "--key", KEY, "--check")
+        self.assertIn("A block is empty", done.stdout)
 
 
 if __name__ == "__main__":

@@ -51,8 +51,7 @@ class StaleNodeTest(ProgramTest):
         """Returns the merge of NODES in the form of SERVED."""
         out = next(self.outputs)
         done = atrest("rescue", *(self.nodes / node for node in nodes), "--out", out, "--json")
-        # Two nodes may include too few replicas of a stream that the stale one never had.
-        self.assertIn(done.returncode, (0, 1) if len(nodes) == 2 else (code,), done.stdout)
+        self.assertEqual(done.returncode, code, done.stdout)
         sequences = self.exported(out)
         return {stream["name"]: (sequences.get(stream["name"], []),
                                  {one["name"]: one.get("delivered") or 0
@@ -64,9 +63,23 @@ class StaleNodeTest(ProgramTest):
                          {name: stream[0] for name, stream in SERVED.items() if stream[0]})
 
     def test_rescue_gives_what_the_cluster_served_in_any_order(self):
-        for nodes in (*itertools.permutations(NODES), ("n0", "n1"), ("n2", "n0")):
+        for nodes in itertools.permutations(NODES):
             with self.subTest(nodes):
                 self.assertEqual(self.rescued(*nodes), SERVED)
+
+    def test_a_stale_store_may_be_an_older_copy_unless_there_is_one_for_each_node(self):
+        shutil.copytree(self.nodes / "n1", self.nodes / "n3")
+        five = [1, 2, 3, 4, 5]
+        for nodes in (("n0", "n1"), ("n2", "n0"), (*NODES, "n3")):
+            with self.subTest(nodes):
+                merged = self.rescued(*nodes, code=1)
+                # Only some releases leave a trace that tells the purge of 1 to 3 from deletions.
+                self.assertEqual([each for each in merged.pop("$G/STATE")[0] if each > 3],
+                                 SERVED["$G/STATE"][0])
+                self.assertEqual(merged, {
+                    **{name: SERVED[name] for name in ("$G/AGAIN", "$G/IDLE", "$G/JOBS")},
+                    "$G/DELETED": (five, {}), "$G/PURGED": (five, {}),
+                    "$G/KEPT": (five, SERVED["$G/KEPT"][1] | {"dropped": 3})})
 
     def test_export_gives_what_the_cluster_served_in_any_order(self):
         self.ended(0, "export", self.nodes)
@@ -84,9 +97,10 @@ class StaleNodeTest(ProgramTest):
     def test_a_position_that_no_delivery_explains_is_not_taken(self):
         for policy in SERVED["$G/IDLE"][1]:
             (self.stream_folder("n1", "IDLE") / "obs" / policy / "o.dat").write_bytes(UNEXPLAINED)
-        for nodes in (NODES, ("n1", "n2", "n0"), ("n0", "n1")):
+        for nodes in (NODES, ("n1", "n2", "n0")):
             with self.subTest(nodes):
                 self.assertEqual(self.rescued(*nodes), SERVED)
+        self.assertEqual(self.rescued("n0", "n1", code=1)["$G/IDLE"], SERVED["$G/IDLE"])
         self.assert_export_is_served(self.nodes)
 
     def test_a_stale_node_supplies_what_the_others_have_lost(self):

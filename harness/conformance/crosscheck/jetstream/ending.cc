@@ -274,7 +274,8 @@ class EndingWriter {
     if (drain == Drain::kLostConsumer) Add(scenario::RemoveConsumer{kBusyStream, kEndingConsumer});
     if (drain >= Drain::kPurge)
       Add(scenario::Purge{kBusyStream, drain == Drain::kPurge ? "" : "busy.b"});
-    if (drain >= Drain::kLostConsumer) steps_.back().label = kAccidentLabel;
+    if (drain >= Drain::kLostConsumer)
+      steps_.back().label = drain == Drain::kPurgeSubject ? kPartialPurgeLabel : kAccidentLabel;
     if (random_.Below(2) == 0) PublishTo("busy.a", 2);
   }
 

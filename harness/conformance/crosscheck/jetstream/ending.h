@@ -36,6 +36,8 @@ inline constexpr const char* kEndingNames[] = {
 inline constexpr char kOlderCopyLabel[] = "older";
 // The label of a later step that removes messages of kBusyStream, possibly by accident.
 inline constexpr char kAccidentLabel[] = "accident";
+// The same, if the files need not tell the removal from an erasure, which no merge may undo.
+inline constexpr char kPartialPurgeLabel[] = "partial";
 
 // The stream that an ending fills. If a removed message of it returns, its files prove that.
 inline constexpr char kEndingStream[] = "ENDING";

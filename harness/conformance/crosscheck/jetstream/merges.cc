@@ -149,7 +149,11 @@ class MergeCheck {
                                      ? StartOnce(single_, out)
                                      : RestoreAndRead({"restore", out}, single_, NewPath(), call_));
     Note(verb + " of " + what, JudgeMerge(trial_.wanted, report, served, lost_));
-    if (lost_.streams.empty()) NoteAlarm(verb + " of " + what, report);
+    const bool has_older = inputs.size() > trial_.setup.nodes;
+    if (!has_older || !(trial_.has_accident || trial_.has_partial_purge))
+      NoteAlarm(verb + " of " + what, report);
+    if (has_older && trial_.has_partial_purge && report.exit_code == 0 && report.saved.empty())
+      Note(verb, {{Disagreement::Kind::kFalseSafe, "purged messages are dropped unannounced"}});
     return served;
   }
 

@@ -19,6 +19,7 @@ struct MergeTrial {
   Served wanted;
   bool is_damaged = false;
   bool has_accident = false;  // See kAccidentLabel.
+  bool has_partial_purge = false;
 };
 
 // `merged` is what the output of a merge has, and `report` what the command said about it. The

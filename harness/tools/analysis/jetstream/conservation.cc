@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <set>
 
 #include "harness/nats/settings.h"
 #include "harness/stores/jetstream/stream_rules.h"
@@ -188,24 +189,45 @@ class Hearing {
     removed_later_ = removed_later_.With(messages);
   }
 
+  // Returns the messages whose intact records show that nobody has erased them. In an encrypted
+  // store, an erasure leaves the record, and cannot be told from any other deletion.
+  static Sequences UnerasedIn(const Witness& witness) {
+    const bool is_encrypted = witness.files->meta.key || !witness.files->block_keys.empty();
+    return is_encrypted ? Sequences() : witness.contents->recorded;
+  }
+
   // Returns the recorded removals that a purge explains better than deletions do. Since 2.10, each
   // deletion has a tombstone. A purge may have them too, and then shows by leaving nothing.
   Sequences RecordedPurge(const Statement& it) const {
     const StreamContents& later = *it.witness->contents;
     const js::StreamRules rules = js::RulesOf(it.witness->files->meta.json);
     if (rules.retention != js::Retention::kLimits) return {};
-    if (contents_.held.Without(ruling_.removed.All()).size() > 1 &&
-        contents_.held.SharedWith(later.held).empty())
-      return contents_.held;
-    if (later.has_block_indexes || rules.max_messages_per_subject > 0) return {};
-    return it.says.recorded.By(Proof::kIndex)
-        .Without(it.says.recorded.By(Proof::kTombstone))
-        .Within({0, later.held.first()});
+    const bool is_emptied = contents_.held.Without(ruling_.removed.All()).size() > 1 &&
+                            contents_.held.SharedWith(later.held).empty();
+    Sequences purged = is_emptied ? UnerasedIn(*it.witness) : Sequences();
+    if (later.has_block_indexes || rules.max_messages_per_subject > 0) return purged;
+    return purged.With(it.says.recorded.By(Proof::kIndex).Within({0, later.held.first() - 1}));
+  }
+
+  // A partial purge takes the oldest messages of each subject that it concerns.
+  void NotePossiblePurge(const Statement& it, const Sequences& deleted) {
+    constexpr uint64_t kTellingCount = 10;
+    if (deleted.size() < kTellingCount) return;
+    Sequences oldest;
+    std::set<std::string> surviving;
+    holder_.read([&](const stores::FoundMessage& message) {
+      if (message.sequence > deleted.last()) return;
+      if (it.witness->contents->held.Contains(message.sequence)) surviving.insert(message.subject);
+      if (deleted.Contains(message.sequence) && !surviving.contains(message.subject))
+        oldest.Add(message.sequence);
+    });
+    if (oldest.size() >= kTellingCount)
+      ruling_.possibly_purged = ruling_.possibly_purged.With(oldest);
   }
 
   // The policy for older copies: only a message's own removal counts, or a limit that has certainly
-  // applied. A tombstone may also come from a purge by subject, so its message is saved if the
-  // later copy's intact record shows that nobody has erased it.
+  // applied. A tombstone may also come from a partial purge, so its message is saved if it is
+  // certain that nobody has erased it.
   void AdmitOfLaterCopy(const Statement& it, const Proofs& by_rules, const Sequences& spread) {
     const Sequences purged = by_rules.By(Proof::kPurge);
     for (const auto& [proof, messages] : by_rules.Without(purged)) Remove(it, proof, messages);
@@ -213,10 +235,11 @@ class Hearing {
                                    .With(RecordedPurge(it))
                                    .With(it.witness->abandoned)
                                    .With(spread);
-    for (const auto& [proof, messages] : it.says.recorded.Without(unproven)) {
-      Remove(it, proof, messages.Without(it.witness->contents->recorded));
-      removed_later_ = removed_later_.With(messages);
-    }
+    const Proofs deleted = it.says.recorded.Without(unproven);
+    const Proofs unsaved = deleted.Without(UnerasedIn(*it.witness));
+    NotePossiblePurge(it, unsaved.All().Without(ruling_.removed.All()));
+    for (const auto& [proof, messages] : unsaved) Remove(it, proof, messages);
+    removed_later_ = removed_later_.With(deleted.All());
     if (contents_.doubts.contains(Doubt::kRemoved))
       Remove(it, Proof::kIndex,
              contents_.doubts.at(Doubt::kRemoved).Without(it.witness->contents->held));
@@ -351,9 +374,11 @@ Ruling RuleOnCopies(const std::vector<Witness>& copies) {
     unchallenged = unchallenged.With(left.Without(AllIn(own.doubts)));
     for (const auto& [proof, messages] : own.removed) all.removed.Add(proof, messages);
     for (const auto& [doubt, messages] : own.doubts) AddDoubt(doubt, messages, all.doubts);
+    all.possibly_purged = all.possibly_purged.With(own.possibly_purged);
     all.divided = all.divided.With(own.divided);
   }
   all.removed = all.removed.Without(unproven);
+  all.possibly_purged = all.possibly_purged.Without(unproven);
   Sequences& removed = all.doubts[Doubt::kRemovedInOtherCopy];
   removed = removed.Without(all.doubts[Doubt::kOnlyInOlderCopy]);
   all.doubts = DoubtsAbout(unproven.Without(unchallenged), all.doubts);

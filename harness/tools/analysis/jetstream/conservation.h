@@ -20,6 +20,8 @@ namespace atrest::analysis::jetstream {
 struct Ruling {
   // These were removed on purpose, and are not saved.
   Proofs removed = {};
+  // Those among them whose tombstones may come from a purge. They may also have been erased.
+  stores::jetstream::Sequences possibly_purged = {};
   // About the other messages that some copy counts as removed or doubts, with one doubt for each.
   stores::jetstream::Doubts doubts = {};
   // The messages that a replica holds, and that another one has dropped without a proof.

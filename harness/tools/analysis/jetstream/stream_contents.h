@@ -47,7 +47,7 @@ struct StreamContents {
   Sequences removed = {};  // The other sequences that have a record of any kind.
   // Those among `removed` that only the positions of this copy's consumers remove.
   Sequences acknowledged = {};
-  Sequences erased = {};   // A client has had their records overwritten.
+  Sequences erased = {};   // A client has had their plaintext records overwritten.
   Sequences missing = {};  // An index lists them, and no block has them.
   // The sequences that damaged or locked blocks may have held. An unknown start is 0.
   std::vector<Range> unreadable = {};

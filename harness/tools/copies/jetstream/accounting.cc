@@ -8,6 +8,7 @@
 #include "harness/stores/jetstream/stream_rules.h"
 #include "harness/tools/analysis/jetstream/conservation.h"
 #include "harness/tools/copies/jetstream/copy_witness.h"
+#include "harness/tools/copies/jetstream/doubtful_messages.h"
 #include "harness/tools/copies/jetstream/merge_consumers.h"
 #include "harness/tools/copies/jetstream/merge_logs.h"
 #include "harness/tools/copies/jetstream/merged_cursor.h"
@@ -159,6 +160,12 @@ SettledDoubts Conserve(MergedStream& merged, DoubtPolicy policy) {
     for (const StreamCopy* copy : merged.copies) held = held.With(copy->contents.held);
     AddDoubt(Doubt::kOnlyInOlderCopy, held, ruling.doubts);
     ruling.doubts = DoubtsAbout(held.Without(ruling.removed.All()), ruling.doubts);
+  }
+  if (!ruling.possibly_purged.empty()) {
+    merged.remarks.to_check.push_back(
+        "left out " + LostRangesText(ruling.possibly_purged.Ranges()) +
+        ", without saving them. Clients have purged, deleted or erased them, and the files do not "
+        "show which. If that was an accident, export them from the older copy alone");
   }
   SettledDoubts settled;
   settled.stale = ruling.removed.All().size();
