@@ -144,12 +144,12 @@ class Release:
         return f"exit code {code}" if code != 0 else ""
 
     def print_table(self) -> None:
-        say(f"\nGates of commit {self.commit}:\n\n{'gate':12}{'result':12}minutes  CPU minutes")
+        say(f"\nGates of commit {self.commit}:\n\n{'gate':14}{'result':12}minutes  CPU minutes")
         for gate in self.gates:
             result = self.result(gate)
             times = f"{result.seconds / 60:7.1f}{result.cpu_seconds / 60:13.1f}"
             note = result.note or " ".join(f"build/dist/{name}" for name in result.files)
-            say(f"{gate.name:12}{result.outcome:12}{times if result.seconds else '':20}  {note}"
+            say(f"{gate.name:14}{result.outcome:12}{times if result.seconds else '':20}  {note}"
                 .rstrip())
 
 

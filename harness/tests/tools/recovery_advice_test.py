@@ -60,12 +60,13 @@ class RecoveryAdviceTest(program.ProgramTest):
                           *options)
         return " ".join(done.stdout.split())
 
-    def merge(self, codes):
+    def merge(self, codes, *options):
         """Returns what the server serves before and after its store is merged with the backup."""
         before = self.served()
         self.server.stop()
         old = self.store.rename(self.folder / "old")
-        done = program.atrest("rescue", old, self.backup, "--key", KEY, "--out", self.store)
+        done = program.atrest("rescue", old, self.backup, "--key", KEY, "--out", self.store,
+                              *options)
         self.assertIn(done.returncode, codes, done.stdout + done.stderr)
         self.start()
         return before, self.served()
@@ -87,13 +88,13 @@ class RecoveryAdviceTest(program.ProgramTest):
         self.assertLess(len(before), MESSAGES - 1)
         self.assertEqual(after, list(range(1, MESSAGES + 1)))
 
-    def check_removal(self, what, codes=(0,), **request):
+    def check_removal(self, what, *options, codes=(0,), **request):
         self.start()
         self.ask(what, **request)
         # Before 2.12, a lower limit per subject takes effect only at the next start.
         self.server.stop()
         self.start()
-        before, after = self.merge(codes)
+        before, after = self.merge(codes, *options)
         self.assertLess(len(before), MESSAGES)
         self.assertEqual(after, before)
 
@@ -166,11 +167,12 @@ class RecoveryAdviceTest(program.ProgramTest):
     def test_a_merge_keeps_the_end_of_the_stream_that_the_server_has_cut(self):
         self.check_cut("3.blk", 4500)
 
-    def test_a_merge_leaves_out_a_purged_stream(self):
-        self.check_removal("STREAM.PURGE.S", codes=(0, 1))
+    def test_a_merge_leaves_out_a_purged_stream_on_request(self):
+        self.check_removal("STREAM.PURGE.S", "--set-aside-older", codes=(0, 1))
 
-    def test_a_merge_leaves_out_a_purged_subject(self):
-        self.check_removal("STREAM.PURGE.S", filter="s.b")
+    def test_a_merge_leaves_out_a_purged_subject_on_request(self):
+        # Where the release has left tombstones, their messages are named instead of saved.
+        self.check_removal("STREAM.PURGE.S", "--set-aside-older", codes=(0, 1), filter="s.b")
 
     def test_a_merge_leaves_out_what_a_limit_has_removed(self):
         self.check_removal("STREAM.UPDATE.S", **{**self.config, "max_msgs": 20})

@@ -161,6 +161,11 @@ SettledDoubts Conserve(MergedStream& merged, DoubtPolicy policy) {
     AddDoubt(Doubt::kOnlyInOlderCopy, held, ruling.doubts);
     ruling.doubts = DoubtsAbout(held.Without(ruling.removed.All()), ruling.doubts);
   }
+  const auto fork = std::ranges::min_element(witnesses, {}, &Witness::forks_after);
+  if (fork != witnesses.end() && fork->forks_after != UINT64_MAX) {
+    merged.remarks.to_check.push_back("the copies have different messages after sequence " +
+                                      std::to_string(fork->forks_after));
+  }
   if (!ruling.possibly_purged.empty()) {
     merged.remarks.to_check.push_back(
         "left out " + LostRangesText(ruling.possibly_purged.Ranges()) +

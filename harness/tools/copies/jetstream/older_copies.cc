@@ -46,8 +46,11 @@ void MarkWhatIsLacking(const StreamsOfStore& store, const StreamsOfStore& later)
   for (const auto& [name, copy] : store) {
     const auto found = later.find(name);
     copy->is_gone_later = copy->is_gone_later || found == later.end();
+    if (found == later.end() ||
+        (found->second->backup != nullptr && found->second->backup->is_incomplete))
+      continue;
     for (const ConsumerFiles& consumer : copy->files.consumers) {
-      if (found != later.end() && ConsumerCalled(consumer.name, *found->second) == nullptr)
+      if (ConsumerCalled(consumer.name, *found->second) == nullptr)
         copy->consumers_gone_later.insert(consumer.name);
     }
   }

@@ -57,7 +57,8 @@ class FoundExportTest : public testing::Test {
     EXPECT_TRUE(Analyze({tree, tree.List().value(), address, open.keys}, request).ok());
     options.proof_of = [&](const auto& message) { return ledger.Of(message); };
     const auto opened =
-        WithMergedReplicas(stores::OpenStore({address}, open).value(), address, open, {}, ledger)
+        WithMergedReplicas(stores::OpenStore({address}, open).value(), address, open, {}, false,
+                           ledger)
             .value();
     streams_ = ChannelNames(*opened).value();
     ExportSummary summary = exporting::Export(*opened, options, kept_).value();

@@ -89,7 +89,7 @@ void DealMessages(const rescue::MergedStream& stream,
   }
   const auto current = std::ranges::max_element(
       copies, [](const auto* a, const auto* b) { return rescue::IsLogBehind(*a, *b); });
-  shares[(*current)->folder.shown].supplies_rest = true;
+  shares[(*current)->folder.shown].supplies_rest = !stream.has_older_copies;
 }
 
 // REPLICAS are the streams that their configuration shows to be replicas, on a node or not.
