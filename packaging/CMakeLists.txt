@@ -13,7 +13,7 @@ install(DIRECTORY ${PROJECT_SOURCE_DIR}/harness/embedded/include/ TYPE INCLUDE C
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/harness/embedded/example/
         DESTINATION ${CMAKE_INSTALL_DOCDIR}/examples/embedded)
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/scenarios DESTINATION ${data})
-foreach(fixture IN ITEMS cluster damage stores transcripts)
+foreach(fixture IN ITEMS cluster damage snapshots stores transcripts)
   install(DIRECTORY ${PROJECT_SOURCE_DIR}/fixtures/${fixture} DESTINATION ${data}/fixtures)
 endforeach()
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/fixtures/jetstream/2.9.10/aes/store

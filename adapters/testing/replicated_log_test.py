@@ -70,6 +70,7 @@ class ClusterEvidence(unittest.TestCase):
     def test_a_fault_of_the_cluster_fails_only_the_variant_and_counts_in_its_row(self):
         for store, name in (("PlainSnapshot", self.SHORT), ("RefusesSnapshot", self.SHORT),
                             ("SecondNodeForgets", self.SHORT),
+                            ("PlainLargeReplicas", "crypto/any_format/large_payloads"),
                             ("SnapshotWithoutKey", "crypto/ciphertexts/two_keys"),
                             ("LockedByWrongKey", "crypto/wrong_key/own_wrong_then_right")):
             with self.subTest(store):
@@ -83,6 +84,13 @@ class ClusterEvidence(unittest.TestCase):
         done = self.run_on("Correct", *(f"crypto/round_trip/aes_restart+cluster{k}" for k in kinds))
         self.assertEqual([one["verdict"] for one in done.scenarios.values()], ["pass"] * len(kinds))
         self.assertNotIn("No snapshot was seen", done.output)
+
+    def test_a_cluster_may_refuse_only_the_changes_that_its_single_store_refuses(self):
+        for store, fails in (("NodeRefusesChanges", True), ("CorrectWithoutChanges", False)):
+            done = self.run_on(store, "crypto/plaintext_store/own_accepted+cluster",
+                               "crypto/cipher_switch/own_next_cipher+cluster")
+            rows = [done.rows[row] == "fails" for row in ("plaintext-store", "cipher-switch")]
+            self.assertEqual((done.code, rows), (int(fails), [fails] * 2), done.output)
 
     def test_a_constant_key_is_told_from_a_crc(self):
         for store, broken in (("ConstantKey", {"H-wrong-key-noticed"}), ("CorrectWithCrc", set())):

@@ -107,5 +107,30 @@ class LockedByWrongKey(Correct):
         lock.unlink()
 
 
+class PlainLargeReplicas(Correct):
+    def write(self, channel: str, payload: bytes, cipher: str) -> None:
+        is_plain = self.settings.node == "c" and len(payload) > 200_000
+        super().write(channel, payload, "" if is_plain else cipher)
+
+
+class CorrectWithoutChanges(Correct):
+    """It refuses a first key and another cipher."""
+
+    ciphers = ("CHACHA", "AES")
+
+    def refuses_changes(self) -> bool:
+        return True
+
+    def replay(self, records: list[list[str]]) -> None:
+        if self.refuses_changes() and any(record[0] != self.cipher for record in records):
+            raise Refused("the log has another cipher")
+        super().replay(records)
+
+
+class NodeRefusesChanges(CorrectWithoutChanges):
+    def refuses_changes(self) -> bool:
+        return bool(self.settings.node)
+
+
 if __name__ == "__main__":
     serve(globals()[sys.argv[1]])

@@ -35,6 +35,7 @@ The other members are optional:
     unconfirmed                     Releases on which only atrest has seen it, as a listed race.
     backend                         The database on which `atrest replay` tries an SQL defect.
     expected                        True if its scenarios pass on a server that has it.
+    expected_by                     Compatibility scenarios whose pass counts as the defect.
     follows                         The ids of its causes. Exactly the consequences have it.
     upstream                        The URLs of upstream's reports and fixes of this very defect.
     see                             Related URLs, and paths from the root of the repository.

@@ -119,7 +119,48 @@ std::vector<KnownMessage> FindPlan(const std::string& file, std::string_view jso
   throw LoadError{file + ": no golden store \"" + store + "\""};
 }
 
+KnownDurable ReadKnownDurable(JsonCursor& cursor) {
+  const auto queue = cursor.Find("queue");
+  KnownDurable durable{
+      cursor.Need("channel").Text(), queue ? queue->Text() : cursor.Need("client").Text(),
+      cursor.Need("durable").Text(), queue.has_value(), cursor.Need("last_sent").Unsigned()};
+  const JsonCursor pending = cursor.Need("pending");
+  for (const JsonCursor& item : pending.Items()) durable.pending.push_back(item.Unsigned());
+  return durable;
+}
+
+KnownStore ReadKnownCluster(JsonCursor cursor) {
+  KnownStore store;
+  KnownMessage message;
+  if (const auto key = cursor.Find("key")) {
+    message.key = key->Text();
+    message.cipher = cursor.Need("cipher").Text();
+  }
+  JsonCursor channels = cursor.Need("messages");
+  for (const std::string& name : channels.Names()) {
+    const JsonCursor payloads = channels.Need(name);
+    uint64_t sequence = 0;
+    for (const JsonCursor& item : payloads.Items())
+      store.messages.push_back({name, ++sequence, item.Payload(), message.key, message.cipher});
+  }
+  std::vector<KnownDurable>& durables = store.durables.emplace();
+  for (JsonCursor& item : cursor.Need("durables").Items())
+    durables.push_back(ReadKnownDurable(item));
+  for (const JsonCursor& item : cursor.Need("deleted").Items())
+    store.deleted_channels.push_back(item.Text());
+  return store;
+}
+
 }  // namespace
+
+Result<KnownStore> LoadKnownCluster(const std::string& file, std::string_view json) {
+  try {
+    const auto document = ParseJson(file, json);
+    return ReadKnownCluster(JsonCursor(file, document));
+  } catch (const LoadError& error) {
+    return Status(Code::kInvalid, error.message);
+  }
+}
 
 Result<std::vector<KnownMessage>> LoadKnownStore(const std::string& plans_file,
                                                  std::string_view plans_json,

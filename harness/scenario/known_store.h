@@ -24,6 +24,28 @@ struct KnownMessage {
   bool certain = true;  // false where limits were set, so that it may have been removed since
 };
 
+struct KnownDurable {
+  std::string channel;
+  std::string owner;  // Its client, or its queue group.
+  std::string name;
+  bool is_group = false;
+  uint64_t last_sent = 0;
+  std::vector<uint64_t> pending = {};
+};
+
+struct KnownStore {
+  std::vector<KnownMessage> messages;
+  // Only the description of a cluster has the other members.
+  std::optional<std::vector<KnownDurable>> durables = {};
+  std::vector<std::string> deleted_channels = {};
+};
+
+// Whether the golden store with this name consists of the nodes of a cluster.
+inline bool IsGoldenCluster(const std::string& name) { return name.starts_with("snapshots/"); }
+
+// Reads fixtures/snapshots/NAME/expect.json.
+Result<KnownStore> LoadKnownCluster(const std::string& file, std::string_view json);
+
 // Messages by channel in the order of the plan, sequences ascending. PLANS_FILE and EXPECT_FILE are
 // named in errors. What the real server never stored (a reader without encryption got nothing
 // there, says EXPECT_JSON) is left out: it refused some of what was planned.

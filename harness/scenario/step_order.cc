@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "harness/scenario/kinds.h"
+#include "harness/scenario/known_store.h"
 #include "harness/scenario/overlap.h"
 
 namespace atrest::scenario {
@@ -34,6 +35,10 @@ std::string PeerOf(const Action& action) {
 std::string Order::WhyNotInCluster(const Step& step) const {
   const StepKind& kind = KindOf(step.action);
   const auto* start = std::get_if<Start>(&step.action);
+  if (const auto* golden = As<UseGolden>(step.action); golden && IsGoldenCluster(golden->name)) {
+    const bool fits = !has_begun_ && step.node.empty() && scenario_->cluster->nodes == 3;
+    return fits ? "" : "a golden cluster is only the first step, and has three nodes";
+  }
   if (kind.on == On::kLoneServer) return "a cluster has no such step";
   if (scenario_->cluster->partitions && Is<CheckReplicas, Elect, Await>(step.action))
     return "partitions have no leader and no replicas";
@@ -57,6 +62,8 @@ std::string Order::WhyNot(const Step& step) const {
     return "only a \"cluster\" has nodes";
   if (const auto* interrupt = As<Interrupt>(action); interrupt && !interrupt->file.empty())
     return "only an interrupt of a node can select a \"file\"";
+  if (const auto* golden = As<UseGolden>(action); golden && IsGoldenCluster(golden->name))
+    return "this golden store needs a \"cluster\"";
   if (std::holds_alternative<UseGolden>(action) && has_begun_)
     return "\"golden\" is only the first step";
   if (std::holds_alternative<Interrupt>(action) && is_interrupted_)

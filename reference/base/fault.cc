@@ -80,6 +80,8 @@ const char* NameOf(Place place) {
       return "server";
     case Place::kCluster:
       return "sim";
+    case Place::kNodes:
+      return "nodes";
     case Place::kCrash:
       return "crash";
     case Place::kPostgres:

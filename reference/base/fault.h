@@ -39,6 +39,7 @@ enum class Place {
   kStore,     // at a target in this process, too
   kServer,    // only at the server program
   kCluster,   // at a cluster in the simulator
+  kNodes,     // at a cluster of server programs, in the scenarios about what it keeps
   kCrash,     // in the crash states of the server program
   kPostgres,  // at the server program with an SQL store in PostgreSQL
   kMysql,     // likewise in MySQL

@@ -3,6 +3,7 @@
 #include "reference/base/faults_cache.inc"
 #include "reference/base/faults_cipher.inc"
 #include "reference/base/faults_cluster.inc"
+#include "reference/base/faults_nodes.inc"
 #include "reference/base/faults_config.inc"
 #include "reference/base/faults_crash.inc"
 #include "reference/base/faults_delivery.inc"

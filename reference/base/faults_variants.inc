@@ -59,7 +59,7 @@ ATREST_FAULT(SkipsUnreadable, "variant/skips-unreadable", kVariant, kServer,
              "K-channel-key K-crc K-crc-off K-durable-wrong-key K-explicit-empty K-first-byte "
              "K-kill K-mixed-keys K-publish-goes-on K-queue-wrong-key K-read-ahead "
              "K-short-data-text K-skip-on-removal K-stale-index K-tampered-data K-undecodable",
-             "a message that cannot be opened is logged and passed over",
+             "a message that cannot be opened is logged and passed over, except by durables",
              "the documentation says that decryption may fail at delivery, and not what follows")
 ATREST_FAULT(OtherWording, "variant/other-wording", kVariant, kServer,
              "K-head-of-line K-retry K-redelivery-wrong-key K-aes-failure-text "

@@ -52,6 +52,7 @@ Result<std::unique_ptr<RaftLog>> RaftLog::Open(env::Env env, Logger& log, const 
   std::unique_ptr<RaftLog> raft(new RaftLog(env, log, options, std::move(db)));
   ATREST_TRY(raft->CreateBuckets());
   ATREST_TRY(raft->BeginEncryption());
+  if (fault::IsAny()) ATREST_TRY(faults::AfterOpening(*raft, options.encryption.has_value()));
   return raft;
 }
 
@@ -98,6 +99,10 @@ Result<LogEntry> RaftLog::Decode(ByteView stored) const {
   auto entry = DecodeEntry(stored);
   if (!entry.ok() || !envelope_ || !IsSealed(entry.value())) return entry;
   const Bytes& stored_data = entry.value().data;
+  if (fault::IsAny() && faults::IsSkipped(*envelope_, options_.encryption->cipher, stored_data)) {
+    entry.value().type = LogType::kNoop;
+    return entry;
+  }
   ATREST_ASSIGN(entry.value().data,
                 fault::IsAny()
                     ? faults::OpenAs(*envelope_, options_.encryption->cipher, stored_data)

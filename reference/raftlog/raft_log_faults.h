@@ -10,6 +10,7 @@
 #include "reference/base/check.h"
 #include "reference/crypto/envelope.h"
 #include "reference/raftlog/raft_entry.h"
+#include "reference/raftlog/raft_log.h"
 
 namespace atrest::raftlog::faults {
 
@@ -22,11 +23,17 @@ Bytes SealAs(crypto::Envelope& envelope, const LogEntry& entry, bool is_first);
 // What STORED, the data of an entry, says. CONFIGURED is what the node seals with.
 Result<Bytes> OpenAs(const crypto::Envelope& envelope, crypto::Cipher configured,
                      const Bytes& stored);
+// Whether a command that is STORED so is replayed as a no-op.
+bool IsSkipped(const crypto::Envelope& envelope, crypto::Cipher configured, const Bytes& stored);
+// What a node does with its old entries once it has opened LOG.
+Status AfterOpening(RaftLog& log, bool has_key);
 
 #else
 
 // Never called: without faults none is on.
 inline bool StaysClear(const LogEntry&, bool, int64_t) { return false; }
+inline bool IsSkipped(const crypto::Envelope&, crypto::Cipher, const Bytes&) { return false; }
+inline Status AfterOpening(RaftLog&, bool) { return {}; }
 inline Bytes SealAs(crypto::Envelope&, const LogEntry&, bool) {
   ATREST_CHECK(false);
   return {};

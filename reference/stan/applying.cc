@@ -95,6 +95,7 @@ Outcome Applying::ApplyAtOnce(raftlog::RaftOperation& operation) {
       }
       break;
     case RaftOperationType::kDeleteChannel:
+      if (!context_.IsServing() && fault::On(Fault::kNodeKeepsDeleted)) break;
       if (parts_.channels.FindWithId(operation.channel, operation.channel_id) != nullptr) {
         parts_.channels.DeleteAgreed(operation.channel);
       }

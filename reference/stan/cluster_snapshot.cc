@@ -215,7 +215,8 @@ void ClusterSnapshot::FinishChannel(Channel& channel) {
   for (const raftlog::SubscriptionSnapshot& subscription : from.subscriptions) {
     store::RecoveredSubscription recovered;
     recovered.state = subscription.state;
-    recovered.pending.insert(subscription.pending.begin(), subscription.pending.end());
+    if (subscription.pending.empty() || !fault::On(Fault::kNodeDropsPending))
+      recovered.pending.insert(subscription.pending.begin(), subscription.pending.end());
     (void)parts_.recovery.RecoverSubscription(channel, recovered);
     channel.next_subscription_id =
         std::max(channel.next_subscription_id, subscription.state.id + 1);

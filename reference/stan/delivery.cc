@@ -69,7 +69,8 @@ void Delivery::SendNewToPlain(Subscription& subscription) {
   uint64_t& last_sent = subscription.state.last_sent;
   for (uint64_t next = last_sent + 1; !subscription.stalled; ++next) {
     if (burst.IsOver() || MustWait(subscription)) return Queue(subscription);
-    const wire::MessagePtr message = NextMessage(*subscription.channel, next, last_sent, burst);
+    const wire::MessagePtr message =
+        NextMessage(*subscription.channel, next, last_sent, burst, subscription.IsDurable());
     if (message == nullptr) {
       AfterFailure(subscription);
       if (burst.IsOver()) Queue(subscription);
@@ -87,7 +88,8 @@ void Delivery::SendNewToGroup(Channel& channel, QueueGroup& group) {
   Burst burst;
   for (uint64_t next = group.last_sent + 1; group.stalled_members < group.members.size(); ++next) {
     if (burst.IsOver() || MustWait(*group.members.front())) return Queue(*group.members.front());
-    const wire::MessagePtr message = NextMessage(channel, next, group.last_sent, burst);
+    const wire::MessagePtr message =
+        NextMessage(channel, next, group.last_sent, burst, group.members.front()->state.is_durable);
     if (message == nullptr && std::exchange(has_failed_, false) &&
         fault::On(Fault::kQueueMovesOn)) {
       group.last_sent = next;
@@ -111,14 +113,16 @@ void Delivery::SendNewToGroup(Channel& channel, QueueGroup& group) {
 // move with it. Null at the end of the channel, where a message cannot be read (it is not passed
 // over), and in a gap that is longer than a burst.
 wire::MessagePtr Delivery::NextMessage(Channel& channel, uint64_t& next, uint64_t& last_sent,
-                                       Burst& burst) {
+                                       Burst& burst, bool is_durable) {
   store::MessageStore& messages = *channel.store->messages;
   for (bool is_first_look = true;; is_first_look = false) {
     const Result<wire::MessagePtr> found = messages.Lookup(next);
     if (!found.ok()) {
       const wire::MessagePtr instead = OnUnreadable(channel, next, found.status());
       if (instead != nullptr) return instead;
-      if (!fault::On(Fault::kSkipsUnreadable) && !fault::On(Fault::kUnreadableSkippedSilently))
+      // A durable subscription would miss the message for good, even with the right key.
+      if ((is_durable || !fault::On(Fault::kSkipsUnreadable)) &&
+          !fault::On(Fault::kUnreadableSkippedSilently))
         return nullptr;
       ++next;
       ++last_sent;

@@ -67,7 +67,8 @@ class Delivery {
 
   void SendNewToPlain(Subscription& subscription);
   void SendNewToGroup(Channel& channel, QueueGroup& group);
-  wire::MessagePtr NextMessage(Channel& channel, uint64_t& next, uint64_t& last_sent, Burst& burst);
+  wire::MessagePtr NextMessage(Channel& channel, uint64_t& next, uint64_t& last_sent, Burst& burst,
+                               bool is_durable);
   wire::MessagePtr OnUnreadable(Channel& channel, uint64_t sequence, const Status& why);
   void AfterFailure(Subscription& subscription);
   Outcome Send(Subscription& subscription, const wire::Message& message, Limit limit);

@@ -2,14 +2,17 @@
 #include <iostream>
 #include <memory>
 #include <optional>
+#include <set>
 #include <sstream>
 
 #include "harness/base/printable.h"
 #include "harness/base/text.h"
 #include "harness/cli/command.h"
 #include "harness/cli/conformance/row_properties.h"
+#include "harness/cli/conformance/run_lists.h"
 #include "harness/cli/conformance/run_reporters.h"
 #include "harness/conformance/fuzz/campaign/cases.h"
+#include "harness/conformance/fuzz/campaign/recognition.h"
 #include "harness/conformance/fuzz/compare/compare.h"
 #include "harness/conformance/targets/registry.h"
 #include "harness/drivers/process/interruption.h"
@@ -111,7 +114,47 @@ void ShowDifference(std::ostream& out, const CaseReport& report) {
       << "    right: " << mismatch.right << '\n';
 }
 
-std::string Show(const Case& one, const CaseReport& report, const CompareArguments& arguments) {
+// The known defects that the oracles recognise when the target performs the scenario alone.
+std::set<std::string> DefectsMetBy(const compare::Target& target, const compare::Pair& pair,
+                                   const scenario::Scenario& scenario) {
+  std::set<std::string> defects;
+  const auto make = [&](const driver::DriverOptions&) { return target.make(target.options); };
+  const auto probe = make({});
+  if (!probe.ok()) return defects;
+  const driver::TargetInfo info = probe.value()->Info();
+  const auto executed =
+      shrink::ExecuteOn({pair.suite, pair.fixtures, make, {}}, scenario, /*all_oracles=*/true);
+  if (!executed.ok()) return defects;
+  const auto record =
+      RecordOf(pair.suite, ListNameOf(info.name, target.options.store), [&] { return info; });
+  const verdict::Verdict verdict = campaign::VerdictOfCase(executed.value());
+  for (const auto& [finding, match] : record.Match(verdict)) {
+    if (match.defect != nullptr) defects.insert(match.defect->id + ": " + match.defect->summary);
+  }
+  return defects;
+}
+
+// A defect that both targets meet explains no difference.
+void ShowStepsAndDefects(std::ostream& out, const scenario::Scenario& scenario,
+                         const compare::Pair& pair) {
+  for (size_t i = 0; i < scenario.steps.size(); ++i) {
+    const scenario::Step& step = scenario.steps[i];
+    out << "  " << i << ". " << (step.node.empty() ? "" : step.node + ": ")
+        << report::Printable(scenario::Describe(step.action)) << '\n';
+  }
+  const std::array met = {DefectsMetBy(pair.left, pair, scenario),
+                          DefectsMetBy(pair.right, pair, scenario)};
+  for (size_t side = 0; side < met.size(); ++side) {
+    for (const std::string& defect : met[side]) {
+      if (met[1 - side].contains(defect)) continue;
+      out << "  only the " << (side == 0 ? "left" : "right") << " shows the known defect " << defect
+          << '\n';
+    }
+  }
+}
+
+std::string Show(const Case& one, const CaseReport& report, const CompareArguments& arguments,
+                 const compare::Pair& pair) {
   std::ostringstream out;
   const std::string seed = "seed " + std::to_string(one.seed);
   switch (report.kind) {
@@ -131,6 +174,7 @@ std::string Show(const Case& one, const CaseReport& report, const CompareArgumen
       out << seed << ": " << arguments.left << " (left) and " << arguments.right
           << " (right) differ; shrunk to " << report.shrunk.scenario.steps.size() << " steps\n";
       ShowDifference(out, report);
+      ShowStepsAndDefects(out, report.shrunk.scenario, pair);
       out << "  replay: " << WriteReplay(report.shrunk, arguments) << '\n';
       break;
   }
@@ -175,7 +219,8 @@ Counts CompareInJobs(const CompareArguments& arguments, const compare::Pair& pai
     const CaseReport report = compare::CompareCase(one, pair, arguments.shrink_runs_max);
     const bool is_equal = report.kind == CaseReport::Kind::kEqual;
     return std::to_string(static_cast<int>(report.kind)) +
-           (is_equal ? report::Printable(report.idle) : "") + "\n" + Show(one, report, arguments);
+           (is_equal ? report::Printable(report.idle) : "") + "\n" +
+           Show(one, report, arguments, pair);
   };
   jobs.done = [&](size_t number, const std::optional<std::string>& answer, const std::string& how) {
     if (answer) {

@@ -434,11 +434,10 @@ ExitCode Fuzz(FuzzArguments arguments) {
 }
 
 ExitCode RunFuzz(const FuzzArguments& arguments) {
-  if (arguments.list) {
-    std::cout << generate::PropertiesText();
-    return ExitCode::kAsExpected;
-  }
-  return Fuzz(arguments);
+  if (!arguments.list) return Fuzz(arguments);
+  std::vector<std::string> words = arguments.patterns;
+  words.insert(words.end(), arguments.rows.begin(), arguments.rows.end());
+  return ListProperties(words, arguments.root);
 }
 
 }  // namespace

@@ -118,7 +118,8 @@ ExitCode JudgeKept(const JudgeArguments& arguments) {
   env::PosixFileSystem files;
   const auto suite = ValueOr(suite::Suite::Open(files, root), ExitCode::kHarnessFailed);
   const auto head = ValueOr(runner::ReadHead(files, arguments.directory), ExitCode::kUsage);
-  RunReporters reporters(arguments.reports, ScorecardRulesOf(suite));
+  const auto profile = suite.ProfileOf(head.suite_version).Within(suite.ProfileOf(head.release));
+  RunReporters reporters(arguments.reports, ScorecardRulesOf(suite, profile));
   std::vector<std::string> differences;
   const auto summary = Judge(arguments, head, suite, root, reporters.Events(), differences);
   reporters.Finish(summary);

@@ -111,6 +111,7 @@ class Proof {
       if (!chosen.empty()) RunOn(target, chosen);
       if (target != kReference) continue;
       RunCrashes(rows);
+      RunNodes(rows);
       for (const char* store : {scenario::kPostgres, scenario::kMysql}) RunSql(store, rows);
     }
     matrix_.options = Options();
@@ -140,9 +141,13 @@ class Proof {
     prove::TrialOptions options;
     options.make_driver = FactoryFor(named, root_);
     options.make_reference = ReferenceFactory(root_);
-    options.cases = named.store.empty() ? CasesOn(target) : arguments_.cases;
+    const bool is_of_nodes = rows.front()->place == fault::Place::kNodes;
+    options.cases = named.store.empty() && !is_of_nodes ? CasesOn(target) : arguments_.cases;
     options.seed = arguments_.seed + index * std::max<uint64_t>(options.cases, 1);
-    auto scenarios = ScenariosFor(options.make_driver);
+    auto scenarios = is_of_nodes
+                         ? ValueOr(suite_.Load({"cluster/state", "cluster/snapshot/catch_up"}),
+                                   ExitCode::kHarnessFailed)
+                         : ScenariosFor(options.make_driver);
     std::set<std::string> quick;
     const auto also = ValueOr(suite_.LoadQuick(), ExitCode::kHarnessFailed);
     auto quick_ones = suite::QuickOf(scenarios, also);
@@ -177,6 +182,11 @@ class Proof {
     }
     Must(prepared, ExitCode::kHarnessFailed);
     RunOn(kReference, rows);
+  }
+
+  void RunNodes(Rows rows) {
+    std::erase_if(rows, [](const fault::Row* row) { return row->place != fault::Place::kNodes; });
+    if (!rows.empty()) RunOn(kReference, rows);
   }
 
   // Crash states do not depend on a seed.

@@ -1,11 +1,14 @@
 #include "harness/cli/conformance/row_properties.h"
 
 #include <algorithm>
+#include <iostream>
 
+#include "harness/cli/command.h"
 #include "harness/cli/conformance/run_reporters.h"
 #include "harness/cli/conformance/run_scorecard.h"
 #include "harness/conformance/fuzz/generate/properties.h"
 #include "harness/conformance/suite/row_selection.h"
+#include "reference/env/posix_env.h"
 
 namespace atrest::cli {
 namespace {
@@ -41,6 +44,24 @@ std::optional<std::vector<std::string>> PropertyPatternsOf(const std::vector<std
   }
   if (!SayUnmatched(words, names, [&] { return names; })) return std::nullopt;
   return patterns;
+}
+
+verdict::ExitCode ListProperties(const std::vector<std::string>& words, const std::string& root) {
+  std::vector<std::string> patterns = {"*"};
+  if (!words.empty()) {
+    env::PosixFileSystem files;
+    const auto selected = PropertyPatternsOf(
+        words,
+        ValueOr(suite::Suite::Open(files, FindRoot(root)), verdict::ExitCode::kHarnessFailed));
+    if (!selected) return verdict::ExitCode::kNothingRun;
+    patterns = *selected;
+  }
+  std::cout << generate::PropertiesText([&](const generate::Property& property) {
+    return std::ranges::any_of(patterns, [&](const std::string& pattern) {
+      return suite::MatchesPattern(pattern, property.id);
+    });
+  });
+  return verdict::ExitCode::kAsExpected;
 }
 
 }  // namespace atrest::cli

@@ -215,15 +215,19 @@ void AddCiWorkloads(const RunArguments& arguments, const TargetArguments& target
 }
 
 // --ci adds its variants to a row or a folder, but not to a single scenario. A store with its own
-// format has the variants for its rows instead.
+// format has the variants for its rows instead, and repeats every history on its cluster.
 std::vector<std::string> VariantPatterns(const RunArguments& arguments, const suite::Suite& suite,
                                          const driver::TargetInfo& target) {
   std::vector<std::string> patterns = arguments.given_patterns;
   const verdict::SuiteProfile profile = suite.ProfileOf(arguments.options.suite_version);
   if (!arguments.options.is_ci || arguments.quick ||
-      !profile.Has(verdict::SuiteFeature::kVariantsOfHistories) ||
-      suite::EvidenceFor(target.capabilities, profile) == verdict::Evidence::kOwnFormat)
+      !profile.Has(verdict::SuiteFeature::kVariantsOfHistories))
     return patterns;
+  if (suite::EvidenceFor(target.capabilities, profile) == verdict::Evidence::kOwnFormat) {
+    if (profile.Has(verdict::SuiteFeature::kEveryHistoryInCluster) && !arguments.names_scenarios)
+      patterns.emplace_back("*+cluster");
+    return patterns;
+  }
   for (const std::string& id :
        ValueOr(suite.LoadCiVariants(target.version, arguments.version), ExitCode::kHarnessFailed)) {
     if (!arguments.names_scenarios ||
@@ -310,7 +314,7 @@ ExitCode RunScenarios(RunArguments arguments) {
   const auto suite = ValueOr(suite::Suite::Open(files, root), ExitCode::kHarnessFailed);
   ResolveVersion(suite, arguments);
   CheckUsage(arguments);
-  auto rules = ScorecardRulesOf(suite);
+  auto rules = ScorecardRulesOf(suite, suite.ProfileOf(arguments.options.suite_version));
   ResolveRows(suite, arguments, rules);
   const auto chosen = Load(arguments, suite, rules, arguments.options);
   // A wrong target among several is told before any is judged.

@@ -56,8 +56,9 @@ suite::ScorecardRules RowRulesOf(const suite::Suite& suite) {
   return rules;
 }
 
-suite::ScorecardRules ScorecardRulesOf(const suite::Suite& suite) {
+suite::ScorecardRules ScorecardRulesOf(const suite::Suite& suite, verdict::SuiteProfile profile) {
   suite::ScorecardRules rules = RowRulesOf(suite);
+  rules.LimitTo(profile);
   rules.scenario_rows =
       ValueOr(suite::RowsOfScenarios(suite, rules), verdict::ExitCode::kHarnessFailed);
   return rules;

@@ -15,7 +15,8 @@ namespace atrest::cli {
 // The rows and the defects as the files have them. A command reads those of each root only once.
 const suite::LoadedRules& LoadedRulesOf(const suite::Suite& suite);
 
-suite::ScorecardRules ScorecardRulesOf(const suite::Suite& suite);
+suite::ScorecardRules ScorecardRulesOf(const suite::Suite& suite,
+                                       verdict::SuiteProfile profile = {});
 
 // The same without the row of each scenario, for which all their files must be read.
 suite::ScorecardRules RowRulesOf(const suite::Suite& suite);

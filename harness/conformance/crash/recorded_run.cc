@@ -60,7 +60,7 @@ class RunRecorder : public runner::StepObserver {
       return Undecided(Status(Code::kUnsupported, seen.recording->gaps.front()));
     if (const auto* golden = std::get_if<scenario::UseGolden>(&step.action)) {
       ATREST_ASSIGN(const auto known, suite_.KnownContents(golden->name));
-      ledger_->Adopt(known);
+      ledger_->Adopt(known.messages);
     }
     is_tampered_ = is_tampered_ || scenario::Is<scenario::Tamper>(step.action);
     const bool is_accepted = ledger_->Follow(step.action, seen);

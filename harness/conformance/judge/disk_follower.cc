@@ -149,6 +149,17 @@ bool DiskFollower::MakesNodesDiffer(const scenario::Step& step) const {
                                        std::ranges::any_of(scenario_.steps, may_store_plaintext));
 }
 
+void DiskFollower::Adopt(const std::vector<scenario::KnownMessage>& messages) {
+  if (!watch_) return;
+  for (const scenario::KnownMessage& message : messages) {
+    disktruth::Mode mode;
+    mode.is_judged = true;
+    mode.encrypt = message.key.has_value();
+    watch_->Start(mode);
+    watch_->Publish(message.payload);
+  }
+}
+
 void DiskFollower::Prepare(const std::vector<verdict::Observation>& seen) {
   for (const verdict::Observation& one : seen) {
     // The output in the first observation lacks what an adapter reports for the other nodes.
@@ -195,6 +206,7 @@ Result<disktruth::Findings> DiskFollower::Look(const scenario::Step& step,
     is_damaged_ = true;
     return findings;
   }
+  if (scenario_.cluster && scenario::Is<scenario::UseGolden>(step.action)) return findings;
   const bool is_ours = scenario::Is<scenario::UseGolden, scenario::Tamper>(step.action);
   if (is_ours || MakesNodesDiffer(step)) watch_.reset();
   if (!truth_ && !watch_) return findings;

@@ -23,6 +23,7 @@
 #include "harness/conformance/judge/model/finding.h"
 #include "harness/conformance/judge/recording_follower.h"
 #include "harness/drivers/server/driver.h"
+#include "harness/scenario/known_store.h"
 #include "harness/scenario/scenario.h"
 #include "harness/scenario/verdict/observation.h"
 #include "reference/base/status.h"
@@ -42,6 +43,9 @@ class DiskFollower {
   // What is wrong on disk after this step, and was not said before.
   Result<std::vector<oracle::Finding>> Observe(const scenario::Step& step,
                                                const verdict::Observation& seen);
+
+  // The nodes begin with a golden cluster, whose encrypted payloads must stay secret.
+  void Adopt(const std::vector<scenario::KnownMessage>& messages);
 
  private:
   Result<disktruth::Findings> Look(const scenario::Step& step, const verdict::Observation& seen);

@@ -3,8 +3,10 @@
 #pragma once
 
 #include <cstddef>
+#include <string>
 
 #include "harness/conformance/judge/model/finding.h"
+#include "harness/scenario/verdict/observation.h"
 #include "harness/scenario/verdict/verdict.h"
 
 namespace atrest::judge {
@@ -17,5 +19,17 @@ struct Found {
   bool by_model = false;     // also where the model says it of the disk
   bool about_start = false;  // in a start that was refused
 };
+
+// "" for the target as a whole.
+inline std::string OfNode(const verdict::Observation& seen) {
+  return seen.node.empty() ? "" : "node " + seen.node + ": ";
+}
+
+inline oracle::Finding OnNodeOf(const verdict::Observation& seen, oracle::Finding finding) {
+  if (seen.node.empty()) return finding;
+  finding.message = OfNode(seen) + finding.message;
+  finding.place += (finding.place.empty() ? "node " : ", node ") + seen.node;
+  return finding;
+}
 
 }  // namespace atrest::judge

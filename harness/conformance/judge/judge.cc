@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "harness/conformance/judge/loss_requirement.h"
-#include "harness/conformance/judge/model/expectation.h"
 #include "harness/conformance/judge/model/jetstream/rules.h"
 #include "harness/conformance/judge/replica_oracle.h"
 #include "harness/conformance/judge/survey.h"
@@ -86,18 +85,6 @@ bool NeedsServer(const scenario::Action& action) {
   return scenario::KindOf(action).server == scenario::StepKind::Server::kRunning;
 }
 
-// "" for the target as a whole.
-std::string OfNode(const Observation& seen) {
-  return seen.node.empty() ? "" : "node " + seen.node + ": ";
-}
-
-oracle::Finding OnNodeOf(const Observation& seen, oracle::Finding finding) {
-  if (seen.node.empty()) return finding;
-  finding.message = OfNode(seen) + finding.message;
-  finding.place += (finding.place.empty() ? "node " : ", node ") + seen.node;
-  return finding;
-}
-
 bool Contains(const std::vector<std::string>& names, const std::string& name) {
   return std::ranges::find(names, name) != names.end();
 }
@@ -134,7 +121,7 @@ Judge::Judge(const scenario::Scenario& scenario, driver::Driver& target, const O
       target_(target),
       options_(options),
       oracles_(scenario, target, options.disk && options.oracles != Speak::kNone,
-               std::move(on_reference)) {
+               std::move(on_reference), options.profile) {
   verdict_.scenario = scenario.id;
   verdict_.title = scenario.title;
   verdict_.suite = scenario.suite;
@@ -169,7 +156,7 @@ bool Judge::CanDo(size_t index, const scenario::Step& step) {
                           scenario::HasOnlyAbsences(scenario_) &&
                           !scenario::Is<scenario::Inspect>(step.action);
   const bool is_down = was_refused_ || refused_nodes_.contains(step.node);
-  if (!is_absence && !(NeedsServer(step.action) && is_down)) return true;
+  if (!is_absence && !(NeedsServer(step.action) && is_down) && !LacksServerFor(step)) return true;
   is_unseen_ = is_unseen_ || (was_refused_ && !oracles_.FoundReasonToRefuse());
   if (options_.trace)
     verdict_.trace.push_back(scenario::Describe(step.action) + ": (the server does not run)");
@@ -237,6 +224,7 @@ void Judge::NoteRefusedNodes(const scenario::Step& step, const std::vector<Obser
     if (started == nullptr) continue;
     if (one.node.empty()) refused_nodes_.clear();
     refused_nodes_.erase(one.node);
+    has_refused_node_ = has_refused_node_ || (!started->ok && !one.node.empty());
     if (started->ok || !may_refuse) continue;
     refused_nodes_.insert(one.node);
     reported_ = true;
@@ -290,6 +278,8 @@ bool Judge::Weigh(std::vector<Found> all, bool is_ending) {
     must_start_ = must_start_ || (found.by_model && found.about_start);
     if (!IsAskedFor(found.finding)) continue;
     if (found.by_model) CiteLoss(found.finding);
+    found.finding.is_harmless =
+        oracles_.kept() != nullptr && found.finding.cause == verdict::kNonceCounterCause;
     if (StateFindings::Takes(found.finding)) {
       state_findings_.Add(std::move(found));
       continue;
@@ -395,8 +385,12 @@ bool Judge::EndsByExpectation(const scenario::Step& step, const Observation& see
                         expectation.exit_code || expectation.may_refuse;
     // No requirement asks a JetStream server to report a message that damage has cost it.
     const bool may_lose = reported_ || scenario::IsOfJetstream(scenario_);
-    auto findings = oracle::Judge(expectation, step.action, seen, {oracles_.history(), may_lose});
+    auto findings = CheckExpectation(expectation, step.action, seen, may_lose);
     if (findings.empty()) continue;
+    if (findings.front().is_harmless) {
+      if (EndsByDifference(step, seen, OnNodeOf(seen, std::move(findings.front())))) return true;
+      continue;
+    }
     const bool is_of_search =
         verdict::TraitsOf(scenario_.requirements.front()).searches_for != verdict::Sought::kNothing;
     if (is_of_search && (expectation.receives || expectation.started.value_or(false)))
@@ -427,10 +421,10 @@ bool Judge::EndsWithARefusal(const scenario::Step& step, const Observation& seen
                              bool is_expected) {
   const auto* started = std::get_if<verdict::Started>(&seen.outcome);
   if (started == nullptr || started->ok) return false;
-  if (!seen.node.empty()) return !is_expected && FailByRefusal(seen, started->refusal);
+  if (!seen.node.empty()) return !is_expected && FailByRefusal(step, seen);
   if (is_expected && &step != &scenario_.steps.back()) return false;
   if (!is_expected && scenario_.suite == verdict::Suite::kCompatibility)
-    return FailByRefusal(seen, started->refusal);
+    return FailByRefusal(step, seen);
   // Who starts never can be made to deliver nothing false: that shows nothing.
   if (must_start_ && !is_expected) {
     return End(Kind::kUndecided,
@@ -505,10 +499,12 @@ bool Judge::ObserveSurvey(const scenario::Step& step, const Observation& seen) {
 }
 
 Judged Judge::Conclude() {
+  ConcludeDifference();
   const bool is_unseen = verdict_.kind == Kind::kUndecided && is_unseen_;
   if (verdict_.kind == Kind::kPass || verdict_.kind == Kind::kRejectedAsExpected || is_unseen)
     ConcludeWhatPassed();
   ConcludeStateAfterEnd();
+  ConcludeHarm();
   NoteWhatWasNotJudged();
   std::erase_if(verdict_.findings, [&](const verdict::Finding& finding) {
     return IsSameDefect(finding, verdict_.primary);
@@ -558,15 +554,6 @@ bool Judge::Fail(Found found) {
   if (found.disputed) verdict_.kind = Kind::kDisputed;
   found_ = {std::move(found)};
   return true;
-}
-
-bool Judge::FailByRefusal(const Observation& seen, const std::string& refusal) {
-  const oracle::Finding finding{.oracle = Oracle::kExpectation,
-                                .check = verdict::Check::kExpectation,
-                                .message = "a start is expected, but it refused: " + refusal,
-                                .expected = "a start",
-                                .seen = "it refused: " + refusal};
-  return Fail({now_, scenario_.suite, OnNodeOf(seen, finding)});
 }
 
 void Judge::Blame(const oracle::Finding& finding) {

@@ -58,8 +58,8 @@ class Judge {
   Judge(const scenario::Scenario& scenario, driver::Driver& target, const Options& options,
         OnReference on_reference);
 
-  // The target begins with a golden store that holds MESSAGES.
-  void Adopt(const std::vector<scenario::KnownMessage>& messages) { oracles_.Adopt(messages); }
+  // The target begins with a golden store that holds this.
+  void Adopt(const scenario::KnownStore& store) { oracles_.Adopt(store); }
   // What an inspection has to search for, whatever it was asked.
   std::vector<std::string> Canaries() const { return oracles_.Canaries(); }
 
@@ -121,8 +121,17 @@ class Judge {
   void ConcludeStateAfterEnd();
   void NoteWhatWasNotJudged();
   void ConcludeWhatPassed();
+  bool ToleratesDifferences() const;
+  bool LacksServerFor(const scenario::Step& step) const;
+  std::vector<verdict::Finding> CheckExpectation(const scenario::Expectation& expectation,
+                                                 const scenario::Action& action,
+                                                 const verdict::Observation& seen, bool may_lose);
+  bool EndsByDifference(const scenario::Step& step, const verdict::Observation& seen,
+                        verdict::Finding finding);
+  void ConcludeDifference();
+  void ConcludeHarm();
   bool Fail(Found found);
-  bool FailByRefusal(const verdict::Observation& seen, const std::string& refusal);
+  bool FailByRefusal(const scenario::Step& step, const verdict::Observation& seen);
   bool EndsByOutcome(const verdict::Observation& seen);
   void Blame(const oracle::Finding& finding);
 
@@ -142,6 +151,9 @@ class Judge {
   bool was_refused_ = false;       // the last start, where oracles alone judge
   bool is_damaged_ = false;        // the scenario has tampered with the files
   std::string refusal_;
+  std::optional<Found> difference_;  // The first harmless one, after which the scenario goes on.
+  bool has_diverged_ = false;        // See stan/essentials.h.
+  bool has_refused_node_ = false;
   std::set<std::string> refused_nodes_;  // whose last start was refused, as `may_refuse` allows
   PublishTally publishes_;
   StateFindings state_findings_;

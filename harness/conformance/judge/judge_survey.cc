@@ -11,7 +11,7 @@ using verdict::Kind;
 using verdict::Oracle;
 
 std::vector<scenario::Step> Judge::PlanSurvey() {
-  if (oracles_.holds_steps()) return {};
+  if (oracles_.holds_steps() || difference_) return {};
   const Survey& survey = oracles_.survey();
   const bool surveys = oracles_.streams() != nullptr
                            ? options_.profile.Has(verdict::SuiteFeature::kSurvey)

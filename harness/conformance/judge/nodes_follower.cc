@@ -29,6 +29,19 @@ NodesFollower::NodesFollower(const scenario::Scenario& scenario, driver::Driver&
     history_.nodes[node].id = std::string(1, static_cast<char>('a' + node));
 }
 
+void NodesFollower::Adopt(const std::vector<scenario::KnownMessage>& messages) {
+  if (messages.empty()) return;
+  cluster::NodeSettings settings;
+  settings.encrypts = messages.front().key.has_value();
+  settings.key = messages.front().key.value_or("");
+  settings.cipher = messages.front().cipher;
+  ++history_.event;
+  for (cluster::NodeHistory& node : history_.nodes) {
+    Start(node, settings);
+    node.is_up = false;
+  }
+}
+
 std::vector<oracle::Finding> NodesFollower::Observe(size_t index,
                                                     const std::vector<verdict::Observation>& seen) {
   if (is_silent_) return {};
@@ -61,8 +74,7 @@ void NodesFollower::Follow(const scenario::Step& step,
   } else if (std::holds_alternative<scenario::Stop>(step.action) ||
              std::holds_alternative<scenario::Kill>(step.action)) {
     for (cluster::NodeHistory* node : NodesOf(seen)) node->is_up = false;
-  } else if (std::holds_alternative<scenario::Tamper>(step.action) ||
-             std::holds_alternative<scenario::UseGolden>(step.action)) {
+  } else if (std::holds_alternative<scenario::Tamper>(step.action)) {
     is_silent_ = true;
   }
   for (const scenario::Publish& publish : scenario::PublishesOf(step.action)) {

@@ -14,6 +14,7 @@
 #include "harness/conformance/judge/cluster/run_history.h"
 #include "harness/conformance/judge/model/finding.h"
 #include "harness/drivers/server/driver.h"
+#include "harness/scenario/known_store.h"
 #include "harness/scenario/scenario.h"
 #include "harness/scenario/verdict/observation.h"
 
@@ -22,6 +23,9 @@ namespace atrest::judge {
 class NodesFollower {
  public:
   NodesFollower(const scenario::Scenario& scenario, driver::Driver& driver);
+
+  // The nodes begin with a golden cluster, which was written with one key and cipher.
+  void Adopt(const std::vector<scenario::KnownMessage>& messages);
 
   // Behind step number INDEX. Nothing before the last one.
   std::vector<oracle::Finding> Observe(size_t index, const std::vector<verdict::Observation>& seen);

@@ -8,6 +8,7 @@
 #include "harness/conformance/judge/model/jetstream/rules.h"
 #include "harness/conformance/judge/replica_oracle.h"
 #include "harness/conformance/judge/stan/channel_survey.h"
+#include "harness/conformance/judge/stan/kept_state.h"
 #include "harness/scenario/absence.h"
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/needs.h"
@@ -59,7 +60,7 @@ bool IsLeftToReplicaCheck(const scenario::Scenario& scenario, size_t index) {
 }  // namespace
 
 Oracles::Oracles(const scenario::Scenario& scenario, driver::Driver& target, bool disk,
-                 OnReference on_reference)
+                 OnReference on_reference, verdict::SuiteProfile profile)
     : model_(scenario.keys, target.Info().platform),
       ideal_(scenario.keys),
       is_clustered_(scenario.cluster),
@@ -79,6 +80,8 @@ Oracles::Oracles(const scenario::Scenario& scenario, driver::Driver& target, boo
     return;
   }
   channels_ = std::make_unique<ChannelSurvey>(scenario, target);
+  if (profile.Has(verdict::Check::kKeptState))
+    kept_ = std::make_unique<KeptState>(scenario, target);
   if (disk && scenario.cluster) nodes_.emplace(scenario, target);
   if (on_reference) reference_.emplace(scenario.keys, std::move(on_reference));
 }
@@ -91,7 +94,11 @@ bool Oracles::FoundReasonToRefuse() const {
   return jetstream_ ? jetstream_->FoundReasonToRefuse() : model_.FoundReasonToRefuse();
 }
 
-void Oracles::Adopt(const std::vector<scenario::KnownMessage>& messages) {
+void Oracles::Adopt(const scenario::KnownStore& store) {
+  const std::vector<scenario::KnownMessage>& messages = store.messages;
+  if (kept_) kept_->Adopt(store);
+  if (disk_ && is_clustered_) disk_->Adopt(messages);
+  if (nodes_) nodes_->Adopt(messages);
   model_.Adopt(messages);
   ideal_.Adopt(messages);
   if (reference_) reference_->Adopt(messages);
@@ -109,6 +116,7 @@ Result<std::vector<Found>> Oracles::Observe(size_t index, const scenario::Step& 
   std::vector<Found> found;
   const scenario::StepKind& kind = scenario::KindOf(step.action);
   NoteRead(step.action, seen.front());
+  if (kept_ && !is_ending) kept_->Observe(index, step, seen);
   if (replicas_ && !is_ending) AskReplicas(index, step, seen, found);
   if (!step.node.empty()) {
     const bool is_absence = scenario_.expectations.empty() && scenario::HasOnlyAbsences(scenario_);
@@ -134,8 +142,9 @@ Result<std::vector<Found>> Oracles::Observe(size_t index, const scenario::Step& 
   }
   const bool is_of_clients = kind.on == scenario::StepKind::On::kService &&
                              kind.server == scenario::StepKind::Server::kRunning;
-  has_missed_ = has_missed_ ||
-                (is_lost() && is_of_clients && !IsLeftToReplicaCheck(scenario_, index));
+  const bool is_followed = !is_lost() || (kept_ && kept_->is_following());
+  has_missed_ =
+      has_missed_ || (!is_followed && is_of_clients && !IsLeftToReplicaCheck(scenario_, index));
   // Expectations judge these steps, but only the model knows whether a start may be refused.
   if (is_lost_ && !is_ending && !jetstream_ && scenario::HasOnlyAbsences(scenario_))
     model_.Observe(step.action, seen.front());

@@ -2,8 +2,8 @@
 // the ideal, the disk oracle and the reference. Which of their findings counts is for found.h.
 // To them a cluster is one server, which is what its clients see, as long as all its nodes are
 // treated alike or are merely absent (scenario/absence.h). Otherwise they are silent, except for
-// the model of JetStream. The disk oracle goes on: it asks of the files of all nodes what holds
-// whichever node has written them.
+// the model of JetStream and stan/kept_state.h. The disk oracle goes on: it asks of the files of
+// all nodes what holds whichever node has written them.
 // In a scenario with check_replicas, the replica oracle takes over from the models at that point.
 // Ownership: everything given is borrowed.
 // Threads: none shared.
@@ -29,6 +29,7 @@ class JetstreamModel;
 namespace atrest::judge {
 
 class ChannelSurvey;
+class KeptState;
 class ReplicaOracle;
 class StreamSurvey;
 class Survey;
@@ -37,10 +38,10 @@ class Oracles {
  public:
   // DISK: whether the disk oracle speaks. Without ON_REFERENCE there is nothing to compare with.
   Oracles(const scenario::Scenario& scenario, driver::Driver& target, bool disk,
-          OnReference on_reference);
+          OnReference on_reference, verdict::SuiteProfile profile);
   ~Oracles();
 
-  void Adopt(const std::vector<scenario::KnownMessage>& messages);
+  void Adopt(const scenario::KnownStore& store);
   void Before(const scenario::Step& step);
 
   // What they have against what step number INDEX showed, the disk oracle's last. An outcome that
@@ -62,6 +63,8 @@ class Oracles {
   // Whether the models are behind, because the order of an overlap is not known yet.
   bool holds_steps() const { return overlaps_.holds_steps(); }
   Survey& survey();
+  // Null for JetStream, and in a suite version without that check.
+  const KeptState* kept() const { return kept_.get(); }
   // Null unless the scenario is of JetStream.
   const StreamSurvey* streams() const { return streams_.get(); }
   // Whether the models have stopped following at least one stream, because the nodes are no longer
@@ -85,6 +88,7 @@ class Oracles {
   std::unique_ptr<oracle::JetstreamModel> jetstream_;
   std::unique_ptr<StreamSurvey> streams_;    // The steps reach that model through this.
   std::unique_ptr<ChannelSurvey> channels_;  // It is null if `streams_` is not.
+  std::unique_ptr<KeptState> kept_;
   oracle::Model model_;
   oracle::Ideal ideal_;
   OverlapOrder overlaps_;  // Outside JetStream, the steps reach the models through this.

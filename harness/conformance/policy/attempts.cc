@@ -145,7 +145,11 @@ Retry RetryForDisturbance(std::span<const Attempt> attempts, const Mode& mode) {
     was_seen = was_seen || LeadingFailure(attempts[at - 1].verdict, mode).finding().message ==
                                leading.finding().message;
   }
-  if (last.lost_leader && verdict.suite == verdict::Suite::kCompatibility)
+  // A leader that is deposed takes the acknowledgements along that it has not yet replicated.
+  const bool needs_leader = verdict.suite == verdict::Suite::kCompatibility ||
+                            (leading.finding().check == verdict::Check::kKeptState && !was_seen);
+  if (IsTolerated(leading, mode) && DoubtfulFailuresOf(verdict, mode).empty()) return Retry::kNone;
+  if (last.lost_leader && needs_leader)
     return repeats < kElectionRepeatsMax ? Retry::kAfterElection : Retry::kNone;
   const bool is_doubtful = !last.disturbance.empty() && !was_seen && leading.is_new();
   return is_doubtful && repeats < kDisturbedRepeatsMax ? Retry::kAfterDisturbance : Retry::kNone;

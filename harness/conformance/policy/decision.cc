@@ -61,6 +61,10 @@ bool AdditionalNeedsStrict(const Failure& failure) {
 
 bool NeedsStrict(const Failure& failure, const Mode& mode) {
   if (mode.is_ci || mode.is_strict || !failure.is_violation()) return false;
+  // It would have been the scenario's own failure, had no tolerated difference preceded it.
+  if (failure.finding().check == verdict::Check::kAfterDifference &&
+      IsTolerated(Failure(failure.verdict()), mode))
+    return false;
   if (!failure.is_primary()) return AdditionalNeedsStrict(failure);
   if (mode.has_list) return false;
   return failure.kind() == Kind::kCrashed ? failure.suite() == verdict::Suite::kHardening
@@ -88,7 +92,7 @@ bool IsOutvoted(const Failure& failure, const Mode& /*mode*/) {
 }
 
 bool IsAllowedDifference(const Failure& failure, const Mode& mode) {
-  return mode.is_ci && IsDifference(failure, mode);
+  return mode.is_ci && mode.has_own_format && IsDifference(failure, mode);
 }
 
 bool IsUnanswered(const Failure& failure, const Mode& /*mode*/) { return !failure.is_violation(); }
@@ -117,6 +121,7 @@ constexpr RuleRow kRuleTable[] = {
     {Rule::kBaseline, false, "baseline", ReasonOfBaseline, nullptr},
     {Rule::kFlaky, false, "flaky", nullptr, IsOutvoted},
     {Rule::kOwnFormat, false, "own-format", nullptr, IsAllowedDifference},
+    {Rule::kHarmless, false, "harmless", nullptr, IsTolerated},
     {Rule::kNeedsStrict, false, "needs-strict", nullptr, NeedsStrict},
     {Rule::kUnanswered, true, "unanswered", nullptr, IsUnanswered},
     {Rule::kRegression, true, "regression", nullptr, HasMetBaseline},

@@ -4,6 +4,7 @@
 #include <memory>
 #include <set>
 
+#include "harness/conformance/suite/glob.h"
 #include "harness/scenario/verdict/crash.h"
 #include "harness/scenario/verdict/known_race.h"
 
@@ -131,6 +132,15 @@ bool HasNewFailure(const Verdict& verdict) {
 
 const suite::Defect* DefectRecord::Find(const std::string& id) const {
   return rules_.DefectNamed(id);
+}
+
+const suite::Defect* DefectRecord::ExpectedBy(const std::string& scenario) const {
+  for (const suite::Defect& defect : rules_.defects) {
+    for (const std::string& pattern : defect.expected_by) {
+      if (suite::MatchesGlob(pattern, scenario)) return &defect;
+    }
+  }
+  return nullptr;
 }
 
 void DefectRecord::Name(Verdict& verdict) const {

@@ -37,6 +37,8 @@ class DefectRecord {
       const verdict::Verdict& verdict) const;
   // Null if the register has no such defect.
   const suite::Defect* Find(const std::string& id) const;
+  // The defect whose harm this compatibility scenario expects; null if there is none.
+  const suite::Defect* ExpectedBy(const std::string& scenario) const;
   // Whether a list says that the scenario shows the defect only if it loses a race.
   bool IsRace(const std::string& scenario, const std::string& defect) const;
   // Whether the signature of the finding's defect limits what else may be lost.

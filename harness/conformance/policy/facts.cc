@@ -98,6 +98,15 @@ void NoteSignatures(const Lists& lists, const Question& question, Verdict& verdi
   }
 }
 
+// A server that passes a scenario by doing the harm that 0.25.6 does has that defect.
+void NoteImitatedDefect(const Lists& lists, Verdict& verdict) {
+  if (!verdict.is_imitation || verdict.kind != verdict::Kind::kPass) return;
+  const suite::Defect* const defect = lists.record.ExpectedBy(verdict.scenario);
+  if (defect == nullptr) return;
+  verdict.primary.defect = defect->id;
+  verdict.primary.has_signature = true;
+}
+
 }  // namespace
 
 Verdict WithFacts(Verdict verdict, const Lists& lists, const Question& question) {
@@ -114,6 +123,7 @@ Verdict WithFacts(Verdict verdict, const Lists& lists, const Question& question)
   for (size_t i = reported; i < verdict.findings.size(); ++i)
     NoteListing(lists, verdict, verdict.findings[i]);
   if (is_run) NoteLossBehind(verdict);
+  if (is_run) NoteImitatedDefect(lists, verdict);
   NarrowToQuestion(question, verdict);
   if (verdict.unobserved && (is_run || is_repetition)) {
     lists.record.RefuseUnobserved(verdict);

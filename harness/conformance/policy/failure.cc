@@ -16,7 +16,8 @@ Mode ModeOf(const verdict::RunSummary& summary) {
 }
 
 verdict::Suite Failure::suite() const {
-  if (verdict::IsReadablePayload(*finding_)) return verdict::Suite::kConformance;
+  if (verdict::IsReadablePayload(*finding_) || finding_->check == verdict::Check::kKeptState)
+    return verdict::Suite::kConformance;
   return is_primary() ? verdict_->suite : finding_->suite;
 }
 
@@ -40,8 +41,15 @@ std::vector<Failure> NewFailuresOf(const verdict::Verdict& verdict) {
   return failures;
 }
 
+// Without a list, a run that is not strict counts no compatibility failure anyway.
+bool IsTolerated(const Failure& failure, const Mode& mode) {
+  return failure.finding().is_harmless && failure.is_new() && !failure.verdict().self &&
+         failure.kind() == Kind::kFail && (mode.is_ci || (mode.has_list && !mode.is_strict));
+}
+
 // The requirement decides, because a compatibility scenario can also find plaintext on disk.
 bool IsDifference(const Failure& failure, const Mode& mode) {
+  if (IsTolerated(failure, mode)) return true;
   return mode.has_own_format && failure.kind() == Kind::kFail &&
          verdict::SuiteOf(failure.finding().requirement) == verdict::Suite::kCompatibility;
 }

@@ -37,7 +37,7 @@ class Failure {
   bool is_violation() const {
     return kind() == verdict::Kind::kFail || kind() == verdict::Kind::kCrashed;
   }
-  // The suite in which it counts. A readable payload counts as conformance in any scenario.
+  // The suite in which it counts. Harm and readable payloads count as conformance anywhere.
   verdict::Suite suite() const;
   // The command that shows it again.
   const std::string& replay() const;
@@ -52,7 +52,9 @@ class Failure {
 std::vector<Failure> FailuresOf(const verdict::Verdict& verdict);
 std::vector<Failure> NewFailuresOf(const verdict::Verdict& verdict);
 
-// Whether it shows only that a target with its own format differs from NATS Streaming.
+// Whether it is a harmless difference from NATS Streaming, in a run that asks for no imitation.
+bool IsTolerated(const Failure& failure, const Mode& mode);
+// Whether it is that, or shows only that a target with its own format differs from NATS Streaming.
 bool IsDifference(const Failure& failure, const Mode& mode);
 
 // Whether an additional finding fails a run only with --strict, unless it is a readable payload.

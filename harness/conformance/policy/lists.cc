@@ -48,6 +48,7 @@ void CompareWithLists(const Lists& lists, verdict::RunSummary& summary) {
     summary.departures = known.UnknownScenarios(*lists.scenario_ids);
   for (const verdict::Verdict& verdict : summary.verdicts) {
     if (summary.is_ci && !IsComparedInCi(verdict, is_users, ModeOf(summary))) continue;
+    if (IsTolerated(Failure(verdict), ModeOf(summary))) continue;
     if (const auto departure = known.DepartureOf(verdict)) summary.departures.push_back(*departure);
   }
   std::ranges::sort(summary.departures, {}, &verdict::Departure::text);

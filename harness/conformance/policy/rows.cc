@@ -31,6 +31,7 @@ bool HasPassed(const Verdict& verdict) {
 // The target only behaves unlike NATS Streaming 0.25.6, which contradicts the claim of no row.
 bool IsHarmlessDifference(const Failure& failure) {
   const verdict::Finding& finding = failure.finding();
+  if (finding.is_harmless && failure.is_new()) return true;
   return failure.kind() == Kind::kFail && finding.defect.empty() &&
          verdict::SuiteOf(finding.requirement) == verdict::Suite::kCompatibility &&
          verdict::TraitsOf(finding.requirement).harm == verdict::Harm::kNone &&
@@ -195,7 +196,8 @@ class Scorer {
   void AddViolation(const Failure& failure, std::optional<size_t> own) {
     const verdict::Finding& finding = failure.finding();
     const std::string& scenario = failure.verdict().scenario;
-    const bool is_central = failure.is_primary() || finding.suite == verdict::Suite::kConformance;
+    const bool is_central = failure.is_primary() ? !verdict::PassedWithDefect(failure.verdict())
+                                                 : finding.suite == verdict::Suite::kConformance;
     const suite::Defect* defect =
         failure.is_new() ? nullptr : rules_.DefectNamed(AcceptedDefectOf(finding));
     const DefectKey key = failure.is_new() ? DefectKey() : AddDefect(failure, defect);
@@ -247,6 +249,8 @@ class Scorer {
     for (const EvidenceGap& gap : support.gaps) {
       if (gap.why != EvidenceGap::Why::kNotRun || row.counts.run() > 0)
         row.missing.push_back(gap.text);
+      row.has_skipped_evidence =
+          row.has_skipped_evidence || gap.why <= EvidenceGap::Why::kNotObservable;
     }
     const bool is_shown = support.is_shown && !evidence.lacks_experiment;
     row.result = ResultOfRow(row, evidence, is_shown);
@@ -274,7 +278,9 @@ class Scorer {
 }  // namespace
 
 size_t RowOfVerdict(const Verdict& verdict, const Mode& mode, const suite::ScorecardRules& rules) {
-  if (!mode.has_own_format && IsHarmlessDifference(Failure(verdict))) return rules.rows.size() - 1;
+  const Failure primary(verdict);
+  if (!mode.has_own_format && !IsTolerated(primary, mode) && IsHarmlessDifference(primary))
+    return rules.rows.size() - 1;
   return rules.RowOfScenario(verdict.scenario, verdict.requirements);
 }
 

@@ -54,6 +54,7 @@ struct Row {
   bool holds_otherwise = false;  // The scenarios that prove the row have all passed.
 
   std::vector<std::string> missing = {};  // The evidence that it lacks, the most informative first.
+  bool has_skipped_evidence = false;      // The target could not give some of that.
 };
 
 struct ScoredDefect {

@@ -61,6 +61,7 @@ std::string FurtherAside(const Verdict& verdict) {
 
 // For a store with its own format, only what fails the run is labelled as a failure.
 std::string ConsoleLabel(const policy::Failure& failure, const policy::Mode& mode) {
+  if (failure.is_new() && policy::IsTolerated(failure, mode)) return "differs";
   const bool is_remark = mode.has_own_format && failure.is_new() &&
                          failure.kind() == verdict::Kind::kFail && !FailsRun(failure, mode);
   if (!is_remark) return VerdictLabel(failure);

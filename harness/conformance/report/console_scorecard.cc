@@ -177,6 +177,8 @@ class ScorecardPrinter {
       for (size_t i = first; i < end; ++i) {
         const ScoredRow& cell = cards_[i].rows[row];
         std::vector<std::string> parts = WrappedResult(cell.text, width);
+        if (cell.counts.skipped > 0)
+          parts.push_back(std::to_string(cell.counts.skipped) + " skipped");
         const size_t height = std::max(lines.size(), parts.size());
         lines.resize(height, Left("", kTitleWidth + (i - first) * (2 + width + kCountWidth)));
         parts.resize(height);

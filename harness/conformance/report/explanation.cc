@@ -278,9 +278,18 @@ std::vector<std::string> NoticesOf(const RunSummary& summary) {
     notices.push_back("The run leaves out " + Counted(summary.left_out.size(), "scenario") +
                       " about other servers, or for capabilities that the store does not declare.");
   for (const std::string& notice : CrashNotices(summary)) notices.push_back(notice);
+  const size_t harmless = static_cast<size_t>(
+      std::ranges::count_if(summary.verdicts, [&](const verdict::Verdict& verdict) {
+        return policy::IsTolerated(policy::Failure(verdict), policy::ModeOf(summary));
+      }));
+  if (harmless > 0)
+    notices.push_back("The server differs from NATS Streaming 0.25.6 in " +
+                      Counted(harmless, "scenario") +
+                      ". A difference by itself counts only with --suite compatibility --strict.");
   std::vector<std::string> races;
   for (const verdict::Verdict& verdict : summary.verdicts) {
-    if (verdict::PassedDespiteRace(verdict)) races.push_back(verdict.scenario);
+    if (verdict::PassedDespiteRace(verdict) && !verdict::PassedWithDefect(verdict))
+      races.push_back(verdict.scenario);
   }
   if (!races.empty())
     notices.push_back("Passed, but counted as a known defect that depends on a race: " +
@@ -300,7 +309,7 @@ std::string VerdictLabel(const verdict::Verdict& verdict) {
 
 std::string VerdictLabel(const policy::Failure& failure) {
   if (failure.is_primary() && verdict::PassedDespiteRace(failure.verdict()))
-    return "pass (known race)";
+    return verdict::PassedWithDefect(failure.verdict()) ? "known defect" : "pass (known race)";
   if (failure.finding().accepted_by == verdict::Rule::kBaseline) return "also in the baseline";
   if (!failure.is_new()) return "known defect";
   const std::string kind = verdict::NameOf(failure.kind());

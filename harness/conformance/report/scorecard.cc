@@ -95,6 +95,8 @@ ScoredRow WordedRow(const policy::Row& score, size_t index, const ScorecardRules
       row.text = "holds, except for " + row.text;
     } else if (row.loses_data) {
       row.text += " (data loss)";
+    } else if (row.has_skipped_evidence) {
+      row.text += " (partly tested)";
     }
   }
   return row;
@@ -201,8 +203,9 @@ std::vector<std::string> RowNotes(const std::vector<Scorecard>& cards) {
   for (const Scorecard& card : cards) {
     const std::string target = cards.size() > 1 ? card.target + ", " : "";
     for (const ScoredRow& row : card.rows) {
-      const bool is_open =
-          row.result == RowResult::kPartlyTested || row.result == RowResult::kNotTested;
+      const bool is_open = row.result == RowResult::kPartlyTested ||
+                           row.result == RowResult::kNotTested ||
+                           (row.result == RowResult::kKnownDefects && row.has_skipped_evidence);
       // A NATS server can do nothing about a feature that its release lacks.
       if (is_open && !row.missing.empty() && (card.has_own_format || !row.is_unsupported))
         notes.push_back(target + row.title + ": " + row.missing.front());

@@ -15,6 +15,7 @@
 #include "harness/conformance/runner/own_format/scrambled_scenario.h"
 #include "harness/conformance/runner/record_evidence.h"
 #include "harness/conformance/runner/refusal/refusal_check.h"
+#include "harness/conformance/runner/refused_change.h"
 #include "harness/conformance/runner/summary.h"
 #include "harness/conformance/suite/variants.h"
 #include "harness/drivers/process/interruption.h"
@@ -64,7 +65,7 @@ Verdict Settled(Verdict verdict, const RunContext& context) {
 // nobody.
 class EndsEarly : public StepObserver {
  public:
-  explicit EndsEarly(std::array<StepObserver*, 5> below) : below_(below) {}
+  explicit EndsEarly(std::array<StepObserver*, 6> below) : below_(below) {}
   Status Before(size_t index, driver::Driver& driver) override {
     if (Interruption::Signal() != 0) return Status(Code::kInvalid, "the run was ended early");
     for (StepObserver* observer : below_) {
@@ -81,7 +82,7 @@ class EndsEarly : public StepObserver {
   }
 
  private:
-  std::array<StepObserver*, 5> below_;
+  std::array<StepObserver*, 6> below_;
 };
 
 // Adds to VERDICT what ANOTHER judge has against a scenario that would pass.
@@ -140,8 +141,9 @@ Verdict JudgeOn(driver::Driver& driver, const Scenario& written, const RunContex
   if (keeper && options.launcher) recorder.emplace(scenario, *options.launcher, context.suite);
   RefusalCheck refusal(scenario, execute.profile,
                        /*may_sweep=*/true);
+  RefusedChange change(scenario, execute.profile);
   EndsEarly observer({stopwatch, keeper ? &*keeper : nullptr, another.get(),
-                      recorder ? &*recorder : nullptr, &refusal});
+                      recorder ? &*recorder : nullptr, &refusal, &change});
   execute.observer = &observer;
   execute.surveys = true;
   // A file that is replayed asks about its own steps only.
@@ -159,6 +161,7 @@ Verdict JudgeOn(driver::Driver& driver, const Scenario& written, const RunContex
                          : ExperimentResult();
   if (!experiments.ok()) return HarnessError(scenario, experiments.status().message());
   refusal.Conclude(driver, options.make_driver, verdict, experiments.value());
+  if (!verdict::IsFailure(verdict)) change.Conclude(options.make_driver, experiments.value());
   ApplyExperiments(experiments.value(), verdict);
   if (keeper) {
     const Status kept =

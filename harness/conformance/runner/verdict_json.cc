@@ -142,6 +142,7 @@ Json CommonMembersOf(const verdict::Finding& finding) {
   if (!finding.beyond_defect.empty()) json["beyond_defect"] = finding.beyond_defect;
   if (finding.is_consequence) json["is_consequence"] = true;
   if (finding.is_disputed) json["is_disputed"] = true;
+  if (finding.is_harmless) json["is_harmless"] = true;
   if (finding.offset) json["offset"] = *finding.offset;
   return WithMember(std::move(json), "crash", finding.crash);
 }
@@ -159,6 +160,7 @@ bool ReadCommonMembers(const Json& json, verdict::Finding& finding) {
   finding.beyond_defect = json.value("beyond_defect", "");
   finding.is_consequence = json.value("is_consequence", false);
   finding.is_disputed = json.value("is_disputed", false);
+  finding.is_harmless = json.value("is_harmless", false);
   finding.place = json.value("place", "");
   finding.expected = json.value("expected", "");
   finding.seen = json.value("seen", "");
@@ -212,6 +214,7 @@ Json ToJson(const verdict::Verdict& verdict) {
                        {"findings", ToJson(verdict.findings)},
                        {"unchecked", verdict.unchecked},
                        {"has_recording_gaps", verdict.has_recording_gaps},
+                       {"is_imitation", verdict.is_imitation},
                        {"has_log", verdict.has_log},
                        {"has_refused_conversion", verdict.has_refused_conversion},
                        {"is_for_other_server", verdict.is_for_other_server},
@@ -248,6 +251,7 @@ Result<verdict::Verdict> VerdictFrom(const Json& document) {
     verdict.has_recording_gaps = document.value("has_recording_gaps", false);
     verdict.is_for_other_server = document.value("is_for_other_server", false);
     verdict.needs_older_server = document.value("needs_older_server", false);
+    verdict.is_imitation = document.value("is_imitation", false);
     verdict.has_log = document.value("has_log", false);
     verdict.has_refused_conversion = document.value("has_refused_conversion", false);
     verdict.feature = document.value("feature", "");

@@ -73,7 +73,9 @@ std::vector<RowNeed> ParseRowNeeds(JsonCursor& row) {
                      .otherwise = OptionalTexts(object, "otherwise"),
                      .any = OptionalTexts(object, "any"),
                      .needs_log = OptionalFlag(object, "log"),
-                     .advice = OptionalText(object, "advice")});
+                     .advice = OptionalText(object, "advice"),
+                     .since = OptionalText(object, "since"),
+                     .owns_scenarios = OptionalFlag(object, "owns")});
     RowNeed& need = needs.back();
     if (OptionalFlag(object, "each_cipher")) need.variants.insert(Variant::kCipher);
     if (OptionalFlag(object, "kill")) need.variants.insert(Variant::kKill);
@@ -162,6 +164,7 @@ void ParseDefect(JsonCursor& object, bool is_older, ScorecardRules& rules) {
   if (const auto forms = object.Find("signature"))
     defect.signature = ParseSignature(*forms, is_older);
   defect.tied = OptionalText(object, "tied");
+  defect.expected_by = OptionalTexts(object, "expected_by");
   if (const auto expected = object.Find("expected")) defect.is_expected = expected->Bool();
   if (!verdict::FindIn(kDefectCosts, object.Need("cost").Text(), defect.cost))
     object.Fail("the cost must be data-lost, exposed or other");
@@ -319,12 +322,24 @@ Result<ScorecardRules> WithCurrentSignatures(LoadedRules loaded, env::FileSystem
   return std::move(loaded.rules);
 }
 
+void ScorecardRules::LimitTo(verdict::SuiteProfile profile) {
+  for (ScorecardRow& row : rows) {
+    std::erase_if(row.needs, [&](const RowNeed& need) {
+      return !need.since.empty() && !profile.Includes(verdict::SuiteProfile::Of(need.since));
+    });
+  }
+}
+
 size_t ScorecardRules::RowOfScenario(const std::string& id,
                                      const std::vector<std::string>& cited) const {
   size_t found = rows.size() - 1;
   size_t longest = 0;
   const std::string original = OriginalOf(id);
   for (size_t row = 0; row < rows.size(); ++row) {
+    const auto owns = [&](const RowNeed& need) {
+      return need.owns_scenarios && std::ranges::count(need.any, original) > 0;
+    };
+    if (std::ranges::any_of(rows[row].needs, owns)) return row;
     for (const std::string& pattern : rows[row].scenarios) {
       if (pattern.size() <= longest || !MatchesGlob(pattern, original)) continue;
       longest = pattern.size();

@@ -32,6 +32,8 @@ struct RowNeed {
   std::set<Variant> variants = {};
   bool needs_log = false;
   std::string advice = {};  // What to do if the store cannot give this evidence.
+  std::string since = {};   // The first suite version that has it; empty for all.
+  bool owns_scenarios = false;  // Its scenarios count in this row, whichever other row has them.
 
   bool Names(const std::string& id) const;
 };
@@ -88,6 +90,8 @@ struct Defect {
   std::vector<DefectForm> signature = {};
   // Why it is recognised only in its scenarios. Its signature then merely bounds the harm there.
   std::string tied = {};
+  // Patterns for the compatibility scenarios that pass only if the server does its harm.
+  std::vector<std::string> expected_by = {};
 };
 
 struct ScorecardRules {
@@ -95,8 +99,11 @@ struct ScorecardRules {
 
   static Result<ScorecardRules> Load(env::FileSystem& files, const std::string& root);
 
-  // The row with the longest pattern that matches the id, or else that of the first cited
-  // requirement that has a row, or else the last row. There must be at least one row.
+  // Removes the needs that are newer than a pinned suite.
+  void LimitTo(verdict::SuiteProfile profile);
+
+  // The row whose need owns the scenario, or else that with the longest pattern that matches the
+  // id, that of the first cited requirement that has a row, or the last. There must be a row.
   size_t RowOfScenario(const std::string& id, const std::vector<std::string>& cited) const;
   std::optional<size_t> RowOfRequirement(const std::string& id) const;
   std::optional<size_t> RowNamed(const std::string& id) const;

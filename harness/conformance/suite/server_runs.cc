@@ -1,6 +1,7 @@
 #include "harness/conformance/suite/server_runs.h"
 
 #include <algorithm>
+#include <map>
 #include <set>
 #include <string>
 #include <utility>
@@ -74,6 +75,28 @@ bool NeedsConnectionOf(const Step& earlier, const Step& later) {
   return fetch->stream == ack->stream && fetch->consumer == ack->consumer;
 }
 
+// Resumes the durable subscriptions of the clients that have left, and acknowledges nothing.
+void AppendResumptions(scenario::Scenario& scenario) {
+  std::map<std::vector<std::string>, scenario::Subscribe> durables;
+  std::set<std::string> connected;
+  for (const Step& step : scenario.steps) {
+    if (const auto* one = As<scenario::Connect>(step.action)) connected.insert(one->client);
+    if (const auto* one = As<scenario::Disconnect>(step.action)) connected.erase(one->client);
+    const auto* one = As<scenario::Subscribe>(step.action);
+    if (one != nullptr && !one->durable.empty())
+      durables[{one->channel, one->client, one->queue, one->durable}] = *one;
+  }
+  if (!connected.empty()) return;
+  for (auto& [id, request] : durables) {
+    request.from = scenario::From::kFirst;
+    request.manual_acks = true;
+    for (const scenario::ClientStep& step : std::initializer_list<scenario::ClientStep>{
+             scenario::Connect{request.client}, request, scenario::Receive{request.name},
+             scenario::Disconnect{request.client}})
+      scenario.steps.push_back({"", step});
+  }
+}
+
 }  // namespace
 
 const scenario::Settings& ServerRun::settings() const {
@@ -141,6 +164,7 @@ void AppendReadsOfAll(scenario::Scenario& scenario) {
     scenario.steps.push_back({"", scenario::Read{name}});
     if (owner != account) scenario.steps.push_back({"", scenario::UseAccount{account}});
   }
+  AppendResumptions(scenario);
 }
 
 }  // namespace atrest::suite

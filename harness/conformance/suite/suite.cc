@@ -266,14 +266,21 @@ std::string Suite::WhyOnlyForFiles(const std::string& id) const {
   return "";
 }
 
-Result<std::vector<scenario::KnownMessage>> Suite::KnownContents(const std::string& golden) const {
-  if (IsOfJetstream(golden)) return std::vector<scenario::KnownMessage>();
+Result<scenario::KnownStore> Suite::KnownContents(const std::string& golden) const {
+  if (IsOfJetstream(golden)) return scenario::KnownStore();
+  if (scenario::IsGoldenCluster(golden)) {
+    const std::string file = root_ + "/fixtures/" + golden + "/expect.json";
+    ATREST_ASSIGN(const auto json, env::ReadWhole(*files_, file, kJsonMax));
+    return scenario::LoadKnownCluster(file, AsText(json));
+  }
   const std::string stores = root_ + "/fixtures/stores/";
   const std::string plans_file = stores + "plans.json";
   const std::string expect_file = stores + golden + "/expect.json";
   ATREST_ASSIGN(const auto plans, env::ReadWhole(*files_, plans_file, kJsonMax));
   ATREST_ASSIGN(const auto expect, env::ReadWhole(*files_, expect_file, kJsonMax));
-  return scenario::LoadKnownStore(plans_file, AsText(plans), golden, expect_file, AsText(expect));
+  ATREST_ASSIGN(auto messages, scenario::LoadKnownStore(plans_file, AsText(plans), golden,
+                                                        expect_file, AsText(expect)));
+  return scenario::KnownStore{std::move(messages)};
 }
 
 }  // namespace atrest::suite

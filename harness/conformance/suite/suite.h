@@ -68,10 +68,11 @@ class Suite {
   const scenario::Requirements& requirements() const { return requirements_; }
   const std::string& root() const { return root_; }
   std::string GoldenDirectory(const std::string& name) const {
+    if (scenario::IsGoldenCluster(name)) return root_ + "/fixtures/" + name + "/nodes";
     return root_ + (IsOfJetstream(name) ? "/fixtures/" : "/fixtures/stores/") + name + "/store";
   }
   // Nothing is known of a store of JetStream, so its scenario lists what it expects.
-  Result<std::vector<scenario::KnownMessage>> KnownContents(const std::string& golden) const;
+  Result<scenario::KnownStore> KnownContents(const std::string& golden) const;
 
  private:
   static bool IsOfJetstream(const std::string& golden) { return golden.starts_with("jetstream/"); }

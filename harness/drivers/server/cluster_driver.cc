@@ -82,6 +82,18 @@ void ClusterDriver::AwaitStart(const scenario::Settings& settings) {
   if (!formed_no_cluster_) AwaitRest(kStartMax);
 }
 
+// The race has nothing to do with the settings, and the second start of such a node joins the rest.
+Status ClusterDriver::StartNodes(const Numbers& nodes, const scenario::Settings& settings,
+                                 const std::map<std::string, std::string>& keys) {
+  ATREST_TRY(Begin(nodes, settings, keys));
+  AwaitStart(settings);
+  Numbers again = nodes;
+  std::erase_if(again, [this](size_t node) { return !LostBootstrapRace(node); });
+  for (const size_t node : again) ATREST_TRY(BeginAgain(node));
+  if (!again.empty()) AwaitStart(settings);
+  return {};
+}
+
 RaftProgress ClusterDriver::ProgressOf(size_t node) {
   return ReadRaftProgress(files(), root() + "/" + NameOf(node) + "/raft/" + kClusterOfNodes);
 }
@@ -163,8 +175,7 @@ Result<std::vector<verdict::Observation>> ClusterDriver::ActOn(
                   "node " + NameOf(node) + (start == nullptr ? " does not run" : " runs already"));
   }
   if (start != nullptr) {
-    ATREST_TRY(Begin(numbers, start->settings, keys));
-    AwaitStart(start->settings);
+    ATREST_TRY(StartNodes(numbers, start->settings, keys));
     auto seen = Observed(numbers, std::nullopt);
     const auto* const started = std::get_if<verdict::Started>(&seen.back().outcome);
     if (formed_no_cluster_ && started != nullptr && started->ok)
@@ -251,10 +262,9 @@ ClusterDriver::Numbers ClusterDriver::Which(bool are_up) {
 Result<verdict::Observation> ClusterDriver::Start(const scenario::Settings& settings,
                                                   const std::map<std::string, std::string>& keys) {
   const Numbers nodes = Which(/*are_up=*/false);
-  const Status begun = Begin(nodes, settings, keys);
+  const Status begun = StartNodes(nodes, settings, keys);
   if (begun.code() == Code::kUnsupported) return Seen(verdict::Unimplemented{begun.message()});
   ATREST_TRY(begun);
-  AwaitStart(settings);
   std::optional<verdict::Outcome> refused;
   for (const size_t node : nodes) {
     const verdict::Outcome one = StartOf(node);

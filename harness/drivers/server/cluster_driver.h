@@ -106,6 +106,8 @@ class ClusterDriver : public Driver {
                        const std::map<std::string, std::string>& keys) = 0;
   // The same with what NODE was started with last.
   virtual Status BeginAgain(size_t node) = 0;
+  // Whether a new node has ended because a peer reached it before it had set itself up.
+  virtual bool LostBootstrapRace(size_t /*node*/) { return false; }
   // Of a node that runs; KILL is null for an end in order. Fails where that does not come in time.
   // A kill is kUnsupported if it cannot be done, and kInvalid if it had no effect.
   virtual Status End(size_t node, const scenario::Kill* kill) = 0;
@@ -137,6 +139,8 @@ class ClusterDriver : public Driver {
 
  private:
   void AwaitStart(const scenario::Settings& settings);
+  Status StartNodes(const Numbers& nodes, const scenario::Settings& settings,
+                    const std::map<std::string, std::string>& keys);
   // Whether NODES have applied what the leader has; where nobody leads, none has.
   bool HaveCaughtUp(const Numbers& nodes);
   // The same, and they have the snapshots that are due.

@@ -1,7 +1,9 @@
 #include "harness/drivers/stan/process_cluster_driver.h"
 
 #include <algorithm>
+#include <array>
 #include <filesystem>
+#include <fstream>
 #include <system_error>
 #include <thread>
 #include <utility>
@@ -30,11 +32,20 @@ constexpr std::chrono::milliseconds kNatsMax(10'000);
 constexpr int kPortTries = 5;
 constexpr uint64_t kSeedStep = 7'919;
 
-// How long the indexes of STORE's message files are, by channel. An index has as many bytes for
-// each message, whatever the message, its key and its cipher are.
-std::map<std::string, uint64_t> IndexesIn(const std::string& store) {
+// An index has a version and then entries that begin with their sequence (standalone.md 1.6).
+uint64_t LastSequenceIn(const std::filesystem::path& index) {
+  constexpr std::streamoff kEntryBytes = 32;
+  std::array<char, sizeof(uint64_t)> sequence{};
+  std::ifstream file(index, std::ios::binary);
+  file.seekg(-kEntryBytes, std::ios::end).read(sequence.data(), sequence.size());
+  return file ? LoadLe64(AsBytes(std::string_view(sequence.data(), sequence.size())).data()) : 0;
+}
+
+// The last sequence of each channel in STORE. The first ones differ between nodes if a limit has
+// removed messages before a catch-up.
+std::map<std::string, uint64_t> LastSequencesIn(const std::string& store) {
   namespace fs = std::filesystem;
-  std::map<std::string, uint64_t> sizes;
+  std::map<std::string, uint64_t> last;
   std::error_code error;
   for (fs::directory_iterator channel(store, error), end; !error && channel != end;
        channel.increment(error)) {
@@ -43,12 +54,11 @@ std::map<std::string, uint64_t> IndexesIn(const std::string& store) {
     if (!channel->is_directory(gone)) continue;
     for (fs::directory_iterator file(channel->path(), gone); !gone && file != end;
          file.increment(gone)) {
-      std::error_code ignored;
-      const auto size = file->path().extension() == ".idx" ? file->file_size(ignored) : 0;
-      if (!ignored) sizes[name] += size;
+      const bool is_index = file->path().extension() == ".idx";
+      last[name] = std::max(last[name], is_index ? LastSequenceIn(file->path()) : 0);
     }
   }
-  return sizes;
+  return last;
 }
 
 // TEXT without what a program that ends by a panic adds to it.
@@ -206,7 +216,8 @@ verdict::Outcome ProcessClusterDriver::Told(const Member& member, verdict::Outco
 }
 
 std::map<std::string, uint64_t> ProcessClusterDriver::StoredIn(size_t node) {
-  return sql_.empty() ? IndexesIn(members_[node]->node->store()) : sql_[node]->LastSequences();
+  return sql_.empty() ? LastSequencesIn(members_[node]->node->store())
+                      : sql_[node]->LastSequences();
 }
 
 bool ProcessClusterDriver::HasAllOf(size_t leader, size_t node) {
@@ -247,6 +258,15 @@ ClusterDriver::Duration ProcessClusterDriver::StuckAfter() {
 bool ProcessClusterDriver::AskToLead(size_t node) {
   ++takeovers_asked_;
   return SendTimeoutNow(hub_, kClusterOfNodes, NameOf(node), kNatsMax * patience_);
+}
+
+bool ProcessClusterDriver::LostBootstrapRace(size_t node) {
+  const verdict::Outcome outcome = StartOf(node);
+  const auto* const started = std::get_if<verdict::Started>(&outcome);
+  if (started == nullptr || !started->refusal.ends_with("bootstrap only works on new clusters"))
+    return false;
+  members_[node]->log.clear();
+  return true;
 }
 
 Status ProcessClusterDriver::Begin(const Numbers& nodes, const scenario::Settings& settings,

@@ -60,6 +60,7 @@ class ProcessClusterDriver : public ServerNodes {
   Duration StuckAfter() override;
   void NoteStuck() override { given_up_ = LogsBehind(); }
   bool AskToLead(size_t node) override;
+  bool LostBootstrapRace(size_t node) override;
   Status Begin(const Numbers& nodes, const scenario::Settings& settings,
                const std::map<std::string, std::string>& keys) override;
   void Learn(Member& member, verdict::LogLine& line) override;

@@ -54,6 +54,9 @@ constexpr CheckRow kCheckTable[] = {
     {Check::kDefinitions, 8, "definitions", kHeldToEnd},
     {Check::kHiddenHarm, 8, "hidden-harm", kHeldToEnd},
     {Check::kOverlap, 8, "overlap"},
+    {Check::kKeptState, 9, "kept-state"},
+    {Check::kAfterDifference, 9, "after-difference"},
+    {Check::kRefusedChange, 9, "refused-change"},
 };
 
 struct SuiteFeatureRow {
@@ -70,6 +73,7 @@ constexpr SuiteFeatureRow kSuiteFeatureTable[] = {
     {SuiteFeature::kEvidenceOfOwnFormats, 7},
     {SuiteFeature::kEvidenceOfNatsServers, 8},
     {SuiteFeature::kVariantsOfHistories, 8},
+    {SuiteFeature::kEveryHistoryInCluster, 9},
 };
 
 // Frozen suites do not list the workloads. Those without a row belong to every suite.

@@ -48,6 +48,9 @@ enum class Check {
   kDefinitions,   // Each stream and consumer of the model can be read, and has kept its settings.
   kHiddenHarm,    // It lies beside or behind another failure, which does not explain it.
   kOverlap,       // The order and the deliveries of overlapping clients.
+  kKeptState,     // Harm to messages, subscriptions and channels of NATS Streaming, in any suite.
+  kAfterDifference,  // A compatibility scenario fails in a step after its first difference.
+  kRefusedChange,    // A cluster refuses a change of encryption that a single server accepts.
 };
 
 // What the runner and the policy do besides checks.
@@ -60,7 +63,8 @@ enum class SuiteFeature {
   kCauseOfLoss,           // In an own format, a loss cites the requirement of its cause.
   kEvidenceOfOwnFormats,  // With the variants that it needs.
   kEvidenceOfNatsServers,
-  kVariantsOfHistories,  // In clusters, and through other recoveries.
+  kVariantsOfHistories,    // In clusters, and through other recoveries.
+  kEveryHistoryInCluster,  // For an own format, under --ci.
 };
 
 class SuiteProfile {
@@ -74,6 +78,7 @@ class SuiteProfile {
 
   bool Has(Check check) const;
   bool Has(SuiteFeature feature) const;
+  bool Includes(SuiteProfile other) const { return other.version_ <= version_; }
   bool HasWorkload(std::string_view id) const;
   // What both profiles have.
   SuiteProfile Within(SuiteProfile other) const {

@@ -69,6 +69,7 @@ struct Finding {
   // This says where an additional finding counts. A primary one counts as its scenario does.
   Suite suite = Suite::kHardening;
   bool is_disputed = false;  // In a generated case, the reference shows it too.
+  bool is_harmless = false;  // The server only differs from 0.25.6 (judge/stan/essentials.h).
 
   // The policy gathers these facts before it applies its rules.
   Listing listing = {};

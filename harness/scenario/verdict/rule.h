@@ -15,6 +15,7 @@ enum class Rule {
   kBaseline,
   kFlaky,
   kOwnFormat,
+  kHarmless,
   kNeedsStrict,
   kUnanswered,
   kRegression,

@@ -83,6 +83,7 @@ struct Verdict {
   std::optional<Unobserved> unobserved = {};
   bool has_log = false;  // The store has logged something, so there was a log to search.
   bool has_refused_conversion = false;  // It would not open its plaintext files with a key.
+  bool is_imitation = false;            // A pass shows only that the target behaves like 0.25.6.
 };
 
 // A result that does not match the list of known defects.

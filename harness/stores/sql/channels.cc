@@ -135,7 +135,9 @@ Result<std::vector<Channel>> ListChannels(Rows& rows) {
   std::stable_partition(channels.begin(), channels.end(), [](auto& it) { return it.has_row; });
   std::set<std::string> row_names;
   std::set<std::string> names;
+  const std::optional<ServerInfo> server = ServerInfoOf(tables);
   for (Channel& channel : channels) {
+    channel.may_be_of_node = !server || !server->node_id.empty();
     ATREST_TRY(FindTrueName(rows, channel));
     channel.is_shadowed = channel.has_row && !row_names.insert(channel.row.name).second;
     channel.name = channel.true_name;

@@ -38,6 +38,7 @@ struct Channel {
   std::vector<StoredSubscription> subscriptions = {};
   // The highest sequence that anything but a message shows to have been used.
   uint64_t known_sequence = 0;
+  bool may_be_of_node = false;  // The store is not known to be that of a single server.
 
   bool has_altered_name() const { return has_row && true_name != row.name; }
   // Whether a server can have stored a message with this subject in the channel.

@@ -54,6 +54,7 @@ bool HasPlausibleNonce(ByteView stored) {
 MessageRecord DecodeRecord(const MessageRow& row) {
   MessageRecord record;
   record.timestamp_ns = row.timestamp_ns.value_or(0);
+  record.sequence = row.sequence;
   if (!row.data) return record;
   const ByteView blob = *row.data;
   const bool is_short = std::cmp_less(blob.size(), row.size.value_or(0));
@@ -131,6 +132,10 @@ OpenedPayload RecordOpener::Open(const MessageRecord& record) {
     opened.needs_subject = opened.key != nullptr;
   }
   opened.is_encrypted = opened.key != nullptr || HasPlausibleNonce(record.stored);
+  if (opened.key != nullptr && is_of_node_) {
+    opened.inner_layer = RemoveInnerLayers(
+        openers_[opened.needs_subject ? record.subject : channel_], record.sequence, plaintext_);
+  }
   if (opened.key != nullptr) opened.plaintext = plaintext_;
   return opened;
 }

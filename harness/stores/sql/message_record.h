@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/stores/inner_layers.h"
 #include "harness/stores/sql/rows.h"
 #include "harness/stores/store.h"
 
@@ -28,6 +29,7 @@ struct MessageRecord {
   std::string reply = {};
   ByteView stored = {};  // The payload as it is stored. It refers to the row.
   int64_t timestamp_ns = 0;
+  uint64_t sequence = 0;  // Of its row.
 
   // Whether the payload is that of the row's message.
   bool is_whole() const {
@@ -53,6 +55,7 @@ struct OpenedPayload {
   // The key was derived from the subject in the blob, because the channel's name did not work.
   bool needs_subject = false;
   ByteView plaintext = {};  // The stored bytes if is_locked().
+  InnerLayer inner_layer = InnerLayer::kNone;
 
   bool is_locked() const { return is_encrypted && key == nullptr; }
 };
@@ -60,9 +63,9 @@ struct OpenedPayload {
 // Decrypts the payloads of one channel.
 class RecordOpener {
  public:
-  // KEYS are borrowed.
-  RecordOpener(const NamedKeys& keys, std::string channel)
-      : keys_(keys), channel_(std::move(channel)) {}
+  // KEYS are borrowed. Only a node's payloads lose their inner layers.
+  RecordOpener(const NamedKeys& keys, std::string channel, bool is_of_node = false)
+      : keys_(keys), channel_(std::move(channel)), is_of_node_(is_of_node) {}
 
   // The result is valid until the next call, and no longer than RECORD.
   OpenedPayload Open(const MessageRecord& record);
@@ -72,6 +75,7 @@ class RecordOpener {
 
   const NamedKeys& keys_;
   const std::string channel_;
+  const bool is_of_node_;
   std::map<std::string, std::vector<Opener>> openers_;  // By the name that they derive from.
   size_t last_key_ = 0;
   Bytes plaintext_;

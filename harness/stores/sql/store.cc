@@ -28,7 +28,7 @@ class SqlChannelReader {
         is_salvage_(mode == ReadMode::kSalvage),
         now_ns_(now_ns),
         visitor_(visitor),
-        opener_(keys, channel.row.name) {
+        opener_(keys, channel.row.name, channel.may_be_of_node) {
     found_.stream = channel.name;
     found_.file = kMessagesTable;
     found_.is_right = true;

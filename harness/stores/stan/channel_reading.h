@@ -19,14 +19,15 @@ struct StanDirectory {
   OpenOptions options;
   Checksum checksum;
   inspect::Layout layout;
+  bool may_be_of_node = false;
 };
 
 // Decrypts the payloads of one channel.
 class PayloadDecrypter {
  public:
-  // KEYS are borrowed.
-  PayloadDecrypter(const NamedKeys& keys, const std::string& channel)
-      : keys_(keys), channel_keys_(SecretsOf(keys), channel) {}
+  // KEYS are borrowed. Only a node's payloads lose their inner layers (inner_layers.h).
+  PayloadDecrypter(const NamedKeys& keys, const std::string& channel, bool is_of_node = false)
+      : keys_(keys), is_of_node_(is_of_node), channel_keys_(SecretsOf(keys), channel) {}
 
   // Sets the payload, ciphertext and key of MESSAGE from the STORED bytes. The views are valid
   // until the next call, and no longer than STORED.
@@ -34,7 +35,10 @@ class PayloadDecrypter {
     const bool is_encrypted = LooksSealed(stored);
     size_t key = 0;
     plaintext_.reset();
-    if (is_encrypted) plaintext_ = channel_keys_.Open(stored, key);
+    if (is_encrypted) {
+      plaintext_ =
+          is_of_node_ ? channel_keys_.OpenAllLayers(stored, key) : channel_keys_.Open(stored, key);
+    }
     message.ciphertext = is_encrypted ? stored : ByteView();
     message.payload = plaintext_ ? ByteView(*plaintext_) : stored;
     message.opened_by = plaintext_ ? &keys_[key] : nullptr;
@@ -42,6 +46,7 @@ class PayloadDecrypter {
 
  private:
   const NamedKeys& keys_;
+  const bool is_of_node_;
   ChannelKeys channel_keys_;
   std::optional<Bytes> plaintext_;
 };

@@ -38,7 +38,7 @@ class ChannelSalvage {
       : store_(store),
         channel_(channel),
         visitor_(visitor),
-        decrypter_(store.options.keys, channel) {}
+        decrypter_(store.options.keys, channel, store.may_be_of_node) {}
 
   // Adds the size of the data file to BYTES_READ.
   Status VisitSlice(uint64_t number, bool has_index, uint64_t& bytes_read) {

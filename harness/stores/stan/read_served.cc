@@ -87,7 +87,7 @@ Status VisitServedMessage(const StanDirectory& store, inspect::FileSource& data,
 Status ReadServedChannel(const StanDirectory& store, const std::string& channel,
                          uint64_t first_sequence, MessageVisitor& visitor) {
   ATREST_ASSIGN(const auto slices, CurrentSlices(store, channel));
-  PayloadDecrypter decrypter(store.options.keys, channel);
+  PayloadDecrypter decrypter(store.options.keys, channel, store.may_be_of_node);
   FoundMessage message;
   message.stream = channel;
   message.is_right = true;

@@ -98,6 +98,7 @@ void ChannelKeys::Look(std::optional<ByteView> data, bool keep_payload, StoredMe
   message.opened_by.clear();
   message.plaintext_size.reset();
   message.payload.reset();
+  message.inner_layer = InnerLayer::kNone;
   if (!message.cipher) {
     if (keep_payload) message.payload = Bytes(stored.begin(), stored.end());
     return;
@@ -109,6 +110,7 @@ void ChannelKeys::Look(std::optional<ByteView> data, bool keep_payload, StoredMe
     if (message.plaintext_size) continue;
     message.plaintext_size = plain_.size();
     if (keep_payload) message.payload = plain_;
+    message.inner_layer = RemoveInnerLayers(openers_, message.place.sequence, plain_);
   }
 }
 
@@ -122,6 +124,12 @@ std::optional<Bytes> ChannelKeys::Open(ByteView data, size_t& by) {
     return opened;
   }
   return std::nullopt;
+}
+
+std::optional<Bytes> ChannelKeys::OpenAllLayers(ByteView data, size_t& by) {
+  std::optional<Bytes> payload = Open(data, by);
+  if (payload) RemoveInnerLayers(openers_, /*sequence=*/0, *payload);
+  return payload;
 }
 
 void ReadSlice(const SliceFiles& files, const Checksum& checksum, ChannelKeys& keys,

@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/stores/inner_layers.h"
 #include "harness/stores/sealing.h"
 #include "harness/stores/stan/record_walk.h"
 #include "harness/stores/stan/store_files.h"
@@ -56,6 +57,7 @@ struct StoredMessage {
   std::vector<KeyNumber> opened_by;
   std::optional<uint64_t> plaintext_size;
   std::optional<Bytes> payload;  // kept on demand: opened, or stored where it is not sealed
+  InnerLayer inner_layer = InnerLayer::kNone;  // It stays in `payload`.
 };
 
 // The given keys, as they open the messages of one channel.
@@ -69,6 +71,8 @@ class ChannelKeys {
   // DATA opened by any key, whose place among the given ones is then in BY. The one that opened the
   // last is tried first, as neighbours mostly share it.
   std::optional<Bytes> Open(ByteView data, size_t& by);
+  // The same for a node's message, of which it also removes the inner layers.
+  std::optional<Bytes> OpenAllLayers(ByteView data, size_t& by);
 
  private:
   std::vector<Opener> openers_;

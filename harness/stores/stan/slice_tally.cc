@@ -92,6 +92,8 @@ void Tally::Add(const stores::StoredMessage& message) {
   if (message.index != stores::IndexState::kAgrees) ++unindexed;
   if (message.cipher) {
     ++sealed;
+    if (message.inner_layer == stores::InnerLayer::kDecrypted) ++inner_decrypted;
+    if (message.inner_layer == stores::InnerLayer::kLocked) ++inner_locked;
     AppendRun(nonces, NonceRun(*message.cipher, message.nonce));
     if (!message.opened_by.empty()) ++opened;
     for (const stores::KeyNumber key : message.opened_by) ++opened_by[key - 1];
@@ -107,6 +109,8 @@ void Tally::Add(const Tally& next) {
   messages += next.messages;
   sealed += next.sealed;
   opened += next.opened;
+  inner_decrypted += next.inner_decrypted;
+  inner_locked += next.inner_locked;
   in_clear += next.in_clear;
   unindexed += next.unindexed;
   for (size_t i = 0; i < opened_by.size(); ++i) opened_by[i] += next.opened_by[i];

@@ -13,7 +13,10 @@ namespace {
 
 class StanFileStore : public Store {
  public:
-  explicit StanFileStore(StanDirectory directory) : directory_(std::move(directory)) {}
+  explicit StanFileStore(StanDirectory directory) : directory_(std::move(directory)) {
+    const auto server = Server();
+    directory_.may_be_of_node = !server || !server->node_id.empty();
+  }
 
   Result<std::vector<StreamInfo>> ListStreams() override {
     std::vector<StreamInfo> streams;
@@ -51,15 +54,16 @@ class StanFileStore : public Store {
     return list;
   }
 
-  std::string ClusterNodeId() override {
-    inspect::FileSource file(directory_.options.files, directory_.path + "/" + kServerFile);
-    DamageList damage;
-    const auto server = ReadServer(file, directory_.checksum, damage);
-    return server ? server->node_id : "";
-  }
+  std::string ClusterNodeId() override { return Server().value_or(ServerInfo()).node_id; }
 
  private:
-  const StanDirectory directory_;
+  std::optional<ServerInfo> Server() const {
+    inspect::FileSource file(directory_.options.files, directory_.path + "/" + kServerFile);
+    DamageList damage;
+    return ReadServer(file, directory_.checksum, damage);
+  }
+
+  StanDirectory directory_;
 };
 
 bool IsStanFileStore(Probe& probe, const std::string& address) {

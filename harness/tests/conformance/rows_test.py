@@ -70,6 +70,25 @@ class RowsTest(program.ProgramTest):
             for code, row in ((1, "wrong-key"), (0, "cipher-switch")):
                 self.ended(code, *command, "canary:wrong-key-loss", row, "--cases", 20)
 
+    def test_fuzz_lists_the_properties_of_a_row(self):
+        enabling, switch = (set(re.findall(r"`(property/.*?)`",
+                                           self.ended(0, "fuzz", row, "--list").stdout))
+                            for row in ("plaintext-store", "cipher-switch"))
+        self.assertIn("property/rows/jetstream/enabling", enabling)
+        self.assertIn("property/rows/state/cipher_switch", switch)
+        self.assertEqual(enabling & switch, set())
+
+    def test_a_wrong_key_on_nodes_is_in_both_of_its_rows(self):
+        for row in ("wrong-key", "raft-logs"):
+            self.assertIn("cluster/nodes/keys/wrong_on_all", self.listed(row))
+
+    def test_skipped_evidence_shows_side_by_side(self):
+        text = self.ended(0, "run", "cluster/nodes/keys/restarted_node", SCENARIO,
+                          "cluster/snapshot/catch_up", "--target", "sim", "--target",
+                          "inproc").stdout
+        self.assertRegex(text, r"Cluster Raft logs +partly tested .*\n +1 skipped +2 skipped")
+        self.assertIn("no evidence that a node catches up from a snapshot", text)
+
     def test_fuzz_rotates_the_key_of_an_adapter(self):
         for code, fault in ((0, ""), (1, "rotation-drops")):
             self.ended(code, "fuzz", "key-rotation", "--target", JOURNAL + fault, "--cases", 4)

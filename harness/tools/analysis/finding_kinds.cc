@@ -108,6 +108,8 @@ constexpr FindingKind kFindingKinds[] = {
     {"empty-block-key"},
     {"empty-channel", kInStanReport},
     {"empty-stream-not-indexed"},
+    {"encrypted-twice"},
+    {"encrypted-twice-under-other-key"},
     {"expired"},
     {"expired-messages"},
     {"foreign-file"},

@@ -150,8 +150,9 @@ std::string Normaliser::Payload(const std::string& channel, ByteView data) {
   const std::string prefix(AsText(data.subspan(1, kPrefixSize)));
   if (!opened && !has_code && !prefixes_.contains(prefix)) return Show(data);
   const uint64_t counter = LoadBe64(&data[1 + kPrefixSize]);
-  return "code " + std::to_string(data[0]) + ", prefix " + Number(prefixes_, prefix) +
-         ", counter " + (counter > kNonceCounterMax ? "random" : std::to_string(counter)) + ", " +
+  const std::string nonce = ", prefix " + Number(prefixes_, prefix) + ", counter " +
+                            (counter > kNonceCounterMax ? "random" : std::to_string(counter));
+  return "code " + std::to_string(data[0]) + (is_cluster_ ? "" : nonce) + ", " +
          opened.value_or("no key opens its " + std::to_string(data.size()) + " bytes");
 }
 

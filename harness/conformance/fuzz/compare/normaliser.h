@@ -10,7 +10,8 @@
 //    "Timestamps never decrease") and that the index repeats it.
 // N3 Nonces: "bytes 0-3 random" (standalone.md 2.4), anew for each channel at each start. Equal
 //    prefixes are numbered in order of appearance; the counter is compared, unless it is so
-//    large that it can only be random.
+//    large that it can only be random. Each node of a cluster has its own nonces, and any may lead,
+//    so there neither is compared.
 // N4 Ciphertext and tag follow from the nonce (standalone.md 2.2). They are replaced by what a key
 //    of the case opens (also under a code byte that somebody has changed), or, where none does and
 //    the code is that of a cipher or the nonce's prefix has been seen before, by their length. What
@@ -51,8 +52,9 @@ namespace atrest::compare {
 class Normaliser {
  public:
   // KEYS: all that the case uses, by name.
-  Normaliser(std::string directory, std::map<std::string, std::string> keys)
-      : directory_(std::move(directory)), keys_(std::move(keys)) {}
+  Normaliser(std::string directory, std::map<std::string, std::string> keys,
+             bool is_cluster = false)
+      : directory_(std::move(directory)), keys_(std::move(keys)), is_cluster_(is_cluster) {}
 
   // The case publishes PAYLOAD: wherever it stands, it is itself (N4).
   void Know(const std::string& payload) { published_.insert(payload); }
@@ -79,6 +81,7 @@ class Normaliser {
 
   std::string directory_;
   std::map<std::string, std::string> keys_;
+  bool is_cluster_;
   std::set<std::string> published_;
   std::map<std::string, size_t> identifiers_;
   std::map<std::string, size_t> prefixes_;

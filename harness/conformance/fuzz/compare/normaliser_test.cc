@@ -57,6 +57,13 @@ TEST(Normaliser, N1WhatIsNoIdentifierIsSeen) {
   EXPECT_NE(normaliser.Text(Inbox(std::string(kNuidA) + "x")), normaliser.Text(Inbox(kNuidA)));
 }
 
+TEST(Normaliser, N3InAClusterOnlyTheNonceIsFree) {
+  Normaliser cluster("/store", kKeys, /*is_cluster=*/true);
+  const std::string first = cluster.Payload("foo", Sealed("text", {1, 2, 3, 4}, 1));
+  EXPECT_EQ(first, cluster.Payload("foo", Sealed("text", {5, 6, 7, 8}, 1)));
+  EXPECT_NE(first, cluster.Payload("foo", Sealed("else", {1, 2, 3, 4}, 1)));
+}
+
 TEST(Normaliser, N2TimesAreComparedByTheirOrder) {
   int64_t left = 0;
   int64_t right = 0;

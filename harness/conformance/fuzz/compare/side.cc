@@ -29,7 +29,7 @@ Side::Side(const scenario::Scenario& scenario, std::unique_ptr<driver::Driver> d
            const suite::Suite& suite, env::FileSystem& fixtures)
     : driver_(std::move(driver)),
       performer_(scenario, *driver_, suite, fixtures),
-      normaliser_(driver_->directory(), scenario.keys),
+      normaliser_(driver_->directory(), scenario.keys, scenario.cluster.has_value()),
       scenario_(scenario) {}
 
 bool Side::HasKnownRecords() const {

@@ -102,10 +102,18 @@ void Pairs(Story& story);
 void JetstreamLife(Story& story);
 void JetstreamRestarts(Story& story);
 void JetstreamChanges(Story& story);
+void JetstreamEnabling(Story& story);
+void JetstreamCipherSwitches(Story& story);
 void JetstreamMistakes(Story& story);
 void JetstreamDamage(Story& story);
 void JetstreamClusterChanges(Story& story);
 void JetstreamClusterMistakes(Story& story);
 void JetstreamClusterDamage(Story& story);
+
+// focus_state.cc
+void StateOverRestarts(Story& story);
+void StateOverEnabling(Story& story);
+void StateOverCipherSwitches(Story& story);
+void StateOverKeyMistakes(Story& story);
 
 }  // namespace atrest::generate::focus

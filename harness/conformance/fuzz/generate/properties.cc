@@ -183,7 +183,7 @@ scenario::Scenario WithNewMessages(scenario::Scenario scenario, uint64_t seed) {
   return scenario;
 }
 
-std::string PropertiesText() {
+std::string PropertiesText(const std::function<bool(const Property&)>& is_chosen) {
   std::ostringstream out;
   out << "# Properties\n\n"
          "Each holds for every scenario of its generator: none of "
@@ -191,6 +191,7 @@ std::string PropertiesText() {
          "conformance.\n\n"
          "| property | what holds | requirements | suite | needs |\n|---|---|---|---|---|\n";
   for (const Property& property : Properties()) {
+    if (is_chosen && !is_chosen(property)) continue;
     out << "| `" << property.id << "` | " << property.sentence << " | "
         << Join(property.requirements) << " | " << verdict::NameOf(property.suite) << " | "
         << Join(property.needs) << " |\n";

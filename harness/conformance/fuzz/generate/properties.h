@@ -8,6 +8,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <set>
 #include <string>
 #include <vector>
@@ -85,6 +86,7 @@ scenario::Scenario Generate(const Property& property, uint64_t seed,
 scenario::Scenario WithNewMessages(scenario::Scenario scenario, uint64_t seed);
 
 // The table as markdown.
-std::string PropertiesText();
+// With `is_chosen`, it lists only the properties for which that holds.
+std::string PropertiesText(const std::function<bool(const Property&)>& is_chosen = {});
 
 }  // namespace atrest::generate

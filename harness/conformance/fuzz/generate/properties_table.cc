@@ -294,6 +294,20 @@ const std::vector<Property>& Properties() {
                     "Overlapping clients lose nothing, and share no nonce", "jetstream overlap")),
       OfOverlaps(Of("property/overlap/cluster", "J-kept", focus::ClusterOverlaps,
                     "The same holds for a JetStream cluster", "jetstream nodes overlap")),
+      // One kind of change for each row.
+      OfRow(Of("property/rows/state/restarts", "A-kept-in-cluster", focus::StateOverRestarts,
+               "A cluster keeps its subscriptions and deletions over restarts", "client nodes")),
+      OfRow(Of("property/rows/state/enabling", "A-kept-after-enabling", focus::StateOverEnabling,
+               "A cluster keeps them when encryption is enabled", "client nodes")),
+      OfRow(Of("property/rows/state/cipher_switch", "D-13", focus::StateOverCipherSwitches,
+               "A cluster keeps them when its cipher changes", "client nodes")),
+      OfRow(Of("property/rows/state/key_mistakes", "A-kept-after-wrong-key",
+               focus::StateOverKeyMistakes, "A cluster keeps them through a wrong or a missing key",
+               "client nodes")),
+      OfRow(Of("property/rows/jetstream/enabling", "J-encrypt-later", focus::JetstreamEnabling,
+               "Enabling encryption loses nothing", "jetstream")),
+      OfRow(Of("property/rows/jetstream/cipher_switch", "J-change-cipher",
+               focus::JetstreamCipherSwitches, "A change of cipher loses nothing", "jetstream")),
   };
   return kProperties;
 }

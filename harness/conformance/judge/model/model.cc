@@ -74,6 +74,7 @@ std::vector<Finding> Model::Observe(const scenario::Action& action,
     Follow(*publish, std::get<verdict::Published>(seen.outcome), findings);
   } else if (const auto* read = std::get_if<scenario::Read>(&action)) {
     JudgeRead(*read, std::get<verdict::Read>(seen.outcome), findings);
+    FollowDeletion(*read, std::get<verdict::Read>(seen.outcome));
   } else if (const auto* step = std::get_if<scenario::ClientStep>(&action)) {
     Follow(*step, seen, findings);
   } else if (const auto* inspect = std::get_if<scenario::Inspect>(&action)) {
@@ -272,6 +273,8 @@ void Model::Follow(const scenario::Start& start, const verdict::Started& started
   max_messages_ = start.settings.max_messages;
   other_limits_ = start.settings.max_bytes || start.settings.max_age_ms ||
                   start.settings.max_inactivity_ms || !start.settings.channels.empty();
+  deletes_channels_ =
+      start.settings.max_inactivity_ms.value_or(0) > 0 && !start.settings.max_age_ms;
   may_refuse_ = start.settings.max_channels || start.settings.max_subscriptions ||
                 !start.settings.channels.empty() || !start.settings.arguments.empty() ||
                 start.settings.truncate_bad_eof.value_or(false) || partition_ == "";
@@ -305,7 +308,14 @@ bool Model::FollowMaking(const scenario::Settings& settings) {
   return making_->cluster_id == making.cluster_id && !tampered_;
 }
 
-// Where a subscription over several steps stands is not described; what it delivers is.
+// The sequences of a deleted channel begin again.
+void Model::FollowDeletion(const scenario::Read& read, const verdict::Read& seen) {
+  if (deletes_channels_ && read.from == scenario::From::kFirst && seen.error.empty() &&
+      seen.deliveries.empty() && !may_refuse_ && !was_interrupted_ && !SomethingCannotBeRead())
+    history_->erase(read.channel);
+}
+
+// This judges what a subscription delivers, and stan/kept_state.h where it stands.
 void Model::Follow(const scenario::ClientStep& step, const verdict::Observation& seen,
                    Findings& findings) {
   if (const auto* subscribe = std::get_if<scenario::Subscribe>(&step)) {

@@ -125,6 +125,8 @@ class Model {
   void Follow(const scenario::ClientStep& step, const verdict::Observation& seen,
               Findings& findings);
 
+  void FollowDeletion(const scenario::Read& read, const verdict::Read& seen);
+
   bool ExceedsColumns(const std::string& channel, const std::string& payload) const;
   void JudgeRefusal(const scenario::Publish& publish, const verdict::Published& published,
                     Findings& findings);
@@ -158,6 +160,7 @@ class Model {
   Mode mode_;
   std::optional<uint64_t> max_messages_;
   bool other_limits_ = false;
+  bool deletes_channels_ = false;  // Only the deletion of an inactive channel can empty one.
   std::optional<std::string> partition_;
   bool may_refuse_ = false;  // channels, subscriptions, or a start with arguments of any kind
   std::optional<Making> making_;

@@ -72,7 +72,10 @@ void ApplyExperiments(const ExperimentResult& result, verdict::Verdict& verdict)
     if (verdict::HasEffect(finding))
       verdict.survey.emplace_back(finding).check = verdict::Check::kExtentOfHarm;
     const bool is_cited = std::ranges::count(verdict.requirements, finding.requirement) > 0;
-    if (is_cited && verdict::IsPass(verdict)) {
+    // Such a refusal would otherwise count as a feature that the store lacks.
+    const bool is_refusal = finding.check == verdict::Check::kRefusedChange;
+    if (is_refusal) verdict.has_refused_conversion = false;
+    if (is_refusal || (is_cited && verdict::IsPass(verdict))) {
       verdict.kind = verdict::Kind::kFail;
       verdict.primary = std::move(finding);
       continue;

@@ -7,6 +7,7 @@
 
 #include "harness/stores/stan/consumers.h"
 #include "harness/tools/analysis/finding_ids.h"
+#include "harness/tools/analysis/inner_layer_findings.h"
 #include "harness/tools/analysis/stan/server_findings.h"
 
 namespace atrest::analysis::sql {
@@ -48,6 +49,8 @@ class ChannelJudge {
         "subject-differs-from-channel", Effect::kNotUnderstood, tally_.with_other_subject,
         "The subject of some messages is not the name of their channel. Either their rows "
         "are damaged, or the channel was renamed. A server delivers them with that subject.");
+    AddInnerLayerFindings(channel_.name, tally_.inner_decrypted, tally_.inner_locked,
+                          RescueCommand(request_), findings_);
     // A limit on count or bytes leaves one message, and expiry saves the last sequence.
     if (tally_.rows == 0 && channel_.row.max_age_ns == 0 &&
         channel_.known_sequence > channel_.row.max_sequence) {

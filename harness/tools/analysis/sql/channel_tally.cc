@@ -61,7 +61,7 @@ class RowCounter {
         age_ns_(LimitsFor(channel, request).age_ns),
         capacity_(capacity),
         floors_(floors),
-        opener_(keys, channel.row.name) {}
+        opener_(keys, channel.row.name, channel.may_be_of_node) {}
 
   void Add(const MessageRow& row) {
     if (tally_.rows++ > 0) tally_.missing += row.sequence - tally_.last_row - 1;
@@ -117,6 +117,8 @@ class RowCounter {
     const stores::sql::OpenedPayload opened = opener_.Open(record);
     if (opened.is_encrypted) {
       ++tally_.encrypted;
+      if (opened.inner_layer == stores::InnerLayer::kDecrypted) ++tally_.inner_decrypted;
+      if (opened.inner_layer == stores::InnerLayer::kLocked) ++tally_.inner_locked;
       if (opened.needs_subject) ++tally_.under_other_name;
       if (opened.key != nullptr && !opened.needs_subject) ++tally_.decrypted[opened.key];
       if (opened.is_locked()) tally_.outcome.is_locked = true;

@@ -37,6 +37,8 @@ struct ChannelTally {
   uint64_t encrypted = 0;
   uint64_t plaintext = 0;                  // Without empty payloads.
   uint64_t plaintext_like_ciphertext = 0;  // They begin with a cipher's code.
+  uint64_t inner_decrypted = 0;            // See stores/inner_layers.h for these two.
+  uint64_t inner_locked = 0;
   uint64_t too_large_to_encrypt = 0;
   uint64_t under_other_name = 0;  // They decrypt only under the subject in their blob.
   std::map<const stores::NamedKey*, uint64_t> decrypted = {};  // Under the channel's stored name.

@@ -8,6 +8,7 @@
 #include "harness/stores/stan/layout.h"
 #include "harness/stores/stan/store.h"
 #include "harness/tools/analysis/finding_ids.h"
+#include "harness/tools/analysis/inner_layer_findings.h"
 #include "reference/base/assign.h"
 
 namespace atrest::analysis {
@@ -77,6 +78,17 @@ class StanFileCheck {
       previous = &slice;
       last = runs.back().last;
     }
+  }
+
+  void CheckInnerLayers(const inspect::Channel& channel) {
+    if (summary_.found.server && summary_.found.server->node_id.empty()) return;
+    uint64_t decrypted = 0;
+    uint64_t locked = 0;
+    for (const inspect::Tally& tally : channel.tallies) {
+      decrypted += tally.inner_decrypted;
+      locked += tally.inner_locked;
+    }
+    AddInnerLayerFindings(channel.name, decrypted, locked, commands_.Rescue(), findings_);
   }
 
   // A cluster node keeps no subscriptions in its store. LAST is the channel's highest sequence.
@@ -166,6 +178,7 @@ Result<Findings> StanFileFindings(env::FileSystem& files, const std::string& dir
   for (size_t i = 0; i < summary.channels.size(); ++i) {
     const inspect::Channel& channel = summary.found.channels[i];
     check.CheckMessages(channel, summary.channels[i]);
+    check.CheckInnerLayers(channel);
     uint64_t last = summary.channels[i].last;
     const auto is_ahead = [&](const stores::Subscription& it) { return it.state.last_sent > last; };
     // A running server may have stored and delivered more messages since its slices were read.

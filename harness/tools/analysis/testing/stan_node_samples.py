@@ -7,12 +7,13 @@ import pathlib
 import shutil
 import struct
 
-from cryptography.hazmat.primitives.ciphers.aead import ChaCha20Poly1305
+from cryptography.hazmat.primitives.ciphers.aead import AESGCM, ChaCha20Poly1305
 
 from samples import FIXTURES, Arguments, Bench, sample
 from sql_dumps import sample_for_files_and_sql
-from stan_inputs import flip_byte, inspect, inspect_recorded, keep_messages, replace_bytes
-from support.stan_store import field
+from stan_inputs import (flip_byte, inspect, inspect_recorded, keep_messages, records_in,
+                         replace_bytes)
+from support.stan_store import field, framed
 
 PAGE_BYTES = 4096  # Of raft.log.
 
@@ -181,4 +182,32 @@ def node_stopped_before_it_deleted_a_channel(bench: Bench) -> Arguments:
     deletion = field(1, 8) + field(9, "foo") + field(10, 4)  # The type, the channel and its ID.
     replace_bytes(node.raft / "raft.log", cipher.encrypt(nonce, last, None),
                   cipher.encrypt(nonce, deletion, None))
+    return node.inspect()
+
+
+def node_that_encrypted_twice(bench: Bench) -> Node:
+    folder = bench.copy("snapshots/encrypted-twice/nodes/c")
+    return Node(folder / "store", folder / "raft/test-cluster", "q7Vd2LxR9tKb4ZpW8mHs3NcY6fJg1EaU",
+                [])
+
+
+@sample_for_files_and_sql("encrypted-twice:served_wrongly")
+def node_that_copied_ciphertext(bench: Bench) -> Arguments:
+    return node_that_encrypted_twice(bench).inspect()
+
+
+@sample_for_files_and_sql("encrypted-twice-under-other-key:not_understood")
+def node_that_copied_ciphertext_of_another_key(bench: Bench) -> Arguments:
+    """The inner tag of the last message is changed, so that the node's key does not fit it."""
+    node = node_that_encrypted_twice(bench)
+    name = hashlib.sha256(node.key.encode()).digest() + b".orders"
+    key = hashlib.sha256(bytes(len(name)) + name).digest()
+    file = node.store / "orders/msgs.1.dat"
+    record = records_in(file)[-1]
+    start = record.index(b"orders") + len(b"orders") + 2
+    data = record[start:start + record[start - 1]]
+    cipher = AESGCM(key) if data[0] == 1 else ChaCha20Poly1305(key)
+    inner = cipher.decrypt(data[1:13], data[13:], None)
+    other = cipher.encrypt(data[1:13], inner[:-1] + bytes([inner[-1] ^ 1]), None)
+    replace_bytes(file, framed(record), framed(record.replace(data[13:], other)))
     return node.inspect()

@@ -9,6 +9,7 @@
 #include "harness/stores/encode.h"
 #include "harness/stores/sql/message_record.h"
 #include "harness/stores/stan/consumers.h"
+#include "harness/tools/rescue/inner_layer_count.h"
 #include "reference/base/assign.h"
 
 namespace atrest::rescue::sql {
@@ -56,7 +57,7 @@ class ChannelCopy {
         nonce_prefix_(nonce_prefix),
         writer_(writer),
         copied_(copied),
-        opener_(request.keys, channel.row.name) {
+        opener_(request.keys, channel.row.name, channel.may_be_of_node) {
     rescued_.name = channel.name;
     if (request.new_key) {
       new_key_ = stores::Derive(stores::Derivation::kChannel, AsText(request.new_key->key.view()),
@@ -137,11 +138,13 @@ class ChannelCopy {
 
   Bytes StoredAnew(uint64_t sequence, ByteView stored, const stores::sql::OpenedPayload& opened) {
     const ByteView plain = opened.plaintext;
+    inner_layers_.Add(opened.inner_layer, 1);
     if (!request_.new_key || plain.empty()) return {plain.begin(), plain.end()};
     if (opened.is_encrypted) cipher_ = *stores::SealedWith(stored);
     const bool fits_as_it_is =
         opened.is_encrypted
             ? opened.key->key == request_.new_key->key && !opened.needs_subject &&
+                  opened.inner_layer != stores::InnerLayer::kDecrypted &&
                   channel_.name == channel_.row.name && cipher_ == request_.cipher.value_or(cipher_)
             : !stores::sql::HasCipherCode(plain);
     if (fits_as_it_is && !request_.is_reseal) return {stored.begin(), stored.end()};
@@ -190,6 +193,7 @@ class ChannelCopy {
           Counted(placeholders_, "empty message keeps", "empty messages keep") +
           " the channel's sequence numbers in place; subscribers can receive such messages");
     }
+    inner_layers_.Report(rescued_);
     std::vector<std::string>& mended = rescued_.mended;
     if (!channel_.has_row)
       mended.emplace_back("the channel has a row again, named by its messages");
@@ -247,6 +251,7 @@ class ChannelCopy {
   StoreWriter& writer_;
   Copied& copied_;
   stores::sql::RecordOpener opener_;
+  InnerLayerCount inner_layers_;
   stores::Digest32 new_key_{};
   stores::Cipher cipher_ = stores::Cipher::kAes;  // Of the last encrypted message.
   uint64_t seen_ = 0;                             // The sequences of the last row read and written.

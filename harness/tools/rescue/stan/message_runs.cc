@@ -73,11 +73,13 @@ void RunCollector::Add(const stores::StoredMessage& message) {
   const auto continues = [&](const MessageRun& run) {
     return run.slice == place.slice && run.offset + run.bytes == place.offset &&
            place.sequence != 0 && run.last == place.sequence - 1 && run.state == state &&
-           run.opened_by == message.opened_by && run.bytes < kRunBytesMax;
+           run.opened_by == message.opened_by && run.inner_layer == message.inner_layer &&
+           run.bytes < kRunBytesMax;
   };
   if (runs.empty() || !continues(runs.back()))
     runs.push_back({place.sequence, 0, place.slice, place.offset, 0, state, message.opened_by});
   runs.back().last = place.sequence;
+  runs.back().inner_layer = message.inner_layer;
   runs.back().time_sum += static_cast<uint64_t>(message.timestamp_ns);
   runs.back().bytes += stores::kFrameHeaderBytes + message.record_size;
 }

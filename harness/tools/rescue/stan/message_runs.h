@@ -34,6 +34,7 @@ struct MessageRun {
   RecordState state = RecordState::kDamaged;
   std::vector<stores::KeyNumber> opened_by = {};
   uint64_t time_sum = 0;  // Of the timestamps, which are the same in every copy of a message.
+  stores::InnerLayer inner_layer = stores::InnerLayer::kNone;
 };
 
 // Collects the runs of messages that arrive in the order of their files.

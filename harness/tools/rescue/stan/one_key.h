@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "harness/stores/stan/slice_messages.h"
+#include "harness/tools/rescue/stan/message_runs.h"
 #include "reference/base/status.h"
 
 namespace atrest::rescue {
@@ -17,8 +18,9 @@ class OneKey {
   OneKey(const std::vector<stores::Secret>& keys, stores::KeyNumber standing,
          const std::string& channel);
 
-  // Seals RECORD, which the keys OPENED_BY decrypt, anew if needed. Says whether it did.
-  Result<bool> Bring(const std::vector<stores::KeyNumber>& opened_by, Bytes& record);
+  // Encrypts RECORD, which belongs to RUN, anew if it has another key or a second encryption.
+  // Returns whether its key has changed.
+  Result<bool> Bring(const MessageRun& run, Bytes& record);
 
  private:
   stores::ChannelKeys keys_;

@@ -9,6 +9,7 @@
 #include "harness/stores/stan/inspect.h"
 #include "harness/stores/stan/store_files.h"
 #include "harness/tools/common/stan/slice_writer.h"
+#include "harness/tools/rescue/inner_layer_count.h"
 #include "harness/tools/rescue/stan/durables.h"
 #include "harness/tools/rescue/stan/journals.h"
 #include "harness/tools/rescue/stan/one_key.h"
@@ -79,6 +80,11 @@ Status StanRescue::ReadCopy(const std::string& directory) {
     channel.Append(std::move(slice));
   }
   ATREST_TRY(FindRenamed(copy));
+  // In the store of a single server, a client has published the inner ciphertext.
+  for (auto& [name, channel] : copy.runs) {
+    if (!copy.is_of_single_server()) break;
+    for (MessageRun& run : channel.runs) run.inner_layer = stores::InnerLayer::kNone;
+  }
   // The server's current key is the one that decrypts the newest message.
   const RunCollector* newest = nullptr;
   for (const auto& [name, runs] : copy.runs) {
@@ -175,7 +181,7 @@ Status StanRescue::WriteSlice(const Target& target, NewSlice& slice) const {
             add(message.timestamp_ns);
           }
           record.assign(stored.begin(), stored.end());
-          ATREST_ASSIGN(const bool is_anew, one_key.Bring(part.run->opened_by, record));
+          ATREST_ASSIGN(const bool is_anew, one_key.Bring(*part.run, record));
           slice.is_sealed_anew |= is_anew;
           add(message.timestamp_ns);
           return Status();
@@ -287,6 +293,10 @@ Status StanRescue::PlanChannel(const std::string& name) {
   }
   ReportMessages(name, selection, outcome);
   ATREST_TRY(AccountFor(copies, selection, outcome));
+  InnerLayerCount inner_layers;
+  for (const ChosenRun& part : selection.chosen)
+    inner_layers.Add(part.run->inner_layer, part.last - part.first + 1);
+  inner_layers.Report(outcome);
   PlanSlices(name, selection, outcome);
   std::vector<Subscription> subscriptions = MergeSubscriptions(name, outcome);
   PlanEnd(name, selection, subscriptions, outcome);

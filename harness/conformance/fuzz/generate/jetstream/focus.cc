@@ -44,6 +44,7 @@ struct Events {
   bool changes = false;
   bool mistakes = false;
   bool cluster = false;
+  enum class Only { kAnyChange, kEnabling, kCipherSwitch } only = Only::kAnyChange;
 };
 
 class Life {
@@ -52,7 +53,9 @@ class Life {
     story.KeepNames();
     const size_t count = 1 + random_.Below(kApplicationsMax);
     for (size_t i = 0; i < count; ++i) applications_.push_back(Any(i));
-    if (Happens(80)) settings_.key_option = kKey;
+    if (events.only == Events::Only::kAnyChange ? Happens(80)
+                                                : events.only == Events::Only::kCipherSwitch)
+      settings_.key_option = kKey;
     if (Happens(50)) settings_.cipher = Happens(50) ? "AES" : "CHACHA";
     if (events.upgrades && story.Can("older_server") && Happens(35) && !story.Avoids("js-22"))
       settings_.server = "older";
@@ -203,12 +206,13 @@ class Life {
     settings_.previous_key.reset();
     const uint64_t what = random_.Below(100);
     if (settings_.server && what < 60) return settings_.server.reset();
-    if (!events_.changes) return;
+    if (!events_.changes || (events_.only == Events::Only::kEnabling && settings_.key_option))
+      return;
     if (!settings_.key_option) {
       settings_.key_option = kKey;
       for (Application& each : applications_)
         each.has_plain_blocks = each.has_plain_index = each.is_old();
-    } else if (what < 50 || !MayChangeKey()) {
+    } else if (what < 50 || !MayChangeKey() || events_.only == Events::Only::kCipherSwitch) {
       settings_.cipher = settings_.cipher == "AES" ? "CHACHA" : "AES";
     } else if (what < 90) {
       settings_.previous_key = settings_.key_option;
@@ -336,6 +340,12 @@ class Life {
 void JetstreamLife(Story& story) { Life(story, {true, true, true, true}).Run(); }
 void JetstreamRestarts(Story& story) { Life(story, {.kills = true, .upgrades = true}).Run(); }
 void JetstreamChanges(Story& story) { Life(story, {.changes = true}).Run(); }
+void JetstreamEnabling(Story& story) {
+  Life(story, {.changes = true, .only = Events::Only::kEnabling}).Run();
+}
+void JetstreamCipherSwitches(Story& story) {
+  Life(story, {.changes = true, .only = Events::Only::kCipherSwitch}).Run();
+}
 void JetstreamMistakes(Story& story) { Life(story, {.mistakes = true}).Run(); }
 void JetstreamDamage(Story& story) { Life(story, {}).DamageServer(); }
 
