@@ -82,6 +82,8 @@ atrest_python_test(rescue_program SCRIPT harness/tests/tools/rescue_test.py
   ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
 atrest_python_test(rescue_nodes SCRIPT harness/tests/tools/rescue_nodes_test.py
   ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-server>")
+atrest_python_test(encrypted_twice SCRIPT harness/tests/tools/encrypted_twice_test.py
+  ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(audit_program SCRIPT harness/tests/tools/audit_test.py
   ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
 atrest_python_test(audit_monitoring SCRIPT harness/tests/tools/audit_monitoring_test.py
@@ -189,6 +191,9 @@ atrest_python_test(known_defects SCRIPT harness/tests/conformance/known_defects_
   ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
 atrest_python_test(stan_bounds SCRIPT harness/tests/conformance/stan_bounds_test.py
   ARGS "$<TARGET_FILE:atrest>")
+set(harm_test SCRIPT harness/tests/conformance/harm_test.py ARGS "$<TARGET_FILE:atrest>")
+atrest_python_test(harm ${harm_test} HarmTest)
+atrest_python_test(harm_in_whole_rows ${harm_test} LongTest LABELS long)
 atrest_python_test(replay_defect SCRIPT harness/tests/conformance/replay_defect_test.py
   ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
 atrest_python_test(replay_answer SCRIPT harness/tests/conformance/replay_answer_test.py

@@ -24,7 +24,8 @@ FAULTS = [
     ("nodes/pending-not-restored", "cluster", "cluster/snapshot/catch_up"),
     ("catchup/stored-in-clear", "plaintext-store", "cluster/snapshot/enabling"),
     ("catchup/sealed-again", "cluster", "cluster/snapshot/own_key"),
-    ("snapshot/padding-not-cleared", "cluster", "cluster/snapshot/after_a_limit"),
+    ("snapshot/padding-not-cleared --cluster_snapshot_entries 1", "cluster",
+     "cluster/snapshot/catch_up"),
 ]
 # Each correct server has its options, and a scenario in which it differs from 0.25.6.
 CORRECT = [

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "harness/conformance/fuzz/generate/focus.h"
+#include "harness/conformance/fuzz/generate/nasty.h"
 #include "harness/conformance/fuzz/generate/phrases.h"
 
 namespace atrest::generate::focus {
@@ -42,7 +43,6 @@ class StateHistory {
     story_.Start(settings);
     PublishTexts(story_, "scratch", 2);
     story_.Sleep(2 * kInactivityMs);
-    story_.ReadAll("scratch");
   }
 
   // In a cluster, another node may come to lead after each publish.

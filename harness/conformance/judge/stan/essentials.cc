@@ -127,9 +127,11 @@ Expectation WithRewrittenLog(Expectation exact, const verdict::Observation& seen
   });
   for (scenario::ExpectedLogEntry& expected : exact.entries) {
     const auto entry = find(expected);
-    if (entry != disk->entries.end() && !entry->cipher.empty() &&
-        ToLower(entry->cipher) == ToLower(node->cipher))
-      expected.cipher = entry->cipher;
+    if (entry == disk->entries.end() || entry->cipher.empty() || entry->opened_by.empty() ||
+        ToLower(entry->cipher) != ToLower(node->cipher))
+      continue;
+    if (expected.cipher == "") expected.opened_by.reset();
+    expected.cipher = entry->cipher;
   }
   return exact;
 }

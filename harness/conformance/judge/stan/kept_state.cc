@@ -55,6 +55,12 @@ bool WipesNode(const scenario::Action& action) {
           std::holds_alternative<scenario::MakeDirectory>(operations.front()));
 }
 
+// A read would show the deletion too, but it creates the channel anew on every node.
+bool LogsDeletion(const verdict::Observation& seen, const std::string& channel) {
+  return std::ranges::count(seen.log, "Channel \"" + channel + "\" has been deleted",
+                            &verdict::LogLine::text) > 0;
+}
+
 }  // namespace
 
 KeptState::KeptState(const scenario::Scenario& scenario, driver::Driver& target)
@@ -126,6 +132,13 @@ void KeptState::Observe(size_t index, const scenario::Step& step,
     }
   }
   if (Is<scenario::Start>(action)) CatchUp();
+  if (!Is<scenario::Wait>(action)) return;
+  for (auto& [name, channel] : channels_) {
+    if (!channel.may_be_deleted || channel.was_deleted || !LogsDeletion(seen.front(), name))
+      continue;
+    channel = {.messages = {}, .was_deleted = true};
+    durables_.DeleteChannel(name);
+  }
 }
 
 // D-11 and D-14 allow the refusal of plaintext and of another key.

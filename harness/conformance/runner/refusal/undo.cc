@@ -174,7 +174,10 @@ DamageAllowance DamageUndo::Allowance() const {
     allowance.bytes += before - std::min(before, after);
     if ((after > 0 && after < before) || (after == before && !is_kept))
       allowance.has_torn_record = true;
-    if (!is_kept && !left_.ContentsOf(path).empty()) allowance.has_trimmed_file = true;
+    // Every start rewrites a part of a Raft log, and that is no reason to forget a subscription.
+    const bool is_raft_log = kind_ == StoreKind::kStan && path.ends_with("/raft.log");
+    if (!is_kept && !is_raft_log && !left_.ContentsOf(path).empty())
+      allowance.has_trimmed_file = true;
   }
   return allowance;
 }
