@@ -295,7 +295,8 @@ void CheckTargets(ProveArguments& arguments) {
 bool AreAnyThere(const Rows& rows, const ProveArguments& arguments) {
   return std::ranges::any_of(arguments.targets, [&](const std::string& target) {
     const auto is_run_apart = [](const fault::Row* row) {
-      return row->place == fault::Place::kCrash || !prove::DatabaseOf(*row).empty();
+      return row->place == fault::Place::kCrash || row->place == fault::Place::kNodes ||
+             !prove::DatabaseOf(*row).empty();
     };
     return !RowsOn(target, rows, arguments).empty() ||
            (target == kReference && std::ranges::any_of(rows, is_run_apart));

@@ -78,9 +78,8 @@ bool Judge::FailByRefusal(const scenario::Step& step, const verdict::Observation
 
 // The first difference stays the scenario's own failure, because lists know it by its message.
 void Judge::ConcludeDifference() {
-  if (!difference_) return;
-  if (verdict_.kind == Kind::kFail || verdict_.kind == Kind::kCrashed ||
-      (verdict_.kind == Kind::kTimeout && !has_diverged_)) {
+  if (!difference_ || (verdict_.kind == Kind::kTimeout && !has_diverged_)) return;
+  if (verdict_.kind == Kind::kFail || verdict_.kind == Kind::kCrashed) {
     verdict::Finding& later = verdict_.findings.emplace_back(verdict_.primary);
     later.check = verdict::Check::kAfterDifference;
     later.suite = verdict_.kind == Kind::kCrashed ? verdict::Suite::kConformance : scenario_.suite;

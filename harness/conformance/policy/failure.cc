@@ -44,7 +44,8 @@ std::vector<Failure> NewFailuresOf(const verdict::Verdict& verdict) {
 // Without a list, a run that is not strict counts no compatibility failure anyway.
 bool IsTolerated(const Failure& failure, const Mode& mode) {
   return failure.finding().is_harmless && failure.is_new() && !failure.verdict().self &&
-         failure.kind() == Kind::kFail && (mode.is_ci || (mode.has_list && !mode.is_strict));
+         !mode.has_own_format && failure.kind() == Kind::kFail &&
+         (mode.is_ci || (mode.has_list && !mode.is_strict));
 }
 
 // The requirement decides, because a compatibility scenario can also find plaintext on disk.

@@ -167,9 +167,20 @@ class ScorecardPrinter {
     return lines;
   }
 
+  // On a narrow terminal, the number of skipped scenarios stands below the result.
   void Columns(size_t first, size_t end, size_t width) const {
+    const bool is_wide =
+        !style_.is_terminal ||
+        kTitleWidth + (end - first) * (2 + width + 2 * kCountWidth) <= style_.width;
+    const auto skipped_cell = [&](size_t target, const std::string& text) {
+      return is_wide && cards_[target].counts.skipped > 0 ? Right(text) : "";
+    };
     std::string head = Left("Scorecard", kTitleWidth);
-    for (size_t i = first; i < end; ++i) head += "  " + Left(Mark(i), width) + Right("passed");
+    std::vector<size_t> indents;
+    for (size_t i = first; i < end; ++i) {
+      indents.push_back(head.size());
+      head += "  " + Left(Mark(i), width) + Right("passed") + skipped_cell(i, "skipped");
+    }
     Heading(head);
     for (size_t row = 0; row < cards_[first].rows.size(); ++row) {
       std::vector<std::string> lines = {
@@ -177,14 +188,16 @@ class ScorecardPrinter {
       for (size_t i = first; i < end; ++i) {
         const ScoredRow& cell = cards_[i].rows[row];
         std::vector<std::string> parts = WrappedResult(cell.text, width);
-        if (cell.counts.skipped > 0)
-          parts.push_back(std::to_string(cell.counts.skipped) + " skipped");
+        const std::string skipped =
+            cell.counts.skipped > 0 ? std::to_string(cell.counts.skipped) : "";
+        if (!is_wide && !skipped.empty()) parts.push_back(skipped + " skipped");
         const size_t height = std::max(lines.size(), parts.size());
-        lines.resize(height, Left("", kTitleWidth + (i - first) * (2 + width + kCountWidth)));
+        lines.resize(height, Left("", indents[i - first]));
         parts.resize(height);
         for (size_t line = 0; line < height; ++line) {
-          lines[line] +=
-              Cell(cell.result, parts[line], width) + (line == 0 ? Passed(cell.counts) : Right(""));
+          lines[line] += Cell(cell.result, parts[line], width) +
+                         (line == 0 ? Passed(cell.counts) : Right("")) +
+                         skipped_cell(i, line == 0 ? skipped : "");
         }
       }
       for (const std::string& line : lines)

@@ -88,7 +88,7 @@ class HarmTest(ServerTest):
 
     def test_a_harmless_difference_hides_no_later_loss(self):
         code, report, text = self.run_on(*CORRECT[3], "--ci", before=(
-            '[[ $NATS_STREAMING_ENCRYPTION_KEY = *other* ]] && truncate -s 4 "$store/foo/subs.dat"'))
+            '[[ $NATS_STREAMING_ENCRYPTION_KEY = *other* ]] && truncate -s4 "$store/foo/subs.dat"'))
         self.assertEqual((code, row_of(report, "wrong-key")["result"]), (1, "fails"), text)
         self.assertIn("has lost its position", text)
 
