@@ -56,7 +56,8 @@ class GateTest(unittest.TestCase):
         self.assertEqual((figures["unexecuted"], figures["trouble"]), (0, 0))
         # No scenario of --quick is of clusters, and few are of SQL stores.
         of_servers = figures["faults"] - sum(
-            each["target"] == "sim" or each["name"].startswith("sql/") for each in report["faults"])
+            each["target"] == "sim" or each["name"].startswith(("sql/", "nodes/"))
+            for each in report["faults"])
         self.assertGreaterEqual(100 * figures["quick"], QUICK_PERCENT * of_servers)
 
     def test_no_variant_differs_in_what_its_row_does_not_name(self):

@@ -130,6 +130,12 @@ Expectation WithRewrittenLog(Expectation exact, const verdict::Observation& seen
     if (entry == disk->entries.end() || entry->cipher.empty() || entry->opened_by.empty() ||
         ToLower(entry->cipher) != ToLower(node->cipher))
       continue;
+    // The store still shows with which cipher the node has received the message.
+    const auto was_written_so = [&](const verdict::DiskMessage& stored) {
+      return stored.channel == expected.channel && stored.sequence == expected.sequence &&
+             stored.cipher == expected.cipher;
+    };
+    if (std::ranges::none_of(disk->messages, was_written_so)) continue;
     if (expected.cipher == "") expected.opened_by.reset();
     expected.cipher = entry->cipher;
   }
