@@ -76,6 +76,8 @@ KeptState::KeptState(const scenario::Scenario& scenario, driver::Driver& target)
       cause_(scenario.cluster ? "A-kept-in-cluster" : "A-kept") {}
 
 void KeptState::Adopt(const scenario::KnownStore& store) {
+  // A captured store comes without a description of what it holds.
+  is_silent_ = is_silent_ || store.messages.empty();
   for (const scenario::KnownMessage& known : store.messages) {
     const KeyId key = nodes_.IdOf(known.key.value_or(""));
     Message& message = channels_[known.channel].messages[known.sequence];
