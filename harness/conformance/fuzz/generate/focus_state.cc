@@ -72,7 +72,7 @@ class StateHistory {
       if (Chance(story_.random(), 60) && reader.acknowledged.insert(sequence).second)
         ack.sequences.push_back(sequence);
     }
-    story_.Act(ack);
+    if (!ack.sequences.empty()) story_.Act(ack);
     if (!Chance(story_.random(), 15)) return;
     story_.Act(scenario::Unsubscribe{request.name});
     reader.acknowledged.clear();

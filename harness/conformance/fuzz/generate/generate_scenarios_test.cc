@@ -91,7 +91,8 @@ TEST(GenerateScenariosTest, JetstreamIsAskedForWhatItHasAndNoOtherServerIs) {
   size_t made_count = 0;
   for (const Property& property : Properties()) {
     if (property.variants != Property::Variants::kNone) continue;
-    const bool is_of_jetstream = std::string(property.id).starts_with("property/jetstream");
+    const bool is_of_jetstream = std::string(property.id).starts_with("property/jetstream") ||
+                                 std::string(property.id).starts_with("property/rows/jetstream/");
     EXPECT_EQ(IsFor(property, capabilities), is_of_jetstream) << property.id;
     EXPECT_FALSE(is_of_jetstream && IsFor(property, kAll));
     for (uint64_t seed = 0; is_of_jetstream && property.tell != nullptr && seed < 50; ++seed) {
@@ -103,7 +104,7 @@ TEST(GenerateScenariosTest, JetstreamIsAskedForWhatItHasAndNoOtherServerIs) {
       ++made_count;
     }
   }
-  EXPECT_EQ(made_count, 400u);
+  EXPECT_EQ(made_count, 500u);
 }
 
 TEST(GenerateScenariosTest, ATargetIsAskedForNothingThatItLacks) {
