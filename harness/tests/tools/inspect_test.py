@@ -230,7 +230,8 @@ class JetStreamTest(ProgramTest):
         self.atrest("export", "all", "--files", "out", code=1)
         lines = (self.folder / "out/messages.jsonl").read_text().splitlines()
         files = {json.loads(line)["payload_file"] for line in lines}
-        self.assertEqual((len(lines), len(files)), (20, 20))
+        # They are copies of one stream, which every command merges.
+        self.assertEqual((len(lines), len(files)), (10, 10))
 
     def test_reading_goes_on_behind_each_damage(self):
         # Records of a stream S with the sequences 2^40 + 1 and on.

@@ -206,7 +206,7 @@ def node_that_copied_ciphertext_of_another_key(bench: Bench) -> Arguments:
     record = records_in(file)[-1]
     start = record.index(b"orders") + len(b"orders") + 2
     data = record[start:start + record[start - 1]]
-    cipher = AESGCM(key) if data[0] == 1 else ChaCha20Poly1305(key)
+    cipher: AESGCM | ChaCha20Poly1305 = AESGCM(key) if data[0] == 1 else ChaCha20Poly1305(key)
     inner = cipher.decrypt(data[1:13], data[13:], None)
     other = cipher.encrypt(data[1:13], inner[:-1] + bytes([inner[-1] ^ 1]), None)
     replace_bytes(file, framed(record), framed(record.replace(data[13:], other)))
