@@ -39,9 +39,10 @@ class ScorecardTest(RunTest):
         cards = [target["scorecard"] for target in document["targets"]]
         self.assertEqual([card["rows"][0]["result"] for card in cards], ["known-defects", "fails"])
         self.assertRegex(summary.read_text(), r"on disk \| \*\*holds, except .* \| \*\*FAILS")
+        # This scenario is only for stores with their own format, and counts in no row of others.
+        counted = {it["id"] for it in document["scenarios"]} - {"crypto/any_format/large_payloads"}
         for card in cards:
-            self.assertEqual(sum(row["counts"]["scenarios"] for row in card["rows"]),
-                             len(document["scenarios"]))
+            self.assertEqual(sum(row["counts"]["scenarios"] for row in card["rows"]), len(counted))
         for defect in cards[0]["known_defects"]:
             page, anchor = defect["link"].split("#")
             self.assertIn(f'<a id="{anchor}">', (ROOT / page).read_text())
