@@ -38,8 +38,9 @@ InnerLayer RemoveInnerLayers(Openers& openers, uint64_t sequence, Bytes& payload
   const size_t size = payload.size();
   const auto decrypts = [&](Opener& opener) {
     std::optional<Bytes> inner = opener.Open(payload);
-    if (inner) payload = *std::move(inner);
-    return inner.has_value();
+    if (!inner) return false;
+    payload = *std::move(inner);
+    return true;
   };
   for (size_t layers = size / kOverheadBytes; layers > 0 && LooksSealed(payload); --layers) {
     if (std::ranges::none_of(openers, decrypts)) break;

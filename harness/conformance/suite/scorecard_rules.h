@@ -31,8 +31,8 @@ struct RowNeed {
   std::vector<std::string> any = {};
   std::set<Variant> variants = {};
   bool needs_log = false;
-  std::string advice = {};  // What to do if the store cannot give this evidence.
-  std::string since = {};   // The first suite version that has it; empty for all.
+  std::string advice = {};      // What to do if the store cannot give this evidence.
+  std::string since = {};       // The first suite version that has it; empty for all.
   bool owns_scenarios = false;  // Its scenarios count in this row, whichever other row has them.
 
   bool Names(const std::string& id) const;

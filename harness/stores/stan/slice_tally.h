@@ -38,11 +38,11 @@ NumberRuns DifferenceOf(const NumberRuns& runs, const NumberRuns& removed);
 
 struct Tally {
   uint64_t messages = 0;
-  uint64_t sealed = 0;              // as they look
-  uint64_t opened = 0;              // of them: by some given key
-  uint64_t in_clear = 0;            // with a payload that does not look sealed
-  uint64_t unindexed = 0;           // that the index lacks, or has otherwise
-  uint64_t inner_decrypted = 0;     // See inner_layers.h for these two.
+  uint64_t sealed = 0;           // as they look
+  uint64_t opened = 0;           // of them: by some given key
+  uint64_t in_clear = 0;         // with a payload that does not look sealed
+  uint64_t unindexed = 0;        // that the index lacks, or has otherwise
+  uint64_t inner_decrypted = 0;  // See inner_layers.h for these two.
   uint64_t inner_locked = 0;
   std::vector<uint64_t> opened_by;  // for each given key
   int64_t first_ns = 0;             // of those with a right checksum

@@ -38,8 +38,9 @@ class StrangerTest(ProgramTest):
         return json.loads(path.read_text())
 
     def test_a_sample_of_the_suite_passes(self):
+        # The finding is the known defect stan-21, in cluster/raft_log/key_with_encrypt_false.
         self.assertEqual(self.verdicts("--server", SERVER, "--jobs", 4, *SAMPLE),
-                         (0, ["pass"] * 10))
+                         (0, ["pass"] * 3 + ["finding"] + ["pass"] * 7))
 
     def test_the_target_reference_runs_a_frozen_raft_scenario(self):
         self.assertEqual(self.verdicts("--target", "reference", "--suite-version", "0.7",
