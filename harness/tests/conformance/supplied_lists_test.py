@@ -73,7 +73,7 @@ class ServersTest(program.ProgramTest):
                 [ "$(stat -c %s "$log" 2>/dev/null)" = 4096 ] || exec {REFERENCE} "$@"
                 {REFERENCE} "$@" 2>&1 | sed '{edit}' >&2
                 """, True)
-            self.ended(code, "run", "--ci", "cluster/nodes/damage/log_cut_at_4096",
+            self.ended(code, "run", "--strict", "cluster/nodes/damage/log_cut_at_4096",
                        "--target", "nats-streaming-server", "--server", wrapper)
 
 
