@@ -77,7 +77,7 @@ class WrongKeyOnNodes(Case):
                                  (0, "holds", set()), done.output)
                 self.assertNotIn("skipped", {one["verdict"] for one in done.scenarios.values()})
 
-    def test_each_fault_fails_the_cluster_row(self):
+    def test_each_fault_fails_the_row_of_its_requirement(self):
         for store, scenario, requirement in (
                 ("NodeResets", "each_in_turn", "A-node-wrong-key"),
                 ("NodeServesCiphertext", "one", "A-node-wrong-key"),
@@ -85,7 +85,8 @@ class WrongKeyOnNodes(Case):
                 ("NodeIgnoresKey", "all", "D-14")):
             with self.subTest(store=store, scenario=scenario):
                 done = run(store, WRONG_KEY + scenario)
-                self.assertEqual((done.rows["cluster"], done.broken), ("fails", {requirement}),
+                row = "cluster" if requirement == "A-node-wrong-key" else "wrong-key"
+                self.assertEqual((done.rows[row], done.broken), ("fails", {requirement}),
                                  done.output)
 
 
