@@ -168,7 +168,7 @@ class Installed(unittest.TestCase):
 
     def test_the_package_has_the_version_of_the_program_and_satisfies_older_ones(self):
         version = run(self.atrest, "--version", cwd=self.folder).split()[-1]
-        older = sorted(path.stem for path in (SOURCE / "scenarios/suites").iterdir())
+        older = sorted(path.stem for path in (SOURCE / "scenarios/suites").glob("*.json"))
         found = "\n".join(f"find_package(atrest {wanted} REQUIRED)"
                           for wanted in (f"{version} EXACT", *older))
         folder = self.project("versions", found, "TARGET reference")
