@@ -21,8 +21,9 @@ Series ReadSeries(JsonCursor& cursor) {
   if (const auto size = cursor.Find("size")) series.size = size->Unsigned(kSeriesBytesMax);
   if (const auto first = cursor.Find("first")) series.first = first->Unsigned(kSeriesCountMax);
   if (const auto noise = cursor.Find("noise")) series.noise = noise->Bool();
-  if (series.count * std::max<uint64_t>(series.size, series.text.size()) > kSeriesBytesMax)
-    cursor.Fail("the series is too large");
+  const uint64_t bytes = series.count * std::max<uint64_t>(series.size, series.text.size());
+  if (bytes > kSeriesBytesMax) cursor.Fail("the series is too large");
+  cursor.Expand(bytes + series.count * sizeof(std::string));
   cursor.Finish();
   return series;
 }

@@ -21,7 +21,7 @@ constexpr std::string_view kFactWords[] = {
     "failed", "single_node", "empty_disk", "removal", "erase", "purge_subject", "truncation",
     "damaged_block", "damaged_block_key", "damaged_index", "damaged_configuration",
     "damaged_consumer", "damaged_raft", "damaged_key", "damaged_state", "missing_file",
-    "last_of_subject", "up_to_sequence", "rollup", "nak", "early_removal",
+    "last_of_subject", "up_to_sequence", "rollup", "nak", "early_removal", "before_first", "direct",
     // A refusal trial or a crash state.
     "undone", "created_again", "second_start", "torn", "power_loss", "xfs", "unsynced_block",
     "unsynced_block_key", "unsynced_configuration", "unsynced_consumer",
@@ -312,6 +312,7 @@ class FactCollector {
 
   void ApplyToStream(const LookUp& step) {
     Touch(step.stream);
+    if (step.direct) Touch(step.stream, {"direct"});
     if (step.find != LookUp::Find::kNext) Touch(step.stream, {"last_of_subject"});
     if (step.before != 0 && !step.by_time) Touch(step.stream, {"up_to_sequence"});
   }
@@ -319,6 +320,7 @@ class FactCollector {
   void ApplyToStream(const Purge& purge) {
     NotePurge(purge.stream);
     if (!purge.subject.empty()) Touch(purge.stream, {"purge_subject"});
+    if (purge.before == 1) Touch(purge.stream, {"before_first"});
   }
 
   void ApplyToStream(const PutObject& put) {

@@ -57,6 +57,12 @@ std::string JsonCursor::Hex() const {
   return std::string(AsText(*decoded));
 }
 
+void JsonCursor::Expand(uint64_t bytes) const {
+  constexpr uint64_t kExpandedMax = uint64_t{1} << 30;
+  *expanded_ += bytes;
+  if (*expanded_ > kExpandedMax) Fail("the payloads of the scenario exceed 1 GiB in all");
+}
+
 std::string JsonCursor::Payload() const {
   if (value_->is_string()) return Text();
   if (!value_->is_object()) Fail("a payload is a string, {\"hex\": ...} or {\"repeat\": [...]}");
@@ -72,6 +78,7 @@ std::string JsonCursor::Payload() const {
     const uint64_t count = items[1].Unsigned(kPayloadMax);
     if (unit.size() * count > kPayloadMax) repeat.Fail("the payload is too large");
     const size_t size = unit.size() * count;
+    Expand(size);
     bytes.reserve(size);
     bytes.assign(unit, 0, size);
     while (bytes.size() < size) bytes.append(bytes, 0, size - bytes.size());
@@ -125,7 +132,7 @@ JsonCursor JsonCursor::Child(const std::string& token, const JsonCursor::Json& v
   std::string pointer = pointer_ + "/";  // RFC 6901
   for (const char& c : token)
     pointer += c == '~' ? "~0" : c == '/' ? "~1" : std::string_view(&c, 1);
-  return JsonCursor(file_, std::move(pointer), value);
+  return JsonCursor(file_, std::move(pointer), value, expanded_);
 }
 
 }  // namespace atrest::scenario

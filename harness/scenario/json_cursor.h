@@ -7,6 +7,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <nlohmann/json.hpp>
 #include <optional>
 #include <string>
@@ -23,7 +24,8 @@ class JsonCursor {
  public:
   using Json = nlohmann::json;
   // Borrows VALUE, which must outlive the cursor and all made from it.
-  JsonCursor(std::string file, const Json& value) : JsonCursor(std::move(file), "", value) {}
+  JsonCursor(std::string file, const Json& value)
+      : JsonCursor(std::move(file), "", value, std::make_shared<uint64_t>()) {}
 
   [[noreturn]] void Fail(const std::string& why) const;
 
@@ -36,6 +38,8 @@ class JsonCursor {
   std::string Hex() const;
   // A string (its UTF-8 bytes), {"hex": "00ff"}, or {"repeat": ["x", 100]}.
   std::string Payload() const;
+  // Fails if the document cannot have so many more bytes of series and repetitions.
+  void Expand(uint64_t bytes) const;
   std::vector<JsonCursor> Items() const;
   // Any value, as JSON text on one line.
   std::string Printed() const;
@@ -55,13 +59,18 @@ class JsonCursor {
   void Finish() const;
 
  private:
-  JsonCursor(std::string file, std::string pointer, const Json& value)
-      : file_(std::move(file)), pointer_(std::move(pointer)), value_(&value) {}
+  JsonCursor(std::string file, std::string pointer, const Json& value,
+             std::shared_ptr<uint64_t> expanded)
+      : file_(std::move(file)),
+        pointer_(std::move(pointer)),
+        value_(&value),
+        expanded_(std::move(expanded)) {}
   JsonCursor Child(const std::string& token, const Json& value) const;
 
   std::string file_;
   std::string pointer_;
   const Json* value_;
+  std::shared_ptr<uint64_t> expanded_;  // The bytes that the whole document has asked for.
   std::vector<std::string> taken_;
 };
 

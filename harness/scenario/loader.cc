@@ -197,6 +197,7 @@ Result<Scenario> LoadScenario(const std::string& file, const std::string& id, st
     CheckSteps(steps, scenario);
     if (const auto old = cursor.Find(kOldStores); old && old->Bool())
       scenario = Aged(*old, std::move(scenario));
+    cursor.Allow("compare");  // It matters only if the scenario runs on two servers.
     cursor.Finish();
     return scenario;
   } catch (const LoadError& error) {

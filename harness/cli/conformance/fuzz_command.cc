@@ -20,7 +20,9 @@
 #include "harness/conformance/runner/calibrate.h"
 #include "harness/conformance/runner/summary.h"
 #include "harness/conformance/targets/inproc/targets.h"
+#include "harness/conformance/targets/registry.h"
 #include "harness/drivers/process/interruption.h"
+#include "harness/drivers/process/jobs.h"
 #include "harness/drivers/process/setup_error.h"
 #include "harness/scenario/needs.h"
 #include "harness/scenario/print.h"
@@ -60,6 +62,7 @@ struct FuzzArguments {
   uint64_t driver_seed = 1;
   bool has_case_time = false;
   bool has_steps = false;
+  bool has_jobs = false;
   bool list = false;
   bool no_oracles = false;
   bool strict = false;
@@ -472,7 +475,9 @@ void AddFuzzCommand(options::Verb program, RunVerb& chosen) {
       .Called(kSeconds)
       .ShowDefault()
       .Within(0, 1'000'000);
-  AddJobsOption(verb, arguments->jobs.jobs, "Number of cases to run in parallel");
+  verb.Take("--jobs", arguments->jobs.jobs,
+            "Number of cases to run in parallel; by default, as many as `atrest run` takes")
+      .Within(1, runner::kJobsMax);
   verb.Take("--shard", arguments->shard,
             "Split the cases into N shards and run only shard I, counting from 0")
       .ShowDefault();
@@ -517,8 +522,10 @@ void AddFuzzCommand(options::Verb program, RunVerb& chosen) {
     arguments->has_steps = verb.Of("--steps").IsGiven();
     if (!verb.Of("--target").IsGiven() && !arguments->target.server.empty())
       arguments->target.name.clear();
+    arguments->has_jobs = verb.Of("--jobs").IsGiven();
     chosen = [arguments] {
       ResolveTarget(arguments->target, arguments->root);
+      if (!arguments->has_jobs) arguments->jobs.jobs = driver::DefaultJobs(arguments->target.name);
       return RunFuzz(*arguments);
     };
   });

@@ -229,7 +229,7 @@ std::vector<std::string> VariantPatterns(const RunArguments& arguments, const su
     return patterns;
   }
   for (const std::string& id :
-       ValueOr(suite.LoadCiVariants(target.version, arguments.version), ExitCode::kHarnessFailed)) {
+       ValueOr(suite.LoadCiVariants(target.version, arguments.version), ExitCode::kUsage)) {
     if (!arguments.names_scenarios ||
         std::ranges::count(arguments.patterns, suite::OriginalOf(id)) == 0)
       patterns.push_back(id);

@@ -278,6 +278,7 @@ bool Judge::Weigh(std::vector<Found> all, bool is_ending) {
     must_start_ = must_start_ || (found.by_model && found.about_start);
     if (!IsAskedFor(found.finding)) continue;
     if (found.by_model) CiteLoss(found.finding);
+    NoteLoss(found.finding);
     found.finding.is_harmless =
         oracles_.kept() != nullptr && found.finding.cause == verdict::kNonceCounterCause;
     if (StateFindings::Takes(found.finding)) {
@@ -487,6 +488,10 @@ bool Judge::ObserveSurvey(const scenario::Step& step, const Observation& seen) {
     survey.Add(found.front());
   } else {
     found = survey.Observe(results_.size(), step.action, seen, "");
+  }
+  for (verdict::Finding& finding : found) {
+    finding.step = results_.size();
+    NoteLoss(finding);
   }
   if (is_checking_finally_) NoteFinalCheck(step, seen, std::move(found));
   NoteResult({seen});

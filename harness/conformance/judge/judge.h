@@ -46,7 +46,11 @@ struct Judged {
   std::vector<Found> findings;
   size_t last = 0;  // the step that the scenario ended with, an index
   PublishTally publishes = {};
+  std::set<size_t> lasting_losses = {};  // The steps whose losses no disturbance explains.
 };
+
+inline constexpr char kEndedAtLoss[] =
+    "A history ended early, because its next step needed a stream or a consumer that was lost.";
 
 // No expectation of SCENARIO says what is right: oracles alone do.
 inline bool JudgesItself(const scenario::Scenario& scenario) {
@@ -84,7 +88,11 @@ class Judge {
   std::vector<scenario::Step> PlanSurvey();
   // The steps that check the state of a single JetStream server, if it has recovered and passed.
   std::vector<scenario::Step> PlanFinalCheck();
-  // Judges a step of either plan. Those of a survey do not affect the kind of the verdict.
+  // The reads with which the history ends before step `next`, which needs something that is lost.
+  std::vector<scenario::Step> PlanEarlyEnd(size_t next);
+  // The losses that the models have seen since the last call.
+  std::vector<verdict::Finding> TakeLosses();
+  // Judges a step of any plan. Those of a survey do not affect the kind of the verdict.
   // Returns false if no more can follow.
   bool ObserveSurvey(const scenario::Step& step, const verdict::Observation& seen);
   // Reports that the survey could not be completed, which leaves the extent of a loss unknown.
@@ -100,6 +108,7 @@ class Judge {
   void Note(const scenario::Step& step, const std::vector<verdict::Observation>& seen);
   void NoteRefusedNodes(const scenario::Step& step, const std::vector<verdict::Observation>& seen);
   void NoteResult(const std::vector<verdict::Observation>& seen);
+  void NoteLoss(const verdict::Finding& finding);
   void AttachCircumstances();
   void NoteLog(const verdict::Observation& seen);
   void NoteReports(const scenario::Action& action, const std::vector<verdict::Observation>& seen);
@@ -157,6 +166,7 @@ class Judge {
   std::set<std::string> refused_nodes_;  // whose last start was refused, as `may_refuse` allows
   PublishTally publishes_;
   StateFindings state_findings_;
+  std::vector<verdict::Finding> losses_;
   bool is_checking_finally_ = false;
   std::vector<std::string> final_trace_;  // Reports show it only with a finding.
   std::vector<scenario::StepResult> results_;  // By the index of the step.

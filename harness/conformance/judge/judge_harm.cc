@@ -96,6 +96,8 @@ void Judge::ConcludeDifference() {
 void Judge::ConcludeHarm() {
   if (oracles_.kept() == nullptr) return;
   verdict_.is_imitation = ToleratesDifferences() && !verdict_.self;
+  if (scenario_.cluster && JudgesItself(scenario_) && oracles_.kept()->MissedDeletion())
+    NoteUnchecked("No idle channel was deleted in time, so none was seen to stay deleted.");
   const std::optional<verdict::Finding>& harm = oracles_.kept()->harm();
   if (!harm || !IsAskedFor(*harm) || verdict_.obstacle == verdict::Obstacle::kSetup) return;
   const bool gathers = options_.oracles == Options::Oracles::kAll;

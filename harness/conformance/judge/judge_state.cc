@@ -49,7 +49,6 @@ void Judge::NoteFinalCheck(const scenario::Step& step, const verdict::Observatio
     if (!IsOlder(verdict::Check::kFinalState, finding.check))
       finding.check = verdict::Check::kFinalState;
     if (!options_.profile.Has(finding.check)) continue;
-    finding.step = results_.size();
     if (finding.oracle == verdict::Oracle::kUnchecked) {
       NoteUnchecked(finding.message);
     } else if (IsAskedFor(finding)) {
@@ -85,7 +84,7 @@ void Judge::ConcludeStateAfterEnd() {
     const bool is_grave = finding.check == verdict::Check::kDefinitions ||
                           verdict::HarmOf(finding) == verdict::Harm::kLoss;
     if (!is_grave || verdict_.obstacle == verdict::Obstacle::kSetup) continue;
-    finding.check = verdict::Check::kHiddenHarm;
+    finding.check = std::max(verdict::Check::kHiddenHarm, finding.check, verdict::IsOlder);
     if (options_.oracles == Options::Oracles::kAll) {
       Gather(std::move(found));
     } else if (verdict_.kind == verdict::Kind::kFail) {

@@ -1,9 +1,11 @@
 // Gives a verdict what the policy needs to hold its failures against the known defects.
 #include <algorithm>
 #include <memory>
+#include <utility>
 
 #include "harness/conformance/judge/jetstream/survey.h"
 #include "harness/conformance/judge/judge.h"
+#include "harness/conformance/judge/stan/kept_state.h"
 
 namespace atrest::judge {
 
@@ -22,6 +24,24 @@ std::vector<scenario::Step> Judge::PlanSurvey() {
   return has_ended_early || (has_lost && verdict_.kind == Kind::kPass)
              ? survey.Plan(scenario_, History())
              : std::vector<scenario::Step>();
+}
+
+std::vector<scenario::Step> Judge::PlanEarlyEnd(size_t next) {
+  NoteUnchecked(kEndedAtLoss);
+  now_ = next;  // A shrunk scenario must keep the step that leads to these reads.
+  is_checking_finally_ = true;
+  return oracles_.survey().Plan(scenario_, History());
+}
+
+void Judge::NoteLoss(const verdict::Finding& finding) {
+  if (finding.oracle == Oracle::kModel && std::ranges::any_of(finding.impacts, verdict::IsLoss))
+    losses_.push_back(finding);
+}
+
+std::vector<verdict::Finding> Judge::TakeLosses() {
+  const KeptState* const kept = oracles_.kept();
+  if (kept != nullptr && kept->harm() && kept->harm()->step == now_) NoteLoss(*kept->harm());
+  return std::exchange(losses_, {});
 }
 
 void Judge::BreakOffSurvey(const std::string& why, Kind kind) {

@@ -49,6 +49,13 @@ bool IsExposure(const Failure& failure) {
   return verdict::HarmOf(failure.finding()) == Harm::kExposure;
 }
 
+// The files of a node may lag behind even when its cluster has lost something else for good.
+bool IsLastingLoss(const Attempt& attempt, const Failure& failure) {
+  const verdict::Finding& finding = failure.finding();
+  return verdict::HarmOf(finding) == Harm::kLoss && finding.oracle != verdict::Oracle::kDisk &&
+         attempt.lasting_losses.contains(finding.step);
+}
+
 bool WasReplaced(std::span<const Attempt> attempts, size_t index) {
   return index + 1 < attempts.size() && attempts[index + 1].reason != Retry::kAlone;
 }
@@ -137,6 +144,7 @@ Retry RetryForDisturbance(std::span<const Attempt> attempts, const Mode& mode) {
   if (leading.kind() != Kind::kFail && leading.kind() != Kind::kUndecided) return Retry::kNone;
   // The saved run then keeps the evidence.
   if (mode.is_ci && std::ranges::any_of(NewFailuresOf(verdict), IsExposure)) return Retry::kNone;
+  if (leading.is_new() && IsLastingLoss(last, leading)) return Retry::kNone;
   size_t repeats = 0;
   bool was_seen = false;
   for (size_t at = attempts.size() - 1; at > 0; --at, ++repeats) {
@@ -165,15 +173,23 @@ std::string WhyReplaced(const Attempt& replaced, Retry reason) {
   return reason == Retry::kMorePatiently ? "a first attempt timed out: " + message : "";
 }
 
-void KeepHarm(const verdict::Verdict& replaced, bool was_disturbed, verdict::Verdict& verdict) {
-  for (const Failure& failure : NewFailuresOf(replaced)) {
+void KeepHarm(const Attempt& replaced, verdict::Verdict& verdict) {
+  constexpr char kUnconfirmed[] =
+      "A disturbed attempt lacked data that may only have been late, so it was repeated.";
+  const bool was_disturbed = replaced.lost_leader || !replaced.disturbance.empty();
+  for (const Failure& failure : NewFailuresOf(replaced.verdict)) {
     const auto is_same = [&](const Failure& other) {
       return verdict::IsSameDefect(other.finding(), failure.finding());
     };
-    const bool stays = failure.is_violation() &&
-                       (was_disturbed ? IsExposure(failure) || verdict::IsPanic(failure.finding())
-                                      : CountsOnce(failure.finding()));
-    if (!stays || std::ranges::any_of(FailuresOf(verdict), is_same)) continue;
+    if (!failure.is_violation() || !CountsOnce(failure.finding()) ||
+        std::ranges::any_of(FailuresOf(verdict), is_same))
+      continue;
+    if (was_disturbed && !IsExposure(failure) && !verdict::IsPanic(failure.finding()) &&
+        !IsLastingLoss(replaced, failure)) {
+      if (std::ranges::count(verdict.unchecked, kUnconfirmed) == 0)
+        verdict.unchecked.emplace_back(kUnconfirmed);
+      continue;
+    }
     verdict::Finding& kept = verdict.findings.emplace_back(failure.finding());
     kept.suite = failure.suite();
   }
@@ -233,9 +249,7 @@ verdict::Verdict VerdictOfAttempts(std::span<const Attempt> attempts, const Atte
     if (!why.empty()) verdict.trace.insert(verdict.trace.begin(), why);
   }
   for (size_t at = 0; at < attempts.size(); ++at) {
-    const Attempt& attempt = attempts[at];
-    if (WasReplaced(attempts, at))
-      KeepHarm(attempt.verdict, attempt.lost_leader || !attempt.disturbance.empty(), verdict);
+    if (WasReplaced(attempts, at)) KeepHarm(attempts[at], verdict);
   }
   return verdict;
 }

@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <functional>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <vector>
@@ -31,8 +32,9 @@ inline constexpr size_t kRaceAttemptsMax = 3;
 struct Attempt {
   verdict::Verdict verdict;  // It is decided.
   Retry reason = Retry::kNone;
-  bool lost_leader = false;      // A leader lost its role although no step asked for that.
-  std::string disturbance = {};  // What else the driver has noticed; empty if nothing.
+  bool lost_leader = false;              // A leader lost its role although no step asked for that.
+  std::string disturbance = {};          // What else the driver has noticed; empty if nothing.
+  std::set<size_t> lasting_losses = {};  // The steps whose losses have outlasted that.
 };
 
 struct AttemptRules {
@@ -48,7 +50,7 @@ Retry NextAttempt(std::span<const Attempt> attempts, const AttemptRules& rules);
 
 // Of the attempts that were not replaced, a failure stays if it occurs twice, if it is a loss, an
 // exposure or a panic, or if none is clean. Of a replaced attempt, those three stay as additional
-// findings, except for a loss that a disturbance may have feigned.
+// findings, except for a loss that has not outlasted a disturbance, which gives a note.
 verdict::Verdict VerdictOfAttempts(std::span<const Attempt> attempts, const AttemptRules& rules);
 
 // The same rule for a report that shows what every attempt has seen. The verdict of all attempts

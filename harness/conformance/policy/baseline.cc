@@ -46,43 +46,85 @@ bool HasReached(const Verdict& baseline, const verdict::Finding& loss) {
          end.step >= loss.step;
 }
 
-// Known races would lead to ever more attempts, so a loss of a later attempt must have recurred.
-void ChallengeLosses(const Verdict& own, std::span<const Attempt> attempts,
-                     std::span<const Verdict> baseline, const Mode& mode, Verdict& counted) {
-  for (const Failure& failure : AcceptedLossesOf(own, mode)) {
-    const verdict::Finding& loss = failure.finding();
+// The violations that fail no run only on our word. A baseline must confirm them.
+std::vector<Failure> AcceptedByAtrest(const Verdict& verdict, const Mode& mode) {
+  std::vector<Failure> accepted = FailuresOf(verdict);
+  std::erase_if(accepted, [&](const Failure& failure) {
+    const bool would_count =
+        mode.is_strict || mode.is_ci || failure.suite() == verdict::Suite::kConformance;
+    const verdict::Rule rule = RuleOf(failure, mode);
+    return !would_count || !failure.is_violation() ||
+           !(rule == verdict::Rule::kKnownDefect ||
+             (rule == verdict::Rule::kListed && failure.finding().listing.is_supplied));
+  });
+  return accepted;
+}
+
+// A run has hundreds of the other known failures, whose places and sizes depend on timing. So they
+// are compared by their kind, and must show every time.
+bool IsComparedBySize(const verdict::Finding& known) {
+  return known.accepted_by == verdict::Rule::kKnownDefect &&
+         std::ranges::any_of(known.impacts, verdict::IsLoss);
+}
+
+bool ShowsKnown(const Verdict& own, const verdict::Finding& known, const Verdict& other) {
+  const auto is_alike = [&](const verdict::Finding& seen) {
+    return seen.requirement == known.requirement && seen.symptom == known.symptom;
+  };
+  if (!IsComparedBySize(known) &&
+      (std::ranges::any_of(FailuresOf(other), is_alike, &Failure::finding) ||
+       std::ranges::any_of(other.survey, is_alike)))
+    return true;
+  return FailureComparison(own, other).RecursInSize(known);
+}
+
+// How often the baseline must lack a known failure; 0 if no number is enough.
+size_t AttemptsToRefute(const verdict::Finding& known, const verdict::Recurrence& counts) {
+  if (IsComparedBySize(known)) return BaselineAttemptsFor(counts);
+  return counts.seen == counts.attempts ? kFlakyBaselineAttempts : 0;
+}
+
+// Known races would lead to ever more attempts, so a failure of a later attempt must have recurred.
+void ChallengeKnown(const Verdict& own, std::span<const Attempt> attempts,
+                    std::span<const Verdict> baseline, const Mode& mode, Verdict& counted) {
+  for (const Failure& failure : AcceptedByAtrest(own, mode)) {
+    const verdict::Finding& known = failure.finding();
     verdict::Recurrence recurrence{.attempts = attempts.size()};
     for (const Attempt& attempt : attempts)
-      recurrence.seen += FailureComparison(own, attempt.verdict).RecursInSize(loss) ? 1 : 0;
+      recurrence.seen += ShowsKnown(own, known, attempt.verdict) ? 1 : 0;
     if (recurrence.seen < 2 && &own != &attempts.front().verdict) continue;
     std::set<std::vector<size_t>> sizes;
     for (const Verdict& other : baseline) {
-      const bool recurs = FailureComparison(own, other).RecursInSize(loss);
-      if (!recurs && !HasReached(other, loss)) continue;
+      const bool recurs = ShowsKnown(own, known, other);
+      if (!recurs && !HasReached(other, known)) continue;
       ++recurrence.baseline_attempts;
       recurrence.baseline_seen += recurs ? 1 : 0;
-      sizes.insert(SizesOfHarm(loss, other));
+      if (IsComparedBySize(known)) sizes.insert(SizesOfHarm(known, other));
     }
     verdict::Finding& finding = CopyOf(failure, counted);
     finding.recurrence = recurrence;
     // If the size varies on both sides, one of them has the largest by chance.
     const bool is_steady = sizes.size() == 1 || recurrence.seen == recurrence.attempts;
     if (recurrence.baseline_seen > 0 || !is_steady ||
-        recurrence.baseline_attempts < BaselineAttemptsFor(recurrence))
+        recurrence.baseline_attempts < AttemptsToRefute(known, recurrence))
       continue;
     finding.known.clear();
+    finding.listing = {};
     finding.has_signature = false;
-    finding.beyond_baseline = "the loss fits " + loss.defect + ", but the baseline loses less";
+    finding.beyond_baseline =
+        IsComparedBySize(known)
+            ? "the loss fits " + known.defect + ", but the baseline loses less"
+            : "the failure is a known one of this release, but the baseline does not have it";
   }
 }
 
-bool HasOpenLoss(std::span<const Attempt> compared, size_t baseline_attempts, const Mode& mode) {
+bool HasUnconfirmed(std::span<const Attempt> compared, size_t baseline_attempts, const Mode& mode) {
   for (const Attempt& attempt : compared) {
-    for (const Failure& loss : AcceptedLossesOf(attempt.verdict, mode)) {
-      const verdict::Recurrence& counts = loss.finding().recurrence;
+    for (const Failure& known : AcceptedByAtrest(attempt.verdict, mode)) {
+      const verdict::Recurrence& counts = known.finding().recurrence;
       if (baseline_attempts == 0) return true;
       if (counts.attempts > 0 && counts.baseline_seen == 0 &&
-          counts.baseline_attempts < BaselineAttemptsFor(counts) &&
+          counts.baseline_attempts < AttemptsToRefute(known.finding(), counts) &&
           std::cmp_less(baseline_attempts - counts.baseline_attempts, kBaselineTimeoutsMax))
         return true;
     }
@@ -102,7 +144,7 @@ Verdict WithRecurrences(const Verdict& own, std::span<const Attempt> attempts,
                         std::span<const Verdict> baseline, const Mode& mode) {
   const std::vector<Failure> failures = NewFailuresOf(own);
   Verdict counted = own;
-  if (!baseline.empty()) ChallengeLosses(own, attempts, baseline, mode, counted);
+  if (!baseline.empty()) ChallengeKnown(own, attempts, baseline, mode, counted);
   if (failures.empty()) return counted;
   for (const Failure& failure : failures)
     CopyOf(failure, counted).recurrence = {.attempts = attempts.size()};
@@ -130,17 +172,6 @@ Verdict WithRecurrences(const Verdict& own, std::span<const Attempt> attempts,
 
 }  // namespace
 
-std::vector<Failure> AcceptedLossesOf(const Verdict& verdict, const Mode& mode) {
-  std::vector<Failure> losses = FailuresOf(verdict);
-  std::erase_if(losses, [&](const Failure& failure) {
-    const bool would_count =
-        mode.is_strict || mode.is_ci || failure.suite() == verdict::Suite::kConformance;
-    return !would_count || RuleOf(failure, mode) != verdict::Rule::kKnownDefect ||
-           std::ranges::none_of(failure.finding().impacts, verdict::IsLoss);
-  });
-  return losses;
-}
-
 std::vector<Attempt> Compared(std::span<const Attempt> attempts, std::span<const Verdict> baseline,
                               const Mode& mode) {
   std::vector<Attempt> compared(attempts.begin(), attempts.end());
@@ -154,7 +185,7 @@ Retry NextWithBaseline(std::span<const Attempt> compared, std::span<const Verdic
                        const AttemptRules& rules) {
   if (const Retry own = NextAttempt(compared, rules); own != Retry::kNone) return own;
   const Verdict verdict = VerdictOfAttempts(compared, rules);
-  bool has_violation = HasOpenLoss(compared, baseline.size(), rules.mode);
+  bool has_violation = HasUnconfirmed(compared, baseline.size(), rules.mode);
   size_t wanted = has_violation ? baseline.size() + 1 : 0;
   if (HasFlakyViolation(compared, rules)) wanted = std::max(wanted, kFlakyBaselineAttempts);
   for (const Failure& failure : NewFailuresOf(verdict)) {

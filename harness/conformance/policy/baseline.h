@@ -11,17 +11,15 @@
 
 namespace atrest::policy {
 
-// The losses that fail no run only because a signature accepts them. A baseline must confirm that.
-std::vector<Failure> AcceptedLossesOf(const verdict::Verdict& verdict, const Mode& mode);
-
 // Returns the attempts with the recurrence of each new failure, and decided again in its light.
-// An accepted loss becomes a regression if the baseline steadily loses less.
+// What only a signature or a supplied list accepts becomes a regression if the baseline steadily
+// lacks it, or loses less.
 std::vector<Attempt> Compared(std::span<const Attempt> attempts,
                               std::span<const verdict::Verdict> baseline, const Mode& mode);
 
 // NextAttempt for a run that has a baseline. That gets one attempt unless `rules.is_alone`, and
 // otherwise up to 20, the more the rarer the failure is. `compared` is the result of Compared.
-// For an accepted loss, the baseline gets all its attempts at once.
+// For an accepted failure, the baseline gets all its attempts at once.
 Retry NextWithBaseline(std::span<const Attempt> compared,
                        std::span<const verdict::Verdict> baseline, const AttemptRules& rules);
 

@@ -18,14 +18,22 @@ const KnownFailures* WorkloadListFor(const Verdict& verdict, const Lists& lists)
   return lists.of_workloads && suite::IsWorkload(verdict.scenario) ? &*lists.of_workloads : nullptr;
 }
 
+// A list cannot have rejected what only a newer scenario or check finds.
+bool IsRejected(const std::string& defect, const Failure& failure, const Lists& lists) {
+  return lists.rejected.contains(defect) &&
+         !(lists.supplement && lists.supplement->IsNewer(failure));
+}
+
 void NoteListing(const Lists& lists, const Verdict& verdict, Finding& finding) {
   if (!finding.known.empty()) return;
   const Failure failure(verdict, finding);
   verdict::Listing& listing = finding.listing;
   const KnownFailures* const workloads = WorkloadListFor(verdict, lists);
   if (listing.reason.empty() && workloads != nullptr) listing = workloads->ListingOf(failure);
+  if (IsRejected(listing.defect, failure, lists)) listing = {};
   if (listing.reason.empty() && lists.known) listing = lists.known->ListingOf(failure);
   if (listing.reason.empty() && lists.supplement) listing = lists.supplement->ListingOf(failure);
+  if (IsRejected(listing.defect, failure, lists)) listing = {};
 }
 
 // Whether an additional finding may follow from a failure that is disputed, or listed by its name.
@@ -52,7 +60,8 @@ void NoteDisputeAndConsequences(const Lists& lists, Verdict& verdict) {
 // These checks see known defects in passing, in scenarios that are about something else.
 bool IsLeftToSignatures(const Finding& finding) {
   return finding.check == verdict::Check::kDefinitions ||
-         finding.check == verdict::Check::kHiddenHarm;
+         finding.check == verdict::Check::kHiddenHarm ||
+         finding.check == verdict::Check::kNarrowDoubts;
 }
 
 // A failure such as a wait in vain costs what the reads after it have found to be lost.
@@ -87,6 +96,7 @@ void NoteSignatures(const Lists& lists, const Question& question, Verdict& verdi
       defect = shrunk == question.when_shrunk.end() ? nullptr : shrunk->second;
     }
     if (defect == nullptr || !matched->listing.reason.empty() ||
+        IsRejected(defect->id, {verdict, *matched}, lists) ||
         (is_workload && verdict::SuiteProfile::OfCrashLists().Has(matched->check)))
       continue;
     Finding& finding =

@@ -348,7 +348,25 @@ void KnownFailures::ResolveDefects(const suite::ScorecardRules& rules) {
 
 verdict::Listing KnownFailures::ListingFor(const std::string& reason) const {
   const auto cited = defects_.find(reason);
-  return {InOneLine(reason), cited == defects_.end() ? "" : cited->second};
+  return {InOneLine(reason), cited == defects_.end() ? "" : cited->second,
+          origin_ != Origin::kUser};
+}
+
+std::set<std::string> KnownFailures::DefectsLeftOutBy(const KnownFailures& users) const {
+  const std::set<std::string> named = users.NamedScenarios();
+  std::set<std::string> shown;
+  std::set<std::string> accepted = {""};
+  for (const auto& [reason, defect] : users.defects_) accepted.insert(defect);
+  const auto note = [&](const std::string& id, const std::string& reason, bool is_race) {
+    if (named.contains(id)) accepted.insert(ListingFor(reason).defect);
+    if (!is_race && id.find("/upgrade/") == std::string::npos)
+      shown.insert(ListingFor(reason).defect);
+  };
+  for (const auto& [id, entry] : entries_) note(id, entry.reason, /*is_race=*/false);
+  for (const auto& [line, entry] : findings_)
+    note(entry.scenarios, entry.reason, entry.requirement == kMayPass);
+  std::erase_if(shown, [&](const std::string& defect) { return accepted.contains(defect); });
+  return shown;
 }
 
 verdict::Listing KnownFailures::ListingOf(const Failure& failure) const {

@@ -59,6 +59,10 @@ class KnownFailures {
   // Looks up which defect each reason cites. Until then, none cites any.
   void ResolveDefects(const suite::ScorecardRules& rules);
 
+  // The defects that any whole run shows according to this list, and that the user's list neither
+  // cites nor has a scenario of.
+  std::set<std::string> DefectsLeftOutBy(const KnownFailures& users) const;
+
   // The entry that matches. A scenario that may pass has one even if it has passed.
   verdict::Listing ListingOf(const Failure& failure) const;
   // Whether an entry for this very scenario matches its failure.

@@ -229,6 +229,12 @@ class ListChooser {
 
   Status Supplement(const KnownFailures& users) {
     ATREST_ASSIGN(const auto version, SuiteOfList(users, suite_));
+    // A list from before the variants has never had a say about what signatures accept.
+    const auto profile = verdict::SuiteProfile::Of(version ? version->version : "");
+    if (profile.Has(verdict::SuiteFeature::kVariantsOfHistories) && !is_adapter()) {
+      ATREST_ASSIGN(const auto supplied, Supplied(ListsOf::kScenarios));
+      if (!supplied.empty()) lists_.rejected = supplied.front().DefectsLeftOutBy(users);
+    }
     if (!version) return {};
     const std::string plain = FileOf(ShippedTarget(), request_.of);
     const ReleaseLists releases = ByRelease(plain);

@@ -27,6 +27,8 @@ struct Lists {
   std::optional<std::set<std::string>> scenario_ids = {};
   std::optional<ListSupplement> supplement = {};
   std::string supplement_notice = {};
+  // The user's list leaves these defects out, so no signature or supplied list accepts them.
+  std::set<std::string> rejected = {};
   std::optional<KnownFailures> of_workloads = {};  // A supplied list, beside the one in use.
   std::vector<KnownFailures> related = {};         // Where --update looks for reasons.
 };

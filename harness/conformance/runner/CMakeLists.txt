@@ -4,7 +4,7 @@ atrest_library(harness_conformance_runner
           failure_recorder.cc failure_text.cc saved_secrets.cc scenario_attempts.cc
           workspace.cc served.cc jetstream/account_paths.cc
           own_format/adaptation.cc own_format/blind_damage.cc own_format/experiment.cc
-          own_format/cipher_switch.cc refused_change.cc
+          own_format/cipher_switch.cc refused_change.cc attempt.cc loss_watch.cc
           own_format/plaintext_copy.cc own_format/alterations.cc own_format/altered_stores.cc
           own_format/compare_ciphertexts.cc own_format/equal_runs.cc
           own_format/scrambled_scenario.cc own_format/store_image.cc own_format/trial_target.cc

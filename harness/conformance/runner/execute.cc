@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "harness/conformance/runner/evidence_notes.h"
+#include "harness/conformance/runner/loss_watch.h"
 #include "harness/conformance/runner/own_format/adaptation.h"
 #include "harness/conformance/runner/own_format/cipher_switch.h"
 #include "harness/conformance/runner/perform.h"
@@ -35,28 +36,37 @@ class Execution {
         performer_(scenario, driver, suite, fixtures),
         cipher_switch_(driver.Info().ciphers),
         snapshots_(scenario, driver),
+        losses_(scenario, driver),
         judge_(scenario, driver, options, OnReference(fixtures)) {}
 
   Executed Run() {
-    if (!IsInTrouble() && !LacksSomething() && HasNodes()) {
+    if (options_.peer != nullptr || (!IsInTrouble() && !LacksSomething() && HasNodes())) {
       if (options_.record && options_.disk && options_.oracles != ExecuteOptions::Oracles::kNone)
         driver_.StartRecording();
       if (options_.oracles != ExecuteOptions::Oracles::kNone &&
           options_.profile.Has(verdict::Check::kReportedState))
         driver_.WatchState();
-      for (size_t i = 0; i < scenario_.steps.size() && !EndsWith(i); ++i) {
-      }
-      const Status surveyed = options_.surveys ? Survey() : Status();
+      const Status surveyed = DoAllSteps();
       if (!surveyed.ok()) judge_.BreakOffSurvey(surveyed.message());
     }
     Executed executed = judge_.Conclude();
     snapshots_.Conclude(executed.verdict);
     cipher_switch_.Conclude(executed.verdict);
     notes_.Conclude(executed.verdict);
+    executed.lasting_losses = losses_.lasting();
     return executed;
   }
 
  private:
+  // An error is one of the survey.
+  Status DoAllSteps() {
+    for (size_t i = 0; i < scenario_.steps.size(); ++i) {
+      if (options_.ends_at_loss && losses_.Prevents(i)) return DoSurvey(judge_.PlanEarlyEnd(i));
+      if (EndsWith(i)) break;
+    }
+    return options_.surveys ? Survey() : Status();
+  }
+
   judge::OnReference OnReference(env::FileSystem& fixtures) {
     if (options_.reference == nullptr) return {};
     beside_.emplace(scenario_, *options_.reference, suite_, fixtures);
@@ -108,8 +118,14 @@ class Execution {
   bool EndsWith(size_t index) {
     const scenario::Step& step = scenario_.steps[index];
     if (!judge_.CanDo(index, step)) return false;
-    const auto is_over = Do(index, step);
+    const auto is_over = options_.peer != nullptr ? DoBesidePeer(index) : Do(index, step);
     return is_over.ok() ? is_over.value() : judge_.BreakOff(is_over.status().message());
+  }
+
+  Result<bool> DoBesidePeer(size_t index) {
+    ATREST_ASSIGN(const bool is_admitted, options_.peer->Admits(index));
+    if (!is_admitted) return false;
+    return options_.peer->Follow(index, performer_.Perform(scenario_.steps[index], {}), performer_);
   }
 
   // Sets `replacement` if another step was performed in place of `planned`.
@@ -147,7 +163,9 @@ class Execution {
       ATREST_ASSIGN(const auto known, suite_.KnownContents(golden->name));
       judge_.Adopt(known);
     }
-    return judge_.Observe(step, seen);
+    ATREST_ASSIGN(const bool is_over, judge_.Observe(step, seen));
+    losses_.Observe(step, judge_.TakeLosses());
+    return is_over;
   }
 
   // A restart changes the store, so one that is to be saved gets its files back.
@@ -182,6 +200,7 @@ class Execution {
       const scenario::Step& step = replacement ? *replacement : planned;
       if (keeper != nullptr) ATREST_TRY(keeper->After(index, step, seen, driver_));
       if (!judge_.ObserveSurvey(step, seen.front())) break;
+      losses_.Observe(step, judge_.TakeLosses());
       ++index;
     }
     return {};
@@ -195,6 +214,7 @@ class Execution {
   Performer performer_;
   CipherSwitch cipher_switch_;
   SnapshotWatch snapshots_;
+  LossWatch losses_;
   EvidenceNotes notes_;
   scenario::Action last_start_;
   bool is_killed_ = false;           // By the latest step, which was an overlap.
@@ -207,7 +227,7 @@ class Execution {
 Executed ExecuteWith(const scenario::Scenario& scenario, driver::Driver& driver, const Suite& suite,
                      env::FileSystem& fixtures, ExecuteOptions options) {
   options.profile = options.profile.Within(suite.ProfileOf());
-  if (!scenario::HasOwnFormat(driver.Info().capabilities))
+  if (options.peer != nullptr || !scenario::HasOwnFormat(driver.Info().capabilities))
     return Execution(scenario, nullptr, driver, suite, fixtures, options).Run();
   Adaptation adaptation(scenario, options.oracles != ExecuteOptions::Oracles::kNone);
   Executed executed =

@@ -34,15 +34,32 @@ class StepObserver {
   }
 };
 
+class Performer;
+
+// A second server as the oracle. It decides which steps two servers can share.
+class Peer {
+ public:
+  virtual ~Peer() = default;
+  // Whether the step is performed.
+  virtual Result<bool> Admits(size_t index) = 0;
+  // Compares what the target has shown, on which it may perform further steps. Returns whether the
+  // scenario is over.
+  virtual Result<bool> Follow(size_t index, Result<std::vector<verdict::Observation>> seen,
+                              Performer& target) = 0;
+};
+
 struct ExecuteOptions : judge::Options {
   // A fresh reference, which does the same steps: the oracle "reference". nullptr: it is not asked.
   driver::Driver* reference = nullptr;
+  Peer* peer = nullptr;  // If it is set, it is the only oracle.
   StepObserver* observer = nullptr;
   bool record = true;  // The target's file system calls are recorded for the disk oracle.
   // After a failure, further steps establish what remains (judge/survey.h).
   bool surveys = false;
   // Without a failure, they check the state of a server that has recovered.
   bool checks_finally = false;
+  // They take the place of the remaining steps as soon as one needs something that is lost.
+  bool ends_at_loss = false;
   // Is told of those steps, whose indices follow the scenario's. The files are then put back.
   StepObserver* survey_keeper = nullptr;
 };

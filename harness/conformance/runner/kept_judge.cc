@@ -287,6 +287,7 @@ Result<verdict::Verdict> KeptScenario::Judge(const KeptHead& head, const Suite& 
     options.surveys = scenario::IsOfJetstream(scenario_) || driver.Has(scenario_.steps.size()) ||
                       verdict_.kind == verdict::Kind::kUndecided;
     options.checks_finally = driver.Has(scenario_.steps.size());
+    options.ends_at_loss = std::ranges::count(verdict_.unchecked, judge::kEndedAtLoss) > 0;
     auto verdict = ExecuteWith(scrambled.scenario(), driver, suite, fixtures, options).verdict;
     scrambled.RestoreMessages(verdict);
     // The releases without experiments made no survey.

@@ -1,21 +1,17 @@
 #include "harness/conformance/runner/scenario_attempts.h"
 
 #include <algorithm>
-#include <array>
 #include <iterator>
 #include <optional>
 #include <set>
 #include <utility>
 #include <vector>
 
-#include "harness/conformance/policy/baseline.h"
+#include "harness/conformance/runner/attempt.h"
 #include "harness/conformance/runner/failure_recorder.h"
 #include "harness/conformance/runner/kept_run.h"
-#include "harness/conformance/runner/own_format/experiment.h"
 #include "harness/conformance/runner/own_format/scrambled_scenario.h"
 #include "harness/conformance/runner/record_evidence.h"
-#include "harness/conformance/runner/refusal/refusal_check.h"
-#include "harness/conformance/runner/refused_change.h"
 #include "harness/conformance/runner/summary.h"
 #include "harness/conformance/suite/variants.h"
 #include "harness/drivers/process/interruption.h"
@@ -61,28 +57,14 @@ Verdict Settled(Verdict verdict, const RunContext& context) {
   return verdict;
 }
 
-// Lets no step begin once somebody asks the run to end; else does what those below do, null for
-// nobody.
-class EndsEarly : public StepObserver {
+// Lets no step begin once somebody asks the run to end.
+class EndsEarly : public Observers {
  public:
-  explicit EndsEarly(std::array<StepObserver*, 6> below) : below_(below) {}
+  using Observers::Observers;
   Status Before(size_t index, driver::Driver& driver) override {
-    if (Interruption::Signal() != 0) return Status(Code::kInvalid, "the run was ended early");
-    for (StepObserver* observer : below_) {
-      if (observer != nullptr) ATREST_TRY(observer->Before(index, driver));
-    }
-    return Status();
+    if (Interruption::Signal() != 0) return {Code::kInvalid, "the run was ended early"};
+    return Observers::Before(index, driver);
   }
-  Status After(size_t index, const scenario::Step& step,
-               const std::vector<verdict::Observation>& seen, driver::Driver& driver) override {
-    for (StepObserver* observer : below_) {
-      if (observer != nullptr) ATREST_TRY(observer->After(index, step, seen, driver));
-    }
-    return Status();
-  }
-
- private:
-  std::array<StepObserver*, 6> below_;
 };
 
 // Adds to VERDICT what ANOTHER judge has against a scenario that would pass.
@@ -119,7 +101,7 @@ SavedSecrets SecretsToHideIn(const Scenario& scenario, const RunOptions& options
   return options.launcher ? SavedSecrets(options.launcher->secrets, scenario) : SavedSecrets();
 }
 
-Verdict JudgeOn(driver::Driver& driver, const Scenario& written, const RunContext& context,
+Attempt JudgeOn(driver::Driver& driver, const Scenario& written, const RunContext& context,
                 Stopwatch* stopwatch = nullptr) {
   const RunOptions& options = context.options;
   const ScrambledScenario scrambled(
@@ -131,7 +113,7 @@ Verdict JudgeOn(driver::Driver& driver, const Scenario& written, const RunContex
   execute.requirements = options.requirements;
   execute.profile = context.suite.ProfileOf(options.suite_version);
   const auto reference = ReferenceFor(scenario, driver.Info(), options.make_reference);
-  if (!reference.ok()) return HarnessError(scenario, reference.status().message());
+  if (!reference.ok()) return {HarnessError(scenario, reference.status().message())};
   execute.reference = reference.value().get();
   std::optional<KeepObserver> keeper;
   if (!options.keep.empty())
@@ -139,43 +121,34 @@ Verdict JudgeOn(driver::Driver& driver, const Scenario& written, const RunContex
   const auto another = options.also ? options.also(scenario) : nullptr;
   std::optional<FailureRecorder> recorder;
   if (keeper && options.launcher) recorder.emplace(scenario, *options.launcher, context.suite);
-  RefusalCheck refusal(scenario, execute.profile,
-                       /*may_sweep=*/true);
-  RefusedChange change(scenario, execute.profile);
-  EndsEarly observer({stopwatch, keeper ? &*keeper : nullptr, another.get(),
-                      recorder ? &*recorder : nullptr, &refusal, &change});
+  EndsEarly observer(
+      {stopwatch, keeper ? &*keeper : nullptr, another.get(), recorder ? &*recorder : nullptr});
   execute.observer = &observer;
   execute.surveys = true;
   // A file that is replayed asks about its own steps only.
   execute.checks_finally = context.suite.TextOf(suite::OriginalOf(scenario.id)).ok();
   EndsEarly keepers({keeper ? &*keeper : nullptr, recorder ? &*recorder : nullptr});
   execute.survey_keeper = keeper ? &keepers : nullptr;
-  Executed executed = ExecuteWith(scenario, driver, context.suite, context.files, execute);
+  Checked executed =
+      ExecuteChecked(scenario, driver, options.make_driver, context.suite, context.files, execute);
   Verdict& verdict = executed.verdict;
   scrambled.RestoreMessages(verdict);
   if (stopwatch != nullptr) stopwatch->Book(Profile::kJudging);
   if (another) Ask(*another, scenario, verdict);
   verdict.has_recording_gaps = verdict.has_recording_gaps || !context.record;
-  auto experiments = verdict.kind == verdict::Kind::kPass
-                         ? RunExperiments({scenario, driver, options.make_driver}, execute.profile)
-                         : ExperimentResult();
-  if (!experiments.ok()) return HarnessError(scenario, experiments.status().message());
-  refusal.Conclude(driver, options.make_driver, verdict, experiments.value());
-  if (!verdict::IsFailure(verdict)) change.Conclude(options.make_driver, experiments.value());
-  ApplyExperiments(experiments.value(), verdict);
   if (keeper) {
     const Status kept =
-        keeper->End(TextOf(written, context.suite), verdict, driver, experiments.value());
-    if (!kept.ok()) return HarnessError(scenario, kept.message());
+        keeper->End(TextOf(written, context.suite), verdict, driver, executed.experiments);
+    if (!kept.ok()) return {HarnessError(scenario, kept.message())};
   }
   if (recorder) {
     const Verdict settled = Settled(verdict, context);
     const size_t step = executed.findings.empty() ? executed.last : executed.findings.front().step;
     const Status saved =
         recorder->Save(settled, step, driver, context.files, FolderFor(scenario, context));
-    if (!saved.ok()) return HarnessError(scenario, saved.message());
+    if (!saved.ok()) return {HarnessError(scenario, saved.message())};
   }
-  return WithRecords(std::move(verdict), scenario, driver);
+  return AttemptOf(WithRecords(verdict, scenario, driver), executed, driver);
 }
 
 Attempt TryOne(const Scenario& scenario, const RunContext& context, int patience) {
@@ -190,10 +163,7 @@ Attempt TryOne(const Scenario& scenario, const RunContext& context, int patience
   if (!cleared.ok()) return {HarnessError(scenario, cleared.message())};
   auto driver = context.options.make_driver(made);
   if (!driver.ok()) return {HarnessError(scenario, driver.status().message())};
-  Verdict verdict = JudgeOn(*driver.value(), scenario, context, stopwatch ? &*stopwatch : nullptr);
-  Attempt attempt{.verdict = std::move(verdict),
-                  .lost_leader = driver.value()->LostLeaderUnasked(),
-                  .disturbance = driver.value()->Disturbance()};
+  Attempt attempt = JudgeOn(*driver.value(), scenario, context, stopwatch ? &*stopwatch : nullptr);
   if (driver.value()->FormedNoCluster()) {
     context.lessons.has_failed_to_form = true;
   } else if (scenario.cluster && attempt.verdict.kind != verdict::Kind::kSkipped) {
@@ -207,9 +177,9 @@ Attempt TryOne(const Scenario& scenario, const RunContext& context, int patience
   return hidden.ok() ? attempt : Attempt{HarnessError(scenario, hidden.message())};
 }
 
-Verdict JudgeWithoutCluster(const Scenario& scenario, const RunContext& context) {
+Attempt JudgeWithoutCluster(const Scenario& scenario, const RunContext& context) {
   auto target = context.options.make_driver({});
-  if (!target.ok()) return HarnessError(scenario, target.status().message());
+  if (!target.ok()) return {HarnessError(scenario, target.status().message())};
   const std::vector<std::string> can = target.value()->Info().capabilities;
   const auto has = [&](const std::string& need) { return std::ranges::count(can, need) > 0; };
   const bool is_skipped =
@@ -262,9 +232,8 @@ Attempt MakeAttempt(const Scenario& scenario, const RunContext& context, int pat
   const RunOptions& options = context.options;
   if (IsExamined(scenario, options))
     return {Settled(options.examine(scenario, context.doubtful == nullptr), context)};
-  Attempt attempt = LacksCluster(scenario, context)
-                        ? Attempt{JudgeWithoutCluster(scenario, context)}
-                        : TryOne(scenario, context, patience);
+  Attempt attempt = LacksCluster(scenario, context) ? JudgeWithoutCluster(scenario, context)
+                                                    : TryOne(scenario, context, patience);
   attempt.verdict.replay = CommandFor(scenario, options);
   attempt.verdict = Settled(std::move(attempt.verdict), context);
   if (options.baseline) CompleteSurvey(scenario, context, patience, attempt.verdict);
@@ -272,13 +241,15 @@ Attempt MakeAttempt(const Scenario& scenario, const RunContext& context, int pat
 }
 
 // What the run has learned about the target does not apply to the baseline, nor the reverse.
-Verdict TryOnBaseline(const Scenario& scenario, const RunContext& own, int patience) {
+Attempt TryOnBaseline(const Scenario& scenario, const RunContext& own, int patience,
+                      bool needs_survey) {
   Lessons lessons;
   const RunContext context{own.suite, *own.options.baseline, own.files, own.clock, lessons,
                            own.mode,  own.patience,          own.record};
-  Verdict verdict = MakeAttempt(scenario, context, patience).verdict;
-  if (!IsExamined(scenario, context.options)) CompleteSurvey(scenario, context, patience, verdict);
-  return verdict;
+  Attempt attempt = MakeAttempt(scenario, context, patience);
+  if (needs_survey && !IsExamined(scenario, context.options))
+    CompleteSurvey(scenario, context, patience, attempt.verdict);
+  return attempt;
 }
 
 // The saved run keeps the first attempt, which is the evidence.
@@ -311,28 +282,20 @@ bool IsExamined(const Scenario& scenario, const RunOptions& options) {
 Verdict RunScenario(const Scenario& scenario, const RunContext& context) {
   const int64_t began = context.clock.NowNs();
   int patience = context.patience;
-  std::vector<Attempt> attempts = {context.doubtful != nullptr
-                                       ? Attempt{*context.doubtful}
-                                       : MakeAttempt(scenario, context, patience)};
-  std::vector<Verdict> baseline;
-  const auto compared = [&] { return policy::Compared(attempts, baseline, context.mode); };
-  while (Interruption::Signal() == 0) {
-    const policy::AttemptRules rules = RulesFor(scenario, context);
-    const Retry reason = context.options.baseline
-                             ? policy::NextWithBaseline(compared(), baseline, rules)
-                             : policy::NextAttempt(attempts, rules);
-    if (reason == Retry::kNone) break;
+  bool has_failed = false;
+  const auto make = [&](Retry reason) {
+    if (reason == Retry::kNone && context.doubtful != nullptr) return Attempt{*context.doubtful};
     if (reason == Retry::kMorePatiently) patience *= kConfirmingPatience;
-    if (reason == Retry::kOnBaseline) {
-      baseline.push_back(TryOnBaseline(scenario, context, patience));
-    } else if (reason == Retry::kAlone) {
-      attempts.emplace_back(RepeatUnsaved(scenario, context, patience)).reason = reason;
-    } else {
-      attempts.emplace_back(MakeAttempt(scenario, context, patience)).reason = reason;
-    }
-  }
-  if (context.options.baseline) attempts = compared();
-  Verdict verdict = policy::VerdictOfAttempts(attempts, RulesFor(scenario, context));
+    if (reason == Retry::kOnBaseline) return TryOnBaseline(scenario, context, patience, has_failed);
+    return reason == Retry::kAlone ? RepeatUnsaved(scenario, context, patience)
+                                   : MakeAttempt(scenario, context, patience);
+  };
+  const auto rules = [&](const Verdict& latest) {
+    has_failed = has_failed || !policy::NewFailuresOf(latest).empty();
+    return RulesFor(scenario, context);
+  };
+  Verdict verdict = std::move(
+      AttemptUntilSettled({make, rules, context.options.baseline != nullptr}).value().front());
   if (verdict.kind == verdict::Kind::kTimeout && patience != context.patience)
     context.lessons.has_blamed = true;
   verdict.seconds = SecondsOf(context.clock.NowNs() - began);
@@ -340,7 +303,7 @@ Verdict RunScenario(const Scenario& scenario, const RunContext& context) {
 }
 
 Verdict JudgeTrouble(driver::Driver& target, const Scenario& scenario, const RunContext& context) {
-  return Settled(JudgeOn(target, scenario, context), context);
+  return Settled(JudgeOn(target, scenario, context).verdict, context);
 }
 
 Verdict LostVerdict(const Scenario& scenario, const std::string& why, const RunOptions& options) {

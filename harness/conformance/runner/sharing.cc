@@ -75,7 +75,9 @@ class SharingRun {
       }
     }
     std::erase_if(violations, [&](const auto& it) { return IsReproduced(it, shared, members); });
-    if (!violations.empty()) Confirm(whole, violations, shared, members);
+    const bool has_failed = !violations.empty() && Confirm(whole, violations, shared, members);
+    if (!has_failed && !context_.options.keep.empty())
+      (void)context_.files.RemoveAll(EvidenceOf(members));
     return left;
   }
 
@@ -113,10 +115,11 @@ class SharingRun {
 
   // A race or the other histories have caused the violations, and the usual rules say which count.
   // Each goes to its owner, and one without an owner to the first member that has seen any.
-  void Confirm(const Verdict& whole, const std::vector<SharedViolation>& violations,
+  bool Confirm(const Verdict& whole, const std::vector<SharedViolation>& violations,
                const suite::SharedCluster& shared, const std::vector<const Scenario*>& members) {
     const Verdict first = Settled(whole);
     const Verdict again = RunTogether(shared, members, &first);
+    bool counts = false;
     for (const policy::Failure& failure : policy::NewFailuresOf(again)) {
       const std::optional<size_t> owner = shared.OwnerOf(failure.finding());
       const auto seen = std::ranges::find_if(
@@ -124,6 +127,7 @@ class SharingRun {
       if (!failure.is_violation() || seen == violations.end()) continue;
       Verdict& verdict = verdicts_.at(members[seen->member]);
       const bool has_failed = HasNewViolation(verdict);
+      counts = true;
       if (failure.is_primary() && !has_failed) {
         verdict = Renamed(again, *members[seen->member]);
         std::erase_if(verdict.findings, [](const auto& it) { return it.known.empty(); });
@@ -132,6 +136,14 @@ class SharingRun {
       verdict.findings.emplace_back(failure.finding()).suite = failure.suite();
       if (!has_failed) verdict.replay = again.replay;
     }
+    return counts;
+  }
+
+  // Where --keep saves a shared cluster that shows what none of its histories does alone.
+  std::string EvidenceOf(const std::vector<const Scenario*>& members) const {
+    std::string name = members.front()->id;
+    std::ranges::replace(name, '/', '-');
+    return context_.options.keep + "/shared-" + std::to_string(members.size()) + "-" + name;
   }
 
   static Verdict Renamed(Verdict verdict, const Scenario& member) {
@@ -154,14 +166,14 @@ class SharingRun {
     return verdict;
   }
 
-  // Unless it confirms the verdict `doubtful`, the result is neither settled nor saved.
+  // Unless it confirms the verdict `doubtful`, the result is not settled.
   Verdict RunTogether(const suite::SharedCluster& shared,
                       const std::vector<const Scenario*>& members, const Verdict* doubtful) const {
     RunOptions options = context_.options;
     options.command = "atrest run";
     for (const Scenario* member : members) options.command.append(" ").append(member->id);
+    if (!options.keep.empty()) options.keep = EvidenceOf(members);
     if (doubtful == nullptr) {
-      options.keep.clear();
       options.baseline = nullptr;
       options.settle = nullptr;
     }

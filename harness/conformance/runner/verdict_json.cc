@@ -21,7 +21,7 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(CrashExample, cause, model, states, points, w
                                    report, is_comparison, bare_message, group)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Recurrence, seen, attempts, baseline_seen, baseline_attempts,
                                    is_outvoted)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Listing, reason, defect)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Listing, reason, defect, is_supplied)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Unobserved, why, kind, is_of_survey)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Impact, stream, consumer, sequences, first_step, last_step,
                                    facts, facts_from)

@@ -182,7 +182,8 @@ class ClusterWriter {
       const auto first = publish->payloads.begin();
       publish->payloads.erase(first, first + static_cast<std::ptrdiff_t>(missed_));
     }
-    Add(scenario::Elect{}, kStayingNodes[0]);
+    // An adapter may need several restarts for an election, and finds a new leader by itself.
+    if (is_jetstream_ || !has_own_format_) Add(scenario::Elect{}, kStayingNodes[0]);
     Add(end_, kAbsentNode);
     variant_.steps.push_back(std::move(missed));
   }

@@ -49,7 +49,9 @@ Result<std::map<std::string, std::string>> ReadSelection(env::FileSystem& files,
   std::map<std::string, std::string> selection;
   if (!files.Exists(path)) return selection;
   ATREST_ASSIGN(const auto text, env::ReadWhole(files, path, kJsonMax));
-  std::istringstream lines{std::string(AsText(text))};
+  std::string contents(AsText(text));
+  std::ranges::replace(contents, '\r', '\n');
+  std::istringstream lines(contents);
   for (std::string line; std::getline(lines, line);) {
     if (line.starts_with(kByteOrderMark)) line.erase(0, kByteOrderMark.size());
     std::istringstream words(line);
@@ -241,7 +243,14 @@ Result<std::set<std::string>> Suite::LoadCiVariants(const std::string& version,
   ATREST_ASSIGN(const auto selection, ReadSelection(*files_, path));
   const std::optional<nats::Release> release = nats::ServerReleaseIn(version);
   std::set<std::string> ids;
+  ATREST_ASSIGN(const auto scenarios, Ids());
   for (const auto& [id, releases] : selection) {
+    const auto is_original = [pattern = OriginalOf(LineageOf(id).back())](const std::string& it) {
+      return MatchesPattern(pattern, it);
+    };
+    if (!HasValidMarks(id)) return Status(Code::kInvalid, path + ": " + id + " is no variant");
+    if (std::ranges::none_of(scenarios, is_original))
+      return Status(Code::kInvalid, path + ": there is no scenario " + OriginalOf(id));
     const std::optional<ReleaseRange> range = ReleaseRange::Parse(releases);
     if (!range && !releases.empty())
       return Status(Code::kInvalid, path + ": only releases such as 2.10.27.. may follow " + id);

@@ -114,15 +114,16 @@ MarkArguments ArgumentsOfMark(const std::string& mark) {
   return arguments;
 }
 
+constexpr std::pair<std::string_view, ClusterFault> kClusterFaults[] = {
+    {"", ClusterFault::kSnapshot},
+    {".log", ClusterFault::kLog},
+    {".empty", ClusterFault::kEmptyDisk},
+    {".rolling", ClusterFault::kRolling},
+    {".whole", ClusterFault::kWhole}};
+
 std::optional<Scenario> ClusterVariant(const Scenario& original, const MarkArguments& arguments,
                                        const VariantTarget& target) {
-  constexpr std::pair<std::string_view, ClusterFault> kFaults[] = {
-      {"", ClusterFault::kSnapshot},
-      {".log", ClusterFault::kLog},
-      {".empty", ClusterFault::kEmptyDisk},
-      {".rolling", ClusterFault::kRolling},
-      {".whole", ClusterFault::kWhole}};
-  for (const auto& [word, fault] : kFaults) {
+  for (const auto& [word, fault] : kClusterFaults) {
     if (arguments.word == word)
       return InCluster(original, fault, arguments.position, target.capabilities);
   }
@@ -228,6 +229,19 @@ bool AsksForSnapshot(const std::string& id) {
   const std::string mark =
       MarkIn(id, *std::ranges::find(kTransformations, Variant::kCluster, &Transformation::variant));
   return !mark.empty() && ArgumentsOfMark(mark).word.empty();
+}
+
+bool HasValidMarks(const std::string& id) {
+  for (size_t at = id.find('+'); at != std::string::npos; at = id.find('+', at + 1)) {
+    const std::string mark = id.substr(at, id.find('+', at + 1) - at);
+    const std::string name = mark.substr(0, mark.find('.'));
+    const std::string word = ArgumentsOfMark(mark).word;
+    const auto is_fault = [&](const auto& it) { return name == "+cluster" && it.first == word; };
+    if (std::ranges::count(kTransformations, name, &Transformation::mark) == 0 ||
+        (!word.empty() && std::ranges::none_of(kClusterFaults, is_fault)))
+      return false;
+  }
+  return !MarksOf(id).empty();
 }
 
 std::set<Variant> VariantsIn(const std::string& id) {

@@ -41,6 +41,8 @@ std::vector<scenario::Scenario> VariantsMarked(const scenario::Scenario& origina
 // Whether the id is that of a variant in which a node is meant to return from a snapshot.
 bool AsksForSnapshot(const std::string& id);
 
+// Whether the id has marks, and each of them is spelt correctly.
+bool HasValidMarks(const std::string& id);
 // The transformations that an id or a pattern names.
 std::set<Variant> VariantsIn(const std::string& id);
 // Whether a suite with this profile has all of those.

@@ -4,6 +4,7 @@
 #include <type_traits>
 #include <utility>
 
+#include "harness/base/print_json.h"
 #include "harness/drivers/client/access.h"
 #include "harness/drivers/client/jetstream/api.h"
 #include "harness/drivers/client/raw_nats.h"
@@ -43,6 +44,8 @@ Result<nlohmann::json> JetstreamClients::Ask(const std::string& subject,
     return Status(Code::kIo, "the answer to " + subject + fault);
   }
   ATREST_TRY(answer.status());
+  if (first_answer_.empty() && !answer.body.contains("message"))
+    first_answer_ = JsonText(answer.body);
   return std::move(answer.body);
 }
 

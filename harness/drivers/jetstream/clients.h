@@ -15,6 +15,7 @@
 #include <set>
 #include <string>
 #include <tuple>
+#include <utility>
 #include <vector>
 
 #include "harness/drivers/client/connection.h"
@@ -71,6 +72,8 @@ class JetstreamClients {
   // Returns the server's answer to an API request, or kInvalid with its error. `subject` lacks the
   // prefix of the API.
   Result<nlohmann::json> Ask(const std::string& subject, const nlohmann::json& request);
+  // The first answer that Ask has returned since the last call, unless it only carried a message.
+  std::string TakeAnswer() { return std::exchange(first_answer_, {}); }
 
  private:
   friend class StateReader;
@@ -172,6 +175,7 @@ class JetstreamClients {
   uint16_t mqtt_port_ = 0;
   std::string account_ = scenario::kGlobalAccount;
   std::unique_ptr<client::Connection> connection_;
+  std::string first_answer_;
   uint64_t batches_ = 0;
   std::map<std::string, Backup> backups_;
   // The reply subjects of fetched messages, by account, stream, consumer and sequence. They remain

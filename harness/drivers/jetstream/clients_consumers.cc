@@ -58,6 +58,8 @@ Status JetstreamClients::Perform(const scenario::PauseConsumer& step) {
 
 Status JetstreamClients::Perform(const scenario::ResetConsumer& step) {
   ATREST_TRY(Require({"resets of consumers", 14}));
+  // Nobody would answer the reset of a missing consumer.
+  ATREST_TRY(Ask("CONSUMER.INFO." + step.stream + "." + step.consumer, nullptr).status());
   acks_.erase({account_, step.stream, step.consumer});
   const Json request = {{"seq", step.start_sequence}};
   return Ask("CONSUMER.RESET." + step.stream + "." + step.consumer, request).status();

@@ -33,6 +33,7 @@ constexpr std::chrono::milliseconds kLongestPollPause(100);
 // A handover takes less than a second, unless it fails and an election follows.
 constexpr std::chrono::milliseconds kHandOverMax(2'000);
 constexpr int kHandOversMax = 24;
+constexpr int kStallsMax = 3;
 constexpr std::chrono::milliseconds kLookMax(1'000);
 constexpr std::chrono::milliseconds kPeersMax(6'000);
 constexpr int kFollowerRestartsMax = 2;
@@ -328,7 +329,9 @@ verdict::Outcome JetstreamClusterDriver::Elect(size_t node) {
     return verdict::TimedOut{"it does not become the leader of the cluster"};
   verdict::Outcome outcome = ClusterDriver::Elect(node);
   if (!std::holds_alternative<verdict::Done>(outcome)) return outcome;
-  for (int i = 0; i < kHandOversMax; ++i) {
+  // An old server picks its successor at random, so only a round that ends in an election is a sign
+  // that the node refuses to campaign.
+  for (int i = 0, stalls = 0; i < kHandOversMax && stalls < kStallsMax; ++i) {
     (void)Settle();
     const ClusterState before = state_;
     bool has_asked = false;
@@ -338,7 +341,14 @@ verdict::Outcome JetstreamClusterDriver::Elect(size_t node) {
       has_asked = true;
     }
     if (!has_asked) return outcome;
+    const auto asked_at = std::chrono::steady_clock::now();
     AwaitOtherLeadersThan(before);
+    (void)Settle();
+    const auto led_in = [&](const ClusterState& state) {
+      return std::ranges::count(state.groups, name, &ReplicaGroup::leader);
+    };
+    const bool was_slow = std::chrono::steady_clock::now() - asked_at >= kHandOverMax * patience_;
+    stalls = led_in(state_) > led_in(before) ? 0 : stalls + (was_slow ? 1 : 0);
   }
   return verdict::TimedOut{"it does not become the leader of its streams and consumers"};
 }

@@ -113,6 +113,7 @@ verdict::Observation JetstreamDriver::Seen(JetstreamClients::Answer answer) {
 verdict::Observation JetstreamDriver::Heard(verdict::Observation seen) {
   const std::string output = node_.TakeOutput();
   output_ += output;
+  seen.answer = clients_.TakeAnswer();
   if (!node_.runs()) clients_.Forget();
   seen.outcome = WithPanic(std::move(seen.outcome), output, scratch_.path());
   return seen;

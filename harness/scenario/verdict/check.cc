@@ -57,6 +57,7 @@ constexpr CheckRow kCheckTable[] = {
     {Check::kKeptState, 9, "kept-state"},
     {Check::kAfterDifference, 9, "after-difference"},
     {Check::kRefusedChange, 9, "refused-change"},
+    {Check::kNarrowDoubts, 9, "narrow-doubts", kHeldToEnd},
 };
 
 struct SuiteFeatureRow {

@@ -51,6 +51,7 @@ enum class Check {
   kKeptState,     // Harm to messages, subscriptions and channels of NATS Streaming, in any suite.
   kAfterDifference,  // A compatibility scenario fails in a step after its first difference.
   kRefusedChange,    // A cluster refuses a change of encryption that a single server accepts.
+  kNarrowDoubts,     // The model of JetStream that forgives no release its bugs.
 };
 
 // What the runner and the policy do besides checks.

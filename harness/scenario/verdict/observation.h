@@ -225,6 +225,8 @@ struct Observation {
   std::vector<std::string> derived_keys = {};
   // What a JetStream server reported after the step, or before a stop. It may be null.
   std::shared_ptr<const ServerState> state = {};
+  // The JSON with which the API of a single JetStream server has answered the step, if any.
+  std::string answer = {};
 };
 
 }  // namespace atrest::verdict

@@ -25,7 +25,8 @@ enum class Rule {
 // What the entry of a list says about a failure. The reason is empty if there is no entry.
 struct Listing {
   std::string reason = {};
-  std::string defect = {};  // The id that the reason cites, if the register has it.
+  std::string defect = {};   // The id that the reason cites, if the register has it.
+  bool is_supplied = false;  // The list comes with atrest, so the user's own word outranks it.
 };
 
 // How often a failure has shown. All counts are 0 if nobody has compared attempts.

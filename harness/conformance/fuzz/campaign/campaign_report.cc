@@ -300,8 +300,8 @@ void PrintReport(const Report& report, std::ostream& out) {
       << " cases undecided, " << tally.skipped << " skipped"
       << (outcome.interrupted ? "; interrupted" : "") << '\n';
   if (tally.undecided > 0) out << "undecided, for one: " << tally.undecided_why.str() << '\n';
-  if (tally.cut_short > 0)
-    out << Counted(tally.cut_short, "case") << " ended at a generated step that could not apply\n";
+  for (const auto& [sentence, cases] : tally.unchecked())
+    out << "Not checked in " << Counted(cases, "case") << ": " << report::Printable(sentence) << '\n';
   if (!outcome.failed.ok()) out << "ended early: " << outcome.failed.message() << '\n';
   if (tally.dropped > 0) out << tally.dropped << " failures of further kinds\n";
   PrintFirstLines(report, FailingSeedsText(tally), 3, out);
@@ -322,6 +322,7 @@ std::string JsonOf(const Report& report) {
                      {"undecided_for_one", tally.undecided_why.str()},
                      {"skipped", tally.skipped},
                      {"cut_short", tally.cut_short},
+                     {"unchecked", tally.unchecked()},
                      {"harness_errors", tally.harness_errors},
                      {"interrupted", outcome.interrupted},
                      {"ended_early", outcome.failed.message()},

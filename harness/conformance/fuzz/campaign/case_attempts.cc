@@ -9,8 +9,7 @@
 #include "harness/base/packed_json.h"
 #include "harness/conformance/fuzz/campaign/recognition.h"
 #include "harness/conformance/judge/condensed_file.h"
-#include "harness/conformance/policy/baseline.h"
-#include "harness/conformance/runner/refusal/refusal_check.h"
+#include "harness/conformance/runner/attempt.h"
 #include "harness/conformance/runner/saved_secrets.h"
 #include "harness/conformance/runner/verdict_json.h"
 #include "harness/drivers/process/jobs.h"
@@ -33,14 +32,19 @@ constexpr int kRepeatingPatience = 2;
 std::string PackedAttempt(const Result<Attempt>& attempt) {
   if (!attempt.ok()) return PackedJson({{"error", attempt.status().message()}});
   return PackedJson({{"verdict", runner::Packed(attempt.value().verdict, /*has_survey=*/true)},
-                     {"disturbance", attempt.value().disturbance}});
+                     {"lost_leader", attempt.value().lost_leader},
+                     {"disturbance", attempt.value().disturbance},
+                     {"lasting_losses", attempt.value().lasting_losses}});
 }
 
 Result<Attempt> UnpackedAttempt(const std::string& packed) {
   const nlohmann::json json = UnpackedJson(packed);
   if (json.contains("error")) return Status(Code::kIo, json.at("error").get<std::string>());
   ATREST_ASSIGN(Verdict verdict, runner::Unpacked(json.at("verdict")));
-  return Attempt{.verdict = std::move(verdict), .disturbance = json.at("disturbance")};
+  return Attempt{.verdict = std::move(verdict),
+                 .lost_leader = json.at("lost_leader"),
+                 .disturbance = json.at("disturbance"),
+                 .lasting_losses = json.at("lasting_losses")};
 }
 
 // The generator cannot know which files and records exist, for example after a refused start. The
@@ -59,25 +63,16 @@ class CaseAttempts {
       : cases_(cases), options_(cases.options()), seed_(seed), scenario_(scenario) {}
 
   Result<std::vector<Verdict>> Run(const std::vector<shrink::Fingerprint>& confirmed) {
-    ATREST_TRY(Add(Retry::kNone));
-    Verdict& first = own_.front().verdict;
-    const bool has_loss =
-        options_.make_baseline && !policy::AcceptedLossesOf(first, cases_.mode()).empty();
-    if (Doubtful(first).empty() && !has_loss) return std::vector{std::move(first)};
     const auto is_confirmed = [&](const policy::Failure& failure) {
       return std::ranges::count(confirmed, FingerprintOf(failure)) > 0;
     };
     policy::AttemptRules rules{.mode = cases_.mode(), .trusts_timeouts = true};
-    for (;;) {
-      rules.is_alone =
-          rules.is_alone || !std::ranges::all_of(Doubtful(own_.back().verdict), is_confirmed);
-      const std::vector<Attempt> compared = policy::Compared(own_, baseline_, rules.mode);
-      const Retry next = options_.make_baseline
-                             ? policy::NextWithBaseline(compared, baseline_, rules)
-                             : policy::NextAttempt(compared, rules);
-      if (next == Retry::kNone) return policy::AllVerdicts(compared, rules);
-      ATREST_TRY(Add(next));
-    }
+    const auto rules_after = [&](const Verdict& latest) {
+      rules.is_alone = rules.is_alone || !std::ranges::all_of(Doubtful(latest), is_confirmed);
+      return rules;
+    };
+    return runner::AttemptUntilSettled({[this](Retry reason) { return Make(reason); }, rules_after,
+                                        options_.make_baseline != nullptr});
   }
 
  private:
@@ -87,19 +82,14 @@ class CaseAttempts {
     return failures;
   }
 
-  Status Add(Retry reason) {
+  Result<Attempt> Make(Retry reason) {
     runner::RenewPieceTime();
     ATREST_ASSIGN(Attempt attempt, options_.is_apart ? ExecuteApart(reason) : Execute(reason));
-    if (reason == Retry::kOnBaseline) {
-      baseline_.push_back(std::move(attempt.verdict));
-      return {};
-    }
+    if (reason == Retry::kOnBaseline) return attempt;
     ConfirmByShrinking(cases_.BenchFor(), scenario_, attempt.verdict, options_.known.record,
                        options_.case_ms, question_);
     attempt.verdict = policy::Decide(attempt.verdict, options_.known, question_);
-    attempt.reason = reason;
-    own_.push_back(std::move(attempt));
-    return {};
+    return attempt;
   }
 
   Result<Attempt> ExecuteApart(Retry reason) const {
@@ -126,8 +116,8 @@ class CaseAttempts {
       ATREST_ASSIGN(reference, options_.make_reference(made));
       how.reference = reference.get();
     }
-    const runner::Executed executed =
-        runner::ExecuteAndUndo(scenario_, *target, make, cases_.suite(), cases_.fixtures(), how);
+    const runner::Checked executed =
+        runner::ExecuteChecked(scenario_, *target, make, cases_.suite(), cases_.fixtures(), how);
     Verdict verdict = VerdictOfCase(executed);
     if (EndsAtMisfit(scenario_, executed)) {
       verdict.kind = executed.publishes.has_stored() ? Kind::kPass : Kind::kSkipped;
@@ -141,7 +131,7 @@ class CaseAttempts {
       verdict.primary.message = executed.publishes.WhyNothingWasTested();
     }
     if (is_own && !options_.stores.empty()) SaveStore(verdict, *target);
-    return Attempt{.verdict = std::move(verdict), .disturbance = target->Disturbance()};
+    return runner::AttemptOf(std::move(verdict), executed, *target);
   }
 
   // A race may never show again, so its store is the only evidence. A server that still runs can
@@ -163,8 +153,6 @@ class CaseAttempts {
   const uint64_t seed_;
   const scenario::Scenario& scenario_;
   policy::Question question_ = cases_.question();
-  std::vector<Attempt> own_;
-  std::vector<Verdict> baseline_;
 };
 
 }  // namespace

@@ -122,12 +122,16 @@ void Cases::Note(uint64_t seed, size_t steps, const std::vector<verdict::Verdict
   tally.steps += steps;
   if (IsUndecidedCase(verdict)) {
     ++tally.undecided;
+    tally.undecided_seed = seed;
     tally.undecided_why =
         std::string(property.id) + " seed " + std::to_string(seed) + ": " + verdict.primary.message;
   }
   if (verdict.kind == Kind::kSkipped) ++tally.skipped;
   if (verdict.kind == Kind::kHarnessError) ++tally.harness_errors;
   if (IsCutShort(verdict)) ++tally.cut_short;
+  for (const std::string& sentence : verdict.unchecked) tally.CountUnchecked(sentence, 1);
+  if (verdict.kind == Kind::kSkipped && !verdict.primary.message.empty())
+    tally.CountUnchecked("The case was skipped: " + verdict.primary.message + ".", 1);
   bool is_broken = false;
   bool has_failed = false;
   bool is_unanswered = false;

@@ -8,7 +8,7 @@
 #include "harness/conformance/fuzz/shrink/reproduce.h"
 #include "harness/conformance/judge/condensed_file.h"
 #include "harness/conformance/runner/failure_recorder.h"
-#include "harness/conformance/runner/refusal/refusal_check.h"
+#include "harness/conformance/runner/attempt.h"
 #include "harness/conformance/runner/saved_secrets.h"
 #include "harness/drivers/process/interruption.h"
 #include "harness/drivers/process/jobs.h"
@@ -58,7 +58,7 @@ Status SaveReport(const Failure& failure, const scenario::Scenario& scenario, co
     ATREST_ASSIGN(reference, bench.make_reference(made));
     how.reference = reference.get();
   }
-  auto executed = runner::ExecuteAndUndo(scenario, *target, bench.make_driver, bench.suite,
+  auto executed = runner::ExecuteChecked(scenario, *target, bench.make_driver, bench.suite,
                                          bench.fixtures, how);
   verdict::Verdict& verdict = executed.verdict;
   bench.sift(scenario, executed);

@@ -11,6 +11,26 @@
 #include "reference/base/check.h"
 
 namespace atrest::campaign {
+namespace {
+
+void CountIn(auto& counts, const std::string& text, uint64_t more) {
+  for (auto& count : counts) {
+    if (count.cases > 0 && !(count.text == text)) continue;
+    count.text = text;
+    count.cases += more;
+    return;
+  }
+}
+
+std::map<std::string, uint64_t> CountsIn(const auto& counts) {
+  std::map<std::string, uint64_t> by_text;
+  for (const auto& count : counts) {
+    if (count.cases > 0) by_text[count.text.str()] = count.cases;
+  }
+  return by_text;
+}
+
+}  // namespace
 
 static_assert(std::is_trivially_copyable_v<Tally>);
 
@@ -71,30 +91,26 @@ void Tally::AddUpFlaky() {
   }
 }
 
-void Tally::CountDefect(const std::string& id, uint64_t more) {
-  for (DefectCount& count : defects_) {
-    if (count.cases > 0 && !(count.id == id)) continue;
-    count.id = id;
-    count.cases += more;
-    return;
-  }
+void Tally::CountDefect(const std::string& id, uint64_t more) { CountIn(defects_, id, more); }
+
+void Tally::CountUnchecked(const std::string& sentence, uint64_t more) {
+  CountIn(unchecked_, sentence, more);
 }
 
-std::map<std::string, uint64_t> Tally::defects() const {
-  std::map<std::string, uint64_t> counts;
-  for (const DefectCount& count : defects_) {
-    if (count.cases > 0) counts[count.id.str()] = count.cases;
-  }
-  return counts;
-}
+std::map<std::string, uint64_t> Tally::defects() const { return CountsIn(defects_); }
+std::map<std::string, uint64_t> Tally::unchecked() const { return CountsIn(unchecked_); }
 
 void Tally::Add(const Tally& other) {
   for (size_t i = 0; i < other.failure_count_; ++i) Note(other.failures_[i]);
   for (const auto& [id, count] : other.defects()) CountDefect(id, count);
+  for (const auto& [sentence, count] : other.unchecked()) CountUnchecked(sentence, count);
   dropped += other.dropped;
   cases += other.cases;
   steps += other.steps;
-  if (other.undecided > 0) undecided_why = other.undecided_why.str();
+  if (other.undecided > 0 && (undecided == 0 || other.undecided_seed < undecided_seed)) {
+    undecided_why = other.undecided_why.str();
+    undecided_seed = other.undecided_seed;
+  }
   undecided += other.undecided;
   skipped += other.skipped;
   cut_short += other.cut_short;

@@ -85,6 +85,8 @@ class Tally {
   void AddUpFlaky();
   // So many more cases have met a known defect.
   void CountDefect(const std::string& id, uint64_t more);
+  // So many more cases could not make the check that the sentence describes.
+  void CountUnchecked(const std::string& sentence, uint64_t more);
   // What another job found. The lowest seed of a fingerprint is kept.
   void Add(const Tally& other);
 
@@ -96,13 +98,15 @@ class Tally {
   const Failure& failure(size_t index) const { return failures_[index]; }
   // The number of cases that have met each known defect, by its id.
   std::map<std::string, uint64_t> defects() const;
+  std::map<std::string, uint64_t> unchecked() const;
 
   // Failures of which none of the fields below speaks.
   uint64_t dropped = 0;
   uint64_t cases = 0;
   uint64_t steps = 0;
   uint64_t undecided = 0;
-  FixedText<200> undecided_why;  // of the last one, with its seed
+  FixedText<200> undecided_why;  // of the first one, with its seed
+  uint64_t undecided_seed = 0;
   uint64_t skipped = 0;
   uint64_t cut_short = 0;  // Cases that ended at a step which could not apply.
   uint64_t harness_errors = 0;
@@ -116,12 +120,14 @@ class Tally {
   generate::Coverage coverage;
 
  private:
-  struct DefectCount {
-    FixedText<24> id;
+  template <size_t SIZE>
+  struct Count {
+    FixedText<SIZE> text;
     uint64_t cases = 0;
   };
 
-  std::array<DefectCount, kFailuresMax> defects_{};  // Those in use come first.
+  std::array<Count<24>, kFailuresMax> defects_{};  // Those in use come first.
+  std::array<Count<240>, 24> unchecked_{};
   size_t failure_count_ = 0;
   size_t other_count_ = 0;                            // Of the failures.
   std::array<Failure, 2 * kFailuresMax> failures_{};  // last: only those that are there are packed

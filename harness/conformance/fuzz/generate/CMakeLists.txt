@@ -1,7 +1,7 @@
 atrest_library(harness_conformance_fuzz_generate
   SOURCES coverage.cc focus_clients.cc focus_everything.cc focus_faults.cc focus_keys.cc
           focus_options.cc focus_pairs.cc focus_payloads.cc focus_plain.cc focus_state.cc
-          focus_tamper.cc nasty.cc
+          focus_experiments.cc focus_tamper.cc nasty.cc
           nasty_request.cc nasty_tamper.cc pair_settings.cc phrases.cc properties.cc
           properties_table.cc story.cc jetstream/consumer_actions.cc jetstream/draft.cc
           jetstream/feature_coverage.cc jetstream/features.cc jetstream/focus.cc

@@ -20,6 +20,11 @@ void EmptyKey(Story& story);
 void UnusedKey(Story& story);
 void KeyRotation(Story& story);
 
+// For the experiments on a store with its own format.
+void EqualPayloads(Story& story);
+void DistinctPayloads(Story& story);
+void PayloadsAfterRotation(Story& story);
+
 // Ciphers, switches, configuration.
 void CipherSwitch(Story& story);
 void CipherChosen(Story& story);

@@ -308,6 +308,16 @@ const std::vector<Property>& Properties() {
                "Enabling encryption loses nothing", "jetstream")),
       OfRow(Of("property/rows/jetstream/cipher_switch", "J-change-cipher",
                focus::JetstreamCipherSwitches, "A change of cipher loses nothing", "jetstream")),
+      // In a known format, the disk oracle checks the same in every case.
+      Wide(Of("property/ciphertexts/equal_payloads", "H-equal-ciphertexts", focus::EqualPayloads,
+              "Equal payloads have different ciphertexts, also over restarts and kills",
+              "format:own")),
+      Of("property/ciphertexts/two_keys", "A-key-dependent A-key-required", focus::DistinctPayloads,
+         "The stored bytes depend on the key, and no other key reads them", "format:own"),
+      Of("property/ciphertexts/damage", "H-damaged-file", focus::DistinctPayloads,
+         "Damage to any file alters no message, and loses none without a report", "format:own"),
+      Of("property/ciphertexts/old_key", "H-old-key", focus::PayloadsAfterRotation,
+         "After a rotation, the old key reads no new message", "format:own key_rotation"),
   };
   return kProperties;
 }

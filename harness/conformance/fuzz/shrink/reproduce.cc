@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "harness/conformance/judge/condensed_file.h"
-#include "harness/conformance/runner/refusal/refusal_check.h"
+#include "harness/conformance/runner/attempt.h"
 #include "harness/scenario/print.h"
 #include "harness/scenario/verdict/requirement_traits.h"
 #include "harness/scenario/verdict/weight.h"
@@ -150,8 +150,8 @@ Result<Executed> ExecuteOn(const Bench& bench, const Scenario& scenario, bool al
     ATREST_ASSIGN(reference, bench.make_reference(made));
     options.reference = reference.get();
   }
-  return runner::ExecuteAndUndo(scenario, *target, bench.make_driver, bench.suite, bench.fixtures,
-                                options);
+  return Executed(runner::ExecuteChecked(scenario, *target, bench.make_driver, bench.suite,
+                                         bench.fixtures, options));
 }
 
 Result<std::optional<Fingerprint>> FailureOf(const Bench& bench, const Scenario& scenario) {

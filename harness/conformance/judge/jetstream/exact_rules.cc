@@ -18,14 +18,16 @@ ExactRules::ExactRules(const scenario::Scenario& scenario, const driver::TargetI
     const auto* start = scenario::As<scenario::Start>(step.action);
     return start != nullptr && start->settings.server;
   });
-  if (!release || has_other_release) return;
-  const uint64_t nodes = scenario.cluster ? scenario.cluster->nodes : 1;
-  const oracle::KnownServer server{
-      .version = {release->minor, release->patch},
-      .has_stock_records = !scenario::HasOwnFormat(target.capabilities),
-      .is_cluster = scenario.cluster.has_value()};
-  if (server.is_exact())
-    model_ = std::make_unique<oracle::JetstreamModel>(scenario.keys, nodes, server);
+  oracle::KnownServer server{.is_cluster = scenario.cluster.has_value()};
+  const auto add = [&](verdict::Check check) {
+    models_[check] = std::make_unique<oracle::JetstreamModel>(
+        scenario.keys, scenario.cluster ? scenario.cluster->nodes : 1, server);
+  };
+  if (release && !has_other_release) server.version = {release->minor, release->patch};
+  server.has_stock_records = server.is_exact() && !scenario::HasOwnFormat(target.capabilities);
+  if (server.is_exact()) add(verdict::Check::kExactRules);
+  server.is_forgiven = false;
+  add(verdict::Check::kNarrowDoubts);
 }
 
 ExactRules::~ExactRules() = default;
@@ -33,16 +35,17 @@ ExactRules::~ExactRules() = default;
 void ExactRules::Observe(size_t index, const scenario::Action& action,
                          const verdict::Observation& seen, const std::string& node,
                          std::vector<verdict::Finding>& found) {
-  if (!model_) return;
-  std::set<std::string> blamed;
-  for (const verdict::Finding& finding : found) {
-    for (const verdict::Impact& impact : finding.impacts) blamed.insert(impact.stream);
-  }
-  model_->set_step(index);
-  for (verdict::Finding& finding : model_->Observe(action, seen, node)) {
-    if (finding.impacts.empty() || blamed.contains(finding.impacts.front().stream)) continue;
-    finding.check = verdict::Check::kExactRules;
-    found.push_back(std::move(finding));
+  for (const auto& [check, model] : models_) {
+    std::set<std::string> blamed;
+    for (const verdict::Finding& finding : found) {
+      for (const verdict::Impact& impact : finding.impacts) blamed.insert(impact.stream);
+    }
+    model->set_step(index);
+    for (verdict::Finding& finding : model->Observe(action, seen, node)) {
+      if (finding.impacts.empty() || blamed.contains(finding.impacts.front().stream)) continue;
+      finding.check = check;
+      found.push_back(std::move(finding));
+    }
   }
 }
 

@@ -1,9 +1,11 @@
-// Follows a scenario with a second model, which knows the release of the server. What only that
-// model finds belongs to Check::kExactRules, so earlier suites and lists keep their results.
+// Follows a scenario with the stricter models of later suites: one knows the release of the server,
+// and one also forgives it nothing. What only such a model finds belongs to its own check, so
+// earlier suites and lists keep their results.
 // Threads: none shared.
 #pragma once
 
 #include <cstddef>
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
@@ -29,7 +31,7 @@ class ExactRules {
                const std::string& node, std::vector<verdict::Finding>& found);
 
  private:
-  std::unique_ptr<oracle::JetstreamModel> model_;  // Null if the release is unknown.
+  std::map<verdict::Check, std::unique_ptr<oracle::JetstreamModel>> models_;
 };
 
 }  // namespace atrest::judge

@@ -143,6 +143,11 @@ void KeptState::Observe(size_t index, const scenario::Step& step,
   }
 }
 
+bool KeptState::MissedDeletion() const {
+  return std::ranges::any_of(channels_, [](const auto& it) { return it.second.may_be_deleted; }) &&
+         std::ranges::none_of(channels_, [](const auto& it) { return it.second.was_deleted; });
+}
+
 // D-11 and D-14 allow the refusal of plaintext and of another key.
 bool KeptState::MayRefuse(const NodeKey& node) const {
   const bool is_converted = node.right_key == kWithoutKey && node.first_key != kWithoutKey;

@@ -38,6 +38,8 @@ class KeptState {
 
   // The first harm. What follows may be its consequence, and is not reported.
   const std::optional<verdict::Finding>& harm() const { return harm_; }
+  // Whether channels could have been deleted for inactivity, but none was seen to be.
+  bool MissedDeletion() const;
   bool is_following() const { return !is_silent_; }
   const Latitude& latitude() const { return latitude_; }
   const NodeKeys& nodes() const { return nodes_; }

@@ -78,7 +78,7 @@ Result<std::optional<Alteration>> FirstThatDelivers(const std::vector<uint64_t>&
   return std::optional<Alteration>();
 }
 
-Result<TrialFindings> FindMixtureThatOpens(const ExperimentSetup& setup) {
+Result<TrialFindings> FindMixtureThatOpens(const ExperimentSetup& setup, std::string& note) {
   ATREST_ASSIGN(const TrialPlan plan, PlanTrial(setup.scenario, {}));
   ATREST_ASSIGN(const TrialPlan other_plan,
                 PlanTrial(setup.scenario, {.has_other_keys = true, .has_other_payloads = true}));
@@ -105,10 +105,9 @@ Result<TrialFindings> FindMixtureThatOpens(const ExperimentSetup& setup) {
     ATREST_ASSIGN(const std::string file,
                   FindKeylessFile(other.after, store.after, other_plan, second));
     if (!file.empty()) {
-      return AlteredStoreFinding(
-          "H-wrong-key-noticed", verdict::Level::kShould, "the file " + file,
-          "a file that only the store's key authenticates",
-          "a start that notices any change in it, but accepts that of a store with another key");
+      note = "The store's key does not guard the file " + file +
+             ". That is right for a checksum over ciphertexts, but not for a constant key, and "
+             "atrest cannot tell which it has.";
     }
   }
   if (!opening) return TrialFindings();
@@ -176,10 +175,19 @@ Result<TrialFindings> FindUnnoticedDamage(const ExperimentSetup& setup, std::str
   return TrialFindings();
 }
 
+ExperimentResult RunWithNote(const char* requirement, const ExperimentSetup& setup,
+                             Result<TrialFindings> (*find)(const ExperimentSetup&, std::string&)) {
+  std::string note;
+  ExperimentResult result = RunIfCited(
+      requirement, setup, [&](const ExperimentSetup& cited) { return find(cited, note); });
+  if (!note.empty()) result.unchecked.push_back(note);
+  return result;
+}
+
 }  // namespace
 
 Result<ExperimentResult> ExchangeFiles(const ExperimentSetup& setup) {
-  return RunIfCited(kKeyRequired, setup, FindMixtureThatOpens);
+  return RunWithNote(kKeyRequired, setup, FindMixtureThatOpens);
 }
 
 Result<ExperimentResult> TryOldKeyOnLeftovers(const ExperimentSetup& setup) {
@@ -187,11 +195,7 @@ Result<ExperimentResult> TryOldKeyOnLeftovers(const ExperimentSetup& setup) {
 }
 
 Result<ExperimentResult> DamageEachFile(const ExperimentSetup& setup) {
-  std::string note;
-  const auto find = [&](const ExperimentSetup& cited) { return FindUnnoticedDamage(cited, note); };
-  ExperimentResult result = RunIfCited(kDamagedFile, setup, find);
-  if (!note.empty()) result.unchecked.push_back(note);
-  return result;
+  return RunWithNote(kDamagedFile, setup, FindUnnoticedDamage);
 }
 
 TrialFindings JudgeDamagedAnswer(const TrialAnswer& answer, const Served& intact, bool must_report,

@@ -1,5 +1,5 @@
-// Finds a file of messages that a cluster authenticates without the store's key, such as a Raft log
-// under a constant key. No client reads such a file, so only a start can show how it is protected:
+// Finds a file of messages that a cluster guards without the store's key: with a strong checksum,
+// or under a constant key. No client reads such a file, so only a start can show its protection:
 // it objects to each change in the file, but accepts the whole file of a store with another key.
 // Errors and threads: as in trial_target.h.
 #pragma once

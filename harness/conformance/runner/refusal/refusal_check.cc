@@ -45,25 +45,6 @@ bool IsStartedOrDone(const verdict::Observation& seen) {
   return started != nullptr ? started->ok : !std::holds_alternative<verdict::Crashed>(seen.outcome);
 }
 
-class BothObservers : public StepObserver {
- public:
-  BothObservers(StepObserver& first, StepObserver* second) : first_(first), second_(second) {}
-
-  Status Before(size_t index, driver::Driver& driver) override {
-    ATREST_TRY(first_.Before(index, driver));
-    return second_ == nullptr ? Status() : second_->Before(index, driver);
-  }
-  Status After(size_t index, const scenario::Step& step,
-               const std::vector<verdict::Observation>& seen, driver::Driver& driver) override {
-    ATREST_TRY(first_.After(index, step, seen, driver));
-    return second_ == nullptr ? Status() : second_->After(index, step, seen, driver);
-  }
-
- private:
-  StepObserver& first_;
-  StepObserver* const second_;
-};
-
 bool CitesRefusalRule(const scenario::Scenario& scenario) {
   return std::ranges::count(scenario.requirements, kRefusalRequirement) > 0;
 }
@@ -187,27 +168,6 @@ void RefusalCheck::Conclude(driver::Driver& finished, const driver::DriverFactor
     if (hangs || (!examined.ok() && is_cited_))
       NoteNoEvidence(kRefusalRequirement, examined, result);
   }
-}
-
-Executed ExecuteAndUndo(const scenario::Scenario& scenario, driver::Driver& driver,
-                        const driver::DriverFactory& make_driver, const Suite& suite,
-                        env::FileSystem& fixtures, ExecuteOptions options) {
-  if (!CitesRefusalRule(scenario) || options.oracles == ExecuteOptions::Oracles::kNone)
-    return ExecuteWith(scenario, driver, suite, fixtures, options);
-  RefusalCheck check(scenario, options.profile, /*may_sweep=*/false);
-  BothObservers observers(check, options.observer);
-  options.observer = &observers;
-  Executed executed = ExecuteWith(scenario, driver, suite, fixtures, options);
-  ExperimentResult result;
-  check.Conclude(driver, make_driver, executed.verdict, result);
-  for (const verdict::Finding& finding : result.findings)
-    executed.findings.push_back({finding.step, verdict::Suite::kHardening, finding});
-  if (options.oracles == ExecuteOptions::Oracles::kOfSuite && !result.findings.empty()) {
-    ApplyExperiments(result, executed.verdict);
-  } else if (!result.unanswered.empty()) {
-    verdict::NoteUnobserved(result.unanswered, executed.verdict);
-  }
-  return executed;
 }
 
 }  // namespace atrest::runner

@@ -55,9 +55,4 @@ class RefusalCheck : public StepObserver {
   std::string why_unchecked_ = "no start of the whole target follows damage to its files";
 };
 
-// Like ExecuteWith. If the scenario cites the rule, the findings of the check follow the others.
-Executed ExecuteAndUndo(const scenario::Scenario& scenario, driver::Driver& driver,
-                        const driver::DriverFactory& make_driver, const Suite& suite,
-                        env::FileSystem& fixtures, ExecuteOptions options);
-
 }  // namespace atrest::runner

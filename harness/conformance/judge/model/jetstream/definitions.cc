@@ -30,10 +30,15 @@ std::optional<SettingChange> ChangeBetween(const std::string& owner,
                                            const verdict::ReportedSettings& before,
                                            const verdict::ReportedSettings& after) {
   if (before.empty() || after.empty()) return std::nullopt;
+  const bool is_mirror = std::ranges::any_of(after, [](const auto& setting) {
+    return setting.first.starts_with("mirror") && setting.first != "mirror_direct";
+  });
   for (const verdict::ReportedSettings* side : {&after, &before}) {
     for (const auto& [name, value] : *side) {
       SettingChange change{name, before.contains(name) ? before.at(name) : "",
                            after.contains(name) ? after.at(name) : ""};
+      // A start clears the duplicate window of a mirror, to which no client publishes.
+      if (is_mirror && name == "duplicate_window" && change.to.empty()) continue;
       if (change.from != change.to && !IsUpToServer(owner, change)) return change;
     }
   }

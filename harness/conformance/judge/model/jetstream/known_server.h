@@ -1,6 +1,6 @@
 // What the model knows of the server that it judges. An unknown server is held only to the
 // documentation. A known release of nats-server is also held to the boundaries in its source code.
-// Before the release that changed a rule, both answers are right, so that a fix can be backported.
+// Before the release that changed a rule on purpose, both answers are right. A bug is always wrong.
 // Threads: values.
 #pragma once
 
@@ -20,11 +20,16 @@ struct KnownServer {
   Version version = {};
   bool has_stock_records = false;  // Its records have the sizes of those of nats-server.
   bool is_cluster = false;
+  // The suites before 0.9 forgive some bugs in the releases that have them, and doubt more messages.
+  bool is_forgiven = true;
 
   bool IsAtLeast(int minor, int patch = 0) const { return version >= Version{minor, patch}; }
   // For a change that was made in one series and backported to an earlier one.
   bool HasChange(Version backport, Version first) const {
     return version >= (version.minor == backport.minor ? backport : first);
+  }
+  bool MustHaveFix(Version backport, Version first) const {
+    return !is_forgiven || HasChange(backport, first);
   }
   bool is_exact() const { return IsAtLeast(9, 10); }
   // In a cluster, what a node has in memory also depends on how it has caught up.

@@ -270,7 +270,9 @@ void JetstreamModel::Follow(const scenario::AwaitStream& step, const std::string
 void JetstreamModel::Follow(const scenario::MakeStream& step, const std::string& error) {
   const bool must_succeed = IsServed(1) && IsValidConfig(step, nodes_.size()) && !step.sealed;
   if (Held* held = Find({account_, step.stream})) {
-    const bool is_same = held->stream.config() == EffectiveConfig(step);
+    // A start clears the duplicate window of a mirror.
+    const bool is_same = held->stream.config() == EffectiveConfig(step) &&
+                         !(step.mirror && step.duplicate_window_ms != 0);
     if (!error.empty() && must_succeed && is_same && held->access == Access::kReadable) {
       Objection refusal = AboutStream(NameOf(step.stream), ", made as before, is refused: " + error,
                                       verdict::Check::kStreams);

@@ -120,7 +120,8 @@ void JetstreamModel::FollowPublishers(Held& held, const scenario::Overlap& step,
   const size_t known = findings_.size();
   for (const OverlappedMessage& message : traffic.refused) {
     const bool is_for_room = may_have_been_full && message.ack.error.ends_with("(10077)");
-    if (!is_for_room && findings_.size() == known)
+    const bool is_flow_control = message.ack.error.ends_with("(10167)");
+    if (!is_for_room && !is_flow_control && findings_.size() == known)
       Follow(message.AsStep(), verdict::Published{0, message.ack.error});
   }
 }
@@ -142,7 +143,7 @@ void JetstreamModel::FollowReaders(const scenario::Overlap& step, const verdict:
       return delivery.numbers ? delivery.numbers->consumer_sequence : 0;
     });
     // A kill leaves open what else it has delivered, and which acknowledgements have reached it.
-    if (step.kill_after != 0) held->stream.ForgetConsumer(consumer);
+    if (step.kill_after != 0) held->stream.ForgetPosition(consumer);
     Report(*held, held->consumer_change, held->stream.JudgeConsumed(consumer, read.deliveries),
            consumer);
   }

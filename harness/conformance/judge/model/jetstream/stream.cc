@@ -91,10 +91,10 @@ void JetstreamStream::AllowMore(bool may_displace) {
   Disturb("");
 }
 
-void JetstreamStream::DoubtAll() {
-  for (const uint64_t sequence : log_.Select("")) log_.Doubt(sequence);
-  Disturb("");
-  AllowMore();
+void JetstreamStream::DoubtAll(const std::string& pattern, uint64_t before) {
+  for (const uint64_t sequence : log_.Select(pattern, before)) log_.Doubt(sequence);
+  Disturb(pattern);
+  AllowMore(/*may_displace=*/pattern.empty() && before == 0);
 }
 
 void JetstreamStream::SetLimits() {
@@ -220,7 +220,7 @@ Objection JetstreamStream::JudgeRefusal(const scenario::Publish& publish,
     auto impacts = ImpactsOf(is_absent ? verdict::Effect::kStreamLost : verdict::Effect::kNone);
     // A stream without a leader has no responders either.
     for (verdict::Impact& impact : impacts) impact.may_be_late = true;
-    DoubtAll();
+    server_.is_forgiven || is_absent ? DoubtAll() : AllowMore();
     return {.text = "a message for " + name_ + " is refused: " + error,
             .check = verdict::Check::kStreams,
             .symptom = "is refused",
@@ -364,11 +364,10 @@ Objection JetstreamStream::Remove(const scenario::RemoveMessages& step, const st
 Objection JetstreamStream::Purge(const scenario::Purge& step, const std::string& error) {
   if (config_.deny_purge && IsApiError(error)) return {};
   if (!error.empty()) {
-    DoubtAll();
+    server_.is_forgiven ? DoubtAll() : DoubtAll(step.subject, step.before);
     return AboutStream(name_, " cannot be purged: " + error);
   }
-  // Older releases take a purge before sequence 1 for a purge of everything.
-  const bool is_vague = (step.before == 1 && !server_.HasChange({12, 10}, {14, 2})) ||
+  const bool is_vague = (step.before == 1 && !server_.MustHaveFix({12, 10}, {14, 2})) ||
                         (step.keep != 0 && !IsComplete());
   log_.KeepNewest(log_.Select(step.subject, step.before), step.keep, Removal::kPurged);
   if (is_vague) {
@@ -418,6 +417,7 @@ void JetstreamStream::BackUp(bool with_consumers) {
   EndRun(RunEnd::kStop);
   if (with_consumers) return;
   consumers_.clear();
+  unplaced_.clear();
   former_consumers_.clear();
   if (config_.retention != scenario::MakeStream::Retention::kInterest) return;
   for (const uint64_t sequence : log_.Select("")) log_.Doubt(sequence, /*is_unstable=*/true);
@@ -465,6 +465,7 @@ void JetstreamStream::LoseUnflushed() {
   may_reuse_sequences_ = true;
   is_last_exact_ = false;
   for (auto& [id, earlier] : message_ids_) earlier.sequence = 0;
+  while (!unplaced_.empty()) ForgetConsumer(std::string(unplaced_.begin()->first));
   while (!consumers_.empty()) ForgetConsumer(std::string(consumers_.begin()->first));
 }
 

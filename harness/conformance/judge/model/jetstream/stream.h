@@ -58,8 +58,8 @@ class JetstreamStream {
   void Advance(const StepClock& now, bool is_encrypting);
   // It may hold messages that the model does not know. If it has limits, they may displace others.
   void AllowMore(bool may_displace = true);
-  // A step failed in an unknown way, so any message may be gone as well.
-  void DoubtAll();
+  // A step failed in an unknown way, so any message that it selects may be gone as well.
+  void DoubtAll(const std::string& pattern = "", uint64_t before = 0);
 
   // Writes. Those without a result follow a step that the server confirmed.
 
@@ -94,6 +94,8 @@ class JetstreamStream {
   uint64_t ReplicasOf(const std::string& consumer) const;
   // Nothing is known of it any more.
   void ForgetConsumer(const std::string& consumer);
+  // The same, but it still keeps the messages that no client has received.
+  void ForgetPosition(const std::string& consumer);
 
   // Overlapping clients.
   bool HasSizeLimit() const;
@@ -267,6 +269,7 @@ class JetstreamStream {
 
   std::map<std::string, JetstreamConsumer> consumers_;
   std::map<std::string, bool> former_consumers_;  // True if it was removed, false if forgotten.
+  std::map<std::string, JetstreamConsumer> unplaced_;  // Only their interest is known.
   bool has_unknown_consumers_ = false;
   // Other streams acknowledge the messages that match these at unknown times.
   std::vector<std::string> copied_filters_;

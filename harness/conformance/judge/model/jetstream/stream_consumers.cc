@@ -38,6 +38,8 @@ Objection JetstreamStream::MakeConsumer(const scenario::MakeConsumer& step,
     return AboutConsumer(step.consumer, name_, " cannot be made: " + error,
                          verdict::Check::kStreams);
   }
+  if (unplaced_.contains(step.consumer) && unplaced_.at(step.consumer).config() != step)
+    ForgetConsumer(step.consumer);
   if (is_unknown) return {};  // It may have kept any part of its state.
   Objection objection;
   if (!is_new && server_.is_exact() && IsForbiddenUpdate(existing->second.config(), step)) {
@@ -69,6 +71,7 @@ Objection JetstreamStream::MakeConsumer(const scenario::MakeConsumer& step,
 }
 
 Objection JetstreamStream::RemoveConsumer(const std::string& consumer, const std::string& error) {
+  if (unplaced_.contains(consumer)) ForgetConsumer(consumer);
   if (!error.empty()) {
     if (!HasConsumer(consumer)) return {};
     ForgetConsumer(consumer);
@@ -103,6 +106,7 @@ Objection JetstreamStream::PauseConsumer(const scenario::PauseConsumer& step,
 // Only a consumer that begins at the first message can be reset to any sequence.
 Objection JetstreamStream::ResetConsumer(const scenario::ResetConsumer& step,
                                          const std::string& error) {
+  if (unplaced_.contains(step.consumer)) ForgetConsumer(step.consumer);
   const auto found = consumers_.find(step.consumer);
   if (found == consumers_.end()) return {};
   const scenario::MakeConsumer& config = found->second.config();
@@ -139,6 +143,20 @@ uint64_t JetstreamStream::ReplicasOf(const std::string& consumer) const {
 
 void JetstreamStream::ForgetConsumer(const std::string& consumer) {
   consumers_.erase(consumer);
+  unplaced_.erase(consumer);
+  former_consumers_[consumer] = false;
+  has_unknown_consumers_ = true;
+  ReleaseAll();
+}
+
+// Without acknowledgements, or with a last delivery, a message can leave unseen by any client.
+void JetstreamStream::ForgetPosition(const std::string& consumer) {
+  if (auto known = consumers_.extract(consumer)) unplaced_.insert(std::move(known));
+  if (server_.is_forgiven || !unplaced_.contains(consumer)) return ForgetConsumer(consumer);
+  const scenario::MakeConsumer& config = unplaced_.at(consumer).config();
+  if (config.ack_policy == scenario::MakeConsumer::AckPolicy::kNone || config.max_deliver != 0 ||
+      config.memory || config.ephemeral)
+    return ForgetConsumer(consumer);
   former_consumers_[consumer] = false;
   has_unknown_consumers_ = true;
   ReleaseAll();
@@ -165,13 +183,19 @@ void JetstreamStream::Reply(const scenario::AckFetched& step, const std::string&
     for (const uint64_t sequence : found->second.Reply(step, error.empty(), now_))
       Release(sequence, /*is_new=*/false);
   } else if (config_.retention != StreamRetention::kLimits) {
-    for (const uint64_t sequence : step.sequences) log_.Doubt(sequence, /*is_unstable=*/true);
+    const auto unplaced = unplaced_.find(step.consumer);
+    const bool covers_earlier =
+        unplaced != unplaced_.end() && !step.sequences.empty() &&
+        unplaced->second.config().ack_policy == scenario::MakeConsumer::AckPolicy::kAll;
+    for (const uint64_t sequence :
+         covers_earlier ? log_.Select("", std::ranges::max(step.sequences) + 1) : step.sequences)
+      log_.Doubt(sequence, /*is_unstable=*/true);
   }
 }
 
-// Whether a message stays after its last delivery. Earlier releases and clusters can lose it.
+// Whether a message stays after its last delivery.
 bool JetstreamStream::KeepsDeadLetters(const JetstreamConsumer& consumer) const {
-  return server_.HasChange({12, 15}, {14, 5}) && !server_.is_cluster &&
+  return server_.MustHaveFix({12, 15}, {14, 5}) && !(server_.is_forgiven && server_.is_cluster) &&
          consumer.config().ack_policy == scenario::MakeConsumer::AckPolicy::kExplicit;
 }
 
@@ -181,7 +205,7 @@ void JetstreamStream::Release(uint64_t sequence, bool is_new) {
   if (config_.retention == StreamRetention::kLimits || !log_.live().contains(sequence)) return;
   if (IsCopied(sequence)) return log_.Doubt(sequence, /*is_unstable=*/true);
   const bool is_queue = config_.retention == StreamRetention::kWorkQueue;
-  if (is_queue && is_new) return;
+  if (is_queue ? is_new : IsWanted(sequence, log_.Find(sequence)->subject)) return;
   Interest interest = has_unknown_consumers_ && !is_queue ? Interest::kMaybe : Interest::kNo;
   for (const auto& [name, consumer] : consumers_) {
     if (consumer.HasGivenUp(sequence) && KeepsDeadLetters(consumer)) return;
@@ -197,9 +221,10 @@ void JetstreamStream::Release(uint64_t sequence, bool is_new) {
 }
 
 bool JetstreamStream::IsWanted(uint64_t sequence, const std::string& subject) const {
-  return std::ranges::any_of(consumers_, [&](const auto& entry) {
+  const auto wants_it = [&](const auto& entry) {
     return entry.second.InterestIn(sequence, subject) == JetstreamConsumer::Interest::kYes;
-  });
+  };
+  return std::ranges::any_of(consumers_, wants_it) || std::ranges::any_of(unplaced_, wants_it);
 }
 
 // A message that has lost its consumers in another way stays until a periodic check or a start.

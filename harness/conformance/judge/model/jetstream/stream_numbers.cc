@@ -168,10 +168,10 @@ std::vector<Objection> JetstreamStream::JudgeNumbers(const scenario::LookUp& ste
     const verdict::DeliveryNumbers numbers = delivery.numbers.value_or(verdict::DeliveryNumbers());
     check.Equal(Bound::kLastSequence, "the previous sequence in a direct batch", numbers.previous,
                 previous);
-    // Release 2.11 counts the message itself.
     if (IsAtRest())
       check.Within(Bound::kPendingCount, "the number of pending messages in a direct batch",
-                   numbers.pending, left - 1, server_.IsAtLeast(12, 15) ? left - 1 : left);
+                   numbers.pending, left - 1,
+                   server_.MustHaveFix({12, 15}, {12, 15}) ? left - 1 : left);
     previous = delivery.sequence;
     --left;
   }

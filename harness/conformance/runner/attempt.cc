@@ -1,0 +1,100 @@
+#include "harness/conformance/runner/attempt.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "harness/conformance/policy/baseline.h"
+#include "harness/conformance/runner/refusal/refusal_check.h"
+#include "harness/conformance/runner/refusal/refusal_trial.h"
+#include "harness/conformance/runner/refused_change.h"
+#include "harness/drivers/process/interruption.h"
+#include "harness/scenario/verdict/weight.h"
+#include "reference/base/assign.h"
+
+namespace atrest::runner {
+
+Observers::Observers(std::vector<StepObserver*> all) : all_(std::move(all)) {
+  std::erase(all_, nullptr);
+}
+
+Status Observers::Before(size_t index, driver::Driver& driver) {
+  for (StepObserver* observer : all_) ATREST_TRY(observer->Before(index, driver));
+  return {};
+}
+
+Status Observers::After(size_t index, const scenario::Step& step,
+                        const std::vector<verdict::Observation>& seen, driver::Driver& driver) {
+  for (StepObserver* observer : all_) ATREST_TRY(observer->After(index, step, seen, driver));
+  return {};
+}
+
+Checked ExecuteChecked(const scenario::Scenario& scenario, driver::Driver& target,
+                       const driver::DriverFactory& make_driver, const Suite& suite,
+                       env::FileSystem& fixtures, ExecuteOptions options) {
+  if (options.oracles == ExecuteOptions::Oracles::kNone)
+    return {ExecuteWith(scenario, target, suite, fixtures, options)};
+  const bool undoes =
+      options.surveys || std::ranges::count(scenario.requirements, kRefusalRequirement) > 0;
+  RefusalCheck refusal(scenario, options.profile, /*may_sweep=*/options.surveys);
+  RefusedChange change(scenario, options.profile);
+  Observers observers({options.observer, undoes ? &refusal : nullptr, &change});
+  options.observer = &observers;
+  // The lists know a shipped scenario by what its own steps show after a loss.
+  options.ends_at_loss = judge::JudgesItself(scenario) && !options.checks_finally;
+  Checked checked{ExecuteWith(scenario, target, suite, fixtures, options)};
+  verdict::Verdict& verdict = checked.verdict;
+  ExperimentResult& result = checked.experiments;
+  if (verdict.kind == verdict::Kind::kPass) {
+    auto experiments = RunExperiments({scenario, target, make_driver}, options.profile);
+    if (!experiments.ok()) {
+      verdict.kind = verdict::Kind::kHarnessError;
+      verdict.primary = {.message = experiments.status().message()};
+      return checked;
+    }
+    result = std::move(experiments).value();
+  }
+  const size_t of_whole_scenario = result.findings.size();
+  if (undoes) refusal.Conclude(target, make_driver, verdict, result);
+  if (!verdict::IsFailure(verdict)) change.Conclude(make_driver, result);
+  for (size_t i = 0; i < result.findings.size(); ++i) {
+    const verdict::Finding& finding = result.findings[i];
+    checked.findings.push_back({i < of_whole_scenario ? checked.last : finding.step,
+                                verdict::SuiteOf(finding.requirement), finding});
+  }
+  // A generated case asks more questions than that of its experiment.
+  if (options.oracles == ExecuteOptions::Oracles::kAll) result.is_inconclusive = false;
+  ApplyExperiments(result, verdict);
+  return checked;
+}
+
+policy::Attempt AttemptOf(verdict::Verdict verdict, const Executed& executed,
+                          const driver::Driver& target) {
+  return {.verdict = std::move(verdict),
+          .lost_leader = target.LostLeaderUnasked(),
+          .disturbance = target.Disturbance(),
+          .lasting_losses = executed.lasting_losses};
+}
+
+Result<std::vector<verdict::Verdict>> AttemptUntilSettled(const AttemptPlan& plan) {
+  using policy::Retry;
+  std::vector<policy::Attempt> own;
+  std::vector<verdict::Verdict> baseline;
+  for (Retry next = Retry::kNone;;) {
+    ATREST_ASSIGN(policy::Attempt attempt, plan.make(next));
+    if (next == Retry::kOnBaseline) {
+      baseline.push_back(std::move(attempt.verdict));
+    } else {
+      own.emplace_back(std::move(attempt)).reason = next;
+    }
+    const policy::AttemptRules rules = plan.rules(own.back().verdict);
+    std::vector<policy::Attempt> compared;
+    if (next != Retry::kNone && (plan.has_baseline || rules.mode.is_campaign))
+      compared = policy::Compared(own, baseline, rules.mode);
+    const std::vector<policy::Attempt>& all = compared.empty() ? own : compared;
+    next = plan.has_baseline ? policy::NextWithBaseline(all, baseline, rules)
+                             : policy::NextAttempt(all, rules);
+    if (next == Retry::kNone || Interruption::Signal() != 0) return policy::AllVerdicts(all, rules);
+  }
+}
+
+}  // namespace atrest::runner

@@ -1,0 +1,51 @@
+// How every command attempts a scenario: one execution with all checks that need further targets,
+// and the repetitions that the policy asks for (policy/attempts.h, policy/baseline.h).
+// Errors: what a target does is in the verdicts.
+// Threads: none shared.
+#pragma once
+
+#include <functional>
+#include <vector>
+
+#include "harness/conformance/policy/attempts.h"
+#include "harness/conformance/runner/execute.h"
+#include "harness/conformance/runner/own_format/experiment.h"
+
+namespace atrest::runner {
+
+// Tells each observer in turn. Those that are null are left out.
+class Observers : public StepObserver {
+ public:
+  explicit Observers(std::vector<StepObserver*> all);
+  Status Before(size_t index, driver::Driver& driver) override;
+  Status After(size_t index, const scenario::Step& step,
+               const std::vector<verdict::Observation>& seen, driver::Driver& driver) override;
+
+ private:
+  std::vector<StepObserver*> all_;
+};
+
+struct Checked : Executed {
+  ExperimentResult experiments = {};  // They are part of the verdict already.
+};
+
+// Like ExecuteWith, followed by the experiments and by the trials of refusals. Unless
+// `options.surveys`, damage is undone only for a scenario that cites the rule.
+Checked ExecuteChecked(const scenario::Scenario& scenario, driver::Driver& target,
+                       const driver::DriverFactory& make_driver, const Suite& suite,
+                       env::FileSystem& fixtures, ExecuteOptions options);
+
+policy::Attempt AttemptOf(verdict::Verdict verdict, const Executed& executed,
+                          const driver::Driver& target);
+
+struct AttemptPlan {
+  // For Retry::kOnBaseline, the attempt is one on the baseline. Any other verdict is decided.
+  std::function<Result<policy::Attempt>(policy::Retry reason)> make;
+  std::function<policy::AttemptRules(const verdict::Verdict& latest)> rules;
+  bool has_baseline = false;
+};
+
+// Returns the verdicts of the target, as policy::AllVerdicts does.
+Result<std::vector<verdict::Verdict>> AttemptUntilSettled(const AttemptPlan& plan);
+
+}  // namespace atrest::runner
