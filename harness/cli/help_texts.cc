@@ -28,6 +28,54 @@ constexpr VerbText kVerbs[] = {
      "messages. Each test is called a scenario, and the server under test is called the target. "
      "atrest includes a deterministic NATS Streaming server, atrest-server, which is called the "
      "reference server."},
+    {"run", kTesters,
+     "A scenario is a scripted test: it starts the server under test (the target), publishes and "
+     "reads messages, and may restart the server, kill it or tamper with its files. atrest checks "
+     "both what clients receive and what is written to disk.\n\nEach scenario belongs to one of "
+     "three suites. The conformance suite tests documented behaviour. The compatibility suite "
+     "tests undocumented behaviour that was measured on NATS Streaming 0.25.6 or "
+     "nats-server. The hardening suite tests whether tampering, corruption and operator mistakes "
+     "are "
+     "detected. By default, only the conformance suite can fail the run; see --strict and "
+     "--known-failures."},
+    {"fuzz", kTesters,
+     "Generates random scenarios, called cases, and runs them against the server under test (the "
+     "target). Each case tests one property, such as \"acknowledged messages survive a kill\". The "
+     "same seed always generates the same case. Each failure is shrunk to a few steps, which "
+     "--keep saves in a file that `atrest replay` can run.\n\nThe default target, inproc, is the "
+     "storage layer of the reference server, run inside atrest."},
+    {"compare", kTesters,
+     "Generates random sequences of steps, called cases, and runs each case against two servers "
+     "(the targets). If the targets behave differently, the case is reduced to as few steps as "
+     "possible and the first difference is shown. Both must be JetStream servers, or neither. "
+     "docs/reference/runs.md says what is compared."},
+    {"replay", kTesters,
+     "Runs one scenario file, such as a failure saved by `atrest fuzz --keep`, against the server "
+     "under test (the target), and prints its steps and the server's log.\n\nGiven the ID of a "
+     "known defect, it runs the tests of that defect, and says whether the server has it. With "
+     "--exit-code, a file gets the same three answers: present, absent or undecided. See "
+     "docs/reproduce-a-bug.md."},
+    {"smoke", kTesters,
+     "Tries the basic operations that scenarios rely on, such as starting the server, publishing "
+     "and reading, and explains each failure. It takes a few seconds. Run it before `atrest run` "
+     "whenever you write or change a target file (a JSON file that says how to start a server) or "
+     "an adapter (a program that connects atrest to any other system)."},
+    {"list", kTesters,
+     "By default, prints the ID, suite and title of each scenario (a scripted test that `atrest "
+     "run` executes). The options select other lists."},
+    {"crash", kTesters,
+     "Runs each workload once and records the server's file system calls. It then builds every "
+     "state in which a crash could have left the store. It starts the server twice on each state, "
+     "and publishes a message in between. A state is bad if the server loses what it had promised "
+     "to keep. Bad states are grouped by cause, and the simplest one of each is saved.\n\n"
+     "The target must be a single server process. See docs/crash-testing.md."},
+    {"bench", kTesters,
+     "Measures the throughput, latency and resource use of a JetStream or NATS Streaming server "
+     "without encryption, with AES and with ChaCha20. With --against, a second server is measured "
+     "in the same run and the two are compared.\n\n"
+     "The test stores are created in TMPDIR. Set TMPDIR to a directory on the disk that you want "
+     "to measure. With an SQL store, CPU time and memory are those of the server without the "
+     "database."},
     {"inspect", kOperators,
      "The report lists the contents of the store, any damage, which data each key decrypts, what a "
      "server would do with the store, and what to do next. The store is never modified, and no "
@@ -88,58 +136,10 @@ constexpr VerbText kVerbs[] = {
      "Reads the files of a NATS Streaming store and publishes its messages to a running JetStream "
      "server. Each channel becomes a stream with the same sequence numbers. Each durable "
      "subscription becomes a consumer that resumes where the subscription stopped."},
-    {"run", kTesters,
-     "A scenario is a scripted test: it starts the server under test (the target), publishes and "
-     "reads messages, and may restart the server, kill it or tamper with its files. atrest checks "
-     "both what clients receive and what is written to disk.\n\nEach scenario belongs to one of "
-     "three suites. The conformance suite tests documented behaviour. The compatibility suite "
-     "tests undocumented behaviour that was measured on NATS Streaming 0.25.6 or "
-     "nats-server. The hardening suite tests whether tampering, corruption and operator mistakes "
-     "are "
-     "detected. By default, only the conformance suite can fail the run; see --strict and "
-     "--known-failures."},
-    {"smoke", kTesters,
-     "Tries the basic operations that scenarios rely on, such as starting the server, publishing "
-     "and reading, and explains each failure. It takes a few seconds. Run it before `atrest run` "
-     "whenever you write or change a target file (a JSON file that says how to start a server) or "
-     "an adapter (a program that connects atrest to any other system)."},
-    {"list", kTesters,
-     "By default, prints the ID, suite and title of each scenario (a scripted test that `atrest "
-     "run` executes). The options select other lists."},
-    {"fuzz", kTesters,
-     "Generates random scenarios, called cases, and runs them against the server under test (the "
-     "target). Each case tests one property, such as \"acknowledged messages survive a kill\". The "
-     "same seed always generates the same case. With --keep, each kind of failure is reduced to a "
-     "small scenario file that `atrest replay` can run.\n\nThe default target, inproc, is the "
-     "storage layer of the reference server, run inside atrest."},
-    {"crash", kTesters,
-     "Runs each workload once and records the server's file system calls. It then builds every "
-     "state in which a crash could have left the store. It starts the server twice on each state, "
-     "and publishes a message in between. A state is bad if the server loses what it had promised "
-     "to keep. Bad states are grouped by cause, and the simplest one of each is saved.\n\n"
-     "The target must be a single server process. See docs/crash-testing.md."},
-    {"compare", kTesters,
-     "Generates random sequences of steps, called cases, and runs each case against two servers "
-     "(the targets). If the targets behave differently, the case is reduced to as few steps as "
-     "possible and the first difference is shown. Both must be JetStream servers, or neither. "
-     "docs/reference/runs.md says what is compared."},
-    {"bench", kTesters,
-     "Measures the throughput, latency and resource use of a JetStream or NATS Streaming server "
-     "without encryption, with AES and with ChaCha20. With --against, a second server is measured "
-     "in the same run and the two are compared.\n\n"
-     "The test stores are created in TMPDIR. Set TMPDIR to a directory on the disk that you want "
-     "to measure. With an SQL store, CPU time and memory are those of the server without the "
-     "database."},
     {"judge", kReproducers,
      "Reads a run that was saved with `atrest run --keep`, applies the checks to the saved "
      "observations again, and reports which results have changed. The server that was tested is "
      "not needed."},
-    {"replay", kReproducers,
-     "Runs one scenario file, such as a failure saved by `atrest fuzz --keep`, against the server "
-     "under test (the target), and prints its steps and the server's log.\n\nGiven the ID of a "
-     "known defect, it runs the tests of that defect, and says whether the server has it. With "
-     "--exit-code, a file gets the same three answers: present, absent or undecided. See "
-     "docs/reproduce-a-bug.md."},
     {"minimise", kReproducers,
      "Removes and simplifies the steps of a failing scenario for as long as it still fails in the "
      "same way. Writes the reduced scenario, and a copy of the store as it was before the last "
@@ -223,7 +223,8 @@ constexpr VerbExample kExamples[] = {
      {"atrest compare reference ./my-server wrong-key --cases 50",
       "Compare your server with the reference on 50 cases with wrong keys."}},
     {"compare",
-     {"atrest compare ./old ./new", "Compare what clients get from two releases of nats-server."}},
+     {"atrest compare ./old ./new --cases 20 --jobs 4",
+      "Compare what clients get from two releases of nats-server."}},
     {"bench",
      {"atrest bench --target nats-server --server ./new --against-server ./old",
       "Compare two releases of nats-server."}},
@@ -245,7 +246,7 @@ constexpr VerbExample kExamples[] = {
     {"judge",
      {"atrest judge saved-run", "Check the results of `atrest run --keep saved-run` again."}},
     {"fuzz",
-     {"atrest fuzz --target nats-server --cases 1000000 --time 10m --jobs 2",
+     {"atrest fuzz --target nats-server --cases 1000000 --time 10m",
       "Run random cases for ten minutes."}},
     {"fuzz",
      {"atrest fuzz --server ./my-build --baseline ./upstream --strict --keep found",

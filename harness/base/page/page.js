@@ -4,8 +4,7 @@
   const section = document.getElementById("scenarios");
   const rowsAtOnce = 200;
   // The gravest first, as buttons that choose.
-  const order = ["fail", "crashed", "harness-error", "timeout", "undecided", "known defect",
-    "disputed", "skipped", "pass", "rejected-as-expected"];
+  const order = ["failed", "undecided", "accepted", "skipped", "passed"];
 
   const make = (name, kind, text) => {
     const element = document.createElement(name);
@@ -24,7 +23,7 @@
     get requirements() { return this.cited.map((index) => data.requirements[index]); }
     get differs() {
       const kinds = this.cells.filter(Boolean).map(kindOf);
-      return new Set(kinds.map((kind) => (kind === "rejected-as-expected" ? "pass" : kind))).size > 1;
+      return new Set(kinds).size > 1;
     }
     includes(word) {
       this.text ??= [this.id, this.title, ...this.requirements].join("\n").toLowerCase();

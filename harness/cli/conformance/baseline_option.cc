@@ -104,6 +104,14 @@ void AddBaselineOption(options::Verb verb, std::string& given, TargetArguments& 
       });
 }
 
+void AddAcceptOption(options::Verb verb, std::vector<std::string>& kinds) {
+  verb.Take(
+          "--accept-difference", kinds,
+          "Accept an intended difference between the answers of the two servers. The report names "
+          "its kind, such as config.max_age, and * matches any text; may be repeated")
+      .Called("PATTERN");
+}
+
 Baseline BaselineFor(const std::string& given, const TargetArguments& target,
                      const std::string& root) {
   const auto own = ValueOr(FactoryFor(target, FindRoot(root))({}))->Info();

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "harness/cli/conformance/run_reporters.h"
 
@@ -11,6 +12,8 @@ namespace atrest::cli {
 
 // `target` gets the login of a URL, which `given` then lacks.
 void AddBaselineOption(options::Verb verb, std::string& given, TargetArguments& target);
+
+void AddAcceptOption(options::Verb verb, std::vector<std::string>& kinds);
 
 struct Baseline {
   TargetArguments target;

@@ -1,23 +1,23 @@
-#include <array>
 #include <iostream>
 #include <memory>
 #include <optional>
-#include <set>
-#include <sstream>
 
 #include "harness/base/printable.h"
 #include "harness/base/text.h"
 #include "harness/cli/command.h"
+#include "harness/cli/conformance/baseline_option.h"
 #include "harness/cli/conformance/row_properties.h"
 #include "harness/cli/conformance/run_lists.h"
 #include "harness/cli/conformance/run_reporters.h"
 #include "harness/conformance/fuzz/campaign/cases.h"
-#include "harness/conformance/fuzz/campaign/recognition.h"
-#include "harness/conformance/fuzz/compare/compare.h"
+#include "harness/conformance/fuzz/compare/comparison_report.h"
+#include "harness/conformance/fuzz/compare/dense/round.h"
+#include "harness/conformance/report/progress_line.h"
+#include "harness/conformance/runner/summary.h"
 #include "harness/conformance/targets/registry.h"
 #include "harness/drivers/process/interruption.h"
-#include "harness/drivers/process/jobs.h"
 #include "harness/drivers/server/own_format.h"
+#include "harness/scenario/needs.h"
 #include "reference/env/posix_env.h"
 
 namespace atrest::cli {
@@ -28,11 +28,13 @@ using compare::CaseReport;
 using verdict::ExitCode;
 
 constexpr uint64_t kReplayFileMax = 1u << 24;
+constexpr uint64_t kHistoriesPerCase = 8;
 
 struct CompareArguments {
   std::string left;
   std::string right;
   std::vector<std::string> rows;
+  std::vector<std::string> accepted;
   std::string left_program;
   std::string right_program;
   std::string store;
@@ -45,12 +47,6 @@ struct CompareArguments {
   uint64_t jobs = 1;
   size_t steps = 30;
   size_t shrink_runs_max = 150;
-};
-
-struct Counts {
-  std::array<uint64_t, 4> by_kind = {};  // By CaseReport::Kind.
-  uint64_t idle = 0;                     // The equal cases in which nothing was stored.
-  std::string why_idle;                  // Of one of them.
 };
 
 compare::Target TargetOnSide(bool is_left, const CompareArguments& arguments) {
@@ -76,112 +72,33 @@ compare::Target TargetOnSide(bool is_left, const CompareArguments& arguments) {
   return target;
 }
 
-// What a comparison stands on. Not to be moved: the pair refers to the rest.
-struct Bench {
-  explicit Bench(const CompareArguments& arguments)
-      : suite(ValueOr(suite::Suite::Open(files, FindRoot(arguments.root)))),
-        pair{suite, files, TargetOnSide(/*is_left=*/true, arguments),
-             TargetOnSide(/*is_left=*/false, arguments)} {}
-  Bench(const Bench&) = delete;
-  Bench& operator=(const Bench&) = delete;
-
-  env::PosixFileSystem files;
-  suite::Suite suite;
-  compare::Pair pair;
-};
-
-std::string TitleOf(const Case& one, const CompareArguments& arguments) {
-  return arguments.left + " and " + arguments.right + " differ in the case of seed " +
-         std::to_string(one.seed);
+policy::DefectRecord RecordFor(const compare::Target& target, const suite::Suite& suite) {
+  const driver::TargetInfo info = ValueOr(target.make(target.options))->Info();
+  return RecordOf(suite, ListNameOf(info.name, target.options.store), [&] { return info; });
 }
 
-// The path of the file; without --keep, how to get one.
-std::string WriteReplay(Case one, const CompareArguments& arguments) {
-  if (arguments.keep.empty()) return "none without --keep DIR";
-  env::PosixFileSystem files;
-  const std::string path = arguments.keep + "/seed-" + std::to_string(one.seed) + ".json";
-  one.scenario.title = TitleOf(one, arguments);
-  const std::string text = compare::PrintCase(one);
-  Must(files.MakeDirectories(arguments.keep), ExitCode::kHarnessFailed);
-  Must(env::WriteWhole(files, path, AsBytes(text)), ExitCode::kHarnessFailed);
-  return path;
-}
-
-void ShowDifference(std::ostream& out, const CaseReport& report) {
-  const compare::Mismatch& mismatch = report.difference.mismatch;
-  out << "  step " << report.difference.step << ", " << mismatch.field << '\n'
-      << "    left:  " << mismatch.left << '\n'
-      << "    right: " << mismatch.right << '\n';
-}
-
-// The known defects that the oracles recognise when the target performs the scenario alone.
-std::set<std::string> DefectsMetBy(const compare::Target& target, const compare::Pair& pair,
-                                   const scenario::Scenario& scenario) {
-  std::set<std::string> defects;
-  const auto make = [&](const driver::DriverOptions&) { return target.make(target.options); };
-  const auto probe = make({});
-  if (!probe.ok()) return defects;
-  const driver::TargetInfo info = probe.value()->Info();
-  const auto executed =
-      shrink::ExecuteOn({pair.suite, pair.fixtures, make, {}}, scenario, /*all_oracles=*/true);
-  if (!executed.ok()) return defects;
-  const auto record =
-      RecordOf(pair.suite, ListNameOf(info.name, target.options.store), [&] { return info; });
-  const verdict::Verdict verdict = campaign::VerdictOfCase(executed.value());
-  for (const auto& [finding, match] : record.Match(verdict)) {
-    if (match.defect != nullptr) defects.insert(match.defect->id + ": " + match.defect->summary);
-  }
-  return defects;
-}
-
-// A defect that both targets meet explains no difference.
-void ShowStepsAndDefects(std::ostream& out, const scenario::Scenario& scenario,
-                         const compare::Pair& pair) {
-  for (size_t i = 0; i < scenario.steps.size(); ++i) {
-    const scenario::Step& step = scenario.steps[i];
-    out << "  " << i << ". " << (step.node.empty() ? "" : step.node + ": ")
-        << report::Printable(scenario::Describe(step.action)) << '\n';
-  }
-  const std::array met = {DefectsMetBy(pair.left, pair, scenario),
-                          DefectsMetBy(pair.right, pair, scenario)};
-  for (size_t side = 0; side < met.size(); ++side) {
-    for (const std::string& defect : met[side]) {
-      if (met[1 - side].contains(defect)) continue;
-      out << "  only the " << (side == 0 ? "left" : "right") << " shows the known defect " << defect
-          << '\n';
-    }
-  }
-}
-
-std::string Show(const Case& one, const CaseReport& report, const CompareArguments& arguments,
-                 const compare::Pair& pair) {
-  std::ostringstream out;
-  const std::string seed = "seed " + std::to_string(one.seed);
-  switch (report.kind) {
-    case CaseReport::Kind::kEqual:
-      if (!report.why.empty()) out << seed << ": " << report::Printable(report.why) << '\n';
-      if (arguments.verbose) out << seed << ": equal\n";
-      break;
-    case CaseReport::Kind::kInconclusive:
-      out << seed << ": inconclusive: " << report.why << '\n';
-      break;
-    case CaseReport::Kind::kUnsteady:
-      out << seed << ": a difference that was not seen again\n";
-      ShowDifference(out, report);
-      out << "  replay: " << WriteReplay(one, arguments) << '\n';
-      break;
-    case CaseReport::Kind::kDifferent:
-      out << seed << ": " << arguments.left << " (left) and " << arguments.right
-          << " (right) differ; shrunk to " << report.shrunk.scenario.steps.size() << " steps\n";
-      ShowDifference(out, report);
-      ShowStepsAndDefects(out, report.shrunk.scenario, pair);
-      out << "  replay: " << WriteReplay(report.shrunk, arguments) << '\n';
-      break;
-  }
-  if (arguments.verbose) {
-    for (const std::string& line : report.trace) out << "  " << line << '\n';
-  }
-  return out.str();
+// A round is repeated with as many histories as it had.
+std::string CommandFor(const compare::Divergence& divergence, const CompareArguments& arguments) {
+  std::string command =
+      "atrest compare " + runner::Quoted(arguments.left) + " " + runner::Quoted(arguments.right);
+  const auto add = [&](const char* option, const std::string& value) {
+    if (!value.empty()) command += option + runner::Quoted(value);
+  };
+  add(" --server-a ", arguments.left_program);
+  add(" --server-b ", arguments.right_program);
+  add(" --backend ", arguments.store);
+  add(" --root ", arguments.root);
+  for (const std::string& kind : arguments.accepted) add(" --accept-difference ", kind);
+  add(" --case-file ", divergence.file + arguments.replay);
+  if (!divergence.file.empty() || !arguments.replay.empty()) return command;
+  for (const std::string& row : arguments.rows) add(" ", row);
+  add(" --seed ", std::to_string(divergence.seed));
+  if (arguments.steps != CompareArguments().steps)
+    add(" --steps ", std::to_string(arguments.steps));
+  constexpr uint64_t kCasesPerRound = compare::kHistoriesPerRound / kHistoriesPerCase;
+  const uint64_t left = arguments.cases - (divergence.seed - arguments.seed) * kCasesPerRound;
+  if (divergence.is_dense) add(" --cases ", std::to_string(std::min(left, kCasesPerRound)));
+  return command;
 }
 
 // The properties that the seeds take in turn. Without rows, there is only the null pointer.
@@ -202,109 +119,83 @@ std::vector<const generate::Property*> PropertiesToCompare(
   return properties;
 }
 
-// Each case is a piece of work: its answer is the kind of its report, a digit, a line with
-// CaseReport::idle, and what is printed.
-Counts CompareInJobs(const CompareArguments& arguments, const compare::Pair& pair) {
-  const auto options = ValueOr(compare::CommonOptions(pair.left, pair.right, arguments.steps));
-  const auto properties = PropertiesToCompare(arguments, pair.suite, options);
-  Counts counts = {};
-  if (properties.empty()) return counts;
-  std::string failed;
-  runner::Jobs jobs;
-  jobs.jobs = arguments.jobs;
-  jobs.pieces = arguments.cases;
-  jobs.work = [&](size_t number) {
-    const uint64_t seed = arguments.seed + number;
-    const Case one = compare::MakeCase(seed, options, properties[seed % properties.size()]);
-    const CaseReport report = compare::CompareCase(one, pair, arguments.shrink_runs_max);
-    const bool is_equal = report.kind == CaseReport::Kind::kEqual;
-    return std::to_string(static_cast<int>(report.kind)) +
-           (is_equal ? report::Printable(report.idle) : "") + "\n" +
-           Show(one, report, arguments, pair);
-  };
-  jobs.done = [&](size_t number, const std::optional<std::string>& answer, const std::string& how) {
-    if (answer) {
-      ++counts.by_kind.at(static_cast<size_t>(answer->front() - '0'));
-      const size_t line_end = answer->find('\n');
-      if (line_end > 1) {
-        ++counts.idle;
-        counts.why_idle = answer->substr(1, line_end - 1);
-      }
-      std::cout << answer->substr(line_end + 1) << std::flush;
-    } else if (failed.empty()) {
-      failed = "the job of seed " + std::to_string(arguments.seed + number) + " failed: " + how;
-    }
-  };
-  jobs.is_stopped = [&] { return runner::Interruption::Signal() != 0 || !failed.empty(); };
-  jobs.is_urgent = runner::Interruption::IsUrgent;
-  Must(runner::DoInJobs(jobs), ExitCode::kHarnessFailed);
-  if (!failed.empty()) throw CommandError{ExitCode::kHarnessFailed, failed};
-  return counts;
-}
-
-ExitCode Conclude(const Counts& counts) {
-  const auto of = [&](CaseReport::Kind kind) {
-    return counts.by_kind.at(static_cast<size_t>(kind));
-  };
-  const uint64_t different = of(CaseReport::Kind::kDifferent);
-  const uint64_t unsteady = of(CaseReport::Kind::kUnsteady);
-  const uint64_t inconclusive = of(CaseReport::Kind::kInconclusive);
-  const uint64_t equal = of(CaseReport::Kind::kEqual);
-  std::cout << equal << " equal, " << different << " different, " << unsteady << " unsteady, "
-            << inconclusive << " inconclusive\n";
-  if (different + unsteady > 0) return ExitCode::kConformanceFailed;
-  if (inconclusive > 0) return ExitCode::kUndecided;
-  if (equal > 0 && counts.idle == equal) {
-    std::cout << "inconclusive: " << counts.why_idle << '\n';
-    return ExitCode::kUndecided;
-  }
-  return equal > 0 ? ExitCode::kAsExpected : ExitCode::kNothingRun;
+compare::Comparison CompareInJobs(const CompareArguments& arguments, compare::Plan plan) {
+  const auto options = ValueOr(compare::CommonOptions(plan.pair.left, plan.pair.right, plan.steps));
+  std::cout << "atrest compares " << report::Printable(arguments.left) << " (left) with "
+            << report::Printable(arguments.right) << " (right)" << std::endl;
+  plan.properties = PropertiesToCompare(arguments, plan.pair.suite, options);
+  if (plan.properties.empty()) return {};
+  if (arguments.rows.empty() && options.capabilities.contains(scenario::kNeedsJetstream))
+    plan.histories = kHistoriesPerCase * plan.cases;
+  report::ProgressLine progress(ConsoleStyleFor({}), 0, std::cout);
+  const auto watch = [&](size_t done, size_t all) { progress.Update(done, all, "done"); };
+  return ValueOr(compare::RunComparison(plan, watch), ExitCode::kHarnessFailed);
 }
 
 // Performs the case of a file as it is, and keeps the stores where that was asked for.
-ExitCode Replay(const CompareArguments& arguments, bool keep) {
-  Bench bench(arguments);
-  const auto json = ValueOr(env::ReadWhole(bench.files, arguments.replay, kReplayFileMax));
+compare::Comparison Replay(const CompareArguments& arguments, compare::Plan plan) {
+  compare::Pair& pair = plan.pair;
+  const auto json = ValueOr(env::ReadWhole(pair.fixtures, arguments.replay, kReplayFileMax));
   const Case one =
-      ValueOr(compare::LoadCase(arguments.replay, AsText(json), bench.suite.requirements()));
-  if (keep) {
-    for (auto* target : {&bench.pair.left, &bench.pair.right}) {
-      target->options.directory =
-          arguments.keep + (target == &bench.pair.left ? "/left" : "/right");
-      // A directory kept by an earlier run would be opened as a store.
-      Must(bench.files.RemoveAll(target->options.directory), ExitCode::kHarnessFailed);
-    }
+      ValueOr(compare::LoadCase(arguments.replay, AsText(json), pair.suite.requirements()));
+  for (auto* target : {&pair.left, &pair.right}) {
+    if (arguments.keep.empty()) break;
+    target->options.directory = arguments.keep + (target == &pair.left ? "/left" : "/right");
+    // A directory kept by an earlier run would be opened as a store.
+    Must(pair.fixtures.RemoveAll(target->options.directory), ExitCode::kHarnessFailed);
   }
-  const compare::PairOutcome outcome = compare::RunPair(one, bench.pair);
-  for (const std::string& line : outcome.trace) std::cout << line << '\n';
-  CaseReport report;
-  if (outcome.difference) {
-    report.difference = *outcome.difference;
-    ShowDifference(std::cout, report);
-    return ExitCode::kConformanceFailed;
-  }
-  if (!outcome.cut_short.empty()) std::cout << report::Printable(outcome.cut_short) << '\n';
-  const std::string& doubt = outcome.inconclusive.empty() ? outcome.idle : outcome.inconclusive;
-  std::cout << (doubt.empty() ? "equal" : "inconclusive: " + report::Printable(doubt)) << '\n';
-  return doubt.empty() ? ExitCode::kAsExpected : ExitCode::kUndecided;
+  return ValueOr(compare::ReplayCase(plan, one));
 }
 
-ExitCode RunCompare(const CompareArguments& arguments, bool keep) {
+ExitCode Conclude(const compare::Comparison& result) {
+  using enum CaseReport::Kind;
+  const uint64_t equal = result.CasesThatAre(kEqual);
+  const uint64_t undecided = result.CasesThatAre(kInconclusive);
+  const uint64_t cases =
+      equal + undecided + result.CasesThatAre(kDifferent) + result.CasesThatAre(kUnsteady);
+  const size_t differences = result.Count(compare::Weight::kCounts);
+  ExitCode code = cases > 0 ? ExitCode::kAsExpected : ExitCode::kNothingRun;
+  if (undecided > 0 || (equal > 0 && result.idle == equal)) {
+    std::cout << "\nundecided: " << report::Printable(result.doubt) << '\n';
+    code = ExitCode::kUndecided;
+  }
+  if (differences > 0) code = ExitCode::kConformanceFailed;
+  const std::string word = code == ExitCode::kAsExpected ? "passed"
+                           : differences > 0             ? "FAILED"
+                                                         : "UNDECIDED";
+  const int signal = runner::Interruption::Signal();
+  std::cout << '\n'
+            << (signal != 0 ? "INTERRUPTED"
+                            : word + ", exit " + std::to_string(static_cast<int>(code)))
+            << ": " << Counted(differences, "difference") << "; " << equal << " of "
+            << Counted(cases, "case") << " equal, " << compare::ShareText(result) << std::endl;
+  if (signal != 0) runner::Interruption::EndBy(signal);
+  return code;
+}
+
+ExitCode RunCompare(const CompareArguments& arguments) {
   if (!arguments.replay.empty() && !arguments.rows.empty())
     throw CommandError{ExitCode::kUsage, "--case-file has its own steps, so it takes no row"};
-  if (!arguments.replay.empty()) return Replay(arguments, keep);
-  const Bench bench(arguments);
-  const runner::Interruption interruption;
-  std::cout << "compare " << arguments.left << " (left) with " << arguments.right
-            << " (right): seeds " << arguments.seed << " to "
-            << arguments.seed + std::max<uint64_t>(arguments.cases, 1) - 1 << ", "
-            << arguments.steps << " steps each\n"
-            << std::flush;
-  const ExitCode code = Conclude(CompareInJobs(arguments, bench.pair));
-  std::cout.flush();
-  if (runner::Interruption::Signal() != 0)
-    runner::Interruption::EndBy(runner::Interruption::Signal());
-  return code;
+  env::PosixFileSystem files;
+  const auto suite = ValueOr(suite::Suite::Open(files, FindRoot(arguments.root)));
+  const compare::Pair pair{suite, files, TargetOnSide(/*is_left=*/true, arguments),
+                           TargetOnSide(/*is_left=*/false, arguments), arguments.accepted};
+  const compare::Plan plan{.pair = pair,
+                           .records = {RecordFor(pair.left, suite), RecordFor(pair.right, suite)},
+                           .steps = arguments.steps,
+                           .seed = arguments.seed,
+                           .cases = arguments.cases,
+                           .jobs = arguments.jobs,
+                           .shrink_runs = arguments.shrink_runs_max,
+                           .keep = arguments.keep,
+                           .is_verbose = arguments.verbose};
+  std::optional<runner::Interruption> interruption;
+  if (arguments.replay.empty()) interruption.emplace();
+  const compare::Comparison result =
+      interruption ? CompareInJobs(arguments, plan) : Replay(arguments, plan);
+  const auto repeat = [&](const auto& divergence) { return CommandFor(divergence, arguments); };
+  compare::PrintDifferences(result, plan, repeat, std::cout);
+  return Conclude(result);
 }
 
 }  // namespace
@@ -329,10 +220,11 @@ void AddCompareCommand(options::Verb program, RunVerb& chosen) {
   verb.Take("--server-a", arguments->left_program, "Server executable for the first target");
   verb.Take("--server-b", arguments->right_program, "Server executable for the second target");
   AddStoreOption(verb, arguments->store);
-  const options::Option keep = verb.Take(
+  verb.Take(
       "--keep", arguments->keep,
       "Directory in which to save each case where the targets differ. With --case-file, the "
       "directory receives the stores of the two targets");
+  AddAcceptOption(verb, arguments->accepted);
   AddJobsOption(verb, arguments->jobs, "Number of cases to run in parallel");
   verb.Take("--shrink-runs", arguments->shrink_runs_max,
             "Maximum number of runs spent on reducing one case")
@@ -343,10 +235,8 @@ void AddCompareCommand(options::Verb program, RunVerb& chosen) {
             "Directory that contains scenarios/ and fixtures/ (default: the enclosing atrest "
             "checkout, or else the installed files)");
   verb.Flag("--verbose", arguments->verbose, "Print the result of each step");
-  verb.WhenChosen([arguments, keep, &chosen] {
-    const bool keeps = keep.IsGiven();
-    chosen = [arguments, keeps] { return RunCompare(*arguments, keeps); };
-  });
+  verb.WhenChosen(
+      [arguments, &chosen] { chosen = [arguments] { return RunCompare(*arguments); }; });
 }
 
 }  // namespace atrest::cli

@@ -5,9 +5,11 @@
 #include <memory>
 #include <sstream>
 
+#include "harness/base/printable.h"
 #include "harness/base/text.h"
 #include "harness/cli/command.h"
 #include "harness/cli/conformance/baseline_option.h"
+#include "harness/cli/conformance/fuzz_rounds.h"
 #include "harness/cli/conformance/row_properties.h"
 #include "harness/cli/conformance/run_lists.h"
 #include "harness/cli/conformance/run_reporters.h"
@@ -16,14 +18,17 @@
 #include "harness/cli/conformance/target_launcher.h"
 #include "harness/cli/number_values.h"
 #include "harness/cli/output_file.h"
-#include "harness/conformance/fuzz/campaign/campaign_log.h"
+#include "harness/conformance/fuzz/campaign/campaign_report.h"
+#include "harness/conformance/report/progress_line.h"
 #include "harness/conformance/runner/calibrate.h"
+#include "harness/conformance/runner/failure_text.h"
 #include "harness/conformance/runner/summary.h"
 #include "harness/conformance/targets/inproc/targets.h"
 #include "harness/conformance/targets/registry.h"
 #include "harness/drivers/process/interruption.h"
 #include "harness/drivers/process/jobs.h"
 #include "harness/drivers/process/setup_error.h"
+#include "harness/drivers/process/temporary_folder.h"
 #include "harness/scenario/needs.h"
 #include "harness/scenario/print.h"
 #include "harness/scenario/verdict/own_users.h"
@@ -48,11 +53,12 @@ struct FuzzArguments {
   std::vector<std::string> selected;  // The patterns, with the properties of each row.
   std::string shard = "0/1";
   std::string root;
-  std::string keep;  // "": failures are not made small
+  std::string keep;  // "": nothing is saved
   std::string json;
   std::string write_cases;
   std::string known;  // "none" makes every failure new.
   std::string baseline;
+  std::vector<std::string> accepted;
   int64_t case_ms = campaign::CaseOptions().case_ms;
   size_t steps = 20;
   uint64_t messages = 0;
@@ -169,9 +175,10 @@ void Reduce(const std::vector<size_t>& indices, const campaign::Cases& cases,
 // even if none is left.
 void ReduceFailures(const FuzzArguments& arguments, const campaign::Cases& cases,
                     campaign::JobsOutcome& outcome, campaign::Report& report) {
-  if (arguments.keep.empty()) return;
+  const bool keeps = !arguments.keep.empty();
+  const auto scratch = ValueOr(driver::TemporaryFolder::Make(), ExitCode::kHarnessFailed);
   campaign::ReduceOptions options;
-  options.directory = arguments.keep;
+  options.directory = keeps ? arguments.keep : scratch.path();
   options.has_baseline = report.has_baseline;
   options.launcher = *LauncherFor(arguments.target, FindRoot(arguments.root));
   options.jobs = arguments.jobs.jobs;
@@ -182,24 +189,30 @@ void ReduceFailures(const FuzzArguments& arguments, const campaign::Cases& cases
   std::vector<size_t> known;
   for (const size_t index : campaign::InOrder(outcome.tally)) {
     const campaign::Failure& failure = outcome.tally.failure(index);
+    // Each execution of a case without an answer would cost a whole time limit.
+    if (!keeps && (!failure.fails_run() || failure.rule == verdict::Rule::kUnanswered)) continue;
     (!failure.is_new() ? known : failure.fails_run() ? failing : others).push_back(index);
-    if (!failure.is_new()) continue;
+    if (!failure.is_new() || !keeps) continue;
     const auto saved = campaign::SaveCase(failure, cases, options, files);
     if (outcome.failed.ok()) outcome.failed = saved.status();
     if (saved.ok()) (report.reduced[index] = saved.value()).trouble = "there was no time for it";
   }
   if (arguments.shrink_s <= 0 || outcome.interrupted || outcome.tally.failure_count() == 0) return;
-  std::cout << "reducing the failures, for up to " << arguments.shrink_s << " s\n" << std::flush;
   env::SystemClock clock;
   const int64_t began = clock.NowNs();
+  report::ProgressLine progress(ConsoleStyleFor({}), static_cast<double>(arguments.shrink_s),
+                                std::cout);
   for (const std::vector<size_t>& group : {failing, others, known}) {
     options.time_ms =
         arguments.shrink_s * kMsPerSecond - (clock.NowNs() - began) / kNanosecondsPerMs;
+    if (!group.empty()) progress.Update(0, group.size(), "shrunk");
     Reduce(group, cases, options, outcome, report);
   }
   const suite::ScorecardRules rules = DefectRulesOf(cases.suite());
-  for (const auto& [index, reduced] : report.reduced)
+  for (auto& [index, reduced] : report.reduced) {
     NameDefectInReport(reduced.report, outcome.tally.failure(index).defect.str(), rules, files);
+    if (!keeps) reduced.file = reduced.report = "";
+  }
 }
 
 // What the target says of itself. One that does not get ready is judged for that, and no further.
@@ -330,13 +343,33 @@ void SetCaseOptions(const FuzzArguments& arguments, const driver::TargetInfo& in
   options.secrets = LauncherFor(arguments.target, root)->secrets;
 }
 
-void AddBaseline(const FuzzArguments& arguments, campaign::CaseOptions& options,
-                 campaign::Report& report) {
+TargetArguments AddBaseline(FuzzArguments& arguments, campaign::CaseOptions& options,
+                            campaign::Report& report) {
   const Baseline baseline = BaselineFor(arguments.baseline, arguments.target, arguments.root);
   options.make_baseline = FactoryFor(baseline.target, FindRoot(arguments.root));
   options.is_apart = true;
   report.has_baseline = true;
   report.options.emplace_back("baseline", baseline.release);
+  if (!arguments.has_jobs)
+    arguments.jobs.jobs = std::min(arguments.jobs.jobs, driver::DefaultJobs(baseline.target.name));
+  return baseline.target;
+}
+
+void Announce(const FuzzArguments& arguments, const driver::TargetInfo& info,
+              const campaign::CaseOptions& options, campaign::Report& report) {
+  std::cout << "atrest tests " << report::Printable(runner::ReleaseOf(info))
+            << " with random cases\n";
+  for (const auto& [name, value] : report.options) {
+    if (arguments.verbose) std::cout << "  " << name << ": " << report::Printable(value) << '\n';
+  }
+  std::cout.flush();
+  if (arguments.no_oracles) report.unchecked.emplace_back("--no-oracles judges no answer or file.");
+  if (arguments.patterns.empty() && GuestCapabilities(options.generate) != report.capabilities)
+    report.unchecked.emplace_back("Before nats-server 2.12, variants run only on request.");
+  if (scenario::HasOwnFormat(info.capabilities)) {
+    report.unchecked.emplace_back(
+        "Only `atrest run --ci` tries crash states, and all that each row of the scorecard needs.");
+  }
 }
 
 void WriteCases(const campaign::Cases& cases, const FuzzArguments& arguments) {
@@ -353,12 +386,17 @@ void WriteCases(const campaign::Cases& cases, const FuzzArguments& arguments) {
   if (const int signal = runner::Interruption::Signal()) runner::Interruption::EndBy(signal);
 }
 
-ExitCode EndCampaign(const FuzzArguments& arguments, campaign::Report& report, OutputFile& json) {
-  const campaign::Tally& tally = report.outcome->tally;
-  const auto order = campaign::InOrder(tally);
-  const bool has_new = !order.empty() && tally.failure(order.front()).is_new();
-  if (arguments.keep.empty() && arguments.shrink_s > 0 && has_new)
-    std::cout << "With --keep DIR, each failure is reduced and saved with a report.\n";
+std::unique_ptr<campaign::JobsOutcome> RunCases(const campaign::Cases& cases,
+                                                const campaign::JobOptions& jobs) {
+  env::SystemClock clock;
+  report::ProgressLine progress(ConsoleStyleFor({}),
+                                static_cast<double>(jobs.time_ms) / kMsPerSecond, std::cout);
+  return RunJobs(cases, jobs, clock, [&](const campaign::JobsOutcome& now) {
+    progress.Update(now.tally.cases, CasesOfShard(jobs), ProgressText(now.tally));
+  });
+}
+
+ExitCode EndCampaign(campaign::Report& report, OutputFile& json) {
   report.signal = runner::Interruption::Signal();
   campaign::PrintReport(report, std::cout);
   std::cout << std::flush;
@@ -378,10 +416,12 @@ ExitCode Fuzz(FuzzArguments arguments) {
   arguments.jobs.time_ms = arguments.time_s * kMsPerSecond;
   const std::string root = FindRoot(arguments.root);
   env::PosixFileSystem files;
-  env::SystemClock clock;
   const auto suite = ValueOr(suite::Suite::Open(files, root), ExitCode::kHarnessFailed);
 
-  const auto selected = PropertyPatternsOf(arguments.patterns, suite);
+  std::vector<std::string> words = arguments.patterns;
+  const bool asks_for_rounds = std::erase(words, kDenseProperty) > 0;
+  const bool has_only_rounds = asks_for_rounds && words.empty();
+  const auto selected = PropertyPatternsOf(words, suite);
   if (!selected) return ExitCode::kNothingRun;
   arguments.selected = *selected;
   campaign::CaseOptions options;
@@ -393,7 +433,15 @@ ExitCode Fuzz(FuzzArguments arguments) {
   LearnKnownDefects(arguments, suite, info, options, report);
   report.options = OptionsOf(arguments, info.version);
   if (suite.IsOlderThanProgram()) report.options.emplace_back("suite version", suite.release());
-  if (!arguments.baseline.empty()) AddBaseline(arguments, options, report);
+  const TargetArguments baseline =
+      arguments.baseline.empty() ? TargetArguments() : AddBaseline(arguments, options, report);
+  const bool can_compare =
+      report.has_baseline && options.generate.capabilities.contains(scenario::kNeedsJetstream);
+  if (!can_compare && (asks_for_rounds || !arguments.accepted.empty())) {
+    throw CommandError{ExitCode::kUsage,
+                       "answers are compared only with --baseline, and only for JetStream"};
+  }
+  report.requirements = &suite.requirements();
   SayTarget(arguments, report);
   report.capabilities = options.generate.capabilities;
   report.is_verbose = arguments.verbose;
@@ -402,9 +450,7 @@ ExitCode Fuzz(FuzzArguments arguments) {
   report.features = FeaturesOf(options);
   OutputFile json(arguments.json);
   const runner::Interruption interruption;
-  std::cout << "fuzz:";
-  for (const auto& [name, value] : report.options) std::cout << ' ' << name << ' ' << value << ';';
-  std::cout << '\n' << std::flush;
+  Announce(arguments, info, options, report);
   if (options.properties.empty()) {
     std::cout << "no property that was asked for is for this target\n";
     return ExitCode::kNothingRun;
@@ -426,14 +472,23 @@ ExitCode Fuzz(FuzzArguments arguments) {
     std::cout << "UNDECIDED, exit 2: nothing was tested: " << *why << '\n';
     return ExitCode::kUndecided;
   }
-  campaign::CampaignLog log(report, std::cout);
-  const auto outcome =
-      RunJobs(cases, arguments.jobs, clock, [&](const auto& now) { log.Update(now); });
+  if (can_compare && (asks_for_rounds || (words.empty() && options.oracles))) {
+    const compare::Pair pair{
+        suite, files, {options.make_baseline, {}}, {options.make_driver, {}}, arguments.accepted};
+    CompareWithBaseline({.pair = pair,
+                         .records = {policy::DefectRecord(), options.known.record},
+                         .shrink_ms = arguments.shrink_s * kMsPerSecond,
+                         .keep = arguments.keep,
+                         .is_verbose = arguments.verbose},
+                        baseline, arguments.target, has_only_rounds, arguments.jobs, report);
+  }
+  if (has_only_rounds) arguments.jobs.cases = 0;
+  const auto outcome = RunCases(cases, arguments.jobs);
   report.outcome = outcome.get();
   if (driver::SetupError().ok()) ReduceFailures(arguments, cases, *outcome, report);
   if (!options.stores.empty()) (void)files.RemoveAll(options.stores);
   Must(driver::SetupError());
-  return EndCampaign(arguments, report, json);
+  return EndCampaign(report, json);
 }
 
 ExitCode RunFuzz(const FuzzArguments& arguments) {
@@ -453,6 +508,7 @@ void AddFuzzCommand(options::Verb program, RunVerb& chosen) {
   AddTargetOptions(verb, arguments->target);
   verb.Of("--target").ShowDefault();
   AddBaselineOption(verb, arguments->baseline, arguments->target);
+  AddAcceptOption(verb, arguments->accepted);
   verb.Take("--seed", arguments->jobs.seed, "Seed of the first case; each later case adds 1")
       .ShowDefault();
   verb.Take("--cases", arguments->jobs.cases,
@@ -484,7 +540,7 @@ void AddFuzzCommand(options::Verb program, RunVerb& chosen) {
   verb.Take("--property", arguments->patterns,
             "Test only the properties whose ID matches PATTERN, in which * matches any text; may "
             "be repeated. Faults of cluster nodes are tested only if PATTERN begins with "
-            "property/replicas");
+            "property/replicas. With --baseline, property/dense selects the dense histories");
   verb.Take("--keep", arguments->keep,
             "For each kind of failure, save a reduced scenario in DIR, together with a copy of "
             "the store from before the failure");
@@ -494,7 +550,7 @@ void AddFuzzCommand(options::Verb program, RunVerb& chosen) {
             "With the value none, treat the known defects of the server's release as new failures, "
             "and do not steer around them");
   verb.Take("--shrink-time", arguments->shrink_s,
-            "Total time limit for reducing failures with --keep; 0 turns reduction off")
+            "Total time limit for shrinking failures; 0 turns shrinking off")
       .Called(kSeconds)
       .ShowDefault()
       .Within(0, 1'000'000);
@@ -511,11 +567,11 @@ void AddFuzzCommand(options::Verb program, RunVerb& chosen) {
   verb.Take("--root", arguments->root,
             "Directory that contains scenarios/ and fixtures/ (default: the enclosing atrest "
             "checkout, or else the installed files)");
-  verb.Flag("--strict", arguments->strict, "Also fail if a compatibility or hardening check fails");
+  verb.Flag("--strict", arguments->strict, "Count every failure, as `atrest run --ci` does");
   verb.Flag("--no-oracles", arguments->no_oracles,
             "Run the steps without checking the results, to measure how much time the checks take");
   verb.Flag("--verbose", arguments->verbose,
-            "Name the rule that decided each failure, and do not shorten the summary");
+            "Also show the settings, the coverage, and the failures that do not count");
   verb.Flag("--list", arguments->list, "List the properties and exit");
   verb.WhenChosen([verb, arguments, &chosen] {
     arguments->has_case_time = verb.Of("--case-time").IsGiven();

@@ -9,6 +9,7 @@
 #include "harness/conformance/policy/causes.h"
 #include "harness/conformance/policy/exit_code.h"
 #include "harness/conformance/report/explanation.h"
+#include "harness/conformance/report/outcome.h"
 #include "harness/conformance/runner/kept_judge.h"
 #include "harness/conformance/runner/kept_run.h"
 #include "harness/conformance/runner/summary.h"
@@ -35,8 +36,10 @@ struct JudgeArguments {
 void Compare(const verdict::Verdict& now, const verdict::Verdict& then,
              std::vector<std::string>& differences) {
   if (now.kind == then.kind && now.primary.message == then.primary.message) return;
-  differences.push_back(now.scenario + ": " + report::VerdictLabel(now) + ", it was " +
-                        report::VerdictLabel(then) +
+  const auto outcome = [](const verdict::Verdict& verdict) {
+    return report::OutcomeOf(policy::Failure(verdict), {.is_strict = true}).Text();
+  };
+  differences.push_back(now.scenario + ": " + outcome(now) + ", it was " + outcome(then) +
                         (then.primary.message.empty() ? "" : ": " + then.primary.message));
 }
 

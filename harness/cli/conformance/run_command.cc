@@ -374,9 +374,9 @@ void AddRunCommand(options::Verb program, RunVerb& chosen) {
             "stores, whose closed blocks a start does not load; by default only some run so. "
             "Append +kill, +cold or +cluster to run a variant");
   verb.Flag("--ci", arguments->options.is_ci,
-            "Run the whole CI job: the scenarios as with --strict, and the crash workloads. Each "
-            "new failure is tried again alone. Exit with 0 if nothing is new, 1 if something is, "
-            "and 2 if that is undecided");
+            "Run the whole CI job: all scenarios and crash tests, with every failure counted. "
+            "Each new failure is tried again alone. Exit with 0 if nothing is new, 1 if something "
+            "is, and 2 if that is undecided");
   verb.Take("--suite", arguments->suites, "Run only the scenarios of this suite; may be repeated")
       .OneOf({"conformance", "compatibility", "hardening"})
       .OneEach();

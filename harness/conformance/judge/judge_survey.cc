@@ -34,8 +34,7 @@ std::vector<scenario::Step> Judge::PlanEarlyEnd(size_t next) {
 }
 
 void Judge::NoteLoss(const verdict::Finding& finding) {
-  if (finding.oracle == Oracle::kModel && std::ranges::any_of(finding.impacts, verdict::IsLoss))
-    losses_.push_back(finding);
+  if (finding.oracle == Oracle::kModel && verdict::HasEffect(finding)) losses_.push_back(finding);
 }
 
 std::vector<verdict::Finding> Judge::TakeLosses() {

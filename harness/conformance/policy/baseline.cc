@@ -203,11 +203,10 @@ Retry NextWithBaseline(std::span<const Attempt> compared, std::span<const Verdic
 
 std::string CountsText(const verdict::Recurrence& recurrence) {
   if (recurrence.attempts == 0) return "";
-  const std::string own = (recurrence.is_race() ? "flaky: " : "") +
-                          std::to_string(recurrence.seen) + " of " +
-                          std::to_string(recurrence.attempts) + " here";
-  if (recurrence.baseline_attempts == 0) return own;
-  return own + ", " + std::to_string(recurrence.baseline_seen) + " of " +
+  std::string text = "seen in " + std::to_string(recurrence.seen) + " of " +
+                     Counted(recurrence.attempts, "attempt");
+  if (recurrence.baseline_attempts == 0) return text;
+  return text + ", and in " + std::to_string(recurrence.baseline_seen) + " of " +
          std::to_string(recurrence.baseline_attempts) + " on the baseline";
 }
 
@@ -222,7 +221,8 @@ std::vector<std::string> BaselineNotices(const verdict::RunSummary& summary) {
     const auto race = std::ranges::find_if(
         shared, [](const Failure& one) { return one.finding().recurrence.is_race(); });
     if (race != shared.end()) {
-      notices.push_back(verdict.scenario + " is " + CountsText(race->finding().recurrence) + ".");
+      notices.push_back(verdict.scenario + " has a race, " +
+                        CountsText(race->finding().recurrence) + ".");
     } else if (!shared.empty()) {
       scenarios.push_back(verdict.scenario);
     }

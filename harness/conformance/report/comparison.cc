@@ -12,6 +12,7 @@
 #include "harness/conformance/policy/exit_code.h"
 #include "harness/conformance/report/explanation.h"
 #include "harness/conformance/report/json_reporter.h"
+#include "harness/conformance/report/outcome.h"
 
 namespace atrest::report {
 namespace {
@@ -63,8 +64,9 @@ struct Row {
       compared.results.push_back(
           verdict == nullptr
               ? kNotRun
-              : VerdictLabel(*verdict) + (verdict->primary.defect.empty() ? "" : " ") +
-                    verdict->primary.defect + (is_of_builds ? NewFindingsText(*verdict) : ""));
+              : OutcomeOf(policy::Failure(*verdict), {.is_strict = true}).word +
+                    (verdict->primary.defect.empty() ? "" : " ") + verdict->primary.defect +
+                    (is_of_builds ? NewFindingsText(*verdict) : ""));
     }
     return compared;
   }

@@ -17,6 +17,7 @@
 #include "harness/conformance/report/console_text.h"
 #include "harness/conformance/report/crash_report.h"
 #include "harness/conformance/report/explanation.h"
+#include "harness/conformance/report/outcome.h"
 
 namespace atrest::report {
 namespace {
@@ -25,7 +26,7 @@ using policy::Cause;
 using verdict::RunSummary;
 using verdict::Verdict;
 
-constexpr int kKindWidth = 21;       // of "rejected-as-expected", and a space
+constexpr int kKindWidth = 11;       // of "undecided", and two spaces
 constexpr size_t kFew = 20;          // so many scenarios are told one by one
 constexpr size_t kCausesInFull = 8;  // the next ones have a line each
 constexpr size_t kCausesMax = 20;    // so many are told at all
@@ -39,13 +40,12 @@ constexpr double kEstimateAfterSeconds = 10;
 constexpr size_t kEstimateAfterScenarios = 10;
 
 // What is behind the id of a scenario in its line.
-std::string Aside(const Verdict& verdict) {
-  if (!verdict.primary.known.empty()) return "  (" + Printable(verdict.primary.known) + ')';
-  if (verdict.kind == verdict::Kind::kSkipped)
-    return "  (" + Printable(verdict.primary.message) + ')';
-  if (verdict.kind == verdict::Kind::kDisputed)
-    return "  (" + verdict.dispute + ": " + Printable(verdict.primary.message) + ')';
-  return "";
+std::string Aside(const Verdict& verdict, const policy::Mode& mode) {
+  std::string reason = OutcomeOf(policy::Failure(verdict), mode).reason;
+  if (verdict.kind == verdict::Kind::kSkipped) reason = verdict.primary.message;
+  if (verdict.kind == verdict::Kind::kDisputed) reason += ": " + verdict.primary.message;
+  if (reason.starts_with("known")) reason += ": " + verdict.primary.known;
+  return reason.empty() ? "" : "  (" + Printable(reason) + ')';
 }
 
 // The requirements of the further findings that are new, for the end of a scenario's line.
@@ -57,15 +57,6 @@ std::string FurtherAside(const Verdict& verdict) {
   std::string text;
   for (const std::string& id : requirements) text += (text.empty() ? "" : ", ") + Printable(id);
   return text.empty() ? "" : "  (also fails: " + text + ')';
-}
-
-// For a store with its own format, only what fails the run is labelled as a failure.
-std::string ConsoleLabel(const policy::Failure& failure, const policy::Mode& mode) {
-  if (failure.is_new() && policy::IsTolerated(failure, mode)) return "differs";
-  const bool is_remark = mode.has_own_format && failure.is_new() &&
-                         failure.kind() == verdict::Kind::kFail && !FailsRun(failure, mode);
-  if (!is_remark) return VerdictLabel(failure);
-  return policy::IsDifference(failure, mode) ? "differs" : "finding";
 }
 
 Colour ColourOf(const policy::Failure& failure) {
@@ -111,7 +102,7 @@ class CausePrinter {
     if (!finding.expected.empty()) Line("expected", finding.expected);
     Line(finding.expected.empty() ? "why" : "seen", verdict::SeenOf(finding));
     if (finding.recurrence.baseline_attempts > 0)
-      Line("regression", policy::CountsText(finding.recurrence));
+      Line("attempts", policy::CountsText(finding.recurrence));
     if (!finding.beyond_baseline.empty()) Line("only here", finding.beyond_baseline);
     if (finding.crash) return Crash(cause.example);
     if (!shown_.insert(&verdict).second) return Line("steps", "as above for " + verdict.scenario);
@@ -122,7 +113,7 @@ class CausePrinter {
       Line("step " + std::to_string(i + 1), Shortened(verdict.trace[i], kStepColumnsMax));
     for (const std::string& line : LogWorthReading(verdict)) Line("log", line);
     // Somebody copies it: never wrapped.
-    if (!verdict.replay.empty()) out_ << Label("again") << Printable(verdict.replay) << '\n';
+    if (!verdict.replay.empty()) out_ << Label("repeat") << Printable(verdict.replay) << '\n';
   }
 
   void InALine(const Cause& cause) const {
@@ -145,10 +136,10 @@ class CausePrinter {
     }
     if (finding.crash->is_comparison) return;
     Line("message", finding.message);
-    if (!failure.replay().empty()) out_ << Label("again") << Printable(failure.replay()) << '\n';
+    if (!failure.replay().empty()) out_ << Label("repeat") << Printable(failure.replay()) << '\n';
   }
   void Head(const policy::Failure& failure, const std::string& text) const {
-    const std::string kind = ConsoleLabel(failure, policy::ModeOf(summary_));
+    const std::string kind = OutcomeOf(failure, policy::ModeOf(summary_)).Text();
     out_ << Paragraph(Painted(kind, ColourOf(failure), style_.has_colours) + "  ", text,
                       kind.size() + 2, width_);
   }
@@ -215,7 +206,7 @@ void PrintNumbers(const RunSummary& summary, const ConsoleStyle& style, bool has
   out << WordOf(summary, style) << ", exit " << static_cast<int>(policy::ExitCodeOf(summary))
       << " in " << std::fixed << std::setprecision(2) << summary.seconds << " s";
   if (HeadlineOf(summary).mood != Headline::Mood::kBad && HasUncountedFailure(summary))
-    out << "; " << (has_rows ? kUncountedRowsText : "the failures count only with --strict");
+    out << "; " << (has_rows ? kUncountedRowsText : "--strict counts the failures above");
   out << '\n';
 }
 
@@ -273,7 +264,7 @@ void ConsoleReporter::RunStarting(const RunSummary& summary) {
       Printable("atrest " + summary.harness_version + " tests " + TargetTitle(summary) +
                 (circumstances.empty() ? "" : ", ") + circumstances),
       0, style_.is_terminal ? style_.width : 0);
-  if (!summary.calibration.empty()) out_ << summary.calibration << '\n';
+  if (style_.each && !summary.calibration.empty()) out_ << summary.calibration << '\n';
   out_.flush();
 }
 
@@ -281,8 +272,8 @@ void ConsoleReporter::ScenarioEnded(const Verdict& verdict) {
   if (!tells_each_ || (verdict.is_for_other_server && verdict.kind == verdict::Kind::kSkipped))
     return;
   ClearProgress();
-  out_ << std::left << std::setw(kKindWidth) << ConsoleLabel(policy::Failure(verdict), mode_)
-       << verdict.scenario << Aside(verdict) << FurtherAside(verdict) << '\n';
+  out_ << std::left << std::setw(kKindWidth) << OutcomeOf(verdict, mode_).word
+       << verdict.scenario << Aside(verdict, mode_) << FurtherAside(verdict) << '\n';
   out_.flush();
 }
 

@@ -142,7 +142,7 @@ class ScorecardPrinter {
                   Colour::kBold)
          << '\n';
     for (const ScoredRow& row : card.rows) {
-      out_ << Left(Printable(row.title), kTitleWidth) << Cell(row.result, row.text, kResultWidth)
+      out_ << Left(Printable(row.title), kTitleWidth) << Cell(row.result, row.state, kResultWidth)
            << Passed(row.counts)
            << (row.counts.skipped > 0 ? Right(std::to_string(row.counts.skipped)) : "") << '\n';
     }
@@ -151,7 +151,7 @@ class ScorecardPrinter {
   size_t LongestResult() const {
     size_t longest = kResultWidthMin;
     for (const Scorecard& card : cards_) {
-      for (const ScoredRow& row : card.rows) longest = std::max(longest, ColumnsOf(row.text));
+      for (const ScoredRow& row : card.rows) longest = std::max(longest, ColumnsOf(row.state));
     }
     return longest;
   }
@@ -187,7 +187,7 @@ class ScorecardPrinter {
           Left(Printable(cards_[first].rows[row].title), kTitleWidth)};
       for (size_t i = first; i < end; ++i) {
         const ScoredRow& cell = cards_[i].rows[row];
-        std::vector<std::string> parts = WrappedResult(cell.text, width);
+        std::vector<std::string> parts = WrappedResult(cell.state, width);
         const std::string skipped =
             cell.counts.skipped > 0 ? std::to_string(cell.counts.skipped) : "";
         if (!is_wide && !skipped.empty()) parts.push_back(skipped + " skipped");
@@ -240,14 +240,9 @@ class ScorecardPrinter {
   std::ostream& out_;
 };
 
-// If the user has named rows, another one is shown only if it fails or is undecided for a target.
 std::vector<Scorecard> WithAskedRows(std::vector<Scorecard> cards, const ScorecardRules& rules) {
-  for (size_t row = rules.rows.size(); row-- > 0 && !rules.asked_rows.empty();) {
-    const auto is_open = [&](const Scorecard& card) {
-      const RowResult result = card.rows[row].result;
-      return result == RowResult::kFails || result == RowResult::kUndecided;
-    };
-    if (rules.asked_rows.contains(row) || std::ranges::any_of(cards, is_open)) continue;
+  for (size_t row = rules.rows.size(); row-- > 0;) {
+    if (IsShown(row, cards, rules)) continue;
     for (Scorecard& card : cards)
       card.rows.erase(card.rows.begin() + static_cast<std::ptrdiff_t>(row));
   }

@@ -11,6 +11,7 @@
 #include "harness/conformance/policy/exit_code.h"
 #include "harness/conformance/report/crash_report.h"
 #include "harness/conformance/report/crash_summary.h"
+#include "harness/conformance/report/outcome.h"
 #include "harness/scenario/verdict/known_race.h"
 
 namespace atrest::report {
@@ -46,22 +47,9 @@ size_t CountCauses(const RunSummary& summary, Predicate holds) {
   return static_cast<size_t>(std::ranges::count_if(policy::CausesOf(summary), holds));
 }
 
-// How many distinct further findings are new. With FAILING_ONLY, only those that fail the run.
-size_t NewFindings(const RunSummary& summary, bool failing_only) {
-  return CountCauses(summary, [&](const policy::Cause& cause) {
-    return cause.has_findings && (!failing_only || cause.fails_run);
-  });
-}
-
-// Under --ci, the scenarios that only differ from NATS Streaming.
-size_t ExcusedDifferences(const RunSummary& summary) {
-  return static_cast<size_t>(
-      std::ranges::count_if(summary.verdicts, [&](const verdict::Verdict& verdict) {
-        const policy::Failure primary(verdict);
-        return summary.is_ci && primary.is_new() &&
-               verdict.suite == verdict::Suite::kCompatibility &&
-               policy::IsDifference(primary, policy::ModeOf(summary));
-      }));
+// How many distinct further findings are new.
+size_t NewFindings(const RunSummary& summary) {
+  return CountCauses(summary, [](const policy::Cause& cause) { return cause.has_findings; });
 }
 
 std::vector<std::pair<std::string, size_t>> MostFrequentFirst(
@@ -72,33 +60,16 @@ std::vector<std::pair<std::string, size_t>> MostFrequentFirst(
   return ordered;
 }
 
-Headline FailedByFindings(const RunSummary& summary) {
-  return {Mood::kBad, "FAILED",
-          "the checks that run in every scenario found " +
-              Counted(NewFindings(summary, true), "failure") +
-              (summary.strict ? " (--strict)" : "")};
-}
-
-Headline Failed(const RunSummary& summary, const Counts& counts) {
+Headline Failed(const RunSummary& summary) {
   const size_t failures = CountCauses(summary, [](const policy::Cause& cause) {
     return cause.example.is_violation() && cause.fails_run;
   });
   if (summary.configuration.contains("baseline") && failures > 0)
     return {Mood::kBad, "FAILED", "the run found " + Counted(failures, "regression")};
-  if (summary.is_ci && failures > 0) {
+  if (failures > 0) {
     const char* const noun = summary.known_failures.empty() ? "failure" : "new failure";
     return {Mood::kBad, "FAILED", "the run found " + Counted(failures, noun)};
   }
-  if (counts.failed > 0) {
-    return {Mood::kBad, "FAILED",
-            Counted(counts.failed, "scenario") + " failed a conformance check"};
-  }
-  const auto is_leak = [](const policy::Cause& cause) {
-    return cause.example.is_primary() && verdict::IsReadablePayload(cause.example.finding());
-  };
-  if (CountCauses(summary, is_leak) > 0)
-    return {Mood::kBad, "FAILED", "a payload is readable although encryption was on"};
-  if (summary.departures.empty()) return FailedByFindings(summary);
   return {Mood::kBad, "FAILED",
           Counted(summary.departures.size(), "result") +
               Verb(summary.departures.size(), " does", " do") +
@@ -106,11 +77,14 @@ Headline Failed(const RunSummary& summary, const Counts& counts) {
 }
 
 Headline Passed(const RunSummary& summary, const Counts& counts) {
+  if (HasUncountedFailure(summary)) {
+    return {Mood::kUnsure, "FAILURES NOT COUNTED",
+            "the server keeps what its documentation promises, but fails stricter checks"};
+  }
   std::string text = Counted(counts.passed, "scenario") + " as expected";
   if (counts.known > 0) text += ", " + WithKnownDefects(counts.known);
-  if (counts.differs + counts.findings + NewFindings(summary, false) > 0)
-    text += summary.is_ci ? "; the differences from NATS Streaming below do not count"
-                          : "; the failures below count only with --strict";
+  if (counts.differs + counts.findings + NewFindings(summary) > 0)
+    text += "; the differences from NATS Streaming below do not count";
   return {Mood::kGood, "passed", text};
 }
 
@@ -185,7 +159,9 @@ Headline HeadlineOf(const RunSummary& summary) {
           Mood::kBad, "ERROR",
           Counted(counts.errors, "scenario") + " could not be run because atrest itself failed"};
     case ExitCode::kConformanceFailed:
-      return Failed(summary, counts);
+    case ExitCode::kCompatibilityDiffers:
+    case ExitCode::kHardeningFindings:
+      return Failed(summary);
     case ExitCode::kUndecided:
       if (!summary.trouble.empty())
         return {Mood::kUnsure, "UNDECIDED", "nothing was tested: " + summary.trouble};
@@ -198,17 +174,9 @@ Headline HeadlineOf(const RunSummary& summary) {
       return {Mood::kUnsure, "NOTHING RUN",
               summary.verdicts.empty() ? "no scenario was selected"
                                        : "each scenario needs something that the target lacks"};
-    case ExitCode::kCompatibilityDiffers:
-      if (counts.differs == 0) return FailedByFindings(summary);
-      return {Mood::kBad, "FAILED",
-              Counted(counts.differs, "scenario") + " failed a compatibility check (--strict)"};
-    case ExitCode::kHardeningFindings:
-      if (counts.findings == 0) return FailedByFindings(summary);
-      return {Mood::kBad, "FAILED",
-              Counted(counts.findings, "scenario") + " failed a hardening check (--strict)"};
     default:
       if (!summary.is_ci && !KnownCrashExamples(summary).empty() &&
-          NewFindings(summary, false) == 0) {
+          NewFindings(summary) == 0) {
         return {Mood::kUnsure, "KNOWN DEFECTS",
                 "the server does not survive every crash, but nothing is new; with "
                 "--known-failures none, these defects fail the run"};
@@ -218,30 +186,16 @@ Headline HeadlineOf(const RunSummary& summary) {
 }
 
 std::string CountsLine(const RunSummary& summary) {
-  Counts counts = policy::CountsOf(summary);
-  const size_t differences = ExcusedDifferences(summary);
-  counts.differs -= differences;
-  const size_t applicable = Applicable(summary).size();
-  const size_t skipped = counts.skipped - (summary.verdicts.size() - applicable);
-  std::string line = Counted(applicable, "scenario") + ": " + std::to_string(counts.passed) +
-                     " passed, " +
-                     std::to_string(counts.failed + counts.differs + counts.findings) + " failed";
-  std::vector<std::string> suites;
-  if (counts.differs > 0) suites.push_back(std::to_string(counts.differs) + " in compatibility");
-  if (counts.findings > 0) suites.push_back(std::to_string(counts.findings) + " in hardening");
-  if (!suites.empty()) line += " (" + Join(suites) + ")";
-  const auto add = [&](size_t count, const std::string& text) {
-    if (count > 0) line += ", " + text;
-  };
-  add(differences, std::to_string(differences) + " different");
-  add(counts.errors, Counted(counts.errors, "harness error"));
-  add(counts.undecided, std::to_string(counts.undecided) + " undecided");
-  add(counts.known, WithKnownDefects(counts.known));
-  add(counts.disputed, std::to_string(counts.disputed) + " disputed");
-  add(skipped, std::to_string(skipped) + " skipped");
-  const size_t further = NewFindings(summary, false);
-  if (further > 0)
-    line += "; " + Counted(further, "failure") + " of the checks that run in every scenario";
+  const std::vector<const verdict::Verdict*> applicable = Applicable(summary);
+  std::map<std::string, size_t> counts;
+  for (const verdict::Verdict* verdict : applicable)
+    ++counts[OutcomeOf(*verdict, policy::ModeOf(summary)).word];
+  std::string line = Counted(applicable.size(), "scenario") + ": " +
+                     std::to_string(counts["passed"]) + " passed, " +
+                     std::to_string(counts["failed"]) + " failed";
+  for (const char* word : {"accepted", "undecided", "skipped"}) {
+    if (counts[word] > 0) line += ", " + std::to_string(counts[word]) + " " + word;
+  }
   return line;
 }
 
@@ -285,7 +239,7 @@ std::vector<std::string> NoticesOf(const RunSummary& summary) {
   if (harmless > 0)
     notices.push_back("The server differs from NATS Streaming 0.25.6 in " +
                       Counted(harmless, "scenario") +
-                      ". A difference by itself counts only with --suite compatibility --strict.");
+                      ". That is accepted, because it does no harm.");
   std::vector<std::string> races;
   for (const verdict::Verdict& verdict : summary.verdicts) {
     if (verdict::PassedDespiteRace(verdict) && !verdict::PassedWithDefect(verdict))
@@ -301,21 +255,6 @@ std::vector<std::string> NoticesOf(const RunSummary& summary) {
 
 std::string RecordNote(const std::string& defect) {
   return "This failure is on record as the defect " + defect + ", but no list in use accepts it.";
-}
-
-std::string VerdictLabel(const verdict::Verdict& verdict) {
-  return VerdictLabel(policy::Failure(verdict));
-}
-
-std::string VerdictLabel(const policy::Failure& failure) {
-  if (failure.is_primary() && verdict::PassedDespiteRace(failure.verdict()))
-    return verdict::PassedWithDefect(failure.verdict()) ? "known defect" : "pass (known race)";
-  if (failure.finding().accepted_by == verdict::Rule::kBaseline) return "also in the baseline";
-  if (!failure.is_new()) return "known defect";
-  const std::string kind = verdict::NameOf(failure.kind());
-  if (failure.kind() != verdict::Kind::kFail || failure.suite() == verdict::Suite::kConformance)
-    return kind;
-  return kind + " (" + verdict::NameOf(failure.suite()) + ")";
 }
 
 std::string LineOf(const verdict::Finding& finding) {

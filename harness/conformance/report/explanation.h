@@ -22,7 +22,8 @@ std::string CircumstancesOfRun(const verdict::RunSummary& summary);
 
 // Whether the run has a failure that fails a row of its scorecard, but does not fail the run.
 bool HasUncountedFailure(const verdict::RunSummary& summary);
-inline constexpr char kUncountedRowsText[] = "a row that FAILS counts only with --strict or --ci";
+inline constexpr char kUncountedRowsText[] =
+    "the failures break no documented promise, so only --ci counts them";
 
 // What a run came to in one line: "FAILED: 2 scenarios failed a conformance check".
 struct Headline {
@@ -51,10 +52,6 @@ using policy::Applicable;
 
 // A sentence about a failure that is on record as this defect, but not on the list in use.
 std::string RecordNote(const std::string& defect);
-
-// A verdict in text for people: "pass", "fail", "fail (hardening)", "known defect".
-std::string VerdictLabel(const verdict::Verdict& verdict);
-std::string VerdictLabel(const policy::Failure& failure);
 
 // A finding with its place, in one line for people.
 std::string LineOf(const verdict::Finding& finding);

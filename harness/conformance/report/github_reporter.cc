@@ -8,6 +8,7 @@
 #include "harness/base/text.h"
 #include "harness/conformance/policy/causes.h"
 #include "harness/conformance/report/explanation.h"
+#include "harness/conformance/report/outcome.h"
 
 namespace atrest::report {
 namespace {
@@ -62,7 +63,8 @@ void GithubReporter::RunEnded(const RunSummary& summary) {
     if (claim != summary.claims.end()) text += "\n" + claim->first + ": " + claim->second;
     if (more > 0) text += "\nand in " + Counted(more, "more scenario");
     if (!first.replay().empty()) text += "\n" + first.replay();
-    Annotate(CommandFor(causes[i]), VerdictLabel(first) + " " + first.verdict().scenario, text,
+    const std::string outcome = OutcomeOf(first, policy::ModeOf(summary)).Text();
+    Annotate(CommandFor(causes[i]), outcome + " " + first.verdict().scenario, text,
              out_);
   }
   for (const std::string& line : OtherDepartures(summary))

@@ -9,6 +9,7 @@
 #include "harness/base/print_json.h"
 #include "harness/conformance/report/explanation.h"
 #include "harness/conformance/report/html_detail.h"
+#include "harness/conformance/report/outcome.h"
 #include "harness/scenario/verdict/known_race.h"
 
 namespace atrest::report {
@@ -67,8 +68,7 @@ class Rows {
   static constexpr size_t kCells = 4;
 
   Json Cell(const Verdict& verdict, const RunSummary& summary) {
-    const std::string kind =
-        verdict.primary.known.empty() ? verdict::NameOf(verdict.kind) : "known defect";
+    const std::string kind = OutcomeOf(verdict, policy::ModeOf(summary)).word;
     Json cell = {kinds_.IndexOf(kind), std::round(verdict.seconds * 1e3) / 1e3};
     if (IsAsExpected(verdict) && verdict.findings.empty() && !verdict.timeline) return cell;
     cell.push_back(details_.IndexOf(DetailOf(verdict, summary)));
@@ -76,6 +76,8 @@ class Rows {
   }
   std::string DetailOf(const Verdict& verdict, const RunSummary& summary) {
     pugi::xml_document document;
+    const Outcome outcome = OutcomeOf(verdict, policy::ModeOf(summary));
+    if (!outcome.reason.empty()) AddElement(document, "p", "known", outcome.Text());
     if (verdict.kind == verdict::Kind::kSkipped) {
       AddElement(document, "p", "", verdict.primary.message);  // shared by many
     } else if (++detailed_ <= kDetailsMax) {

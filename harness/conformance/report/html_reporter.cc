@@ -15,6 +15,7 @@
 #include "harness/conformance/report/html_data.h"
 #include "harness/conformance/report/html_detail.h"
 #include "harness/conformance/report/html_scorecard.h"
+#include "harness/conformance/report/outcome.h"
 #include "harness/scenario/verdict/known_race.h"
 
 namespace atrest::report {
@@ -76,8 +77,8 @@ void AddMembers(pugi::xml_node parent, const policy::Cause& cause, const RunSumm
 void AddCause(pugi::xml_node parent, const policy::Cause& cause, const RunSummary& summary) {
   const policy::Failure& first = cause.example;
   pugi::xml_node head = AddElement(parent, "summary");
-  AddElement(head, "span", std::string("kind ") + verdict::ShownKind(first.kind(), first.suite()),
-             VerdictLabel(first));
+  const Outcome outcome = OutcomeOf(first, policy::ModeOf(summary));
+  AddElement(head, "span", "kind " + outcome.word, outcome.Text());
   AddElement(head, "span", "message", verdict::Summary(first.finding()));
   AddElement(head, "span", "count", first.finding().requirement);
   AddElement(head, "span", "count", Counted(cause.members.size(), "scenario"));
@@ -121,7 +122,7 @@ void AddFailures(pugi::xml_node parent, const RunSummary& summary, bool is_one_o
   if (pugi::xml_node first = parent.last_child().child("details"); !grave.empty())
     first.append_attribute("open") = "";
   AddList(parent, "Results that do not match " + summary.known_failures, OtherDepartures(summary));
-  AddCauses(parent, "Failures that count only with --strict" + where, others, summary);
+  AddCauses(parent, "Failures that only --ci counts" + where, others, summary);
   AddCauses(parent, kDifferencesHeading + where, differences, summary);
 }
 

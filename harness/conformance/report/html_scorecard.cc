@@ -46,7 +46,7 @@ void AddKnownDefect(pugi::xml_node parent, const ScoredDefect& scored,
 
 void AddScoredCell(pugi::xml_node line, const ScoredRow& row, const Scorecard& card) {
   pugi::xml_node cell = AddElement(AddElement(line, "td"), "div");
-  AddElement(AddElement(cell, "span"), "b", std::string("result ") + NameOf(row.result), row.text);
+  AddElement(AddElement(cell, "span"), "b", std::string("result ") + NameOf(row.result), row.state);
   AddElement(cell, "span", "count", CountsText(row.counts));
   pugi::xml_node links = AddElement(cell, "span", "links");
   for (const ScoredDefect& scored : card.defects) {
@@ -68,6 +68,7 @@ void AddScorecard(pugi::xml_node parent, const std::vector<Scorecard>& cards,
   for (const Scorecard& card : cards) AddElement(names, "th", "", card.target);
   pugi::xml_node body = AddElement(table, "tbody");
   for (size_t row = 0; row < rules.rows.size(); ++row) {
+    if (!IsShown(row, cards, rules)) continue;
     pugi::xml_node line = AddElement(body, "tr");
     AddLink(AddElement(line, "td"), rules.rows[row].title, "#row=" + rules.rows[row].id);
     for (const Scorecard& card : cards) AddScoredCell(line, card.rows[row], card);

@@ -15,6 +15,17 @@
 namespace atrest::report {
 namespace {
 
+std::string VerdictLabel(const policy::Failure& failure) {
+  if (failure.is_primary() && verdict::PassedDespiteRace(failure.verdict()))
+    return verdict::PassedWithDefect(failure.verdict()) ? "known defect" : "pass (known race)";
+  if (failure.finding().accepted_by == verdict::Rule::kBaseline) return "also in the baseline";
+  if (!failure.is_new()) return "known defect";
+  const std::string kind = verdict::NameOf(failure.kind());
+  if (failure.kind() != verdict::Kind::kFail || failure.suite() == verdict::Suite::kConformance)
+    return kind;
+  return kind + " (" + verdict::NameOf(failure.suite()) + ")";
+}
+
 using verdict::Kind;
 using verdict::Suite;
 

@@ -50,7 +50,8 @@ void WriteMarkdownRows(const std::vector<Scorecard>& cards, const ScorecardRules
     out << "\n| " << ShortMarkdown(rules.rows[row].title) << " |";
     for (const Scorecard& card : cards) {
       const std::string counts = CountsText(card.rows[row].counts);
-      out << " **" << card.rows[row].text << "**" << (counts.empty() ? "" : "; ") << counts << " |";
+      out << " **" << card.rows[row].state << "**" << (counts.empty() ? "" : "; ") << counts
+          << " |";
     }
   }
   out << '\n';

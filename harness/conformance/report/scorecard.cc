@@ -102,6 +102,18 @@ ScoredRow WordedRow(const policy::Row& score, size_t index, const ScorecardRules
   return row;
 }
 
+std::string StateOf(const ScoredRow& row, bool is_complete) {
+  if (row.result == RowResult::kHolds) return is_complete ? row.text : "holds (partial run)";
+  if (row.result == RowResult::kFails) {
+    return row.failing_suites.contains(verdict::Suite::kConformance)
+               ? row.text
+               : "FAILS in " + Counted(row.failing.size(), "scenario");
+  }
+  if (row.result != RowResult::kKnownDefects) return "not shown (" + row.text + ")";
+  return row.holds_otherwise ? Counted(row.defect_count, "known defect") + " (the rest holds)"
+                             : row.text;
+}
+
 }  // namespace
 
 Scorecard ScorecardOf(const RunSummary& summary, const ScorecardRules& rules) {
@@ -119,6 +131,7 @@ Scorecard ScorecardOf(const RunSummary& summary, const ScorecardRules& rules) {
     // Blind damage repairs no checksum, so a CRC passes as well as a MAC.
     if (row.result == RowResult::kHolds && row.id == "tampering" && summary.has_own_format)
       row.text += " (damage only)";
+    row.state = StateOf(row, !incomplete.contains(index));
   }
   for (const policy::Cause& cause : policy::CausesOf(summary)) {
     if (!cause.example.is_violation()) continue;
@@ -166,6 +179,15 @@ std::vector<ScoredDefect> DefectsOf(const std::vector<Scorecard>& cards) {
   return all;
 }
 
+bool IsShown(size_t row, const std::vector<Scorecard>& cards, const ScorecardRules& rules) {
+  const auto is_open = [&](const Scorecard& card) {
+    const RowResult result = card.rows[row].result;
+    return result == RowResult::kFails || result == RowResult::kUndecided;
+  };
+  return rules.asked_rows.empty() || rules.asked_rows.contains(row) ||
+         std::ranges::any_of(cards, is_open);
+}
+
 const char* NameOf(RowResult result) { return verdict::NameIn(kRowResults, result); }
 
 const char* HeadingOf(DefectCost cost) { return verdict::NameIn(kCostHeadings, cost); }
@@ -186,7 +208,7 @@ std::string PlaceText(const ScoredFailure& failure) {
   if (failure.scenarios.size() > 1)
     text += " and " + std::to_string(failure.scenarios.size() - 1) + " more";
   if (!failure.defect.empty()) text += "; on record as " + failure.defect;
-  return failure.needs_strict ? text + "; counts only with --strict" : text;
+  return failure.needs_strict ? text + "; only --ci counts it" : text;
 }
 
 std::string TargetsText(const ScoredDefect& defect, const std::vector<Scorecard>& cards) {

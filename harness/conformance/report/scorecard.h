@@ -21,7 +21,9 @@ using suite::ScorecardRules;
 struct ScoredRow : policy::Row {
   std::string id;
   std::string title;
-  std::string text = {};  // "3 known defects (data loss)"
+  std::string text = {};  // For JSON.
+  // For people: holds, known defects, FAILS or not shown, each with its reason.
+  std::string state = {};
 };
 
 struct ScoredFailure {
@@ -57,6 +59,9 @@ std::vector<ScoredDefect> DefectsOf(const std::vector<Scorecard>& cards);
 
 const char* NameOf(RowResult result);  // "known-defects"
 const char* HeadingOf(suite::DefectCost cost);
+// If the user has named rows, another one is shown only if it fails or is undecided for a target.
+bool IsShown(size_t row, const std::vector<Scorecard>& cards, const ScorecardRules& rules);
+
 inline constexpr char kUnsupportedText[] = "not supported";
 inline constexpr char kDifferencesHeading[] = "Differences from NATS Streaming";
 // "41 of 45 passed, 2 skipped"; empty if there are no scenarios.

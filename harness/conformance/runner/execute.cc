@@ -61,7 +61,8 @@ class Execution {
   // An error is one of the survey.
   Status DoAllSteps() {
     for (size_t i = 0; i < scenario_.steps.size(); ++i) {
-      if (options_.ends_at_loss && losses_.Prevents(i)) return DoSurvey(judge_.PlanEarlyEnd(i));
+      has_ended_early_ = options_.ends_at_loss && losses_.Prevents(i);
+      if (has_ended_early_) return DoSurvey(judge_.PlanEarlyEnd(i));
       if (EndsWith(i)) break;
     }
     return options_.surveys ? Survey() : Status();
@@ -125,7 +126,7 @@ class Execution {
   Result<bool> DoBesidePeer(size_t index) {
     ATREST_ASSIGN(const bool is_admitted, options_.peer->Admits(index));
     if (!is_admitted) return false;
-    return options_.peer->Follow(index, performer_.Perform(scenario_.steps[index], {}), performer_);
+    return options_.peer->Follow(index, performer_.Perform(scenario_.steps[index], {}));
   }
 
   // Sets `replacement` if another step was performed in place of `planned`.
@@ -194,6 +195,7 @@ class Execution {
     StepObserver* const keeper = options_.survey_keeper;
     size_t index = scenario_.steps.size();
     for (const scenario::Step& planned : steps) {
+      if (has_ended_early_ && losses_.MayHang(planned.action)) continue;
       if (keeper != nullptr) ATREST_TRY(keeper->Before(index, driver_));
       std::optional<scenario::Step> replacement;
       ATREST_ASSIGN(const auto seen, Perform(planned, replacement));
@@ -217,6 +219,7 @@ class Execution {
   LossWatch losses_;
   EvidenceNotes notes_;
   scenario::Action last_start_;
+  bool has_ended_early_ = false;
   bool is_killed_ = false;           // By the latest step, which was an overlap.
   std::optional<Performer> beside_;  // on the reference
   judge::Judge judge_;

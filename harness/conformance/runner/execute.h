@@ -34,18 +34,14 @@ class StepObserver {
   }
 };
 
-class Performer;
-
 // A second server as the oracle. It decides which steps two servers can share.
 class Peer {
  public:
   virtual ~Peer() = default;
   // Whether the step is performed.
   virtual Result<bool> Admits(size_t index) = 0;
-  // Compares what the target has shown, on which it may perform further steps. Returns whether the
-  // scenario is over.
-  virtual Result<bool> Follow(size_t index, Result<std::vector<verdict::Observation>> seen,
-                              Performer& target) = 0;
+  // Takes what the target has shown, and returns whether the scenario is over.
+  virtual Result<bool> Follow(size_t index, Result<std::vector<verdict::Observation>> seen) = 0;
 };
 
 struct ExecuteOptions : judge::Options {

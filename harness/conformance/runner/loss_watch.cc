@@ -46,10 +46,19 @@ void LossWatch::Observe(const scenario::Step& step, const std::vector<verdict::F
     for (const verdict::Impact& loss : finding.impacts) {
       if (loss.effect == Effect::kStreamLost || loss.effect == Effect::kConsumerLost)
         gone_.emplace(loss.stream, loss.consumer);
+      if (loss.effect == Effect::kMessagesLost) thinned_.insert(loss.stream);
+      if (loss.effect == Effect::kMessagesBack) crowded_.insert(loss.stream);
       if (verdict::IsLoss(loss) && !lasting_.contains(finding.step) && Lasts(loss))
         lasting_.insert(finding.step);
     }
   }
+  if (const auto* read = scenario::As<scenario::Read>(step.action))
+    crowded_.erase(scenario::QualifiedStream(account_, read->channel));
+}
+
+bool LossWatch::MayHang(const scenario::Action& action) const {
+  const auto* fetch = scenario::As<scenario::Fetch>(action);
+  return fetch != nullptr && thinned_.contains(scenario::QualifiedStream(account_, fetch->stream));
 }
 
 // A cluster's driver also waits for the cluster to settle before it sends a request.
@@ -75,12 +84,19 @@ bool LossWatch::Lasts(const verdict::Impact& loss) {
 
 bool LossWatch::Prevents(size_t index) const {
   const scenario::Action& action = scenario_.steps[index].action;
+  if (MayHang(action)) return true;
   // These steps describe a loss or repair it.
-  if (gone_.empty() || !scenario::IsOfJetstream(scenario_) ||
+  if ((gone_.empty() && crowded_.empty()) || !scenario::IsOfJetstream(scenario_) ||
       scenario::Is<scenario::Read, scenario::Fetch, scenario::MakeStream>(action))
     return false;
   const std::vector<scenario::StepResult> results(index + 1, {scenario::StepResult::Kind::kRight});
   verdict::Event event = scenario::FactsOf(scenario_, results).events.back();
+  for (const std::string& stream : crowded_) {
+    const verdict::Facts& facts = event.streams[stream];
+    if (facts.contains("publish") &&
+        (facts.contains("total_limit") || facts.contains("subject_limit")))
+      return true;
+  }
   return std::ranges::any_of(gone_, [&](const auto& names) {
     const auto& [stream, consumer] = names;
     const verdict::Facts& facts = event.streams[stream];

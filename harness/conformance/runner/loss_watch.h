@@ -24,8 +24,11 @@ class LossWatch {
   // Must follow each step at once, because it may ask the target again.
   void Observe(const scenario::Step& step, const std::vector<verdict::Finding>& losses);
 
-  // Whether the step with this index relies on a stream or a consumer that is gone.
+  // Whether the step with this index relies on something that is gone, or on room that returned
+  // messages have taken.
   bool Prevents(size_t index) const;
+  // A server may never answer a pull that meets an unreadable message.
+  bool MayHang(const scenario::Action& action) const;
   // The indices of the steps whose losses are certain.
   const std::set<size_t>& lasting() const { return lasting_; }
 
@@ -36,6 +39,8 @@ class LossWatch {
   driver::Driver& target_;
   std::string account_;
   std::set<std::pair<std::string, std::string>> gone_;  // A stream, and one of its consumers or "".
+  std::set<std::string> thinned_;                       // Streams that have lost messages.
+  std::set<std::string> crowded_;  // Streams with returned messages that no read has shown yet.
   std::set<size_t> lasting_;
 };
 

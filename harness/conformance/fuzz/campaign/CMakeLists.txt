@@ -1,5 +1,5 @@
 atrest_library(harness_conformance_fuzz_campaign
-  SOURCES campaign_jobs.cc campaign_log.cc campaign_report.cc case_attempts.cc cases.cc
+  SOURCES campaign_jobs.cc campaign_text.cc campaign_report.cc case_attempts.cc cases.cc
           recognition.cc reduce_failure.cc sought_failure.cc tally.cc variant_cases.cc
   TESTS campaign_test.cc named_bugs_test.cc node_faults_test.cc rapidcheck_properties_test.cc
         variant_cases_test.cc

@@ -29,26 +29,35 @@ struct Report {
   std::set<std::string> capabilities;
   bool has_baseline = false;
   int signal = 0;           // The one that has interrupted the campaign or its reductions.
-  bool is_verbose = false;  // Otherwise the summary fits one screen.
+  bool is_verbose = false;  // Otherwise only what fails the run is shown in full.
   size_t steps = 20;
   size_t history_steps = 0;
   generate::Features features;  // Those that the campaign's histories can use.
   std::map<std::string, std::string> summaries;  // Of the known defects, by id.
   // By the index of the failure in the tally.
   std::map<size_t, Reduced> reduced;
+  const scenario::Requirements* requirements = nullptr;  // They say what was expected.
+  std::vector<std::string> unchecked;  // A sentence for each check that no case makes.
+  // What the comparison with the baseline has come to; the texts are empty if there was none.
+  struct Compared {
+    size_t regressions = 0;
+    uint64_t answers = 0;
+    std::string text;
+    std::string totals;
+    std::string json;
+  } compared;
 };
 
 // Indices of the tally's failures. New ones that fail the run come first, the gravest at the top.
 std::vector<size_t> InOrder(const Tally& tally);
 
-// For example "regression, conformance: fail J-kept (model)".
-std::string HeadingOf(const Failure& failure);
-// For example "2 regressions, 1 also in the baseline", which counts kinds of failure.
-std::string KindsText(const Report& report, const Tally& tally);
+// For example "cases (seed 7 has not passed)", for the line of progress.
+std::string ProgressText(const Tally& tally);
+std::string ReplayCommand(const Report& report, const Reduced& reduced);
 // The command that runs the case as it was generated.
 std::string AgainCommand(const Report& report, const Failure& failure);
 
-// Prints each failure in full, and then the summary.
+// Prints each failure once, and then one line of totals (campaign_text.cc).
 void PrintReport(const Report& report, std::ostream& out);
 std::string JsonOf(const Report& report);
 verdict::ExitCode ExitCodeOf(const Report& report);

@@ -1,12 +1,14 @@
 #include "harness/conformance/fuzz/campaign/reduce_failure.h"
 
 #include <algorithm>
+#include <nlohmann/json.hpp>
 #include <optional>
-#include <sstream>
 
+#include "harness/base/packed_json.h"
 #include "harness/conformance/fuzz/campaign/sought_failure.h"
 #include "harness/conformance/fuzz/shrink/reproduce.h"
 #include "harness/conformance/judge/condensed_file.h"
+#include "harness/conformance/report/counterexample.h"
 #include "harness/conformance/runner/failure_recorder.h"
 #include "harness/conformance/runner/attempt.h"
 #include "harness/conformance/runner/saved_secrets.h"
@@ -17,6 +19,10 @@
 #include "reference/base/assign.h"
 
 namespace atrest::campaign {
+
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Reduced, reproduced, file, steps, executions, complete,
+                                   step_lines, expected, seen)
+
 namespace {
 
 constexpr int64_t kNsInMs = 1'000'000;
@@ -44,7 +50,7 @@ std::string ReportFolderOf(const Failure& failure, const ReduceOptions& options)
 
 // Executes the reduced scenario once more, and saves a report if it fails in the same way.
 Status SaveReport(const Failure& failure, const scenario::Scenario& scenario, const Cases& cases,
-                  const ReduceOptions& options, env::FileSystem& files) {
+                  const ReduceOptions& options, env::FileSystem& files, Reduced& reduced) {
   const shrink::Bench bench = LookingFor(failure, cases);
   driver::DriverOptions made;
   made.seed = bench.seed;
@@ -74,6 +80,10 @@ Status SaveReport(const Failure& failure, const scenario::Scenario& scenario, co
              failure.kind.str() != verdict::NameOf(verdict.kind)) {
     return {};
   }
+  const verdict::Finding& shown = verdict.primary;
+  reduced.expected = shown.expected;
+  reduced.seen = verdict::SeenOf(shown);
+  if (!shown.seen.empty() && !shown.place.empty()) reduced.seen += " (" + shown.place + ")";
   if (!failure.is_new()) verdict.primary.defect = failure.defect.str();
   verdict.title = generate::Properties()[failure.property].sentence;
   const std::string folder = ReportFolderOf(failure, options);
@@ -115,24 +125,9 @@ Status ReduceHere(const Failure& failure, const Cases& cases, const ReduceOption
   const scenario::Scenario smallest =
       Citing(failure, minimum.value().scenario, cases.suite().requirements());
   ATREST_TRY(env::WriteWhole(files, reduced.file, AsBytes(scenario::PrintScenario(smallest))));
-  return failure.disputed() ? Status() : SaveReport(failure, smallest, cases, options, files);
-}
-
-// What the process that reduces says: the figures, and behind them the text of an error.
-std::string Said(const Reduced& reduced, const Status& done) {
-  std::ostringstream text;
-  text << reduced.reproduced << ' ' << reduced.steps << ' ' << reduced.executions << ' '
-       << reduced.complete << ' ' << done.message();
-  return text.str();
-}
-
-Status Hear(const std::string& said, Reduced& reduced) {
-  std::istringstream text(said);
-  text >> reduced.reproduced >> reduced.steps >> reduced.executions >> reduced.complete;
-  text.get();
-  std::string error;
-  std::getline(text, error, '\0');
-  return error.empty() ? Status() : Status(Code::kIo, error);
+  reduced.step_lines = report::StepLines(smallest);
+  if (failure.disputed()) return Status();
+  return SaveReport(failure, smallest, cases, options, files, reduced);
 }
 
 }  // namespace
@@ -222,16 +217,18 @@ std::vector<Result<Reduced>> ReduceAll(const std::vector<Failure>& failures, con
     own.time_ms = left_ms() / static_cast<int64_t>(rounds);
     Reduced reduced = unreduced(piece);
     const Status done = ReduceHere(failures[piece], cases, own, files, clock, reduced);
-    return Said(reduced, done);
+    return PackedJson({{"reduced", reduced}, {"error", done.message()}});
   };
   jobs.done = [&](size_t piece, const std::optional<std::string>& answer, const std::string& how) {
     Reduced reduced = unreduced(piece);
     if (!answer) reduced.trouble = "the process that reduced ended by " + how;
-    const Status heard = answer ? Hear(*answer, reduced) : Status();
+    const nlohmann::json said = answer ? UnpackedJson(*answer) : nlohmann::json::object();
+    if (answer) said.at("reduced").get_to(reduced);
+    const std::string error = said.value("error", "");
     const std::string report =
         ReportFolderOf(failures[piece], options) + "/" + reproduction::kReportFile;
     if (files.Exists(report)) reduced.report = report;
-    all[piece] = heard.ok() ? Result<Reduced>(std::move(reduced)) : Result<Reduced>(heard);
+    all[piece] = error.empty() ? Result<Reduced>(std::move(reduced)) : Status(Code::kIo, error);
   };
   jobs.is_stopped = [] { return runner::Interruption::Signal() != 0; };
   jobs.is_urgent = [] { return true; };

@@ -35,6 +35,7 @@ Status Adopt(const std::string& file, const Json& compare, Case& one) {
   const bool typed = seed != compare.end() && seed->is_number_unsigned() &&
                      exchange != compare.end() && exchange->is_array();
   if (!typed) return refuse("/compare: \"seed\" and \"exchange\" are expected");
+  one.is_dense = compare.value("dense", Json()) == true;
   one.seed = seed->get<uint64_t>();
   for (const Json& item : *exchange) {
     if (!item.is_number_unsigned() || !IsStart(one.scenario, item.get<size_t>()))
@@ -118,6 +119,7 @@ std::vector<uint32_t> PolynomialsOf(const scenario::Scenario& scenario) {
 std::string PrintCase(const Case& one) {
   Json json = ParseOrderedJson(scenario::PrintScenario(one.scenario));
   json["compare"] = {{"seed", one.seed}, {"exchange", one.exchanges}};
+  if (one.is_dense) json["compare"]["dense"] = true;
   return JsonText(json, 2) + "\n";
 }
 
@@ -128,9 +130,8 @@ Result<Case> LoadCase(const std::string& file, std::string_view json,
   if (!document.is_object()) return Status(Code::kInvalid, file + ": a JSON object is expected");
   const auto compare = document.find("compare");
   const Json own = compare == document.end() ? Json() : *compare;
-  if (compare != document.end()) document.erase("compare");
   ATREST_ASSIGN(auto loaded,
-                scenario::LoadScenario(file, "replay", JsonText(document), requirements));
+                scenario::LoadScenario(file, "replay", json, requirements));
   Case one{std::move(loaded), 0, {}};
   const Status adopted = own.is_null() ? Status() : Adopt(file, own, one);
   if (!adopted.ok()) return adopted;

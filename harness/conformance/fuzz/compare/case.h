@@ -2,7 +2,7 @@
 // which may exchange their stores before a start. It is stored as a scenario file with one more
 // member, "compare":
 //   {"seed": 7, "exchange": [4]}    before step 4 (from 0), a start, the stores are exchanged
-// so that without this member `atrest run` takes it too.
+// A dense history also has "dense": true there.
 // Errors: kInvalid with file and JSON pointer.
 // Threads: values and pure functions.
 #pragma once
@@ -25,6 +25,7 @@ struct Case {
   scenario::Scenario scenario;
   uint64_t seed = 0;
   std::set<size_t> exchanges;  // before these steps, which are starts
+  bool is_dense = false;       // It is a round (dense/round.h), or a part of one.
 };
 
 // The case of SEED, the same on every machine, in which two correct targets do the same

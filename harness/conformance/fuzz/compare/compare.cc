@@ -18,13 +18,13 @@ namespace {
 class Again {
  public:
   Again(const Pair& pair, CaseReport& report)
-      : pair_(pair), report_(report), kind_(KindOf(report.difference.mismatch.field)) {}
+      : pair_(pair), report_(report), kind_(report.difference.kind) {}
 
   // The step in which SCENARIO shows it.
   std::optional<size_t> Differs(const scenario::Scenario& scenario, bool exchanges) {
     if (!IsUnequivocal(scenario)) return std::nullopt;
     PairOutcome outcome = RunPair(CaseOf(scenario, exchanges), pair_);
-    if (!outcome.difference || KindOf(outcome.difference->mismatch.field) != kind_)
+    if (!outcome.difference || outcome.difference->kind != kind_)
       return std::nullopt;
     report_.difference = *outcome.difference;
     report_.trace = std::move(outcome.trace);
@@ -50,6 +50,7 @@ CaseReport CompareCase(const Case& one, const Pair& pair, size_t shrink_runs_max
   CaseReport report;
   report.shrunk = one;
   PairOutcome outcome = RunPair(one, pair);
+  report.first = outcome;
   report.trace = std::move(outcome.trace);
   report.idle = std::move(outcome.idle);
   report.why = std::move(outcome.cut_short);

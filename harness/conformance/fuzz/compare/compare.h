@@ -23,6 +23,7 @@ struct CaseReport {
   std::vector<std::string> trace;
   std::string why;   // of an inconclusive case, and of an equal one that was cut short
   std::string idle;  // As PairOutcome::idle.
+  PairOutcome first = {};
 };
 
 // Performs ONE and reports on it. To shrink a difference, SHRINK_RUNS_MAX cases are performed.

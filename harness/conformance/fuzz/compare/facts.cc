@@ -49,17 +49,18 @@ std::optional<Mismatch> FirstMismatch(const Facts& left, const Facts& right) {
 std::string KindOf(const std::string& field) {
   const size_t slash = field.rfind('/');
   std::string kind;
-  for (const char c : field.substr(slash == std::string::npos ? 0 : slash)) {
+  for (const char c : field.substr(slash == std::string::npos ? 0 : slash + 1)) {
     if (!std::isdigit(static_cast<unsigned char>(c))) kind += c;
   }
-  return kind;
+  return kind.substr(0, kind.find_last_not_of(' ') + 1);
 }
 
 std::string Show(ByteView bytes) {
   const std::string_view text = AsText(bytes);
   if (bytes.size() > kShownMax) {
+    static const Crc32 kChecksum(Crc32::kIeee);
     return std::to_string(bytes.size()) + " bytes, " + ToHex(bytes.first(kBeginningShown)) +
-           "..., checksum " + Hex32(Crc32(Crc32::kIeee).Of(bytes));
+           "..., checksum " + Hex32(kChecksum.Of(bytes));
   }
   if (IsPlainText(text)) return "\"" + std::string(text) + "\"";
   return "hex " + ToHex(bytes);

@@ -5,10 +5,15 @@
 #include <utility>
 
 #include "harness/conformance/fuzz/compare/allowed_differences.h"
+#include "harness/conformance/fuzz/compare/dense/arguments.h"
+#include "harness/conformance/fuzz/compare/dense/round.h"
 #include "harness/conformance/fuzz/compare/settling.h"
 #include "harness/conformance/fuzz/compare/side.h"
 #include "harness/conformance/fuzz/compare/state_facts.h"
+#include "harness/conformance/fuzz/compare/whole_answers.h"
 #include "harness/conformance/judge/publish_tally.h"
+#include "harness/conformance/runner/execute.h"
+#include "harness/conformance/suite/glob.h"
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/needs.h"
 #include "reference/base/assign.h"
@@ -55,26 +60,52 @@ void Append(std::vector<verdict::LogLine>& to, const std::vector<verdict::LogLin
   to.insert(to.end(), lines.begin(), lines.end());
 }
 
-class PairRun {
+// The executor drives the left side.
+class SecondServer : public runner::Peer {
  public:
-  PairRun(const Case& one, Side left, Side right)
+  SecondServer(const Case& one, const Pair& pair, Side& left, Side& right, Arguments* arguments)
       : case_(one),
+        pair_(pair),
+        arguments_(arguments),
         polynomials_(PolynomialsOf(one.scenario)),
-        left_(std::move(left)),
-        right_(std::move(right)),
-        waits_together_(left_.LivesInRealTime() && right_.LivesInRealTime()),
+        left_(left),
+        right_(right),
+        waits_together_(one.is_dense || (left_.LivesInRealTime() && right_.LivesInRealTime())),
         compares_records_(left_.HasKnownRecords() && right_.HasKnownRecords()) {
     if (compares_records_) return;
-    if (left_.HasOwnFormat() || right_.HasOwnFormat()) allowed_.emplace(one.scenario);
-    left_.KeepToResults();
-    right_.KeepToResults();
+    if (left_.HasOwnFormat() && !one.is_dense) allowed_.emplace(one.scenario);
+    left_.KeepToResults(one.is_dense);
+    right_.KeepToResults(one.is_dense);
   }
 
-  PairOutcome Run() {
-    for (size_t i = 0; i < case_.scenario.steps.size() && !HasEnded(); ++i) {
-      const Status performed = Perform(i);
-      if (!performed.ok()) outcome_.inconclusive = performed.message();
+  Result<bool> Admits(size_t index) override {
+    if (arguments_ != nullptr) arguments_->Resolve(index, left_.driver());
+    const scenario::Action& action = case_.scenario.steps[index].action;
+    const bool needs_running =
+        scenario::KindOf(action).server == scenario::StepKind::Server::kRunning;
+    if (needs_running && !is_running_) return false;  // behind a refused start
+    if (case_.exchanges.contains(index)) {
+      ATREST_TRY(Side::ExchangeStores(left_, right_));
+      outcome_.trace.push_back(std::to_string(index) + ". the stores are exchanged");
     }
+    return !allowed_ || !allowed_->NamesUnportableChannel(action);
+  }
+
+  Result<bool> Follow(size_t index, Result<Side::Seen> seen) override {
+    const Step& step = case_.scenario.steps[index];
+    if (!diverged_.contains(HistoryIn(step))) ++outcome_.compared;
+    ATREST_ASSIGN(auto left, left_.Take(step, std::move(seen)));
+    if (arguments_ != nullptr) arguments_->Learn(index, left.front());
+    ATREST_TRY(Match(index, step, std::move(left)));
+    if (!case_.is_dense) ATREST_TRY(LetClientsSettle(index, step));
+    const bool changes_files = case_.is_dense
+                                   ? scenario::Is<scenario::Stop, scenario::Kill>(step.action)
+                                   : !is_running_ && !scenario::Is<scenario::Wait>(step.action);
+    if (changes_files && !HasEnded()) ATREST_TRY(CompareDisks(index));
+    return HasEnded();
+  }
+
+  PairOutcome Conclude() {
     const bool has_messages = std::ranges::any_of(case_.scenario.steps, [](const Step& step) {
       return scenario::Is<scenario::Publish>(step.action);
     });
@@ -87,50 +118,40 @@ class PairRun {
     return outcome_.difference || !outcome_.inconclusive.empty() || !outcome_.cut_short.empty();
   }
 
-  Status Perform(size_t index) {
-    const Step& step = case_.scenario.steps[index];
-    const bool needs_running =
-        scenario::KindOf(step.action).server == scenario::StepKind::Server::kRunning;
-    if (needs_running && !is_running_) return Status();  // behind a refused start
-    if (case_.exchanges.contains(index)) {
-      ATREST_TRY(Side::ExchangeStores(left_, right_));
-      outcome_.trace.push_back(std::to_string(index) + ". the stores are exchanged");
-    }
-    ATREST_TRY(Do(index, step));
-    for (const scenario::Action& between : settling_.Take(step)) {
-      if (!HasEnded() && is_running_) ATREST_TRY(Do(index, {"", between}));
-    }
-    const bool is_idle = std::holds_alternative<scenario::Wait>(step.action);
-    return is_running_ || is_idle || HasEnded() ? Status() : CompareDisks(index);
+  std::string HistoryIn(const Step& step) const {
+    return case_.is_dense ? HistoryOf(step.action) : "";
   }
 
-  Status Do(size_t index, const Step& step) {
-    if (allowed_ && allowed_->NamesUnportableChannel(step.action)) return Status();
+  Status LetClientsSettle(size_t index, const Step& step) {
+    for (const scenario::Action& between : settling_.Take(step)) {
+      if (HasEnded() || !is_running_) break;
+      ATREST_ASSIGN(auto left, left_.Perform({"", between}));
+      ATREST_TRY(Match(index, {"", between}, std::move(left)));
+    }
+    return Status();
+  }
+
+  Status Match(size_t index, const Step& step, Side::Seen left) {
     if (allowed_ && scenario::Is<scenario::Start>(step.action) && step.node.empty())
-      return StartWithOwnFormat(index, step);
-    Note(step.action);
-    ATREST_ASSIGN(auto left, left_.Perform(step));
+      return StartWithOwnFormat(index, step, std::move(left));
+    if (!case_.is_dense) Note(step.action);
     ATREST_ASSIGN(auto right, right_.Perform(ForTheOther(step)));
     if (compares_records_ && is_subscribed_ && HasStarted(left) && HasStarted(right))
       ATREST_TRY(Settle(left, right));
     Defer(step.action, left.front().log, right.front().log);
     Compare(index, step, left, right);
-    Follow(step, left.front());
+    NoteOutcome(step, left.front());
     return Status();
   }
 
   // The store with its own format goes first. If it may refuse and does, the other target is not
   // started, and if it lacks a setting, both use their default. The case can then go on.
-  Status StartWithOwnFormat(size_t index, Step step) {
-    const bool is_left_first = left_.HasOwnFormat();
-    Side& first = is_left_first ? left_ : right_;
-    Side& second = is_left_first ? right_ : left_;
+  Status StartWithOwnFormat(size_t index, Step step, Side::Seen of_first) {
     scenario::Settings& settings = std::get<scenario::Start>(step.action).settings;
-    ATREST_ASSIGN(auto of_first, first.Perform(step));
     for (auto& fallback : FallbacksOf(settings, scenario::IsOfJetstream(case_.scenario))) {
       if (!std::holds_alternative<verdict::Unimplemented>(of_first.front().outcome)) break;
       settings = std::move(fallback);
-      ATREST_ASSIGN(of_first, first.Perform(step));
+      ATREST_ASSIGN(of_first, left_.Perform(step));
     }
     const bool may_refuse = allowed_->MayRefuse(settings);
     if (may_refuse && HasRefused(of_first)) {
@@ -138,14 +159,13 @@ class PairRun {
                                " -> refused, as a store with its own format may");
       return Status();
     }
-    ATREST_ASSIGN(const auto of_second, second.Perform(step));
-    if (may_refuse && HasStarted(of_first) && HasRefused(of_second) && second.HasOwnFormat()) {
+    ATREST_ASSIGN(const auto of_second, right_.Perform(step));
+    if (may_refuse && HasStarted(of_first) && HasRefused(of_second) && right_.HasOwnFormat()) {
       CutShort(index, "where only one target refuses a wrong or missing key");
       return Status();
     }
-    Compare(index, step, is_left_first ? of_first : of_second,
-            is_left_first ? of_second : of_first);
-    Follow(step, of_first.front());
+    Compare(index, step, of_first, of_second);
+    NoteOutcome(step, of_first.front());
     return Status();
   }
 
@@ -207,11 +227,20 @@ class PairRun {
   void Compare(size_t index, const Step& step, const Side::Seen& left, const Side::Seen& right) {
     const std::string channel = ChannelOf(step.action);
     const Facts facts = left_.FactsOf(left, channel);
-    auto mismatch = FirstMismatch(facts, right_.FactsOf(right, channel));
-    if (!mismatch && left.front().state && right.front().state)
-      mismatch = StateMismatch(*left.front().state, *right.front().state);
-    outcome_.trace.push_back(std::to_string(index) + ". " + scenario::Describe(step.action) +
-                             " -> " + Joined(facts));
+    const Facts others = right_.FactsOf(right, channel);
+    auto mismatch = FirstMismatch(facts, others);
+    if (!mismatch) NoteWording(facts, others);
+    if (!mismatch && left.front().state && right.front().state) {
+      mismatch = answers_.CompareDefinitions(*left.front().state, *right.front().state);
+      if (!mismatch) mismatch = StateMismatch(*left.front().state, *right.front().state);
+    }
+    // A listing only restates its answer.
+    const bool is_restated = CompareAnswers(index, step, left.front(), right.front()) &&
+                             case_.is_dense && scenario::Is<scenario::ListStream>(step.action);
+    if (arguments_ == nullptr) {
+      outcome_.trace.push_back(std::to_string(index) + ". " + scenario::Describe(step.action) +
+                               " -> " + Joined(facts));
+    }
     const std::string unobserved = WhyUnobserved(left.front().outcome);
     const auto* lacking = std::get_if<verdict::Unimplemented>(&left.front().outcome);
     if (lacking == nullptr) lacking = std::get_if<verdict::Unimplemented>(&right.front().outcome);
@@ -231,13 +260,67 @@ class PairRun {
       // Unlike a subscription, a read leaves nothing behind that could differ later.
       if (!scenario::Is<scenario::Read>(step.action))
         CutShort(index, "where the deliveries depend on whether plaintext was converted");
-    } else if (mismatch) {
-      outcome_.difference = {index, *mismatch};
+    } else if (mismatch && !case_.is_dense) {
+      EndAt({index, *mismatch, KindOf(mismatch->field)});
+    } else if (mismatch && !is_restated) {
+      const bool is_fatal = left.front().outcome.index() != right.front().outcome.index();
+      NoteInRound(index, step, *mismatch, is_fatal);
+    }
+  }
+
+  bool IsAccepted(const std::string& kind) {
+    const bool is_accepted = std::ranges::any_of(
+        pair_.accepted, [&](const auto& pattern) { return suite::MatchesGlob(pattern, kind); });
+    if (is_accepted) outcome_.notices.insert("The difference " + kind + " is accepted.");
+    return is_accepted;
+  }
+
+  void EndAt(Difference difference) {
+    if (IsAccepted(difference.kind)) return CutShort(difference.step, "where they may differ");
+    outcome_.difference = std::move(difference);
+  }
+
+  // Whether the history shows a difference of this kind for the first time.
+  bool IsNews(const std::string& history, const std::string& kind) {
+    return !diverged_.contains(history) && noted_.emplace(history, kind).second &&
+           !IsAccepted(kind);
+  }
+
+  void NoteInRound(size_t index, const Step& step, const Mismatch& mismatch, bool is_fatal) {
+    const std::string history = HistoryIn(step);
+    // Two correct servers may have different files, and so get different damage.
+    if (scenario::Is<scenario::Tamper>(step.action)) return void(diverged_.insert(history));
+    if (is_fatal) return EndAt({index, mismatch, "no_answer", history});
+    const Difference difference{index, mismatch, scenario::KindOf(step.action).name, history};
+    if (history.empty()) return EndAt(difference);
+    if (IsNews(history, difference.kind)) outcome_.others.push_back(difference);
+    if (!scenario::Is<scenario::LookUp, scenario::Read, scenario::ListStream>(step.action))
+      diverged_.insert(history);
+  }
+
+  // Returns whether a value differs. Of those in one answer, the first stands for all.
+  bool CompareAnswers(size_t index, const Step& step, const Observation& left,
+                      const Observation& right) {
+    const auto [values, members] = answers_.Compare(step.action, left.answer, right.answer);
+    for (const Mismatch& member : members)
+      outcome_.notices.insert("Only one server has the member " + member.field + ".");
+    const size_t known = outcome_.others.size();
+    for (const Mismatch& value : values) {
+      if (IsNews(HistoryIn(step), value.field) && outcome_.others.size() == known)
+        outcome_.others.push_back({index, value, value.field, HistoryIn(step)});
+    }
+    return !values.empty();
+  }
+
+  void NoteWording(const Facts& left, const Facts& right) {
+    for (size_t i = 0; i < left.size(); ++i) {
+      if (left[i].text.starts_with("refused (") && left[i].remark != right[i].remark)
+        outcome_.notices.insert("The servers word the same error differently.");
     }
   }
 
   // Both targets did the same, or the case has ended.
-  void Follow(const Step& step, const Observation& seen) {
+  void NoteOutcome(const Step& step, const Observation& seen) {
     publishes_.Add(seen.outcome);
     if (allowed_) NoteAccepted(step.action, seen.outcome);
     if (const auto* started = std::get_if<verdict::Started>(&seen.outcome))
@@ -265,18 +348,36 @@ class PairRun {
   Status CompareDisks(size_t index) {
     ATREST_ASSIGN(const auto left, left_.FactsOnDisk(polynomials_));
     ATREST_ASSIGN(const auto right, right_.FactsOnDisk(polynomials_));
-    const auto mismatch = FirstMismatch(left, right);
-    if (mismatch) outcome_.difference = {index, *mismatch};
+    if (case_.is_dense) {
+      NoteExposures(index, left, right, {"", "on disk", "none"});
+      NoteExposures(index, right, left, {"", "none", "on disk"});
+    } else if (const auto mismatch = FirstMismatch(left, right)) {
+      EndAt({index, *mismatch, KindOf(mismatch->field)});
+    }
     return Status();
   }
 
+  void NoteExposures(size_t index, const Facts& own, const Facts& other, Mismatch mismatch) {
+    for (const Fact& fact : own) {
+      const std::string history = fact.field.substr(0, fact.field.find_first_of("_/"));
+      mismatch.field = fact.field;
+      if (std::ranges::count(other, fact) == 0 && IsNews(history, KindOf(fact.field)))
+        outcome_.others.push_back({index, mismatch, KindOf(fact.field), history});
+    }
+  }
+
   const Case& case_;
+  const Pair& pair_;
+  Arguments* const arguments_;
   const std::vector<uint32_t> polynomials_;
-  Side left_;
-  Side right_;
+  Side& left_;
+  Side& right_;
   const bool waits_together_;
   const bool compares_records_;
   std::optional<AllowedDifferences> allowed_;  // Set if a target has its own format.
+  WholeAnswers answers_;
+  std::set<std::pair<std::string, std::string>> noted_;  // Histories, with kinds of difference.
+  std::set<std::string> diverged_;                       // These are no longer compared.
   Settling settling_;
   judge::PublishTally publishes_;
   bool is_running_ = false;
@@ -294,17 +395,31 @@ Result<Side> Make(const Case& one, const Pair& pair, const Target& target) {
   if (one.scenario.cluster) options.seed = pair.left.options.seed;
   ATREST_ASSIGN(auto driver, target.make(options));
   if (one.scenario.cluster) ATREST_TRY(driver->MakeNodes(*one.scenario.cluster));
-  driver->WatchState();
+  if (!one.is_dense) driver->WatchState();
   return Side(one.scenario, std::move(driver), pair.suite, pair.fixtures);
 }
 
 }  // namespace
 
-PairOutcome RunPair(const Case& one, const Pair& pair) {
+PairOutcome RunPair(const Case& one, const Pair& pair, Arguments* arguments) {
   auto left = Make(one, pair, pair.left);
   auto right = left.ok() ? Make(one, pair, pair.right) : left.status();
   if (!right.ok()) return {{}, right.status().message(), {}};
-  return PairRun(one, std::move(left).value(), std::move(right).value()).Run();
+  const bool is_turned = right.value().HasOwnFormat() && !left.value().HasOwnFormat();
+  Side& first = (is_turned ? right : left).value();
+  SecondServer second(one, pair, first, (is_turned ? left : right).value(), arguments);
+  runner::ExecuteOptions options;
+  options.oracles = runner::ExecuteOptions::Oracles::kNone;
+  options.peer = &second;
+  const verdict::Verdict verdict =
+      runner::ExecuteWith(one.scenario, first.driver(), pair.suite, pair.fixtures, options).verdict;
+  PairOutcome outcome = second.Conclude();
+  if (verdict.kind == verdict::Kind::kHarnessError) outcome.inconclusive = verdict.primary.message;
+  if (!is_turned) return outcome;
+  const auto turn = [](Difference& it) { std::swap(it.mismatch.left, it.mismatch.right); };
+  if (outcome.difference) turn(*outcome.difference);
+  std::ranges::for_each(outcome.others, turn);
+  return outcome;
 }
 
 }  // namespace atrest::compare

@@ -1,14 +1,15 @@
-// Performs one case on two fresh targets, step by step, and compares them after each: what was
-// seen, and, whenever both are stopped, every record on disk. Unless both have the files of NATS
-// Streaming, only results are compared (result_facts.h), and a store with its own format may
-// differ in some of these (allowed_differences.h). The first other difference ends the case. A case
-// is inconclusive where a target leaves its driver in doubt, where both do not answer, or where the
-// harness fails.
+// A second server as the oracle of the executor (runner/execute.h). The two are compared after each
+// step: what was seen, and, whenever both are stopped, every record on disk. Unless both have the
+// files of NATS Streaming, only results and whole answers are compared, and a store with its own
+// format may differ in some of these (allowed_differences.h). The first other result that differs
+// ends the case, but a round goes on as long as both servers do. A case is inconclusive where a
+// target leaves its driver in doubt, where both do not answer, or where the harness fails.
 // Ownership: makes the drivers, which end with the run; the rest is borrowed.
 // Threads: one.
 #pragma once
 
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -30,15 +31,22 @@ struct Pair {
   env::FileSystem& fixtures;  // that SUITE was opened on
   Target left;
   Target right;
+  std::vector<std::string> accepted = {};  // Patterns for the kinds of intended differences.
+
+  Pair Of(const Target& first, const Target& second) const {
+    return {suite, fixtures, first, second, accepted};
+  }
 };
 
 struct Difference {
   size_t step = 0;  // from 0
   Mismatch mismatch;
+  std::string kind = {};     // It stays the same while a case is shrunk.
+  std::string history = {};  // In a round; empty if the step is one of all histories.
 };
 
 struct PairOutcome {
-  std::optional<Difference> difference;
+  std::optional<Difference> difference;  // The one that has ended the case.
   std::string inconclusive;        // why nothing can be said; "" where something can
   std::vector<std::string> trace;  // one line for each step performed, with what both did
   // Set if the case has messages to publish and the targets accepted none. This may be the right
@@ -46,8 +54,14 @@ struct PairOutcome {
   std::string idle = {};
   // Set if the case has ended early, at a step that only one of the targets can perform.
   std::string cut_short = {};
+  std::vector<Difference> others = {};  // In each history, the first of each kind.
+  std::set<std::string> notices = {};   // Sentences about differences that never count.
+  size_t compared = 0;                  // Steps, without those that follow a wrong result.
 };
 
-PairOutcome RunPair(const Case& one, const Pair& pair);
+class Arguments;
+
+// A round needs its `arguments` the first time.
+PairOutcome RunPair(const Case& one, const Pair& pair, Arguments* arguments = nullptr);
 
 }  // namespace atrest::compare

@@ -4,7 +4,9 @@
 #include <utility>
 
 #include "harness/base/text.h"
+#include "harness/conformance/fuzz/compare/dense/stream_script.h"
 #include "harness/conformance/runner/workspace.h"
+#include "harness/scenario/history_facts.h"
 #include "harness/scenario/kinds.h"
 
 namespace atrest::compare {
@@ -27,6 +29,10 @@ bool IsPartOfAny(const std::string& bytes, const std::set<std::string>& payloads
 }  // namespace
 
 void ResultFacts::NoteSent(const std::string& payload) {
+  if (is_dense_) {
+    if (is_encrypting_ && payload.starts_with(kSecretText)) secrets_.insert(kSecretText);
+    return;
+  }
   const std::string part = SearchedPartOf(payload);
   if (is_encrypting_ && !part.empty() && !IsPartOfAny(part, sent_)) secrets_.insert(part);
   sent_.insert(payload);
@@ -58,7 +64,7 @@ Fact ResultFacts::ErrorFact(const char* field, const std::string& error) const {
 // Bytes that nobody sent may be ciphertext. JetStream itself writes JSON, for example for counters.
 std::string ResultFacts::PayloadText(const std::string& payload) const {
   const bool is_json = is_jetstream_ && payload.starts_with("{\"") && payload.ends_with('}');
-  if (is_json || IsPartOfAny(payload, sent_)) return Show(AsBytes(payload));
+  if (is_json || is_dense_ || IsPartOfAny(payload, sent_)) return Show(AsBytes(payload));
   return "bytes that were never published";
 }
 
@@ -97,6 +103,8 @@ Facts ResultFacts::Of(const verdict::Observation& seen) const {
     sequences.reserve(published->sequences.size());
     for (const uint64_t each : published->sequences) sequences.push_back(std::to_string(each));
     if (!sequences.empty()) facts.push_back({"sequences", Join(sequences)});
+    if (published->duplicates > 0)
+      facts.push_back({"duplicates", std::to_string(published->duplicates)});
     return facts;
   }
   if (const auto* answered = std::get_if<verdict::Answered>(&outcome))
@@ -130,6 +138,15 @@ Result<Facts> ResultFacts::OnDisk(env::FileSystem& files, const std::string& dir
   verdict::Disk disk;
   if (!secrets_.empty() && files.Exists(directory))
     ATREST_TRY(runner::Scan(files, directory, {secrets_.begin(), secrets_.end()}, disk));
+  if (is_dense_) {
+    std::set<std::string> streams;
+    for (const verdict::ScanHit& hit : disk.hits) {
+      for (const auto& place : hit.contents) streams.insert(scenario::OwnerOfFile(place).stream);
+    }
+    Facts facts;
+    for (const std::string& stream : streams) facts.push_back({stream + "/plaintext", "on disk"});
+    return facts;
+  }
   for (const verdict::ScanHit& hit : disk.hits) {
     if (hit.contents.empty()) continue;
     return Facts{{"plaintext on disk", "a payload that was stored under a key", hit.contents[0]}};

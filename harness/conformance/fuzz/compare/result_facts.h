@@ -20,12 +20,15 @@ namespace atrest::compare {
 // There is one for each target, for as long as one case runs.
 class ResultFacts {
  public:
-  explicit ResultFacts(bool is_jetstream) : is_jetstream_(is_jetstream) {}
+  // All payloads of a dense history begin alike, so they need not be kept.
+  explicit ResultFacts(bool is_jetstream, bool is_dense = false)
+      : is_jetstream_(is_jetstream), is_dense_(is_dense) {}
 
   // Must be told of each step before it is performed.
   void Follow(const scenario::Action& action);
   Facts Of(const verdict::Observation& seen) const;
   // Says whether a stopped target's files hold a payload that was only ever stored under a key.
+  // For a dense history, there is a fact for each stream that has one.
   Result<Facts> OnDisk(env::FileSystem& files, const std::string& directory) const;
 
  private:
@@ -35,6 +38,7 @@ class ResultFacts {
   Facts OfRead(const verdict::Read& read) const;
 
   const bool is_jetstream_;
+  const bool is_dense_;
   bool is_encrypting_ = false;
   std::set<std::string> sent_;
   std::set<std::string> secrets_;  // Those that were sent since the last start without a key.

@@ -38,12 +38,13 @@ bool Side::HasKnownRecords() const {
 
 bool Side::HasOwnFormat() const { return scenario::HasOwnFormat(driver_->Info().capabilities); }
 
-void Side::KeepToResults() { results_.emplace(scenario::IsOfJetstream(scenario_)); }
+void Side::KeepToResults(bool is_dense) {
+  results_.emplace(scenario::IsOfJetstream(scenario_), is_dense);
+}
 
-Result<Side::Seen> Side::Perform(const scenario::Step& step) {
+Result<Side::Seen> Side::Take(const scenario::Step& step, Result<Seen> performed) {
   if (results_) results_->Follow(step.action);
   const bool tampers = std::holds_alternative<scenario::Tamper>(step.action);
-  auto performed = performer_.Perform(step, {});
   // A change that does not fit the files is refused for both alike, or else the files differ.
   if (tampers && !performed.ok())
     return Seen{verdict::Observation{verdict::Answered{performed.status().message()}, {}}};

@@ -31,9 +31,14 @@ class Side {
   bool HasKnownRecords() const;
   bool HasOwnFormat() const;
   // From now on, its facts are only the results of its steps (result_facts.h).
-  void KeepToResults();
+  void KeepToResults(bool is_dense);
 
-  Result<Seen> Perform(const scenario::Step& step);
+  driver::Driver& driver() { return *driver_; }
+  Result<Seen> Perform(const scenario::Step& step) {
+    return Take(step, performer_.Perform(step, {}));
+  }
+  // The executor has performed the step.
+  Result<Seen> Take(const scenario::Step& step, Result<Seen> performed);
   // A server program without a clock of its own: while one waits, the other's time passes too.
   bool LivesInRealTime() const;
 

@@ -1,0 +1,82 @@
+#include "harness/cli/conformance/fuzz_rounds.h"
+
+#include <algorithm>
+#include <iostream>
+#include <nlohmann/json.hpp>
+#include <sstream>
+
+#include "harness/base/print_json.h"
+#include "harness/cli/conformance/run_lists.h"
+#include "harness/conformance/fuzz/compare/comparison_report.h"
+#include "harness/conformance/fuzz/compare/dense/round.h"
+#include "harness/conformance/report/progress_line.h"
+#include "harness/conformance/runner/summary.h"
+
+namespace atrest::cli {
+namespace {
+
+// So many dense histories cost about as much as one case on both servers.
+constexpr uint64_t kHistoriesPerFuzzCase = 10;
+constexpr size_t kDenseShrinkRuns = 400;
+
+std::string RepeatOfRound(const compare::Divergence& divergence, const compare::Plan& plan,
+                          const TargetArguments& baseline, const TargetArguments& target,
+                          const campaign::Report& report) {
+  std::string command;
+  const auto add = [&](const char* option, const std::string& value) {
+    if (!value.empty()) command += option + runner::Quoted(value);
+  };
+  if (divergence.file.empty()) {
+    const uint64_t before =
+        (divergence.seed - plan.seed) / plan.seed_step * compare::kHistoriesPerRound;
+    add("atrest fuzz --target ", report.target);
+    command += report.more_arguments + report.fuzz_arguments;
+    add(" --property ", kDenseProperty);
+    add(" --seed ", std::to_string(divergence.seed));
+    add(" --cases ",
+        std::to_string(std::min(plan.histories - before, compare::kHistoriesPerRound)));
+  } else {
+    add("atrest compare ", baseline.name);
+    add(" ", target.name);
+    add(" --server-a ", baseline.server);
+    add(" --server-b ", target.server);
+    add(" --case-file ", divergence.file);
+  }
+  for (const std::string& kind : plan.pair.accepted) add(" --accept-difference ", kind);
+  return command;
+}
+
+}  // namespace
+
+void CompareWithBaseline(compare::Plan plan, const TargetArguments& baseline,
+                         const TargetArguments& target, bool are_alone, campaign::JobOptions& jobs,
+                         campaign::Report& report) {
+  constexpr uint64_t kCasesMax = 10'000'000;
+  plan.records[0] = RecordOf(plan.pair.suite, baseline.name,
+                             [&] { return ValueOr(plan.pair.left.make({}))->Info(); });
+  plan.has_baseline = true;
+  plan.seed = campaign::SeedOf(jobs, 0);
+  plan.seed_step = jobs.shards;
+  plan.histories =
+      std::min(campaign::CasesOfShard(jobs), kCasesMax) * (are_alone ? 1 : kHistoriesPerFuzzCase);
+  plan.jobs = jobs.jobs;
+  plan.time_ms = are_alone ? jobs.time_ms : jobs.time_ms / 2;
+  plan.shrink_runs = plan.shrink_ms > 0 ? kDenseShrinkRuns : 0;
+  jobs.time_ms -= plan.time_ms;
+  report::ProgressLine progress(ConsoleStyleFor({}), static_cast<double>(plan.time_ms) / 1000,
+                                std::cout);
+  const auto watch = [&](size_t done, size_t all) {
+    progress.Update(done, all, "rounds beside the baseline");
+  };
+  const auto result =
+      ValueOr(compare::RunComparison(plan, watch), verdict::ExitCode::kHarnessFailed);
+  const auto repeat = [&](const compare::Divergence& divergence) {
+    return RepeatOfRound(divergence, plan, baseline, target, report);
+  };
+  std::ostringstream text;
+  compare::PrintDifferences(result, plan, repeat, text);
+  report.compared = {result.Count(compare::Weight::kCounts), result.compared, text.str(),
+                     compare::ShareText(result), JsonText(compare::JsonOf(result, repeat))};
+}
+
+}  // namespace atrest::cli

@@ -1,0 +1,162 @@
+// The report of a campaign for people.
+#include <algorithm>
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "harness/base/printable.h"
+#include "harness/base/text.h"
+#include "harness/conformance/fuzz/campaign/campaign_report.h"
+#include "harness/conformance/policy/baseline.h"
+#include "harness/conformance/report/counterexample.h"
+#include "harness/conformance/report/outcome.h"
+
+namespace atrest::campaign {
+namespace {
+
+using verdict::Rule;
+
+// The coverage is about options and features, which the properties with node faults do not vary.
+bool HasOnlyNodeFaults(const Tally& tally) {
+  const auto& all = generate::Properties();
+  uint64_t cases = 0;
+  for (size_t i = 0; i < all.size(); ++i) {
+    if (all[i].node_faults != generate::NodeFaults::kNone) cases += tally.properties[i].cases;
+  }
+  return cases > 0 && cases == tally.cases;
+}
+
+std::string ExpectationOf(const Report& report, const Failure& failure) {
+  if (failure.rule == Rule::kUnanswered) return "an answer";
+  const std::string id = failure.requirement.str();
+  const auto* requirement =
+      report.requirements == nullptr ? nullptr : report.requirements->Find(id);
+  return requirement == nullptr ? "" : requirement->text + " (" + id + ")";
+}
+
+std::string ShrinkingText(const Reduced& reduced) {
+  if (!reduced.trouble.empty()) return "The case was not shrunk: " + reduced.trouble + ".";
+  if (reduced.executions == 0 || reduced.complete) return "";
+  return reduced.reproduced ? "Shrinking reached its limit, so fewer steps may suffice."
+                            : "The case did not fail again, so it was not shrunk.";
+}
+
+report::Counterexample ExampleOf(const Report& report, size_t index) {
+  const Failure& failure = report.outcome->tally.failure(index);
+  const generate::Property& property = generate::Properties()[failure.property];
+  const Reduced reduced = report.reduced.contains(index) ? report.reduced.at(index) : Reduced();
+  const verdict::Recurrence& recurrence = failure.recurrence;
+  const auto defect = report.summaries.find(failure.defect.str());
+  report::Counterexample example{
+      report::OutcomeOf(failure.rule).Text() + ": " + property.sentence,
+      reduced.step_lines,
+      {{"expected", reduced.expected.empty() ? ExpectationOf(report, failure) : reduced.expected},
+       {"seen", reduced.seen.empty() ? failure.message.str() : reduced.seen},
+       {"defect", defect == report.summaries.end() ? "" : defect->first + ": " + defect->second},
+       {"attempts", recurrence.is_race() || recurrence.baseline_attempts > 0
+                        ? policy::CountsText(recurrence)
+                        : ""},
+       {"note", ShrinkingText(reduced)},
+       {"report", reduced.report}},
+      reduced.file.empty() ? AgainCommand(report, failure) : ReplayCommand(report, reduced)};
+  if (!report.is_verbose) return example;
+  example.lines.emplace_back("check", shrink::Show(failure.fingerprint()));
+  example.lines.emplace_back("rule", policy::NameOfRule(failure.rule));
+  example.lines.emplace_back("cases", std::to_string(failure.count) + ", first seed " +
+                                          std::to_string(failure.seed) + " of " + property.id);
+  return example;
+}
+
+// Several checks may object to the same steps.
+void PrintFailures(const Report& report, std::ostream& out) {
+  const Tally& tally = report.outcome->tally;
+  std::vector<report::Counterexample> examples;
+  for (const size_t index : InOrder(tally)) {
+    if (!tally.failure(index).fails_run() && !report.is_verbose) continue;
+    report::Counterexample example = ExampleOf(report, index);
+    const auto same = std::ranges::find(examples, example.steps, &report::Counterexample::steps);
+    if (example.steps.empty() || same == examples.end() || report.is_verbose) {
+      examples.push_back(std::move(example));
+    } else {
+      same->lines.emplace(same->lines.begin() + 2, "also", example.lines[1].second);
+    }
+  }
+  for (const auto& example : examples) report::Print(example, report.is_verbose, out);
+}
+
+std::vector<std::string> RemarksOf(const Report& report) {
+  const Tally& tally = report.outcome->tally;
+  std::vector<std::string> remarks;
+  std::set<std::string> defects;
+  for (const size_t index : InOrder(tally)) {
+    const Failure& failure = tally.failure(index);
+    if (failure.rule == Rule::kKnownDefect) defects.insert(failure.defect.str());
+    if (!failure.is_cleared() || report.is_verbose) continue;
+    remarks.push_back(report::OutcomeOf(failure.rule).Text() + ", seed " +
+                      std::to_string(failure.seed) + ": " + failure.message.str());
+  }
+  if (!defects.empty())
+    remarks.push_back("accepted (known defects, see docs/server-defects.md): " + Join(defects));
+  if (tally.undecided > 0) remarks.push_back("undecided: " + tally.undecided_why.str());
+  for (const std::string& sentence : report.unchecked)
+    remarks.push_back("Not checked: " + sentence);
+  for (const auto& [sentence, cases] : tally.unchecked())
+    remarks.push_back("Not checked in " + Counted(cases, "case") + ": " + sentence);
+  if (!report.outcome->failed.ok())
+    remarks.push_back("ended early: " + report.outcome->failed.message());
+  if (tally.dropped > 0) remarks.push_back(Counted(tally.dropped, "failure") + " of further kinds");
+  return remarks;
+}
+
+std::string TotalsLine(const Report& report) {
+  using verdict::ExitCode;
+  const Tally& tally = report.outcome->tally;
+  const ExitCode code = ExitCodeOf(report);
+  const bool is_open = code == ExitCode::kUndecided || code == ExitCode::kNothingRun ||
+                       code == ExitCode::kHarnessFailed;
+  std::map<Rule, size_t> kinds;
+  for (size_t i = 0; i < tally.failure_count(); ++i) ++kinds[tally.failure(i).rule];
+  std::string word = is_open ? "UNDECIDED" : "FAILED";
+  if (code == ExitCode::kAsExpected)
+    word = kinds[Rule::kNeedsStrict] > 0 ? "FAILURES NOT COUNTED" : "passed";
+  if (code >= ExitCode::kHungUp) word = "INTERRUPTED";
+  std::string line = word + ", exit " + std::to_string(static_cast<int>(code)) + ": ";
+  if (is_open && tally.cases == tally.undecided + tally.skipped) line += "no case was decided; ";
+  if (code == ExitCode::kHarnessFailed) line += "the harness failed; ";
+  line += Counted(kinds[Rule::kNew] + kinds[Rule::kRegression] + report.compared.regressions,
+                  report.has_baseline ? "regression" : "failure") +
+          " in " + Counted(tally.cases, "case");
+  uint64_t undecided = tally.undecided;
+  for (const Tally::OfProperty& property : tally.properties) undecided += property.unanswered;
+  if (undecided > 0) line += ", " + std::to_string(std::min(undecided, tally.cases)) + " undecided";
+  if (tally.skipped > 0) line += ", " + std::to_string(tally.skipped) + " skipped";
+  if (!report.compared.totals.empty()) line += ", and in " + report.compared.totals;
+  if (kinds[Rule::kNeedsStrict] > 0)
+    line += "; --strict shows and counts " + std::to_string(kinds[Rule::kNeedsStrict]) + " more";
+  return report.signal != 0 ? line + "; interrupted" : line;
+}
+
+}  // namespace
+
+std::string ProgressText(const Tally& tally) {
+  std::set<uint64_t> seeds;
+  for (size_t i = 0; i < tally.failure_count(); ++i) {
+    if (tally.failure(i).fails_run()) seeds.insert(tally.failure(i).seed);
+  }
+  return seeds.empty() ? "cases"
+                       : "cases (seed " + std::to_string(*seeds.begin()) + " has not passed)";
+}
+
+void PrintReport(const Report& report, std::ostream& out) {
+  const Tally& tally = report.outcome->tally;
+  PrintFailures(report, out);
+  out << report.compared.text << '\n';
+  const auto pairs = tally.coverage.Pairs(report.capabilities, report.features);
+  if (report.is_verbose && !pairs.empty() && !HasOnlyNodeFaults(tally))
+    out << generate::CoverageText(pairs);
+  for (const std::string& remark : RemarksOf(report)) out << report::Printable(remark) << '\n';
+  out << TotalsLine(report) << '\n';
+}
+
+}  // namespace atrest::campaign

@@ -1,0 +1,289 @@
+#include "harness/conformance/fuzz/compare/comparison.h"
+
+#include <algorithm>
+#include <map>
+#include <nlohmann/json.hpp>
+#include <optional>
+#include <utility>
+
+#include "harness/base/packed_json.h"
+#include "harness/conformance/fuzz/compare/dense/arguments.h"
+#include "harness/conformance/fuzz/compare/dense/round.h"
+#include "harness/conformance/fuzz/compare/isolation.h"
+#include "harness/conformance/report/counterexample.h"
+#include "harness/drivers/process/interruption.h"
+#include "harness/drivers/process/jobs.h"
+#include "harness/scenario/needs.h"
+#include "reference/base/assign.h"
+#include "reference/env/posix_env.h"
+
+namespace atrest::compare {
+
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Mismatch, field, left, right)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Difference, step, mismatch, kind)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Blame, finding, defects, is_on_record)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Divergence, case_text, steps, seed, is_dense, difference, blames,
+                                   weight, is_steady, needs_shrinking)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Comparison, cases, idle, histories, steps, compared, unsteady,
+                                   doubt, notices, trace, divergences)
+
+namespace {
+
+using CaseKind = CaseReport::Kind;
+
+void AddPart(const Comparison& part, Comparison& whole) {
+  for (size_t i = 0; i < part.cases.size(); ++i) whole.cases[i] += part.cases[i];
+  for (const auto count : {&Comparison::idle, &Comparison::histories, &Comparison::steps,
+                           &Comparison::compared, &Comparison::unsteady})
+    whole.*count += part.*count;
+  if (whole.doubt.empty() || part.CasesThatAre(CaseKind::kInconclusive) > 0)
+    whole.doubt = part.doubt;
+  whole.notices.insert(part.notices.begin(), part.notices.end());
+  whole.trace.insert(whole.trace.end(), part.trace.begin(), part.trace.end());
+  whole.divergences.insert(whole.divergences.end(), part.divergences.begin(),
+                           part.divergences.end());
+}
+
+// Keeps the shortest example of each kind and weight. Those that count come first.
+void KeepOneOfEach(std::vector<Divergence>& all) {
+  std::ranges::stable_sort(all, {}, [](const Divergence& it) {
+    return std::tuple(it.weight, !it.is_steady, it.steps.size());
+  });
+  std::set<std::pair<Weight, std::string>> seen;
+  std::erase_if(
+      all, [&](const auto& it) { return !seen.emplace(it.weight, it.difference.kind).second; });
+}
+
+class Comparer {
+ public:
+  explicit Comparer(const Plan& plan) : plan_(plan), pair_(plan.pair) {
+    pair_.left.options.directory = pair_.right.options.directory = "";
+  }
+
+  Status Prepare() {
+    ATREST_ASSIGN(options_, CommonOptions(pair_.left, pair_.right, plan_.steps));
+    if (!options_.capabilities.contains(scenario::kNeedsJetstream)) return {};
+    ATREST_ASSIGN(const auto left, pair_.left.make(pair_.left.options));
+    ATREST_ASSIGN(const auto right, pair_.right.make(pair_.right.options));
+    kinship_ = {plan_.has_baseline, generate::ReleaseIn(left->Info().version) ==
+                                        generate::ReleaseIn(right->Info().version)};
+    return {};
+  }
+
+  Result<Comparison> Run(const std::function<void(size_t, size_t)>& watch) {
+    const uint64_t rounds = (plan_.histories + kHistoriesPerRound - 1) / kHistoriesPerRound;
+    const auto perform = [&](size_t piece) {
+      return piece < rounds ? OfRound(piece) : OfCase(piece - rounds);
+    };
+    ATREST_ASSIGN(Comparison all, InJobs(rounds + plan_.cases, perform, plan_.time_ms, watch));
+    std::vector<Divergence> unshrunk = all.divergences;
+    std::erase_if(unshrunk, std::not_fn(&Divergence::needs_shrinking));
+    std::erase_if(all.divergences, std::mem_fn(&Divergence::needs_shrinking));
+    KeepOneOfEach(unshrunk);
+    ATREST_ASSIGN(Comparison shrunk,
+                  InJobs(unshrunk.size(), [&](size_t i) { return Shrink(unshrunk[i]); }, 0, {}));
+    if (runner::Interruption::Signal() != 0) AddPart({.divergences = unshrunk}, shrunk);
+    AddPart(shrunk, all);
+    for (Divergence& divergence : all.divergences) ATREST_TRY(Save(divergence));
+    KeepOneOfEach(all.divergences);
+    return all;
+  }
+
+  Comparison Replay(const Case& one) {
+    PairOutcome outcome = RunPair(one, plan_.pair);
+    CaseReport report{.shrunk = one,
+                      .difference = {},
+                      .trace = outcome.trace,
+                      .why = outcome.cut_short + outcome.inconclusive,
+                      .idle = outcome.idle};
+    if (!outcome.inconclusive.empty()) report.kind = CaseKind::kInconclusive;
+    if (outcome.difference) report.kind = CaseKind::kDifferent;
+    report.difference = outcome.difference.value_or(Difference());
+    report.first = std::move(outcome);
+    return OfReport(one, report);
+  }
+
+ private:
+  // The parts are added in the order of their pieces, so the jobs do not change the result.
+  Result<Comparison> InJobs(size_t pieces, const std::function<Comparison(size_t)>& work,
+                            int64_t time_ms,
+                            const std::function<void(size_t, size_t)>& watch) const {
+    env::SystemClock clock;
+    const int64_t until = clock.NowNs() + time_ms * 1'000'000;
+    std::map<size_t, Comparison> parts;
+    Status lost;
+    runner::Jobs jobs;
+    jobs.jobs = plan_.jobs;
+    jobs.pieces = pieces;
+    jobs.work = [&](size_t piece) { return PackedJson(work(piece)); };
+    jobs.done = [&](size_t piece, const std::optional<std::string>& answer,
+                    const std::string& how) {
+      if (answer) parts[piece] = UnpackedJson(*answer).get<Comparison>();
+      if (!answer && lost.ok()) lost = Status(Code::kIo, "a job of the comparison failed: " + how);
+    };
+    jobs.is_stopped = [&] { return runner::Interruption::Signal() != 0 || !lost.ok(); };
+    jobs.is_urgent = [] { return true; };
+    jobs.is_over = [&] { return time_ms > 0 && clock.NowNs() >= until; };
+    if (watch) jobs.waiting = [&] { watch(parts.size(), pieces); };
+    ATREST_TRY(runner::DoInJobs(jobs));
+    ATREST_TRY(lost);
+    Comparison all;
+    for (const auto& [piece, part] : parts) AddPart(part, all);
+    return all;
+  }
+
+  Divergence Described(const Case& one, const Difference& difference) const {
+    return {PrintCase(one), report::StepLines(one.scenario),
+            one.seed,       one.is_dense,
+            difference,     BlamesFor(one, difference, pair_, plan_.records)};
+  }
+
+  Divergence Weighed(const Isolated& found) {
+    if (!std::exchange(knows_blocks_, true)) kinship_.has_same_blocks = HaveSameBlocks(pair_);
+    Divergence divergence = Described(found.one, found.difference);
+    divergence.weight = WeightOf(divergence.blames, kinship_);
+    return divergence;
+  }
+
+  Isolation Examine(const Case& one, const PairOutcome& outcome, Comparison& part) {
+    Isolation isolation = Isolate(one, outcome, pair_);
+    part.unsteady += isolation.unsteady;
+    if (isolation.unexamined > 0)
+      part.notices.insert("A case had too many kinds of difference to examine them all.");
+    for (const Isolated& found : isolation.steady) {
+      Divergence& divergence = part.divergences.emplace_back(Weighed(found));
+      divergence.needs_shrinking = divergence.weight != Weight::kNotice;
+    }
+    return isolation;
+  }
+
+  Comparison OfCase(uint64_t number) {
+    const uint64_t seed = plan_.seed + number * plan_.seed_step;
+    const Case one = MakeCase(seed, options_, plan_.properties[seed % plan_.properties.size()]);
+    return OfReport(one, CompareCase(one, pair_, plan_.shrink_runs));
+  }
+
+  Comparison OfReport(const Case& one, const CaseReport& report) {
+    Comparison part{.steps = one.scenario.steps.size(),
+                    .compared = report.first.compared,
+                    .notices = report.first.notices};
+    CaseKind kind = report.kind;
+    const std::string seed = "seed " + std::to_string(one.seed) + ": ";
+    if (plan_.is_verbose) {
+      for (const std::string& line : report.trace) part.trace.push_back(seed + line);
+    }
+    if (kind == CaseKind::kInconclusive) {
+      part.doubt = seed + report.why;
+    } else if (kind == CaseKind::kEqual) {
+      if (!report.why.empty()) part.notices.insert("The case of " + seed + report.why + ".");
+      Examine(one, report.first, part);
+      if (part.Count(Weight::kCounts) > 0) kind = CaseKind::kDifferent;
+      part.doubt = report.idle;
+      part.idle = report.idle.empty() ? 0 : 1;
+    } else {
+      part.divergences.push_back(Described(report.shrunk, report.difference));
+      part.divergences.back().is_steady = kind == CaseKind::kDifferent;
+    }
+    ++part.cases.at(static_cast<size_t>(kind));
+    return part;
+  }
+
+  // If a history brings a server down, the round is repeated without it.
+  Comparison OfRound(uint64_t number) {
+    constexpr int kTriesMax = 3;
+    const uint64_t seed = plan_.seed + number * plan_.seed_step;
+    Comparison part{
+        .histories = std::min(kHistoriesPerRound, plan_.histories - number * kHistoriesPerRound)};
+    const Case whole = MakeRound(seed, part.histories, options_);
+    part.steps = whole.scenario.steps.size();
+    std::set<std::string> histories = HistoriesOf(whole);
+    for (int i = 0; i < kTriesMax && !histories.empty(); ++i) {
+      Case round = PartOfRound(whole, histories);
+      Arguments arguments(round.scenario);
+      PairOutcome outcome = RunPair(round, pair_, &arguments);
+      part.compared = std::max<uint64_t>(part.compared, outcome.compared);
+      part.notices.merge(outcome.notices);
+      if (const std::string why = outcome.inconclusive + outcome.cut_short + outcome.idle;
+          !why.empty())
+        part.notices.insert("The round of seed " + std::to_string(seed) + " is incomplete: " + why +
+                            ".");
+      const Isolation isolation = Examine(round, outcome, part);
+      if (!outcome.difference) break;
+      const auto culprit = std::ranges::find(isolation.steady, outcome.difference->kind,
+                                             [](const Isolated& it) { return it.difference.kind; });
+      if (culprit == isolation.steady.end()) {
+        NoteUnsteadyEnd(round, *outcome.difference, part);
+        continue;
+      }
+      const std::set<std::string> guilty = HistoriesOf(culprit->one);
+      if (std::erase_if(histories, [&](const auto& it) { return guilty.contains(it); }) == 0) break;
+    }
+    return part;
+  }
+
+  static void NoteUnsteadyEnd(const Case& round, const Difference& end, Comparison& part) {
+    part.notices.insert("One server ended the round of seed " + std::to_string(round.seed) +
+                        ", but did not do so again: " + end.mismatch.left + " against " +
+                        end.mismatch.right + ".");
+  }
+
+  Comparison Shrink(const Divergence& found) {
+    const auto one = LoadCase("a difference", found.case_text, pair_.suite.requirements());
+    if (!one.ok()) return {.notices = {one.status().message()}, .divergences = {found}};
+    env::SystemClock clock;
+    const std::optional<Isolated> shrunk =
+        Shrunk({one.value(), found.difference}, pair_,
+               {plan_.shrink_runs, plan_.shrink_ms, plan_.shrink_ms > 0 ? &clock : nullptr});
+    if (!shrunk) return {.unsteady = 1};
+    // The model may know too little about the smaller case to repeat its objection.
+    const Divergence smaller = Weighed(*shrunk);
+    const bool is_unjudged =
+        std::ranges::all_of(smaller.blames, [](const Blame& it) { return it.finding.empty(); });
+    return {.divergences = {is_unjudged && smaller.weight == Weight::kNotice ? found : smaller}};
+  }
+
+  Status Save(Divergence& divergence) {
+    if (plan_.keep.empty()) return {};
+    std::string folder = plan_.keep;
+    if (divergence.weight != Weight::kCounts) {
+      folder += "/accepted";
+    } else if (plan_.has_baseline) {
+      folder += "/new";
+    }
+    const std::string stem =
+        folder + (divergence.is_dense ? "/round-" : "/seed-") + std::to_string(divergence.seed);
+    const int number = ++saved_[stem];
+    divergence.file = stem + (number > 1 ? "-" + std::to_string(number) : "") + ".json";
+    env::PosixFileSystem files;
+    ATREST_TRY(files.MakeDirectories(folder));
+    return env::WriteWhole(files, divergence.file, AsBytes(divergence.case_text));
+  }
+
+  const Plan& plan_;
+  Pair pair_;  // It keeps no stores.
+  generate::GenerateOptions options_;
+  Kinship kinship_;
+  bool knows_blocks_ = false;
+  std::map<std::string, int> saved_;
+};
+
+}  // namespace
+
+size_t Comparison::Count(Weight weight) const {
+  return static_cast<size_t>(std::ranges::count(divergences, weight, &Divergence::weight));
+}
+
+Result<Comparison> RunComparison(const Plan& plan,
+                                 const std::function<void(size_t, size_t)>& watch) {
+  Comparer comparer(plan);
+  ATREST_TRY(comparer.Prepare());
+  return comparer.Run(watch);
+}
+
+Result<Comparison> ReplayCase(const Plan& plan, const Case& one) {
+  Comparer comparer(plan);
+  ATREST_TRY(comparer.Prepare());
+  return comparer.Replay(one);
+}
+
+}  // namespace atrest::compare

@@ -1,0 +1,26 @@
+// What a comparison has found, for people and as JSON.
+// Threads: pure functions.
+#pragma once
+
+#include <functional>
+#include <nlohmann/json_fwd.hpp>
+#include <ostream>
+#include <string>
+
+#include "harness/conformance/fuzz/compare/comparison.h"
+
+namespace atrest::compare {
+
+// Returns the command that shows the difference again.
+using RepeatCommand = std::function<std::string(const Divergence&)>;
+
+// Each difference that counts, and each improvement, in full; then the notices.
+void PrintDifferences(const Comparison& comparison, const Plan& plan, const RepeatCommand& repeat,
+                      std::ostream& out);
+
+// For example "40 dense histories, 98% of 5310 answers compared".
+std::string ShareText(const Comparison& comparison);
+
+nlohmann::ordered_json JsonOf(const Comparison& comparison, const RepeatCommand& repeat);
+
+}  // namespace atrest::compare

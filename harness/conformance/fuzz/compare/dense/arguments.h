@@ -1,0 +1,39 @@
+// Takes the arguments of a round's steps from earlier answers. The generator writes a position in
+// place of each sequence and file, which is replaced just before its step. What has been performed
+// is then an ordinary scenario.
+// Ownership: the scenario is borrowed.
+// Threads: one.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <set>
+#include <string>
+#include <utility>
+
+#include "harness/drivers/server/driver.h"
+#include "harness/scenario/scenario.h"
+
+namespace atrest::compare {
+
+// Position 1 is the first message or file that exists, and this is the last.
+inline constexpr uint64_t kPositions = 1000;
+std::string FilePosition(const std::string& stream, uint64_t position);
+
+class Arguments {
+ public:
+  explicit Arguments(scenario::Scenario& round) : round_(round) {}
+
+  void Resolve(size_t index, driver::Driver& server);
+  void Learn(size_t index, const verdict::Observation& seen);
+
+ private:
+  using Sequences = std::set<uint64_t>;
+
+  scenario::Scenario& round_;
+  std::map<std::string, Sequences> live_;                             // By stream.
+  std::map<std::pair<std::string, std::string>, Sequences> fetched_;  // By stream and consumer.
+};
+
+}  // namespace atrest::compare

@@ -1,0 +1,30 @@
+// A round is one wide scenario of JetStream: dozens of dense histories, each of one stream with tiny
+// blocks, which share every restart, change of encryption and wait. Only a second server judges it,
+// so it avoids no known defect.
+// Threads: pure functions.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <set>
+#include <string>
+
+#include "harness/conformance/fuzz/compare/case.h"
+
+namespace atrest::compare {
+
+inline constexpr uint64_t kHistoriesPerRound = 40;
+
+// Its steps need Arguments (arguments.h) when they are first performed.
+Case MakeRound(uint64_t seed, size_t histories, const generate::GenerateOptions& options);
+
+// The name of the history to which a step belongs; empty if all share it.
+std::string HistoryOf(const scenario::Action& action);
+std::set<std::string> HistoriesOf(const Case& round);
+// The steps up to the index `last` that these histories take part in.
+Case PartOfRound(const Case& round, const std::set<std::string>& histories, size_t last = SIZE_MAX);
+
+// Whether a shrunk history waits as long as it must for timers, if it waits at all.
+bool KeepsWholeWaits(const scenario::Scenario& history);
+
+}  // namespace atrest::compare

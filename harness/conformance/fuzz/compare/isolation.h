@@ -1,0 +1,37 @@
+// Turns the differences in a round, and those in the details of answers, into small cases. One
+// counts only if the left server agrees with itself, and the right one steadily differs.
+// Threads: one.
+#pragma once
+
+#include <cstddef>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "harness/conformance/fuzz/compare/pair_run.h"
+#include "harness/conformance/fuzz/shrink/minimise.h"
+
+namespace atrest::compare {
+
+struct Isolated {
+  Case one;
+  Difference difference;
+};
+
+struct Isolation {
+  std::vector<Isolated> steady = {};
+  size_t unsteady = 0;
+  size_t unexamined = 0;  // Their kinds were too many for one case.
+};
+
+// Examines each kind of `outcome.others`, and in a round also the difference that has ended it.
+Isolation Isolate(const Case& performed, const PairOutcome& outcome, const Pair& pair);
+
+// Performs the case, and returns its first difference of this kind.
+std::optional<Difference> DifferenceIn(const Case& one, const Pair& pair, const std::string& kind);
+
+// The smallest case that is steady too. There is none if not even `found` is so a second time.
+std::optional<Isolated> Shrunk(const Isolated& found, const Pair& pair,
+                               const shrink::Limits& limits);
+
+}  // namespace atrest::compare
