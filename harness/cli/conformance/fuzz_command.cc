@@ -19,9 +19,9 @@
 #include "harness/cli/number_values.h"
 #include "harness/cli/output_file.h"
 #include "harness/conformance/fuzz/campaign/campaign_report.h"
+#include "harness/conformance/report/explanation.h"
 #include "harness/conformance/report/progress_line.h"
 #include "harness/conformance/runner/calibrate.h"
-#include "harness/conformance/runner/failure_text.h"
 #include "harness/conformance/runner/summary.h"
 #include "harness/conformance/targets/inproc/targets.h"
 #include "harness/conformance/targets/registry.h"
@@ -357,7 +357,11 @@ TargetArguments AddBaseline(FuzzArguments& arguments, campaign::CaseOptions& opt
 
 void Announce(const FuzzArguments& arguments, const driver::TargetInfo& info,
               const campaign::CaseOptions& options, campaign::Report& report) {
-  std::cout << "atrest tests " << report::Printable(runner::ReleaseOf(info))
+  verdict::RunSummary named;
+  named.target = arguments.target.name;
+  named.target_version = info.version;
+  named.own_name = info.name;
+  std::cout << "atrest tests " << report::Printable(report::TargetTitle(named))
             << " with random cases\n";
   for (const auto& [name, value] : report.options) {
     if (arguments.verbose) std::cout << "  " << name << ": " << report::Printable(value) << '\n';

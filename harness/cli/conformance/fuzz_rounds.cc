@@ -16,7 +16,7 @@ namespace atrest::cli {
 namespace {
 
 // So many dense histories cost about as much as one case on both servers.
-constexpr uint64_t kHistoriesPerFuzzCase = 10;
+constexpr uint64_t kHistoriesPerFuzzCase = 8;
 constexpr size_t kDenseShrinkRuns = 400;
 
 std::string RepeatOfRound(const compare::Divergence& divergence, const compare::Plan& plan,
@@ -59,7 +59,7 @@ void CompareWithBaseline(compare::Plan plan, const TargetArguments& baseline,
   plan.seed_step = jobs.shards;
   plan.histories =
       std::min(campaign::CasesOfShard(jobs), kCasesMax) * (are_alone ? 1 : kHistoriesPerFuzzCase);
-  plan.jobs = jobs.jobs;
+  plan.jobs = (jobs.jobs + 1) / 2;  // A round keeps two servers busy.
   plan.time_ms = are_alone ? jobs.time_ms : jobs.time_ms / 2;
   plan.shrink_runs = plan.shrink_ms > 0 ? kDenseShrinkRuns : 0;
   jobs.time_ms -= plan.time_ms;

@@ -49,7 +49,7 @@ report::Counterexample ExampleOf(const Report& report, size_t index) {
   const verdict::Recurrence& recurrence = failure.recurrence;
   const auto defect = report.summaries.find(failure.defect.str());
   report::Counterexample example{
-      report::OutcomeOf(failure.rule).Text() + ": " + property.sentence,
+      report::OutcomeOf(failure.rule).Text() + ": the property \"" + property.sentence + "\"",
       reduced.step_lines,
       {{"expected", reduced.expected.empty() ? ExpectationOf(report, failure) : reduced.expected},
        {"seen", reduced.seen.empty() ? failure.message.str() : reduced.seen},
@@ -126,12 +126,14 @@ std::string TotalsLine(const Report& report) {
   if (code == ExitCode::kHarnessFailed) line += "the harness failed; ";
   line += Counted(kinds[Rule::kNew] + kinds[Rule::kRegression] + report.compared.regressions,
                   report.has_baseline ? "regression" : "failure") +
-          " in " + Counted(tally.cases, "case");
+          " in ";
+  if (tally.cases > 0 || report.compared.totals.empty()) line += Counted(tally.cases, "case");
   uint64_t undecided = tally.undecided;
   for (const Tally::OfProperty& property : tally.properties) undecided += property.unanswered;
   if (undecided > 0) line += ", " + std::to_string(std::min(undecided, tally.cases)) + " undecided";
   if (tally.skipped > 0) line += ", " + std::to_string(tally.skipped) + " skipped";
-  if (!report.compared.totals.empty()) line += ", and in " + report.compared.totals;
+  if (!report.compared.totals.empty())
+    line += (tally.cases > 0 ? " and " : "") + report.compared.totals;
   if (kinds[Rule::kNeedsStrict] > 0)
     line += "; --strict shows and counts " + std::to_string(kinds[Rule::kNeedsStrict]) + " more";
   return report.signal != 0 ? line + "; interrupted" : line;

@@ -16,7 +16,7 @@ std::string HeadingOf(const Divergence& divergence, bool has_baseline) {
   if (!divergence.is_steady) outcome = "failed (seen only once)";
   if (divergence.weight == Weight::kImprovement) outcome = "accepted (an improvement)";
   if (divergence.weight == Weight::kNotice) outcome = "accepted (another release or block size)";
-  return outcome + ": Both servers give the same answers";
+  return outcome + ": the two servers differ";
 }
 
 report::Counterexample ExampleOf(const Divergence& divergence, bool has_baseline) {

@@ -84,6 +84,7 @@ class SecondServer : public runner::Peer {
     const bool needs_running =
         scenario::KindOf(action).server == scenario::StepKind::Server::kRunning;
     if (needs_running && !is_running_) return false;  // behind a refused start
+    if (stalled_.contains(HistoryIn(case_.scenario.steps[index]))) return false;
     if (case_.exchanges.contains(index)) {
       ATREST_TRY(Side::ExchangeStores(left_, right_));
       outcome_.trace.push_back(std::to_string(index) + ". the stores are exchanged");
@@ -253,7 +254,7 @@ class SecondServer : public runner::Peer {
       outcome_.inconclusive = undecided->why;
     } else if (!unobserved.empty() &&
                left.front().outcome.index() == right.front().outcome.index()) {
-      outcome_.inconclusive = unobserved;
+      NoteSilence(step, unobserved);
     } else if (mismatch && lacking != nullptr && (!compares_records_ || is_kill)) {
       CutShort(index, "which one target cannot perform: " + lacking->why);
     } else if (mismatch && have_read && allowed_ && allowed_->DependsOnConversion(channel)) {
@@ -266,6 +267,15 @@ class SecondServer : public runner::Peer {
       const bool is_fatal = left.front().outcome.index() != right.front().outcome.index();
       NoteInRound(index, step, *mismatch, is_fatal);
     }
+  }
+
+  // A stream that stalls on both servers leaves the others of its round to be compared.
+  void NoteSilence(const Step& step, const std::string& why) {
+    constexpr size_t kStalledMax = 3;
+    if (HistoryIn(step).empty() || stalled_.size() == kStalledMax) outcome_.inconclusive = why;
+    if (!HasEnded()) stalled_.insert(HistoryIn(step));
+    outcome_.notices.insert("Neither server has answered the step \"" +
+                            scenario::Describe(step.action) + "\".");
   }
 
   bool IsAccepted(const std::string& kind) {
@@ -378,6 +388,7 @@ class SecondServer : public runner::Peer {
   WholeAnswers answers_;
   std::set<std::pair<std::string, std::string>> noted_;  // Histories, with kinds of difference.
   std::set<std::string> diverged_;                       // These are no longer compared.
+  std::set<std::string> stalled_;                        // These are no longer performed.
   Settling settling_;
   judge::PublishTally publishes_;
   bool is_running_ = false;

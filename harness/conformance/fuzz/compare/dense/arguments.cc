@@ -62,6 +62,9 @@ std::string FilePosition(const std::string& stream, uint64_t position) {
 void Arguments::Resolve(size_t index, driver::Driver& server) {
   scenario::Action& action = round_.steps[index].action;
   Sequences& live = live_[HistoryOf(action)];
+  const auto* ack = scenario::As<scenario::AckFetched>(action);
+  if (ack != nullptr && fetched_[{ack->stream, ack->consumer}].empty())
+    action = scenario::ListStream{ack->stream};
   const auto place = [&]<typename Step>(Step& step) {
     if constexpr (requires { step.start_sequence; }) PlaceSequence(live, step.start_sequence);
     if constexpr (requires { step.before; }) PlaceSequence(live, step.before);
@@ -91,6 +94,7 @@ void Arguments::Learn(size_t index, const verdict::Observation& seen) {
   const auto* read = std::get_if<verdict::Read>(&seen.outcome);
   if (read == nullptr) return;
   if (const auto* fetch = scenario::As<scenario::Fetch>(action)) {
+    if (!read->error.empty()) fetched_.erase({fetch->stream, fetch->consumer});
     for (const verdict::Delivery& delivery : read->deliveries)
       fetched_[{fetch->stream, fetch->consumer}].insert(delivery.sequence);
   }
