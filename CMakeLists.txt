@@ -2,8 +2,8 @@ cmake_minimum_required(VERSION 3.25)
 # The only source of the version. It names the release that this tree will become.
 project(atrest VERSION 0.9.0 LANGUAGES NONE)
 
-# A project that includes this one gets atrest_add_conformance_test and atrest::embedded, but none
-# of our options or tests. The programs and the library are prebuilt, or are built separately.
+# A project that includes this one gets atrest_add_conformance_test, atrest_find_properties and
+# atrest::embedded, but none of our options or tests. The binaries are prebuilt or built separately.
 if(NOT PROJECT_IS_TOP_LEVEL)
   include(packaging/prebuilt.cmake)
   include(packaging/external_build.cmake)
@@ -13,6 +13,7 @@ if(NOT PROJECT_IS_TOP_LEVEL)
   else()
     include(packaging/conformance_test.cmake)
     include(packaging/programs.cmake)
+    include(packaging/properties.cmake)
   endif()
   _atrest_offer_embedded()
   return()

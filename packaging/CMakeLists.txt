@@ -1,5 +1,5 @@
 # What is installed: the three programs, what they read (scenarios, fixtures, target files, lists of
-# known failures) in the one folder that they find from where they stand, the embedded library,
+# known failures) in the one folder that they find from where they stand, the two libraries,
 # manual pages, completions and the CMake package. Tests and what only they read stay behind. The
 # tree may be moved as one.
 
@@ -12,6 +12,9 @@ install(TARGETS atrest_embedded LIBRARY COMPONENT embedded)
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/harness/embedded/include/ TYPE INCLUDE COMPONENT embedded)
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/harness/embedded/example/
         DESTINATION ${CMAKE_INSTALL_DOCDIR}/examples/embedded)
+install(DIRECTORY ${PROJECT_SOURCE_DIR}/harness/properties/include/ TYPE INCLUDE)
+install(DIRECTORY ${PROJECT_SOURCE_DIR}/harness/properties/example/
+        DESTINATION ${CMAKE_INSTALL_DOCDIR}/examples/properties)
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/scenarios DESTINATION ${data})
 foreach(fixture IN ITEMS cluster damage snapshots stores transcripts)
   install(DIRECTORY ${PROJECT_SOURCE_DIR}/fixtures/${fixture} DESTINATION ${data}/fixtures)
@@ -91,7 +94,7 @@ write_basic_package_version_file(atrestConfigVersion.cmake
   COMPATIBILITY SameMajorVersion ARCH_INDEPENDENT)
 install(FILES ${CMAKE_CURRENT_BINARY_DIR}/atrestConfig.cmake
               ${CMAKE_CURRENT_BINARY_DIR}/atrestConfigVersion.cmake
-              conformance_test.cmake
+              conformance_test.cmake properties.cmake
         DESTINATION ${package})
 
 include(debian.cmake)

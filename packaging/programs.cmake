@@ -5,6 +5,7 @@ add_executable(atrest::atrest IMPORTED GLOBAL)
 set_target_properties(atrest::atrest PROPERTIES
   IMPORTED_LOCATION ${atrest_BINARY_DIR}/programs/bin/atrest
   ATREST_ROOT ${atrest_SOURCE_DIR}
+  ATREST_PROPERTIES_HEADERS ${atrest_SOURCE_DIR}/harness/properties/include
   ATREST_BINARY_DIR ${atrest_BINARY_DIR})
 add_executable(atrest::server IMPORTED GLOBAL)
 set_target_properties(atrest::server PROPERTIES

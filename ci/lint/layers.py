@@ -42,6 +42,7 @@ SHARED = harness("base nats stores scenario drivers")
 HARNESS: dict[str, set[str]] = {
     "harness/base": set(),
     "harness/embedded": set(),
+    "harness/properties": set(),
     "harness/nats": harness("base"),
     "harness/stores": harness("base nats"),
     # The oracles' subject matching is here, so this layer does not use harness/nats.
@@ -56,6 +57,8 @@ HARNESS: dict[str, set[str]] = {
 
 # Libraries that may use less than the rest of their layer: only what is listed here.
 RESTRICTED = {
+    # These headers are installed without the rest of the source.
+    "harness/properties": set(),
     "harness/scenario/verdict": reference("base"),
     # The model shares no code with the reference that it judges.
     "harness/conformance/judge/model": harness("scenario"),

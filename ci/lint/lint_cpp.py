@@ -21,10 +21,12 @@ WORK = ROOT / "build" / "lint"
 FLAGS = ["-std=c++20", f"-I{ROOT}", "-DATREST_FAULTS", "-DNATS_HAS_STREAMING",
          "-isystem/usr/include/postgresql", "-isystem/usr/include/mariadb",
          "-isystem/usr/include/botan-3", "-isystem/usr/include/botan-2",
-         f"-I{ROOT}/harness/embedded/include"]
+         f"-I{ROOT}/harness/embedded/include", f"-I{ROOT}/harness/properties/include",
+         '-DATREST_PROPERTIES_PROGRAM="atrest"', '-DATREST_PROPERTIES_ROOT="."']
 # clang-tidy generates no code, so it has memory for larger groups than the compiler.
 GROUP_BYTES = 3 * unity_groups.SMALL_GROUP_BYTES
 INCLUDE = re.compile(r'^\s*#\s*include\s*"([^"]+)"', re.MULTILINE)
+INSTALLED_INCLUDE = re.compile(r"^#include <(atrest/(\w+)[^>]*)>", re.MULTILINE)
 
 
 class CacheKeys:
@@ -40,6 +42,8 @@ class CacheKeys:
             text = (self.root / name).read_bytes()
             places = [place for included in INCLUDE.findall(text.decode(errors="replace"))
                       for place in (included, f"{name.rpartition('/')[0]}/{included}")]
+            places += [f"harness/{library}/include/{included}" for included, library
+                       in INSTALLED_INCLUDE.findall(text.decode(errors="replace"))]
             self.files[name] = (hashlib.sha256(text).hexdigest(),
                                 [place for place in places if (self.root / place).is_file()])
         return self.files[name]

@@ -25,6 +25,8 @@ TEST = r".*_test\.cc"
 HELPED = rf"{TEST}|reference/wire/any_message\.h"  # which is for tests alone
 LAUNCHER = r"harness/drivers/process/launcher\.cc"
 SERVER_THREAD = r"harness/embedded/server_thread\.(h|cc)"
+PROPERTIES = r"harness/properties/include/.*"
+PROPERTIES_PROCESS = r"harness/properties/include/atrest/properties/process\.h"
 # (what is included, the files that may, why)
 LIBRARIES = [
     (r"botan/", r"reference/crypto/.*", "Botan stays in reference/crypto"),
@@ -43,8 +45,8 @@ LIBRARIES = [
     (r"archive(_entry)?\.h", r"harness/stores/archive/tar\.cc", "libarchive reads tar headers"),
     (r"libpq|mysql\.h|errmsg\.h|dlfcn", r"reference/database/.*",
      "libpq and libmariadb stay in reference/database, which loads them on first use"),
-    (r"boost/process", LAUNCHER,
-     "Boost.Process stays in harness/drivers/process/launcher.cc"),
+    (r"boost/process", rf"{LAUNCHER}|{PROPERTIES_PROCESS}",
+     "Boost.Process stays in harness/drivers/process/launcher.cc and atrest::properties"),
     (r"boost/asio|boost/beast", rf"reference/(broker|monitor|server)/.*|{LAUNCHER}|{SERVER_THREAD}",
      "Boost.Asio stays in the reference's broker, monitor and server, and in their launchers"),
     (r"nlohmann/", r"harness/(?!scenario/verdict/|conformance/judge/model/).*"
@@ -56,12 +58,12 @@ LIBRARIES = [
     (r"google/protobuf|(.*/)?\w+\.pb\.h", HELPED, "protobuf is the independent check in tests"),
     (r"(nats/)?nats\.h", rf"harness/(drivers/.*|embedded/{TEST})",
      "libnats stays in harness/drivers"),
-    (r"rapidcheck", HELPED, "RapidCheck stays in tests"),
-    (r"gtest/|gmock/", TEST, "GoogleTest stays in tests"),
+    (r"rapidcheck", rf"{HELPED}|{PROPERTIES}", "RapidCheck stays in tests"),
+    (r"gtest/|gmock/", rf"{TEST}|{PROPERTIES}", "GoogleTest stays in tests"),
 ]
 
 OUTSIDE_WORLD = (r"reference/env/posix_.*|harness/(drivers|conformance/targets)/.*"
-                 r"|harness/conformance/bench/load/event_loop.*")
+                 rf"|harness/conformance/bench/load/event_loop.*|{PROPERTIES_PROCESS}")
 # (regular expression, the files that may use it, what to use instead)
 BANNED_IN_CODE = [
     (r"\b(system|steady|high_resolution|utc|file)_clock\b|\bclock_gettime\b|\bgettimeofday\b"

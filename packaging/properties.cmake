@@ -1,0 +1,38 @@
+# atrest_find_properties([REQUIRED] [QUIET])
+#
+# Defines the header library atrest::properties in the calling directory, if the packages that it
+# needs are found. A project that does not ask for the library needs none of them.
+function(atrest_find_properties)
+  if(TARGET atrest::properties)
+    return()
+  endif()
+  set(packages Boost GTest nlohmann_json rapidcheck)
+  set(libraries Boost::headers GTest::gtest nlohmann_json::nlohmann_json rapidcheck)
+  set(Boost_minimum 1.81)
+  foreach(package library IN ZIP_LISTS packages libraries)
+    if(NOT TARGET ${library})
+      find_package(${package} ${${package}_minimum} CONFIG ${ARGN})
+    endif()
+    if(NOT TARGET ${library})
+      return()
+    endif()
+  endforeach()
+  # A RapidCheck that is built from its source keeps rapidcheck/gtest.h in a target of its own.
+  if(TARGET rapidcheck_gtest)
+    list(APPEND libraries rapidcheck_gtest)
+  endif()
+
+  get_target_property(program atrest::atrest IMPORTED_LOCATION)
+  get_target_property(root atrest::atrest ATREST_ROOT)
+  get_target_property(headers atrest::atrest ATREST_PROPERTIES_HEADERS)
+  add_library(atrest::properties INTERFACE IMPORTED)
+  target_include_directories(atrest::properties INTERFACE "${headers}")
+  target_link_libraries(atrest::properties INTERFACE ${libraries})
+  target_compile_features(atrest::properties INTERFACE cxx_std_20)
+  target_compile_definitions(atrest::properties INTERFACE
+    "ATREST_PROPERTIES_PROGRAM=\"${program}\"" "ATREST_PROPERTIES_ROOT=\"${root}\"")
+  _atrest_need_programs()
+  if(TARGET atrest_programs)
+    add_dependencies(atrest::properties atrest_programs)
+  endif()
+endfunction()
