@@ -295,6 +295,8 @@ if(NODE)
 endif()
 atrest_python_test(packaging SCRIPT packaging/packaging_test.py
   ARGS ${CMAKE_COMMAND} ${CMAKE_BINARY_DIR} LABELS nats-server)
+atrest_python_test(properties SCRIPT harness/properties/properties_test.py
+  ARGS ${CMAKE_COMMAND} ${CMAKE_BINARY_DIR} ${CMAKE_CXX_COMPILER} LABELS nats-server)
 if(TARGET portable_launcher)
   atrest_python_test(portable SCRIPT packaging/portable/portable_test.py
     ARGS ${CMAKE_BINARY_DIR} ${CMAKE_COMMAND} LABELS nats-server)
@@ -319,5 +321,5 @@ atrest_python_test(hostile_clients SCRIPT harness/conformance/bench/load/hostile
   ARGS "$<TARGET_FILE:atrest-server>" "$<TARGET_FILE:atrest-load>")
 # The longest begin first, also where no earlier run has told which they are.
 math(EXPR timeout_s "${ATREST_TEST_TIMEOUT_S} * 5 / 2")
-set_tests_properties(reference_over_the_wire run_program rehearse_program promises_suites PROPERTIES
-  COST 200 TIMEOUT ${timeout_s})
+set_tests_properties(reference_over_the_wire run_program rehearse_program promises_suites properties
+  PROPERTIES COST 200 TIMEOUT ${timeout_s})
