@@ -56,7 +56,7 @@ HARNESS: dict[str, set[str]] = {
 }
 
 # Libraries that may use less than the rest of their layer: only what is listed here.
-RESTRICTED = {
+RESTRICTED: dict[str, set[str]] = {
     # These headers are installed without the rest of the source.
     "harness/properties": set(),
     "harness/scenario/verdict": reference("base"),
