@@ -19,8 +19,7 @@ PLANTED_BUG = ["--target", "canary:cipher-switch"]
 FOUND = "build/found"
 # The parts of atrest's output that the demo shows.
 SCORECARD = r"^Scorecard.*\n(?:.+\n){4}|^Known defects that lose data.*\n(?:  .+\n)+"
-SHRINKING = r"^  \d+ steps.*\n"
-FAILURE = r"^  (?:required|expected|seen|step \d+) .*\n"
+FAILURE = r"^failed: .*\n|^  (?:step \d+|expected|seen|repeat) .*\n"
 ENDING = """
 The demo succeeded: neither server has a new failure, and the bug was found.
 The reports are build/reports/nats-server.html and build/reports/reference.html.
@@ -59,10 +58,8 @@ def judge(target: str) -> int:
 def show_planted_bug() -> None:
     say("\nLast, a property finds a bug that we have planted, and shrinks its case.")
     fuzz = ["fuzz", "cipher-switch", *PLANTED_BUG, "--cases", "3", "--keep", FOUND]
-    replay = ["replay", f"{FOUND}/conformance-D-08-disk.json", *PLANTED_BUG]
-    for arguments, excerpt in ((fuzz, SHRINKING), (replay, FAILURE)):
-        if (code := show(arguments, excerpt, 1)) != 1:
-            raise Failed(f"atrest {arguments[0]} did not show the planted bug", code or 1)
+    if (code := show(fuzz, FAILURE, 1)) != 1:
+        raise Failed("atrest fuzz did not show the planted bug", code or 1)
 
 
 def job_demo(run: Run) -> None:

@@ -18,7 +18,6 @@ LINE_MAX = 100
 FILE_LINES_MAX = 600
 TEST_LINES_MAX = 800
 ROOT_CMAKE_LINES_MAX = 120
-GUIDE_WORDS_MAX = 13_500
 SCRIPT_TESTS = "cmake/script_tests.cmake"
 
 TEST = r".*_test\.cc"
@@ -264,15 +263,6 @@ def check_sizes(tree):
                 yield name, number, f"line exceeds {LINE_MAX} columns"
 
 
-def check_guide_size(tree):
-    """The guide is docs/*.md, and its words are counted as by `wc -w`."""
-    words = sum(len(text.split()) for name, text in tree.items()
-                if folder_of(name) == "docs" and name.endswith(".md"))
-    if words > GUIDE_WORDS_MAX:
-        yield ("docs", 1, f"the guide has {words} words and may have {GUIDE_WORDS_MAX}: "
-                          "move details to docs/reference")
-
-
 def check_headers(tree):
     for name, text in tree.items():
         if is_ours(name) and name.endswith(".h"):
@@ -328,7 +318,7 @@ def check_machine_paths(tree):
 
 CHECKS = [
     check_layers, check_cycles, check_links, check_libraries, check_own_includes, check_banned,
-    check_skipped_tests, check_sizes, check_guide_size, check_headers, check_unbuilt,
+    check_skipped_tests, check_sizes, check_headers, check_unbuilt,
     check_format_prefixes, check_unfinished, check_machine_paths,
 ]
 

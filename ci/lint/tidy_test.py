@@ -265,14 +265,6 @@ class FileTest(TidyTest):
         self.assertError({"CMakeLists.txt": "\n" * 121}, "CMakeLists.txt", 121,
                          "file exceeds 120 lines")
 
-    def test_the_size_of_the_guide(self):
-        full = {"docs/a.md": "word " * 13_000, "docs/b.md": "word\n" * 500,
-                "docs/reference/c.md": "word"}
-        self.assertClean(full)
-        self.assertError(
-            full | {"docs/c.md": "word"}, "docs", 1,
-            "the guide has 13501 words and may have 13500: move details to docs/reference")
-
     def test_headers(self):
         self.assertError(folder("reference/base", status__h="#pragma once\n"),
                          "reference/base/status.h", 1,

@@ -31,13 +31,10 @@ constexpr VerbText kVerbs[] = {
     {"run", kTesters,
      "A scenario is a scripted test: it starts the server under test (the target), publishes and "
      "reads messages, and may restart the server, kill it or tamper with its files. atrest checks "
-     "both what clients receive and what is written to disk.\n\nEach scenario belongs to one of "
-     "three suites. The conformance suite tests documented behaviour. The compatibility suite "
-     "tests undocumented behaviour that was measured on NATS Streaming 0.25.6 or "
-     "nats-server. The hardening suite tests whether tampering, corruption and operator mistakes "
-     "are "
-     "detected. By default, only the conformance suite can fail the run; see --strict and "
-     "--known-failures."},
+     "both what clients receive and what is written to disk.\n\nUse --ci for a verdict on which "
+     "you can gate a release: it counts every failure that is not a known defect. Without it, the "
+     "run leaves out the crash tests, and may count only what the server's documentation "
+     "promises."},
     {"fuzz", kTesters,
      "Generates random scenarios, called cases, and runs them against the server under test (the "
      "target). Each case tests one property, such as \"acknowledged messages survive a kill\". The "
@@ -48,7 +45,7 @@ constexpr VerbText kVerbs[] = {
      "Generates random sequences of steps, called cases, and runs each case against two servers "
      "(the targets). If the targets behave differently, the case is reduced to as few steps as "
      "possible and the first difference is shown. Both must be JetStream servers, or neither. "
-     "docs/reference/runs.md says what is compared."},
+     "docs/reference/comparison.md says what is compared."},
     {"replay", kTesters,
      "Runs one scenario file, such as a failure saved by `atrest fuzz --keep`, against the server "
      "under test (the target), and prints its steps and the server's log.\n\nGiven the ID of a "

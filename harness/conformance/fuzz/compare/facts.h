@@ -19,7 +19,9 @@ struct Fact {
   friend bool operator==(const Fact& a, const Fact& b) {
     return a.field == b.field && a.text == b.text;
   }
-  std::string Shown() const { return remark.empty() ? text : text + ": " + remark; }
+  std::string Shown() const {
+    return remark.empty() ? text : text.substr(0, text.find(" (")) + ": " + remark;
+  }
 };
 using Facts = std::vector<Fact>;
 

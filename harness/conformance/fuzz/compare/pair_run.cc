@@ -230,7 +230,7 @@ class SecondServer : public runner::Peer {
     const Facts facts = left_.FactsOf(left, channel);
     const Facts others = right_.FactsOf(right, channel);
     auto mismatch = FirstMismatch(facts, others);
-    if (!mismatch) NoteWording(facts, others);
+    if (!mismatch && outcome_.others.empty()) NoteWording(facts, others);
     if (!mismatch && left.front().state && right.front().state) {
       mismatch = answers_.CompareDefinitions(*left.front().state, *right.front().state);
       if (!mismatch) mismatch = StateMismatch(*left.front().state, *right.front().state);
