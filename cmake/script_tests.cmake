@@ -185,6 +185,8 @@ atrest_python_test(ci_job_reference ${ci_job_test} ReferenceTest)
 set(baseline_test SCRIPT harness/tests/conformance/baseline_test.py ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(baseline ${baseline_test} AdapterTest)
 atrest_python_test(baseline_jetstream ${baseline_test} JetstreamTest LABELS nats-server)
+atrest_python_test(two_builds SCRIPT harness/tests/conformance/two_builds_test.py
+  ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
 atrest_python_test(recovered_state SCRIPT harness/tests/conformance/recovered_state_test.py
   ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
 atrest_python_test(known_defects SCRIPT harness/tests/conformance/known_defects_test.py

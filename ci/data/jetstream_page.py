@@ -122,13 +122,15 @@ def unseen(results: dict) -> list[str]:
             for one in run["scenarios"] if one["verdict"] in UNSEEN]
 
 
-def cell(scenario: dict[str, str] | None) -> str:
+def cell(scenario: dict | None) -> str:
     if scenario is None or scenario["verdict"] == "skipped":
         return "–"
     if scenario["verdict"] in UNSEEN:
         return "undecided"
     if scenario["verdict"] in ("pass", "rejected-as-expected"):
         return "**not always**" if scenario.get("known") else "yes"
+    if any(one["message"].startswith("acked and lost") for one in scenario.get("findings", ())):
+        return "**messages lost**"
     for pattern, outcome in OUTCOMES.items():
         if re.match(pattern, scenario["message"]):
             return f"**{outcome}**"

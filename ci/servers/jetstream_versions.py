@@ -129,7 +129,7 @@ class Judge:
         has_list = is_listed and (LISTS / f"jetstream-{version}.txt").exists()
         self.failed |= code != 0 and has_list
         scenarios = json.loads(report.read_text(encoding="utf-8"))["scenarios"]
-        kept = ("id", "title", "verdict", "message", "known")
+        kept = ("id", "title", "verdict", "message", "known", "findings")
         return {"version": version, "older": older,
                 "scenarios": [{member: one[member] for member in kept} for one in scenarios]}
 

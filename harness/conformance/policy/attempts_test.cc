@@ -212,5 +212,23 @@ TEST_F(AttemptsTest, ALossOutlastsATimeoutButNotADisturbance) {
   EXPECT_TRUE(VerdictOfAttempts(attempts, {}).findings.empty());
 }
 
+TEST_F(AttemptsTest, ALossThatOutlastsItsDisturbanceCounts) {
+  verdict::Verdict loss = Fail("the stream A is lost");
+  loss.primary.oracle = Oracle::kModel;
+  loss.primary.step = 5;
+  loss.primary.impacts = {{verdict::Effect::kStreamLost, "A"}};
+  std::vector<Attempt> attempts = {{.verdict = loss, .disturbance = "no leader"}};
+  const Retry reason = NextAttempt(attempts, {});
+  EXPECT_NE(reason, Retry::kNone);
+  attempts.front().lasting_losses = {5};
+  EXPECT_EQ(NextAttempt(attempts, {}), Retry::kNone);
+
+  attempts.push_back({Pass(), reason});
+  EXPECT_EQ(VerdictOfAttempts(attempts, {}).findings.size(), 1U);
+  attempts.front().lasting_losses = {4};
+  EXPECT_TRUE(VerdictOfAttempts(attempts, {}).findings.empty());
+  EXPECT_EQ(VerdictOfAttempts(attempts, {}).unchecked.size(), 1U);
+}
+
 }  // namespace
 }  // namespace atrest::policy

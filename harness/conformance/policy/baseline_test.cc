@@ -155,38 +155,43 @@ TEST_F(BaselineTest, ALossAtAPowerFailureExcusesNoneAtAKill) {
 }
 
 TEST_F(BaselineTest, TheRarerAFailureIsTheMoreAttemptsTheBaselineGets) {
-  EXPECT_EQ(Outcome({loss_}, {loss_}), "baseline, 2 of 2 here, 1 of 1 on the baseline");
-  EXPECT_EQ(Outcome({loss_}, {pass_}), "regression, 3 of 3 here, 0 of 5 on the baseline");
+  EXPECT_EQ(Outcome({loss_}, {loss_}),
+            "baseline, seen in 2 of 2 attempts, and in 1 of 1 on the baseline");
+  EXPECT_EQ(Outcome({loss_}, {pass_}),
+            "regression, seen in 3 of 3 attempts, and in 0 of 5 on the baseline");
   EXPECT_EQ(Outcome({loss_, pass_, loss_}, {pass_}),
-            "regression, flaky: 2 of 3 here, 0 of 10 on the baseline");
+            "regression, seen in 2 of 3 attempts, and in 0 of 10 on the baseline");
   EXPECT_EQ(Outcome({loss_, pass_}, {pass_}),
-            "regression, flaky: 1 of 3 here, 0 of 20 on the baseline");
+            "regression, seen in 1 of 3 attempts, and in 0 of 20 on the baseline");
   EXPECT_EQ(Outcome({loss_, pass_}, {pass_, pass_, loss_}),
-            "baseline, flaky: 1 of 3 here, 1 of 3 on the baseline");
+            "baseline, seen in 1 of 3 attempts, and in 1 of 3 on the baseline");
   EXPECT_EQ(Outcome({loss_, pass_}, {Hang(1)}),
-            "regression, flaky: 1 of 3 here, 0 of 3 on the baseline");
+            "regression, seen in 1 of 3 attempts, and in 0 of 3 on the baseline");
 }
 
 TEST_F(BaselineTest, ALargerLossInARepetitionCounts) {
   EXPECT_EQ(Outcome({loss_, With({Lost({1, 2, 3})}), loss_}, {loss_}),
-            "regression, flaky: 1 of 3 here, 0 of 20 on the baseline");
+            "regression, seen in 1 of 3 attempts, and in 0 of 20 on the baseline");
 }
 
 TEST_F(BaselineTest, AHarmlessFailureThatShowsOnceNeedsTheBaselineOnlyInACampaign) {
   const Verdict late = With({Failing("late")});
-  EXPECT_EQ(Outcome({late, pass_}, {pass_}), "flaky, flaky: 1 of 3 here, 0 of 10 on the baseline");
-  EXPECT_EQ(Outcome({late, pass_}, {late}), "baseline, flaky: 1 of 3 here, 1 of 1 on the baseline");
+  EXPECT_EQ(Outcome({late, pass_}, {pass_}),
+            "flaky, seen in 1 of 3 attempts, and in 0 of 10 on the baseline");
+  EXPECT_EQ(Outcome({late, pass_}, {late}),
+            "baseline, seen in 1 of 3 attempts, and in 1 of 1 on the baseline");
   rules_.mode.is_campaign = false;
-  EXPECT_EQ(Outcome({With({Failing("late")}), pass_}, {pass_}), "flaky, flaky: 1 of 3 here");
-  EXPECT_EQ(Outcome({Hang(3), pass_}, {pass_}), "flaky, flaky: 1 of 2 here");
+  EXPECT_EQ(Outcome({With({Failing("late")}), pass_}, {pass_}), "flaky, seen in 1 of 3 attempts");
+  EXPECT_EQ(Outcome({Hang(3), pass_}, {pass_}), "flaky, seen in 1 of 2 attempts");
 }
 
 TEST_F(BaselineTest, OnlyACampaignAcceptsAHangAndOnlyInTheSameStep) {
-  EXPECT_EQ(Outcome({Hang(3)}, {pass_}), "unanswered, 2 of 2 here, 0 of 10 on the baseline");
+  EXPECT_EQ(Outcome({Hang(3)}, {pass_}),
+            "unanswered, seen in 2 of 2 attempts, and in 0 of 10 on the baseline");
   EXPECT_FALSE(Excuses(Hang(2), Hang(3)));
   EXPECT_TRUE(Excuses(Hang(3), Hang(3)));
   rules_.mode.is_campaign = false;
-  EXPECT_EQ(Outcome({Hang(3)}, {Hang(3)}), "unanswered, 2 of 2 here");
+  EXPECT_EQ(Outcome({Hang(3)}, {Hang(3)}), "unanswered, seen in 2 of 2 attempts");
 }
 
 TEST_F(BaselineTest, ARaceIsComparedByItsKindAndSize) {
@@ -206,13 +211,26 @@ TEST_F(BaselineTest, ASignatureYieldsToABaselineThatSteadilyLosesLess) {
   const Verdict known = Accepted(Lost({2, 3}));
   const Verdict less = With({Lost({2})});
   EXPECT_EQ(Outcome({known}, {With({Lost({4, 5})})}),
-            "known-defect, 1 of 1 here, 1 of 1 on the baseline");
-  EXPECT_EQ(Outcome({known}, {less}), "regression, 3 of 3 here, 0 of 5 on the baseline");
+            "known-defect, seen in 1 of 1 attempt, and in 1 of 1 on the baseline");
+  EXPECT_EQ(Outcome({known}, {less}),
+            "regression, seen in 3 of 3 attempts, and in 0 of 5 on the baseline");
   EXPECT_EQ(Outcome({known, pass_}, {pass_}),
-            "regression, flaky: 1 of 3 here, 0 of 20 on the baseline");
+            "regression, seen in 1 of 3 attempts, and in 0 of 20 on the baseline");
   EXPECT_TRUE(Outcome({known}, {pass_, pass_, loss_}).starts_with("known-defect"));
   EXPECT_TRUE(Outcome({known, pass_}, {less, pass_}).starts_with("known-defect"));
   EXPECT_TRUE(Outcome({known}, {Hang(1)}).starts_with("known-defect"));
+}
+
+TEST_F(BaselineTest, ABaselineOutranksASuppliedListButNotTheUsersOwn) {
+  Finding listed = Lost({2, 3});
+  listed.known = "a reason";
+  listed.accepted_by = verdict::Rule::kListed;
+  listed.listing = {listed.known, "js-21", /*is_supplied=*/true};
+  EXPECT_TRUE(Outcome({With({listed})}, {pass_}).starts_with("regression"));
+  EXPECT_TRUE(Outcome({With({listed})}, {pass_, loss_}).starts_with("listed"));
+  EXPECT_TRUE(Outcome({With({listed}), pass_}, {pass_}).starts_with("listed"));
+  listed.listing.is_supplied = false;
+  EXPECT_TRUE(Outcome({With({listed})}, {pass_}).starts_with("listed"));
 }
 
 }  // namespace

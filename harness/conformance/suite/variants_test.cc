@@ -75,5 +75,12 @@ TEST_F(OldVariantsTest, SpaceAroundAListedIdDoesNotHideIt) {
   }
 }
 
+TEST(VariantMarksTest, EachMarkMustBeSpeltCorrectly) {
+  for (const char* id : {"a/b+kill", "a/b+cluster.log", "a/b+kill+cluster"})
+    EXPECT_TRUE(HasValidMarks(id)) << id;
+  for (const char* id : {"a/b", "a/b+kil", "a/b+cluster.lag", "a/b+kill.log", "a/b+kill+"})
+    EXPECT_FALSE(HasValidMarks(id)) << id;
+}
+
 }  // namespace
 }  // namespace atrest::suite

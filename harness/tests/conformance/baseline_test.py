@@ -5,6 +5,7 @@ import shlex
 import sys
 import unittest
 
+from support.faulty_builds import damaging
 from support.jetstream_client import SERVER
 from support.program import ROOT, ProgramTest, atrest
 
@@ -24,14 +25,6 @@ planted_store.Adapter.read = read
 STORE, start = [], planted_store.Adapter.start
 planted_store.Adapter.start = lambda self, it: STORE.append(it["directory"]) or start(self, it)
 planted_store.main()
-"""
-# FAULT strikes in the folder of the streams, before each start that finds one.
-WRAPPER = r"""#!/bin/bash
-for a; do [ "$before" = -c ] && conf=$a; before=$a; done
-[ -n "$conf" ] || exec SERVER "$@"
-store=$(printf %b "$(sed -n 's/^ *store_dir: "\(.*\)"/\1/p' "$conf")")
-(cd "$store/jetstream/\$G/streams" 2>/dev/null && { FAULT; })
-exec SERVER "$@"
 """
 CASE = ("--property", "property/crypto/round_trip", "--seed", 3, "--cases", 1, "--steps", 6,
         "--no-recording")
@@ -63,7 +56,7 @@ class AdapterTest(BaselineTest):
         log, failures = self.fuzz(0, *CASE, *pair, "--keep", self.folder / "kept",
                                   "--shrink-time", 0, "--verbose")
         self.assertEqual({failure["rule"] for failure in failures}, {"baseline"})
-        self.assertIn("2 of 2 here, 1 of 1 on the baseline\n  rule: baseline\n", log)
+        self.assertIn("seen in 2 of 2 attempts, and in 1 of 1 on the baseline\n  rule: baseline\n", log)
         self.assertTrue(list(self.folder.glob("kept/baseline/*.json")))
         self.assertFalse((self.folder / "kept/new").exists())
         self.assertRegex(self.ended(0, "run", SCENARIO, *pair, "--verbose").stdout,
@@ -88,14 +81,14 @@ class AdapterTest(BaselineTest):
             1, *CASE, "--target", self.adapter("if messages and is_first(): del messages[0]"),
             "--keep", self.folder / "kept", "--shrink-time", 0)
         self.assertEqual((failures[0]["rule"], failures[0]["recurrence"]["flaky"]), ("new", True))
-        self.assertIn("flaky: 1 of 2 here\n", log)
+        self.assertIn("seen in 1 of 2 attempts\n", log)
         self.assertTrue(list(self.folder.glob("kept/*.store-after/log")))
         self.assertFalse(list(self.folder.glob("kept/.*")))
 
     def test_a_crash_that_does_not_repeat_is_flaky(self):
         log, failures = self.fuzz(0, *CASE, *self.pair("if is_first(): os._exit(3)"))
         self.assertEqual([failure["rule"] for failure in failures], ["flaky"])
-        self.assertIn("flaky: 1 of 3 here, 0 of 10 on the baseline\n", log)
+        self.assertIn("seen in 1 of 3 attempts, and in 0 of 10 on the baseline\n", log)
 
     def test_a_flaky_failure_of_three_cases_adds_up(self):
         # Only the first of each case's three attempts fails.
@@ -146,8 +139,7 @@ class AdapterTest(BaselineTest):
 @unittest.skipUnless(SERVER, "there is no nats-server")
 class JetstreamTest(BaselineTest):
     def wrapper(self, name, fault):
-        text = WRAPPER.replace("SERVER", shlex.quote(str(SERVER))).replace("FAULT", fault)
-        return self.write(name, text, True)
+        return damaging(self, name, fault)
 
     def test_a_loss_after_the_shared_failure_is_a_regression(self):
         baseline = self.wrapper("baseline", "rm -rf ORDERS")
@@ -168,6 +160,14 @@ class JetstreamTest(BaselineTest):
         _, failures = self.fuzz(1, "--property", "property/jetstream/history", "--cases", 1,
                                 "--seed", 3, "--steps", 8, "--server", build, "--baseline", SERVER)
         self.assertEqual(failures[0]["rule"], "regression")
+
+    def test_a_users_list_outranks_the_signatures_in_a_variant(self):
+        job = ("run", "--ci", "jetstream/disk/erased+kill", "--server", SERVER)
+        self.ended(0, *job)
+        entry = "\n# Names are no secret: https://example.org/1\n* H-js-names # *\n"
+        for version, code in (("0.7", 0), ("0.8", 1)):
+            own = self.write("known.txt", f"# Suite version: {version}\n{entry}")
+            self.ended(code, *job, "--known-failures", own)
 
     def test_a_baseline_of_another_kind_is_refused(self):
         self.assertIn("JetStream servers, or neither",

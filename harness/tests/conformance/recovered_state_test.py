@@ -7,33 +7,10 @@ import subprocess
 import sys
 import unittest
 
+from support.faulty_builds import damaging, meddling
 from support.jetstream_client import SERVER
 from support.program import ProgramTest
 
-# It passes the log on. After a recovery, FAULT strikes before the server is announced as ready.
-MEDDLER = r"""
-import json, os, re, socket, sys
-def api(subject, body=None):
-    data = json.dumps(body).encode() if body else b""
-    link.sendall(b"PUB $JS.API.%s answer %d\r\n%s\r\n" % (subject.encode(), len(data), data))
-    size = next(int(line.split()[-1]) for line in answers if line.startswith(b"MSG"))
-    return json.loads(answers.read(size + 2))
-def config(of, **changes):
-    return {**api(of).get("config", {}), **changes}
-def is_first():
-    return not os.path.exists(__file__ + ".seen") and open(__file__ + ".seen", "w")
-recovered = False
-for text in sys.stdin.buffer:
-    recovered |= b"Restored " in text
-    port = re.search(rb"client connections on .*:(\d+)", text)
-    if port and recovered:
-        link = socket.create_connection(("127.0.0.1", int(port[1])))
-        answers = link.makefile("rb")
-        link.sendall(b'CONNECT {"verbose":false}\r\nSUB answer 1\r\n')
-        FAULT
-        link.shutdown(socket.SHUT_RDWR)
-    os.write(2, text)
-"""
 AGES = 'api("STREAM.UPDATE.ORDERS", config("STREAM.INFO.ORDERS", max_age=240 * 10**9))'
 EXPIRES = ('api("CONSUMER.DURABLE.CREATE.ORDERS.billing", {"stream_name": "ORDERS", "config": '
            'config("CONSUMER.INFO.ORDERS.billing", inactive_threshold=120 * 10**9)})')
@@ -49,10 +26,7 @@ READ = {"read": {"channel": "ORDERS", "from": "first"}}
 @unittest.skipUnless(SERVER, "there is no nats-server")
 class RecoveredStateTest(ProgramTest):
     def build(self, fault):
-        meddler = self.write("meddler.py", MEDDLER.replace("FAULT", fault))
-        command = shlex.join([sys.executable, "-S", str(meddler)])
-        return self.write("build", f'#!/bin/bash\nexec {shlex.quote(str(SERVER))} "$@" '
-                          f"2> >(trap '' INT TERM; exec {command})\n", True)
+        return meddling(self, "build", fault)
 
     def configured(self, edit):
         """A build that first runs `edit` on its configuration file, $conf."""
@@ -152,6 +126,21 @@ class RecoveredStateTest(ProgramTest):
         self.ended(0, "run", "jetstream/state/ack_after_subject_purge", "--server", SERVER,
                    "--keep", self.folder / "kept")
         self.check_script("CONSUMER.INFO.ORDERS.billing", {SERVER: 1})
+
+    def test_a_history_ends_where_it_needs_a_lost_consumer(self):
+        build = self.build('api("CONSUMER.DELETE.ORDERS.billing")')
+        removal = {"remove_consumer": {"stream": "ORDERS", "consumer": "billing"}}
+        steps = self.scenario(START, STREAM, CONSUMER, PUBLISH, STOP, START, removal)
+        code, report = self.report("replay", steps, "--server", build)
+        self.assertEqual(code, 1)
+        self.assertIn("billing of ORDERS is lost", report["scenarios"][0]["message"])
+        self.assertNotIn("remove consumer", " ".join(report["scenarios"][0]["trace"]))
+
+    def test_a_single_loss_on_all_nodes_is_no_disturbance(self):
+        build = damaging(self, "build", '[ -d ORDERS ] && mkdir "$0.${store##*/}" 2>&- && '
+                         'head -c 72 /dev/urandom >ORDERS/meta.key')
+        self.assertIn("ORDERS is lost", self.ended(1, "run", "--ci", "jetstream/cluster/restart",
+                                                   "--server", build).stdout)
 
 
 if __name__ == "__main__":

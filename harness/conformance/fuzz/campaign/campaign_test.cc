@@ -321,7 +321,7 @@ TEST_F(CampaignReportTest, WhatEndedEarlyIsTheHarnessesFailureAndIsReported) {
   outcome_.failed = Status(Code::kIo, "no more targets");
   std::ostringstream text;
   PrintReport(report_, text);
-  EXPECT_NE(text.str().find("D-14"), std::string::npos) << text.str();
+  EXPECT_NE(text.str().find("what was seen"), std::string::npos) << text.str();
   EXPECT_NE(text.str().find("\nended early: no more targets\n"), std::string::npos) << text.str();
   EXPECT_EQ(ExitCodeOf(report_), verdict::ExitCode::kHarnessFailed);
 }
@@ -335,16 +335,14 @@ TEST_F(CampaignReportTest, NothingRunAndNothingDecidedAreSaid) {
 
 TEST_F(CampaignReportTest, AFailureIsShownWithItsCommands) {
   Fail(Suite::kHardening, "H-swap");
-  report_.reduced[0] = {true, "DIR/one.json", 6, 40, true, "", ""};
+  report_.reduced[0] = {true, "DIR/one.json", 6, 40, true, "", "", {"start", "stop"}, "one", "two"};
   std::ostringstream text;
   PrintReport(report_, text);
-  EXPECT_NE(text.str().find("hardening: fail H-swap (ideal): 1 case, first seed 4 of "
-                            "property/crypto/round_trip\n"
-                            "  what was seen\n"
-                            "  again: atrest fuzz --target inproc --property "
-                            "property/crypto/round_trip --seed 4 --cases 1 --steps 20\n"
-                            "  6 steps, minimal (40 executions)\n"
-                            "  replay: atrest replay DIR/one.json --target inproc\n"),
+  EXPECT_NE(text.str().find("  step 1    start\n"
+                            "  step 2    stop\n"
+                            "  expected  one\n"
+                            "  seen      two\n"
+                            "  repeat    atrest replay DIR/one.json --target inproc\n"),
             std::string::npos)
       << text.str();
   const auto json = nlohmann::json::parse(JsonOf(report_));

@@ -106,11 +106,12 @@ Weight WeightOf(const Blames& blames, const Kinship& kinship) {
   if (kinship.has_baseline && !left.finding.empty() && right.finding.empty())
     return Weight::kImprovement;
   if (kinship.is_same_release && kinship.has_same_blocks) return Weight::kCounts;
+  if (!kinship.has_baseline)
+    return left.is_on_record && right.is_on_record ? Weight::kNotice : Weight::kCounts;
+  if (left.is_on_record && !right.is_on_record) return Weight::kCounts;
   // A baseline outranks the known defects, unless other blocks lead the same defect elsewhere.
-  const bool counts = kinship.has_baseline ? !right.finding.empty() && left.finding.empty() &&
-                                                 (kinship.has_same_blocks || !right.is_on_record)
-                                           : !left.is_on_record || !right.is_on_record;
-  return counts ? Weight::kCounts : Weight::kNotice;
+  const bool has_returned = left.finding.empty() && !right.finding.empty();
+  return has_returned && kinship.has_same_blocks ? Weight::kCounts : Weight::kNotice;
 }
 
 }  // namespace atrest::compare

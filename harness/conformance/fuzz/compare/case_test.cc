@@ -4,6 +4,7 @@
 
 #include <set>
 
+#include "harness/conformance/fuzz/compare/dense/round.h"
 #include "harness/conformance/fuzz/compare/settling.h"
 #include "harness/conformance/suite/suite.h"
 #include "harness/scenario/step_order.h"
@@ -91,6 +92,25 @@ TEST(CaseTest, CoversEveryKindOfStep) {
   // All but those that forge, roll back, run SQL, add a block, and remove parts of a Raft log.
   EXPECT_EQ(operations.size(), std::variant_size_v<scenario::TamperOperation> - 8);
   EXPECT_TRUE(exchanges);
+}
+
+TEST(CaseTest, ARoundAndEachOfItsHistoriesAreValidScenarios) {
+  env::PosixFileSystem files;
+  const auto suite = suite::Suite::Open(files, ".").value();
+  generate::GenerateOptions options{30, {"file", "jetstream", "kill"}};
+  for (const int minor : {9, 10, 11, 12, 14}) {
+    options.history.server.minor = minor;
+    const Case round = MakeRound(static_cast<uint64_t>(minor), 8, options);
+    EXPECT_EQ(PrintCase(round), PrintCase(MakeRound(round.seed, 8, options)));
+    ASSERT_EQ(HistoriesOf(round).size(), 8U);
+    for (const std::string& history : HistoriesOf(round)) {
+      const std::string printed = PrintCase(PartOfRound(round, {history}));
+      const auto loaded = LoadCase("case.json", printed, suite.requirements());
+      ASSERT_TRUE(loaded.ok()) << loaded.status().message();
+      EXPECT_TRUE(loaded.value().is_dense);
+      EXPECT_EQ(HistoriesOf(loaded.value()), std::set{history});
+    }
+  }
 }
 
 }  // namespace

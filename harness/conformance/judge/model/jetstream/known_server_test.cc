@@ -244,5 +244,15 @@ TEST_F(KnownServerTest, AnInterestStreamHoldsExactlyWhatIsUnacknowledged) {
   EXPECT_THAT(TryRead({1, 2}), HasSubstr("removed and back: S:2"));
 }
 
+TEST_F(KnownServerTest, ABugIsWrongInTheReleasesThatHaveIt) {
+  model_ = JetstreamModel({{"K", "the key"}}, 1, {.version = {10, 29}, .is_forgiven = false});
+  Require(Start());
+  Do(stream_);
+  Store({1});
+  Do(scenario::Purge{.stream = "S", .before = 1});
+  EXPECT_EQ(TryRead({1}), "");
+  EXPECT_THAT(TryRead({}), HasSubstr("acked and lost: S:1"));
+}
+
 }  // namespace
 }  // namespace atrest::oracle

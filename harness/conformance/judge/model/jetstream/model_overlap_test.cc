@@ -132,5 +132,30 @@ TEST_F(ModelOverlapTest, AReaderMaySkipADeletedMessage) {
   EXPECT_EQ(Overlap(), "");
 }
 
+TEST_F(ModelOverlapTest, FlowControlMayRefuseAMessage) {
+  Do(stream_);
+  AddPublisher({1, 2});
+  seen_.publishers[0].acks[1] = {0, "too many requests (10167)"};
+  EXPECT_EQ(Overlap(), "");
+  EXPECT_EQ(TryRead({1}), "");
+  EXPECT_NE(TryRead({}), "");
+}
+
+TEST_F(ModelOverlapTest, AKillAmongReadersLeavesOnlyDeliveredMessagesInDoubt) {
+  model_ = JetstreamModel({{"K", "the key"}}, 1, {.version = {14, 5}, .is_forgiven = false});
+  Require(Start());
+  stream_.retention = scenario::MakeStream::Retention::kInterest;
+  Do(stream_);
+  Do(scenario::MakeConsumer{"S", "C"});
+  AddPublisher({1, 2, 3}, {4});
+  step_.readers = {{"S", "C"}};
+  seen_.readers = {{Published({1}), ""}};
+  EXPECT_EQ(Overlap(), "");
+  KillAndStart();
+  EXPECT_EQ(TryRead({1, 2, 3}), "");
+  EXPECT_EQ(TryRead({2, 3}), "");
+  EXPECT_TRUE(TryRead({3}).starts_with("acked and lost: S:2"));
+}
+
 }  // namespace
 }  // namespace atrest::oracle

@@ -1,0 +1,63 @@
+"""Two builds of nats-server are compared answer for answer: two_builds_test.py ATREST."""
+import json
+import re
+import unittest
+
+from support.faulty_builds import damaging, meddling
+from support.jetstream_client import SERVER
+from support.program import ProgramTest, shell
+
+ROUND = ("fuzz", "--property", "property/dense", "--cases", 3, "--seed", 2, "--shrink-time", 0)
+UNREAD = [{"start": {}}, {"make_stream": {"stream": "ORDERS"}},
+          {"publish": {"channel": "ORDERS", "payloads": ["the first order"]}},
+          {"stop": {}}, {"start": {}}, {"stop": {}}]
+
+
+@unittest.skipUnless(SERVER, "there is no nats-server")
+class TwoBuildsTest(ProgramTest):
+    def compare(self, code, build, *more):
+        case = self.write("case.json", json.dumps({
+            "title": "A restart", "requirement": ["J-kept"], "suite": "conformance",
+            "level": "MUST", "needs": ["file", "jetstream"], "expect": "model", "steps": UNREAD}))
+        return self.ended(code, "compare", "nats-server", "nats-server", "--server-a", SERVER,
+                          "--server-b", build, "--case-file", case, *more).stdout
+
+    def test_a_release_equals_itself(self):
+        self.compare(0, SERVER)
+        log = self.ended(0, *ROUND, "--server", SERVER, "--baseline", SERVER).stdout
+        self.assertRegex(log, r"3 dense histories, (9\d|100)% of \d{3,} answers compared")
+
+    def test_an_unread_stream_is_lost(self):
+        self.assertIn("stream not found", self.compare(1, damaging(self, "build", "rm -r ORDERS")))
+
+    def test_a_changed_setting_counts_until_it_is_accepted(self):
+        build = meddling(self, "build", 'api("STREAM.UPDATE.ORDERS", '
+                         'config("STREAM.INFO.ORDERS", max_age=240 * 10**9))')
+        self.assertIn("config.max_age", self.compare(1, build))
+        self.compare(1, build, "--accept-difference", "*config.max_bytes")
+        self.compare(0, build, "--accept-difference", "*config.max_age")
+
+    def regression_of(self, fault):
+        """The saved case, which has been repeated with the printed command."""
+        log = self.ended(1, *ROUND, "--server", damaging(self, "build", fault), "--baseline",
+                         SERVER, "--keep", self.folder).stdout
+        command = re.search(r"(?m)^  repeat +(.*)", log)[1]
+        self.assertEqual(shell(command).returncode, 1)
+        with open(command.split()[-1]) as case:
+            return json.load(case)
+
+    def test_a_loss_and_a_crash_are_traced_to_their_stream(self):
+        for fault in ("rm -rf S1", "[ -d S1 ] && kill -SEGV $$"):
+            with self.subTest(fault):
+                steps = self.regression_of(fault)["steps"]
+                self.assertLess(len(steps), 8)
+                self.assertEqual(set(re.findall(r'"stream": "(\w+)"', json.dumps(steps))), {"S1"})
+
+    def test_a_fix_is_an_improvement(self):
+        baseline = damaging(self, "baseline", "rm -rf S1")
+        self.assertIn("improvement",
+                      self.ended(0, *ROUND, "--server", SERVER, "--baseline", baseline).stdout)
+
+
+if __name__ == "__main__":
+    unittest.main()
