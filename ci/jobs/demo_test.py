@@ -35,7 +35,7 @@ class DemoTest(program.ProgramTest):
 
     def test_it_shows_both_scorecards_and_the_shrunk_case_on_two_screens(self):
         self.assertEqual(self.demo(program.ATREST), 0, self.output)
-        self.assertRegex(self.output, "(?s)(Scorecard of .*Cluster Raft logs.*){2}minimal.*step 1 ")
+        self.assertRegex(self.output, "(?s)(Scorecard of .*Cluster Raft logs.*){2}failed.*step 1 ")
         self.assertNotIn("FAILED", self.output)
         self.assertLessEqual(len(self.output.splitlines()), TWO_SCREENS, self.output)
         self.assertTrue(self.output.endswith(demo.ENDING + "\n"))

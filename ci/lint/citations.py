@@ -77,7 +77,7 @@ def errors_in(tree: Mapping[str, str]) -> Iterator[tuple[str, int, str]]:
             line = text.count("\n", 0, match.start()) + 1
             page = resolve(tree, name, match[0])
             if page is None:
-                if match[0] not in GENERATED:
+                if re.sub(r"^build/.*/", "", match[0]) not in GENERATED:
                     yield name, line, f"{match[0]} is cited but is not in the repository"
             elif redirect := REDIRECT.search(tree[page]):
                 yield name, line, f"{page} has moved: cite {resolve(tree, page, redirect[1])}"

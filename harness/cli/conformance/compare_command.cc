@@ -6,13 +6,13 @@
 #include "harness/base/text.h"
 #include "harness/cli/command.h"
 #include "harness/cli/conformance/baseline_option.h"
+#include "harness/cli/conformance/campaign_progress.h"
 #include "harness/cli/conformance/row_properties.h"
 #include "harness/cli/conformance/run_lists.h"
 #include "harness/cli/conformance/run_reporters.h"
 #include "harness/conformance/fuzz/campaign/cases.h"
 #include "harness/conformance/fuzz/compare/comparison_report.h"
 #include "harness/conformance/fuzz/compare/dense/round.h"
-#include "harness/conformance/report/progress_line.h"
 #include "harness/conformance/runner/summary.h"
 #include "harness/conformance/targets/registry.h"
 #include "harness/drivers/process/interruption.h"
@@ -127,7 +127,7 @@ compare::Comparison CompareInJobs(const CompareArguments& arguments, compare::Pl
   if (plan.properties.empty()) return {};
   if (arguments.rows.empty() && options.capabilities.contains(scenario::kNeedsJetstream))
     plan.histories = kHistoriesPerCase * plan.cases;
-  report::ProgressLine progress(ConsoleStyleFor({}), 0, std::cout);
+  CampaignProgress progress(0);
   const auto watch = [&](size_t done, size_t all) { progress.Update(done, all, "done"); };
   return ValueOr(compare::RunComparison(plan, watch), ExitCode::kHarnessFailed);
 }

@@ -9,6 +9,7 @@
 #include "harness/base/text.h"
 #include "harness/cli/command.h"
 #include "harness/cli/conformance/baseline_option.h"
+#include "harness/cli/conformance/campaign_progress.h"
 #include "harness/cli/conformance/fuzz_rounds.h"
 #include "harness/cli/conformance/row_properties.h"
 #include "harness/cli/conformance/run_lists.h"
@@ -20,7 +21,6 @@
 #include "harness/cli/output_file.h"
 #include "harness/conformance/fuzz/campaign/campaign_report.h"
 #include "harness/conformance/report/explanation.h"
-#include "harness/conformance/report/progress_line.h"
 #include "harness/conformance/runner/calibrate.h"
 #include "harness/conformance/runner/summary.h"
 #include "harness/conformance/targets/inproc/targets.h"
@@ -200,8 +200,7 @@ void ReduceFailures(const FuzzArguments& arguments, const campaign::Cases& cases
   if (arguments.shrink_s <= 0 || outcome.interrupted || outcome.tally.failure_count() == 0) return;
   env::SystemClock clock;
   const int64_t began = clock.NowNs();
-  report::ProgressLine progress(ConsoleStyleFor({}), static_cast<double>(arguments.shrink_s),
-                                std::cout);
+  CampaignProgress progress(static_cast<int64_t>(arguments.shrink_s) * kMsPerSecond);
   for (const std::vector<size_t>& group : {failing, others, known}) {
     options.time_ms =
         arguments.shrink_s * kMsPerSecond - (clock.NowNs() - began) / kNanosecondsPerMs;
@@ -393,8 +392,7 @@ void WriteCases(const campaign::Cases& cases, const FuzzArguments& arguments) {
 std::unique_ptr<campaign::JobsOutcome> RunCases(const campaign::Cases& cases,
                                                 const campaign::JobOptions& jobs) {
   env::SystemClock clock;
-  report::ProgressLine progress(ConsoleStyleFor({}),
-                                static_cast<double>(jobs.time_ms) / kMsPerSecond, std::cout);
+  CampaignProgress progress(jobs.time_ms);
   return RunJobs(cases, jobs, clock, [&](const campaign::JobsOutcome& now) {
     progress.Update(now.tally.cases, CasesOfShard(jobs), ProgressText(now.tally));
   });

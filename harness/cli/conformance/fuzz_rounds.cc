@@ -6,10 +6,10 @@
 #include <sstream>
 
 #include "harness/base/print_json.h"
+#include "harness/cli/conformance/campaign_progress.h"
 #include "harness/cli/conformance/run_lists.h"
 #include "harness/conformance/fuzz/compare/comparison_report.h"
 #include "harness/conformance/fuzz/compare/dense/round.h"
-#include "harness/conformance/report/progress_line.h"
 #include "harness/conformance/runner/summary.h"
 
 namespace atrest::cli {
@@ -63,8 +63,7 @@ void CompareWithBaseline(compare::Plan plan, const TargetArguments& baseline,
   plan.time_ms = are_alone ? jobs.time_ms : jobs.time_ms / 2;
   plan.shrink_runs = plan.shrink_ms > 0 ? kDenseShrinkRuns : 0;
   jobs.time_ms -= plan.time_ms;
-  report::ProgressLine progress(ConsoleStyleFor({}), static_cast<double>(plan.time_ms) / 1000,
-                                std::cout);
+  CampaignProgress progress(plan.time_ms);
   const auto watch = [&](size_t done, size_t all) {
     progress.Update(done, all, "rounds beside the baseline");
   };

@@ -12,8 +12,8 @@ namespace atrest::cli {
 // As a value of --property, this selects the rounds. Each case is then one dense history.
 inline constexpr char kDenseProperty[] = "property/dense";
 
-// Gives the rounds about half of the campaign's work, or with `are_alone` all of it, and takes their
-// share of the time out of `jobs`. The left server of the plan is the baseline.
+// Gives the rounds about half of the campaign's work, or with `are_alone` all of it, and takes
+// their share of the time out of `jobs`. The left server of the plan is the baseline.
 void CompareWithBaseline(compare::Plan plan, const TargetArguments& baseline,
                          const TargetArguments& target, bool are_alone, campaign::JobOptions& jobs,
                          campaign::Report& report);

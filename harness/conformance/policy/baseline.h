@@ -23,7 +23,8 @@ std::vector<Attempt> Compared(std::span<const Attempt> attempts,
 Retry NextWithBaseline(std::span<const Attempt> compared,
                        std::span<const verdict::Verdict> baseline, const AttemptRules& rules);
 
-// For example "seen in 1 of 3 attempts, and in 1 of 12 on the baseline". It is empty if nothing was compared.
+// For example "seen in 1 of 3 attempts, and in 1 of 12 on the baseline". It is empty if nothing
+// was compared.
 std::string CountsText(const verdict::Recurrence& recurrence);
 
 // A sentence for each scenario with a race that the baseline shares, and one for all the others.

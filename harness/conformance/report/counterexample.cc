@@ -7,14 +7,6 @@
 
 namespace atrest::report {
 
-std::vector<std::string> StepLines(const scenario::Scenario& scenario) {
-  std::vector<std::string> lines;
-  lines.reserve(scenario.steps.size());
-  for (const scenario::Step& step : scenario.steps)
-    lines.push_back((step.node.empty() ? "" : step.node + ": ") + scenario::Describe(step.action));
-  return lines;
-}
-
 void Print(const Counterexample& example, bool is_verbose, std::ostream& out) {
   constexpr size_t kShownStepsMax = 40;
   constexpr size_t kTextMax = 240;

@@ -7,8 +7,6 @@
 #include <utility>
 #include <vector>
 
-#include "harness/scenario/scenario.h"
-
 namespace atrest::report {
 
 struct Counterexample {
@@ -17,8 +15,6 @@ struct Counterexample {
   std::vector<std::pair<std::string, std::string>> lines = {};  // An empty text is left out.
   std::string command = {};                                     // It repeats the failure.
 };
-
-std::vector<std::string> StepLines(const scenario::Scenario& scenario);
 
 // Unless `is_verbose`, long texts and long lists of steps are shortened.
 void Print(const Counterexample& example, bool is_verbose, std::ostream& out);

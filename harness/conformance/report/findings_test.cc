@@ -56,14 +56,14 @@ TEST(FindingsTest, AHardeningFindingFailsOnlyAStrictRun) {
   summary.verdicts[7].findings.push_back(
       {.oracle = verdict::Oracle::kDisk, .requirement = "J-encrypted", .message = "plaintext"});
   EXPECT_EQ(policy::ExitCodeOf(summary), ExitCode::kConformanceFailed);
-  EXPECT_THAT(HeadlineOf(summary).text, HasSubstr("found 1 failure"));
+  EXPECT_THAT(HeadlineOf(summary).text, HasSubstr("found 1 new failure"));
 }
 
 TEST(FindingsTest, ANewDefectIsShownOnceWithACount) {
   RunSummary summary = RunWithOneDefect();
   summary.strict = true;
   EXPECT_EQ(policy::CausesOf(summary).size(), 1u);
-  EXPECT_THAT(Written<ConsoleReporter>(summary), HasSubstr("fail (hardening)  s0, and in 79 more"));
+  EXPECT_THAT(Written<ConsoleReporter>(summary), HasSubstr("failed  s0, and in 79 more"));
   EXPECT_THAT(Written<HtmlReporter>(summary), HasSubstr("80 scenarios</span>"));
   EXPECT_THAT(Written<HtmlReporter>(summary), Not(HasSubstr("<subjects>")));
   EXPECT_THAT(Written<JunitReporter>(summary),

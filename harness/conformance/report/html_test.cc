@@ -80,7 +80,7 @@ TEST(HtmlTest, DataHasARowForEachScenarioAndACellForEachRun) {
   ASSERT_EQ(data["rows"].size(), 2);
   const auto& cells = data["rows"][1][4];
   EXPECT_EQ(data["rows"][1][0], "a/fails");
-  EXPECT_EQ(data["kinds"][cells[0][0].get<size_t>()], "fail");
+  EXPECT_EQ(data["kinds"][cells[0][0].get<size_t>()], "failed");
   EXPECT_THAT(data["details"][cells[0][2].get<size_t>()].get<std::string>(),
               HasSubstr("Payloads are sealed"));
   EXPECT_TRUE(cells[1].is_null());

@@ -227,8 +227,8 @@ TEST_F(ScorecardTest, ARowThatFailsBesidePassesIsExplainedAndTheLastLineNamesThe
   EXPECT_THAT(Rendered("console"), testing::EndsWith("\npassed, exit 0 in 0.00 s\n"));
   run.verdicts.back().findings = {{verdict::Oracle::kDisk, {}, "H-key-on-disk"}};
   EXPECT_THAT(Rendered("console"),
-              testing::EndsWith("\npassed, exit 0 in 0.00 s; a row that FAILS counts only with "
-                                "--strict or --ci\n"));
+              testing::EndsWith("\nFAILURES NOT COUNTED, exit 0 in 0.00 s; the failures break no "
+                                "documented promise, so only --ci counts them\n"));
   for (const char* format : {"console", "html", "markdown"})
     EXPECT_THAT(Rendered(format), HasSubstr("that happened in jetstream/disk/encrypted")) << format;
 }
@@ -344,7 +344,7 @@ TEST_F(ScorecardTest, AComparisonKeepsItsResultsAtEveryWidth) {
       PrintScorecards(std::vector(targets, card), rules,
                       {.is_terminal = width != 220, .width = width}, out);
       ASSERT_EQ(count(out.str(), "(data loss)"), targets) << out.str();
-      ASSERT_EQ(count(out.str(), "holds, except"), targets) << out.str();
+      ASSERT_EQ(count(out.str(), "(the rest holds)"), targets) << out.str();
       // One column needs a terminal of 54.
       for (std::string line; std::getline(out, line);)
         ASSERT_LE(line.size(), std::max<size_t>(width, 54)) << line;

@@ -45,7 +45,7 @@ TEST(ExplanationTest, TheHeadlineSaysWhyTheRunFailed) {
   summary.departures = {{"a", "a: listed, but its verdict is pass"}};
   EXPECT_EQ(headline(summary), "FAILED: 1 result does not match the list of known defects");
   summary.verdicts.push_back(Of("b", Kind::kFail));
-  EXPECT_EQ(headline(summary), "FAILED: 1 scenario failed a conformance check");
+  EXPECT_EQ(headline(summary), "FAILED: the run found 1 failure");
   summary.verdicts.emplace_back(Of("c", Kind::kSkipped)).is_for_other_server = true;
   summary.planned = 7;
   summary.interrupted = 2;
@@ -89,7 +89,7 @@ TEST(ConsoleTest, ProgressIsOneLineOnATerminalAndRareInALog) {
             "\r\x1b[K40 of 100 scenarios, 1 failed"
             "\r\x1b[K41 of 100 scenarios, 1 failed");
   EXPECT_EQ(Progress({}), "40 of 100 scenarios, 1 failed\n");
-  EXPECT_THAT(Progress({.each = true}), HasSubstr("fail                 a\n"));
+  EXPECT_THAT(Progress({.each = true}), HasSubstr("failed     a\n"));
 }
 
 // The progress after `done` scenarios, of which the first ten take 20 times as long as the others.
@@ -141,7 +141,7 @@ TEST(ConsoleTest, ACauseIsToldOnce) {
   verdict::RunSummary summary;
   summary.verdicts = {Of("a", Kind::kFail, "foo:1 is lost"), Of("b", Kind::kFail, "foo:2 is lost")};
   reporter.RunEnded(summary);
-  EXPECT_THAT(out.str(), HasSubstr("\x1b[31mfail\x1b[0m  a, and in 1 more: b\n"));
+  EXPECT_THAT(out.str(), HasSubstr("\x1b[31mfailed\x1b[0m  a, and in 1 more: b\n"));
   EXPECT_THAT(out.str(), HasSubstr("foo:1 is lost\n"));
   EXPECT_THAT(out.str(), Not(HasSubstr("foo:2 is lost\n")));
 }
@@ -157,7 +157,7 @@ TEST(GithubTest, AnnotatesWhatFailsAndLetsNoTargetCommand) {
   const std::string text = out.str();
   EXPECT_TRUE(text.starts_with("::stop-commands::secret\n")) << text;
   const std::string after = text.substr(text.find("\n::secret::\n"));
-  EXPECT_EQ(after, "\n::secret::\n::error title=fail a/b::100%25 lost%0A::error::no\n");
+  EXPECT_EQ(after, "\n::secret::\n::error title=failed a/b::100%25 lost%0A::error::no\n");
 }
 
 }  // namespace

@@ -56,7 +56,7 @@ class AdapterTest(BaselineTest):
         log, failures = self.fuzz(0, *CASE, *pair, "--keep", self.folder / "kept",
                                   "--shrink-time", 0, "--verbose")
         self.assertEqual({failure["rule"] for failure in failures}, {"baseline"})
-        self.assertIn("seen in 2 of 2 attempts, and in 1 of 1 on the baseline\n  rule: baseline\n", log)
+        self.assertIn("seen in 2 of 2 attempts, and in 1 of 1 on the baseline\n", log)
         self.assertTrue(list(self.folder.glob("kept/baseline/*.json")))
         self.assertFalse((self.folder / "kept/new").exists())
         self.assertRegex(self.ended(0, "run", SCENARIO, *pair, "--verbose").stdout,
@@ -66,7 +66,7 @@ class AdapterTest(BaselineTest):
         pair = self.pair("del messages[:2]", "del messages[:1]")
         log, failures = self.fuzz(1, *CASE, *pair)
         self.assertEqual(failures[0]["rule"], "regression")
-        self.assertRegex(log, r"(?s)\nseed 3: regression, .*\nsummary\n.*\nFAILED, exit 1: ")
+        self.assertRegex(log, r"(?s)\nfailed \(regression\): .*\nFAILED, exit 1: ")
         code, document = self.report("run", SCENARIO, *pair)
         self.assertEqual((code, document["scenarios"][0]["rule"]), (1, "regression"))
 

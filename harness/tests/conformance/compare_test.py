@@ -17,17 +17,15 @@ class CompareTest(ProgramTest):
     def test_equal_targets(self):
         done = compare("inproc", "inproc", "--cases", 20, "--seed", 7, "--jobs", 3)
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
-        self.assertEqual(done.stdout.splitlines(), [
-            "compare inproc (left) with inproc (right): seeds 7 to 26, 30 steps each",
-            "20 equal, 0 different, 0 unsteady, 0 inconclusive"])
+        self.assertRegex(done.stdout, r"0 differences; 20 of 20 cases equal, 9\d% of \d+ answers")
 
     def test_a_difference_is_shown_and_can_be_replayed(self):
         done = compare("inproc", "canary:plain", "--cases", 8, "--keep", self.folder)
         self.assertEqual(done.returncode, 1)
-        self.assertIn("inproc (left) and canary:plain (right) differ; shrunk to", done.stdout)
+        self.assertIn("failed: the two servers differ\n  step 1 ", done.stdout)
+        self.assertIn(f"--case-file {self.folder}/seed-", done.stdout)
         for replay in self.folder.glob("seed-*.json"):
             self.assertLess(len(json.loads(replay.read_text())["steps"]), 10)
-            self.assertIn(f"replay: {replay}", done.stdout)
             again = compare("inproc", "canary:plain", "--replay", replay)
             self.assertEqual(again.returncode, 1)
             self.assertIn("  step ", again.stdout)

@@ -6,6 +6,7 @@ import re
 import shlex
 import signal
 import subprocess
+import sys
 import unittest
 
 from support.program import ATREST, ROOT, ProgramTest, atrest, is_alive, wait_until
@@ -28,7 +29,7 @@ def deaf():
 
 
 def without_times(text):
-    return re.sub(r" in [\d.]+ s \(\d+ cases a second\)|after \d+ s: .*\n", "", text)
+    return re.sub(r"after \d+ \w+: .*\n", "", text)
 
 
 class FuzzTest(ProgramTest):
@@ -36,10 +37,10 @@ class FuzzTest(ProgramTest):
         self.assertIn("| `property/crypto/round_trip` | ", fuzz("--list").stdout)
 
     def test_the_seed_and_all_options_come_first_and_decide_everything(self):
-        arguments = ["--target", "inproc", "--seed", "7", "--cases", "150", "--shrink-time", "0"]
+        arguments = ["--target", "inproc", "--seed", "7", "--cases", "150", "--shrink-time", "0",
+                     "--verbose"]
         first = fuzz(*arguments)
-        self.assertTrue(first.stdout.startswith("fuzz: target inproc; version "), first.stdout)
-        self.assertIn(" seed 7; cases 150; steps 20; ", first.stdout.splitlines()[0])
+        self.assertIn("  seed: 7\n  cases: 150\n  steps: 20\n", first.stdout.split("\n\n")[0])
         self.assertEqual(without_times(first.stdout), without_times(fuzz(*arguments).stdout))
 
     def test_jobs_and_shards_see_the_same_failures(self):
@@ -52,7 +53,7 @@ class FuzzTest(ProgramTest):
             return {(f["suite"], f["oracle"], f["requirement"]): f["count"]
                     for f in json.loads(path.read_text())["failures"]}
 
-        whole = failures()
+        whole = failures("--jobs", "1")
         self.assertIn(("hardening", "ideal", "H-swap"), whole)
         self.assertEqual(failures("--jobs", "3"), whole)
         shards = [failures("--shard", f"{i}/2") for i in range(2)]
@@ -66,7 +67,7 @@ class FuzzTest(ProgramTest):
         report = json.loads((self.folder / "report.json").read_text())
         [found] = [f for f in report["failures"] if f["requirement"] == "H-replay"]
         self.assertTrue(found["minimal"])
-        self.assertIn("replay: " + found["replay"], done.stdout)
+        self.assertIn("  repeat    " + found["replay"], done.stdout)
         file = self.folder / found["file"]
         scenario = json.loads(file.read_text())
         self.assertEqual(scenario["requirement"], ["H-replay"])
@@ -92,22 +93,27 @@ class FuzzTest(ProgramTest):
         self.assertEqual(done.returncode, CONFORMANCE_FAILED, done.stdout)
 
     def test_the_coverage_is_told(self):
-        done = fuzz("--target", "inproc", "--cases", "3", "--shrink-time", "0")
+        done = fuzz("--target", "inproc", "--cases", "3", "--shrink-time", "0", "--verbose")
         self.assertRegex(done.stdout, r"coverage: \d+ of \d+ pairs\n  not seen: ")
 
-    def test_the_summary_fits_one_screen_unless_it_is_verbose(self):
-        def height(*more):
-            log = fuzz("--target", "canary:plain", "--cases", 20, *more).stdout
-            return log[log.index("\nsummary\n"):].count("\n")
-        self.assertLessEqual(height(), 24)
-        self.assertGreater(height("--verbose"), 24)
+    def test_a_failure_appears_once_with_its_steps(self):
+        log = without_times(fuzz("cipher-switch", "--target", "canary:cipher-switch", "--cases", 3,
+                                 "--keep", self.folder).stdout)
+        self.assertLessEqual(log.count("\n"), 20)
+        for label in ("failed: ", "  step 1 ", "  expected ", "  seen ", "  repeat "):
+            self.assertEqual(log.count(label), 1, log)
+
+    def test_an_adapters_ciphertexts_are_checked(self):
+        store = f"stdio:{sys.executable} -B {ROOT}/adapters/testing/planted_store.py"
+        job = ("payloads", "--strict", "--cases", 8, "--shrink-time", 0, "--target")
+        self.assertEqual(fuzz(*job, store).returncode, 0)
+        self.assertIn("FAILED", fuzz(*job, store + " fixed-iv").stdout)
 
     def test_a_failure_and_the_progress_are_logged_before_the_end(self):
         with subprocess.Popen(
                 [ATREST, "fuzz", "--root", str(ROOT), "--target", "canary:plain", "--cases",
                  "100000000", "--time", "100"], stdout=subprocess.PIPE, text=True) as running:
-            for start in ("  again: atrest fuzz ", "after "):
-                self.assertTrue(any(line.startswith(start) for line in running.stdout), start)
+            self.assertTrue(any(" has not passed), about " in line for line in running.stdout))
             running.send_signal(signal.SIGINT)
             self.assertIn("; interrupted", running.stdout.read())
 
@@ -133,11 +139,11 @@ class FuzzTest(ProgramTest):
                 [ATREST, "fuzz", "--root", str(ROOT), "--target", "inproc", "--cases",
                  "100000000", "--jobs", "2"], stdout=subprocess.PIPE, text=True) as running:
             head = running.stdout.readline()
-            self.assertTrue(head.startswith("fuzz: "), head)
+            self.assertTrue(head.startswith("atrest tests "), head)
             running.send_signal(signal.SIGINT)
             rest = running.stdout.read()
         self.assertIn("; interrupted", rest)
-        self.assertRegex(rest, r"\d+ cases, \d+ steps in ")
+        self.assertRegex(rest, r"INTERRUPTED, .* in \d+ case")
 
     def test_no_job_outlives_atrest(self):
         for number in (signal.SIGTERM, signal.SIGKILL):
@@ -154,7 +160,7 @@ class FuzzTest(ProgramTest):
     def test_whoever_started_it_may_have_ignored_signals(self):
         done = fuzz("--target", "inproc", "--cases", "4", "--jobs", "2", "--shrink-time", "0",
                     before=deaf)
-        self.assertIn("\n4 cases, ", done.stdout, done.stderr)
+        self.assertIn(" in 4 cases", done.stdout, done.stderr)
         # A case of so many steps takes longer than a millisecond.
         done = fuzz("--target", "inproc", "--cases", "1", "--steps", "1000", "--case-time", "1",
                     "--property", "property/crypto/round_trip", "--shrink-time", "0", before=deaf)
@@ -163,7 +169,7 @@ class FuzzTest(ProgramTest):
     def test_time_ends_a_campaign(self):
         done = fuzz("--target", "inproc", "--cases", "100000000", "--time", "1", "--shrink-time",
                     "0")
-        self.assertRegex(done.stdout, r"\n\d+ cases, ")
+        self.assertRegex(done.stdout, r" in \d+ case")
 
 
 if __name__ == "__main__":

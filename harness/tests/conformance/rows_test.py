@@ -86,7 +86,7 @@ class RowsTest(program.ProgramTest):
         text = self.ended(0, "run", "cluster/nodes/keys/restarted_node", SCENARIO,
                           "cluster/snapshot/catch_up", "--target", "sim", "--target",
                           "inproc").stdout
-        self.assertRegex(text, r"Cluster Raft logs +partly tested +1/1 +1  not \w+ +- +2\n")
+        self.assertRegex(text, r"Cluster Raft logs .*\(partly tested\) +1/1 +1  not .* +- +2\n")
         self.assertIn("no evidence that a node catches up from a snapshot", text)
 
     def test_fuzz_rotates_the_key_of_an_adapter(self):

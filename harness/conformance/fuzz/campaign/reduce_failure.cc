@@ -8,7 +8,6 @@
 #include "harness/conformance/fuzz/campaign/sought_failure.h"
 #include "harness/conformance/fuzz/shrink/reproduce.h"
 #include "harness/conformance/judge/condensed_file.h"
-#include "harness/conformance/report/counterexample.h"
 #include "harness/conformance/runner/failure_recorder.h"
 #include "harness/conformance/runner/attempt.h"
 #include "harness/conformance/runner/saved_secrets.h"
@@ -125,7 +124,7 @@ Status ReduceHere(const Failure& failure, const Cases& cases, const ReduceOption
   const scenario::Scenario smallest =
       Citing(failure, minimum.value().scenario, cases.suite().requirements());
   ATREST_TRY(env::WriteWhole(files, reduced.file, AsBytes(scenario::PrintScenario(smallest))));
-  reduced.step_lines = report::StepLines(smallest);
+  reduced.step_lines = StepLines(smallest);
   if (failure.disputed()) return Status();
   return SaveReport(failure, smallest, cases, options, files, reduced);
 }
@@ -235,6 +234,14 @@ std::vector<Result<Reduced>> ReduceAll(const std::vector<Failure>& failures, con
   jobs.is_over = [&] { return left_ms() <= 0; };
   if (const Status ran = runner::DoInJobs(jobs); !ran.ok()) all.assign(all.size(), ran);
   return all;
+}
+
+std::vector<std::string> StepLines(const scenario::Scenario& scenario) {
+  std::vector<std::string> lines;
+  lines.reserve(scenario.steps.size());
+  for (const scenario::Step& step : scenario.steps)
+    lines.push_back((step.node.empty() ? "" : step.node + ": ") + scenario::Describe(step.action));
+  return lines;
 }
 
 }  // namespace atrest::campaign

@@ -25,7 +25,7 @@ struct Reduced {
   std::string trouble;    // what ended it, if not itself: the file may be the case as it was
   std::string report;     // The path of the report for maintainers, if there is one.
   // What the reduced scenario does and shows.
-  std::vector<std::string> step_lines = {};
+  std::vector<std::string> step_lines;
   std::string expected;
   std::string seen;
 };
@@ -57,5 +57,7 @@ std::vector<Result<Reduced>> ReduceAll(const std::vector<Failure>& failures, con
 // that when it is run again.
 scenario::Scenario Citing(const Failure& failure, scenario::Scenario scenario,
                           const scenario::Requirements& requirements);
+
+std::vector<std::string> StepLines(const scenario::Scenario& scenario);
 
 }  // namespace atrest::campaign

@@ -7,10 +7,10 @@
 #include <utility>
 
 #include "harness/base/packed_json.h"
+#include "harness/conformance/fuzz/campaign/reduce_failure.h"
 #include "harness/conformance/fuzz/compare/dense/arguments.h"
 #include "harness/conformance/fuzz/compare/dense/round.h"
 #include "harness/conformance/fuzz/compare/isolation.h"
-#include "harness/conformance/report/counterexample.h"
 #include "harness/drivers/process/interruption.h"
 #include "harness/drivers/process/jobs.h"
 #include "harness/scenario/needs.h"
@@ -133,7 +133,7 @@ class Comparer {
   }
 
   Divergence Described(const Case& one, const Difference& difference) const {
-    return {PrintCase(one), report::StepLines(one.scenario),
+    return {PrintCase(one), campaign::StepLines(one.scenario),
             one.seed,       one.is_dense,
             difference,     BlamesFor(one, difference, pair_, plan_.records)};
   }

@@ -13,7 +13,7 @@ namespace atrest::compare {
 namespace {
 
 constexpr uint64_t kRestartsOfRound = 5;
-// A timer of one second fires up to a quarter of a second late. The traffic must be denser than that.
+// A timer of one second fires up to a quarter of a second late. The traffic must be denser.
 constexpr int64_t kTickMs = 130;
 constexpr int64_t kTicks = 14;
 // A server writes the state of its consumers in the background.

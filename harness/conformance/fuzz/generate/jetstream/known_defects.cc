@@ -16,6 +16,7 @@ constexpr AvoidedDefect kAvoidedDefects[] = {
     {"js-29", {2, 10, 0}, {2, 11, 6}},  {"js-43", {2, 10, 0}, {2, 11, 17}},
     {"js-51", {2, 14, 0}, kNotFixed},   {"js-52", {2, 9, 0}, {2, 10, 0}},
     {"js-54", {2, 9, 0}, {2, 12, 0}},   {"js-90", {2, 9, 0}, {2, 14, 0}},
+    {"js-142", {2, 9, 0}, {2, 11, 17}},
 };
 
 // On a single server, these releases lose an encrypted stream that they open without an index.
@@ -123,6 +124,11 @@ bool MayRefuseMessage(const Draft& draft) {
 bool MayExpectWrongId(const Draft& draft, const StreamState& stream) {
   return draft.options.known_defects || stream.config.replicas == 1 ||
          !HasDefect(draft.release(), "js-51");
+}
+
+// No history could go on after it, because the request is never answered.
+bool MayDeleteBeyondEnd(const Draft& draft, const StreamState& stream) {
+  return stream.config.replicas == 1 || !HasDefect(draft.release(), "js-142");
 }
 
 // Before 2.14, a server finds no last message on a subject whose newest one was deleted.

@@ -28,6 +28,7 @@ bool MayChangeLimitPerSubject(const Draft& draft, const StreamState& stream);
 bool MayRestore(const Draft& draft);
 bool MayUseMqtt(const HistoryOptions& options);
 bool MayRefuseMessage(const Draft& draft);
+bool MayDeleteBeyondEnd(const Draft& draft, const StreamState& stream);
 bool MayFindLast(const Draft& draft, const StreamState& stream);
 bool MayMixFilters(const Draft& draft);
 bool MayExpectWrongId(const Draft& draft, const StreamState& stream);

@@ -58,7 +58,7 @@ void AddRefusedMessages(Draft& draft, const StreamState& stream, Requests& reque
 
 void AddRefusedRemovals(Draft& draft, const StreamState& stream, Requests& requests) {
   const MakeStream config = scenario::Resolved(stream.config);
-  if (draft.Has(Feature::kDeletes)) {
+  if (draft.Has(Feature::kDeletes) && MayDeleteBeyondEnd(draft, stream)) {
     const bool is_denied = (config.deny_delete || config.sealed) && !stream.messages.empty();
     const uint64_t sequence = is_denied ? draft.AnyIn(stream.messages).first : kUnusedSequence;
     requests.insert(requests.end(), is_denied ? 3 : 1,

@@ -20,7 +20,7 @@ struct KnownServer {
   Version version = {};
   bool has_stock_records = false;  // Its records have the sizes of those of nats-server.
   bool is_cluster = false;
-  // The suites before 0.9 forgive some bugs in the releases that have them, and doubt more messages.
+  // Suites before 0.9 forgive some bugs in the releases that have them, and doubt more messages.
   bool is_forgiven = true;
 
   bool IsAtLeast(int minor, int patch = 0) const { return version >= Version{minor, patch}; }

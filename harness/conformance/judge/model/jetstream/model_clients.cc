@@ -239,11 +239,8 @@ void JetstreamModel::Follow(const scenario::ListStream& step, const verdict::Rea
 }
 
 void JetstreamModel::Follow(const scenario::RemoveMessages& step, const std::string& error) {
-  if (Held* held = Prepare(step.stream)) {
-    // A sequence that was used again explains why a later one is not found.
-    if (!error.empty()) Report(*held, held->change, held->stream.TakeLateObjection());
+  if (Held* held = Prepare(step.stream))
     return Judge(*held, error, held->stream.Remove(step, error));
-  }
   if (Held* held = Find({account_, step.stream})) held->stream.Remove(step, "it may be unreadable");
 }
 

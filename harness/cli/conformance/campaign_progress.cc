@@ -1,0 +1,39 @@
+#include "harness/cli/conformance/campaign_progress.h"
+
+#include <algorithm>
+#include <iostream>
+
+#include "harness/cli/conformance/run_reporters.h"
+#include "harness/conformance/report/console_text.h"
+
+namespace atrest::cli {
+
+CampaignProgress::CampaignProgress(int64_t limit_ms)
+    : style_(ConsoleStyleFor({})), limit_seconds_(static_cast<double>(limit_ms) / 1e3) {}
+
+CampaignProgress::~CampaignProgress() {
+  if (style_.is_terminal) std::cout << "\r\x1b[K" << std::flush;
+}
+
+void CampaignProgress::Update(uint64_t done, uint64_t planned, const std::string& what) {
+  constexpr double kRedrawSeconds = 0.2;
+  constexpr double kQuietSecondsMax = 60;
+  const double seconds = static_cast<double>(clock_.NowNs() - began_ns_) / 1e9;
+  if (seconds < due_) return;
+  due_ = seconds + (style_.is_terminal ? kRedrawSeconds : std::min(seconds, kQuietSecondsMax));
+  double left =
+      done == 0 ? 0 : seconds * static_cast<double>(planned - done) / static_cast<double>(done);
+  if (limit_seconds_ > 0 && (done == 0 || left > limit_seconds_ - seconds))
+    left = limit_seconds_ - seconds;
+  const std::string line = std::to_string(done) + " of " + std::to_string(planned) + " " + what +
+                           (left >= 1 ? ", about " + report::DurationText(left) + " left" : "");
+  if (style_.is_terminal) {
+    std::cout << "\r\x1b[K"
+              << (line + "; Ctrl-C gives the result so far").substr(0, style_.width - 1);
+  } else {
+    std::cout << "after " << report::DurationText(seconds) << ": " << line << '\n';
+  }
+  std::cout.flush();
+}
+
+}  // namespace atrest::cli
