@@ -189,6 +189,8 @@ void ReduceFailures(const FuzzArguments& arguments, const campaign::Cases& cases
   std::vector<size_t> known;
   for (const size_t index : campaign::InOrder(outcome.tally)) {
     const campaign::Failure& failure = outcome.tally.failure(index);
+    if (failure.fails_run())
+      report.whole_cases[index] = campaign::StepLines(cases.ScenarioOf(failure.seed));
     // Each execution of a case without an answer would cost a whole time limit.
     if (!keeps && (!failure.fails_run() || failure.rule == verdict::Rule::kUnanswered)) continue;
     (!failure.is_new() ? known : failure.fails_run() ? failing : others).push_back(index);
@@ -204,7 +206,7 @@ void ReduceFailures(const FuzzArguments& arguments, const campaign::Cases& cases
   for (const std::vector<size_t>& group : {failing, others, known}) {
     options.time_ms =
         arguments.shrink_s * kMsPerSecond - (clock.NowNs() - began) / kNanosecondsPerMs;
-    if (!group.empty()) progress.Update(0, group.size(), "shrunk");
+    if (!group.empty()) progress.Update(0, group.size(), "failures shrunk");
     Reduce(group, cases, options, outcome, report);
   }
   const suite::ScorecardRules rules = DefectRulesOf(cases.suite());
@@ -282,6 +284,7 @@ void LearnKnownDefects(const FuzzArguments& arguments, const suite::Suite& suite
   for (const suite::Defect* defect : options.known.record.Present()) {
     options.generate.defects.insert(defect->id);
     report.summaries[defect->id] = defect->summary;
+    if (defect->cost == suite::DefectCost::kDataLost) report.losing_defects.insert(defect->id);
   }
 }
 
@@ -368,10 +371,9 @@ void Announce(const FuzzArguments& arguments, const driver::TargetInfo& info,
   std::cout.flush();
   if (arguments.no_oracles) report.unchecked.emplace_back("--no-oracles judges no answer or file.");
   if (arguments.patterns.empty() && GuestCapabilities(options.generate) != report.capabilities)
-    report.unchecked.emplace_back("Before nats-server 2.12, variants run only on request.");
+    report.unchecked.emplace_back("On this release, `property/variants/*` runs only if named.");
   if (scenario::HasOwnFormat(info.capabilities)) {
-    report.unchecked.emplace_back(
-        "Only `atrest run --ci` tries crash states, and all that each row of the scorecard needs.");
+    report.unchecked.emplace_back("Crashes during a write are tested by `atrest run --ci`.");
   }
 }
 

@@ -65,7 +65,7 @@ void CompareWithBaseline(compare::Plan plan, const TargetArguments& baseline,
   jobs.time_ms -= plan.time_ms;
   CampaignProgress progress(plan.time_ms);
   const auto watch = [&](size_t done, size_t all) {
-    progress.Update(done, all, "rounds beside the baseline");
+    progress.Update(done, all, "rounds of many histories");
   };
   const auto result =
       ValueOr(compare::RunComparison(plan, watch), verdict::ExitCode::kHarnessFailed);

@@ -50,7 +50,7 @@ struct Judged {
 };
 
 inline constexpr char kEndedAtLoss[] =
-    "A history ended early, because its next step needed a stream or a consumer that was lost.";
+    "A history ended early, because its next step needed what a defect had destroyed.";
 
 // No expectation of SCENARIO says what is right: oracles alone do.
 inline bool JudgesItself(const scenario::Scenario& scenario) {

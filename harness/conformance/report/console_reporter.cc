@@ -113,7 +113,11 @@ class CausePrinter {
       Line("step " + std::to_string(i + 1), Shortened(verdict.trace[i], kStepColumnsMax));
     for (const std::string& line : LogWorthReading(verdict)) Line("log", line);
     // Somebody copies it: never wrapped.
-    if (!verdict.replay.empty()) out_ << Label("repeat") << Printable(verdict.replay) << '\n';
+    if (verdict.replay.empty()) return;
+    const bool would_be_accepted = verdict.replay.starts_with("atrest run ") &&
+                                   !finding.defect.empty() && cause.example.is_new();
+    out_ << Label("repeat") << Printable(verdict.replay)
+         << (would_be_accepted ? " --known-failures none\n" : "\n");
   }
 
   void InALine(const Cause& cause) const {

@@ -79,7 +79,7 @@ Headline Failed(const RunSummary& summary) {
 Headline Passed(const RunSummary& summary, const Counts& counts) {
   if (HasUncountedFailure(summary)) {
     return {Mood::kUnsure, "FAILURES NOT COUNTED",
-            "the server keeps what its documentation promises, but fails stricter checks"};
+            "the server fails checks that are stricter than its documentation"};
   }
   std::string text = Counted(counts.passed, "scenario") + " as expected";
   if (counts.known > 0) text += ", " + WithKnownDefects(counts.known);

@@ -106,8 +106,8 @@ class FuzzTest(ProgramTest):
     def test_an_adapters_ciphertexts_are_checked(self):
         store = f"stdio:{sys.executable} -B {ROOT}/adapters/testing/planted_store.py"
         job = ("payloads", "--strict", "--cases", 8, "--shrink-time", 0, "--target")
-        self.assertEqual(fuzz(*job, store).returncode, 0)
-        self.assertIn("FAILED", fuzz(*job, store + " fixed-iv").stdout)
+        self.assertNotIn("equal ciphertexts", fuzz(*job, store).stdout)
+        self.assertRegex(fuzz(*job, store + " fixed-iv").stdout, "(?s)equal ciphertexts.*FAILED")
 
     def test_a_failure_and_the_progress_are_logged_before_the_end(self):
         with subprocess.Popen(

@@ -34,7 +34,9 @@ struct Report {
   size_t history_steps = 0;
   generate::Features features;  // Those that the campaign's histories can use.
   std::map<std::string, std::string> summaries;  // Of the known defects, by id.
+  std::set<std::string> losing_defects;          // Those of them that lose data.
   // By the index of the failure in the tally.
+  std::map<size_t, std::vector<std::string>> whole_cases;  // Their steps, as generated.
   std::map<size_t, Reduced> reduced;
   const scenario::Requirements* requirements = nullptr;  // They say what was expected.
   std::vector<std::string> unchecked;  // A sentence for each check that no case makes.

@@ -37,7 +37,8 @@ std::string ExpectationOf(const Report& report, const Failure& failure) {
 
 std::string ShrinkingText(const Reduced& reduced) {
   if (!reduced.trouble.empty()) return "The case was not shrunk: " + reduced.trouble + ".";
-  if (reduced.executions == 0 || reduced.complete) return "";
+  if (reduced.executions == 0) return "The case was not shrunk.";
+  if (reduced.complete) return "";
   return reduced.reproduced ? "Shrinking reached its limit, so fewer steps may suffice."
                             : "The case did not fail again, so it was not shrunk.";
 }
@@ -60,6 +61,8 @@ report::Counterexample ExampleOf(const Report& report, size_t index) {
        {"note", ShrinkingText(reduced)},
        {"report", reduced.report}},
       reduced.file.empty() ? AgainCommand(report, failure) : ReplayCommand(report, reduced)};
+  if (example.steps.empty() && report.whole_cases.contains(index))
+    example.steps = report.whole_cases.at(index);
   if (!report.is_verbose) return example;
   example.lines.emplace_back("check", shrink::Show(failure.fingerprint()));
   example.lines.emplace_back("rule", policy::NameOfRule(failure.rule));
@@ -96,8 +99,14 @@ std::vector<std::string> RemarksOf(const Report& report) {
     remarks.push_back(report::OutcomeOf(failure.rule).Text() + ", seed " +
                       std::to_string(failure.seed) + ": " + failure.message.str());
   }
-  if (!defects.empty())
-    remarks.push_back("accepted (known defects, see docs/server-defects.md): " + Join(defects));
+  for (const bool loses : {true, false}) {
+    std::vector<std::string> ids(defects.begin(), defects.end());
+    std::erase_if(ids, [&](const auto& id) { return report.losing_defects.contains(id) != loses; });
+    std::ranges::stable_sort(ids, {}, [](const std::string& id) { return id.size(); });
+    if (ids.empty()) continue;
+    remarks.push_back(std::string("accepted (known defects") + (loses ? " that lose data" : "") +
+                      ", see docs/server-defects.md): " + Join(ids));
+  }
   if (tally.undecided > 0) remarks.push_back("undecided: " + tally.undecided_why.str());
   for (const std::string& sentence : report.unchecked)
     remarks.push_back("Not checked: " + sentence);

@@ -130,8 +130,13 @@ void Cases::Note(uint64_t seed, size_t steps, const std::vector<verdict::Verdict
   if (verdict.kind == Kind::kHarnessError) ++tally.harness_errors;
   if (IsCutShort(verdict)) ++tally.cut_short;
   for (const std::string& sentence : verdict.unchecked) tally.CountUnchecked(sentence, 1);
-  if (verdict.kind == Kind::kSkipped && !verdict.primary.message.empty())
-    tally.CountUnchecked("The case was skipped: " + verdict.primary.message + ".", 1);
+  if (verdict.kind == Kind::kSkipped && !verdict.primary.message.empty()) {
+    // The lists of settings that an adapter lacks come in many combinations.
+    const std::string& why = verdict.primary.message;
+    const size_t list = why.find(" has no setting ");
+    const std::string end = list == std::string::npos ? "." : " lacks a setting.";
+    tally.CountUnchecked("The case was skipped: " + why.substr(0, list) + end, 1);
+  }
   bool is_broken = false;
   bool has_failed = false;
   bool is_unanswered = false;

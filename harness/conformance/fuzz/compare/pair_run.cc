@@ -325,7 +325,7 @@ class SecondServer : public runner::Peer {
   void NoteWording(const Facts& left, const Facts& right) {
     for (size_t i = 0; i < left.size(); ++i) {
       if (left[i].text.starts_with("refused (") && left[i].remark != right[i].remark)
-        outcome_.notices.insert("The servers word the same error differently.");
+        outcome_.notices.insert("Errors that differ only in their wording were accepted.");
     }
   }
 
