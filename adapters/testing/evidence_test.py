@@ -88,7 +88,7 @@ class Rows(unittest.TestCase):
     def test_a_harmless_refusal_is_not_supported_and_no_failure(self) -> None:
         done = run("fixed two-ciphers no-kill", *runs.evidence_of("plaintext-store"), NEXT)
         self.assertEqual(done.code, 0, done.output)
-        self.assertRegex(done.output, "plaintext store +not supported.*\nCipher switch +not supp")
+        self.assertRegex(done.output, "plaintext store .*not supported.*\nCipher sw.*not supported")
         fuzzed = runs.call(ATREST, "fuzz", "--target", TARGET + "fixed", "--cases", "20",
                            "--property", "property/crypto/lifecycle", "--jobs", "2")
         self.assertEqual(fuzzed.returncode, 0, fuzzed.stdout)
@@ -96,7 +96,7 @@ class Rows(unittest.TestCase):
 
     def test_a_refused_cipher_switch_is_no_log(self) -> None:
         done = run("fixed silent two-ciphers no-kill", *runs.evidence_of("logs"), NEXT)
-        self.assertRegex(done.output, "No secrets in logs +partly tested")
+        self.assertRegex(done.output, "No secrets in logs .*partly tested")
 
     def test_a_store_that_always_encrypts_passes_smoke_if_it_says_so(self) -> None:
         for traits, code, text in (("needs-key declares-key", 0, "All checks passed"),

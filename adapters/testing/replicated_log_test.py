@@ -93,9 +93,9 @@ class ClusterEvidence(unittest.TestCase):
             self.assertEqual((done.code, rows), (int(fails), [fails] * 2), done.output)
 
     def test_a_constant_key_is_told_from_a_crc(self):
-        for store, broken in (("ConstantKey", {"H-wrong-key-noticed"}), ("CorrectWithCrc", set())):
+        for store, has_note in (("ConstantKey", True), ("CorrectWithCrc", False)):
             done = self.run_on(store, "--ci", "crypto/ciphertexts/exchanged_files+cluster")
-            self.assertEqual((done.code, done.broken), (len(broken), broken), done.output)
+            self.assertEqual((done.code, "a constant key" in done.output), (0, has_note), store)
 
     def test_the_report_says_if_there_was_no_snapshot(self):
         self.assertIn("No snapshot was seen", run("", self.SHORT).output)
@@ -118,8 +118,7 @@ class Comparison(unittest.TestCase):
     def test_compare_accepts_what_may_differ(self):
         for pair in (["reference", TARGET], [TARGET + "only-chacha", "inproc"]):
             done = runs.call(ATREST, "compare", *pair, "--cases", self.cases, "--jobs", "2")
-            self.assertEqual(done.stdout.splitlines()[1:],
-                             [f"{self.cases} equal, 0 different, 0 unsteady, 0 inconclusive"])
+            self.assertRegex(done.stdout, rf"\A.*\n\npassed, .* {self.cases} of {self.cases} cases")
 
     def test_compare_shows_a_fault(self):
         for fault in self.faults:

@@ -121,7 +121,7 @@ std::vector<const generate::Property*> PropertiesToCompare(
 
 compare::Comparison CompareInJobs(const CompareArguments& arguments, compare::Plan plan) {
   const auto options = ValueOr(compare::CommonOptions(plan.pair.left, plan.pair.right, plan.steps));
-  std::cout << "atrest compares " << report::Printable(arguments.left) << " (left) with "
+  std::cout << "Comparing " << report::Printable(arguments.left) << " (left) with "
             << report::Printable(arguments.right) << " (right)" << std::endl;
   plan.properties = PropertiesToCompare(arguments, plan.pair.suite, options);
   if (plan.properties.empty()) return {};
@@ -195,6 +195,7 @@ ExitCode RunCompare(const CompareArguments& arguments) {
       interruption ? CompareInJobs(arguments, plan) : Replay(arguments, plan);
   const auto repeat = [&](const auto& divergence) { return CommandFor(divergence, arguments); };
   compare::PrintDifferences(result, plan, repeat, std::cout);
+  if (!result.error.empty()) throw CommandError{ExitCode::kHarnessFailed, result.error};
   return Conclude(result);
 }
 

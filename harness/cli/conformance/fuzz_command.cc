@@ -363,7 +363,7 @@ void Announce(const FuzzArguments& arguments, const driver::TargetInfo& info,
   named.target = arguments.target.name;
   named.target_version = info.version;
   named.own_name = info.name;
-  std::cout << "atrest tests " << report::Printable(report::TargetTitle(named))
+  std::cout << "Testing " << report::Printable(report::TargetTitle(named))
             << " with random cases\n";
   for (const auto& [name, value] : report.options) {
     if (arguments.verbose) std::cout << "  " << name << ": " << report::Printable(value) << '\n';

@@ -26,7 +26,10 @@ std::string RepeatOfRound(const compare::Divergence& divergence, const compare::
   const auto add = [&](const char* option, const std::string& value) {
     if (!value.empty()) command += option + runner::Quoted(value);
   };
-  if (divergence.file.empty()) {
+  // `compare` has no options for hooks and logins.
+  const std::string server =
+      target.server.empty() ? "" : " --server " + runner::Quoted(target.server);
+  if (divergence.file.empty() || report.more_arguments != server) {
     const uint64_t before =
         (divergence.seed - plan.seed) / plan.seed_step * compare::kHistoriesPerRound;
     add("atrest fuzz --target ", report.target);
@@ -46,12 +49,23 @@ std::string RepeatOfRound(const compare::Divergence& divergence, const compare::
   return command;
 }
 
+bool RunsTwiceAtOnce(const compare::Pair& pair) {
+  compare::Case start = compare::MakeRound(1, 1, {});
+  start.scenario.steps.resize(1);
+  return !compare::RunPair(start, pair.Of(pair.left, pair.left)).difference;
+}
+
 }  // namespace
 
 void CompareWithBaseline(compare::Plan plan, const TargetArguments& baseline,
                          const TargetArguments& target, bool are_alone, campaign::JobOptions& jobs,
                          campaign::Report& report) {
   constexpr uint64_t kCasesMax = 10'000'000;
+  if (jobs.jobs == 1 && !RunsTwiceAtOnce(plan.pair)) {
+    report.unchecked.emplace_back(
+        "No answers were compared, because two servers cannot run at once.");
+    return;
+  }
   plan.records[0] = RecordOf(plan.pair.suite, baseline.name,
                              [&] { return ValueOr(plan.pair.left.make({}))->Info(); });
   plan.has_baseline = true;
@@ -74,8 +88,16 @@ void CompareWithBaseline(compare::Plan plan, const TargetArguments& baseline,
   };
   std::ostringstream text;
   compare::PrintDifferences(result, plan, repeat, text);
-  report.compared = {result.Count(compare::Weight::kCounts), result.compared, text.str(),
-                     compare::ShareText(result), JsonText(compare::JsonOf(result, repeat))};
+  if (!result.error.empty()) {
+    std::cout << text.str();
+    throw CommandError{verdict::ExitCode::kHarnessFailed, result.error};
+  }
+  const size_t regressions = result.Count(compare::Weight::kCounts);
+  const bool is_decided =
+      regressions + result.whole_rounds > 0 || 2 * result.compared > result.steps;
+  report.compared = {regressions, is_decided, text.str(),
+                     result.histories == 0 ? "" : compare::ShareText(result),
+                     JsonText(compare::JsonOf(result, repeat))};
 }
 
 }  // namespace atrest::cli

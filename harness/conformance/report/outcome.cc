@@ -41,7 +41,10 @@ Outcome OutcomeOf(const policy::Failure& failure, const policy::Mode& mode) {
     if (failure.is_new()) return {"passed"};
     if (!verdict::PassedWithDefect(failure.verdict())) return {"accepted", "known race"};
   }
-  Outcome outcome = OutcomeOf(policy::RuleOf(failure, mode));
+  const verdict::Rule rule = policy::RuleOf(failure, mode);
+  if (rule == verdict::Rule::kNeedsStrict && policy::IsDifference(failure, mode))
+    return OutcomeOf(verdict::Rule::kHarmless);
+  Outcome outcome = OutcomeOf(rule);
   if (!outcome.reason.empty()) return outcome;
   if (failure.kind() == Kind::kCrashed) outcome.reason = "the server crashed";
   if (failure.kind() == Kind::kTimeout) outcome.reason = "timeout";

@@ -244,12 +244,15 @@ Result<std::set<std::string>> Suite::LoadCiVariants(const std::string& version,
   const std::optional<nats::Release> release = nats::ServerReleaseIn(version);
   std::set<std::string> ids;
   ATREST_ASSIGN(const auto scenarios, Ids());
+  // A root from before 0.9 may have lines for scenarios that its owner has removed.
+  const bool is_checked = ProfileOf().Has(verdict::Check::kNarrowDoubts);
   for (const auto& [id, releases] : selection) {
     const auto is_original = [pattern = OriginalOf(LineageOf(id).back())](const std::string& it) {
       return MatchesPattern(pattern, it);
     };
-    if (!HasValidMarks(id)) return Status(Code::kInvalid, path + ": " + id + " is no variant");
-    if (std::ranges::none_of(scenarios, is_original))
+    if (is_checked && !HasValidMarks(id))
+      return Status(Code::kInvalid, path + ": " + id + " is no variant");
+    if (is_checked && std::ranges::none_of(scenarios, is_original))
       return Status(Code::kInvalid, path + ": there is no scenario " + OriginalOf(id));
     const std::optional<ReleaseRange> range = ReleaseRange::Parse(releases);
     if (!range && !releases.empty())

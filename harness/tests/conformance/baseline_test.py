@@ -60,7 +60,7 @@ class AdapterTest(BaselineTest):
         self.assertTrue(list(self.folder.glob("kept/baseline/*.json")))
         self.assertFalse((self.folder / "kept/new").exists())
         self.assertRegex(self.ended(0, "run", SCENARIO, *pair, "--verbose").stdout,
-                         rf"(?s)also in the baseline +{SCENARIO}.*\n  baseline +{SCENARIO}")
+                         rf"(?s){SCENARIO} +\(also in the baseline\).*\n  baseline +{SCENARIO}")
 
     def test_a_larger_loss_in_the_same_step_is_a_regression(self):
         pair = self.pair("del messages[:2]", "del messages[:1]")
@@ -86,7 +86,7 @@ class AdapterTest(BaselineTest):
         self.assertFalse(list(self.folder.glob("kept/.*")))
 
     def test_a_crash_that_does_not_repeat_is_flaky(self):
-        log, failures = self.fuzz(0, *CASE, *self.pair("if is_first(): os._exit(3)"))
+        log, failures = self.fuzz(0, *CASE, *self.pair("if is_first(): os._exit(3)"), "--verbose")
         self.assertEqual([failure["rule"] for failure in failures], ["flaky"])
         self.assertIn("seen in 1 of 3 attempts, and in 0 of 10 on the baseline\n", log)
 
@@ -162,9 +162,10 @@ class JetstreamTest(BaselineTest):
         self.assertEqual(failures[0]["rule"], "regression")
 
     def test_a_users_list_outranks_the_signatures_in_a_variant(self):
-        job = ("run", "--ci", "jetstream/disk/erased+kill", "--server", SERVER)
+        job = ("run", "--ci", "jetstream/keys/no_key_and_stream_made+kill",
+               "jetstream/keys/wrong_key_and_stream_made+kill", "--server", SERVER)
         self.ended(0, *job)
-        entry = "\n# Names are no secret: https://example.org/1\n* H-js-names # *\n"
+        entry = "\n# We accept these: https://example.org/1\n* H-js-names # *\n* H-js-keystream # *"
         for version, code in (("0.7", 0), ("0.8", 1)):
             own = self.write("known.txt", f"# Suite version: {version}\n{entry}")
             self.ended(code, *job, "--known-failures", own)

@@ -118,7 +118,7 @@ class JetstreamTest(ProgramTest):
         paths = {suffix: self.folder / f"report.{suffix}" for suffix in ("md", "json", "html")}
         output = self.ended(0, "run", "--server", SERVER, "--server", server, STARTS, "--markdown",
                             paths["md"], "--json", paths["json"], "--html", paths["html"]).stdout
-        self.assertRegex(output, rf"(?s)\npass +pass \+ H-[^\n]*{STARTS}  <>\n.*\nScorecard ")
+        self.assertRegex(output, rf"(?s)\npassed +passed \+ H-[^\n]*{STARTS}  <>\n.*\nScorecard ")
         self.assertRegex(paths["md"].read_text(), r"(?s)Scenario that differs.*\| Question")
         self.assertIn("The results differ in 1 scenario", paths["html"].read_text())
         document = json.loads(paths["json"].read_text())

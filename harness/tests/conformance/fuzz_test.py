@@ -139,7 +139,7 @@ class FuzzTest(ProgramTest):
                 [ATREST, "fuzz", "--root", str(ROOT), "--target", "inproc", "--cases",
                  "100000000", "--jobs", "2"], stdout=subprocess.PIPE, text=True) as running:
             head = running.stdout.readline()
-            self.assertTrue(head.startswith("atrest tests "), head)
+            self.assertTrue(head.startswith("Testing "), head)
             running.send_signal(signal.SIGINT)
             rest = running.stdout.read()
         self.assertIn("; interrupted", rest)

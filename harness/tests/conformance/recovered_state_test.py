@@ -138,7 +138,7 @@ class RecoveredStateTest(ProgramTest):
 
     def test_a_single_loss_on_all_nodes_is_no_disturbance(self):
         build = damaging(self, "build", '[ -d ORDERS ] && mkdir "$0.${store##*/}" 2>&- && '
-                         'head -c 72 /dev/urandom >ORDERS/meta.key')
+                         'rm -r ORDERS && touch ORDERS')
         self.assertIn("ORDERS is lost", self.ended(1, "run", "--ci", "jetstream/cluster/restart",
                                                    "--server", build).stdout)
 

@@ -38,7 +38,7 @@ class ScorecardTest(RunTest):
                                   "--target", "canary:plain", "--markdown", summary)
         cards = [target["scorecard"] for target in document["targets"]]
         self.assertEqual([card["rows"][0]["result"] for card in cards], ["known-defects", "fails"])
-        self.assertRegex(summary.read_text(), r"on disk \| \*\*holds, except .* \| \*\*FAILS")
+        self.assertRegex(summary.read_text(), r"on disk \| .*the rest holds.* \| \*\*FAILS")
         # This scenario is only for stores with their own format, and counts in no row of others.
         counted = {it["id"] for it in document["scenarios"]} - {"crypto/any_format/large_payloads"}
         for card in cards:
@@ -256,8 +256,8 @@ class KnownFailuresTest(RunTest):
         known = self.write("list.txt", "")
         done = atrest("run", self.SWAP, "--target", "inproc", "--known-failures", known, "--junit",
                       junit)
-        self.assertIn("FAILED: 1 result does not match the list of known defects", done.stdout)
-        self.assertIn(f"fail (hardening)  {self.SWAP}\n", done.stdout)
+        self.assertIn("FAILED: the run found 1 new failure", done.stdout)
+        self.assertIn(f"failed  {self.SWAP}\n", done.stdout)
         failures = ElementTree.parse(junit).findall(".//testcase[failure]")
         self.assertEqual([each.get("name") for each in failures], ["detect_swap"])
 
@@ -435,7 +435,7 @@ class KeepTest(RunTest):
         path.write_text(json.dumps(scenario))
         done = atrest("judge", kept, "--known-failures", "none")
         self.assertIn("0 of 1 verdicts are as they were", done.stdout)
-        self.assertIn(f"{name}: pass, it was fail (hardening)", done.stdout)
+        self.assertIn(f"{name}: passed, it was failed", done.stdout)
 
 
 if __name__ == "__main__":

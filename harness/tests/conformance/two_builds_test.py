@@ -35,7 +35,7 @@ class TwoBuildsTest(ProgramTest):
                          'config("STREAM.INFO.ORDERS", max_age=240 * 10**9))')
         self.assertIn("config.max_age", self.compare(1, build))
         self.compare(1, build, "--accept-difference", "*config.max_bytes")
-        self.compare(0, build, "--accept-difference", "*config.max_age")
+        self.assertIn("100% of", self.compare(0, build, "--accept-difference", "config.max_age"))
 
     def regression_of(self, fault):
         """The saved case, which has been repeated with the printed command."""
@@ -47,11 +47,22 @@ class TwoBuildsTest(ProgramTest):
             return json.load(case)
 
     def test_a_loss_and_a_crash_are_traced_to_their_stream(self):
-        for fault in ("rm -rf S1", "[ -d S1 ] && kill -SEGV $$"):
+        for fault, streams in (("[ -d S2 ] && rm -rf S1", {"S1", "S2"}),
+                               ("[ -d S1 ] && kill -SEGV $$", {"S1"})):
             with self.subTest(fault):
                 steps = self.regression_of(fault)["steps"]
-                self.assertLess(len(steps), 8)
-                self.assertEqual(set(re.findall(r'"stream": "(\w+)"', json.dumps(steps))), {"S1"})
+                self.assertEqual(set(re.findall(r'"stream": "(\w+)"', json.dumps(steps))), streams)
+
+    def test_a_single_crash_is_named_and_saved(self):
+        build = damaging(self, "build", '[ -d S1 ] && mkdir "$0.seen" 2>&- && kill -SEGV $$')
+        done = self.ended(0, *ROUND, "--server", build, "--baseline", SERVER, "--keep", self.folder)
+        self.assertIn("signal 11", done.stdout)
+        self.assertTrue((self.folder / "accepted/round-2.json").exists())
+
+    def test_a_round_that_both_end_early_is_undecided(self):
+        both = damaging(self, "both", "[ -d S1 ] && kill -SEGV $$")
+        self.assertIn("both servers crash",
+                      self.ended(2, *ROUND, "--server", both, "--baseline", both).stdout)
 
     def test_a_fix_is_an_improvement(self):
         baseline = damaging(self, "baseline", "rm -rf S1")

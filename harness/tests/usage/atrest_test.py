@@ -142,13 +142,13 @@ class UsageTest(ProgramTest):
     def test_times_have_units(self):
         self.check("a number of s, or one with its unit", "fuzz", "--time", "soon")
         for time in ("1s", "0.02m", "1", "1000ms"):
-            done = atrest("fuzz", "--time", time, "--cases", 1, "--shrink-time", 0)
-            self.assertIn(" time 1;", done.stdout, done.stderr)
+            done = atrest("fuzz", "--time", time, "--cases", 1, "--shrink-time", 0, "--verbose")
+            self.assertIn(" time: 1\n", done.stdout, done.stderr)
 
     def test_numbers_are_decimal(self):
         for seed, taken in (("010", 10), ("08", 8), ("0x10", 16), ("000", 0)):
-            done = atrest("fuzz", "--seed", seed, "--cases", 1, "--shrink-time", 0)
-            self.assertIn(f" seed {taken};", done.stdout, done.stderr)
+            done = atrest("fuzz", "--seed", seed, "--cases", 1, "--shrink-time", 0, "--verbose")
+            self.assertIn(f"  seed: {taken}\n", done.stdout, done.stderr)
         self.check("18446744073709551615 at most", "fuzz", "--seed", "18446744073709551616")
         self.check("must not be negative", "fuzz", "--seed", "-1")
         self.check('a whole number is expected, not "ten"', "fuzz", "--seed", "ten")
@@ -159,6 +159,7 @@ class UsageTest(ProgramTest):
                   for line in rows.splitlines()]
         verbs = json.loads(atrest("--options-json").stdout)["verbs"]
         self.assertEqual(len(groups), 4)
+        self.assertEqual([name for _, name in listed[:3]], ["run", "fuzz", "compare"])
         self.assertEqual(listed, [(verb["group"], verb["name"]) for verb in verbs])
         self.assertEqual([verb["name"] for verb in verbs if not verb["details"]], [])
 

@@ -168,8 +168,9 @@ verdict::ExitCode ExitCodeOf(const Report& report) {
   if (report.signal == SIGTERM) return verdict::ExitCode::kTerminated;
   if (!report.outcome->failed.ok()) return verdict::ExitCode::kHarnessFailed;
   const bool has_no_answer = tally.cases > 0 ? tally.cases == tally.undecided + tally.skipped
-                                             : report.compared.answers == 0;
-  policy::Totals totals{.has_unanswered = has_no_answer && tally.undecided > 0,
+                                             : !report.compared.is_decided;
+  const bool has_tried = tally.undecided > 0 || !report.compared.totals.empty();
+  policy::Totals totals{.has_unanswered = has_no_answer && has_tried,
                         .has_run_nothing = has_no_answer};
   // Nobody knows of which suite those are for which there was no room: the gravest.
   if (tally.dropped + report.compared.regressions > 0)

@@ -43,7 +43,7 @@ struct Report {
   // What the comparison with the baseline has come to; the texts are empty if there was none.
   struct Compared {
     size_t regressions = 0;
-    uint64_t answers = 0;
+    bool is_decided = false;
     std::string text;
     std::string totals;
     std::string json;

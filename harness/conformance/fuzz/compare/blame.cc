@@ -32,17 +32,21 @@ Blame BlameOf(const verdict::Verdict& own, const verdict::Verdict& other,
   const auto all = record.Match(own);
   std::map<const verdict::Finding*, policy::DefectMatch> matches(all.begin(), all.end());
   const policy::FailureComparison comparison(own, other);
-  Blame blame;
+  using enum verdict::Kind;
+  Blame blame{.is_decided =
+                  own.kind != kUndecided && own.kind != kHarnessError && own.kind != kSkipped};
   for (const policy::Failure& failure : policy::FailuresOf(own)) {
     const verdict::Finding& finding = failure.finding();
     const bool is_relevant = finding.oracle != verdict::Oracle::kDisk ||
                              (is_on_disk && verdict::IsReadablePayload(finding));
-    const bool is_fault = failure.is_violation() || failure.kind() == verdict::Kind::kTimeout;
+    const bool is_fault = failure.is_violation() || failure.kind() == kTimeout;
     if (!is_relevant || !is_fault || comparison.Recurs(failure)) continue;
     if (blame.finding.empty()) blame.finding = finding.message;
     const suite::Defect* const defect = matches[&finding].defect;
     if (defect != nullptr) blame.defects.insert(defect->id + ": " + defect->summary);
     if (defect == nullptr) blame.is_on_record = false;
+    if (defect == nullptr && (failure.kind() == kCrashed || failure.kind() == kTimeout))
+      blame.has_new_panic = true;
   }
   return blame;
 }
@@ -85,7 +89,9 @@ Blames BlamesFor(const Case& one, const Difference& difference, const Pair& pair
     const auto make = [&](const driver::DriverOptions&) { return target.make(target.options); };
     const auto executed = shrink::ExecuteOn({pair.suite, pair.fixtures, make, {}},
                                             WithStateCheck(one.scenario), /*all_oracles=*/true);
-    return executed.ok() ? campaign::VerdictOfCase(executed.value()) : verdict::Verdict();
+    verdict::Verdict failed;
+    failed.kind = verdict::Kind::kHarnessError;
+    return executed.ok() ? campaign::VerdictOfCase(executed.value()) : failed;
   };
   const verdict::Verdict left = verdict_of(pair.left);
   const verdict::Verdict right = verdict_of(pair.right);
@@ -103,12 +109,12 @@ bool HaveSameBlocks(const Pair& pair) {
 
 Weight WeightOf(const Blames& blames, const Kinship& kinship) {
   const auto& [left, right] = blames;
-  if (kinship.has_baseline && !left.finding.empty() && right.finding.empty())
+  if (kinship.has_baseline && !left.finding.empty() && right.finding.empty() && right.is_decided)
     return Weight::kImprovement;
   if (kinship.is_same_release && kinship.has_same_blocks) return Weight::kCounts;
   if (!kinship.has_baseline)
     return left.is_on_record && right.is_on_record ? Weight::kNotice : Weight::kCounts;
-  if (left.is_on_record && !right.is_on_record) return Weight::kCounts;
+  if (right.has_new_panic || (left.is_on_record && !right.is_on_record)) return Weight::kCounts;
   // A baseline outranks the known defects, unless other blocks lead the same defect elsewhere.
   const bool has_returned = left.finding.empty() && !right.finding.empty();
   return has_returned && kinship.has_same_blocks ? Weight::kCounts : Weight::kNotice;

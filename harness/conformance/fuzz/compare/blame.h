@@ -16,6 +16,8 @@ struct Blame {
   std::string finding = {};            // The first; empty if there is none.
   std::set<std::string> defects = {};  // The known ones, each with its summary.
   bool is_on_record = true;            // They explain every finding.
+  bool has_new_panic = false;          // Or a stall.
+  bool is_decided = true;              // The oracles have followed the case.
 };
 using Blames = std::array<Blame, 2>;
 using Records = std::array<policy::DefectRecord, 2>;

@@ -17,6 +17,8 @@ TEST(BlameTest, ADifferenceIsWeighedByWhoIsWrongAndHowAlikeTheServersAre) {
   EXPECT_EQ(WeightOf({right, right}, fork), kCounts);
   EXPECT_EQ(WeightOf({known, right}, fork), kImprovement);
   EXPECT_EQ(WeightOf({known, wrong}, fork), kCounts);
+  EXPECT_EQ(WeightOf({known, {.is_decided = false}}, fork), kCounts);
+  EXPECT_EQ(WeightOf({wrong, {.finding = "panic", .has_new_panic = true}}, upgrade), kCounts);
   EXPECT_EQ(WeightOf({known, right}, {}), kCounts);
   EXPECT_EQ(WeightOf({right, right}, upgrade), kNotice);
   EXPECT_EQ(WeightOf({right, known}, upgrade), kCounts);

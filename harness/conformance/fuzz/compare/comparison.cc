@@ -21,11 +21,11 @@ namespace atrest::compare {
 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Mismatch, field, left, right)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Difference, step, mismatch, kind)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Blame, finding, defects, is_on_record)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Blame, finding, defects, is_on_record, has_new_panic, is_decided)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Divergence, case_text, steps, seed, is_dense, difference, blames,
                                    weight, is_steady, needs_shrinking)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Comparison, cases, idle, histories, steps, compared, unsteady,
-                                   doubt, notices, trace, divergences)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Comparison, cases, idle, histories, whole_rounds, steps,
+                                   compared, unsteady, doubt, notices, trace, divergences)
 
 namespace {
 
@@ -33,11 +33,12 @@ using CaseKind = CaseReport::Kind;
 
 void AddPart(const Comparison& part, Comparison& whole) {
   for (size_t i = 0; i < part.cases.size(); ++i) whole.cases[i] += part.cases[i];
-  for (const auto count : {&Comparison::idle, &Comparison::histories, &Comparison::steps,
-                           &Comparison::compared, &Comparison::unsteady})
+  for (const auto count : {&Comparison::idle, &Comparison::histories, &Comparison::whole_rounds,
+                           &Comparison::steps, &Comparison::compared, &Comparison::unsteady})
     whole.*count += part.*count;
   if (whole.doubt.empty() || part.CasesThatAre(CaseKind::kInconclusive) > 0)
     whole.doubt = part.doubt;
+  if (whole.error.empty()) whole.error = part.error;
   whole.notices.insert(part.notices.begin(), part.notices.end());
   whole.trace.insert(whole.trace.end(), part.trace.begin(), part.trace.end());
   whole.divergences.insert(whole.divergences.end(), part.divergences.begin(),
@@ -75,14 +76,18 @@ class Comparer {
     const auto perform = [&](size_t piece) {
       return piece < rounds ? OfRound(piece) : OfCase(piece - rounds);
     };
-    ATREST_ASSIGN(Comparison all, InJobs(rounds + plan_.cases, perform, plan_.time_ms, watch));
+    ATREST_ASSIGN(Comparison all,
+                  InJobs(
+                      rounds + plan_.cases, perform, [this] { return IsLate(); }, watch));
     std::vector<Divergence> unshrunk = all.divergences;
     std::erase_if(unshrunk, std::not_fn(&Divergence::needs_shrinking));
     std::erase_if(all.divergences, std::mem_fn(&Divergence::needs_shrinking));
     KeepOneOfEach(unshrunk);
-    ATREST_ASSIGN(Comparison shrunk,
-                  InJobs(unshrunk.size(), [&](size_t i) { return Shrink(unshrunk[i]); }, 0, {}));
-    if (runner::Interruption::Signal() != 0) AddPart({.divergences = unshrunk}, shrunk);
+    const auto turns = static_cast<int64_t>((unshrunk.size() + plan_.jobs - 1) / plan_.jobs);
+    const auto shrink = [&](size_t i) { return Shrink(unshrunk[i], plan_.shrink_ms / turns); };
+    ATREST_ASSIGN(Comparison shrunk, InJobs(unshrunk.size(), shrink, [] { return false; }, {}));
+    if (runner::Interruption::Signal() != 0 || !shrunk.error.empty())
+      AddPart({.divergences = unshrunk}, shrunk);
     AddPart(shrunk, all);
     for (Divergence& divergence : all.divergences) ATREST_TRY(Save(divergence));
     KeepOneOfEach(all.divergences);
@@ -90,6 +95,8 @@ class Comparer {
   }
 
   Comparison Replay(const Case& one) {
+    // It was saved for its difference, which counts between any two releases.
+    if (one.is_dense) kinship_.is_same_release = knows_blocks_ = true;
     PairOutcome outcome = RunPair(one, plan_.pair);
     CaseReport report{.shrunk = one,
                       .difference = {},
@@ -104,14 +111,16 @@ class Comparer {
   }
 
  private:
+  bool IsLate() {
+    return plan_.time_ms > 0 && clock_.NowNs() - began_ns_ >= plan_.time_ms * 1'000'000;
+  }
+
   // The parts are added in the order of their pieces, so the jobs do not change the result.
   Result<Comparison> InJobs(size_t pieces, const std::function<Comparison(size_t)>& work,
-                            int64_t time_ms,
+                            const std::function<bool()>& is_over,
                             const std::function<void(size_t, size_t)>& watch) const {
-    env::SystemClock clock;
-    const int64_t until = clock.NowNs() + time_ms * 1'000'000;
     std::map<size_t, Comparison> parts;
-    Status lost;
+    Comparison all;
     runner::Jobs jobs;
     jobs.jobs = plan_.jobs;
     jobs.pieces = pieces;
@@ -119,15 +128,13 @@ class Comparer {
     jobs.done = [&](size_t piece, const std::optional<std::string>& answer,
                     const std::string& how) {
       if (answer) parts[piece] = UnpackedJson(*answer).get<Comparison>();
-      if (!answer && lost.ok()) lost = Status(Code::kIo, "a job of the comparison failed: " + how);
+      if (!answer && all.error.empty()) all.error = "a job of the comparison failed: " + how;
     };
-    jobs.is_stopped = [&] { return runner::Interruption::Signal() != 0 || !lost.ok(); };
+    jobs.is_stopped = [&] { return runner::Interruption::Signal() != 0 || !all.error.empty(); };
     jobs.is_urgent = [] { return true; };
-    jobs.is_over = [&] { return time_ms > 0 && clock.NowNs() >= until; };
+    jobs.is_over = is_over;
     if (watch) jobs.waiting = [&] { watch(parts.size(), pieces); };
     ATREST_TRY(runner::DoInJobs(jobs));
-    ATREST_TRY(lost);
-    Comparison all;
     for (const auto& [piece, part] : parts) AddPart(part, all);
     return all;
   }
@@ -145,11 +152,26 @@ class Comparer {
     return divergence;
   }
 
+  // Either server may have a race, so this does not count. It is named and saved all the same.
+  static void Dismiss(const Case& one, const Difference& seen, Comparison& part) {
+    ++part.unsteady;
+    part.divergences.push_back({.case_text = PrintCase(one),
+                                .steps = campaign::StepLines(one.scenario),
+                                .seed = one.seed,
+                                .is_dense = one.is_dense,
+                                .difference = seen,
+                                .weight = Weight::kNotice,
+                                .is_steady = false});
+    part.divergences.back().difference.step = std::min(seen.step, one.scenario.steps.size() - 1);
+  }
+
   Isolation Examine(const Case& one, const PairOutcome& outcome, Comparison& part) {
-    Isolation isolation = Isolate(one, outcome, pair_);
-    part.unsteady += isolation.unsteady;
+    Isolation isolation = Isolate(one, outcome, pair_, [this] { return IsLate(); });
+    for (const Difference& seen : isolation.unsteady)
+      Dismiss(PartOfRound(one, {seen.history}, seen.step), seen, part);
     if (isolation.unexamined > 0)
-      part.notices.insert("A case had too many kinds of difference to examine them all.");
+      part.notices.insert(
+          "Some differences were not examined, for their number or for lack of time.");
     for (const Isolated& found : isolation.steady) {
       Divergence& divergence = part.divergences.emplace_back(Weighed(found));
       divergence.needs_shrinking = divergence.weight != Weight::kNotice;
@@ -197,14 +219,15 @@ class Comparer {
     const Case whole = MakeRound(seed, part.histories, options_);
     part.steps = whole.scenario.steps.size();
     std::set<std::string> histories = HistoriesOf(whole);
-    for (int i = 0; i < kTriesMax && !histories.empty(); ++i) {
+    for (int i = 0; i < kTriesMax && !histories.empty() && (i == 0 || !IsLate()); ++i) {
       Case round = PartOfRound(whole, histories);
       Arguments arguments(round.scenario);
       PairOutcome outcome = RunPair(round, pair_, &arguments);
       part.compared = std::max<uint64_t>(part.compared, outcome.compared);
       part.notices.merge(outcome.notices);
-      if (const std::string why = outcome.inconclusive + outcome.cut_short + outcome.idle;
-          !why.empty())
+      const std::string why = outcome.inconclusive + outcome.cut_short + outcome.idle;
+      if (why.empty() && !outcome.difference) part.whole_rounds = 1;
+      if (!why.empty())
         part.notices.insert("The round of seed " + std::to_string(seed) + " is incomplete: " + why +
                             ".");
       const Isolation isolation = Examine(round, outcome, part);
@@ -222,19 +245,23 @@ class Comparer {
   }
 
   static void NoteUnsteadyEnd(const Case& round, const Difference& end, Comparison& part) {
+    Dismiss(PartOfRound(round, HistoriesOf(round), end.step), end, part);
     part.notices.insert("One server ended the round of seed " + std::to_string(round.seed) +
                         ", but did not do so again: " + end.mismatch.left + " against " +
                         end.mismatch.right + ".");
   }
 
-  Comparison Shrink(const Divergence& found) {
+  Comparison Shrink(const Divergence& found, int64_t limit_ms) {
     const auto one = LoadCase("a difference", found.case_text, pair_.suite.requirements());
     if (!one.ok()) return {.notices = {one.status().message()}, .divergences = {found}};
-    env::SystemClock clock;
     const std::optional<Isolated> shrunk =
         Shrunk({one.value(), found.difference}, pair_,
-               {plan_.shrink_runs, plan_.shrink_ms, plan_.shrink_ms > 0 ? &clock : nullptr});
-    if (!shrunk) return {.unsteady = 1};
+               {plan_.shrink_runs, limit_ms, limit_ms > 0 ? &clock_ : nullptr});
+    if (!shrunk) {
+      Comparison part;
+      Dismiss(one.value(), found.difference, part);
+      return part;
+    }
     // The model may know too little about the smaller case to repeat its objection.
     const Divergence smaller = Weighed(*shrunk);
     const bool is_unjudged =
@@ -262,6 +289,8 @@ class Comparer {
   const Plan& plan_;
   Pair pair_;  // It keeps no stores.
   generate::GenerateOptions options_;
+  env::SystemClock clock_;
+  const int64_t began_ns_ = clock_.NowNs();
   Kinship kinship_;
   bool knows_blocks_ = false;
   std::map<std::string, int> saved_;

@@ -1,6 +1,6 @@
 // A campaign whose oracle is a second server, for `compare` and for `fuzz --baseline`. Jobs perform
 // the cases and the rounds, and then shrink one example of each kind of difference.
-// Errors: a Status if a job is lost, or if a case cannot be saved.
+// Errors: a Status if a case cannot be saved.
 // Threads: as in drivers/process/jobs.h.
 #pragma once
 
@@ -29,7 +29,7 @@ struct Plan {
   uint64_t jobs = 1;
   int64_t time_ms = 0;  // Nothing is begun after this time; 0 means no limit.
   size_t shrink_runs = 0;
-  int64_t shrink_ms = 0;  // For each difference; 0 means no limit.
+  int64_t shrink_ms = 0;  // For all differences; 0 means no limit.
   std::string keep = {};  // The folder for the cases that differ.
   bool is_verbose = false;
 };
@@ -51,6 +51,7 @@ struct Comparison {
   std::array<uint64_t, 4> cases = {};  // By CaseReport::Kind.
   uint64_t idle = 0;                   // The equal cases in which nothing was stored.
   uint64_t histories = 0;
+  uint64_t whole_rounds = 0;  // Both servers have reached their end.
   uint64_t steps = 0;
   uint64_t compared = 0;   // Of the steps.
   uint64_t unsteady = 0;   // Differences in details and in rounds that were chance.
@@ -58,6 +59,7 @@ struct Comparison {
   std::set<std::string> notices = {};
   std::vector<std::string> trace = {};
   std::vector<Divergence> divergences = {};  // One of each kind and weight.
+  std::string error = {};                    // Why a job was lost, which has ended the comparison.
 
   uint64_t CasesThatAre(CaseReport::Kind kind) const { return cases.at(static_cast<size_t>(kind)); }
   size_t Count(Weight weight) const;

@@ -1,5 +1,6 @@
 #include "harness/conformance/fuzz/compare/comparison_report.h"
 
+#include <algorithm>
 #include <array>
 #include <nlohmann/json.hpp>
 #include <vector>
@@ -15,7 +16,9 @@ std::string HeadingOf(const Divergence& divergence, bool has_baseline) {
   std::string outcome = has_baseline ? "failed (regression)" : "failed";
   if (!divergence.is_steady) outcome = "failed (seen only once)";
   if (divergence.weight == Weight::kImprovement) outcome = "accepted (an improvement)";
-  if (divergence.weight == Weight::kNotice) outcome = "accepted (another release or block size)";
+  if (divergence.weight == Weight::kNotice)
+    outcome = divergence.is_steady ? "accepted (another release or block size)"
+                                   : "accepted (did not recur)";
   return outcome + ": the two servers differ";
 }
 
@@ -50,9 +53,11 @@ void PrintDifferences(const Comparison& comparison, const Plan& plan, const Repe
   constexpr size_t kNoticesMax = 6;
   for (const std::string& line : comparison.trace) out << report::Printable(line) << '\n';
   std::vector<std::string> kinds;
+  std::vector<std::string> unsteady;
   for (const Divergence& divergence : comparison.divergences) {
     if (divergence.weight == Weight::kNotice && !plan.is_verbose) {
-      std::string& kind = kinds.emplace_back(divergence.difference.kind);
+      std::string& kind =
+          (divergence.is_steady ? kinds : unsteady).emplace_back(divergence.difference.kind);
       for (const Blame& blame : divergence.blames) {
         for (const std::string& defect : blame.defects)
           kind += " (" + defect.substr(0, defect.find(':')) + ")";
@@ -61,18 +66,27 @@ void PrintDifferences(const Comparison& comparison, const Plan& plan, const Repe
     }
     report::Counterexample example = ExampleOf(divergence, plan.has_baseline);
     example.command = repeat(divergence);
+    if (example.command.find(divergence.file) == std::string::npos)
+      example.lines.emplace_back("saved", divergence.file);
     report::Print(example, plan.is_verbose, out);
   }
   std::vector<std::string> notices(comparison.notices.rbegin(), comparison.notices.rend());
+  // What has ended a round matters most.
+  std::ranges::stable_sort(notices, {}, [](const std::string& it) {
+    return it.find("round of seed") == std::string::npos;
+  });
   if (!kinds.empty()) {
     notices.insert(notices.begin(),
                    "The servers have different releases or block sizes, so these differences are "
                    "accepted (--verbose shows them): " +
                        Join(kinds) + ".");
   }
-  if (comparison.unsteady > 0 && plan.is_verbose)
-    notices.push_back("Repetition has ruled out " + Counted(comparison.unsteady, "difference") +
-                      ".");
+  if (!unsteady.empty()) {
+    notices.insert(
+        notices.begin(),
+        "These differences did not recur steadily, so they are accepted (--verbose shows them): " +
+            Join(unsteady) + ".");
+  }
   if (notices.size() > kNoticesMax && !plan.is_verbose) {
     notices.resize(kNoticesMax - 1);
     notices.emplace_back("--verbose shows further notices.");

@@ -86,7 +86,8 @@ std::optional<Difference> DifferenceIn(const Case& one, const Pair& pair, const 
   return found == outcome.others.end() ? std::nullopt : std::optional(*found);
 }
 
-Isolation Isolate(const Case& performed, const PairOutcome& outcome, const Pair& pair) {
+Isolation Isolate(const Case& performed, const PairOutcome& outcome, const Pair& pair,
+                  const std::function<bool()>& is_late) {
   Isolation isolation;
   const auto examine = [&](const Difference& seen, bool is_of_server) {
     Case part = PartOfRound(
@@ -94,21 +95,34 @@ Isolation Isolate(const Case& performed, const PairOutcome& outcome, const Pair&
         seen.step);
     const std::optional<Difference> steady = SteadyDifference(part, pair, seen.kind);
     if (steady) isolation.steady.push_back({std::move(part), *steady});
-    if (!steady) ++isolation.unsteady;
     return steady.has_value();
   };
   if (performed.is_dense && outcome.difference) examine(*outcome.difference, /*is_of_server=*/true);
+  std::vector<Difference>& unsteady = isolation.unsteady;
   std::map<std::string, size_t> tries;
   size_t examined = 0;
   for (const Difference& suspect :
        SuspectsAmong(outcome.others, performed.is_dense ? HistoriesOf(performed).size() : 1)) {
     if (++tries[suspect.kind] > kExaminationsOfKindMax) continue;
-    if (++examined > kExaminationsMax) {
+    if (++examined > kExaminationsMax || (examined > 1 && is_late())) {
       ++isolation.unexamined;
     } else if (examine(suspect, performed.is_dense && suspect.history.empty())) {
       tries[suspect.kind] = kExaminationsOfKindMax;
+    } else {
+      unsteady.push_back(suspect);
     }
   }
+  if (!performed.is_dense || unsteady.empty()) return isolation;
+  // A difference may need the other streams, as one in a shared cache does.
+  const size_t last = std::ranges::max(unsteady, {}, &Difference::step).step;
+  const PairOutcome again =
+      RunPair(PartOfRound(performed, HistoriesOf(performed), last), pair.Of(pair.right, pair.left));
+  const auto recurring = std::ranges::find_first_of(
+      unsteady, again.others, [](const Difference& seen, const Difference& turned) {
+        return seen.step == turned.step && seen.mismatch.left == turned.mismatch.right;
+      });
+  if (recurring != unsteady.end() && examine(*recurring, /*is_of_server=*/true))
+    unsteady.erase(recurring);
   return isolation;
 }
 

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstddef>
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
@@ -20,12 +21,13 @@ struct Isolated {
 
 struct Isolation {
   std::vector<Isolated> steady = {};
-  size_t unsteady = 0;
-  size_t unexamined = 0;  // Their kinds were too many for one case.
+  std::vector<Difference> unsteady = {};  // Of `outcome.others`.
+  size_t unexamined = 0;                  // Their kinds were too many, or the time was over.
 };
 
 // Examines each kind of `outcome.others`, and in a round also the difference that has ended it.
-Isolation Isolate(const Case& performed, const PairOutcome& outcome, const Pair& pair);
+Isolation Isolate(const Case& performed, const PairOutcome& outcome, const Pair& pair,
+                  const std::function<bool()>& is_late);
 
 // Performs the case, and returns its first difference of this kind.
 std::optional<Difference> DifferenceIn(const Case& one, const Pair& pair, const std::string& kind);

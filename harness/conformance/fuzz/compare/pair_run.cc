@@ -141,6 +141,7 @@ class SecondServer : public runner::Peer {
       ATREST_TRY(Settle(left, right));
     Defer(step.action, left.front().log, right.front().log);
     Compare(index, step, left, right);
+    if (case_.is_dense && !HasEnded()) NoteCommonEnd(index, step, left);
     NoteOutcome(step, left.front());
     return Status();
   }
@@ -232,7 +233,10 @@ class SecondServer : public runner::Peer {
     auto mismatch = FirstMismatch(facts, others);
     if (!mismatch && outcome_.others.empty()) NoteWording(facts, others);
     if (!mismatch && left.front().state && right.front().state) {
-      mismatch = answers_.CompareDefinitions(*left.front().state, *right.front().state);
+      do {
+        mismatch = answers_.CompareDefinitions(*left.front().state, *right.front().state);
+      } while (mismatch && IsAccepted(KindOf(mismatch->field)) &&
+               answers_.LeaveOutSetting(mismatch->field));
       if (!mismatch) mismatch = StateMismatch(*left.front().state, *right.front().state);
     }
     // A listing only restates its answer.
@@ -276,6 +280,17 @@ class SecondServer : public runner::Peer {
     if (!HasEnded()) stalled_.insert(HistoryIn(step));
     outcome_.notices.insert("Neither server has answered the step \"" +
                             scenario::Describe(step.action) + "\".");
+  }
+
+  // After a crash in a stream's step, the next start lets the other streams go on.
+  void NoteCommonEnd(size_t index, const Step& step, const Side::Seen& seen) {
+    const auto* crashed = std::get_if<verdict::Crashed>(&seen.front().outcome);
+    if (crashed == nullptr && !HasRefused(seen)) return;
+    const std::string how = crashed == nullptr ? "refuse to start" : "crash: " + crashed->how;
+    if (HistoryIn(step).empty()) return CutShort(index, "where both servers " + how);
+    stalled_.insert(HistoryIn(step));
+    outcome_.notices.insert("In " + HistoryIn(step) + " of the round of seed " +
+                            std::to_string(case_.seed) + ", both servers " + how + ".");
   }
 
   bool IsAccepted(const std::string& kind) {

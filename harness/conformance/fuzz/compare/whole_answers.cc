@@ -118,6 +118,12 @@ std::optional<Mismatch> WholeAnswers::CompareDefinitions(const verdict::ServerSt
   return std::nullopt;
 }
 
+bool WholeAnswers::LeaveOutSetting(const std::string& field) {
+  constexpr std::string_view kMark = "/config.";
+  const size_t at = field.find(kMark);
+  return at != std::string::npos && own_defaults_.insert(field.substr(at + kMark.size())).second;
+}
+
 std::optional<Mismatch> WholeAnswers::CompareSettings(const verdict::StreamReading& left,
                                                       const verdict::StreamReading& right) const {
   std::array<Members, 2> owners;

@@ -29,6 +29,8 @@ class WholeAnswers {
   // Something that only one server still has, or a setting on which the two had agreed.
   std::optional<Mismatch> CompareDefinitions(const verdict::ServerState& left,
                                              const verdict::ServerState& right);
+  // Takes the field of such a mismatch. Returns whether it is a setting that was still compared.
+  bool LeaveOutSetting(const std::string& field);
 
  private:
   std::optional<Mismatch> CompareSettings(const verdict::StreamReading& left,

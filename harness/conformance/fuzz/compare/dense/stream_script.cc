@@ -17,8 +17,11 @@ constexpr int64_t kHourInSeconds = 3'600;
 
 }  // namespace
 
-StreamScript::StreamScript(const std::string& name, uint64_t seed, int minor)
-    : random_(seed), minor_(minor), config_{name, {name + ".>"}} {
+StreamScript::StreamScript(const std::string& name, uint64_t seed, int minor, bool may_compress)
+    : random_(seed),
+      minor_(minor),
+      may_compress_(may_compress && minor >= 10),
+      config_{name, {name + ".>"}} {
   constexpr uint64_t kSubjectCounts[] = {1, 2, 4, 4, 12, 300};
   subjects_ = kSubjectCounts[random_.Below(std::size(kSubjectCounts))];
   for (uint64_t left = Between(1, 3); left > 0; --left)
@@ -28,7 +31,7 @@ StreamScript::StreamScript(const std::string& name, uint64_t seed, int minor)
   config_.allow_direct = config_.allow_rollup = true;
   config_.allow_atomic = minor >= 12;
   config_.memory = OneIn(12);
-  config_.compressed = minor >= 10 && !config_.memory && OneIn(6);
+  config_.compressed = may_compress_ && !config_.memory && OneIn(6);
   if (minor >= 10 && OneIn(10)) config_.first_sequence = (uint64_t{1} << Between(3, 40)) - 3;
   if (OneIn(6))
     config_.retention = OneIn(2) ? StreamRetention::kInterest : StreamRetention::kWorkQueue;
@@ -209,7 +212,7 @@ void StreamScript::Purge() {
 
 void StreamScript::ChangeLimits() {
   DrawLimits();
-  if (minor_ >= 10 && !config_.memory && OneIn(6)) config_.compressed = !config_.compressed;
+  if (may_compress_ && !config_.memory && OneIn(6)) config_.compressed = !config_.compressed;
   Update();
 }
 
