@@ -168,7 +168,7 @@ class Attached(unittest.TestCase):
                                "attach:127.0.0.1:1"], check=False, capture_output=True, text=True,
                               timeout=LIMIT_S, cwd=ROOT)
         self.assertEqual(done.returncode, 3)
-        self.assertIn("skipped              crypto/empty_payload/round_trip  (the target lacks the "
+        self.assertIn("skipped    crypto/empty_payload/round_trip  (the target lacks the "
                       'capability "file")', done.stdout)
 
     def test_an_address_that_is_none_is_usage(self):
@@ -187,7 +187,7 @@ class Comparison(unittest.TestCase):
             document = json.loads(
                 pathlib.Path(directory, "report.json").read_text(encoding="utf-8"))
         self.assertEqual(done.returncode, 1)
-        self.assertRegex(done.stdout, "\npass +fail +store/limits/latest_are_kept  <>\n")
+        self.assertRegex(done.stdout, "\npassed +failed +store/limits/latest_are_kept  <>\n")
         self.assertEqual(document["format"], "atrest-comparison-1")
         self.assertEqual([one["target"] for one in document["targets"]],
                          ["inproc", "canary:nothing"])

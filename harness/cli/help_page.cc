@@ -145,8 +145,7 @@ std::string MainVerbs(const CLI::App& app) {
     group = verb->get_group();
     const Prominence prominence = ProminenceOf(group);
     if (prominence == Prominence::kNone) continue;
-    const bool is_set_apart = !text.empty() && prominence != Prominence::kNames;
-    if (is_first) text += (is_set_apart ? "\n" : "") + group + ":";
+    if (is_first) text += group + ":";
     if (prominence == Prominence::kNames) {
       text += (is_first ? " " : ", ") + verb->get_name();
     } else {

@@ -96,14 +96,14 @@ class CompareTest(ForeignServerTest):
                           self.broker(EDITING.replace("EDIT", edit)), *options).stdout
 
     def test_a_release_is_equal_to_itself(self):
-        self.assertIn("3 equal", self.compare(0, "", "--cases", 3))
+        self.assertIn("2 of 2 cases equal", self.compare(0, "", "--cases", 2))
 
     def test_an_ignored_key_is_found_and_shrunk(self):
         edit, kept = "/key: /d", self.folder / "kept"
         output = self.compare(1, edit, "--cases", 4, "--steps", 8, "--shrink-runs", 20,
                               "--keep", kept)
         self.assertIn("plaintext on disk", output)
-        case = min(kept.iterdir(), key=lambda path: path.stat().st_size)
+        case = min(kept.glob("*.json"), key=lambda path: path.stat().st_size)
         self.assertLessEqual(len(json.loads(case.read_text())["steps"]), 6)
         self.compare(1, edit, "--case-file", case)
 

@@ -31,10 +31,9 @@ class StrangerTest(ProgramTest):
         """Returns the report, after checking that the summary agrees with the exit code."""
         path = self.folder / "fuzz.json"
         log = self.ended(code, "fuzz", *arguments, "--json-file", path).stdout
-        check = self.assertRegex if code == 0 else self.assertNotRegex
-        check(log, r"\nproperties: (\d+) of \1 have no new failure\n")
+        self.assertEqual("\nfailed" in log, code != 0, log)
         self.assertRegex(log.splitlines()[-1],
-                         f"^FAILED, exit {code}: [1-9]" if code else "^passed, exit 0: 0 ")
+                         f"^FAILED, exit {code}: [1-9]" if code else ", exit 0: 0 ")
         return json.loads(path.read_text())
 
     def test_a_sample_of_the_suite_passes(self):

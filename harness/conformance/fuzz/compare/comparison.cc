@@ -73,12 +73,19 @@ class Comparer {
 
   Result<Comparison> Run(const std::function<void(size_t, size_t)>& watch) {
     const uint64_t rounds = (plan_.histories + kHistoriesPerRound - 1) / kHistoriesPerRound;
-    const auto perform = [&](size_t piece) {
-      return piece < rounds ? OfRound(piece) : OfCase(piece - rounds);
+    const auto perform = [&](auto work, uint64_t before, uint64_t pieces) {
+      return InJobs(
+          pieces, std::bind_front(work, this), [this] { return IsLate(); },
+          [&](size_t done) { watch(before + done, plan_.cases + rounds); });
     };
-    ATREST_ASSIGN(Comparison all,
-                  InJobs(
-                      rounds + plan_.cases, perform, [this] { return IsLate(); }, watch));
+    ATREST_ASSIGN(Comparison all, perform(&Comparer::OfCase, 0, plan_.cases));
+    // What shows in a short case shows in most histories, and would take long to trace there.
+    if (all.Count(Weight::kCounts) == 0 && all.error.empty()) {
+      ATREST_ASSIGN(const Comparison dense, perform(&Comparer::OfRound, plan_.cases, rounds));
+      AddPart(dense, all);
+    } else if (rounds > 0) {
+      all.notices.insert("No dense histories were run, because the cases have failed already.");
+    }
     std::vector<Divergence> unshrunk = all.divergences;
     std::erase_if(unshrunk, std::not_fn(&Divergence::needs_shrinking));
     std::erase_if(all.divergences, std::mem_fn(&Divergence::needs_shrinking));
@@ -118,7 +125,7 @@ class Comparer {
   // The parts are added in the order of their pieces, so the jobs do not change the result.
   Result<Comparison> InJobs(size_t pieces, const std::function<Comparison(size_t)>& work,
                             const std::function<bool()>& is_over,
-                            const std::function<void(size_t, size_t)>& watch) const {
+                            const std::function<void(size_t)>& watch) const {
     std::map<size_t, Comparison> parts;
     Comparison all;
     runner::Jobs jobs;
@@ -133,7 +140,7 @@ class Comparer {
     jobs.is_stopped = [&] { return runner::Interruption::Signal() != 0 || !all.error.empty(); };
     jobs.is_urgent = [] { return true; };
     jobs.is_over = is_over;
-    if (watch) jobs.waiting = [&] { watch(parts.size(), pieces); };
+    if (watch) jobs.waiting = [&] { watch(parts.size()); };
     ATREST_TRY(runner::DoInJobs(jobs));
     for (const auto& [piece, part] : parts) AddPart(part, all);
     return all;

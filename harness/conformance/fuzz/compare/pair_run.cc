@@ -12,6 +12,7 @@
 #include "harness/conformance/fuzz/compare/state_facts.h"
 #include "harness/conformance/fuzz/compare/whole_answers.h"
 #include "harness/conformance/judge/publish_tally.h"
+#include "harness/conformance/report/console_text.h"
 #include "harness/conformance/runner/execute.h"
 #include "harness/conformance/suite/glob.h"
 #include "harness/scenario/kinds.h"
@@ -279,7 +280,7 @@ class SecondServer : public runner::Peer {
     if (HistoryIn(step).empty() || stalled_.size() == kStalledMax) outcome_.inconclusive = why;
     if (!HasEnded()) stalled_.insert(HistoryIn(step));
     outcome_.notices.insert("Neither server has answered the step \"" +
-                            scenario::Describe(step.action) + "\".");
+                            report::Shortened(scenario::Describe(step.action), 60) + "\".");
   }
 
   // After a crash in a stream's step, the next start lets the other streams go on.

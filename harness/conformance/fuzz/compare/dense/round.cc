@@ -23,13 +23,8 @@ class RoundWriter {
  public:
   RoundWriter(uint64_t seed, size_t histories, const generate::GenerateOptions& options)
       : random_(seed), options_(options) {
-    // These releases can loop for ever while they convert a compressed block (js-23).
-    const generate::Release release = options.history.server;
-    const bool must_choose = release.minor >= 10 && release < generate::Release{2, 11, 7};
-    may_convert_ = !must_choose || !OneIn(4);
-    const bool may_compress = !must_choose || !may_convert_;
     for (size_t i = 1; i <= histories; ++i)
-      scripts_.emplace_back("S" + std::to_string(i), random_.Next(), release.minor, may_compress);
+      scripts_.emplace_back("S" + std::to_string(i), random_.Next(), options.history.server.minor);
     round_.title = "Two servers give the same answers";
     round_.requirements = {"J-kept"};
     round_.needs = {"file", "jetstream"};
@@ -83,7 +78,7 @@ class RoundWriter {
 
   void Start(bool is_first) {
     settings_.previous_key.reset();
-    if (may_convert_ ? is_first && OneIn(6) : !is_first) return Add(scenario::Start{settings_});
+    if (is_first && OneIn(6)) return Add(scenario::Start{settings_});
     if (!settings_.key_option || (options_.history.server.minor >= 10 && OneIn(8))) {
       const std::string name = "K" + std::to_string(round_.keys.size() + 1);
       round_.keys[name] = "key" + std::to_string(random_.Next()) + "of" + name;
@@ -120,7 +115,6 @@ class RoundWriter {
   Random random_;
   const generate::GenerateOptions& options_;
   std::vector<StreamScript> scripts_;
-  bool may_convert_ = true;
   scenario::Settings settings_;
   scenario::Scenario round_;
 };

@@ -1,6 +1,6 @@
 // A round is one wide scenario of JetStream: dozens of dense histories, each of one stream with
 // tiny blocks, which share every restart, change of encryption and wait. Only a second server
-// judges it, so it avoids only the known defect that would end it.
+// judges it, so it need not avoid known defects.
 // Threads: pure functions.
 #pragma once
 

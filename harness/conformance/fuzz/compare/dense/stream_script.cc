@@ -17,11 +17,8 @@ constexpr int64_t kHourInSeconds = 3'600;
 
 }  // namespace
 
-StreamScript::StreamScript(const std::string& name, uint64_t seed, int minor, bool may_compress)
-    : random_(seed),
-      minor_(minor),
-      may_compress_(may_compress && minor >= 10),
-      config_{name, {name + ".>"}} {
+StreamScript::StreamScript(const std::string& name, uint64_t seed, int minor)
+    : random_(seed), minor_(minor), config_{name, {name + ".>"}} {
   constexpr uint64_t kSubjectCounts[] = {1, 2, 4, 4, 12, 300};
   subjects_ = kSubjectCounts[random_.Below(std::size(kSubjectCounts))];
   for (uint64_t left = Between(1, 3); left > 0; --left)
@@ -31,8 +28,10 @@ StreamScript::StreamScript(const std::string& name, uint64_t seed, int minor, bo
   config_.allow_direct = config_.allow_rollup = true;
   config_.allow_atomic = minor >= 12;
   config_.memory = OneIn(12);
-  config_.compressed = may_compress_ && !config_.memory && OneIn(6);
-  if (minor >= 10 && OneIn(10)) config_.first_sequence = (uint64_t{1} << Between(3, 40)) - 3;
+  config_.compressed = minor >= 10 && !config_.memory && OneIn(6);
+  // A high sequence would hang the whole server of 2.10 at a conversion (js-144).
+  if (minor >= 10 && OneIn(10))
+    config_.first_sequence = (uint64_t{1} << Between(3, minor == 10 ? 12 : 40)) - 3;
   if (OneIn(6))
     config_.retention = OneIn(2) ? StreamRetention::kInterest : StreamRetention::kWorkQueue;
   if (OneIn(3)) DrawLimits();
@@ -212,7 +211,7 @@ void StreamScript::Purge() {
 
 void StreamScript::ChangeLimits() {
   DrawLimits();
-  if (may_compress_ && !config_.memory && OneIn(6)) config_.compressed = !config_.compressed;
+  if (minor_ >= 10 && !config_.memory && OneIn(6)) config_.compressed = !config_.compressed;
   Update();
 }
 
@@ -224,7 +223,8 @@ void StreamScript::LookUp() {
   if (step.find != Find::kNext || OneIn(2)) step.filters = {Filter()};
   if (step.find == Find::kNext) step.start_sequence = Position();
   if (step.find == Find::kNext && has_batches && OneIn(4)) step.max = Between(2, 5);
-  if (step.find == Find::kLastPerSubject && OneIn(2)) step.before = Position();
+  if (step.find == Find::kLastPerSubject && OneIn(2))
+    step.before = std::max<uint64_t>(2, Position());
   step.by_time = has_batches && step.start_sequence + step.before != 0 && OneIn(2);
   step.direct = step.max > 1 || step.find == Find::kLastPerSubject || !OneIn(3);
   Add(std::move(step));

@@ -20,7 +20,7 @@ class StreamScript {
   using Actions = std::vector<scenario::Action>;
 
   // The servers have the features of the release 2.`minor`.
-  StreamScript(const std::string& name, uint64_t seed, int minor, bool may_compress);
+  StreamScript(const std::string& name, uint64_t seed, int minor);
 
   // One run of the server consists of these, in this order.
   Actions Work(bool is_encrypted);
@@ -64,7 +64,6 @@ class StreamScript {
 
   Random random_;
   int minor_;
-  bool may_compress_;
   scenario::MakeStream config_;
   uint64_t bytes_limit_ = 0;  // A start takes the size of the blocks from it.
   bool lifts_limit_ = false;
