@@ -324,4 +324,4 @@ atrest_python_test(hostile_clients SCRIPT harness/conformance/bench/load/hostile
 # The longest begin first, also where no earlier run has told which they are.
 math(EXPR timeout_s "${ATREST_TEST_TIMEOUT_S} * 5 / 2")
 set_tests_properties(reference_over_the_wire run_program rehearse_program promises_suites properties
-  PROPERTIES COST 200 TIMEOUT ${timeout_s})
+  two_builds foreign_server recovered_state PROPERTIES COST 200 TIMEOUT ${timeout_s})

@@ -85,7 +85,8 @@ class SecondServer : public runner::Peer {
     const bool needs_running =
         scenario::KindOf(action).server == scenario::StepKind::Server::kRunning;
     if (needs_running && !is_running_) return false;  // behind a refused start
-    if (stalled_.contains(HistoryIn(case_.scenario.steps[index]))) return false;
+    const std::string history = HistoryIn(case_.scenario.steps[index]);
+    if (stalled_.contains(history) || diverged_.contains(history)) return false;
     if (case_.exchanges.contains(index)) {
       ATREST_TRY(Side::ExchangeStores(left_, right_));
       outcome_.trace.push_back(std::to_string(index) + ". the stores are exchanged");
@@ -95,7 +96,7 @@ class SecondServer : public runner::Peer {
 
   Result<bool> Follow(size_t index, Result<Side::Seen> seen) override {
     const Step& step = case_.scenario.steps[index];
-    if (!diverged_.contains(HistoryIn(step))) ++outcome_.compared;
+    ++outcome_.compared;
     ATREST_ASSIGN(auto left, left_.Take(step, std::move(seen)));
     if (arguments_ != nullptr) arguments_->Learn(index, left.front());
     ATREST_TRY(Match(index, step, std::move(left)));
@@ -320,7 +321,8 @@ class SecondServer : public runner::Peer {
     const Difference difference{index, mismatch, scenario::KindOf(step.action).name, history};
     if (history.empty()) return EndAt(difference);
     if (IsNews(history, difference.kind)) outcome_.others.push_back(difference);
-    if (!scenario::Is<scenario::LookUp, scenario::Read, scenario::ListStream>(step.action))
+    const bool is_gone = (mismatch.left + mismatch.right).find("(10059)") != std::string::npos;
+    if (is_gone || !scenario::Is<scenario::LookUp, scenario::Read, scenario::ListStream>(step.action))
       diverged_.insert(history);
   }
 
@@ -403,8 +405,8 @@ class SecondServer : public runner::Peer {
   std::optional<AllowedDifferences> allowed_;  // Set if a target has its own format.
   WholeAnswers answers_;
   std::set<std::pair<std::string, std::string>> noted_;  // Histories, with kinds of difference.
-  std::set<std::string> diverged_;                       // These are no longer compared.
-  std::set<std::string> stalled_;                        // These are no longer performed.
+  std::set<std::string> diverged_;                       // These are no longer performed.
+  std::set<std::string> stalled_;                        // Nor are these.
   Settling settling_;
   judge::PublishTally publishes_;
   bool is_running_ = false;
