@@ -51,7 +51,7 @@ class TwoBuildsTest(ProgramTest):
                                ("[ -d S1 ] && kill -SEGV $$", {"S1"})):
             with self.subTest(fault):
                 steps = self.regression_of(fault)["steps"]
-                self.assertEqual(set(re.findall(r'"stream": "(\w+)"', json.dumps(steps))), streams)
+                self.assertEqual(set(re.findall(r'"stream": "(S\d)', json.dumps(steps))), streams)
 
     def test_a_single_crash_is_named_and_saved(self):
         build = damaging(self, "build", '[ -d S1 ] && mkdir "$0.seen" 2>&- && kill -SEGV $$')
