@@ -4,7 +4,6 @@ import json
 import os
 import shlex
 import subprocess
-import sys
 import unittest
 
 from support.faulty_builds import damaging, meddling
