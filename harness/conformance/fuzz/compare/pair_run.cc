@@ -322,7 +322,8 @@ class SecondServer : public runner::Peer {
     if (history.empty()) return EndAt(difference);
     if (IsNews(history, difference.kind)) outcome_.others.push_back(difference);
     const bool is_gone = (mismatch.left + mismatch.right).find("(10059)") != std::string::npos;
-    if (is_gone || !scenario::Is<scenario::LookUp, scenario::Read, scenario::ListStream>(step.action))
+    if (is_gone ||
+        !scenario::Is<scenario::LookUp, scenario::Read, scenario::ListStream>(step.action))
       diverged_.insert(history);
   }
 
