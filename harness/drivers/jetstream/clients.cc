@@ -53,6 +53,21 @@ bool JetstreamClients::IsAnswer(const Status& status) {
   return status.code() == Code::kInvalid || status.code() == Code::kNotFound;
 }
 
+bool JetstreamClients::IsPostponed(const Status& status) const {
+  return traits_.is_cluster && client::IsTemporary(status.peer_code());
+}
+
+// A follower that knows of no leader says so, and its answer can overtake that of the leader.
+Result<nlohmann::json> JetstreamClients::Query(const std::string& subject,
+                                               const nlohmann::json& request) {
+  Result<nlohmann::json> answer = nlohmann::json();
+  (void)Await(settling_max(), [&]() -> Result<bool> {
+    answer = Ask(subject, request);
+    return !IsPostponed(answer.status());
+  });
+  return answer;
+}
+
 JetstreamClients::Answer JetstreamClients::AnswerOf(verdict::Outcome outcome,
                                                     const Status& status) {
   if (status.code() == Code::kUnsupported) return {verdict::Unimplemented{status.message()}};

@@ -88,6 +88,13 @@ class JetstreamClients {
   // Below, kInvalid is a refusal of the server and kNotFound means that nobody listens; both are
   // answers. kUnsupported means that the server is too old. Any other error is a trouble.
   static bool IsAnswer(const Status& status);
+  // Whether a cluster has declined to answer for now, which says nothing about its data.
+  bool IsPostponed(const Status& status) const;
+  bool IsFinalAnswer(const Status& status) const {
+    return IsAnswer(status) && !IsPostponed(status);
+  }
+  // Like Ask, for a request that changes nothing. It is repeated for a while if it is postponed.
+  Result<nlohmann::json> Query(const std::string& subject, const nlohmann::json& request);
   static Answer AnswerOf(verdict::Outcome outcome, const Status& status);
   // Decodes the answer to STREAM.MSG.GET.
   static Result<verdict::Delivery> DeliveryIn(const nlohmann::json& answer);

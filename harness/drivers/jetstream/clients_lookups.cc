@@ -63,7 +63,7 @@ Status JetstreamClients::Perform(const scenario::LookUp& step, verdict::Read& re
   }
   const Json request = LookUpRequest(step, time);
   if (step.direct) return GetDirectly(step.stream, request, read);
-  const auto answer = Ask("STREAM.MSG.GET." + step.stream, request);
+  const auto answer = Query("STREAM.MSG.GET." + step.stream, request);
   if (answer.status().peer_code() == client::kMessageNotFound) return Status();
   ATREST_TRY(answer.status());
   ATREST_ASSIGN(verdict::Delivery delivery, DeliveryIn(answer.value()));
@@ -73,7 +73,7 @@ Status JetstreamClients::Perform(const scenario::LookUp& step, verdict::Read& re
 
 // Returns the time of the first message from `sequence` on.
 Result<std::string> JetstreamClients::TimeFrom(const std::string& stream, uint64_t sequence) {
-  const auto next = Ask("STREAM.MSG.GET." + stream, {{"seq", sequence}, {"next_by_subj", ">"}});
+  const auto next = Query("STREAM.MSG.GET." + stream, {{"seq", sequence}, {"next_by_subj", ">"}});
   if (next.status().peer_code() == client::kMessageNotFound) return std::string(kAfterEveryMessage);
   ATREST_TRY(next.status());
   return client::TextOf(client::PartOf(next.value(), "message"), "time");
@@ -113,12 +113,12 @@ Result<Json> JetstreamClients::AskForSubjects(const std::string& stream, Json re
   const auto subjects_of = [](const Json& answer) -> const Json& {
     return client::PartOf(client::PartOf(answer, "state"), "subjects");
   };
-  ATREST_ASSIGN(Json info, Ask("STREAM.INFO." + stream, request));
+  ATREST_ASSIGN(Json info, Query("STREAM.INFO." + stream, request));
   for (int pages = 1; pages < kPagesMax && subjects_of(info).is_object() &&
                       subjects_of(info).size() < client::NumberOf(info, "total");
        ++pages) {
     request["offset"] = subjects_of(info).size();
-    ATREST_ASSIGN(const Json page, Ask("STREAM.INFO." + stream, request));
+    ATREST_ASSIGN(const Json page, Query("STREAM.INFO." + stream, request));
     if (!subjects_of(page).is_object()) break;
     info["state"]["subjects"].update(subjects_of(page));
   }

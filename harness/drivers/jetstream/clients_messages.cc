@@ -6,6 +6,7 @@
 #include "harness/base/print_json.h"
 #include "harness/drivers/client/jetstream/api.h"
 #include "harness/drivers/jetstream/clients.h"
+#include "harness/drivers/jetstream/cluster_state.h"
 #include "harness/scenario/verdict/server_state.h"
 #include "reference/base/assign.h"
 
@@ -49,6 +50,14 @@ uint64_t CountedBytes(const verdict::Delivery& message, const std::string& base6
   const uint64_t headers = (base64_headers.find_last_not_of('=') + 1) * 3 / 4;
   const uint64_t overhead = is_in_memory ? kInMemory : kInFile + (headers == 0 ? 0 : kHeaderLength);
   return message.subject.size() + headers + message.payload.size() + overhead;
+}
+
+// For some seconds after its start, the node that a stream prefers answers even if it does not lead.
+// The replicas in an answer are those of the other nodes.
+bool IsOfFollower(const Json& info) {
+  ReplicaGroup group;
+  ReadGroup(info, group);
+  return group.HasFollower(group.leader);
 }
 
 Status UnaskedMessage() { return Status(Code::kIo, "a message came that was not asked for"); }
@@ -140,7 +149,16 @@ Status JetstreamClients::ReadStream(const scenario::Read& read, Deliveries& deli
                                     std::vector<verdict::ListedMessage>* listing) {
   using From = scenario::From;
   ATREST_ASSIGN(const Json info, Ask("STREAM.INFO." + read.channel, nullptr));
-  const uint64_t last = client::StateIn(info).last;
+  uint64_t last = client::StateIn(info).last;
+  // A follower may lag behind, and only the leader serves messages.
+  if (IsOfFollower(info)) {
+    const auto newest = Query("STREAM.MSG.GET." + read.channel, {{"last_by_subj", ">"}});
+    if (newest.ok()) {
+      last = std::max(last, client::NumberOf(client::PartOf(newest.value(), "message"), "seq"));
+    } else if (!IsFinalAnswer(newest.status())) {
+      return newest.status();
+    }
+  }
   if (read.from == From::kNew || last == 0) return Status();
   const bool is_small =
       client::NumberOf(client::PartOf(info, "state"), "bytes") < kBytesInFlightMax;
@@ -171,9 +189,9 @@ Status JetstreamClients::ReadStream(const scenario::Read& read, Deliveries& deli
     }
     Json wanted = {{"seq", next}};
     if (!asks_for_each) wanted["next_by_subj"] = ">";
-    const auto answer = Ask("STREAM.MSG.GET." + read.channel, wanted);
+    const auto answer = Query("STREAM.MSG.GET." + read.channel, wanted);
     if (!answer.ok()) {
-      if (!IsAnswer(answer.status())) return answer.status();
+      if (!IsFinalAnswer(answer.status())) return answer.status();
       if (asks_for_each) {
         ++next;
         ++holes;
@@ -229,7 +247,8 @@ Status JetstreamClients::Perform(const scenario::RemoveObject& step) {
 
 Status JetstreamClients::Perform(const scenario::GetObject& step, verdict::Read& read) {
   const std::string get = "STREAM.MSG.GET." + step.stream;
-  const auto found = Ask(get, {{"last_by_subj", scenario::MetaSubject(step.stream, step.object)}});
+  const auto found =
+      Query(get, {{"last_by_subj", scenario::MetaSubject(step.stream, step.object)}});
   if (found.status().peer_code() == client::kMessageNotFound)
     return Status(Code::kInvalid, scenario::kNoSuchObject);
   ATREST_TRY(found.status());
@@ -242,7 +261,7 @@ Status JetstreamClients::Perform(const scenario::GetObject& step, verdict::Read&
   const std::string subject = scenario::ChunkSubject(step.stream, step.object);
   uint64_t next = 1;
   for (uint64_t left = client::NumberOf(meta.body, "chunks"); left > 0; --left) {
-    ATREST_ASSIGN(const Json answer, Ask(get, {{"seq", next}, {"next_by_subj", subject}}));
+    ATREST_ASSIGN(const Json answer, Query(get, {{"seq", next}, {"next_by_subj", subject}}));
     ATREST_ASSIGN(const verdict::Delivery chunk, DeliveryIn(answer));
     if (chunk.sequence < next) return UnaskedMessage();
     object.payload += chunk.payload;

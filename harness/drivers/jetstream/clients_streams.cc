@@ -116,9 +116,9 @@ Result<bool> JetstreamClients::HasCaughtUp(const std::string& stream, const Json
 
 // Returns the sequence of the last message that is to be copied from `origin`, or 0.
 Result<uint64_t> JetstreamClients::LastToCopy(const Json& origin) {
-  const auto last = Ask("STREAM.MSG.GET." + client::TextOf(origin, "name"),
-                        {{"last_by_subj", FilterOfOrigin(origin)}});
-  if (!last.ok() && !IsAnswer(last.status())) return last.status();
+  const auto last = Query("STREAM.MSG.GET." + client::TextOf(origin, "name"),
+                          {{"last_by_subj", FilterOfOrigin(origin)}});
+  if (!last.ok() && !IsFinalAnswer(last.status())) return last.status();
   const uint64_t sequence =
       last.ok() ? client::NumberOf(client::PartOf(last.value(), "message"), "seq") : 0;
   return sequence < client::NumberOf(origin, "opt_start_seq") ? 0 : sequence;

@@ -10,6 +10,7 @@
 #include <variant>
 
 #include "harness/conformance/targets/registry.h"
+#include "harness/drivers/client/jetstream/api.h"
 #include "harness/drivers/client/testing/fake_nats.h"
 #include "harness/drivers/jetstream/clients.h"
 #include "harness/drivers/process/suspension.h"
@@ -71,6 +72,46 @@ TEST(SlowServerTest, ACopyInAClusterGetsTheTimeThatTheServerTakesToAskItsOriginA
   scenario::AwaitStream step{"S"};
   step.last_sequence = kPolls;
   EXPECT_EQ(clients.Do(step).error.message(), "");
+}
+
+// Reads three messages from a cluster that first answers so many requests for them with `error`.
+verdict::Read ReadDespite(int error, int refusals, client::Duration answer_max) {
+  const FakeNats server([&](FakeNats::Client& client, const FakeNats::Message& request) {
+    nlohmann::json answer;
+    if (request.subject.ends_with("INFO.S")) {
+      answer["state"]["last_seq"] = 3;
+    } else if (refusals-- > 0) {
+      answer["error"] = {{"err_code", error}, {"description", "refused"}};
+    } else {
+      answer["message"] = {{"seq", nlohmann::json::parse(request.payload).at("seq")}};
+    }
+    return client.Deliver(request.reply, answer.dump());
+  });
+  JetstreamClients clients(answer_max, {.is_cluster = true});
+  clients.Meet({server.port()});
+  return std::get<verdict::Read>(clients.Do(scenario::Read{"S"}).outcome);
+}
+
+TEST(SlowServerTest, AClusterThatIsTemporarilyUnavailableHasNoGap) {
+  constexpr int kUnavailable = 10008;
+  EXPECT_EQ(ReadDespite(kUnavailable, 2, std::chrono::seconds(60)).deliveries.size(), 3U);
+  EXPECT_EQ(ReadDespite(kUnavailable, 1'000'000, std::chrono::seconds(4)).error, "refused (10008)");
+  const verdict::Read gap = ReadDespite(client::kMessageNotFound, 2, std::chrono::seconds(60));
+  EXPECT_EQ(gap.deliveries.size(), 2U);
+  EXPECT_EQ(gap.error, "");
+}
+
+TEST(SlowServerTest, AReadDoesNotEndWhereALaggingFollowerDoes) {
+  const FakeNats server([](FakeNats::Client& client, const FakeNats::Message& request) {
+    auto answer = nlohmann::json::parse(R"({"state": {"last_seq": 0},
+        "cluster": {"leader": "a", "replicas": [{"name": "a"}, {"name": "c"}]}})");
+    if (request.subject.ends_with("GET.S"))
+      answer = {{"message", {{"seq", nlohmann::json::parse(request.payload).value("seq", 3)}}}};
+    return client.Deliver(request.reply, answer.dump());
+  });
+  JetstreamClients clients(std::chrono::seconds(30), {.is_cluster = true});
+  clients.Meet({server.port()});
+  EXPECT_EQ(std::get<verdict::Read>(clients.Do(scenario::Read{"S"}).outcome).deliveries.size(), 3U);
 }
 
 }  // namespace

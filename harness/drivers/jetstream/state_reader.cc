@@ -118,7 +118,7 @@ verdict::ConsumerReading ConsumerIn(const Json& info) {
 Status StateReader::ReadStreamCounters() {
   constexpr uint64_t kListedSpanMax = 100'000;
   const std::string endpoint = "STREAM.INFO." + reading_.stream;
-  ATREST_ASSIGN(const Json info, clients_.Ask(endpoint, nullptr));
+  ATREST_ASSIGN(const Json info, clients_.Query(endpoint, nullptr));
   config_ = PartOf(info, "config");
   reading_.settings.try_emplace("", SettingsIn(info));  // AllowDirect changes them afterwards.
   const verdict::StreamCounters& counters = reading_.counters = CountersIn(info);
@@ -130,7 +130,7 @@ Status StateReader::ReadStreamCounters() {
   if (counters.last + 1 - counters.first > kListedSpanMax) return {};
   reading_.has_deleted = true;
   if (counters.deleted == 0) return {};
-  ATREST_ASSIGN(const Json details, clients_.Ask(endpoint, {{"deleted_details", true}}));
+  ATREST_ASSIGN(const Json details, clients_.Query(endpoint, {{"deleted_details", true}}));
   client::StreamState state = client::StateIn(details);
   reading_.has_deleted = state.messages == counters.messages && state.last == counters.last;
   reading_.deleted = std::move(state.deleted);
@@ -150,7 +150,7 @@ Status StateReader::ReadConsumers() {
   for (const Json& listed : PartOf(names.body, "consumers")) {
     if (!listed.is_string()) continue;
     const std::string name = listed;
-    const auto info = clients_.Ask("CONSUMER.INFO." + reading_.stream + "." + name, nullptr);
+    const auto info = clients_.Query("CONSUMER.INFO." + reading_.stream + "." + name, nullptr);
     if (JetstreamClients::IsAnswer(info.status())) {
       reading_.withheld[name] = info.status().message();
       continue;
@@ -177,7 +177,7 @@ Status StateReader::AwaitPendingCounts() {
              [&]() -> Result<bool> {
                ATREST_TRY(ReadConsumers());
                ATREST_ASSIGN(const Json info,
-                             clients_.Ask("STREAM.INFO." + reading_.stream, nullptr));
+                             clients_.Query("STREAM.INFO." + reading_.stream, nullptr));
                reading_.is_whole = CountersIn(info) == reading_.counters;
                return !reading_.is_whole || std::ranges::all_of(reading_.consumers, is_settled);
              })
@@ -221,7 +221,7 @@ Status StateReader::AllowDirect() {
 
 Status StateReader::AwaitTimers() {
   if (!reading_.works_alone) return {};
-  ATREST_ASSIGN(const Json info, clients_.Ask("STREAM.INFO." + reading_.stream, nullptr));
+  ATREST_ASSIGN(const Json info, clients_.Query("STREAM.INFO." + reading_.stream, nullptr));
   config_ = PartOf(info, "config");
   if (PartOf(config_, "sealed") == true) return {};
   const auto have_fired = [&]() -> Result<bool> {

@@ -64,7 +64,7 @@ std::string ProbeSubjectOf(const Json& config, const std::string& filter) {
 }  // namespace
 
 Status WriteProber::Run() {
-  ATREST_ASSIGN(const Json info, clients_.Ask("STREAM.INFO." + reading_.stream, nullptr));
+  ATREST_ASSIGN(const Json info, clients_.Query("STREAM.INFO." + reading_.stream, nullptr));
   config_ = PartOf(info, "config");
   if (!KeepsProbe(config_)) return LeaveOut();
   // The consumer that is furthest ahead gets the first new sequence, which it might pass over.
@@ -100,8 +100,9 @@ Status WriteProber::ProbeStream() {
   const std::string subject = ProbeSubjectOf(config_, ">");
   if (subject.empty()) return {};
   ATREST_ASSIGN(verdict::WriteProbe probe, Publish(subject));
-  const auto stored = clients_.Ask("STREAM.MSG.GET." + reading_.stream, {{"seq", probe.sequence}});
-  if (!JetstreamClients::IsAnswer(stored.status())) ATREST_TRY(stored.status());
+  const auto stored =
+      clients_.Query("STREAM.MSG.GET." + reading_.stream, {{"seq", probe.sequence}});
+  if (!clients_.IsFinalAnswer(stored.status())) ATREST_TRY(stored.status());
   const auto message = stored.ok() ? client::MessageIn(stored.value()) : std::nullopt;
   probe.has_arrived = message && message->payload == kProbePayload;
   reading_.probes.push_back(std::move(probe));
@@ -127,7 +128,7 @@ Status WriteProber::ProbeConsumer(const verdict::ConsumerReading& consumer,
       if (read.deliveries.size() < fetch.max) break;
     }
     ATREST_ASSIGN(const Json info,
-                  clients_.Ask("CONSUMER.INFO." + fetch.stream + "." + fetch.consumer, nullptr));
+                  clients_.Query("CONSUMER.INFO." + fetch.stream + "." + fetch.consumer, nullptr));
     is_owed = !ConsumerIn(info).holds_back;
     return !is_owed;
   };
@@ -139,7 +140,7 @@ Status WriteProber::ProbeConsumer(const verdict::ConsumerReading& consumer,
 }
 
 Status WriteProber::ProbeOrigin(const Json& origin) {
-  const auto info = clients_.Ask("STREAM.INFO." + TextOf(origin, "name"), nullptr);
+  const auto info = clients_.Query("STREAM.INFO." + TextOf(origin, "name"), nullptr);
   if (JetstreamClients::IsAnswer(info.status())) return LeaveOut();
   ATREST_TRY(info.status());
   const Json& config = PartOf(info.value(), "config");
@@ -149,7 +150,7 @@ Status WriteProber::ProbeOrigin(const Json& origin) {
       TextOf(origin, "opt_start_time") > TextOf(info.value(), "created"))
     return LeaveOut();
   const std::string endpoint = "STREAM.INFO." + reading_.stream;
-  ATREST_ASSIGN(const Json before, clients_.Ask(endpoint, nullptr));
+  ATREST_ASSIGN(const Json before, clients_.Query(endpoint, nullptr));
   uint64_t copied = client::StateIn(before).last;
   if (!config_.contains("mirror")) {
     ATREST_ASSIGN(copied, clients_.LastSourced(reading_.stream, TextOf(origin, "name")));

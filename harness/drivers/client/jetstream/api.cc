@@ -33,12 +33,15 @@ Answered ReadAnswer(const std::string& payload) {
   return answered;
 }
 
-Status Answered::refusal(const std::string& what) const {
+bool IsTemporary(int error) {
   // In this order: incomplete results, temporarily unavailable, not the leader, stream offline,
   // consumer offline, and too many requests.
   constexpr std::array kTemporary = {10004, 10008, 10009, 10118, 10119, 10167};
-  const bool is_temporary = std::ranges::find(kTemporary, error) != kTemporary.end();
-  return Status(is_temporary ? Code::kIo : Code::kInvalid, what + ": " + why, error);
+  return std::ranges::find(kTemporary, error) != kTemporary.end();
+}
+
+Status Answered::refusal(const std::string& what) const {
+  return Status(IsTemporary(error) ? Code::kIo : Code::kInvalid, what + ": " + why, error);
 }
 
 std::string ApiSubject(const std::string& endpoint, const std::string& domain) {

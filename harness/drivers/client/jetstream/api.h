@@ -22,6 +22,9 @@ inline constexpr int kStreamNameInUse = 10058;
 inline constexpr int kStreamNotFound = 10059;
 inline constexpr int kWrongLastSequence = 10071;
 
+// Whether the error with this code passes by itself, as during an election.
+bool IsTemporary(int error);
+
 // The members of an answer are read with these.
 using nats::NumberOf;
 using nats::PartOf;
@@ -40,8 +43,7 @@ struct Answered {
   std::string error_text() const { return why + " (" + std::to_string(error) + ")"; }
   // Returns ok, or kInvalid with the error_text() and the error as its peer_code().
   Status status() const { return ok() ? Status() : Status(Code::kInvalid, error_text(), error); }
-  // Returns kIo if the error passes by itself, as during an election, and otherwise kInvalid. It
-  // requires !ok().
+  // Returns kIo if the error is temporary, and otherwise kInvalid. It requires !ok().
   Status refusal(const std::string& what) const;
 };
 Answered ReadAnswer(const std::string& payload);
