@@ -162,6 +162,7 @@ scenario::Scenario Generate(const Property& property, uint64_t seed,
   // Risky stories meet the known defects, so that one that has become worse is noticed.
   constexpr uint64_t kStoriesPerRiskyOne = 5;
   story.SetDefects(options.defects, Random(~seed).Below(kStoriesPerRiskyOne) == 0);
+  story.SetRelease(options.history.server);
   property.tell(story);
   story.MoveInto(scenario);
   if (is_spread) Spread(scenario, random);

@@ -16,6 +16,7 @@
 #include <utility>
 #include <vector>
 
+#include "harness/conformance/fuzz/generate/jetstream/features.h"
 #include "harness/scenario/scenario.h"
 #include "harness/scenario/step_order.h"
 #include "reference/base/random.h"
@@ -71,6 +72,12 @@ class Story {
   bool HasDefect(const char* defect) const { return defects_.contains(defect); }
   bool Avoids(const char* defect) const { return !is_risky_ && HasDefect(defect); }
 
+  // A JetStream server that names no release of nats-server is asked for every feature.
+  void SetRelease(Release release) { release_ = release; }
+  bool IsTooOldFor(Feature feature) const {
+    return kOldestRelease < release_ && release_ < IntroducedIn(feature);
+  }
+
   // Verbs. Stopping what does not run does nothing; Start ends what runs first.
   void Start(scenario::Settings settings);
   void Stop();
@@ -121,6 +128,7 @@ class Story {
   std::set<std::string> copies_;
   std::set<std::string> defects_;
   bool is_risky_ = false;
+  Release release_ = kNewestRelease;
   std::map<std::string, std::string> names_;  // of channels, by their capitals
   bool keeps_names_ = false;
   uint64_t texts_ = 0;

@@ -194,7 +194,8 @@ class Life {
     if (kind >= 60) {
       constexpr uint64_t kSmallBlocks = 120'000;  // of 32,000 bytes
       made.stream.max_bytes = kSmallBlocks;
-      made.stream.compressed = kind >= 75 && !story_.Avoids("js-23") && !story_.Avoids("js-43");
+      made.stream.compressed = kind >= 75 && !story_.IsTooOldFor(Feature::kCompression) &&
+                               !story_.Avoids("js-23") && !story_.Avoids("js-43");
       if (Happens(65)) made.stream.duplicate_window_ms = kOldStoreWindowMs;
     }
     made.may_have_removed = kind < 40 || kind >= 60;
@@ -221,6 +222,7 @@ class Life {
   }
 
   bool MayChangeKey() const {
+    if (story_.IsTooOldFor(Feature::kKeyChanges)) return false;
     return !story_.Avoids("js-18") ||
            (!events_.cluster && std::ranges::none_of(applications_, &Application::has_consumer));
   }

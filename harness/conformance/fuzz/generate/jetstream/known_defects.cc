@@ -16,7 +16,7 @@ constexpr AvoidedDefect kAvoidedDefects[] = {
     {"js-29", {2, 10, 0}, {2, 11, 6}},  {"js-43", {2, 10, 0}, {2, 11, 17}},
     {"js-51", {2, 14, 0}, kNotFixed},   {"js-52", {2, 9, 0}, {2, 10, 0}},
     {"js-54", {2, 9, 0}, {2, 12, 0}},   {"js-90", {2, 9, 0}, {2, 14, 0}},
-    {"js-142", {2, 9, 0}, {2, 11, 17}},
+    {"js-142", {2, 9, 0}, {2, 11, 17}}, {"js-12", {2, 9, 0}, {2, 11, 0}},
 };
 
 // On a single server, these releases lose an encrypted stream that they open without an index.
@@ -98,6 +98,9 @@ bool MayRestore(const Draft& draft) {
 bool MayKill(const Draft& draft) {
   if (draft.options.known_defects) return true;
   if (std::ranges::any_of(draft.streams, OverflowsWithoutIndex)) return false;
+  if (HasDefect(draft.release(), "js-12") &&
+      std::ranges::any_of(draft.streams, &StreamState::has_new_replicas))
+    return false;
   // Before 2.14, the record of a delete is lost with a last block that another delete empties.
   if (!draft.IsAtLeast(14) && std::ranges::any_of(draft.streams, &StreamState::has_deleted_last))
     return false;

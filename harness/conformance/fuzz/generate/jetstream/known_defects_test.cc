@@ -50,6 +50,52 @@ TEST(AvoidedDefectsTest, AStreamThatWouldOverflowWithoutItsIndexIsNotConverted) 
   EXPECT_FALSE(PrepareForConversion(draft, Feature::kCipherChanges));
 }
 
+TEST(AvoidedDefectsTest, OnlyAnOldClusterIsSparedAKillAfterAStreamHasGotNewReplicas) {
+  const auto has_such_kill = [](Release release, bool known_defects) {
+    HistoryOptions options{.cluster = true, .server = release};
+    options.known_defects = known_defects;
+    options.swarm = false;
+    options.features = {Feature::kKills, Feature::kTopology};
+    for (uint64_t seed = 0; seed < 10; ++seed) {
+      bool has_moved = false;
+      for (const scenario::Step& step : GenerateHistory(seed, options).steps) {
+        has_moved = has_moved || scenario::Is<scenario::MoveStream>(step.action);
+        if (has_moved && scenario::Is<scenario::Kill>(step.action)) return true;
+      }
+    }
+    return false;
+  };
+  EXPECT_FALSE(has_such_kill({2, 9, 10}, /*known_defects=*/false));
+  EXPECT_TRUE(has_such_kill({2, 9, 10}, /*known_defects=*/true));
+  EXPECT_TRUE(has_such_kill({2, 14, 5}, /*known_defects=*/false));
+}
+
+TEST(AvoidedDefectsTest, AStoryUsesOnlyWhatItsReleaseHas) {
+  const auto features_on = [](Release release) {
+    const auto property = std::ranges::find_if(Properties(), [](const Property& one) {
+      return std::string(one.id) == "property/jetstream/changes";
+    });
+    GenerateOptions options;
+    options.capabilities = {"jetstream", "file"};
+    options.history.server = release;
+    Features features;
+    for (uint64_t seed = 0; seed < 50; ++seed) {
+      const scenario::Settings* previous = nullptr;
+      for (const scenario::Step& step : Generate(*property, seed, options).steps) {
+        features.merge(FeaturesOf(step, previous));
+        if (const auto* start = scenario::As<scenario::Start>(step.action))
+          previous = &start->settings;
+      }
+    }
+    return features;
+  };
+  for (const Feature feature : {Feature::kCompression, Feature::kKeyChanges}) {
+    EXPECT_FALSE(features_on({2, 9, 10}).contains(feature));
+    EXPECT_TRUE(features_on({2, 10, 0}).contains(feature));
+    EXPECT_TRUE(features_on(ReleaseIn("a server without a version")).contains(feature));
+  }
+}
+
 // Counts the stories in which a step of the kind `trigger` meets an unreadable stream, and a step
 // of the kind `later` follows.
 size_t CountStories(const std::string& id, const std::string& defect, const char* trigger,

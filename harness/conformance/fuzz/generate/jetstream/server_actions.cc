@@ -234,6 +234,7 @@ void MoveReplica(Draft& draft, StreamState& stream) {
         return named.second.config.replicas != 0 || named.second.config.ephemeral;
       });
   if (stream.config.async_persist) return;
+  stream.has_new_replicas = true;
   if (are_all_replicated && draft.Chance(50)) {
     draft.AddFor(stream, scenario::RemovePeer{stream.config.stream});
   } else {

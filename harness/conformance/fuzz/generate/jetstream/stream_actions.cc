@@ -239,6 +239,7 @@ void ChangeOption(Draft& draft, StreamState& stream) {
     stream.was_compressed = true;
   } else if (choice < 75 && draft.options.cluster && !config.async_persist) {
     config.replicas = config.replicas == 1 ? kClusterNodes : 1;
+    if (config.replicas > 1) stream.has_new_replicas = true;
   } else if (choice >= 95 && is_plain) {
     config.deny_delete = true;
   } else if (choice >= 90 && is_plain && stream.was_written && !config.allow_schedules &&

@@ -80,6 +80,7 @@ struct StreamState {
   bool was_limited = false;  // A limit has removed a message, which leaves no record in a block.
   bool has_regained_room = false;  // Since then, something has made room for such a message.
   bool has_deleted_last = false;   // A client has deleted what was the last message.
+  bool has_new_replicas = false;   // It was scaled up or moved after its creation.
   // The messages that the limit per subject has removed, and their size.
   uint64_t superseded = 0;
   uint64_t superseded_bytes = 0;
