@@ -15,27 +15,33 @@ using verdict::Kind;
 // Shrinking first drops whole streams, kinds of steps and restarts, which is all that matters here.
 constexpr size_t kConfirmingExecutionsMax = 30;
 constexpr int64_t kConfirmingMs = 40'000;
-constexpr size_t kReproducingAttempts = 3;
+constexpr size_t kReproducingAttempts = 4;
+constexpr char kNotReproduced[] = "not reproduced";
 
-// The id of the defect that the same kind of failure matches in a smaller scenario, or "".
-std::string DefectWhenShrunk(const shrink::Bench& bench, const scenario::Scenario& scenario,
+// The id of the defect that the same kind of failure matches in a smaller scenario, or "". A race
+// may not show again, so the execution that has made the scenario the smallest is the one to judge.
+std::string DefectWhenShrunk(shrink::Bench bench, const scenario::Scenario& scenario,
                              const policy::DefectRecord& record,
                              const shrink::Fingerprint& fingerprint) {
+  std::string latest;
+  bench.sift = [&](const scenario::Scenario&, runner::Executed& executed) {
+    const verdict::Verdict verdict = VerdictOfCase(executed);
+    latest.clear();
+    for (const auto& [finding, match] : record.Match(verdict)) {
+      if (FingerprintOf({verdict, *finding}) != fingerprint) continue;
+      if (match.defect != nullptr) latest = match.defect->id;
+      break;
+    }
+  };
   env::SystemClock clock;
   const shrink::Limits limits = {kConfirmingExecutionsMax, kConfirmingMs, &clock};
-  const shrink::Minimum minimum = shrink::Minimise(
-      scenario, fingerprint, shrink::RunFor(bench, fingerprint, scenario, limits), limits, nullptr);
-  for (size_t attempt = 0; attempt < kReproducingAttempts; ++attempt) {
+  std::string shown = kNotReproduced;
+  for (size_t attempt = 0; attempt < kReproducingAttempts && shown == kNotReproduced; ++attempt) {
     runner::RenewPieceTime();
-    const auto executed = shrink::ExecuteOn(bench, minimum.scenario, /*all_oracles=*/true);
-    if (!executed.ok()) break;
-    const verdict::Verdict verdict = VerdictOfCase(executed.value());
-    for (const auto& [finding, match] : record.Match(verdict)) {
-      if (FingerprintOf({verdict, *finding}) == fingerprint)
-        return match.defect == nullptr ? "" : match.defect->id;
-    }
+    shrink::Minimise(scenario, fingerprint, shrink::RunFor(bench, fingerprint, scenario, limits),
+                     limits, [&](const shrink::Minimum&) { shown = latest; });
   }
-  return "";
+  return shown;
 }
 
 }  // namespace
@@ -73,13 +79,20 @@ shrink::Fingerprint FingerprintOf(const policy::Failure& failure) {
 void ConfirmByShrinking(const shrink::Bench& bench, const scenario::Scenario& scenario,
                         const verdict::Verdict& observed, const policy::DefectRecord& record,
                         int64_t case_ms, policy::Question& question) {
+  std::vector<shrink::Fingerprint> tried;
   for (const auto& [finding, match] : record.Match(observed)) {
     // One defect often shows in several ways, and one answer settles them all.
     if (!match.needs_shrinking || question.when_shrunk.contains(match.defect->id)) continue;
     const shrink::Fingerprint fingerprint = FingerprintOf({observed, *finding});
+    if (std::ranges::count(tried, fingerprint) > 0) continue;
     const auto shown = runner::DoApart(kConfirmingMs + case_ms, [&] {
       return DefectWhenShrunk(bench, scenario, record, fingerprint);
     });
+    // The failure is new in this attempt, and a later attempt may still settle the question.
+    if (shown.ok() && shown.value() == kNotReproduced) {
+      tried.push_back(fingerprint);
+      continue;
+    }
     const std::vector<const suite::Defect*> present = record.Present();
     const auto defect =
         std::ranges::find(present, shown.ok() ? shown.value() : "", &suite::Defect::id);
