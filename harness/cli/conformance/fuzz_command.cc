@@ -486,8 +486,9 @@ ExitCode Fuzz(FuzzArguments arguments) {
                          .is_verbose = arguments.verbose},
                         baseline, arguments.target, has_only_rounds, arguments.jobs, report);
   }
-  if (has_only_rounds) arguments.jobs.cases = 0;
+  if (has_only_rounds || !report.compared.error.empty()) arguments.jobs.cases = 0;
   const auto outcome = RunCases(cases, arguments.jobs);
+  if (!report.compared.error.empty()) outcome->failed = Status(Code::kIo, report.compared.error);
   report.outcome = outcome.get();
   if (driver::SetupError().ok()) ReduceFailures(arguments, cases, *outcome, report);
   if (!options.stores.empty()) (void)files.RemoveAll(options.stores);

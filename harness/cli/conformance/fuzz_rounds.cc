@@ -1,7 +1,6 @@
 #include "harness/cli/conformance/fuzz_rounds.h"
 
 #include <algorithm>
-#include <iostream>
 #include <nlohmann/json.hpp>
 #include <sstream>
 
@@ -88,16 +87,15 @@ void CompareWithBaseline(compare::Plan plan, const TargetArguments& baseline,
   };
   std::ostringstream text;
   compare::PrintDifferences(result, plan, repeat, text);
-  if (!result.error.empty()) {
-    std::cout << text.str();
-    throw CommandError{verdict::ExitCode::kHarnessFailed, result.error};
-  }
   const size_t regressions = result.Count(compare::Weight::kCounts);
   const bool is_decided =
       regressions + result.whole_rounds > 0 || 2 * result.compared > result.steps;
-  report.compared = {regressions, is_decided, text.str(),
+  report.compared = {regressions,
+                     is_decided,
+                     text.str(),
                      result.histories == 0 ? "" : compare::ShareText(result),
-                     JsonText(compare::JsonOf(result, repeat))};
+                     JsonText(compare::JsonOf(result, repeat)),
+                     result.error};
 }
 
 }  // namespace atrest::cli

@@ -69,6 +69,12 @@ class TwoBuildsTest(ProgramTest):
         self.assertIn("improvement",
                       self.ended(0, *ROUND, "--server", SERVER, "--baseline", baseline).stdout)
 
+    def test_a_regression_behind_an_improvement_is_examined_after_the_time_is_over(self):
+        baseline = damaging(self, "baseline", "rm -rf S1")
+        build = damaging(self, "build", "rm -f S2/msgs/*")
+        done = self.ended(1, *ROUND, "--time", 2, "--server", build, "--baseline", baseline)
+        self.assertIn("improvement", done.stdout)
+
 
 if __name__ == "__main__":
     unittest.main()

@@ -47,6 +47,7 @@ struct Report {
     std::string text;
     std::string totals;
     std::string json;
+    std::string error;  // Why it has broken off.
   } compared;
 };
 

@@ -1,6 +1,7 @@
 #include "harness/conformance/fuzz/compare/comparison.h"
 
 #include <algorithm>
+#include <iterator>
 #include <map>
 #include <nlohmann/json.hpp>
 #include <optional>
@@ -23,13 +24,14 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Mismatch, field, left, right)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Difference, step, mismatch, kind)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Blame, finding, defects, is_on_record, has_new_panic, is_decided)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Divergence, case_text, steps, seed, is_dense, difference, blames,
-                                   weight, is_steady, needs_shrinking)
+                                   weight, is_steady, stage)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Comparison, cases, idle, histories, whole_rounds, steps,
-                                   compared, unsteady, doubt, notices, trace, divergences)
+                                   compared, unsteady, doubt, notices, trace, divergences, error)
 
 namespace {
 
 using CaseKind = CaseReport::Kind;
+using Stage = Divergence::Stage;
 
 void AddPart(const Comparison& part, Comparison& whole) {
   for (size_t i = 0; i < part.cases.size(); ++i) whole.cases[i] += part.cases[i];
@@ -53,6 +55,24 @@ void KeepOneOfEach(std::vector<Divergence>& all) {
   std::set<std::pair<Weight, std::string>> seen;
   std::erase_if(
       all, [&](const auto& it) { return !seen.emplace(it.weight, it.difference.kind).second; });
+}
+
+std::vector<Divergence> TakeAt(Stage stage, Comparison& comparison) {
+  const auto is_at_stage = [&](const Divergence& it) { return it.stage == stage; };
+  std::vector<Divergence> taken;
+  std::ranges::copy_if(comparison.divergences, std::back_inserter(taken), is_at_stage);
+  std::erase_if(comparison.divergences, is_at_stage);
+  return taken;
+}
+
+bool HasSteady(const Comparison& comparison, const std::string& kind) {
+  return std::ranges::any_of(comparison.divergences, [&](const Divergence& it) {
+    return it.is_steady && it.difference.kind == kind;
+  });
+}
+
+bool IsCutOff(const Comparison& comparison) {
+  return runner::Interruption::Signal() != 0 || !comparison.error.empty();
 }
 
 class Comparer {
@@ -86,16 +106,12 @@ class Comparer {
     } else if (rounds > 0) {
       all.notices.insert("No dense histories were run, because the cases have failed already.");
     }
-    std::vector<Divergence> unshrunk = all.divergences;
-    std::erase_if(unshrunk, std::not_fn(&Divergence::needs_shrinking));
-    std::erase_if(all.divergences, std::mem_fn(&Divergence::needs_shrinking));
-    KeepOneOfEach(unshrunk);
-    const auto turns = static_cast<int64_t>((unshrunk.size() + plan_.jobs - 1) / plan_.jobs);
-    const auto shrink = [&](size_t i) { return Shrink(unshrunk[i], plan_.shrink_ms / turns); };
-    ATREST_ASSIGN(Comparison shrunk, InJobs(unshrunk.size(), shrink, [] { return false; }, {}));
-    if (runner::Interruption::Signal() != 0 || !shrunk.error.empty())
-      AddPart({.divergences = unshrunk}, shrunk);
-    AddPart(shrunk, all);
+    std::vector<Divergence> unexamined = TakeAt(Stage::kUnexamined, all);
+    ATREST_TRY(ShrinkEachKind(all));
+    if (all.Count(Weight::kCounts) == 0 && !IsCutOff(all)) {
+      ATREST_TRY(ExamineNewKinds(std::move(unexamined), all));
+      ATREST_TRY(ShrinkEachKind(all));
+    }
     for (Divergence& divergence : all.divergences) ATREST_TRY(Save(divergence));
     KeepOneOfEach(all.divergences);
     return all;
@@ -114,7 +130,11 @@ class Comparer {
     if (outcome.difference) report.kind = CaseKind::kDifferent;
     report.difference = outcome.difference.value_or(Difference());
     report.first = std::move(outcome);
-    return OfReport(one, report);
+    Comparison all = OfReport(one, report);
+    for (const Divergence& seen : TakeAt(Stage::kUnexamined, all)) {
+      if (all.Count(Weight::kCounts) == 0) AddPart(ExamineAlone(seen), all);
+    }
+    return all;
   }
 
  private:
@@ -146,6 +166,37 @@ class Comparer {
     return all;
   }
 
+  // If the shortest example of a kind proves to be a race, another one takes its place.
+  Status ShrinkEachKind(Comparison& all) {
+    constexpr int kExamplesMax = 3;
+    std::vector<Divergence> waiting = TakeAt(Stage::kUnshrunk, all);
+    for (int i = 0; i < kExamplesMax && !waiting.empty() && (i == 0 || !IsCutOff(all)); ++i) {
+      std::vector<Divergence> chosen = waiting;
+      KeepOneOfEach(chosen);
+      const auto turns = static_cast<int64_t>((chosen.size() + plan_.jobs - 1) / plan_.jobs);
+      const auto shrink = [&](size_t at) { return Shrink(chosen[at], plan_.shrink_ms / turns); };
+      ATREST_ASSIGN(Comparison shrunk, InJobs(chosen.size(), shrink, [] { return false; }, {}));
+      if (IsCutOff(shrunk)) AddPart({.divergences = chosen}, shrunk);
+      for (Divergence& divergence : shrunk.divergences) divergence.stage = Stage::kFinal;
+      std::erase_if(waiting, [&](const Divergence& it) {
+        return HasSteady(shrunk, it.difference.kind) ||
+               std::ranges::count(chosen, it.case_text, &Divergence::case_text) > 0;
+      });
+      AddPart(shrunk, all);
+    }
+    return {};
+  }
+
+  // No comparison may pass with a kind of difference that it has not examined, however late it is.
+  Status ExamineNewKinds(std::vector<Divergence> seen, Comparison& all) {
+    std::erase_if(seen, [&](const Divergence& it) { return HasSteady(all, it.difference.kind); });
+    KeepOneOfEach(seen);
+    const auto examine = [&](size_t at) { return ExamineAlone(seen[at]); };
+    ATREST_ASSIGN(const Comparison part, InJobs(seen.size(), examine, [] { return false; }, {}));
+    AddPart(part, all);
+    return {};
+  }
+
   Divergence Described(const Case& one, const Difference& difference) const {
     return {PrintCase(one), campaign::StepLines(one.scenario),
             one.seed,       one.is_dense,
@@ -156,34 +207,45 @@ class Comparer {
     if (!std::exchange(knows_blocks_, true)) kinship_.has_same_blocks = HaveSameBlocks(pair_);
     Divergence divergence = Described(found.one, found.difference);
     divergence.weight = WeightOf(divergence.blames, kinship_);
+    if (divergence.weight != Weight::kNotice) divergence.stage = Stage::kUnshrunk;
     return divergence;
   }
 
+  static Divergence Unconfirmed(const Case& one, Difference seen, Stage stage) {
+    seen.step = std::min(seen.step, one.scenario.steps.size() - 1);
+    return {.case_text = PrintCase(one),
+            .steps = campaign::StepLines(one.scenario),
+            .seed = one.seed,
+            .is_dense = one.is_dense,
+            .difference = std::move(seen),
+            .weight = Weight::kNotice,
+            .is_steady = false,
+            .stage = stage};
+  }
+
   // Either server may have a race, so this does not count. It is named and saved all the same.
-  static void Dismiss(const Case& one, const Difference& seen, Comparison& part) {
-    ++part.unsteady;
-    part.divergences.push_back({.case_text = PrintCase(one),
-                                .steps = campaign::StepLines(one.scenario),
-                                .seed = one.seed,
-                                .is_dense = one.is_dense,
-                                .difference = seen,
-                                .weight = Weight::kNotice,
-                                .is_steady = false});
-    part.divergences.back().difference.step = std::min(seen.step, one.scenario.steps.size() - 1);
+  static Comparison Dismissed(const Case& one, const Difference& seen) {
+    return {.unsteady = 1, .divergences = {Unconfirmed(one, seen, Stage::kFinal)}};
   }
 
   Isolation Examine(const Case& one, const PairOutcome& outcome, Comparison& part) {
     Isolation isolation = Isolate(one, outcome, pair_, [this] { return IsLate(); });
-    for (const Difference& seen : isolation.unsteady)
-      Dismiss(PartOfRound(one, {seen.history}, seen.step), seen, part);
-    if (isolation.unexamined > 0)
-      part.notices.insert(
-          "Some differences were not examined, for their number or for lack of time.");
-    for (const Isolated& found : isolation.steady) {
-      Divergence& divergence = part.divergences.emplace_back(Weighed(found));
-      divergence.needs_shrinking = divergence.weight != Weight::kNotice;
-    }
+    const auto alone = [&](const Difference& it) {
+      return PartOfRound(one, {it.history}, it.step);
+    };
+    for (const Difference& seen : isolation.unsteady) AddPart(Dismissed(alone(seen), seen), part);
+    for (const Difference& seen : isolation.unexamined)
+      part.divergences.push_back(Unconfirmed(alone(seen), seen, Stage::kUnexamined));
+    for (const Isolated& found : isolation.steady) part.divergences.push_back(Weighed(found));
     return isolation;
+  }
+
+  Comparison ExamineAlone(const Divergence& seen) {
+    const auto one = LoadCase("a difference", seen.case_text, pair_.suite.requirements());
+    if (!one.ok()) return {.error = one.status().message()};
+    const auto steady = SteadyDifference(one.value(), pair_, seen.difference.kind);
+    if (!steady) return Dismissed(one.value(), seen.difference);
+    return {.divergences = {Weighed({one.value(), *steady})}};
   }
 
   Comparison OfCase(uint64_t number) {
@@ -252,7 +314,7 @@ class Comparer {
   }
 
   static void NoteUnsteadyEnd(const Case& round, const Difference& end, Comparison& part) {
-    Dismiss(PartOfRound(round, HistoriesOf(round), end.step), end, part);
+    AddPart(Dismissed(PartOfRound(round, HistoriesOf(round), end.step), end), part);
     part.notices.insert("One server ended the round of seed " + std::to_string(round.seed) +
                         ", but did not do so again: " + end.mismatch.left + " against " +
                         end.mismatch.right + ".");
@@ -264,11 +326,7 @@ class Comparer {
     const std::optional<Isolated> shrunk =
         Shrunk({one.value(), found.difference}, pair_,
                {plan_.shrink_runs, limit_ms, limit_ms > 0 ? &clock_ : nullptr});
-    if (!shrunk) {
-      Comparison part;
-      Dismiss(one.value(), found.difference, part);
-      return part;
-    }
+    if (!shrunk) return Dismissed(one.value(), found.difference);
     // The model may know too little about the smaller case to repeat its objection.
     const Divergence smaller = Weighed(*shrunk);
     const bool is_unjudged =

@@ -43,7 +43,7 @@ struct Divergence {
   Blames blames = {};
   Weight weight = Weight::kCounts;
   bool is_steady = true;
-  bool needs_shrinking = false;
+  enum class Stage { kUnexamined, kUnshrunk, kFinal } stage = Stage::kFinal;
   std::string file = {};  // Empty unless it is saved.
 };
 

@@ -15,30 +15,6 @@ namespace {
 constexpr size_t kExaminationsMax = 8;
 constexpr size_t kExaminationsOfKindMax = 2;
 
-// The servers take turns at going first, because the second has more time for background work.
-std::optional<Difference> SteadyDifference(const Case& one, const Pair& pair,
-                                           const std::string& kind) {
-  constexpr int kRepetitions = 4;
-  constexpr int kMissesMax = 1;
-  constexpr int kSelfComparisons = 2;
-  std::optional<Difference> first;
-  for (int shown = 0, missed = 0; shown < kRepetitions;) {
-    const bool is_turned = shown % 2 == 1;
-    auto seen = DifferenceIn(one, is_turned ? pair.Of(pair.right, pair.left) : pair, kind);
-    if (seen && is_turned) std::swap(seen->mismatch.left, seen->mismatch.right);
-    if (!first) first = seen;
-    if (seen && first && seen->step == first->step && seen->mismatch.left == first->mismatch.left) {
-      ++shown;
-    } else if (++missed > kMissesMax) {
-      return std::nullopt;
-    }
-  }
-  for (int i = 0; i < kSelfComparisons; ++i) {
-    if (DifferenceIn(one, pair.Of(pair.left, pair.left), kind)) return std::nullopt;
-  }
-  return first;
-}
-
 // Any stream can make a server panic or stall, also in the step of another.
 std::set<std::string> HistoriesBehind(const Case& round, const Difference& difference,
                                       const Pair& pair) {
@@ -86,6 +62,30 @@ std::optional<Difference> DifferenceIn(const Case& one, const Pair& pair, const 
   return found == outcome.others.end() ? std::nullopt : std::optional(*found);
 }
 
+// The servers take turns at going first, because the second has more time for background work.
+std::optional<Difference> SteadyDifference(const Case& one, const Pair& pair,
+                                           const std::string& kind) {
+  constexpr int kRepetitions = 4;
+  constexpr int kMissesMax = 1;
+  constexpr int kSelfComparisons = 2;
+  std::optional<Difference> first;
+  for (int shown = 0, missed = 0; shown < kRepetitions;) {
+    const bool is_turned = shown % 2 == 1;
+    auto seen = DifferenceIn(one, is_turned ? pair.Of(pair.right, pair.left) : pair, kind);
+    if (seen && is_turned) std::swap(seen->mismatch.left, seen->mismatch.right);
+    if (!first) first = seen;
+    if (seen && first && seen->step == first->step && seen->mismatch.left == first->mismatch.left) {
+      ++shown;
+    } else if (++missed > kMissesMax) {
+      return std::nullopt;
+    }
+  }
+  for (int i = 0; i < kSelfComparisons; ++i) {
+    if (DifferenceIn(one, pair.Of(pair.left, pair.left), kind)) return std::nullopt;
+  }
+  return first;
+}
+
 Isolation Isolate(const Case& performed, const PairOutcome& outcome, const Pair& pair,
                   const std::function<bool()>& is_late) {
   Isolation isolation;
@@ -105,7 +105,7 @@ Isolation Isolate(const Case& performed, const PairOutcome& outcome, const Pair&
        SuspectsAmong(outcome.others, performed.is_dense ? HistoriesOf(performed).size() : 1)) {
     if (++tries[suspect.kind] > kExaminationsOfKindMax) continue;
     if (++examined > kExaminationsMax || (examined > 1 && is_late())) {
-      ++isolation.unexamined;
+      isolation.unexamined.push_back(suspect);
     } else if (examine(suspect, performed.is_dense && suspect.history.empty())) {
       tries[suspect.kind] = kExaminationsOfKindMax;
     } else {

@@ -21,8 +21,8 @@ struct Isolated {
 
 struct Isolation {
   std::vector<Isolated> steady = {};
-  std::vector<Difference> unsteady = {};  // Of `outcome.others`.
-  size_t unexamined = 0;                  // Their kinds were too many, or the time was over.
+  std::vector<Difference> unsteady = {};    // Of `outcome.others`.
+  std::vector<Difference> unexamined = {};  // Their kinds were too many, or the time was over.
 };
 
 // Examines each kind of `outcome.others`, and in a round also the difference that has ended it.
@@ -31,6 +31,10 @@ Isolation Isolate(const Case& performed, const PairOutcome& outcome, const Pair&
 
 // Performs the case, and returns its first difference of this kind.
 std::optional<Difference> DifferenceIn(const Case& one, const Pair& pair, const std::string& kind);
+
+// Like DifferenceIn, if that recurs in several executions.
+std::optional<Difference> SteadyDifference(const Case& one, const Pair& pair,
+                                           const std::string& kind);
 
 // The smallest case that is steady too. There is none if not even `found` is so a second time.
 std::optional<Isolated> Shrunk(const Isolated& found, const Pair& pair,
