@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <iostream>
+#include <utility>
 
 #include "harness/cli/conformance/run_reporters.h"
 #include "harness/conformance/report/console_text.h"
@@ -19,12 +20,13 @@ void CampaignProgress::Update(uint64_t done, uint64_t planned, const std::string
   constexpr double kRedrawSeconds = 0.2;
   constexpr double kQuietSecondsMax = 60;
   const double seconds = static_cast<double>(clock_.NowNs() - began_ns_) / 1e9;
+  if (std::exchange(done_, done) != done && done > 0)
+    end_seconds_ = seconds * static_cast<double>(planned) / static_cast<double>(done);
   if (seconds < due_) return;
   due_ = seconds + (style_.is_terminal ? kRedrawSeconds : std::min(seconds, kQuietSecondsMax));
-  double left =
-      done == 0 ? 0 : seconds * static_cast<double>(planned - done) / static_cast<double>(done);
-  if (limit_seconds_ > 0 && (done == 0 || left > limit_seconds_ - seconds))
-    left = limit_seconds_ - seconds;
+  const bool is_limited = limit_seconds_ > 0 && (done == 0 || end_seconds_ > limit_seconds_);
+  // One slow case can outlast the estimate, and nothing is promised from then on.
+  const double left = (is_limited ? limit_seconds_ : end_seconds_) - seconds;
   const std::string line = std::to_string(done) + " of " + std::to_string(planned) + " " + what +
                            (left >= 1 ? ", about " + report::DurationText(left) + " left" : "");
   if (style_.is_terminal) {

@@ -30,6 +30,8 @@ class CampaignProgress {
   env::SystemClock clock_;
   const int64_t began_ns_ = clock_.NowNs();
   double due_ = style_.is_terminal ? 0 : kFirstLineSeconds;
+  uint64_t done_ = 0;
+  double end_seconds_ = 0;  // As estimated when `done_` last changed.
 };
 
 }  // namespace atrest::cli
