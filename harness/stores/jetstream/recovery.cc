@@ -251,7 +251,9 @@ class Recoverer {
                                              rules_.retention == Retention::kLimits &&
                                              !rules_.is_replica && files_.block_indexes.empty();
     uint64_t end = may_have_dropped_tombstones ? EndOfLostTombstones(files_, scan_) : 0;
-    if (HasLostIndexesInUpgrade(files_)) end = UINT64_MAX;
+    // A stream that refuses new messages exceeds its limit only if a kill has undone removals.
+    const bool never_evicts = rules_.discards_new && per_subject == 0;
+    if (HasLostIndexesInUpgrade(files_) || never_evicts) end = UINT64_MAX;
     if (end == 0) return {};
     MessageFates loaded = fates_;
     if (per_subject == 1 || (per_subject > 0 && rules_.is_bucket))
@@ -260,7 +262,7 @@ class Recoverer {
     loaded.ForEach([&](const HeldMessage& it, std::optional<Removal> removal) {
       if (!removal && it.sequence < end && !IsProvenRemoved(it)) uncertain.Add(it.sequence);
     });
-    return uncertain;
+    return never_evicts ? uncertain.Without(finished_) : uncertain;
   }
 
   void ApplyLimitsAndAge() {

@@ -172,6 +172,15 @@ TEST(RecoveryTest, AStreamThatDiscardsNewMessagesKeepsItsOldOnes) {
   EXPECT_EQ(Shown(stream.Start(k2910).served), "2-3");
 }
 
+TEST(RecoveryTest, WhatAStartEvictsDespiteDiscardNewIsInDoubtUnlessItWasAcknowledged) {
+  MadeStream stream(R"("max_msgs":2,"discard":"new","retention":"workqueue",)");
+  stream.Publish(1, 1, 3);
+  EXPECT_EQ(stream.Start(k2910).doubts, (Doubts{{Doubt::kLikelyEvicted, Sequences::Of({1})}}));
+  EXPECT_EQ(stream.Start(k21029).doubts, Doubts());
+  stream.Consume("all", "*", 1, 1, {});
+  EXPECT_EQ(stream.Start(k2910).doubts, Doubts());
+}
+
 TEST(RecoveryTest, ALimitThatRejectsNewMessagesHasNotRemovedOldOnes) {
   MadeStream stream(R"("max_msgs_per_subject":2,"discard":"new","discard_new_per_subject":true,)");
   stream.Publish(1, 1, 3);

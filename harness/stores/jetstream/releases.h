@@ -134,6 +134,8 @@ inline constexpr Release kSeries15 = Since(15, 0);
 inline constexpr Release kRebuildsFromLog = Since(15, 0);
 inline constexpr Release kStartsGroupsOverLimit = Since(15, 0);    // Regardless of max_ha_assets.
 inline constexpr Release kReadsUnitAndDigitAsText = Since(15, 0);  // Such as the key 3e7f0a.
+// It does not return to an older configuration of a stream while it replays the metadata log.
+inline constexpr Release kKeepsRaisedLimits = Since(15, 0);
 inline constexpr Release kWritesMessageArchives = Since(15, 0);
 // It keeps their positions in sources.db, and recognises an origin by its creation time.
 inline constexpr Release kTracksSources = Since(15, 0);

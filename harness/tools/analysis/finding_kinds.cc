@@ -239,6 +239,7 @@ constexpr FindingKind kFindingKinds[] = {
     {"replay-crashes-server"},
     {"replay-empties-replica"},
     {"replay-forgets-stream"},
+    {"replay-lowers-limit"},
     {"replay-purges-messages"},
     {"replay-purges-stream"},
     {"replay-repeats-messages"},

@@ -86,6 +86,19 @@ TEST_F(ClusterNodeAnalysis, Release29EmptiesAReplicaThatWasAdded) {
   EXPECT_THAT(Problems({2, 9, 10}), ElementsAre("replay-empties-replica"));
 }
 
+// The limits of all five streams were lifted, and only ROOMY is still within its old ones.
+TEST_F(ClusterNodeAnalysis, SomeReleasesApplyALimitThatWasRaised) {
+  tree_ = {};
+  Load("fixtures/jetstream-cluster/raised-2.14.5/n0", "");
+  EXPECT_THAT(Problems({2, 14, 5}), testing::Each("replay-lowers-limit"));
+  std::vector<bool> is_certain;
+  is_certain.reserve(analysis_.streams.size());
+  for (const auto& stream : analysis_.streams)
+    is_certain.push_back(stream.served_at_first_start.has_value());
+  EXPECT_THAT(is_certain, ElementsAre(false, false, false, true, false));
+  EXPECT_THAT(Problems({2, 15, 1}), IsEmpty());
+}
+
 TEST_F(ClusterNodeAnalysis, ReportsALogThatIsCut) {
   Bytes log = tree_.At(group_ + "msgs/1.blk");
   log.resize(log.size() - 5);

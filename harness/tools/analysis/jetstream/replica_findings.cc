@@ -110,11 +110,44 @@ class ReplicaCheck {
       return stream_.Lose(UINT64_MAX, 1);
     }
     CheckLoggedUpdates(metadata);
+    CheckFormerLimits(metadata);
     for (const js::ConsumerFiles& consumer : facts_.files.consumers) {
       const bool is_durable = nats::ConsumerSettings(consumer.meta.json).is_durable();
       if (is_durable && !assigned->consumers.contains(consumer.name))
         ReportOrphan(metadata, consumer.name);
     }
+  }
+
+  // The scan has sizes, subjects and ages only for the present limits, so this errs towards yes.
+  bool MayExceed(const js::StreamRules& former) const {
+    const auto exceeds = [&](auto amount, auto limit) {
+      const auto present = facts_.scan.rules.*limit;
+      return former.*limit > 0 && (present == 0 || present > former.*limit) &&
+             amount > former.*limit;
+    };
+    const uint64_t count = stream_.recovery.served.size();
+    uint64_t bytes = 0;
+    for (const js::BlockScan& block : facts_.scan.blocks) bytes += block.file_bytes;
+    if (tail_.messages > 0 ||
+        std::ranges::any_of(facts_.scan.blocks, &js::BlockScan::is_compressed))
+      bytes = UINT64_MAX;
+    return count > 0 && (exceeds(count, &js::StreamRules::max_messages) ||
+                         exceeds(count, &js::StreamRules::max_messages_per_subject) ||
+                         exceeds(bytes, &js::StreamRules::max_bytes) ||
+                         exceeds(INT64_MAX, &js::StreamRules::max_age_ns));
+  }
+
+  void CheckFormerLimits(const js::MetaGroup& metadata) {
+    const auto former = metadata.updated.find(name_);
+    if (former == metadata.updated.end() || stream_.release >= release::kKeepsRaisedLimits ||
+        !MayExceed(js::RulesOf(former->second)))
+      return;
+    Add("replay-lowers-limit", Effect::kUnpredictable,
+        "A limit of the stream was raised after the last snapshot of the cluster metadata. At "
+        "their start, releases before 2.15 apply the old limit again, and DELETE the messages that "
+        "exceed it (js-146).")
+        .advice = "Write a store for a single server from the directories of all nodes.";
+    stream_.served_first = stream_.served_second = std::nullopt;
   }
 
   void CheckLoggedUpdates(const js::MetaGroup& metadata) {

@@ -166,6 +166,11 @@ def kill_after_a_replica_was_added(_: Bench) -> Arguments:
     return inspect(CLUSTERS / "scaled-2.9.10/n1", release="2.9.10")
 
 
+@sample("replay-lowers-limit:unpredictable")
+def kill_after_a_limit_was_raised(_: Bench) -> Arguments:
+    return inspect(CLUSTERS / "raised-2.14.5/n0", release="2.14.5")
+
+
 @sample("replay-crashes-server:no_start")
 def kill_after_a_stream_was_sealed(bench: Bench) -> Arguments:
     node = first_node(bench, "2.9.10")
