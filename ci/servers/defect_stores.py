@@ -71,6 +71,7 @@ MOMENTS = {
     "upgrade/emptied_plaintext_stream": Moment(evicted=(1, 2)),
 }
 NOT_TRIED = {
+    "cluster/slow/leaders_removed",  # The running cluster does the harm, and not a start.
     "copies/filtered_source_of_queue",  # The running server does the harm, and not a start.
     "mqtt/qos2_restart",  # MQTT acknowledges no sequences.
     "purges/keep_after_last_deleted",  # The purge itself does the harm, and not a start.

@@ -327,7 +327,9 @@ class FactCollector {
     StreamRecord* stream = Touch(put.stream, {"publish", "removal", "rollup"});
     if (stream == nullptr || !IsDone()) return;
     stream->was_written = true;
-    stream->AddRecord(put.data.size());
+    for (const Publish& publish : WritesOf(put).publishes) {
+      for (const std::string& payload : publish.payloads) stream->AddRecord(payload.size());
+    }
   }
 
   void ApplyToStream(const RemoveObject& removal) { Touch(removal.stream, {"removal", "rollup"}); }

@@ -41,6 +41,8 @@ constexpr BoundRow kBoundTable[] = {
     {Bound::kRemovedEarlier, kOfMessages, "removed_earlier"},
     {Bound::kSubjectOfRemoval, kOfMessages, "subject_of_removal"},
     {Bound::kCrowdedOut, kOfMessages, "crowded_out"},
+    {Bound::kCrowdedByDeleted, kOfMessages, "crowded_by_deleted"},
+    {Bound::kOverFormerLimit, kOfMessages, "over_former_limit"},
     {Bound::kDeadLetters, kOfMessages, "dead_letters"},
     {Bound::kBeforeCopied, kOfMessages, "before_copied"},
     {Bound::kCopies, kOfMessages, "copies"},

@@ -30,6 +30,8 @@ enum class Bound {
   kRemovedEarlier,
   kSubjectOfRemoval,
   kCrowdedOut,
+  kCrowdedByDeleted,
+  kOverFormerLimit,
   kDeadLetters,
   kBeforeCopied,
   kCopies,

@@ -9,6 +9,7 @@
 
 #include "harness/conformance/suite/server_runs.h"
 #include "harness/conformance/suite/variants.h"
+#include "harness/scenario/kinds.h"
 #include "harness/scenario/loader.h"
 #include "harness/scenario/needs.h"
 #include "reference/base/random.h"
@@ -52,6 +53,17 @@ bool ReproducesOneOf(const std::vector<const suite::Defect*>& defects, const std
   });
 }
 
+// With js-18, a cluster needs its first key for good, and no node starts without it.
+bool GivesUpPreviousKey(const Scenario& history) {
+  std::optional<std::string> previous;
+  return std::ranges::any_of(history.steps, [&](const scenario::Step& step) {
+    const auto* start = scenario::As<scenario::Start>(step.action);
+    if (start == nullptr) return false;
+    if (!previous) previous = start->settings.previous_key;
+    return previous != start->settings.previous_key;
+  });
+}
+
 std::optional<Scenario> ShippedHistory(const std::string& id, const suite::Suite& suite,
                                        const suite::VariantTarget& target, Random& random) {
   const auto text = suite.TextOf(id);
@@ -83,6 +95,8 @@ Scenario DrawVariant(const generate::Property& property, uint64_t seed,
         is_shipped ? ShippedHistory(ids.value()[drawn % ids.value().size()], suite, target, random)
                    : suite::AsHistory(generate::Generate(property, drawn, options));
     if (!history || suite::RunsOf(*history).empty() || ReproducesOneOf(known, history->id))
+      continue;
+    if (is_in_cluster && options.defects.contains("js-18") && GivesUpPreviousKey(*history))
       continue;
     for (int j = 0; j < kMarkDrawsMax; ++j) {
       const std::string marks = DrawMarks(*history, is_in_cluster, is_nats, random);

@@ -120,6 +120,30 @@ TEST_F(HistoryVariantsTest, TheCiJobLeavesAVariantOutOnlyForTheReleasesBeforeIts
   EXPECT_TRUE(suite_.LoadCiVariants("nats-server: v2.14.5").value().contains(id));
 }
 
+TEST_F(HistoryVariantsTest, AClusterKeepsThePreviousKeyWithoutWhichItIsKnownNotToStart) {
+  const auto gives_it_up = [&](const std::string& defect) {
+    generate::GenerateOptions options{20, {"file", "kill", "nodes", "jetstream"}, {.steps = 60}};
+    options.history.swarm = false;
+    options.history.features = {generate::Feature::kStops, generate::Feature::kKeyChanges};
+    options.defects = {defect};
+    const size_t index =
+        PropertiesFor({"property/variants/jetstream/clusters"}, options.capabilities).at(0);
+    for (uint64_t seed = 0; seed < 20; ++seed) {
+      bool was_rotated = false;
+      const auto variant = DrawVariant(generate::Properties()[index], seed, options, suite_, {});
+      for (const scenario::Step& step : variant.steps) {
+        const auto* start = scenario::As<scenario::Start>(step.action);
+        if (start == nullptr) continue;
+        if (was_rotated && !start->settings.previous_key) return true;
+        was_rotated = start->settings.previous_key.has_value();
+      }
+    }
+    return false;
+  };
+  EXPECT_FALSE(gives_it_up("js-18"));
+  EXPECT_TRUE(gives_it_up(""));
+}
+
 TEST_F(HistoryVariantsTest, ACampaignDrawsValidVariantsOfEveryKind) {
   std::string titles;
   for (const char* kind : {"jetstream", "client"}) {

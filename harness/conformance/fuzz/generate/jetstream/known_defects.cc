@@ -17,6 +17,7 @@ constexpr AvoidedDefect kAvoidedDefects[] = {
     {"js-51", {2, 14, 0}, kNotFixed},   {"js-52", {2, 9, 0}, {2, 10, 0}},
     {"js-54", {2, 9, 0}, {2, 12, 0}},   {"js-90", {2, 9, 0}, {2, 14, 0}},
     {"js-142", {2, 9, 0}, {2, 11, 17}}, {"js-12", {2, 9, 0}, {2, 11, 0}},
+    {"js-147", {2, 9, 0}, {2, 10, 0}},
 };
 
 // On a single server, these releases lose an encrypted stream that they open without an index.
@@ -108,6 +109,10 @@ bool MayKill(const Draft& draft) {
   return draft.mqtt.empty() && std::ranges::all_of(draft.streams, [](const StreamState& stream) {
            return stream.has_index || stream.config.memory;
          });
+}
+
+bool MayRemovePeer(const Draft& draft) {
+  return draft.options.known_defects || !HasDefect(draft.release(), "js-147");
 }
 
 bool MayUpgrade(const Draft& draft) {

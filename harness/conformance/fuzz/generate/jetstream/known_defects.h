@@ -22,6 +22,7 @@ std::span<const AvoidedDefect> AvoidedDefects();
 bool HasDefect(Release release, std::string_view id);
 
 bool MayKill(const Draft& draft);
+bool MayRemovePeer(const Draft& draft);
 bool MayUpgrade(const Draft& draft);
 bool MayErase(const Draft& draft, const StreamState& stream);
 bool MayChangeLimitPerSubject(const Draft& draft, const StreamState& stream);

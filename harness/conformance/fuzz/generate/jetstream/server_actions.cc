@@ -235,7 +235,7 @@ void MoveReplica(Draft& draft, StreamState& stream) {
       });
   if (stream.config.async_persist) return;
   stream.has_new_replicas = true;
-  if (are_all_replicated && draft.Chance(50)) {
+  if (are_all_replicated && draft.Chance(50) && MayRemovePeer(draft)) {
     draft.AddFor(stream, scenario::RemovePeer{stream.config.stream});
   } else {
     draft.AddFor(stream, scenario::MoveStream{stream.config.stream});

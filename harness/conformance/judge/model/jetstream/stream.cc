@@ -388,6 +388,7 @@ Objection JetstreamStream::Purge(const scenario::Purge& step, const std::string&
 
 void JetstreamStream::Update(const scenario::MakeStream& config) {
   const scenario::MakeStream before = std::exchange(config_, EffectiveConfig(config));
+  former_limits_.push_back(log_.limits());
   SetLimits();
   if (before.retention != config_.retention) ReleaseAll();
   if (before.replicas != config_.replicas || before.options != config_.options) {

@@ -256,8 +256,9 @@ class JetstreamStream {
   int64_t flushed_ms_ = 0;  // When it was last stopped in order.
 
   MessageLog log_;
-  uint64_t last_ = 0;          // Its last sequence is at least this,
-  bool is_last_exact_ = true;  // and only the arrivals can have raised it.
+  std::vector<MessageLog::Limits> former_limits_;  // As they were before each update.
+  uint64_t last_ = 0;                              // Its last sequence is at least this,
+  bool is_last_exact_ = true;                      // and only the arrivals can have raised it.
   bool may_reuse_sequences_ = false;
   bool may_have_more_ = false;  // Until it is read in full.
   bool is_opaque_ = false;      // It may have more at any time.

@@ -1,5 +1,6 @@
 // Measures harm to a stream, so that it can be held against the bounds of a known defect.
 #include <algorithm>
+#include <map>
 #include <set>
 #include <string_view>
 
@@ -28,20 +29,44 @@ verdict::Bounds BoundsOfRemoval(Removal removal) {
   }
 }
 
-// Whether a total limit removes the message if it counts all later ones, of which the limit per
-// subject has removed some. A server that rebuilds its index applies the limits in that order.
-bool IsCrowdedOut(const MessageLog& log, uint64_t sequence) {
+// Whether a total limit removes the message if it counts all later ones, of which some were removed
+// for `reason`. A server that rebuilds its index applies the total limits first.
+bool IsCrowdedOut(const MessageLog& log, uint64_t sequence, Bound reason) {
   uint64_t count = 0;
   uint64_t bytes = 0;
-  bool has_superseded = false;
+  bool has_removed = false;
   for (auto at = log.all().lower_bound(sequence); at != log.all().end(); ++at) {
     ++count;
     bytes += at->second.MaxSize();
-    has_superseded = has_superseded || at->second.removal == Removal::kSubjectLimit;
+    has_removed = has_removed || BoundsOfRemoval(at->second.removal).contains(reason);
   }
   const MessageLog::Limits& limits = log.limits();
-  return has_superseded && ((limits.messages != 0 && count > limits.messages) ||
-                            (limits.bytes != 0 && bytes > limits.bytes));
+  return has_removed && ((limits.messages != 0 && count > limits.messages) ||
+                         (limits.bytes != 0 && bytes > limits.bytes));
+}
+
+// Whether those of the `former` limits that have been raised since would remove all the messages.
+// Removed messages count, because a replica may have applied the limits before their removal.
+bool AreOverFormerLimits(const MessageLog& log, const MessageLog::Limits& former,
+                         const std::vector<uint64_t>& sequences, int64_t now_ms) {
+  using Limits = MessageLog::Limits;
+  const auto exceeds = [&](auto amount, auto limit) {
+    const auto current = log.limits().*limit;
+    return former.*limit != 0 && (current == 0 || current > former.*limit) &&
+           amount > former.*limit;
+  };
+  uint64_t count = 0;
+  uint64_t bytes = 0;
+  std::map<std::string_view, uint64_t> by_subject;
+  return std::all_of(log.all().rbegin(), log.all().rend(), [&](const auto& numbered) {
+    const StreamMessage& message = numbered.second;
+    ++count;
+    bytes += message.MaxSize();
+    return exceeds(++by_subject[message.subject], &Limits::per_subject) ||
+           exceeds(count, &Limits::messages) || exceeds(bytes, &Limits::bytes) ||
+           exceeds(now_ms + StepClock::kStallMs - message.stored.allowed_ms, &Limits::age_ms) ||
+           !std::ranges::binary_search(sequences, numbered.first);
+  });
 }
 
 // Whether the messages lie in one run of removed ones, which may have had a block to itself.
@@ -125,11 +150,18 @@ void JetstreamStream::MeasureCauses(verdict::Impact& impact) const {
     return std::ranges::any_of(
         consumers_, [&](const auto& named) { return named.second.AwaitsAckOf(sequence); });
   };
-  if (impact.effect == verdict::Effect::kMessagesLost &&
-      std::ranges::all_of(impact.sequences, is_open))
-    bounds.insert(Bound::kUnacknowledged);
+  const auto removes_them = [&](const MessageLog::Limits& former) {
+    return AreOverFormerLimits(log_, former, impact.sequences, now_.allowed_ms);
+  };
+  if (impact.effect == verdict::Effect::kMessagesLost) {
+    if (std::ranges::all_of(impact.sequences, is_open)) bounds.insert(Bound::kUnacknowledged);
+    if (IsCrowdedOut(log_, impact.sequences.back(), Bound::kDeleted))
+      bounds.insert(Bound::kCrowdedByDeleted);
+    if (std::ranges::any_of(former_limits_, removes_them)) bounds.insert(Bound::kOverFormerLimit);
+  }
   if (MayHaveEmptiedBlock(log_, impact.sequences)) bounds.insert(Bound::kEmptiedBlock);
-  if (IsCrowdedOut(log_, impact.sequences.back())) bounds.insert(Bound::kCrowdedOut);
+  if (IsCrowdedOut(log_, impact.sequences.back(), Bound::kOverSubjectLimit))
+    bounds.insert(Bound::kCrowdedOut);
   const auto later = log_.all().upper_bound(impact.sequences.back());
   if (std::any_of(later, log_.all().end(), [&](const auto& it) { return IsCopied(it.first); }))
     bounds.insert(Bound::kBeforeCopied);

@@ -72,5 +72,32 @@ TEST_F(JetstreamImpactsTest, SupersededMessagesDisplaceOnlyWhatExceedsTheTotalLi
   EXPECT_FALSE(BoundsOf({4}).contains(Bound::kCrowdedOut));
 }
 
+TEST_F(JetstreamImpactsTest, DeletedMessagesDisplaceOnlyWhatExceedsTheTotalLimit) {
+  Do(scenario::RemoveStream{"S"});
+  stream_.max_messages = 3;
+  Do(stream_);
+  Store({1, 2, 3}, "s.a");
+  Do(scenario::RemoveMessages{"S", {3}});
+  Store({4}, "s.a");
+  EXPECT_TRUE(BoundsOf({2, 3, 4}).contains(Bound::kCrowdedByDeleted));
+  EXPECT_FALSE(BoundsOf({2, 3, 4}).contains(Bound::kCrowdedOut));
+  EXPECT_FALSE(BoundsOf({3, 4}).contains(Bound::kCrowdedByDeleted));
+}
+
+TEST_F(JetstreamImpactsTest, AFormerLimitExplainsOnlyWhatItWouldRemove) {
+  Do(scenario::RemoveStream{"S"});
+  stream_.max_messages = 3;
+  stream_.max_messages_per_subject = 1;
+  Do(stream_);
+  stream_.max_messages = stream_.max_messages_per_subject = 0;
+  Do(scenario::UpdateStream{stream_});
+  Store({1}, "s.a");
+  Store({2}, "s.b");
+  Store({3, 4}, "s.c");
+  EXPECT_TRUE(BoundsOf({2, 4}).contains(Bound::kOverFormerLimit));
+  EXPECT_FALSE(BoundsOf({3, 4}).contains(Bound::kOverFormerLimit));
+  EXPECT_FALSE(BoundsOf({2, 3}).contains(Bound::kOverFormerLimit));
+}
+
 }  // namespace
 }  // namespace atrest::oracle
