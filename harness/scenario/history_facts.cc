@@ -34,7 +34,7 @@ constexpr std::string_view kFactWords[] = {
     "one_per_subject", "compressed", "interest", "work_queue", "replicated", "total_limit",
     "subject_limit", "first_sequence", "sealed", "mirror", "sourcing", "source_start",
     "never_written", "no_index", "has_consumer", "max_deliver", "several_filters", "filtered_copy",
-    "several_blocks", "large", "max_age", "ack_all"};
+    "several_blocks", "large", "max_age", "ack_all", "updated"};
 
 constexpr uint64_t kSmallestBlock = 32'000;
 constexpr uint64_t kLargeBlock = uint64_t{2} << 20;  // The next size that a server chooses.
@@ -67,7 +67,8 @@ struct StreamRecord {
   bool was_written = false;
   bool has_index = false;  // A server has been stopped in order since the first write.
   bool had_small_blocks = false;
-  uint64_t bytes = 0;  // At least what clients have written to it.
+  bool was_updated = false;  // Since all nodes were last stopped in order.
+  uint64_t bytes = 0;        // At least what clients have written to it.
   std::map<std::string, MakeConsumer> consumers = {};
 
   void AddRecord(uint64_t size) {
@@ -95,6 +96,7 @@ struct StreamRecord {
         {"several_blocks", bytes > (had_small_blocks ? kSmallestBlock : kLargeBlock)},
         {"large", bytes > kLargeBlock},
         {"never_written", !was_written},
+        {"updated", was_updated},
         {"no_index", !has_index},
         {"has_consumer", !consumers.empty()},
         {"unreadable", obstacle != nullptr}};
@@ -180,8 +182,10 @@ class FactCollector {
       streams_.erase(QualifiedStream(account_, removal->stream));
     if (!Is<Stop, Kill>(action)) return;
     interruption_ = nullptr;
-    for (auto& [name, stream] : streams_)
+    for (auto& [name, stream] : streams_) {
       stream.has_index = stream.has_index || (stream.was_written && Is<Stop>(action));
+      if (Is<Stop>(action) && !event_.facts.contains("single_node")) stream.was_updated = false;
+    }
     std::erase_if(streams_, [](const auto& named) { return named.second.config.memory; });
   }
 
@@ -297,6 +301,7 @@ class FactCollector {
     // Blocks keep their size until the next start.
     if (BlockBytesMax(stream->config) == kSmallestBlock) stream->had_small_blocks = true;
     stream->config = Resolved(update);
+    stream->was_updated = true;
     stream->was_compressed = stream->was_compressed || update.compressed;
   }
 

@@ -331,6 +331,22 @@ TEST_F(DefectMatchTest, AConversionCostsOnlyWhatTwoLimitsDisplace) {
   EXPECT_EQ(Matched("2.14.5"), "new js-4");
 }
 
+TEST_F(DefectMatchTest, AFormerLimitExplainsALossOnlyUntilAnOrderlyStop) {
+  scenario_.cluster = scenario::Cluster{3, {}, {}};
+  verdict::Impact lost = LostMessage("B", Bound::kOldest);
+  lost.bounds.insert(Bound::kOverFormerLimit);
+  for (const bool stops : {true, false}) {
+    Add(scenario::UpdateStream{{"B"}});
+    if (stops) Start("K");
+    Add(scenario::Kill{});
+    Start("K");
+    See("acked and lost: B:1", lost);
+  }
+  See("acked and lost: B:1", LostMessage("B", Bound::kOldest));
+  EXPECT_EQ(Matched("2.14.5"), "new js-146 new");
+  EXPECT_EQ(Matched("2.15.1"), "new new new");
+}
+
 TEST_F(DefectMatchTest, ACipherChangeCostsOnlyTheMqttSessionsOfAnUnwrittenStream) {
   scenario::Settings settings;
   settings.key_option = "K";

@@ -7,6 +7,7 @@
 #include <thread>
 #include <utility>
 
+#include "harness/drivers/client/jetstream/api.h"
 #include "harness/drivers/jetstream/configuration.h"
 #include "harness/drivers/jetstream/driver.h"
 #include "harness/drivers/jetstream/start.h"
@@ -56,8 +57,8 @@ std::string ErrorIn(const verdict::Outcome& outcome) {
 
 // Whether a correct cluster returns ERROR while its leaders change.
 bool IsTransient(const Status& error) {
-  constexpr int kCodes[] = {kLacksPeers, 10008, 10009, 10118, 10119};
-  return error.code() == Code::kNotFound || std::ranges::count(kCodes, error.peer_code()) > 0;
+  return error.code() == Code::kNotFound || error.peer_code() == kLacksPeers ||
+         client::IsTemporary(error.peer_code());
 }
 
 uint64_t ReplicasOf(const scenario::JetstreamStep& step) {

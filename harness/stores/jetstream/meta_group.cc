@@ -62,7 +62,8 @@ bool Locks(const nlohmann::json& configuration, const Assignment& before) {
 void UpdateStream(const std::string& name, const nlohmann::json& json, MetaGroup& meta) {
   Assignment& assigned = meta.assignments.at(name).stream;
   Assignment updated = ReadAssignment(json, "stream");
-  meta.updated.try_emplace(name, assigned.configuration);
+  meta.updated.insert(name);
+  meta.first_configurations.try_emplace(name, assigned.configuration);
   if (Locks(nats::PartOf(json, "stream"), assigned)) meta.locked.insert(name);
   if (!std::ranges::includes(assigned.peers, updated.peers)) meta.spread.insert(name);
   assigned = std::move(updated);
@@ -115,6 +116,7 @@ bool ApplyMetaOperation(ByteView operation, MetaGroup& meta) {
       return true;
     case kRemoveStream:
       meta.assignments.erase(stream);
+      meta.first_configurations.erase(stream);
       meta.deleted.insert(stream);
       return true;
     case kAssignConsumer:

@@ -46,7 +46,8 @@ struct MetaGroup {
   std::set<std::string> deleted = {};
   // The streams that an entry of the log creates, and those that an entry updates afterwards.
   std::set<std::string> created = {};
-  std::map<std::string, std::string> updated = {};  // With the configuration before all updates.
+  std::set<std::string> updated = {};
+  std::map<std::string, std::string> first_configurations = {};  // From before any such update.
   // Those whose update cannot be undone, because it seals them or denies deletes or purges.
   std::set<std::string> locked = {};
   std::set<std::string> spread = {};  // Those that an update places on a further node.

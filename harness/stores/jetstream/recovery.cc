@@ -251,18 +251,21 @@ class Recoverer {
                                              rules_.retention == Retention::kLimits &&
                                              !rules_.is_replica && files_.block_indexes.empty();
     uint64_t end = may_have_dropped_tombstones ? EndOfLostTombstones(files_, scan_) : 0;
-    // A stream that refuses new messages exceeds its limit only if a kill has undone removals.
-    const bool never_evicts = rules_.discards_new && per_subject == 0;
-    if (HasLostIndexesInUpgrade(files_) || never_evicts) end = UINT64_MAX;
+    if (HasLostIndexesInUpgrade(files_)) end = UINT64_MAX;
+    // A stream that refuses new messages exceeds a total limit if a kill has undone removals.
+    const bool is_about_totals = end != UINT64_MAX && rules_.discards_new &&
+                                 (rules_.max_messages > 0 || rules_.max_bytes > 0) &&
+                                 release_ < release::kHasStreamIndex;
+    if (is_about_totals) end = UINT64_MAX;
     if (end == 0) return {};
     MessageFates loaded = fates_;
-    if (per_subject == 1 || (per_subject > 0 && rules_.is_bucket))
+    if (per_subject == 1 || (per_subject > 0 && (rules_.is_bucket || is_about_totals)))
       ApplyLimitPerSubject(loaded, Removal::kOverLimit);
     Sequences uncertain;
     loaded.ForEach([&](const HeldMessage& it, std::optional<Removal> removal) {
       if (!removal && it.sequence < end && !IsProvenRemoved(it)) uncertain.Add(it.sequence);
     });
-    return never_evicts ? uncertain.Without(finished_) : uncertain;
+    return is_about_totals ? uncertain.Without(finished_) : uncertain;
   }
 
   void ApplyLimitsAndAge() {

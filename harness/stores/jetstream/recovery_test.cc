@@ -173,11 +173,13 @@ TEST(RecoveryTest, AStreamThatDiscardsNewMessagesKeepsItsOldOnes) {
 }
 
 TEST(RecoveryTest, WhatAStartEvictsDespiteDiscardNewIsInDoubtUnlessItWasAcknowledged) {
-  MadeStream stream(R"("max_msgs":2,"discard":"new","retention":"workqueue",)");
+  MadeStream stream(
+      R"("max_msgs":2,"max_msgs_per_subject":9,"discard":"new","retention":"workqueue",)");
   stream.Publish(1, 1, 3);
   EXPECT_EQ(stream.Start(k2910).doubts, (Doubts{{Doubt::kLikelyEvicted, Sequences::Of({1})}}));
   EXPECT_EQ(stream.Start(k21029).doubts, Doubts());
-  stream.Consume("all", "*", 1, 1, {});
+  stream.Delete(3, 4);
+  stream.Consume("all", "*", 1, 4, {2, 3});
   EXPECT_EQ(stream.Start(k2910).doubts, Doubts());
 }
 

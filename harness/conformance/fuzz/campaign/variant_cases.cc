@@ -86,6 +86,8 @@ Scenario DrawVariant(const generate::Property& property, uint64_t seed,
   // Another store may need an operator to replace a disk, and may contain the ordinary words that
   // the shipped scenarios use as payloads.
   const bool is_nats = !scenario::HasOwnFormat(target.capabilities);
+  generate::GenerateOptions of_history = options;
+  of_history.history.will_be_replicated = is_in_cluster;
   Random random(seed);
   const auto ids = suite.Ids();
   const bool is_shipped = random.Below(3) != 0 && is_nats && ids.ok() && !ids.value().empty();
@@ -93,7 +95,7 @@ Scenario DrawVariant(const generate::Property& property, uint64_t seed,
     const uint64_t drawn = random.Next();
     const std::optional<Scenario> history =
         is_shipped ? ShippedHistory(ids.value()[drawn % ids.value().size()], suite, target, random)
-                   : suite::AsHistory(generate::Generate(property, drawn, options));
+                   : suite::AsHistory(generate::Generate(property, drawn, of_history));
     if (!history || suite::RunsOf(*history).empty() || ReproducesOneOf(known, history->id))
       continue;
     if (is_in_cluster && options.defects.contains("js-18") && GivesUpPreviousKey(*history))

@@ -144,6 +144,25 @@ TEST_F(HistoryVariantsTest, AClusterKeepsThePreviousKeyWithoutWhichItIsKnownNotT
   EXPECT_TRUE(gives_it_up(""));
 }
 
+TEST_F(HistoryVariantsTest, AGeneratedHistoryAvoidsWhatIsKnownToStopItsReplicas) {
+  const auto has_wrong_id = [&](generate::Release release) {
+    generate::GenerateOptions options{20, {"file", "kill", "nodes", "jetstream"}, {.steps = 60}};
+    options.history.swarm = false;
+    options.history.features = {generate::Feature::kHeaders, generate::Feature::kRefusals};
+    options.history.server = release;
+    const size_t index =
+        PropertiesFor({"property/variants/jetstream/clusters"}, options.capabilities).at(0);
+    for (uint64_t seed = 0; seed < 40; ++seed) {
+      const auto variant = DrawVariant(generate::Properties()[index], seed, options, suite_, {});
+      if (scenario::PrintScenario(variant).find("the id of no message") != std::string::npos)
+        return true;
+    }
+    return false;
+  };
+  EXPECT_FALSE(has_wrong_id({2, 14, 5}));
+  EXPECT_TRUE(has_wrong_id({2, 12, 15}));
+}
+
 TEST_F(HistoryVariantsTest, ACampaignDrawsValidVariantsOfEveryKind) {
   std::string titles;
   for (const char* kind : {"jetstream", "client"}) {

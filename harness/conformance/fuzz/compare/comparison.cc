@@ -47,14 +47,15 @@ void AddPart(const Comparison& part, Comparison& whole) {
                            part.divergences.end());
 }
 
-// Keeps the shortest example of each kind and weight. Those that count come first.
-void KeepOneOfEach(std::vector<Divergence>& all) {
+// Keeps so many of the shortest examples of each kind and weight. Those that count come first.
+void KeepOfEach(size_t count, std::vector<Divergence>& all) {
   std::ranges::stable_sort(all, {}, [](const Divergence& it) {
     return std::tuple(it.weight, !it.is_steady, it.steps.size());
   });
-  std::set<std::pair<Weight, std::string>> seen;
-  std::erase_if(
-      all, [&](const auto& it) { return !seen.emplace(it.weight, it.difference.kind).second; });
+  std::map<std::pair<Weight, std::string>, size_t> seen;
+  std::erase_if(all, [&](const auto& it) {
+    return ++seen[{it.weight, it.difference.kind}] > count;
+  });
 }
 
 std::vector<Divergence> TakeAt(Stage stage, Comparison& comparison) {
@@ -65,9 +66,9 @@ std::vector<Divergence> TakeAt(Stage stage, Comparison& comparison) {
   return taken;
 }
 
-bool HasSteady(const Comparison& comparison, const std::string& kind) {
+bool HasSteadyLike(const Divergence& one, const Comparison& comparison) {
   return std::ranges::any_of(comparison.divergences, [&](const Divergence& it) {
-    return it.is_steady && it.difference.kind == kind;
+    return it.is_steady && it.weight == one.weight && it.difference.kind == one.difference.kind;
   });
 }
 
@@ -99,6 +100,7 @@ class Comparer {
           [&](size_t done) { watch(before + done, plan_.cases + rounds); });
     };
     ATREST_ASSIGN(Comparison all, perform(&Comparer::OfCase, 0, plan_.cases));
+    ATREST_TRY(ShrinkEachKind(all));
     // What shows in a short case shows in most histories, and would take long to trace there.
     if (all.Count(Weight::kCounts) == 0 && all.error.empty()) {
       ATREST_ASSIGN(const Comparison dense, perform(&Comparer::OfRound, plan_.cases, rounds));
@@ -109,11 +111,11 @@ class Comparer {
     std::vector<Divergence> unexamined = TakeAt(Stage::kUnexamined, all);
     ATREST_TRY(ShrinkEachKind(all));
     if (all.Count(Weight::kCounts) == 0 && !IsCutOff(all)) {
-      ATREST_TRY(ExamineNewKinds(std::move(unexamined), all));
+      ATREST_TRY(ExamineEachKind(std::move(unexamined), all));
       ATREST_TRY(ShrinkEachKind(all));
     }
     for (Divergence& divergence : all.divergences) ATREST_TRY(Save(divergence));
-    KeepOneOfEach(all.divergences);
+    KeepOfEach(1, all.divergences);
     return all;
   }
 
@@ -172,14 +174,14 @@ class Comparer {
     std::vector<Divergence> waiting = TakeAt(Stage::kUnshrunk, all);
     for (int i = 0; i < kExamplesMax && !waiting.empty() && (i == 0 || !IsCutOff(all)); ++i) {
       std::vector<Divergence> chosen = waiting;
-      KeepOneOfEach(chosen);
+      KeepOfEach(1, chosen);
       const auto turns = static_cast<int64_t>((chosen.size() + plan_.jobs - 1) / plan_.jobs);
       const auto shrink = [&](size_t at) { return Shrink(chosen[at], plan_.shrink_ms / turns); };
       ATREST_ASSIGN(Comparison shrunk, InJobs(chosen.size(), shrink, [] { return false; }, {}));
       if (IsCutOff(shrunk)) AddPart({.divergences = chosen}, shrunk);
       for (Divergence& divergence : shrunk.divergences) divergence.stage = Stage::kFinal;
       std::erase_if(waiting, [&](const Divergence& it) {
-        return HasSteady(shrunk, it.difference.kind) ||
+        return HasSteadyLike(it, shrunk) ||
                std::ranges::count(chosen, it.case_text, &Divergence::case_text) > 0;
       });
       AddPart(shrunk, all);
@@ -188,9 +190,9 @@ class Comparer {
   }
 
   // No comparison may pass with a kind of difference that it has not examined, however late it is.
-  Status ExamineNewKinds(std::vector<Divergence> seen, Comparison& all) {
-    std::erase_if(seen, [&](const Divergence& it) { return HasSteady(all, it.difference.kind); });
-    KeepOneOfEach(seen);
+  Status ExamineEachKind(std::vector<Divergence> seen, Comparison& all) {
+    constexpr size_t kExamplesMax = 2;
+    KeepOfEach(kExamplesMax, seen);
     const auto examine = [&](size_t at) { return ExamineAlone(seen[at]); };
     ATREST_ASSIGN(const Comparison part, InJobs(seen.size(), examine, [] { return false; }, {}));
     AddPart(part, all);

@@ -110,7 +110,7 @@ class ReplicaCheck {
       return stream_.Lose(UINT64_MAX, 1);
     }
     CheckLoggedUpdates(metadata);
-    CheckFormerLimits(metadata);
+    CheckFormerLimits(metadata, assigned->stream);
     for (const js::ConsumerFiles& consumer : facts_.files.consumers) {
       const bool is_durable = nats::ConsumerSettings(consumer.meta.json).is_durable();
       if (is_durable && !assigned->consumers.contains(consumer.name))
@@ -119,9 +119,9 @@ class ReplicaCheck {
   }
 
   // The scan has sizes, subjects and ages only for the present limits, so this errs towards yes.
-  bool MayExceed(const js::StreamRules& former) const {
+  bool MayExceed(const js::StreamRules& former, const js::StreamRules& latest) const {
     const auto exceeds = [&](auto amount, auto limit) {
-      const auto present = facts_.scan.rules.*limit;
+      const auto present = latest.*limit;
       return former.*limit > 0 && (present == 0 || present > former.*limit) &&
              amount > former.*limit;
     };
@@ -137,14 +137,15 @@ class ReplicaCheck {
                          exceeds(INT64_MAX, &js::StreamRules::max_age_ns));
   }
 
-  void CheckFormerLimits(const js::MetaGroup& metadata) {
-    const auto former = metadata.updated.find(name_);
-    if (former == metadata.updated.end() || stream_.release >= release::kKeepsRaisedLimits ||
-        !MayExceed(js::RulesOf(former->second)))
+  void CheckFormerLimits(const js::MetaGroup& metadata, const js::Assignment& latest) {
+    const auto former = metadata.first_configurations.find(name_);
+    if (former == metadata.first_configurations.end() ||
+        stream_.release >= release::kKeepsRaisedLimits ||
+        !MayExceed(js::RulesOf(former->second), js::RulesOf(latest.configuration)))
       return;
     Add("replay-lowers-limit", Effect::kUnpredictable,
         "A limit of the stream was raised after the last snapshot of the cluster metadata. At "
-        "their start, releases before 2.15 apply the old limit again, and DELETE the messages that "
+        "their start, releases before 2.15 apply the old limit again, and DELETE any messages that "
         "exceed it (js-146).")
         .advice = "Write a store for a single server from the directories of all nodes.";
     stream_.served_first = stream_.served_second = std::nullopt;

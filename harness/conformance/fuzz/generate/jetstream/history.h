@@ -35,6 +35,8 @@ struct HistoryOptions {
   bool known_leaks = false;
   Release server = kNewestRelease;
   std::optional<Release> older_server = {};  // Upgrades need it.
+  // It is written for one server, but will run with replicas, whose known defects it must avoid.
+  bool will_be_replicated = false;
   // The history leaves out most kinds of step, and repeats a few on one stream with values around
   // the server's thresholds (thresholds.h). It needs the feature kUpdates to get many blocks.
   bool extremes = false;

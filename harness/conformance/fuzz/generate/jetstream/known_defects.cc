@@ -17,7 +17,8 @@ constexpr AvoidedDefect kAvoidedDefects[] = {
     {"js-51", {2, 14, 0}, kNotFixed},   {"js-52", {2, 9, 0}, {2, 10, 0}},
     {"js-54", {2, 9, 0}, {2, 12, 0}},   {"js-90", {2, 9, 0}, {2, 14, 0}},
     {"js-142", {2, 9, 0}, {2, 11, 17}}, {"js-12", {2, 9, 0}, {2, 11, 0}},
-    {"js-147", {2, 9, 0}, {2, 10, 0}},
+    {"js-147", {2, 9, 0}, {2, 10, 0}},  {"js-48", {2, 9, 18}, {2, 12, 10}},
+    {"js-48", {2, 14, 0}, {2, 14, 2}},
 };
 
 // On a single server, these releases lose an encrypted stream that they open without an index.
@@ -31,6 +32,10 @@ bool MishandlesEmptyStreams(const HistoryOptions& options) {
   return !options.known_defects &&
          (HasDefect(options.server, "js-29") ||
           HasDefect(options.older_server.value_or(kOldestRelease), "js-29"));
+}
+
+bool IsReplicated(const Draft& draft, const StreamState& stream) {
+  return stream.config.replicas > 1 || draft.options.will_be_replicated;
 }
 
 void FillEmptyStreams(Draft& draft) {
@@ -115,6 +120,12 @@ bool MayRemovePeer(const Draft& draft) {
   return draft.options.known_defects || !HasDefect(draft.release(), "js-147");
 }
 
+// A replica repeats such a purge at its start, and then deletes later messages.
+bool MayPurgeUnwritten(const Draft& draft, const StreamState& stream) {
+  return draft.options.known_defects || !IsReplicated(draft, stream) ||
+         !HasDefect(draft.release(), "js-48");
+}
+
 bool MayUpgrade(const Draft& draft) {
   return !NeedsIndex(draft) || draft.options.older_server >= Release{2, 10, 0};
 }
@@ -124,19 +135,19 @@ bool MayUseMqtt(const HistoryOptions& options) { return !MishandlesEmptyStreams(
 
 // Release 2.9 stores other messages twice when it replays a rejected one from its Raft log.
 bool MayRefuseMessage(const Draft& draft) {
-  return draft.options.known_defects || !draft.options.cluster ||
-         !HasDefect(draft.release(), "js-52");
+  const bool has_log = draft.options.cluster || draft.options.will_be_replicated;
+  return draft.options.known_defects || !has_log || !HasDefect(draft.release(), "js-52");
 }
 
 // From 2.14 on, this refusal stops a replicated stream.
 bool MayExpectWrongId(const Draft& draft, const StreamState& stream) {
-  return draft.options.known_defects || stream.config.replicas == 1 ||
+  return draft.options.known_defects || !IsReplicated(draft, stream) ||
          !HasDefect(draft.release(), "js-51");
 }
 
 // No history could go on after it, because the request is never answered.
 bool MayDeleteBeyondEnd(const Draft& draft, const StreamState& stream) {
-  return stream.config.replicas == 1 || !HasDefect(draft.release(), "js-142");
+  return !IsReplicated(draft, stream) || !HasDefect(draft.release(), "js-142");
 }
 
 // Before 2.14, a server finds no last message on a subject whose newest one was deleted.

@@ -70,6 +70,21 @@ TEST(AvoidedDefectsTest, OnlyAnOldClusterIsSparedAKillAfterAStreamHasGotNewRepli
   EXPECT_TRUE(has_such_kill({2, 14, 5}, /*known_defects=*/false));
 }
 
+TEST(AvoidedDefectsTest, ThePurgeThatAReplicaRepeatsIsThatOfAnEmptyObject) {
+  const auto first_object = [](Release release) {
+    HistoryOptions options{.features = {Feature::kObjects}, .swarm = false, .server = release};
+    options.will_be_replicated = true;
+    for (uint64_t seed = 0; seed < 10; ++seed) {
+      for (const scenario::Step& step : GenerateHistory(seed, options).steps) {
+        if (const auto* put = scenario::As<scenario::PutObject>(step.action)) return put->data;
+      }
+    }
+    return std::string("no object");
+  };
+  EXPECT_EQ(first_object({2, 10, 29}), "");
+  EXPECT_TRUE(first_object({2, 14, 5}).starts_with("object"));
+}
+
 TEST(AvoidedDefectsTest, AStoryUsesOnlyWhatItsReleaseHas) {
   const auto features_on = [](Release release) {
     const auto property = std::ranges::find_if(Properties(), [](const Property& one) {

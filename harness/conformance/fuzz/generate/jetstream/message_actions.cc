@@ -62,6 +62,11 @@ void Increment(Draft& draft, StreamState& stream) {
 void StoreObject(Draft& draft, StreamState& stream) {
   scenario::PutObject put;
   put.stream = stream.config.stream;
+  // Each put first purges the chunks of its object, and this one never has any.
+  if (!stream.was_written && !MayPurgeUnwritten(draft, stream)) {
+    put.object = "empty.txt";
+    draft.AddFor(stream, put);
+  }
   put.object = "report-" + std::to_string(draft.Between(1, kObjectsPerStore)) + ".txt";
   if (stream.config.max_bytes != 0) put.chunk_size = draft.OneOf<uint64_t>({100, 1000, 4000});
   const uint64_t chunks = draft.Between(1, 5);
