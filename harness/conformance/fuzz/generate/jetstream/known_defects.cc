@@ -18,7 +18,7 @@ constexpr AvoidedDefect kAvoidedDefects[] = {
     {"js-54", {2, 9, 0}, {2, 12, 0}},   {"js-90", {2, 9, 0}, {2, 14, 0}},
     {"js-142", {2, 9, 0}, {2, 11, 17}}, {"js-12", {2, 9, 0}, {2, 11, 0}},
     {"js-147", {2, 9, 0}, {2, 10, 0}},  {"js-48", {2, 9, 18}, {2, 12, 10}},
-    {"js-48", {2, 14, 0}, {2, 14, 2}},
+    {"js-48", {2, 14, 0}, {2, 14, 2}},  {"js-49", {2, 9, 0}, {2, 9, 18}},
 };
 
 // On a single server, these releases lose an encrypted stream that they open without an index.
@@ -124,6 +124,12 @@ bool MayRemovePeer(const Draft& draft) {
 bool MayPurgeUnwritten(const Draft& draft, const StreamState& stream) {
   return draft.options.known_defects || !IsReplicated(draft, stream) ||
          !HasDefect(draft.release(), "js-48");
+}
+
+// Each change of an object purges a subject, which a replica repeats as a purge of everything.
+bool MayReplicate(const Draft& draft, const scenario::MakeStream& config) {
+  return draft.options.known_defects || !config.object_store ||
+         !HasDefect(draft.release(), "js-49");
 }
 
 bool MayUpgrade(const Draft& draft) {

@@ -24,6 +24,7 @@ bool HasDefect(Release release, std::string_view id);
 bool MayKill(const Draft& draft);
 bool MayRemovePeer(const Draft& draft);
 bool MayPurgeUnwritten(const Draft& draft, const StreamState& stream);
+bool MayReplicate(const Draft& draft, const scenario::MakeStream& config);
 bool MayUpgrade(const Draft& draft);
 bool MayErase(const Draft& draft, const StreamState& stream);
 bool MayChangeLimitPerSubject(const Draft& draft, const StreamState& stream);

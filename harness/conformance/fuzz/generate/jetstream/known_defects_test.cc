@@ -10,6 +10,7 @@
 #include "harness/conformance/fuzz/generate/properties.h"
 #include "harness/conformance/suite/scorecard_rules.h"
 #include "harness/scenario/history_facts.h"
+#include "harness/scenario/kinds.h"
 #include "reference/env/posix_env.h"
 
 namespace atrest::generate::history {

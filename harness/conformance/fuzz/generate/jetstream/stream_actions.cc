@@ -174,6 +174,7 @@ MakeStream AnyStream(Draft& draft, const std::string& account) {
       break;
     case StreamKind::kObjects:
       made.object_store = true;
+      if (!MayReplicate(draft, made)) made.replicas = 1;
       if (draft.Uses(Feature::kLargePayloads, 30)) made.max_bytes = 0;
       break;
     case StreamKind::kQueue:
@@ -238,7 +239,7 @@ void ChangeOption(Draft& draft, StreamState& stream) {
     config.compressed = !config.compressed;
     stream.was_compressed = true;
   } else if (choice < 75 && draft.options.cluster && !config.async_persist) {
-    config.replicas = config.replicas == 1 ? kClusterNodes : 1;
+    config.replicas = config.replicas == 1 && MayReplicate(draft, config) ? kClusterNodes : 1;
     if (config.replicas > 1) stream.has_new_replicas = true;
   } else if (choice >= 95 && is_plain) {
     config.deny_delete = true;
