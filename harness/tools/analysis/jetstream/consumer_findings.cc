@@ -172,7 +172,10 @@ class ConsumerCheck {
   // Returns whether the position is known.
   bool CheckState() {
     const bool is_empty = facts_.SizeOf(Path("o.dat")) == 0;
-    if (!is_empty) CheckForCrash("o.dat");
+    // Only a change of the cipher tries to decrypt an empty file.
+    const auto& key = consumer_.meta.key;
+    if (!is_empty || (Has("o.dat") && key && stream_.server.FitOf(*key) == KeyFit::kOtherCipher))
+      CheckForCrash("o.dat");
     if (consumer_.is_state_plaintext) {
       Report("interrupted-encryption", Effect::kServedWrongly, "o.dat",
              "The server was ended while it enabled encryption: the consumer's position is still "

@@ -101,6 +101,14 @@ def change_of_cipher_for_a_consumer_without_a_position(bench: Bench) -> Argument
     return inspect(store, *server, release="2.14.5")
 
 
+@sample("consumer-crashes-server:no_start")
+def change_of_cipher_for_a_consumer_with_an_empty_position(bench: Bench) -> Arguments:
+    store, orders = golden(bench, "2.15.1/aes")
+    (orders / "obs/IDLE/o.dat").write_bytes(b"")
+    server = configured(bench, store, f'key: "{KEY}", cipher: chachapoly')
+    return inspect(store, *server, release="2.15.1")
+
+
 @sample("interrupted-rotation:deleted")
 def block_that_a_rotation_has_not_reached(bench: Bench) -> Arguments:
     store, orders = golden(bench, "2.15.1/rotated")
