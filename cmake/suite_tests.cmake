@@ -7,7 +7,8 @@
 # answer: each of their cases is a test, so that they run side by side. A parameterised suite that
 # is instantiated as "Long" gets the label "long".
 set(suites_of_long_cases "Ladder$|^MisbehavingTest$")
-set(suites_that_start_nats_server "^(Jetstream(Clients|Cluster|Driver|Start)|SlowServer)Test\\.")
+set(suites_that_start_nats_server
+  "^(Jetstream(Clients|Cluster|Driver|Start)|RacyDefect|SlowServer)Test\\.")
 # These sweep over many seeds, scenarios or bytes, and get the label "extended".
 string(JOIN | extended_suites [A-Za-z]*Ladder [A-Za-z]*SweepTest CaseTest ClusterRandomTest
   CompareTest ConservationTest GenerateScenariosTest GoldenClusterDamageTest HistoryShrinkTest

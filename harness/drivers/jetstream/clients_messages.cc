@@ -52,7 +52,7 @@ uint64_t CountedBytes(const verdict::Delivery& message, const std::string& base6
   return message.subject.size() + headers + message.payload.size() + overhead;
 }
 
-// For some seconds after its start, the node that a stream prefers answers even if it does not lead.
+// For some seconds after its start, a stream's preferred node answers even if it does not lead.
 // The replicas in an answer are those of the other nodes.
 bool IsOfFollower(const Json& info) {
   ReplicaGroup group;
