@@ -8,6 +8,7 @@ from support.jetstream_client import SERVER
 from support.program import ProgramTest, shell
 
 ROUND = ("fuzz", "--property", "property/dense", "--cases", 3, "--seed", 2, "--shrink-time", 0)
+NEARLY_ALL = r"3 dense histories, (9\d|100)% of \d{3,} answers compared"
 UNREAD = [{"start": {}}, {"make_stream": {"stream": "ORDERS"}},
           {"publish": {"channel": "ORDERS", "payloads": ["the first order"]}},
           {"stop": {}}, {"start": {}}, {"stop": {}}]
@@ -25,7 +26,7 @@ class TwoBuildsTest(ProgramTest):
     def test_a_release_equals_itself(self):
         self.compare(0, SERVER)
         log = self.ended(0, *ROUND, "--server", SERVER, "--baseline", SERVER).stdout
-        self.assertRegex(log, r"3 dense histories, (9\d|100)% of \d{3,} answers compared")
+        self.assertRegex(log, NEARLY_ALL)
 
     def test_an_unread_stream_is_lost(self):
         self.assertIn("stream not found", self.compare(1, damaging(self, "build", "rm -r ORDERS")))
@@ -58,6 +59,12 @@ class TwoBuildsTest(ProgramTest):
         done = self.ended(0, *ROUND, "--server", build, "--baseline", SERVER, "--keep", self.folder)
         self.assertIn("signal 11", done.stdout)
         self.assertTrue((self.folder / "accepted/round-2.json").exists())
+
+    def test_what_a_chance_difference_has_hidden_is_compared_again(self):
+        build = damaging(self, "build", '[ -d S1 ] && mkdir "$0.seen" 2>&- && rm -rf S1')
+        log = self.ended(0, *ROUND, "--server", build, "--baseline", SERVER).stdout
+        self.assertIn("did not recur", log)
+        self.assertRegex(log, NEARLY_ALL)
 
     def test_a_round_that_both_end_early_is_undecided(self):
         both = damaging(self, "both", "[ -d S1 ] && kill -SEGV $$")

@@ -281,9 +281,11 @@ class Comparer {
     return part;
   }
 
-  // If a history brings a server down, the round is repeated without it.
+  // If a history brings a server down, the round is repeated without it. A history ends where the
+  // servers diverge, so the round is also repeated if chance has left much of it uncompared.
   Comparison OfRound(uint64_t number) {
     constexpr int kTriesMax = 3;
+    constexpr size_t kPercentMin = 90;
     const uint64_t seed = plan_.seed + number * plan_.seed_step;
     Comparison part{
         .histories = std::min(kHistoriesPerRound, plan_.histories - number * kHistoriesPerRound)};
@@ -302,7 +304,12 @@ class Comparer {
         part.notices.insert("The round of seed " + std::to_string(seed) + " is incomplete: " + why +
                             ".");
       const Isolation isolation = Examine(round, outcome, part);
-      if (!outcome.difference) break;
+      if (!outcome.difference) {
+        const bool is_chance = isolation.steady.empty() && !isolation.unsteady.empty();
+        if (is_chance && 100 * outcome.compared < kPercentMin * round.scenario.steps.size())
+          continue;
+        break;
+      }
       const auto culprit = std::ranges::find(isolation.steady, outcome.difference->kind,
                                              [](const Isolated& it) { return it.difference.kind; });
       if (culprit == isolation.steady.end()) {

@@ -16,6 +16,8 @@ constexpr uint64_t kRestartsOfRound = 5;
 // A timer of one second fires up to a quarter of a second late. The traffic must be denser.
 constexpr int64_t kTickMs = 130;
 constexpr int64_t kTicks = 14;
+// Up to 2.10.27, a message that is nearly due when the timer fires waits for another second.
+constexpr int64_t kLateExpiryMs = kTicks * kTickMs + 1'000;
 // A server writes the state of its consumers in the background.
 constexpr int64_t kBackgroundWritesMs = 300;
 
@@ -92,9 +94,13 @@ class RoundWriter {
 
   void LetTimersRunOut() {
     AddEach(&StreamScript::SetTimers);
-    for (int64_t tick = 0; tick < kTicks; ++tick) {
-      Add(scenario::Wait{kTickMs});
-      AddEach(&StreamScript::Traffic);
+    if (options_.history.server.minor <= 10) {
+      Add(scenario::Wait{kLateExpiryMs});  // The traffic needs the message TTLs of 2.11.
+    } else {
+      for (int64_t tick = 0; tick < kTicks; ++tick) {
+        Add(scenario::Wait{kTickMs});
+        AddEach(&StreamScript::Traffic);
+      }
     }
     AddEach(&StreamScript::AfterTimers);
   }
