@@ -71,11 +71,15 @@ MOMENTS = {
     "upgrade/emptied_plaintext_stream": Moment(evicted=(1, 2)),
 }
 NOT_TRIED = {
+    "boundaries/purges",  # The purge itself does the harm, and not a start.
     "cluster/slow/leaders_removed",  # The running cluster does the harm, and not a start.
     "copies/filtered_source_of_queue",  # The running server does the harm, and not a start.
     "mqtt/qos2_restart",  # MQTT acknowledges no sequences.
     "purges/keep_after_last_deleted",  # The purge itself does the harm, and not a start.
     "purges/one_of_two_filters",  # The purge has already moved the consumer.
+    "retention/dead_letter_beside_other_consumer",  # An acknowledgement does the harm.
+    "retention/interest_after_purge_and_restart",  # The purge has already moved the consumer.
+    "state/position_after_rollup",  # The rollup has already moved the consumer.
 }
 
 

@@ -42,6 +42,7 @@ constexpr BoundRow kBoundTable[] = {
     {Bound::kSubjectOfRemoval, kOfMessages, "subject_of_removal"},
     {Bound::kCrowdedOut, kOfMessages, "crowded_out"},
     {Bound::kCrowdedByDeleted, kOfMessages, "crowded_by_deleted"},
+    {Bound::kCrowdedInSubject, kOfMessages, "crowded_in_subject"},
     {Bound::kOverFormerLimit, kOfMessages, "over_former_limit"},
     {Bound::kDeadLetters, kOfMessages, "dead_letters"},
     {Bound::kBeforeCopied, kOfMessages, "before_copied"},

@@ -31,6 +31,7 @@ enum class Bound {
   kSubjectOfRemoval,
   kCrowdedOut,
   kCrowdedByDeleted,
+  kCrowdedInSubject,
   kOverFormerLimit,
   kDeadLetters,
   kBeforeCopied,

@@ -92,7 +92,7 @@ void ApplyTotalLimits(MessageFates& fates, Removal removal) {
   });
 }
 
-void ApplyLimitPerSubject(MessageFates& fates, Removal removal) {
+void ApplyLimitPerSubject(MessageFates& fates, Removal removal, uint64_t last_in_doubt) {
   // The subjects of a large stream are counted in a few parts, one after the other.
   constexpr uint64_t kMessagesPerPart = 2'000'000;
   constexpr uint64_t kPartsMax = 16;
@@ -101,15 +101,17 @@ void ApplyLimitPerSubject(MessageFates& fates, Removal removal) {
   const uint64_t parts = std::min(kPartsMax, fates.served() / kMessagesPerPart + 1);
   for (uint64_t part = 0; part < parts; ++part) {
     SubjectCounts counts;
-    bool is_over = false;
+    bool is_over = last_in_doubt > 0;
     fates.ForEach([&](const HeldMessage& it, std::optional<Removal> gone) {
       const uint64_t hash = it.block.subject_hashes[it.position];
-      if (!gone && (hash >> kPartShift) % parts == part) is_over |= ++counts[hash] > limit;
+      if (!gone && it.sequence > last_in_doubt && (hash >> kPartShift) % parts == part)
+        is_over |= ++counts[hash] > limit;
     });
     if (!is_over) continue;
     fates.RemoveIf(removal, [&](const HeldMessage& it) {
       const uint64_t hash = it.block.subject_hashes[it.position];
-      return (hash >> kPartShift) % parts == part && counts[hash]-- > limit;
+      if ((hash >> kPartShift) % parts != part) return false;
+      return it.sequence <= last_in_doubt ? counts[hash] >= limit : counts[hash]-- > limit;
     });
   }
 }

@@ -86,6 +86,7 @@ class MessageFates {
 // These remove the oldest messages until the stream keeps max_msgs and max_bytes, or its
 // max_msgs_per_subject, which it must have.
 void ApplyTotalLimits(MessageFates& fates, Removal removal);
-void ApplyLimitPerSubject(MessageFates& fates, Removal removal);
+// The messages up to `last_in_doubt` may have been deleted, so they evict no others.
+void ApplyLimitPerSubject(MessageFates& fates, Removal removal, uint64_t last_in_doubt = 0);
 
 }  // namespace atrest::stores::jetstream

@@ -246,7 +246,8 @@ class Recoverer {
   // Under the history of a bucket or a limit of one, no deletion saves an older message.
   Sequences UncertainEvictions() const {
     const uint64_t per_subject = rules_.max_messages_per_subject;
-    const bool may_have_dropped_tombstones = per_subject == 0 && scan_.damage.empty() &&
+    const bool is_keyed = per_subject == 1 || (per_subject > 0 && rules_.is_bucket);
+    const bool may_have_dropped_tombstones = !is_keyed && scan_.damage.empty() &&
                                              scan_.missing.empty() &&
                                              rules_.retention == Retention::kLimits &&
                                              !rules_.is_replica && files_.block_indexes.empty();
@@ -259,8 +260,8 @@ class Recoverer {
     if (is_about_totals) end = UINT64_MAX;
     if (end == 0) return {};
     MessageFates loaded = fates_;
-    if (per_subject == 1 || (per_subject > 0 && (rules_.is_bucket || is_about_totals)))
-      ApplyLimitPerSubject(loaded, Removal::kOverLimit);
+    if (per_subject > 0)
+      ApplyLimitPerSubject(loaded, Removal::kOverLimit, is_keyed || is_about_totals ? 0 : end);
     Sequences uncertain;
     loaded.ForEach([&](const HeldMessage& it, std::optional<Removal> removal) {
       if (!removal && it.sequence < end && !IsProvenRemoved(it)) uncertain.Add(it.sequence);

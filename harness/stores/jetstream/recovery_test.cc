@@ -183,6 +183,15 @@ TEST(RecoveryTest, WhatAStartEvictsDespiteDiscardNewIsInDoubtUnlessItWasAcknowle
   EXPECT_EQ(stream.Start(k2910).doubts, Doubts());
 }
 
+TEST(RecoveryTest, AnEvictionIsInDoubtWhileAMissingBlockMayHaveMadeRoomInItsSubject) {
+  MadeStream stream(R"("max_msgs_per_subject":2,)");
+  stream.Publish(1, 1, 2, "a");
+  stream.Publish(3, 4, 4, "a");  // Block 2 may have had a tombstone for message 2.
+  EXPECT_EQ(stream.Start(k21029).doubts, (Doubts{{Doubt::kLikelyEvicted, Sequences::Of({1})}}));
+  stream.Publish(3, 5, 5, "a");
+  EXPECT_EQ(stream.Start(k21029).doubts, Doubts());
+}
+
 TEST(RecoveryTest, ALimitThatRejectsNewMessagesHasNotRemovedOldOnes) {
   MadeStream stream(R"("max_msgs_per_subject":2,"discard":"new","discard_new_per_subject":true,)");
   stream.Publish(1, 1, 3);

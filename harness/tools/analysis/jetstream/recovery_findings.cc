@@ -487,8 +487,8 @@ void ReportUncertainEvictions(StreamCase& stream) {
   if (messages.empty()) return;
   Finding& finding = stream.Add(
       "messages-may-be-displaced", Effect::kUnpredictable, "",
-      "The stream has lost the record of its deletions, as after a kill of 2.9 or soon after an "
-      "upgrade from it, and its files hold more than its limits allow. If a client had deleted or "
+      "The stream may have lost the record of its deletions, as after a kill or soon after an "
+      "upgrade from 2.9, and its files hold more than its limits allow. If a client had deleted or "
       "purged messages, these return, and a server DELETES older, live ones in their place.",
       Step::kRescue);
   finding.messages = messages.size();

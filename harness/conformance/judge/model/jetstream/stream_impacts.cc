@@ -45,6 +45,21 @@ bool IsCrowdedOut(const MessageLog& log, uint64_t sequence, Bound reason) {
                          (limits.bytes != 0 && bytes > limits.bytes));
 }
 
+// Whether the limit per subject removes all the messages if it also counts later, deleted ones.
+bool AreCrowdedInSubject(const MessageLog& log, const std::vector<uint64_t>& sequences) {
+  const uint64_t limit = log.limits().per_subject;
+  if (limit == 0) return false;
+  std::map<std::string_view, uint64_t> counts;
+  return std::all_of(log.all().rbegin(), log.all().rend(), [&](const auto& numbered) {
+    const StreamMessage& message = numbered.second;
+    uint64_t& count = counts[message.subject];
+    if (std::ranges::binary_search(sequences, numbered.first)) return ++count > limit;
+    if (log.IsPresent(numbered.first) || BoundsOfRemoval(message.removal).contains(Bound::kDeleted))
+      ++count;
+    return true;
+  });
+}
+
 // Whether those of the `former` limits that have been raised since would remove all the messages.
 // Removed messages count, because a replica may have applied the limits before their removal.
 bool AreOverFormerLimits(const MessageLog& log, const MessageLog::Limits& former,
@@ -157,6 +172,7 @@ void JetstreamStream::MeasureCauses(verdict::Impact& impact) const {
     if (std::ranges::all_of(impact.sequences, is_open)) bounds.insert(Bound::kUnacknowledged);
     if (IsCrowdedOut(log_, impact.sequences.back(), Bound::kDeleted))
       bounds.insert(Bound::kCrowdedByDeleted);
+    if (AreCrowdedInSubject(log_, impact.sequences)) bounds.insert(Bound::kCrowdedInSubject);
     if (std::ranges::any_of(former_limits_, removes_them)) bounds.insert(Bound::kOverFormerLimit);
   }
   if (MayHaveEmptiedBlock(log_, impact.sequences)) bounds.insert(Bound::kEmptiedBlock);

@@ -84,6 +84,19 @@ TEST_F(JetstreamImpactsTest, DeletedMessagesDisplaceOnlyWhatExceedsTheTotalLimit
   EXPECT_FALSE(BoundsOf({3, 4}).contains(Bound::kCrowdedByDeleted));
 }
 
+TEST_F(JetstreamImpactsTest, DeletedMessagesDisplaceOnlyWhatExceedsTheLimitOfTheirSubject) {
+  Do(scenario::RemoveStream{"S"});
+  stream_.max_messages_per_subject = 3;
+  Do(stream_);
+  Store({1}, "s.b");
+  Store({2, 3, 4}, "s.a");
+  Do(scenario::RemoveMessages{"S", {4}});
+  Store({5}, "s.a");
+  EXPECT_TRUE(BoundsOf({1, 3, 5}).contains(Bound::kCrowdedInSubject));
+  EXPECT_FALSE(BoundsOf({1, 5}).contains(Bound::kCrowdedInSubject));
+  EXPECT_FALSE(BoundsOf({3, 5}).contains(Bound::kCrowdedInSubject));
+}
+
 TEST_F(JetstreamImpactsTest, AFormerLimitExplainsOnlyWhatItWouldRemove) {
   Do(scenario::RemoveStream{"S"});
   stream_.max_messages = 3;
