@@ -74,6 +74,7 @@ NOT_TRIED = {
     "boundaries/purges",  # The purge itself does the harm, and not a start.
     "cluster/slow/leaders_removed",  # The running cluster does the harm, and not a start.
     "copies/filtered_source_of_queue",  # The running server does the harm, and not a start.
+    "limits/per_subject_after_newest_deleted",  # The running server evicts the message.
     "mqtt/qos2_restart",  # MQTT acknowledges no sequences.
     "purges/keep_after_last_deleted",  # The purge itself does the harm, and not a start.
     "purges/one_of_two_filters",  # The purge has already moved the consumer.
