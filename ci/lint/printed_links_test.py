@@ -33,6 +33,9 @@ PRINTED = {
         f"docs/server-defects.md#js-{number}" for number in (*range(93, 100), *range(110, 126))),
     "0.8": "docs/reference/cluster-faults.md " + " ".join(
         f"docs/server-defects.md#js-{number}" for number in range(126, 135)),
+    "0.9": "docs/reference/comparison.md docs/reference/harm.md docs/reference/properties.md "
+           + " ".join(f"docs/server-defects.md#js-{number}" for number in range(135, 149)) + " "
+           + " ".join(f"docs/server-defects.md#stan-{number}" for number in range(18, 22)),
 }
 # Release 0.1 also prints these, which no later release has had.
 PRINTED_AND_MOVED = """LANGUAGE.md RAFT.md bug-catalogue.md documentation.md
