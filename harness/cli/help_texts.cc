@@ -337,7 +337,8 @@ constexpr VerbExitCode kExitCodes[] = {
     {"compare", {"1", "The targets differ."}},
     {"compare",
      {"2",
-      "No difference was found, but a case was inconclusive, or the targets accepted no message."}},
+      "No difference was confirmed, but one could not be examined, a case was inconclusive, or "
+      "too little was compared."}},
     {"compare", {"3", "No case was run."}},
     {"bench", {"0", "The measurement was completed."}},
     {"bench", {"1", "A server lost, changed or rejected a message."}},

@@ -55,6 +55,10 @@ void ParseHead(JsonCursor& cursor, const Requirements& known, Scenario& scenario
   if (auto keys = cursor.Find("keys")) {
     for (const std::string& name : keys->Names()) scenario.keys[name] = keys->Need(name).Payload();
   }
+  if (const auto attempts = cursor.Find("attempts")) {
+    scenario.attempts = attempts->Unsigned(kAttemptsMax);
+    if (scenario.attempts == 0) attempts->Fail("at least one attempt is expected");
+  }
 }
 
 Cluster ParseCluster(JsonCursor cursor, const Scenario& scenario) {
@@ -197,7 +201,7 @@ Result<Scenario> LoadScenario(const std::string& file, const std::string& id, st
     CheckSteps(steps, scenario);
     if (const auto old = cursor.Find(kOldStores); old && old->Bool())
       scenario = Aged(*old, std::move(scenario));
-    cursor.Allow("compare");  // It matters only if the scenario runs on two servers.
+    cursor.Allow("compare");  // conformance/fuzz/compare/case.h reads it.
     cursor.Finish();
     return scenario;
   } catch (const LoadError& error) {

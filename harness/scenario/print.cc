@@ -42,6 +42,7 @@ std::string PrintScenario(const Scenario& scenario) {
   if (!scenario.keys.empty()) json["keys"] = Json::object();
   for (const auto& [name, bytes] : scenario.keys) json["keys"][name] = PayloadJson(bytes);
   if (scenario.cluster) json["cluster"] = ClusterJson(*scenario.cluster);
+  if (scenario.attempts > 1) json["attempts"] = scenario.attempts;
   json["steps"] = Json::array();
   for (const Step& step : scenario.steps) json["steps"].push_back(StepJson(step));
   json["expect"] = ExpectJson(scenario);

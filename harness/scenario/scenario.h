@@ -431,7 +431,9 @@ struct Scenario {
   // None: an oracle judges every step by itself. In conformance that is the model (oracle/model.h),
   // in hardening the ideal (oracle/ideal.h), in compatibility the reference on the same steps.
   std::vector<Expectation> expectations;
+  uint64_t attempts = 1;  // Its failure may be a race, so it passes only after so many executions.
 };
+inline constexpr uint64_t kAttemptsMax = 100;
 
 // Roles that a step's node may be named by, beside "a", "b" and so on. Who has a role is found out
 // when the step is done.

@@ -24,10 +24,12 @@ void CampaignProgress::Update(uint64_t done, uint64_t planned, const std::string
     end_seconds_ = seconds * static_cast<double>(planned) / static_cast<double>(done);
   if (seconds < due_) return;
   due_ = seconds + (style_.is_terminal ? kRedrawSeconds : std::min(seconds, kQuietSecondsMax));
-  const bool is_limited = limit_seconds_ > 0 && (done == 0 || end_seconds_ > limit_seconds_);
+  const bool is_limited =
+      limit_seconds_ > 0 && (done == 0 || planned == 0 || end_seconds_ > limit_seconds_);
   // One slow case can outlast the estimate, and nothing is promised from then on.
   const double left = (is_limited ? limit_seconds_ : end_seconds_) - seconds;
-  const std::string line = std::to_string(done) + " of " + std::to_string(planned) + " " + what +
+  const std::string line = std::to_string(done) +
+                           (planned == 0 ? "" : " of " + std::to_string(planned)) + " " + what +
                            (left >= 1 ? ", about " + report::DurationText(left) + " left" : "");
   if (style_.is_terminal) {
     std::cout << "\r\x1b[K"
@@ -36,6 +38,10 @@ void CampaignProgress::Update(uint64_t done, uint64_t planned, const std::string
     std::cout << "after " << report::DurationText(seconds) << ": " << line << '\n';
   }
   std::cout.flush();
+}
+
+void CampaignProgress::Say(const std::string& text) const {
+  std::cout << (style_.is_terminal ? "\r\x1b[K" : "") << text << std::endl;
 }
 
 }  // namespace atrest::cli

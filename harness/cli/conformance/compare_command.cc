@@ -1,3 +1,4 @@
+#include <algorithm>
 #include <iostream>
 #include <memory>
 #include <optional>
@@ -13,6 +14,8 @@
 #include "harness/conformance/fuzz/campaign/cases.h"
 #include "harness/conformance/fuzz/compare/comparison_report.h"
 #include "harness/conformance/fuzz/compare/dense/round.h"
+#include "harness/conformance/policy/exit_code.h"
+#include "harness/conformance/runner/calibrate.h"
 #include "harness/conformance/runner/summary.h"
 #include "harness/conformance/targets/registry.h"
 #include "harness/drivers/process/interruption.h"
@@ -24,7 +27,6 @@ namespace atrest::cli {
 namespace {
 
 using compare::Case;
-using compare::CaseReport;
 using verdict::ExitCode;
 
 constexpr uint64_t kReplayFileMax = 1u << 24;
@@ -45,16 +47,23 @@ struct CompareArguments {
   uint64_t seed = 1;   // of the first case; the next has the next
   uint64_t cases = 1;  // how many
   uint64_t jobs = 1;
+  bool has_jobs = false;
+  uint64_t attempts = 1;
   size_t steps = 30;
   size_t shrink_runs_max = 150;
 };
 
-compare::Target TargetOnSide(bool is_left, const CompareArguments& arguments) {
+TargetArguments ResolvedSide(bool is_left, const CompareArguments& arguments) {
   TargetArguments given;
   given.name = is_left ? arguments.left : arguments.right;
   given.server = is_left ? arguments.left_program : arguments.right_program;
   if (given.name.empty()) throw CommandError{ExitCode::kUsage, "the name of a target is empty"};
   ResolveTarget(given, arguments.root, is_left ? "--server-a" : "--server-b");
+  return given;
+}
+
+compare::Target TargetOnSide(bool is_left, const TargetArguments& given,
+                             const CompareArguments& arguments) {
   const std::string name = given.name;
   compare::Target target;
   target.make = driver::WithCipherProbe(
@@ -91,14 +100,15 @@ std::string CommandFor(const compare::Divergence& divergence, const CompareArgum
   for (const std::string& kind : arguments.accepted) add(" --accept-difference ", kind);
   add(" --case-file ", divergence.file + arguments.replay);
   if (!divergence.file.empty() || !arguments.replay.empty()) return command;
+  const uint64_t seed = divergence.suspect.seed;
   for (const std::string& row : arguments.rows) add(" ", row);
-  add(" --seed ", std::to_string(divergence.seed));
+  add(" --seed ", std::to_string(seed));
   if (arguments.steps != CompareArguments().steps)
     add(" --steps ", std::to_string(arguments.steps));
   constexpr uint64_t kCasesPerRound = compare::kHistoriesPerRound / kHistoriesPerCase;
-  const uint64_t left = arguments.cases - (divergence.seed - arguments.seed) * kCasesPerRound;
-  if (divergence.is_dense) add(" --cases ", std::to_string(std::min(left, kCasesPerRound)));
-  return command;
+  const uint64_t left = arguments.cases - (seed - arguments.seed) * kCasesPerRound;
+  if (divergence.suspect.is_dense) add(" --cases ", std::to_string(std::min(left, kCasesPerRound)));
+  return command + runner::AttemptsArgument(divergence.attempts);
 }
 
 // The properties that the seeds take in turn. Without rows, there is only the null pointer.
@@ -128,8 +138,13 @@ compare::Comparison CompareInJobs(const CompareArguments& arguments, compare::Pl
   if (arguments.rows.empty() && options.capabilities.contains(scenario::kNeedsJetstream))
     plan.histories = kHistoriesPerCase * plan.cases;
   CampaignProgress progress(0);
-  const auto watch = [&](size_t done, size_t all) { progress.Update(done, all, "done"); };
-  return ValueOr(compare::RunComparison(plan, watch), ExitCode::kHarnessFailed);
+  const auto repeat = [&](const auto& divergence) { return CommandFor(divergence, arguments); };
+  const compare::Events events{
+      [&](size_t done, size_t all, bool is_shrinking) {
+        progress.Update(done, all, is_shrinking ? "differences shrunk" : "done");
+      },
+      [&](const auto& it) { progress.Say(compare::NewsOf(it, /*has_baseline=*/false, repeat)); }};
+  return ValueOr(compare::RunComparison(plan, events), ExitCode::kHarnessFailed);
 }
 
 // Performs the case of a file as it is, and keeps the stores where that was asked for.
@@ -148,18 +163,15 @@ compare::Comparison Replay(const CompareArguments& arguments, compare::Plan plan
 }
 
 ExitCode Conclude(const compare::Comparison& result) {
-  using enum CaseReport::Kind;
-  const uint64_t equal = result.CasesThatAre(kEqual);
-  const uint64_t undecided = result.CasesThatAre(kInconclusive);
-  const uint64_t cases =
-      equal + undecided + result.CasesThatAre(kDifferent) + result.CasesThatAre(kUnsteady);
-  const size_t differences = result.Count(compare::Weight::kCounts);
-  ExitCode code = cases > 0 ? ExitCode::kAsExpected : ExitCode::kNothingRun;
-  if (undecided > 0 || (equal > 0 && result.idle == equal)) {
-    std::cout << "\nundecided: " << report::Printable(result.doubt) << '\n';
-    code = ExitCode::kUndecided;
-  }
-  if (differences > 0) code = ExitCode::kConformanceFailed;
+  const size_t differences = result.CountFailures();
+  const std::string why = result.WhyUndecided();
+  if (!why.empty() && differences == 0) std::cout << "\nundecided: " << report::Printable(why) << '\n';
+  const bool is_unexamined = std::ranges::count(result.divergences, verdict::Rule::kUnanswered,
+                                                &compare::Divergence::rule) > 0;
+  policy::Totals totals{.has_unanswered = !why.empty() || is_unexamined,
+                        .has_run_nothing = result.cases == 0};
+  if (differences > 0) totals.failing = {verdict::Suite::kConformance};
+  const ExitCode code = policy::ExitCodeOf(totals, {});
   const std::string word = code == ExitCode::kAsExpected ? "passed"
                            : differences > 0             ? "FAILED"
                                                          : "UNDECIDED";
@@ -167,10 +179,19 @@ ExitCode Conclude(const compare::Comparison& result) {
   std::cout << '\n'
             << (signal != 0 ? "INTERRUPTED"
                             : word + ", exit " + std::to_string(static_cast<int>(code)))
-            << ": " << Counted(differences, "difference") << "; " << equal << " of "
-            << Counted(cases, "case") << " equal, " << compare::ShareText(result) << std::endl;
+            << ": " << Counted(differences, "difference") << "; " << result.equal << " of "
+            << Counted(result.cases, "case") << " equal, " << compare::ShareText(result) << std::endl;
   if (signal != 0) runner::Interruption::EndBy(signal);
   return code;
+}
+
+// A server that cannot run twice at once gets one job.
+uint64_t JobsFor(const compare::Pair& pair, uint64_t wanted) {
+  const auto runs_only_once = [](const compare::Target& target) {
+    const auto make = [&](const driver::DriverOptions&) { return target.make(target.options); };
+    return runner::ExcludeEachOther(make, make);
+  };
+  return wanted > 1 && (runs_only_once(pair.left) || runs_only_once(pair.right)) ? 1 : wanted;
 }
 
 ExitCode RunCompare(const CompareArguments& arguments) {
@@ -178,17 +199,26 @@ ExitCode RunCompare(const CompareArguments& arguments) {
     throw CommandError{ExitCode::kUsage, "--case-file has its own steps, so it takes no row"};
   env::PosixFileSystem files;
   const auto suite = ValueOr(suite::Suite::Open(files, FindRoot(arguments.root)));
-  const compare::Pair pair{suite, files, TargetOnSide(/*is_left=*/true, arguments),
-                           TargetOnSide(/*is_left=*/false, arguments), arguments.accepted};
-  const compare::Plan plan{.pair = pair,
-                           .records = {RecordFor(pair.left, suite), RecordFor(pair.right, suite)},
-                           .steps = arguments.steps,
-                           .seed = arguments.seed,
-                           .cases = arguments.cases,
-                           .jobs = arguments.jobs,
-                           .shrink_runs = arguments.shrink_runs_max,
-                           .keep = arguments.keep,
-                           .is_verbose = arguments.verbose};
+  const TargetArguments left = ResolvedSide(/*is_left=*/true, arguments);
+  const TargetArguments right = ResolvedSide(/*is_left=*/false, arguments);
+  compare::Pair pair{suite, files, TargetOnSide(/*is_left=*/true, left, arguments),
+                     TargetOnSide(/*is_left=*/false, right, arguments), arguments.accepted};
+  pair.records = {RecordFor(pair.left, suite), RecordFor(pair.right, suite)};
+  const uint64_t usual_jobs =
+      std::min(driver::DefaultJobs(left.name), driver::DefaultJobs(right.name));
+  const uint64_t jobs = JobsFor(pair, arguments.has_jobs ? arguments.jobs : usual_jobs);
+  const compare::Plan plan{
+      .pair = pair,
+      .is_deterministic = driver::IsInProcess(left.name) && driver::IsInProcess(right.name),
+      .steps = arguments.steps,
+      .seed = arguments.seed,
+      .cases = arguments.cases,
+      .attempts = arguments.attempts,
+      .jobs = jobs,
+      .case_jobs = arguments.jobs,
+      .shrink_runs = arguments.shrink_runs_max,
+      .keep = arguments.keep,
+      .is_verbose = arguments.verbose};
   std::optional<runner::Interruption> interruption;
   if (arguments.replay.empty()) interruption.emplace();
   const compare::Comparison result =
@@ -226,7 +256,10 @@ void AddCompareCommand(options::Verb program, RunVerb& chosen) {
       "Directory in which to save each case where the targets differ. With --case-file, the "
       "directory receives the stores of the two targets");
   AddAcceptOption(verb, arguments->accepted);
-  AddJobsOption(verb, arguments->jobs, "Number of cases to run in parallel");
+  AddJobsOption(verb, arguments->jobs,
+                "Number of cases to run in parallel. Unless you set this option, differences are "
+                "examined with as many jobs as `atrest run` takes");
+  AddAttemptsOption(verb, arguments->attempts, "case");
   verb.Take("--shrink-runs", arguments->shrink_runs_max,
             "Maximum number of runs spent on reducing one case")
       .ShowDefault();
@@ -236,8 +269,10 @@ void AddCompareCommand(options::Verb program, RunVerb& chosen) {
             "Directory that contains scenarios/ and fixtures/ (default: the enclosing atrest "
             "checkout, or else the installed files)");
   verb.Flag("--verbose", arguments->verbose, "Print the result of each step");
-  verb.WhenChosen(
-      [arguments, &chosen] { chosen = [arguments] { return RunCompare(*arguments); }; });
+  verb.WhenChosen([verb, arguments, &chosen] {
+    arguments->has_jobs = verb.Of("--jobs").IsGiven();
+    chosen = [arguments] { return RunCompare(*arguments); };
+  });
 }
 
 }  // namespace atrest::cli

@@ -3,13 +3,14 @@
 #include <csignal>
 #include <iostream>
 #include <memory>
-#include <sstream>
+#include <optional>
 
 #include "harness/base/printable.h"
 #include "harness/base/text.h"
 #include "harness/cli/command.h"
 #include "harness/cli/conformance/baseline_option.h"
 #include "harness/cli/conformance/campaign_progress.h"
+#include "harness/cli/conformance/fuzz_arguments.h"
 #include "harness/cli/conformance/fuzz_rounds.h"
 #include "harness/cli/conformance/row_properties.h"
 #include "harness/cli/conformance/run_lists.h"
@@ -17,16 +18,13 @@
 #include "harness/cli/conformance/run_scorecard.h"
 #include "harness/cli/conformance/saved_reports.h"
 #include "harness/cli/conformance/target_launcher.h"
-#include "harness/cli/number_values.h"
 #include "harness/cli/output_file.h"
 #include "harness/conformance/fuzz/campaign/campaign_report.h"
 #include "harness/conformance/report/explanation.h"
 #include "harness/conformance/runner/calibrate.h"
 #include "harness/conformance/runner/summary.h"
-#include "harness/conformance/targets/inproc/targets.h"
 #include "harness/conformance/targets/registry.h"
 #include "harness/drivers/process/interruption.h"
-#include "harness/drivers/process/jobs.h"
 #include "harness/drivers/process/setup_error.h"
 #include "harness/drivers/process/temporary_folder.h"
 #include "harness/scenario/needs.h"
@@ -45,36 +43,6 @@ constexpr int64_t kJetstreamCaseFactor = 10;
 constexpr int64_t kNodeFaultCaseFactor = 30;  // A repetition doubles the limits of its steps.
 constexpr char kReference[] = "inproc";
 
-struct FuzzArguments {
-  TargetArguments target;
-  campaign::JobOptions jobs;
-  std::vector<std::string> rows;
-  std::vector<std::string> patterns;
-  std::vector<std::string> selected;  // The patterns, with the properties of each row.
-  std::string shard = "0/1";
-  std::string root;
-  std::string keep;  // "": nothing is saved
-  std::string json;
-  std::string write_cases;
-  std::string known;  // "none" makes every failure new.
-  std::string baseline;
-  std::vector<std::string> accepted;
-  int64_t case_ms = campaign::CaseOptions().case_ms;
-  size_t steps = 20;
-  uint64_t messages = 0;
-  std::string features;
-  int64_t time_s = 0;
-  int64_t shrink_s = 60;
-  uint64_t driver_seed = 1;
-  bool has_case_time = false;
-  bool has_steps = false;
-  bool has_jobs = false;
-  bool list = false;
-  bool no_oracles = false;
-  bool strict = false;
-  bool verbose = false;
-};
-
 void ParseShard(const std::string& text, campaign::JobOptions& jobs) {
   const size_t slash = text.find('/');
   char* end = nullptr;
@@ -84,26 +52,6 @@ void ParseShard(const std::string& text, campaign::JobOptions& jobs) {
   if (!first_ok || *end != '\0' || jobs.shard >= jobs.shards)
     throw CommandError{ExitCode::kUsage,
                        "--shard must have the form I/N, where I is from 0 to N-1"};
-}
-
-std::string FeatureNames() {
-  std::vector<std::string> names;
-  for (const generate::Feature feature : generate::AllFeatures())
-    names.emplace_back(generate::NameOf(feature));
-  return Join(names);
-}
-
-generate::Features ParseFeatures(const std::string& list) {
-  generate::Features features;
-  std::istringstream names(list);
-  for (std::string name; std::getline(names, name, ',');) {
-    const auto feature = generate::FeatureNamed(name);
-    if (!feature)
-      throw CommandError{ExitCode::kUsage, "--features: there is no feature \"" + name +
-                                               "\"; the features are " + FeatureNames()};
-    features.insert(*feature);
-  }
-  return features;
 }
 
 // What the commands that repeat a failure need.
@@ -140,7 +88,8 @@ std::vector<std::pair<std::string, std::string>> OptionsOf(const FuzzArguments& 
       {"target", arguments.target.name + DetailsOf(arguments.target)},
       {"version", version},
       {"seed", std::to_string(arguments.jobs.seed)},
-      {"cases", std::to_string(arguments.jobs.cases)},
+      {"cases", arguments.jobs.cases == campaign::kEndless ? "no limit"
+                                                           : std::to_string(arguments.jobs.cases)},
       {"steps", std::to_string(arguments.steps)},
       {"time", std::to_string(arguments.time_s)},
       {"jobs", std::to_string(arguments.jobs.jobs)},
@@ -173,7 +122,7 @@ void Reduce(const std::vector<size_t>& indices, const campaign::Cases& cases,
 
 // Each group gets only the time that those before it leave. A case that is not on record is saved
 // even if none is left.
-void ReduceFailures(const FuzzArguments& arguments, const campaign::Cases& cases,
+void ReduceFailures(const FuzzArguments& arguments, const campaign::Cases& cases, int64_t shrink_ms,
                     campaign::JobsOutcome& outcome, campaign::Report& report) {
   const bool keeps = !arguments.keep.empty();
   const auto scratch = ValueOr(driver::TemporaryFolder::Make(), ExitCode::kHarnessFailed);
@@ -182,7 +131,6 @@ void ReduceFailures(const FuzzArguments& arguments, const campaign::Cases& cases
   options.has_baseline = report.has_baseline;
   options.launcher = *LauncherFor(arguments.target, FindRoot(arguments.root));
   options.jobs = arguments.jobs.jobs;
-  options.grace_ms = std::max(options.grace_ms, cases.options().case_ms);
   env::PosixFileSystem files;
   std::vector<size_t> failing;
   std::vector<size_t> others;
@@ -199,13 +147,12 @@ void ReduceFailures(const FuzzArguments& arguments, const campaign::Cases& cases
     if (outcome.failed.ok()) outcome.failed = saved.status();
     if (saved.ok()) (report.reduced[index] = saved.value()).trouble = "there was no time for it";
   }
-  if (arguments.shrink_s <= 0 || outcome.interrupted || outcome.tally.failure_count() == 0) return;
+  if (shrink_ms <= 0 || outcome.interrupted || outcome.tally.failure_count() == 0) return;
   env::SystemClock clock;
   const int64_t began = clock.NowNs();
-  CampaignProgress progress(static_cast<int64_t>(arguments.shrink_s) * kMsPerSecond);
+  CampaignProgress progress(shrink_ms);
   for (const std::vector<size_t>& group : {failing, others, known}) {
-    options.time_ms =
-        arguments.shrink_s * kMsPerSecond - (clock.NowNs() - began) / kNanosecondsPerMs;
+    options.time_ms = shrink_ms - (clock.NowNs() - began) / kNanosecondsPerMs;
     if (!group.empty()) progress.Update(0, group.size(), "failures shrunk");
     Reduce(group, cases, options, outcome, report);
   }
@@ -336,9 +283,8 @@ void SetCaseOptions(const FuzzArguments& arguments, const driver::TargetInfo& in
     options.make_reference = FactoryFor(reference, root);
   }
   // A case of a target in this process is deterministic, and takes less time than a fork.
-  options.is_apart = std::ranges::none_of(
-      driver::InprocTargets(),
-      [&](const driver::TargetRow& row) { return arguments.target.name == row.name; });
+  options.is_apart = !driver::IsInProcess(arguments.target.name);
+  options.attempts = arguments.attempts;
   if (arguments.keep.empty() || !options.is_apart) return;
   // The shards of a campaign may share the folder.
   options.stores = arguments.keep + "/.stores-" + std::to_string(::getpid());
@@ -396,7 +342,8 @@ std::unique_ptr<campaign::JobsOutcome> RunCases(const campaign::Cases& cases,
   env::SystemClock clock;
   CampaignProgress progress(jobs.time_ms);
   return RunJobs(cases, jobs, clock, [&](const campaign::JobsOutcome& now) {
-    progress.Update(now.tally.cases, CasesOfShard(jobs), ProgressText(now.tally));
+    progress.Update(now.tally.cases, jobs.cases == campaign::kEndless ? 0 : CasesOfShard(jobs),
+                    ProgressText(now.tally));
   });
 }
 
@@ -410,7 +357,23 @@ ExitCode EndCampaign(campaign::Report& report, OutputFile& json) {
   return code;
 }
 
-ExitCode Fuzz(FuzzArguments arguments) {
+// Otherwise the second server would be blamed for a port or a folder that the first one has.
+void FitJobsToServers(const campaign::CaseOptions& options, campaign::JobOptions& jobs,
+                      campaign::Report& report) {
+  const auto runs_only_once = [](const driver::DriverFactory& make) {
+    return make && runner::ExcludeEachOther(make, make);
+  };
+  if (jobs.jobs == 1 || !options.is_apart ||
+      !(runs_only_once(options.make_driver) || runs_only_once(options.make_baseline)))
+    return;
+  jobs.jobs = 1;
+  for (auto& [name, value] : report.options) {
+    if (name == "jobs") value = "1";
+  }
+  std::cout << "The server cannot run twice at once, so there is only one job." << std::endl;
+}
+
+void CheckArguments(FuzzArguments& arguments) {
   if (!arguments.known.empty() && arguments.known != "none") {
     throw CommandError{ExitCode::kUsage,
                        "a list names scenarios, so fuzz accepts only --known-failures none"};
@@ -418,6 +381,34 @@ ExitCode Fuzz(FuzzArguments arguments) {
   ParseShard(arguments.shard, arguments.jobs);
   arguments.patterns.insert(arguments.patterns.end(), arguments.rows.begin(), arguments.rows.end());
   arguments.jobs.time_ms = arguments.time_s * kMsPerSecond;
+  if (arguments.time_s > 0 && !arguments.has_cases && arguments.write_cases.empty())
+    arguments.jobs.cases = campaign::kEndless;
+}
+
+// The rounds come first. What they leave of the time and of the time for shrinking is for the cases.
+ExitCode RunCampaign(FuzzArguments& arguments, const std::optional<Rounds>& rounds,
+                     campaign::CaseOptions& options, const campaign::Cases& cases,
+                     campaign::Report& report, OutputFile& json) {
+  FitJobsToServers(options, arguments.jobs, report);
+  campaign::JobOptions jobs = arguments.jobs;
+  int64_t shrink_ms = arguments.shrink_s * kMsPerSecond;
+  if (rounds) CompareWithBaseline(arguments, *rounds, cases, {jobs.time_ms, shrink_ms}, report);
+  if ((rounds && rounds->are_alone) || !report.compared.error.empty()) jobs.cases = 0;
+  if (jobs.time_ms > 0) {
+    options.end_ns =
+        env::SystemClock().NowNs() + (jobs.time_ms + campaign::kOvertimeMs) * kNanosecondsPerMs;
+  }
+  const auto outcome = RunCases(cases, jobs);
+  if (!report.compared.error.empty()) outcome->failed = Status(Code::kIo, report.compared.error);
+  report.outcome = outcome.get();
+  if (driver::SetupError().ok()) ReduceFailures(arguments, cases, shrink_ms, *outcome, report);
+  if (!options.stores.empty()) (void)env::PosixFileSystem().RemoveAll(options.stores);
+  Must(driver::SetupError());
+  return EndCampaign(report, json);
+}
+
+ExitCode Fuzz(FuzzArguments arguments) {
+  CheckArguments(arguments);
   const std::string root = FindRoot(arguments.root);
   env::PosixFileSystem files;
   const auto suite = ValueOr(suite::Suite::Open(files, root), ExitCode::kHarnessFailed);
@@ -425,6 +416,8 @@ ExitCode Fuzz(FuzzArguments arguments) {
   std::vector<std::string> words = arguments.patterns;
   const bool asks_for_rounds = std::erase(words, kDenseProperty) > 0;
   const bool has_only_rounds = asks_for_rounds && words.empty();
+  if (asks_for_rounds && !arguments.write_cases.empty())
+    throw CommandError{ExitCode::kUsage, "a round depends on answers, so it cannot be written"};
   const auto selected = PropertyPatternsOf(words, suite);
   if (!selected) return ExitCode::kNothingRun;
   arguments.selected = *selected;
@@ -476,24 +469,10 @@ ExitCode Fuzz(FuzzArguments arguments) {
     std::cout << "UNDECIDED, exit 2: nothing was tested: " << *why << '\n';
     return ExitCode::kUndecided;
   }
-  if (can_compare && (asks_for_rounds || (words.empty() && options.oracles))) {
-    const compare::Pair pair{
-        suite, files, {options.make_baseline, {}}, {options.make_driver, {}}, arguments.accepted};
-    CompareWithBaseline({.pair = pair,
-                         .records = {policy::DefectRecord(), options.known.record},
-                         .shrink_ms = arguments.shrink_s * kMsPerSecond,
-                         .keep = arguments.keep,
-                         .is_verbose = arguments.verbose},
-                        baseline, arguments.target, has_only_rounds, arguments.jobs, report);
-  }
-  if (has_only_rounds || !report.compared.error.empty()) arguments.jobs.cases = 0;
-  const auto outcome = RunCases(cases, arguments.jobs);
-  if (!report.compared.error.empty()) outcome->failed = Status(Code::kIo, report.compared.error);
-  report.outcome = outcome.get();
-  if (driver::SetupError().ok()) ReduceFailures(arguments, cases, *outcome, report);
-  if (!options.stores.empty()) (void)files.RemoveAll(options.stores);
-  Must(driver::SetupError());
-  return EndCampaign(report, json);
+  std::optional<Rounds> rounds;
+  if (can_compare && (asks_for_rounds || (words.empty() && options.oracles)))
+    rounds = {baseline, has_only_rounds};
+  return RunCampaign(arguments, rounds, options, cases, report, json);
 }
 
 ExitCode RunFuzz(const FuzzArguments& arguments) {
@@ -508,78 +487,10 @@ ExitCode RunFuzz(const FuzzArguments& arguments) {
 void AddFuzzCommand(options::Verb program, RunVerb& chosen) {
   const options::Verb verb = program.Add("fuzz", "Test a server with randomly generated scenarios");
   auto arguments = std::make_shared<FuzzArguments>();
-  arguments->target.name = "inproc";
-  verb.Take("row", arguments->rows, "Test only these rows of the scorecard, such as wrong-key");
-  AddTargetOptions(verb, arguments->target);
-  verb.Of("--target").ShowDefault();
-  AddBaselineOption(verb, arguments->baseline, arguments->target);
-  AddAcceptOption(verb, arguments->accepted);
-  verb.Take("--seed", arguments->jobs.seed, "Seed of the first case; each later case adds 1")
-      .ShowDefault();
-  verb.Take("--cases", arguments->jobs.cases,
-            "Number of cases to run; with --shard, the total for all shards")
-      .ShowDefault();
-  verb.Take("--steps", arguments->steps,
-            "Approximate number of steps per case. JetStream histories have 100 unless you set "
-            "this option")
-      .ShowDefault()
-      .Within(1, 1000);
-  verb.Take("--message-count,--messages", arguments->messages,
-            "Approximate number of messages per JetStream history; by default, 5 per step")
-      .Within(1, generate::kHistoryMessagesMax);
-  verb.Take("--features", arguments->features,
-            "Use exactly these comma-separated features in every JetStream history, as far as the "
-            "server has them (default: a random subset per history). The features are " +
-                FeatureNames());
-  verb.Take("--time", arguments->time_s,
-            "Start no new case after this time, such as 90s or 10m; 0 means no limit")
-      .Called(kSeconds)
-      .ShowDefault()
-      .Within(0, 1'000'000);
-  verb.Take("--jobs", arguments->jobs.jobs,
-            "Number of cases to run in parallel; by default, as many as `atrest run` takes")
-      .Within(1, runner::kJobsMax);
-  verb.Take("--shard", arguments->shard,
-            "Split the cases into N shards and run only shard I, counting from 0")
-      .ShowDefault();
-  verb.Take("--property", arguments->patterns,
-            "Test only the properties whose ID matches PATTERN, in which * matches any text; may "
-            "be repeated. Faults of cluster nodes are tested only if PATTERN begins with "
-            "property/replicas. With --baseline, property/dense selects the dense histories");
-  verb.Take("--keep", arguments->keep,
-            "For each kind of failure, save a reduced scenario in DIR, together with a copy of "
-            "the store from before the failure");
-  verb.Take("--write-cases", arguments->write_cases,
-            "Write each case to DIR as a scenario file named after its seed, and run none");
-  verb.Take("--known-failures", arguments->known,
-            "With the value none, treat the known defects of the server's release as new failures, "
-            "and do not steer around them");
-  verb.Take("--shrink-time", arguments->shrink_s,
-            "Total time limit for shrinking failures; 0 turns shrinking off")
-      .Called(kSeconds)
-      .ShowDefault()
-      .Within(0, 1'000'000);
-  verb.Take("--case-time", arguments->case_ms,
-            "Time limit for one execution of a case. Unless you set this option, JetStream targets "
-            "get 10 times the default, and faults of cluster nodes 30 times")
-      .Called(kMilliseconds)
-      .ShowDefault()
-      .Within(1, 10'000'000);
-  verb.Take("--driver-seed", arguments->driver_seed,
-            "Seed for the target's random number generator, if the target accepts one")
-      .ShowDefault();
-  verb.Take("--json-file,--json", arguments->json, "Write a JSON report to FILE");
-  verb.Take("--root", arguments->root,
-            "Directory that contains scenarios/ and fixtures/ (default: the enclosing atrest "
-            "checkout, or else the installed files)");
-  verb.Flag("--strict", arguments->strict, "Count every failure, as `atrest run --ci` does");
-  verb.Flag("--no-oracles", arguments->no_oracles,
-            "Run the steps without checking the results, to measure how much time the checks take");
-  verb.Flag("--verbose", arguments->verbose,
-            "Also show the settings, the coverage, and the failures that do not count");
-  verb.Flag("--list", arguments->list, "List the properties and exit");
+  AddFuzzOptions(verb, *arguments);
   verb.WhenChosen([verb, arguments, &chosen] {
     arguments->has_case_time = verb.Of("--case-time").IsGiven();
+    arguments->has_cases = verb.Of("--cases").IsGiven();
     arguments->has_steps = verb.Of("--steps").IsGiven();
     if (!verb.Of("--target").IsGiven() && !arguments->target.server.empty())
       arguments->target.name.clear();

@@ -5,10 +5,12 @@
 #include <sstream>
 
 #include "harness/base/print_json.h"
+#include "harness/base/threads.h"
 #include "harness/cli/conformance/campaign_progress.h"
 #include "harness/cli/conformance/run_lists.h"
 #include "harness/conformance/fuzz/compare/comparison_report.h"
 #include "harness/conformance/fuzz/compare/dense/round.h"
+#include "harness/conformance/runner/calibrate.h"
 #include "harness/conformance/runner/summary.h"
 
 namespace atrest::cli {
@@ -16,6 +18,7 @@ namespace {
 
 // So many dense histories cost about as much as one case on both servers.
 constexpr uint64_t kHistoriesPerFuzzCase = 8;
+constexpr uint64_t kDenseCasesMax = 10'000'000;
 constexpr size_t kDenseShrinkRuns = 400;
 
 std::string RepeatOfRound(const compare::Divergence& divergence, const compare::Plan& plan,
@@ -29,14 +32,15 @@ std::string RepeatOfRound(const compare::Divergence& divergence, const compare::
   const std::string server =
       target.server.empty() ? "" : " --server " + runner::Quoted(target.server);
   if (divergence.file.empty() || report.more_arguments != server) {
-    const uint64_t before =
-        (divergence.seed - plan.seed) / plan.seed_step * compare::kHistoriesPerRound;
+    const uint64_t seed = divergence.suspect.seed;
+    const uint64_t before = (seed - plan.seed) / plan.seed_step * compare::kHistoriesPerRound;
     add("atrest fuzz --target ", report.target);
     command += report.more_arguments + report.fuzz_arguments;
     add(" --property ", kDenseProperty);
-    add(" --seed ", std::to_string(divergence.seed));
+    add(" --seed ", std::to_string(seed));
     add(" --cases ",
         std::to_string(std::min(plan.histories - before, compare::kHistoriesPerRound)));
+    if (divergence.recurrence.is_race()) command += runner::AttemptsArgument(divergence.attempts);
   } else {
     add("atrest compare ", baseline.name);
     add(" ", target.name);
@@ -48,54 +52,100 @@ std::string RepeatOfRound(const compare::Divergence& divergence, const compare::
   return command;
 }
 
-bool RunsTwiceAtOnce(const compare::Pair& pair) {
-  compare::Case start = compare::MakeRound(1, 1, {});
-  start.scenario.steps.resize(1);
-  return !compare::RunPair(start, pair.Of(pair.left, pair.left)).difference;
+compare::Plan PlanOfRounds(const FuzzArguments& arguments, const Rounds& rounds,
+                           const campaign::Cases& cases, const TimeLeft& left) {
+  const campaign::CaseOptions& options = cases.options();
+  const campaign::JobOptions& jobs = arguments.jobs;
+  const policy::DefectRecord of_baseline = RecordOf(cases.suite(), rounds.baseline.name, [&] {
+    return ValueOr(options.make_baseline({}))->Info();
+  });
+  const int64_t parts = rounds.are_alone ? 1 : 2;
+  return {.pair = {cases.suite(),
+                   cases.fixtures(),
+                   {options.make_baseline, {}},
+                   {options.make_driver, {}},
+                   arguments.accepted,
+                   {of_baseline, options.known.record}},
+          .has_baseline = true,
+          .seed = campaign::SeedOf(jobs, 0),
+          .seed_step = jobs.shards,
+          .histories = std::min(campaign::CasesOfShard(jobs), kDenseCasesMax) *
+                       (rounds.are_alone ? 1 : kHistoriesPerFuzzCase),
+          .attempts = arguments.attempts,
+          .jobs = jobs.jobs,
+          .case_jobs = Processors() + 1,  // A round keeps a processor busy, except in its waits.
+          .time_ms = left.time_ms / parts,
+          .shrink_runs = left.shrink_ms > 0 ? kDenseShrinkRuns : 0,
+          .shrink_ms = left.shrink_ms / parts,
+          .keep = arguments.keep,
+          .is_verbose = arguments.verbose};
+}
+
+campaign::Report::Further FailureOf(const compare::Divergence& divergence, std::string again) {
+  const compare::Difference& difference = divergence.suspect.difference;
+  const bool is_open = divergence.rule == verdict::Rule::kUnanswered;
+  const shrink::Fingerprint fingerprint{
+      .kind = verdict::NameOf(is_open ? verdict::Kind::kUndecided : verdict::Kind::kFail),
+      .oracle = verdict::Oracle::kReference,
+      .requirement = "",
+      .about = difference.kind};
+  auto failure = campaign::Failure::Of(fingerprint, divergence.rule,
+                                       compare::SummaryOf(divergence, /*has_baseline=*/true),
+                                       divergence.suspect.seed);
+  failure.count = divergence.count;
+  failure.step = difference.step;
+  failure.recurrence = divergence.recurrence;
+  campaign::Reduced saved;
+  saved.file = divergence.file;
+  saved.steps = divergence.steps.size();
+  saved.reproduced = divergence.has_recurred;
+  return {failure, kDenseProperty, std::move(again), saved};
 }
 
 }  // namespace
 
-void CompareWithBaseline(compare::Plan plan, const TargetArguments& baseline,
-                         const TargetArguments& target, bool are_alone, campaign::JobOptions& jobs,
-                         campaign::Report& report) {
-  constexpr uint64_t kCasesMax = 10'000'000;
-  if (jobs.jobs == 1 && !RunsTwiceAtOnce(plan.pair)) {
+void CompareWithBaseline(const FuzzArguments& arguments, const Rounds& rounds,
+                         const campaign::Cases& cases, TimeLeft left, campaign::Report& report) {
+  if (runner::ExcludeEachOther(cases.options().make_baseline, cases.options().make_driver)) {
     report.unchecked.emplace_back(
         "No answers were compared, because two servers cannot run at once.");
     return;
   }
-  plan.records[0] = RecordOf(plan.pair.suite, baseline.name,
-                             [&] { return ValueOr(plan.pair.left.make({}))->Info(); });
-  plan.has_baseline = true;
-  plan.seed = campaign::SeedOf(jobs, 0);
-  plan.seed_step = jobs.shards;
-  plan.histories =
-      std::min(campaign::CasesOfShard(jobs), kCasesMax) * (are_alone ? 1 : kHistoriesPerFuzzCase);
-  plan.jobs = (jobs.jobs + 1) / 2;  // A round keeps two servers busy.
-  plan.time_ms = are_alone ? jobs.time_ms : jobs.time_ms / 2;
-  plan.shrink_runs = plan.shrink_ms > 0 ? kDenseShrinkRuns : 0;
-  jobs.time_ms -= plan.time_ms;
-  CampaignProgress progress(plan.time_ms);
-  const auto watch = [&](size_t done, size_t all) {
-    progress.Update(done, all, "rounds of many histories");
-  };
-  const auto result =
-      ValueOr(compare::RunComparison(plan, watch), verdict::ExitCode::kHarnessFailed);
+  const compare::Plan plan = PlanOfRounds(arguments, rounds, cases, left);
+  if (plan.histories == 0) return;
   const auto repeat = [&](const compare::Divergence& divergence) {
-    return RepeatOfRound(divergence, plan, baseline, target, report);
+    return RepeatOfRound(divergence, plan, rounds.baseline, arguments.target, report);
   };
+  env::SystemClock clock;
+  const int64_t began_ns = clock.NowNs();
+  CampaignProgress progress(plan.time_ms);
+  const bool is_endless = arguments.jobs.cases == campaign::kEndless;
+  const compare::Events events{
+      [&](size_t done, size_t all, bool is_shrinking) {
+        if (is_shrinking) return progress.Update(done, all, "differences shrunk");
+        progress.Update(done, is_endless ? 0 : all, "rounds of many histories");
+      },
+      [&](const auto& it) { progress.Say(compare::NewsOf(it, /*has_baseline=*/true, repeat)); }};
+  const auto result =
+      ValueOr(compare::RunComparison(plan, events), verdict::ExitCode::kHarnessFailed);
+  // The other cases keep a quarter of the time, however long the examinations have taken.
+  const int64_t spent_ms = (clock.NowNs() - began_ns) / 1'000'000 - result.shrink_ms;
+  if (left.time_ms > 0) left.time_ms = std::max(left.time_ms - spent_ms, left.time_ms / 4);
+  left.shrink_ms -= result.shrink_ms;
+
   std::ostringstream text;
   compare::PrintDifferences(result, plan, repeat, text);
-  const size_t regressions = result.Count(compare::Weight::kCounts);
-  const bool is_decided =
-      regressions + result.whole_rounds > 0 || 2 * result.compared > result.steps;
-  report.compared = {regressions,
-                     is_decided,
+  report.compared = {{},
                      text.str(),
-                     result.histories == 0 ? "" : compare::ShareText(result),
+                     compare::ShareText(result),
                      JsonText(compare::JsonOf(result, repeat)),
                      result.error};
+  for (const compare::Divergence& divergence : result.divergences) {
+    if (policy::FailsRun(divergence.rule))
+      report.compared.failures.push_back(FailureOf(divergence, repeat(divergence)));
+  }
+  if (const std::string why = result.WhyUndecided(); !why.empty() && result.CountFailures() == 0)
+    report.compared.failures.push_back({campaign::LackOfEvidence(why, plan.seed), kDenseProperty});
 }
 
 }  // namespace atrest::cli

@@ -3,19 +3,29 @@
 // Threads: one.
 #pragma once
 
-#include "harness/cli/conformance/run_reporters.h"
+#include <cstdint>
+
+#include "harness/cli/conformance/fuzz_arguments.h"
 #include "harness/conformance/fuzz/campaign/campaign_report.h"
-#include "harness/conformance/fuzz/compare/comparison.h"
 
 namespace atrest::cli {
 
 // As a value of --property, this selects the rounds. Each case is then one dense history.
 inline constexpr char kDenseProperty[] = "property/dense";
 
-// Gives the rounds about half of the campaign's work, or with `are_alone` all of it, and takes
-// their share of the time out of `jobs`. The left server of the plan is the baseline.
-void CompareWithBaseline(compare::Plan plan, const TargetArguments& baseline,
-                         const TargetArguments& target, bool are_alone, campaign::JobOptions& jobs,
-                         campaign::Report& report);
+struct Rounds {
+  TargetArguments baseline;
+  bool are_alone = false;  // The campaign has no other cases.
+};
+
+// What is left of --time and of --shrink-time. For the former, 0 means no limit.
+struct TimeLeft {
+  int64_t& time_ms;
+  int64_t& shrink_ms;
+};
+
+// Gives the rounds half of the campaign's work and time, or all of it if they are alone.
+void CompareWithBaseline(const FuzzArguments& arguments, const Rounds& rounds,
+                         const campaign::Cases& cases, TimeLeft left, campaign::Report& report);
 
 }  // namespace atrest::cli

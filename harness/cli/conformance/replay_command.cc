@@ -13,6 +13,7 @@
 #include "harness/cli/conformance/saved_reports.h"
 #include "harness/cli/conformance/scenario_file.h"
 #include "harness/cli/conformance/target_runs.h"
+#include "harness/conformance/fuzz/compare/saved_case.h"
 #include "harness/conformance/policy/causes.h"
 #include "harness/conformance/report/comparison.h"
 #include "harness/conformance/runner/summary.h"
@@ -49,6 +50,34 @@ policy::Question QuestionAbout(const scenario::Scenario& scenario,
           .is_strict = arguments.options.strict};
 }
 
+// A case of a comparison, if it says what one server does wrong.
+std::optional<compare::Case> SavedDifferenceIn(ScenarioFile& file, const std::string& path) {
+  auto one = ValueOr(compare::LoadCase(path, file.text(), file.suite().requirements()));
+  return one.shows.is_known() || one.shows.needs_both ? std::optional(one) : std::nullopt;
+}
+
+verdict::RunSummary ReplayDifference(compare::Case saved, const scenario::Scenario& scenario,
+                                     runner::RunOptions options, bool wants_answer,
+                                     const runner::RunEvents& events, ScenarioFile& file) {
+  saved.scenario = scenario;
+  if (wants_answer) options.command += " --exit-code";
+  options.keep.clear();
+  options.settle = nullptr;
+  options.examine = [&](const scenario::Scenario& /*scenario*/, bool /*is_first*/) {
+    verdict::Verdict verdict =
+        compare::VerdictOfSaved(saved, file.suite(), file.files(), options.make_driver);
+    verdict.replay = options.command + runner::TargetArguments(options);
+    return verdict;
+  };
+  env::SystemClock clock;
+  auto summary = ValueOr(runner::Run(file.suite(), {scenario}, options,
+                                     wants_answer ? runner::RunEvents() : events, file.files(), clock));
+  if (!wants_answer) return summary;
+  policy::ExitWithAnswer(summary);
+  events.starting(summary);
+  return summary;
+}
+
 verdict::RunSummary ReplayFileOn(const TargetArguments& target, const ReplayArguments& arguments,
                                  const runner::RunEvents& events) {
   FileArguments given = arguments.file;
@@ -74,6 +103,12 @@ verdict::RunSummary ReplayFileOn(const TargetArguments& target, const ReplayArgu
     verdict = policy::Decide(verdict, *lists, QuestionAbout(scenario, arguments));
   };
   env::SystemClock clock;
+  if (const auto saved = SavedDifferenceIn(file, given.file)) {
+    // Only the model's own execution can leave a report for the server's maintainers.
+    if (!options.keep.empty())
+      ValueOr(runner::Run(file.suite(), {scenario}, options, {}, file.files(), clock));
+    return ReplayDifference(*saved, scenario, options, arguments.wants_answer, events, file);
+  }
   if (!arguments.wants_answer)
     return ValueOr(runner::Run(file.suite(), {scenario}, options, events, file.files(), clock));
   FileQuestion question{.scenario = scenario, .state = arguments.state};

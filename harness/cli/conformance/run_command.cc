@@ -392,6 +392,7 @@ void AddRunCommand(options::Verb program, RunVerb& chosen) {
             "Run this many scenarios in parallel. The default is 1, or 3 per CPU (at most 12) if "
             "--target is `nats-server`, `nats-streaming-server` or `reference`")
       .Within(1, runner::kJobsMax);
+  AddAttemptsOption(verb, arguments->options.attempts, "scenario");
   verb.Flag("--profile", arguments->profile, "Print a timing breakdown to standard error");
   AddTargetOptions(verb, arguments->choice);
   verb.Take("--fallback-target", arguments->choice.fallback,

@@ -378,6 +378,13 @@ void AddJobsOption(options::Verb verb, uint64_t& jobs, const std::string& what) 
   verb.Take("--jobs", jobs, what).ShowDefault().Within(1, runner::kJobsMax);
 }
 
+void AddAttemptsOption(options::Verb verb, uint64_t& attempts, const std::string& what) {
+  verb.Take("--attempts", attempts,
+            "For intermittent failures: run each " + what + " up to N times, until it fails")
+      .ShowDefault()
+      .Within(1, scenario::kAttemptsMax);
+}
+
 void AddReportOptions(options::Verb verb, ReportArguments& reports) {
   verb.Take("--junit", reports.junit, "Write a JUnit XML report to FILE");
   verb.Take("--json-file,--json", reports.json, "Write a JSON report to FILE");

@@ -96,6 +96,7 @@ std::string DetailsOf(const TargetArguments& target);
 void AddStoreOption(options::Verb verb, std::string& store);
 // WHAT: what is shared by so many processes.
 void AddJobsOption(options::Verb verb, uint64_t& jobs, const std::string& what);
+void AddAttemptsOption(options::Verb verb, uint64_t& attempts, const std::string& what);
 void AddReportOptions(options::Verb verb, ReportArguments& reports);
 // Throws CommandError for a target that nobody knows, or whose program cannot be run. With
 // MUST_START, it also does so for a JetStream server that does not start.

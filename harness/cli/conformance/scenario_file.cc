@@ -18,13 +18,6 @@ std::string StemOf(const std::string& file) {
   return name;
 }
 
-scenario::Scenario Load(env::FileSystem& files, const std::string& file,
-                        const scenario::Requirements& requirements) {
-  const auto text = ValueOr(env::ReadWhole(files, file, kFileMax), ExitCode::kUsage);
-  return ValueOr(scenario::LoadScenario(file, StemOf(file), AsText(text), requirements),
-                 ExitCode::kUsage);
-}
-
 // What the store in this process cannot do.
 bool NeedsAProgram(const scenario::Scenario& scenario) {
   return std::ranges::any_of(scenario.needs, [](const std::string& need) {
@@ -53,7 +46,10 @@ ScenarioFile::ScenarioFile(const FileArguments& arguments)
     : arguments_(arguments),
       root_(FindRoot(arguments.root)),
       suite_(ValueOr(suite::Suite::Open(files_, root_), ExitCode::kHarnessFailed)),
-      scenario_(Load(files_, arguments.file, suite_.requirements())) {}
+      text_(AsText(ValueOr(env::ReadWhole(files_, arguments.file, kFileMax), ExitCode::kUsage))),
+      scenario_(ValueOr(scenario::LoadScenario(arguments.file, StemOf(arguments.file), text_,
+                                               suite_.requirements()),
+                        ExitCode::kUsage)) {}
 
 shrink::Bench ScenarioFile::bench() {
   TargetArguments reference;

@@ -33,6 +33,7 @@ class ScenarioFile {
   ScenarioFile& operator=(const ScenarioFile&) = delete;
 
   const scenario::Scenario& scenario() const { return scenario_; }
+  const std::string& text() const { return text_; }
   // Fresh targets as asked for, and fresh references: the simulator's nodes for a cluster, a server
   // program where the scenario needs what only one can do, else a store in this process.
   shrink::Bench bench();
@@ -44,6 +45,7 @@ class ScenarioFile {
   const std::string root_;
   env::PosixFileSystem files_;
   suite::Suite suite_;
+  const std::string text_;
   scenario::Scenario scenario_;
 };
 

@@ -45,6 +45,7 @@ runner::RunOptions RunOptionsFor(const TargetArguments& target, const std::strin
   options.launcher = LauncherFor(target, found);
   options.jobs = driver::DefaultJobs(target.name);
   options.apart = true;
+  options.may_race = !driver::IsInProcess(target.name);
   return options;
 }
 

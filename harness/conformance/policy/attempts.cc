@@ -31,10 +31,6 @@ std::vector<Failure> DoubtfulFailuresOf(const verdict::Verdict& verdict, const M
   return failures;
 }
 
-bool CountsOnce(const verdict::Finding& finding) {
-  return verdict::HarmOf(finding) != Harm::kNone || verdict::IsPanic(finding);
-}
-
 AttemptResult ResultOfAttempt(const verdict::Verdict& verdict, const Mode& mode) {
   AttemptResult result = AttemptResult::kClean;
   for (const Failure& failure : DoubtfulFailuresOf(verdict, mode)) {
@@ -217,6 +213,18 @@ std::vector<size_t> DoubtfulVerdicts(const verdict::RunSummary& summary) {
 
 }  // namespace
 
+bool CountsOnce(const verdict::Finding& finding) {
+  return verdict::HarmOf(finding) != Harm::kNone || verdict::IsPanic(finding);
+}
+
+// Harm that has shown in each of a few attempts may be rarer in the shrunk scenario.
+size_t AttemptsToRepeat(bool counts_once, const verdict::Recurrence& recurrence) {
+  constexpr size_t kSteadyAttempts = 5;
+  if (!counts_once) return recurrence.is_race() ? kSteadyAttempts : 1;
+  if (recurrence.is_race()) return 4 * kSteadyAttempts;
+  return recurrence.seen < kSteadyAttempts ? 2 * kSteadyAttempts : kSteadyAttempts;
+}
+
 Retry NextAttempt(std::span<const Attempt> attempts, const AttemptRules& rules) {
   if (const Retry retry = RetryForDisturbance(attempts, rules.mode); retry != Retry::kNone)
     return retry;
@@ -233,8 +241,9 @@ Retry NextAttempt(std::span<const Attempt> attempts, const AttemptRules& rules) 
                              made(Retry::kMorePatiently) > 0;
     return is_believed ? Retry::kNone : Retry::kMorePatiently;
   }
-  const bool may_yet_show =
-      rules.seeks_race && verdict::IsPass(last) && made(Retry::kForRace) + 1 < kRaceAttemptsMax;
+  const bool may_yet_show = made(Retry::kForRace) + 1 < rules.race_attempts &&
+                            verdict::IsPass(last) &&
+                            ResultOfAttempt(last, rules.mode) == AttemptResult::kClean;
   return may_yet_show ? Retry::kForRace : Retry::kNone;
 }
 

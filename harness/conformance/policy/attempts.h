@@ -40,11 +40,18 @@ struct Attempt {
 struct AttemptRules {
   Mode mode = {};
   bool trusts_timeouts = false;  // More patience has not helped in another scenario.
-  bool seeks_race = false;       // The run is for a defect that shows only if it loses a race.
+  size_t race_attempts = 1;      // So many are made of a pass, if a race is sought.
   bool is_alone = false;         // It is being confirmed, which a run does after all others.
 };
 
-// Returns kNone if the matter is settled, which it is after 15 attempts at the latest.
+// Whether it is a loss, an exposure or a panic, which count even if they are seen only once.
+bool CountsOnce(const verdict::Finding& finding);
+
+// How often the command and the file that repeat a failure must try, since it may be a race.
+size_t AttemptsToRepeat(bool counts_once, const verdict::Recurrence& recurrence);
+
+// Returns kNone if the matter is settled, which it is at the latest after five attempts for each
+// of `race_attempts`, and ten more.
 // REQUIRES: there is at least one attempt.
 Retry NextAttempt(std::span<const Attempt> attempts, const AttemptRules& rules);
 

@@ -27,11 +27,6 @@ bool IsForBaseline(const Failure& failure, const Mode& mode) {
   return failure.is_violation() || mode.is_campaign;
 }
 
-size_t BaselineAttemptsFor(const verdict::Recurrence& recurrence) {
-  return kBaselineAttempts[std::clamp<size_t>(recurrence.seen, 1, std::size(kBaselineAttempts)) -
-                           1];
-}
-
 // The finding of `copy` that corresponds to the failure.
 verdict::Finding& CopyOf(const Failure& failure, Verdict& copy) {
   if (failure.is_primary()) return copy.primary;
@@ -171,6 +166,11 @@ Verdict WithRecurrences(const Verdict& own, std::span<const Attempt> attempts,
 }
 
 }  // namespace
+
+size_t BaselineAttemptsFor(const verdict::Recurrence& recurrence) {
+  return kBaselineAttempts[std::clamp<size_t>(recurrence.seen, 1, std::size(kBaselineAttempts)) -
+                           1];
+}
 
 std::vector<Attempt> Compared(std::span<const Attempt> attempts, std::span<const Verdict> baseline,
                               const Mode& mode) {

@@ -11,6 +11,9 @@
 
 namespace atrest::policy {
 
+// How often the baseline must lack a failure that three attempts have shown so often.
+size_t BaselineAttemptsFor(const verdict::Recurrence& recurrence);
+
 // Returns the attempts with the recurrence of each new failure, and decided again in its light.
 // What only a signature or a supplied list accepts becomes a regression if the baseline steadily
 // lacks it, or loses less.

@@ -4,6 +4,7 @@
 #include <string>
 #include <utility>
 
+#include "harness/conformance/policy/difference.h"
 #include "harness/conformance/policy/facts.h"
 
 namespace atrest::policy {
@@ -91,6 +92,16 @@ bool IsOutvoted(const Failure& failure, const Mode& /*mode*/) {
   return failure.finding().recurrence.is_outvoted;
 }
 
+std::string ReasonOfImprovement(const Failure& /*failure*/, const Grounds& grounds) {
+  const Sides* const sides = grounds.question.sides;
+  return sides != nullptr && IsImprovement(*sides) ? "Only the baseline is wrong" : "";
+}
+
+std::string ReasonOfRelease(const Failure& /*failure*/, const Grounds& grounds) {
+  const Sides* const sides = grounds.question.sides;
+  return sides != nullptr && IsDueToRelease(*sides) ? "The releases or block sizes differ" : "";
+}
+
 bool IsAllowedDifference(const Failure& failure, const Mode& mode) {
   return mode.is_ci && mode.has_own_format && IsDifference(failure, mode);
 }
@@ -120,6 +131,8 @@ constexpr RuleRow kRuleTable[] = {
     {Rule::kNotAsked, false, "not-asked", ReasonOfQuestion, nullptr},
     {Rule::kBaseline, false, "baseline", ReasonOfBaseline, nullptr},
     {Rule::kFlaky, false, "flaky", nullptr, IsOutvoted},
+    {Rule::kImprovement, false, "improvement", ReasonOfImprovement, nullptr},
+    {Rule::kOtherRelease, false, "other-release", ReasonOfRelease, nullptr},
     {Rule::kOwnFormat, false, "own-format", nullptr, IsAllowedDifference},
     {Rule::kHarmless, false, "harmless", nullptr, IsTolerated},
     {Rule::kNeedsStrict, false, "needs-strict", nullptr, NeedsStrict},

@@ -1,5 +1,5 @@
 // What a command wants to know about a verdict.
-// Ownership: a question borrows its defect.
+// Ownership: a question borrows its defect and its sides.
 // Threads: values and pure functions.
 #pragma once
 
@@ -11,6 +11,8 @@
 #include "harness/scenario/verdict/verdict.h"
 
 namespace atrest::policy {
+
+struct Sides;  // See difference.h.
 
 struct Question {
   enum class Kind {
@@ -33,6 +35,7 @@ struct Question {
   bool is_strict = false;
 
   const suite::Defect* defect = nullptr;  // For kDefect.
+  const Sides* sides = nullptr;           // For kRepetition, if two servers have differed.
 };
 
 // For kBug and kDefect, makes a failure mean yes and a pass mean no. A skipped verdict says nothing

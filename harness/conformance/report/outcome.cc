@@ -19,6 +19,10 @@ Outcome OutcomeOf(verdict::Rule rule) {
       return {"accepted", "also in the baseline"};
     case kFlaky:
       return {"accepted", "harmless, and did not happen again"};
+    case kImprovement:
+      return {"accepted", "an improvement"};
+    case kOtherRelease:
+      return {"accepted", "another release or block size"};
     case kOwnFormat:
     case kHarmless:
       return {"accepted", "a harmless difference"};

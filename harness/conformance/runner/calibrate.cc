@@ -115,6 +115,20 @@ std::string WhyNotDone(const verdict::Observation& seen) {
   return report::Printable(why);
 }
 
+bool ExcludeEachOther(const driver::DriverFactory& first, const driver::DriverFactory& second) {
+  const auto started = [](const driver::DriverFactory& make) -> std::unique_ptr<driver::Driver> {
+    auto made = make({});
+    if (!made.ok() || made.value()->Trouble()) return nullptr;
+    driver::Driver& target = *made.value();
+    const bool runs = HasStarted(StartWithKey(target, SettingsFor(target.Info())));
+    return runs ? std::move(made).value() : nullptr;
+  };
+  auto running = started(first);
+  if (!running || started(second)) return false;
+  running.reset();
+  return started(second) != nullptr;
+}
+
 std::optional<std::string> WhyItNeverStarts(const driver::DriverFactory& make,
                                             bool has_tried_plain) {
   constexpr int kStartPatience = 3;

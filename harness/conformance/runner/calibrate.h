@@ -31,6 +31,10 @@ std::string Describe(const Calibration& calibration, int64_t answer_ms);
 std::optional<std::string> WhyItNeverStarts(const driver::DriverFactory& make,
                                             bool has_tried_plain);
 
+// Whether the second target refuses to start only while the first runs, as it does if both want
+// the same port.
+bool ExcludeEachOther(const driver::DriverFactory& first, const driver::DriverFactory& second);
+
 // The reason in the outcome of a step that was not done, with the target's last lines.
 std::string WhyNotDone(const verdict::Observation& seen);
 

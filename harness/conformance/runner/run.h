@@ -69,6 +69,8 @@ struct RunOptions {
   // If it is set, a scenario with a new failure also runs under these options, for comparison.
   std::shared_ptr<const RunOptions> baseline;
   std::string known_failures;  // The name of the list that `settle` applies; "" for none.
+  uint64_t attempts = 1;  // Each scenario passes only after so many, or after its own number.
+  bool may_race = false;  // The target does not run inside atrest.
   // Whether a pass of the scenario is repeated, because the defect that is sought is a race.
   std::function<bool(const scenario::Scenario&)> seeks_race;
   // The command that repeats the run, without the target's options; "" for `atrest run ID`.

@@ -45,9 +45,18 @@ Verdict HarnessError(const Scenario& scenario, const std::string& message) {
   return verdict;
 }
 
-std::string CommandFor(const Scenario& scenario, const RunOptions& options) {
-  return (options.command.empty() ? "atrest run " + scenario.id : options.command) +
-         TargetArguments(options);
+std::string CommandFor(const Scenario& scenario, const RunOptions& options, size_t attempts = 1) {
+  if (!options.command.empty()) return options.command + TargetArguments(options);
+  return "atrest run " + scenario.id + TargetArguments(options) + AttemptsArgument(attempts);
+}
+
+// New harm may be a race, unless the target is the deterministic reference.
+size_t AttemptsToShow(const Verdict& settled, const RunOptions& options) {
+  const bool is_harmed =
+      std::ranges::any_of(policy::NewFailuresOf(settled), [](const policy::Failure& failure) {
+        return failure.is_violation() && policy::CountsOnce(failure.finding());
+      });
+  return policy::AttemptsToRepeat(is_harmed && options.may_race && !settled.self, {});
 }
 
 Verdict Settled(Verdict verdict, const RunContext& context) {
@@ -81,9 +90,11 @@ void Ask(const AnotherJudge& another, const Scenario& scenario, Verdict& verdict
 }
 
 // The file of SCENARIO, or as it would be written where it comes from none.
-std::string TextOf(const Scenario& scenario, const Suite& suite) {
+std::string TextOf(Scenario scenario, const Suite& suite, size_t attempts) {
   const auto text = suite.TextOf(scenario.id);
-  return text.ok() ? text.value() : scenario::PrintScenario(scenario);
+  if (text.ok() && attempts <= scenario.attempts) return text.value();
+  scenario.attempts = std::max<uint64_t>(scenario.attempts, attempts);
+  return scenario::PrintScenario(scenario);
 }
 
 // VERDICT with the bytes that it speaks of.
@@ -136,13 +147,13 @@ Attempt JudgeOn(driver::Driver& driver, const Scenario& written, const RunContex
   if (stopwatch != nullptr) stopwatch->Book(Profile::kJudging);
   if (another) Ask(*another, scenario, verdict);
   verdict.has_recording_gaps = verdict.has_recording_gaps || !context.record;
+  const Verdict settled = keeper ? Settled(verdict, context) : Verdict();
   if (keeper) {
-    const Status kept =
-        keeper->End(TextOf(written, context.suite), verdict, driver, executed.experiments);
+    const std::string text = TextOf(written, context.suite, AttemptsToShow(settled, options));
+    const Status kept = keeper->End(text, verdict, driver, executed.experiments);
     if (!kept.ok()) return {HarnessError(scenario, kept.message())};
   }
   if (recorder) {
-    const Verdict settled = Settled(verdict, context);
     const size_t step = executed.findings.empty() ? executed.last : executed.findings.front().step;
     const Status saved =
         recorder->Save(settled, step, driver, context.files, FolderFor(scenario, context));
@@ -236,6 +247,8 @@ Attempt MakeAttempt(const Scenario& scenario, const RunContext& context, int pat
                                                     : TryOne(scenario, context, patience);
   attempt.verdict.replay = CommandFor(scenario, options);
   attempt.verdict = Settled(std::move(attempt.verdict), context);
+  if (const size_t attempts = AttemptsToShow(attempt.verdict, options); attempts > 1)
+    attempt.verdict.replay = CommandFor(scenario, options, attempts);
   if (options.baseline) CompleteSurvey(scenario, context, patience, attempt.verdict);
   return attempt;
 }
@@ -266,10 +279,12 @@ Attempt RepeatUnsaved(const Scenario& scenario, const RunContext& first, int pat
 // Whoever examines a scenario has a patience of its own.
 policy::AttemptRules RulesFor(const Scenario& scenario, const RunContext& context) {
   const RunOptions& options = context.options;
+  const bool seeks_race = options.seeks_race && options.seeks_race(scenario);
   return {.mode = context.mode,
           .trusts_timeouts = context.lessons.has_blamed || LacksCluster(scenario, context) ||
                              IsExamined(scenario, options),
-          .seeks_race = options.seeks_race && options.seeks_race(scenario),
+          .race_attempts = std::max<size_t>(
+              {options.attempts, scenario.attempts, seeks_race ? policy::kRaceAttemptsMax : 1}),
           .is_alone = context.doubtful != nullptr};
 }
 

@@ -27,6 +27,10 @@ std::string TargetArguments(const RunOptions& options) {
   return arguments;
 }
 
+std::string AttemptsArgument(size_t attempts) {
+  return attempts > 1 ? " --attempts " + std::to_string(attempts) : "";
+}
+
 std::string Rfc3339(int64_t seconds) {
   const std::chrono::sys_seconds time{std::chrono::seconds(seconds)};
   const auto day = std::chrono::floor<std::chrono::days>(time);

@@ -41,5 +41,7 @@ std::string Quoted(const std::string& text);
 
 // The options that make atrest do the same again, from " --target" on.
 std::string TargetArguments(const RunOptions& options);
+// The option for so many attempts; empty for one.
+std::string AttemptsArgument(size_t attempts);
 
 }  // namespace atrest::runner

@@ -344,6 +344,10 @@ Result<std::string> TargetOfProgram(const DriverOptions& options) {
                 program + " answers neither as nats-server nor as NATS Streaming");
 }
 
+bool IsInProcess(const std::string& target) {
+  return std::ranges::any_of(InprocTargets(), [&](const auto& row) { return target == row.name; });
+}
+
 // Scenarios on a server mostly wait for it. What users describe themselves may have a port or a
 // folder that cannot be shared, and targets in this process are done in a moment.
 uint64_t DefaultJobs(const std::string& target) {

@@ -60,6 +60,9 @@ bool IsOtherThanReference(const DriverOptions& options);
 // The error is kInvalid if it cannot be run, and kUnsupported if it does not say what it is.
 Result<std::string> TargetOfProgram(const DriverOptions& options);
 
+// Whether TARGET runs inside atrest, where it is deterministic.
+bool IsInProcess(const std::string& target);
+
 // How many scenarios TARGET is given at a time where nobody says it.
 uint64_t DefaultJobs(const std::string& target);
 

@@ -103,6 +103,19 @@ class Pool {
   Pool(const Pool&) = delete;
   Pool& operator=(const Pool&) = delete;
 
+  Status RunOnDemand() {
+    workers_.resize(std::min(jobs_.jobs, kJobsMax));
+    while (!IsStopped()) {
+      for (size_t place = 0; place < workers_.size(); ++place) {
+        if (workers_[place].pid <= 0 && jobs_.has_next()) ATREST_TRY(Hire(place, board_.next++));
+      }
+      if (!HasWorkers()) return {};
+      ATREST_TRY(Listen(kLookEveryMs));
+      if (jobs_.waiting) jobs_.waiting();
+    }
+    return EndEarly();
+  }
+
   Status Run() {
     workers_.resize(std::min<uint64_t>({jobs_.jobs, kJobsMax, jobs_.pieces}));
     for (size_t place = 0; place < workers_.size(); ++place) ATREST_TRY(Hire(place));
@@ -152,11 +165,11 @@ class Pool {
     return {};
   }
 
-  Status Hire(size_t place) {
+  Status Hire(size_t place, uint64_t only_piece = kNothing) {
     if (const auto end_threads = before_forking.load()) ATREST_TRY(end_threads());
     int ends[2];
     if (::pipe2(ends, O_CLOEXEC) != 0) return {Code::kIo, "no pipe for a job"};
-    board_.doing[place] = kNothing;
+    board_.doing[place] = only_piece;
     const pid_t parent = ::getpid();
     const pid_t pid = ::fork();
     if (pid == 0) {
@@ -180,7 +193,11 @@ class Pool {
     }
     own_piece_ms = jobs_.piece_ms;
     if (jobs_.hired) jobs_.hired();
-    while (!IsOver()) {
+    if (jobs_.has_next) {
+      RenewPieceTime();
+      Answer(board_.doing[place], answers);
+    }
+    while (!jobs_.has_next && !IsOver()) {
       const uint64_t piece = board_.next++;
       if (piece >= jobs_.pieces) break;
       board_.doing[place] = piece;
@@ -346,7 +363,8 @@ Status DoInJobs(const Jobs& jobs) {
   if (board.get() == nullptr) return {Code::kIo, "no memory that jobs can share"};
   // Those of workers that are killed in the middle of their work.
   const Orphans orphans;
-  const Status done = Pool(jobs, *board.get()).Run();
+  const Status done =
+      jobs.has_next ? Pool(jobs, *board.get()).RunOnDemand() : Pool(jobs, *board.get()).Run();
   const Status setup = driver::SetupError();
   if (!setup.ok() || (jobs.is_stopped && jobs.is_stopped())) orphans.End();
   return setup.ok() ? done : setup;

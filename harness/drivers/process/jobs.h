@@ -43,6 +43,10 @@ struct Jobs {
   // Asked before a piece is begun: whether no more are. What has begun is finished, and DONE is
   // told of no other. Once true it stays so. May be empty.
   std::function<bool()> is_over = {};
+  // If it is set, it takes the place of PIECES and IS_OVER. It is asked whenever there is room for
+  // another piece, which then gets a new worker, and so sees what DONE has changed here. The work
+  // ends when it says no and nothing is being done.
+  std::function<bool()> has_next = {};
   int64_t piece_ms = 0;  // what a piece may take; 0 for no limit
   // Called once in each worker, before anything else: what limits it. May be empty.
   std::function<void()> hired = {};

@@ -14,6 +14,8 @@ enum class Rule {
   kNotAsked,
   kBaseline,
   kFlaky,
+  kImprovement,
+  kOtherRelease,
   kOwnFormat,
   kHarmless,
   kNeedsStrict,

@@ -21,6 +21,10 @@
 namespace atrest::campaign {
 
 inline constexpr uint64_t kLostMax = 200;
+// What has begun when the time of a campaign is over may go on for so long.
+inline constexpr int64_t kOvertimeMs = 60'000;
+// The number of cases of a campaign that only its time limits.
+inline constexpr uint64_t kEndless = 1'000'000'000'000;
 
 struct JobOptions {
   uint64_t seed = 1;

@@ -25,8 +25,9 @@ double CasesPerSecond(const JobsOutcome& outcome) {
   return outcome.seconds > 0 ? static_cast<double>(outcome.tally.cases) / outcome.seconds : 0;
 }
 
-Json ToJson(const Report& report, size_t index) {
-  const Failure& failure = report.outcome->tally.failure(index);
+Json ToJson(const Report& report, const Report::Further& entry) {
+  const Failure& failure = entry.failure;
+  const Reduced& reduced = entry.reduced;
   Json json = {{"suite", verdict::NameOf(failure.suite)},
                {"kind", failure.kind.str()},
                {"oracle", NameOf(failure.oracle)},
@@ -38,21 +39,20 @@ Json ToJson(const Report& report, size_t index) {
                {"defect", failure.defect.str()},
                {"count", failure.count},
                {"first_seed", failure.seed},
-               {"property", PropertyOf(failure).id},
+               {"property", entry.property},
                {"step", failure.step},
                {"message", failure.message.str()},
-               {"again", AgainCommand(report, failure)}};
+               {"again", entry.again}};
   if (failure.recurrence.attempts > 0)
     json["recurrence"] = report::RecurrenceJson(failure.recurrence);
-  const auto reduced = report.reduced.find(index);
-  if (reduced == report.reduced.end() || reduced->second.file.empty()) return json;
-  if (!reduced->second.trouble.empty()) json["trouble"] = reduced->second.trouble;
-  json["file"] = reduced->second.file;
-  json["steps"] = reduced->second.steps;
-  json["reproduced"] = reduced->second.reproduced;
-  json["minimal"] = reduced->second.complete;
-  if (!reduced->second.report.empty()) json["report"] = reduced->second.report;
-  json["replay"] = ReplayCommand(report, reduced->second);
+  if (reduced.file.empty()) return json;
+  if (!reduced.trouble.empty()) json["trouble"] = reduced.trouble;
+  json["file"] = reduced.file;
+  json["steps"] = reduced.steps;
+  json["reproduced"] = reduced.reproduced;
+  json["minimal"] = reduced.complete;
+  if (!reduced.report.empty()) json["report"] = reduced.report;
+  json["replay"] = ReplayCommand(report, reduced);
   return json;
 }
 
@@ -113,7 +113,23 @@ std::string AgainCommand(const Report& report, const Failure& failure) {
   return "atrest fuzz --target " + runner::Quoted(report.target) + report.more_arguments +
          report.fuzz_arguments + " --property " + PropertyOf(failure).id + " --seed " +
          std::to_string(failure.seed) + " --cases 1 --steps " +
-         std::to_string(is_history ? report.history_steps : report.steps);
+         std::to_string(is_history ? report.history_steps : report.steps) +
+         runner::AttemptsArgument(failure.attempts);
+}
+
+Failure LackOfEvidence(const std::string& why, uint64_t seed) {
+  return Failure::Of({.kind = verdict::NameOf(Kind::kUndecided), .requirement = "", .about = ""},
+                     verdict::Rule::kUnanswered, why, seed);
+}
+
+std::vector<Report::Further> FurtherFailuresOf(const Report& report) {
+  const Tally& tally = report.outcome->tally;
+  std::vector<Report::Further> failures = report.compared.failures;
+  if (2 * tally.undecided > tally.cases - tally.skipped) {
+    failures.push_back({LackOfEvidence("most cases are undecided: " + tally.undecided_why.str(),
+                                       tally.undecided_seed)});
+  }
+  return failures;
 }
 
 std::vector<size_t> InOrder(const Tally& tally) {
@@ -139,7 +155,14 @@ std::string JsonOf(const Report& report) {
   Json options = Json::object();
   for (const auto& [name, value] : report.options) options[name] = value;
   Json failures = Json::array();
-  for (const size_t index : InOrder(tally)) failures.push_back(ToJson(report, index));
+  for (const Report::Further& further : FurtherFailuresOf(report))
+    failures.push_back(ToJson(report, further));
+  for (const size_t index : InOrder(tally)) {
+    const Failure& failure = tally.failure(index);
+    const Reduced reduced = report.reduced.contains(index) ? report.reduced.at(index) : Reduced();
+    failures.push_back(
+        ToJson(report, {failure, PropertyOf(failure).id, AgainCommand(report, failure), reduced}));
+  }
   Json json = {{"options", options},
                {"cases", tally.cases},
                {"steps", tally.steps},
@@ -167,16 +190,14 @@ verdict::ExitCode ExitCodeOf(const Report& report) {
   if (report.signal == SIGHUP) return verdict::ExitCode::kHungUp;
   if (report.signal == SIGTERM) return verdict::ExitCode::kTerminated;
   if (!report.outcome->failed.ok()) return verdict::ExitCode::kHarnessFailed;
-  const bool has_no_answer = tally.cases > 0 ? tally.cases == tally.undecided + tally.skipped
-                                             : !report.compared.is_decided;
-  const bool has_tried = tally.undecided > 0 || !report.compared.totals.empty();
-  policy::Totals totals{.has_unanswered = has_no_answer && has_tried,
-                        .has_run_nothing = has_no_answer};
+  policy::Totals totals{.has_run_nothing =
+                            tally.cases == tally.skipped && report.compared.totals.empty()};
   // Nobody knows of which suite those are for which there was no room: the gravest.
-  if (tally.dropped + report.compared.regressions > 0)
-    totals.failing.insert(verdict::Suite::kConformance);
-  for (size_t i = 0; i < tally.failure_count(); ++i) {
-    const Failure& failure = tally.failure(i);
+  if (tally.dropped > 0) totals.failing.insert(verdict::Suite::kConformance);
+  std::vector<Report::Further> all = FurtherFailuresOf(report);
+  for (size_t i = 0; i < tally.failure_count(); ++i) all.push_back({tally.failure(i)});
+  for (const Report::Further& entry : all) {
+    const Failure& failure = entry.failure;
     if (!failure.fails_run()) continue;
     totals.has_run_nothing = false;
     if (failure.kind == verdict::NameOf(Kind::kHarnessError)) {

@@ -40,10 +40,16 @@ struct Report {
   std::map<size_t, Reduced> reduced;
   const scenario::Requirements* requirements = nullptr;  // They say what was expected.
   std::vector<std::string> unchecked;  // A sentence for each check that no case makes.
+  // A failure that belongs to no generated property.
+  struct Further {
+    Failure failure;
+    std::string property = {};
+    std::string again = {};
+    Reduced reduced = {};
+  };
   // What the comparison with the baseline has come to; the texts are empty if there was none.
   struct Compared {
-    size_t regressions = 0;
-    bool is_decided = false;
+    std::vector<Further> failures;
     std::string text;
     std::string totals;
     std::string json;
@@ -53,6 +59,11 @@ struct Report {
 
 // Indices of the tally's failures. New ones that fail the run come first, the gravest at the top.
 std::vector<size_t> InOrder(const Tally& tally);
+
+// Those of the comparison, and the lack of evidence if most cases are undecided.
+std::vector<Report::Further> FurtherFailuresOf(const Report& report);
+// The failure of a campaign that has checked too little.
+Failure LackOfEvidence(const std::string& why, uint64_t seed);
 
 // For example "cases (seed 7 has not passed)", for the line of progress.
 std::string ProgressText(const Tally& tally);

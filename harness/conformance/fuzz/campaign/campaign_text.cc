@@ -108,6 +108,9 @@ std::vector<std::string> RemarksOf(const Report& report) {
                       ", see docs/server-defects.md): " + Join(ids));
   }
   if (tally.undecided > 0) remarks.push_back("undecided: " + tally.undecided_why.str());
+  for (const Report::Further& further : report.compared.failures) {
+    if (further.again.empty()) remarks.push_back("undecided: " + further.failure.message.str());
+  }
   for (const std::string& sentence : report.unchecked)
     remarks.push_back("Not checked: " + sentence);
   for (const auto& [sentence, cases] : tally.unchecked())
@@ -126,14 +129,16 @@ std::string TotalsLine(const Report& report) {
                        code == ExitCode::kHarnessFailed;
   std::map<Rule, size_t> kinds;
   for (size_t i = 0; i < tally.failure_count(); ++i) ++kinds[tally.failure(i).rule];
+  for (const Report::Further& further : report.compared.failures) ++kinds[further.failure.rule];
   std::string word = is_open ? "UNDECIDED" : "FAILED";
   if (code == ExitCode::kAsExpected)
     word = kinds[Rule::kNeedsStrict] > 0 ? "FAILURES NOT COUNTED" : "passed";
   if (code >= ExitCode::kHungUp) word = "INTERRUPTED";
   std::string line = word + ", exit " + std::to_string(static_cast<int>(code)) + ": ";
-  if (is_open && tally.cases == tally.undecided + tally.skipped) line += "no case was decided; ";
+  if (is_open && tally.cases == tally.undecided + tally.skipped && report.compared.totals.empty())
+    line += "no case was decided; ";
   if (code == ExitCode::kHarnessFailed) line += "the harness failed; ";
-  line += Counted(kinds[Rule::kNew] + kinds[Rule::kRegression] + report.compared.regressions,
+  line += Counted(kinds[Rule::kNew] + kinds[Rule::kRegression],
                   report.has_baseline ? "regression" : "failure") +
           " in ";
   if (tally.cases > 0 || report.compared.totals.empty()) line += Counted(tally.cases, "case");

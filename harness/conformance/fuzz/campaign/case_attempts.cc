@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <memory>
+#include <optional>
 #include <string_view>
 #include <utility>
 #include <variant>
@@ -66,16 +67,37 @@ class CaseAttempts {
     const auto is_confirmed = [&](const policy::Failure& failure) {
       return std::ranges::count(confirmed, FingerprintOf(failure)) > 0;
     };
-    policy::AttemptRules rules{.mode = cases_.mode(), .trusts_timeouts = true};
+    policy::AttemptRules rules{
+        .mode = cases_.mode(), .trusts_timeouts = true, .race_attempts = options_.attempts};
     const auto rules_after = [&](const Verdict& latest) {
       rules.is_alone = rules.is_alone || !std::ranges::all_of(Doubtful(latest), is_confirmed);
       return rules;
     };
-    return runner::AttemptUntilSettled({[this](Retry reason) { return Make(reason); }, rules_after,
-                                        options_.make_baseline != nullptr});
+    auto verdicts = runner::AttemptUntilSettled({[this](Retry reason) { return Make(reason); },
+                                                 rules_after, options_.make_baseline != nullptr});
+    if (!verdicts.ok() && MsLeft() <= 0) return std::vector{VerdictWhenLate()};
+    return verdicts;
   }
 
  private:
+  int64_t MsLeft() const {
+    if (options_.end_ns == 0) return options_.case_ms;
+    return std::min(options_.case_ms, (options_.end_ns - env::SystemClock().NowNs()) / 1'000'000);
+  }
+
+  // A failure that could not be examined blames nobody, but lets no campaign pass.
+  Verdict VerdictWhenLate() const {
+    if (gravest_ && Doubtful(*gravest_).empty()) return *gravest_;
+    Verdict verdict;
+    verdict.kind = gravest_ ? Kind::kTimeout : Kind::kSkipped;
+    verdict.primary.message = "the time was over";
+    if (gravest_) {
+      verdict.primary.message +=
+          " before this could be examined: " + Doubtful(*gravest_).front().finding().message;
+    }
+    return verdict;
+  }
+
   std::vector<policy::Failure> Doubtful(const Verdict& verdict) const {
     std::vector<policy::Failure> failures = cases_.FailuresOf(verdict);
     std::erase_if(failures, [&](const auto& one) { return !FailsRun(one, cases_.mode()); });
@@ -87,15 +109,18 @@ class CaseAttempts {
     ATREST_ASSIGN(Attempt attempt, options_.is_apart ? ExecuteApart(reason) : Execute(reason));
     if (reason == Retry::kOnBaseline) return attempt;
     ConfirmByShrinking(cases_.BenchFor(), scenario_, attempt.verdict, options_.known.record,
-                       options_.case_ms, question_);
+                       std::max<int64_t>(MsLeft(), 0), question_);
     attempt.verdict = policy::Decide(attempt.verdict, options_.known, question_);
+    if (!gravest_ || Doubtful(*gravest_).empty()) gravest_ = attempt.verdict;
     return attempt;
   }
 
   Result<Attempt> ExecuteApart(Retry reason) const {
-    const auto answer =
-        runner::DoApart(options_.case_ms, [&] { return PackedAttempt(Execute(reason)); });
+    const int64_t limit_ms = MsLeft();
+    if (limit_ms <= 0) return Status(Code::kTimeout, "the time is over");
+    const auto answer = runner::DoApart(limit_ms, [&] { return PackedAttempt(Execute(reason)); });
     if (answer.ok()) return UnpackedAttempt(answer.value());
+    if (MsLeft() <= 0) return answer.status();
     ATREST_ASSIGN(Verdict lost, VerdictOfLostCase(answer.status().message(), options_.case_ms));
     return Attempt{std::move(lost)};
   }
@@ -153,6 +178,7 @@ class CaseAttempts {
   const uint64_t seed_;
   const scenario::Scenario& scenario_;
   policy::Question question_ = cases_.question();
+  std::optional<Verdict> gravest_;  // The first attempt with a failure, or else the latest.
 };
 
 }  // namespace

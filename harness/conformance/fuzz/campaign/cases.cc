@@ -108,6 +108,8 @@ std::vector<Failure> Cases::KindsOf(uint64_t seed, size_t steps,
       kind.property = PropertyOf(seed);
       kind.step = failure.is_primary() ? steps : finding.step;
       kind.recurrence = finding.recurrence;
+      if (options_.is_apart && kind.fails_run() && failure.is_violation())
+        kind.attempts = policy::AttemptsToRepeat(policy::CountsOnce(finding), finding.recurrence);
       kind.adding_up = policy::AddsUp(failure) ? 1 : 0;
     }
   }

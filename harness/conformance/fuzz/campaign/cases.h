@@ -38,6 +38,8 @@ struct CaseOptions {
   bool is_strict = false;
   driver::DriverFactory make_baseline = {};  // Null if there is no baseline.
   int64_t case_ms = 60'000;                  // For each execution.
+  int64_t end_ns = 0;     // On the system's clock. No execution goes on after it, unless it is 0.
+  uint64_t attempts = 1;  // A case passes only after so many.
   // Each execution has a process of its own, so that a case which overruns can be repeated.
   bool is_apart = false;
   std::string stores = {};  // If it is set, this folder gets the store of each case with a race.

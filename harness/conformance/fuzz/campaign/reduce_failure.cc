@@ -110,6 +110,7 @@ Status ReduceHere(const Failure& failure, const Cases& cases, const ReduceOption
   limits.executions_max = std::max<uint64_t>(options.executions_max, 2 * given.steps.size());
   limits.time_ms = options.time_ms;
   limits.clock = &clock;
+  if (failure.recurrence.is_race()) limits.confirm_of = kTriesOfRace;
   const auto minimum =
       shrink::Reproduce(LookingFor(failure, cases), given, fingerprint, limits, files,
                         {reduced.file, shrink::StoreBeforeOf(reduced.file)});
@@ -167,6 +168,7 @@ scenario::Scenario Citing(const Failure& failure, scenario::Scenario scenario,
     if (AreOf(failure.suite, {kept}, requirements)) scenario.requirements = {kept};
   }
   scenario.suite = failure.suite;
+  scenario.attempts = failure.attempts;
   for (const std::string& cited : scenario.requirements) {
     const scenario::Requirement* known = requirements.Find(cited);
     if (known != nullptr) scenario.level = std::max(scenario.level, known->level);
@@ -209,7 +211,6 @@ std::vector<Result<Reduced>> ReduceAll(const std::vector<Failure>& failures, con
   runner::Jobs jobs;
   jobs.jobs = options.jobs;
   jobs.pieces = failures.size();
-  jobs.piece_ms = options.time_ms + options.grace_ms;
   jobs.work = [&](size_t piece) {
     const uint64_t rounds = (failures.size() - piece + options.jobs - 1) / options.jobs;
     ReduceOptions own = options;
@@ -229,7 +230,9 @@ std::vector<Result<Reduced>> ReduceAll(const std::vector<Failure>& failures, con
     if (files.Exists(report)) reduced.report = report;
     all[piece] = error.empty() ? Result<Reduced>(std::move(reduced)) : Status(Code::kIo, error);
   };
-  jobs.is_stopped = [] { return runner::Interruption::Signal() != 0; };
+  jobs.is_stopped = [&] {
+    return runner::Interruption::Signal() != 0 || left_ms() < -options.grace_ms;
+  };
   jobs.is_urgent = [] { return true; };
   jobs.is_over = [&] { return left_ms() <= 0; };
   if (const Status ran = runner::DoInJobs(jobs); !ran.ok()) all.assign(all.size(), ran);

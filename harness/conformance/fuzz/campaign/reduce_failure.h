@@ -16,6 +16,9 @@
 
 namespace atrest::campaign {
 
+// A smaller case of a race is executed so often before it is taken to pass.
+inline constexpr size_t kTriesOfRace = 4;
+
 struct Reduced {
   bool reproduced = false;
   std::string file;    // the scenario
@@ -35,7 +38,7 @@ struct ReduceOptions {
   int64_t time_ms = 60'000;
   uint64_t executions_max = 150;
   uint64_t jobs = 1;
-  int64_t grace_ms = 60'000;  // for the last execution, which may hang
+  int64_t grace_ms = 30'000;  // for the executions that save the store and the report
   reproduction::Launcher launcher = {};
   bool has_baseline = false;
 };

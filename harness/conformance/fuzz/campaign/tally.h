@@ -50,6 +50,7 @@ struct Failure {
   size_t step = 0;      // of that case, an index
   verdict::Rule rule = verdict::Rule::kNew;
   verdict::Recurrence recurrence;  // In that case.
+  size_t attempts = 1;             // That a command needs to repeat it.
 
   // One occurrence, of which the caller sets the other members.
   static Failure Of(const shrink::Fingerprint& fingerprint, verdict::Rule rule,

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
+#include <optional>
 
 #include "harness/base/parse_json.h"
 #include "harness/base/print_json.h"
@@ -25,6 +26,35 @@ bool IsStart(const scenario::Scenario& scenario, size_t step) {
          std::holds_alternative<scenario::Start>(scenario.steps[step].action);
 }
 
+Json JsonOfSymptom(const Symptom& shows) {
+  if (shows.needs_both) return {{"both", true}};
+  if (!shows.fault.empty())
+    return {{"fault", shows.fault}, {"stream", shows.stream}, {"tolerated", shows.tolerated}};
+  return {{"step", shows.step},
+          {"part", shows.part},
+          {"field", shows.field},
+          {"value", shows.value},
+          {"records", shows.has_records}};
+}
+
+std::optional<Symptom> SymptomIn(const Json& json, size_t steps) {
+  try {
+    Symptom shows{json.value("fault", ""),
+                  json.value("stream", ""),
+                  json.value("tolerated", uint64_t{0}),
+                  json.value("field", ""),
+                  json.value("value", ""),
+                  json.value("step", size_t{0}),
+                  json.value("part", size_t{0}),
+                  json.value("records", false),
+                  json.value("both", false)};
+    if (shows.is_known() != shows.needs_both && shows.step < steps) return shows;
+  } catch (const Json::type_error&) {
+    return std::nullopt;
+  }
+  return std::nullopt;
+}
+
 // The member "compare" put into ONE, whose scenario has been read.
 Status Adopt(const std::string& file, const Json& compare, Case& one) {
   const auto refuse = [&](const std::string& why) {
@@ -42,6 +72,10 @@ Status Adopt(const std::string& file, const Json& compare, Case& one) {
       return refuse("/compare/exchange: the numbers of starts are expected");
     one.exchanges.insert(item.get<size_t>());
   }
+  if (!compare.contains("shows")) return Status();
+  const auto shows = SymptomIn(compare["shows"], one.scenario.steps.size());
+  if (!shows) return refuse("/compare/shows: a fault, or a field of one of the steps, is expected");
+  one.shows = *shows;
   return Status();
 }
 
@@ -120,6 +154,8 @@ std::string PrintCase(const Case& one) {
   Json json = ParseOrderedJson(scenario::PrintScenario(one.scenario));
   json["compare"] = {{"seed", one.seed}, {"exchange", one.exchanges}};
   if (one.is_dense) json["compare"]["dense"] = true;
+  if (one.shows.is_known() || one.shows.needs_both)
+    json["compare"]["shows"] = JsonOfSymptom(one.shows);
   return JsonText(json, 2) + "\n";
 }
 

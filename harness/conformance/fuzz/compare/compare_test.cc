@@ -1,7 +1,7 @@
-#include "harness/conformance/fuzz/compare/compare.h"
-
 #include <gtest/gtest.h>
 
+#include "harness/conformance/fuzz/compare/comparison.h"
+#include "harness/conformance/fuzz/compare/saved_case.h"
 #include "harness/conformance/targets/registry.h"
 #include "reference/env/posix_env.h"
 
@@ -21,65 +21,87 @@ class CompareTest : public testing::Test {
     return {suite_, files_, Named(left, 1), Named(right, 2)};
   }
 
-  std::vector<CaseReport> Reports(const std::string& left, const std::string& right,
-                                  uint64_t cases) {
-    const Pair pair = PairOf(left, right);
-    const auto options = CommonOptions(pair.left, pair.right, 30).value();
-    std::vector<CaseReport> reports;
-    for (uint64_t seed = 1; seed <= cases; ++seed)
-      reports.push_back(CompareCase(MakeCase(seed, options), pair, 150));
-    return reports;
+  Comparison Compared(const std::string& left, const std::string& right, uint64_t cases) {
+    return RunComparison({.pair = PairOf(left, right), .cases = cases, .shrink_runs = 150}, {})
+        .value();
   }
 
-  void ExpectEqual(const std::vector<CaseReport>& reports) {
-    for (const CaseReport& report : reports) {
-      EXPECT_EQ(report.kind, CaseReport::Kind::kEqual)
-          << "seed " << report.shrunk.seed << ": " << report.difference.mismatch.field << ": "
-          << report.difference.mismatch.left << " | " << report.difference.mismatch.right
-          << report.why;
+  void ExpectEqual(const std::string& target, uint64_t cases) {
+    const Pair pair = PairOf(target, target);
+    const auto options = CommonOptions(pair.left, pair.right, 30).value();
+    for (uint64_t seed = 1; seed <= cases; ++seed) {
+      const PairOutcome outcome = RunPair(MakeCase(seed, options), pair);
+      const Mismatch mismatch = outcome.difference.value_or(Difference()).mismatch;
+      EXPECT_EQ(mismatch.field + outcome.inconclusive, "")
+          << "seed " << seed << ": " << mismatch.left << " | " << mismatch.right;
     }
+  }
+
+  Case CaseOf(const Divergence& divergence) {
+    Case one = LoadCase("a case", divergence.suspect.case_text, suite_.requirements()).value();
+    one.shows = divergence.shows;
+    return LoadCase("a case", PrintCase(one), suite_.requirements()).value();
+  }
+
+  verdict::Kind Replayed(const Case& one, const std::string& target) {
+    return VerdictOfSaved(one, suite_, files_, Named(target, 1).make).kind;
   }
 
   env::PosixFileSystem files_;
   const suite::Suite suite_ = suite::Suite::Open(files_, ".").value();
 };
 
-TEST_F(CompareTest, OneTargetWithTwoSeedsIsEqualToItself) {
-  ExpectEqual(Reports("inproc", "inproc", 300));
-}
+TEST_F(CompareTest, OneTargetWithTwoSeedsIsEqualToItself) { ExpectEqual("inproc", 300); }
 
-TEST_F(CompareTest, SoAreNodesOfACluster) { ExpectEqual(Reports("sim", "sim", 40)); }
+TEST_F(CompareTest, SoAreNodesOfACluster) { ExpectEqual("sim", 40); }
 
 TEST_F(CompareTest, ATargetThatNeverEncryptsIsFoundAndShrunkToAFewSteps) {
-  size_t different = 0;
-  for (const CaseReport& report : Reports("inproc", "canary:plain", 20)) {
-    if (report.kind == CaseReport::Kind::kEqual) continue;
-    EXPECT_EQ(report.kind, CaseReport::Kind::kDifferent);
-    EXPECT_LE(report.shrunk.scenario.steps.size(), 8u);
-    ++different;
+  const Comparison comparison = Compared("inproc", "canary:plain", 20);
+  EXPECT_LE(comparison.equal, 10u);
+  EXPECT_GE(comparison.CountFailures(), 1u);
+  for (const Divergence& divergence : comparison.divergences) {
+    EXPECT_TRUE(divergence.counts() && divergence.has_recurred);
+    EXPECT_LE(divergence.steps.size(), 8u);
   }
-  EXPECT_GE(different, 10u);
 }
 
 TEST_F(CompareTest, ATargetThatKeepsNothingIsFound) {
-  const auto reports = Reports("canary:nothing", "inproc", 3);
-  ASSERT_EQ(reports.size(), 3u);
-  for (const CaseReport& report : reports) EXPECT_EQ(report.kind, CaseReport::Kind::kDifferent);
+  const Comparison comparison = Compared("canary:nothing", "inproc", 3);
+  EXPECT_EQ(comparison.cases, 3u);
+  EXPECT_EQ(comparison.equal + comparison.inconclusive, 0u);
 }
 
-TEST_F(CompareTest, AShrunkCaseShowsItsDifferenceAgain) {
-  for (const CaseReport& report : Reports("inproc", "canary:plain", 5)) {
-    if (report.kind != CaseReport::Kind::kDifferent) continue;
-    const PairOutcome again = RunPair(report.shrunk, PairOf("inproc", "canary:plain"));
+TEST_F(CompareTest, AShrunkCaseShowsItsDifferenceAgainOnBothTargetsAndOnOne) {
+  const Comparison comparison = Compared("inproc", "canary:plain", 5);
+  ASSERT_FALSE(comparison.divergences.empty());
+  for (const Divergence& divergence : comparison.divergences) {
+    const Case one = CaseOf(divergence);
+    const PairOutcome again = RunPair(one, PairOf("inproc", "canary:plain"));
     ASSERT_TRUE(again.difference);
-    EXPECT_EQ(again.difference->step, report.difference.step);
-    EXPECT_EQ(again.difference->mismatch.left, report.difference.mismatch.left);
+    EXPECT_EQ(again.difference->step, divergence.suspect.difference.step);
+    EXPECT_EQ(again.difference->mismatch.left, divergence.suspect.difference.mismatch.left);
+    EXPECT_EQ(Replayed(one, "canary:plain"), verdict::Kind::kFail);
+    EXPECT_EQ(Replayed(one, "inproc"), verdict::Kind::kPass);
   }
+}
+
+TEST_F(CompareTest, ADifferenceThatNeedsBothTargetsIsUndecidedOnOne) {
+  Case one = MakeCase(1, CommonOptions(Named("inproc", 1), Named("inproc", 2), 5).value());
+  one.shows.needs_both = true;
+  EXPECT_EQ(Replayed(one, "inproc"), verdict::Kind::kUndecided);
 }
 
 TEST_F(CompareTest, AnUnknownTargetIsRefused) {
   EXPECT_EQ(CommonOptions(Named("inproc", 1), Named("nobody", 2), 30).status().code(),
             Code::kNotFound);
+}
+
+TEST(ComparisonTest, ItIsUndecidedIfMuchWasLeftOut) {
+  EXPECT_EQ((Comparison{.steps = 100, .compared = 75, .unreached = 25}.WhyUndecided()), "");
+  EXPECT_NE((Comparison{.steps = 100, .compared = 74, .unreached = 26}.WhyUndecided()), "");
+  EXPECT_EQ((Comparison{.steps = 100, .compared = 50}.WhyUndecided()), "");
+  EXPECT_NE((Comparison{.steps = 100, .compared = 49}.WhyUndecided()), "");
+  EXPECT_NE(Comparison{.unfinished = 1}.WhyUndecided(), "");
 }
 
 }  // namespace

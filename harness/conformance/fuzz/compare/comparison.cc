@@ -1,392 +1,485 @@
 #include "harness/conformance/fuzz/compare/comparison.h"
 
 #include <algorithm>
-#include <iterator>
+#include <list>
 #include <map>
-#include <nlohmann/json.hpp>
+#include <memory>
 #include <optional>
 #include <utility>
 
-#include "harness/base/packed_json.h"
-#include "harness/conformance/fuzz/campaign/reduce_failure.h"
+#include "harness/conformance/fuzz/campaign/campaign_jobs.h"
+#include "harness/conformance/fuzz/compare/blame.h"
 #include "harness/conformance/fuzz/compare/dense/arguments.h"
 #include "harness/conformance/fuzz/compare/dense/round.h"
-#include "harness/conformance/fuzz/compare/isolation.h"
+#include "harness/conformance/fuzz/compare/findings.h"
 #include "harness/drivers/process/interruption.h"
 #include "harness/drivers/process/jobs.h"
 #include "harness/scenario/needs.h"
+#include "harness/scenario/verdict/own_users.h"
 #include "reference/base/assign.h"
 #include "reference/env/posix_env.h"
 
 namespace atrest::compare {
-
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Mismatch, field, left, right)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Difference, step, mismatch, kind)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Blame, finding, defects, is_on_record, has_new_panic, is_decided)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Divergence, case_text, steps, seed, is_dense, difference, blames,
-                                   weight, is_steady, stage)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Comparison, cases, idle, histories, whole_rounds, steps,
-                                   compared, unsteady, doubt, notices, trace, divergences, error)
-
 namespace {
 
-using CaseKind = CaseReport::Kind;
-using Stage = Divergence::Stage;
+using policy::Gravity;
+using verdict::Rule;
 
-void AddPart(const Comparison& part, Comparison& whole) {
-  for (size_t i = 0; i < part.cases.size(); ++i) whole.cases[i] += part.cases[i];
-  for (const auto count : {&Comparison::idle, &Comparison::histories, &Comparison::whole_rounds,
-                           &Comparison::steps, &Comparison::compared, &Comparison::unsteady})
-    whole.*count += part.*count;
-  if (whole.doubt.empty() || part.CasesThatAre(CaseKind::kInconclusive) > 0)
-    whole.doubt = part.doubt;
-  if (whole.error.empty()) whole.error = part.error;
-  whole.notices.insert(part.notices.begin(), part.notices.end());
-  whole.trace.insert(whole.trace.end(), part.trace.begin(), part.trace.end());
-  whole.divergences.insert(whole.divergences.end(), part.divergences.begin(),
-                           part.divergences.end());
-}
+// However short the time is, the first round may go on for so much longer.
+constexpr int64_t kFirstRoundOvertimeMs = 20'000;
+constexpr size_t kRepeatsOfRoundMax = 2;
+constexpr size_t kWaitingMax = 200;  // With more suspects, no further case is begun.
+constexpr size_t kFailuresMax = 8;   // With so many, only harm is still examined.
 
-// Keeps so many of the shortest examples of each kind and weight. Those that count come first.
-void KeepOfEach(size_t count, std::vector<Divergence>& all) {
-  std::ranges::stable_sort(all, {}, [](const Divergence& it) {
-    return std::tuple(it.weight, !it.is_steady, it.steps.size());
-  });
-  std::map<std::pair<Weight, std::string>, size_t> seen;
-  std::erase_if(all, [&](const auto& it) {
-    return ++seen[{it.weight, it.difference.kind}] > count;
-  });
-}
+// What one execution of a case or a round has shown.
+struct Discovery {
+  uint64_t steps = 0;
+  uint64_t compared = 0;
+  uint64_t unreached = 0;
+  uint64_t histories = 0;
+  std::string inconclusive;
+  std::string idle;
+  std::set<std::string> notices;
+  std::vector<std::string> trace;
+  std::vector<Suspect> suspects;
+  std::string round;  // As PrintCase writes it, if it has several histories and a suspect.
+};
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Discovery, steps, compared, unreached, histories, inconclusive,
+                                   idle, notices, trace, suspects, round)
 
-std::vector<Divergence> TakeAt(Stage stage, Comparison& comparison) {
-  const auto is_at_stage = [&](const Divergence& it) { return it.stage == stage; };
-  std::vector<Divergence> taken;
-  std::ranges::copy_if(comparison.divergences, std::back_inserter(taken), is_at_stage);
-  std::erase_if(comparison.divergences, is_at_stage);
-  return taken;
-}
+// A case or a round, with its executions and their suspects.
+struct Origin {
+  uint64_t seed = 0;
+  uint64_t histories = 0;  // 0 for an ordinary case.
+  size_t wanted = 1;       // Executions.
+  size_t begun = 0;
+  size_t busy = 0;  // Executions and suspects.
+  std::optional<Discovery> best = {};
+  bool has_failed = false;
+  bool may_gain = false;                // A repetition may compare more.
+  std::set<std::string> left_out = {};  // Histories that have brought a server down.
+  std::set<std::string> settled = {};   // The keys of its steady differences.
+  std::set<std::pair<size_t, std::string>> unsteady = {};  // Steps, with their left answers.
+};
 
-bool HasSteadyLike(const Divergence& one, const Comparison& comparison) {
-  return std::ranges::any_of(comparison.divergences, [&](const Divergence& it) {
-    return it.is_steady && it.weight == one.weight && it.difference.kind == one.difference.kind;
-  });
-}
-
-bool IsCutOff(const Comparison& comparison) {
-  return runner::Interruption::Signal() != 0 || !comparison.error.empty();
-}
+struct Waiting {
+  Origin* origin;
+  Suspect suspect;
+  Examination::Round round;
+  std::optional<Examination> examination = {};
+};
 
 class Comparer {
  public:
-  explicit Comparer(const Plan& plan) : plan_(plan), pair_(plan.pair) {
+  Comparer(const Plan& plan, const Events& events, const Case* saved)
+      : plan_(plan), events_(events), saved_(saved), pair_(plan.pair) {
     pair_.left.options.directory = pair_.right.options.directory = "";
   }
 
-  Status Prepare() {
-    ATREST_ASSIGN(options_, CommonOptions(pair_.left, pair_.right, plan_.steps));
-    if (!options_.capabilities.contains(scenario::kNeedsJetstream)) return {};
-    ATREST_ASSIGN(const auto left, pair_.left.make(pair_.left.options));
-    ATREST_ASSIGN(const auto right, pair_.right.make(pair_.right.options));
-    kinship_ = {plan_.has_baseline, generate::ReleaseIn(left->Info().version) ==
-                                        generate::ReleaseIn(right->Info().version)};
-    return {};
-  }
-
-  Result<Comparison> Run(const std::function<void(size_t, size_t)>& watch) {
-    const uint64_t rounds = (plan_.histories + kHistoriesPerRound - 1) / kHistoriesPerRound;
-    const auto perform = [&](auto work, uint64_t before, uint64_t pieces) {
-      return InJobs(
-          pieces, std::bind_front(work, this), [this] { return IsLate(); },
-          [&](size_t done) { watch(before + done, plan_.cases + rounds); });
-    };
-    ATREST_ASSIGN(Comparison all, perform(&Comparer::OfCase, 0, plan_.cases));
-    ATREST_TRY(ShrinkEachKind(all));
-    // What shows in a short case shows in most histories, and would take long to trace there.
-    if (all.Count(Weight::kCounts) == 0 && all.error.empty()) {
-      ATREST_ASSIGN(const Comparison dense, perform(&Comparer::OfRound, plan_.cases, rounds));
-      AddPart(dense, all);
-    } else if (rounds > 0) {
-      all.notices.insert("No dense histories were run, because the cases have failed already.");
+  Result<Comparison> Run() {
+    ATREST_TRY(Prepare());
+    const int64_t end_ms = plan_.time_ms > 0 ? plan_.time_ms + campaign::kOvertimeMs : 0;
+    ATREST_TRY(DoTasks([this] { return NextTask(); }, end_ms,
+                       [this] { Tell(concluded_, cases_ + rounds_, /*is_shrinking=*/false); }));
+    ConcludeUnexamined();
+    ATREST_TRY(failure_);
+    if (plan_.shrink_runs > 0 && saved_ == nullptr) {
+      const int64_t began_ms = NowMs();
+      findings_.BeginShrinking(plan_.shrink_ms, kinship_);
+      ATREST_TRY(DoTasks([this] { return findings_.NextShrinkingTask(); },
+                         plan_.shrink_ms > 0 ? began_ms + plan_.shrink_ms : 0,
+                         [this] { Tell(findings_.shrunk(), findings_.to_shrink(), true); }));
+      all_.shrink_ms = NowMs() - began_ms;
     }
-    std::vector<Divergence> unexamined = TakeAt(Stage::kUnexamined, all);
-    ATREST_TRY(ShrinkEachKind(all));
-    if (all.Count(Weight::kCounts) == 0 && !IsCutOff(all)) {
-      ATREST_TRY(ExamineEachKind(std::move(unexamined), all));
-      ATREST_TRY(ShrinkEachKind(all));
-    }
-    for (Divergence& divergence : all.divergences) ATREST_TRY(Save(divergence));
-    KeepOfEach(1, all.divergences);
-    return all;
-  }
-
-  Comparison Replay(const Case& one) {
-    // It was saved for its difference, which counts between any two releases.
-    if (one.is_dense) kinship_.is_same_release = knows_blocks_ = true;
-    PairOutcome outcome = RunPair(one, plan_.pair);
-    CaseReport report{.shrunk = one,
-                      .difference = {},
-                      .trace = outcome.trace,
-                      .why = outcome.cut_short + outcome.inconclusive,
-                      .idle = outcome.idle};
-    if (!outcome.inconclusive.empty()) report.kind = CaseKind::kInconclusive;
-    if (outcome.difference) report.kind = CaseKind::kDifferent;
-    report.difference = outcome.difference.value_or(Difference());
-    report.first = std::move(outcome);
-    Comparison all = OfReport(one, report);
-    for (const Divergence& seen : TakeAt(Stage::kUnexamined, all)) {
-      if (all.Count(Weight::kCounts) == 0) AddPart(ExamineAlone(seen), all);
-    }
-    return all;
+    ATREST_ASSIGN(all_.divergences, findings_.Conclude());
+    return std::move(all_);
   }
 
  private:
-  bool IsLate() {
-    return plan_.time_ms > 0 && clock_.NowNs() - began_ns_ >= plan_.time_ms * 1'000'000;
+  Status Prepare() {
+    ATREST_ASSIGN(options_, CommonOptions(pair_.left, pair_.right, plan_.steps));
+    if (!options_.capabilities.contains(scenario::kNeedsJetstream)) return {};
+    kinship_.has_baseline = plan_.has_baseline;
+    // A dense case was saved for its difference, which counts between any two releases.
+    if (saved_ != nullptr && saved_->is_dense) return {};
+    ATREST_ASSIGN(const auto left, pair_.left.make(pair_.left.options));
+    ATREST_ASSIGN(const auto right, pair_.right.make(pair_.right.options));
+    kinship_.is_same_release =
+        generate::ReleaseIn(left->Info().version) == generate::ReleaseIn(right->Info().version);
+    blocks_ = Blocks::kUnknown;
+    return {};
   }
 
-  // The parts are added in the order of their pieces, so the jobs do not change the result.
-  Result<Comparison> InJobs(size_t pieces, const std::function<Comparison(size_t)>& work,
-                            const std::function<bool()>& is_over,
-                            const std::function<void(size_t)>& watch) const {
-    std::map<size_t, Comparison> parts;
-    Comparison all;
+  int64_t NowMs() { return (clock_.NowNs() - began_ns_) / 1'000'000; }
+  bool IsLate(int64_t overtime_ms = 0) {
+    return plan_.time_ms > 0 && NowMs() >= plan_.time_ms + overtime_ms;
+  }
+  void Tell(size_t done, size_t all, bool is_shrinking) const {
+    if (events_.progress) events_.progress(done, all, is_shrinking);
+  }
+
+  // Tasks that are still under way at `end_ms` are given up.
+  Status DoTasks(const std::function<std::optional<Task>()>& next, int64_t end_ms,
+                 const std::function<void()>& waiting) {
+    std::map<size_t, Task> begun;
+    size_t count = 0;
     runner::Jobs jobs;
     jobs.jobs = plan_.jobs;
-    jobs.pieces = pieces;
-    jobs.work = [&](size_t piece) { return PackedJson(work(piece)); };
+    jobs.has_next = [&] {
+      std::optional<Task> task = next();
+      if (task) begun.emplace(count++, *std::move(task));
+      return task.has_value();
+    };
+    jobs.work = [&](size_t piece) { return begun.at(piece).work(); };
     jobs.done = [&](size_t piece, const std::optional<std::string>& answer,
                     const std::string& how) {
-      if (answer) parts[piece] = UnpackedJson(*answer).get<Comparison>();
-      if (!answer && all.error.empty()) all.error = "a job of the comparison failed: " + how;
+      if (answer) begun.at(piece).take(*answer);
+      if (!answer && all_.error.empty()) all_.error = "a job of the comparison failed: " + how;
+      begun.erase(piece);
+      ConcludeExamined();
     };
-    jobs.is_stopped = [&] { return runner::Interruption::Signal() != 0 || !all.error.empty(); };
+    jobs.is_stopped = [&] {
+      return runner::Interruption::Signal() != 0 || !all_.error.empty() || !failure_.ok() ||
+             (end_ms > 0 && NowMs() >= end_ms);
+    };
     jobs.is_urgent = [] { return true; };
-    jobs.is_over = is_over;
-    if (watch) jobs.waiting = [&] { watch(parts.size()); };
-    ATREST_TRY(runner::DoInJobs(jobs));
-    for (const auto& [piece, part] : parts) AddPart(part, all);
-    return all;
+    jobs.waiting = waiting;
+    return runner::DoInJobs(jobs);
   }
 
-  // If the shortest example of a kind proves to be a race, another one takes its place.
-  Status ShrinkEachKind(Comparison& all) {
-    constexpr int kExamplesMax = 3;
-    std::vector<Divergence> waiting = TakeAt(Stage::kUnshrunk, all);
-    for (int i = 0; i < kExamplesMax && !waiting.empty() && (i == 0 || !IsCutOff(all)); ++i) {
-      std::vector<Divergence> chosen = waiting;
-      KeepOfEach(1, chosen);
-      const auto turns = static_cast<int64_t>((chosen.size() + plan_.jobs - 1) / plan_.jobs);
-      const auto shrink = [&](size_t at) { return Shrink(chosen[at], plan_.shrink_ms / turns); };
-      ATREST_ASSIGN(Comparison shrunk, InJobs(chosen.size(), shrink, [] { return false; }, {}));
-      if (IsCutOff(shrunk)) AddPart({.divergences = chosen}, shrunk);
-      for (Divergence& divergence : shrunk.divergences) divergence.stage = Stage::kFinal;
-      std::erase_if(waiting, [&](const Divergence& it) {
-        return HasSteadyLike(it, shrunk) ||
-               std::ranges::count(chosen, it.case_text, &Divergence::case_text) > 0;
-      });
-      AddPart(shrunk, all);
+  // Examinations mostly wait, so some jobs are kept for the rounds, which use the processors.
+  std::optional<Task> NextTask() {
+    ConcludeExamined();
+    std::optional<Task> task;
+    if (discovering_ < plan_.jobs / 3) task = NextDiscovery();
+    if (!task) task = NextOfExaminations();
+    return task ? task : NextDiscovery();
+  }
+
+  std::optional<Task> NextOfExaminations() {
+    if (waiting_.empty() || blocks_ == Blocks::kAsked) return std::nullopt;
+    if (blocks_ == Blocks::kUnknown) {
+      blocks_ = Blocks::kAsked;
+      return TaskOf([this] { return HaveSameBlocks(pair_); },
+                    [this](bool are_same) {
+                      kinship_.has_same_blocks = are_same;
+                      blocks_ = Blocks::kKnown;
+                    });
     }
-    return {};
+    // One example of a key often settles the others, so they wait for it.
+    std::map<std::string, size_t> examples;
+    for (Waiting& it : waiting_) {
+      const size_t most = GravityOf(it.suspect, plan_.has_baseline) == Gravity::kHarm ? 1 : 2;
+      if (++examples[KeyOf(it.suspect)] > most && !it.examination) continue;
+      if (findings_.FailureLike(it.suspect) != nullptr) continue;
+      if (!it.examination && IsNeedless(it)) continue;
+      if (!it.examination) {
+        const bool needs_others = it.origin->unsteady.contains(MarkOf(it.suspect));
+        it.examination.emplace(it.suspect, it.round, needs_others, pair_, kinship_);
+      }
+      if (auto task = it.examination->Next()) return task;
+    }
+    // An examination may be over before its first task.
+    return ConcludeExamined() ? NextOfExaminations() : std::nullopt;
   }
 
-  // No comparison may pass with a kind of difference that it has not examined, however late it is.
-  Status ExamineEachKind(std::vector<Divergence> seen, Comparison& all) {
-    constexpr size_t kExamplesMax = 2;
-    KeepOfEach(kExamplesMax, seen);
-    const auto examine = [&](size_t at) { return ExamineAlone(seen[at]); };
-    ATREST_ASSIGN(const Comparison part, InJobs(seen.size(), examine, [] { return false; }, {}));
-    AddPart(part, all);
-    return {};
+  static std::pair<size_t, std::string> MarkOf(const Suspect& suspect) {
+    return {suspect.step_in_round, suspect.difference.mismatch.left};
   }
 
-  Divergence Described(const Case& one, const Difference& difference) const {
-    return {PrintCase(one), campaign::StepLines(one.scenario),
-            one.seed,       one.is_dense,
-            difference,     BlamesFor(one, difference, pair_, plan_.records)};
+  bool IsNeedless(const Waiting& it) {
+    if (GravityOf(it.suspect, plan_.has_baseline) >= Gravity::kHarm) return false;
+    const size_t failures = findings_.CountFailures();
+    return it.origin->settled.contains(KeyOf(it.suspect)) || failures >= kFailuresMax ||
+           (failures > 0 && IsLate());
   }
 
-  Divergence Weighed(const Isolated& found) {
-    if (!std::exchange(knows_blocks_, true)) kinship_.has_same_blocks = HaveSameBlocks(pair_);
-    Divergence divergence = Described(found.one, found.difference);
-    divergence.weight = WeightOf(divergence.blames, kinship_);
-    if (divergence.weight != Weight::kNotice) divergence.stage = Stage::kUnshrunk;
-    return divergence;
-  }
-
-  static Divergence Unconfirmed(const Case& one, Difference seen, Stage stage) {
-    seen.step = std::min(seen.step, one.scenario.steps.size() - 1);
-    return {.case_text = PrintCase(one),
-            .steps = campaign::StepLines(one.scenario),
-            .seed = one.seed,
-            .is_dense = one.is_dense,
-            .difference = std::move(seen),
-            .weight = Weight::kNotice,
-            .is_steady = false,
-            .stage = stage};
-  }
-
-  // Either server may have a race, so this does not count. It is named and saved all the same.
-  static Comparison Dismissed(const Case& one, const Difference& seen) {
-    return {.unsteady = 1, .divergences = {Unconfirmed(one, seen, Stage::kFinal)}};
-  }
-
-  Isolation Examine(const Case& one, const PairOutcome& outcome, Comparison& part) {
-    Isolation isolation = Isolate(one, outcome, pair_, [this] { return IsLate(); });
-    const auto alone = [&](const Difference& it) {
-      return PartOfRound(one, {it.history}, it.step);
+  // Returns whether any suspect has been concluded.
+  bool ConcludeExamined() {
+    for (Waiting& it : waiting_) {
+      if (it.examination) Enqueue(it.examination->TakeFurther(), nullptr, *it.origin);
+    }
+    const auto is_concluded = [&](Waiting& it) {
+      if (it.examination && it.examination->is_busy()) return false;
+      if (Divergence* failure = findings_.FailureLike(it.suspect)) {
+        ++failure->count;
+        it.origin->has_failed = true;
+      } else if (it.examination && it.examination->IsOver()) {
+        Take(it.examination->Outcome(), it);
+      } else if (it.examination || !IsNeedless(it)) {
+        return false;
+      }
+      --it.origin->busy;
+      return true;
     };
-    for (const Difference& seen : isolation.unsteady) AddPart(Dismissed(alone(seen), seen), part);
-    for (const Difference& seen : isolation.unexamined)
-      part.divergences.push_back(Unconfirmed(alone(seen), seen, Stage::kUnexamined));
-    for (const Isolated& found : isolation.steady) part.divergences.push_back(Weighed(found));
-    return isolation;
+    const bool has_any = waiting_.remove_if(is_concluded) > 0;
+    origins_.remove_if([&](Origin& origin) { return ConcludeOrigin(origin); });
+    return has_any;
   }
 
-  Comparison ExamineAlone(const Divergence& seen) {
-    const auto one = LoadCase("a difference", seen.case_text, pair_.suite.requirements());
-    if (!one.ok()) return {.error = one.status().message()};
-    const auto steady = SteadyDifference(one.value(), pair_, seen.difference.kind);
-    if (!steady) return Dismissed(one.value(), seen.difference);
-    return {.divergences = {Weighed({one.value(), *steady})}};
-  }
-
-  Comparison OfCase(uint64_t number) {
-    const uint64_t seed = plan_.seed + number * plan_.seed_step;
-    const Case one = MakeCase(seed, options_, plan_.properties[seed % plan_.properties.size()]);
-    return OfReport(one, CompareCase(one, pair_, plan_.shrink_runs));
-  }
-
-  Comparison OfReport(const Case& one, const CaseReport& report) {
-    Comparison part{.steps = one.scenario.steps.size(),
-                    .compared = report.first.compared,
-                    .notices = report.first.notices};
-    CaseKind kind = report.kind;
-    const std::string seed = "seed " + std::to_string(one.seed) + ": ";
-    if (plan_.is_verbose) {
-      for (const std::string& line : report.trace) part.trace.push_back(seed + line);
-    }
-    if (kind == CaseKind::kInconclusive) {
-      part.doubt = seed + report.why;
-    } else if (kind == CaseKind::kEqual) {
-      if (!report.why.empty()) part.notices.insert("The case of " + seed + report.why + ".");
-      Examine(one, report.first, part);
-      if (part.Count(Weight::kCounts) > 0) kind = CaseKind::kDifferent;
-      part.doubt = report.idle;
-      part.idle = report.idle.empty() ? 0 : 1;
-    } else {
-      part.divergences.push_back(Described(report.shrunk, report.difference));
-      part.divergences.back().is_steady = kind == CaseKind::kDifferent;
-    }
-    ++part.cases.at(static_cast<size_t>(kind));
-    return part;
-  }
-
-  // If a history brings a server down, the round is repeated without it. A history ends where the
-  // servers diverge, so the round is also repeated if chance has left much of it uncompared.
-  Comparison OfRound(uint64_t number) {
-    constexpr int kTriesMax = 3;
-    constexpr size_t kPercentMin = 90;
-    const uint64_t seed = plan_.seed + number * plan_.seed_step;
-    Comparison part{
-        .histories = std::min(kHistoriesPerRound, plan_.histories - number * kHistoriesPerRound)};
-    const Case whole = MakeRound(seed, part.histories, options_);
-    part.steps = whole.scenario.steps.size();
-    std::set<std::string> histories = HistoriesOf(whole);
-    for (int i = 0; i < kTriesMax && !histories.empty() && (i == 0 || !IsLate()); ++i) {
-      Case round = PartOfRound(whole, histories);
-      Arguments arguments(round.scenario);
-      PairOutcome outcome = RunPair(round, pair_, &arguments);
-      part.compared = std::max<uint64_t>(part.compared, outcome.compared);
-      part.notices.merge(outcome.notices);
-      const std::string why = outcome.inconclusive + outcome.cut_short + outcome.idle;
-      if (why.empty() && !outcome.difference) part.whole_rounds = 1;
-      if (!why.empty())
-        part.notices.insert("The round of seed " + std::to_string(seed) + " is incomplete: " + why +
-                            ".");
-      const Isolation isolation = Examine(round, outcome, part);
-      if (!outcome.difference) {
-        const bool is_chance = isolation.steady.empty() && !isolation.unsteady.empty();
-        if (is_chance && 100 * outcome.compared < kPercentMin * round.scenario.steps.size())
-          continue;
-        break;
+  void Take(Divergence divergence, const Waiting& of) {
+    Origin& origin = *of.origin;
+    const Suspect& suspect = divergence.suspect;
+    origin.has_failed = origin.has_failed || divergence.counts();
+    if (divergence.rule == Rule::kFlaky || divergence.rule == Rule::kBaseline) {
+      ++all_.unsteady;
+      origin.unsteady.insert(MarkOf(of.suspect));
+      origin.may_gain = origin.may_gain || origin.begun == 1 || IsIncomplete(origin);
+    } else if (divergence.rule != Rule::kUnanswered) {
+      // The next fault of this kind may be one that no known defect explains.
+      if (divergence.gravity == Gravity::kAnswer) origin.settled.insert(KeyOf(suspect));
+      if (suspect.is_end && origin.left_out.size() + suspect.histories.size() < origin.histories) {
+        origin.left_out.insert(suspect.histories.begin(), suspect.histories.end());
+        origin.may_gain = true;
       }
-      const auto culprit = std::ranges::find(isolation.steady, outcome.difference->kind,
-                                             [](const Isolated& it) { return it.difference.kind; });
-      if (culprit == isolation.steady.end()) {
-        NoteUnsteadyEnd(round, *outcome.difference, part);
-        continue;
-      }
-      const std::set<std::string> guilty = HistoriesOf(culprit->one);
-      if (std::erase_if(histories, [&](const auto& it) { return guilty.contains(it); }) == 0) break;
     }
-    return part;
-  }
-
-  static void NoteUnsteadyEnd(const Case& round, const Difference& end, Comparison& part) {
-    AddPart(Dismissed(PartOfRound(round, HistoriesOf(round), end.step), end), part);
-    part.notices.insert("One server ended the round of seed " + std::to_string(round.seed) +
-                        ", but did not do so again: " + end.mismatch.left + " against " +
-                        end.mismatch.right + ".");
-  }
-
-  Comparison Shrink(const Divergence& found, int64_t limit_ms) {
-    const auto one = LoadCase("a difference", found.case_text, pair_.suite.requirements());
-    if (!one.ok()) return {.notices = {one.status().message()}, .divergences = {found}};
-    const std::optional<Isolated> shrunk =
-        Shrunk({one.value(), found.difference}, pair_,
-               {plan_.shrink_runs, limit_ms, limit_ms > 0 ? &clock_ : nullptr});
-    if (!shrunk) return Dismissed(one.value(), found.difference);
-    // The model may know too little about the smaller case to repeat its objection.
-    const Divergence smaller = Weighed(*shrunk);
-    const bool is_unjudged =
-        std::ranges::all_of(smaller.blames, [](const Blame& it) { return it.finding.empty(); });
-    return {.divergences = {is_unjudged && smaller.weight == Weight::kNotice ? found : smaller}};
-  }
-
-  Status Save(Divergence& divergence) {
-    if (plan_.keep.empty()) return {};
-    std::string folder = plan_.keep;
-    if (divergence.weight != Weight::kCounts) {
-      folder += "/accepted";
-    } else if (plan_.has_baseline) {
-      folder += "/new";
+    const auto added = findings_.Add(std::move(divergence));
+    if (!added.ok()) {
+      failure_ = added.status();
+    } else if (const Divergence* it = added.value(); it != nullptr && it->counts()) {
+      const Difference& seen = it->suspect.difference;
+      if (events_.found && told_.emplace(seen.kind, seen.fault.kind).second) events_.found(*it);
     }
-    const std::string stem =
-        folder + (divergence.is_dense ? "/round-" : "/seed-") + std::to_string(divergence.seed);
-    const int number = ++saved_[stem];
-    divergence.file = stem + (number > 1 ? "-" + std::to_string(number) : "") + ".json";
-    env::PosixFileSystem files;
-    ATREST_TRY(files.MakeDirectories(folder));
-    return env::WriteWhole(files, divergence.file, AsBytes(divergence.case_text));
+  }
+
+  static bool IsIncomplete(const Origin& origin) {
+    constexpr uint64_t kPercentMin = 90;
+    return origin.best && 100 * origin.best->compared < kPercentMin * origin.best->steps;
+  }
+
+  bool WantsExecution(const Origin& origin) {
+    return origin.begun < origin.wanted && !IsLate() &&
+           (!origin.has_failed || origin.begun >= attempts_);
+  }
+
+  // A history ends where the servers diverge, and a round where one of them ends. So a round is
+  // repeated after chance, and without a history that brings a server down.
+  bool ConcludeOrigin(Origin& origin) {
+    if (origin.busy > 0 || WantsExecution(origin)) return false;
+    if (std::exchange(origin.may_gain, false) && origin.histories > 0 &&
+        origin.begun < attempts_ + kRepeatsOfRoundMax) {
+      origin.wanted = origin.begun + 1;
+      if (WantsExecution(origin)) return false;
+    }
+    Count(origin);
+    return true;
+  }
+
+  void Count(const Origin& origin) {
+    if (!origin.best) return;
+    const Discovery& best = *origin.best;
+    ++concluded_;
+    all_.steps += best.steps;
+    all_.compared += best.compared;
+    all_.unreached += best.unreached;
+    all_.histories += best.histories;
+    const std::string seed = "seed " + std::to_string(origin.seed) + ": ";
+    for (const std::string& line : best.trace) traces_[origin.seed].push_back(seed + line);
+    if (origin.histories > 0) return;
+    ++all_.cases;
+    if (origin.has_failed) return;
+    if (!best.inconclusive.empty()) {
+      if (all_.inconclusive++ == 0) all_.doubt = seed + best.inconclusive;
+      return;
+    }
+    ++all_.equal;
+    if (!best.idle.empty() && all_.idle++ == 0 && all_.inconclusive == 0) all_.doubt = best.idle;
+  }
+
+  // Once the outcome is certain, only harm is still worth a line.
+  void ConcludeUnexamined() {
+    for (Waiting& it : waiting_) {
+      const Gravity gravity = GravityOf(it.suspect, plan_.has_baseline);
+      if (findings_.FailureLike(it.suspect) != nullptr) continue;
+      if (findings_.CountFailures() > 0 && gravity < Gravity::kHarm) continue;
+      if (!it.examination) it.examination.emplace(it.suspect, nullptr, false, pair_, kinship_);
+      Take(it.examination->Outcome(), it);
+    }
+    waiting_.clear();
+    for (const Origin& origin : origins_) Count(origin);
+    origins_.clear();
+    all_.unfinished = discovering_;
+    for (const auto& [seed, lines] : traces_)
+      all_.trace.insert(all_.trace.end(), lines.begin(), lines.end());
+  }
+
+  // What shows in a short case shows in most histories, and would take long to trace there.
+  bool BeginOrigin() {
+    if (IsLate() || waiting_.size() > kWaitingMax) return false;
+    const auto seed_of = [&](uint64_t number) { return plan_.seed + number * plan_.seed_step; };
+    if (cases_begun_ < cases_) {
+      origins_.push_back({saved_ != nullptr ? saved_->seed : seed_of(cases_begun_), 0, attempts_});
+      ++cases_begun_;
+      return true;
+    }
+    if (rounds_begun_ == rounds_ || (rounds_begun_ == 0 && !origins_.empty())) return false;
+    if (rounds_begun_ == 0 && findings_.CountFailures() > 0) {
+      all_.notices.insert("No dense histories were run, because the cases have failed already.");
+      return false;
+    }
+    const uint64_t left = plan_.histories - rounds_begun_ * kHistoriesPerRound;
+    origins_.push_back({seed_of(rounds_begun_++), std::min(kHistoriesPerRound, left), attempts_});
+    return true;
+  }
+
+  std::optional<Task> NextDiscovery() {
+    if (discovering_ >= plan_.case_jobs) return std::nullopt;
+    auto origin =
+        std::ranges::find_if(origins_, [&](const auto& it) { return WantsExecution(it); });
+    if (origin == origins_.end() && !BeginOrigin()) return std::nullopt;
+    if (origin == origins_.end()) --origin;
+    const bool is_first = origin->begun++ == 0;
+    ++origin->busy;
+    ++discovering_;
+    return TaskOf([this, origin, is_first] { return Discover(*origin, is_first); },
+                  [this, origin](Discovery found) { TakeDiscovery(std::move(found), *origin); });
+  }
+
+  Discovery Discover(const Origin& origin, bool is_first) {
+    Pair pair = is_first && saved_ != nullptr ? plan_.pair : pair_;
+    const int64_t overtime_ms = origin.seed == plan_.seed ? kFirstRoundOvertimeMs : 0;
+    pair.is_over = [&] { return IsLate(overtime_ms); };
+    if (saved_ != nullptr) return Described(*saved_, RunPair(*saved_, pair), "case");
+    if (origin.histories == 0) {
+      const auto* property = plan_.properties[origin.seed % plan_.properties.size()];
+      const Case one = MakeCase(origin.seed, options_, property);
+      return Described(one, RunPair(one, pair), "case");
+    }
+    Case round = MakeRound(origin.seed, origin.histories, options_);
+    const size_t steps = round.scenario.steps.size();
+    std::set<std::string> histories = HistoriesOf(round);
+    std::erase_if(histories, [&](const std::string& it) { return origin.left_out.contains(it); });
+    round = PartOfRound(round, histories);
+    Arguments arguments(round.scenario);
+    const PairOutcome outcome = RunPair(round, pair, {.arguments = &arguments});
+    Discovery found = Described(round, outcome, "round");
+    found.steps += steps - round.scenario.steps.size();
+    found.histories = (origin.histories * found.steps + steps - 1) / steps;
+    found.unreached = outcome.unreached;
+    if (!outcome.idle.empty()) found.compared = 0;
+    found.trace.clear();
+    return found;
+  }
+
+  Discovery Described(const Case& one, const PairOutcome& outcome, const std::string& name) const {
+    Discovery found{.steps = outcome.planned,
+                    .compared = outcome.compared,
+                    .inconclusive = outcome.inconclusive,
+                    .idle = outcome.idle,
+                    .notices = outcome.notices,
+                    .trace = plan_.is_verbose ? outcome.trace : std::vector<std::string>(),
+                    .suspects = SuspectsOf(one, outcome),
+                    .round = ""};
+    const std::string why =
+        (one.is_dense ? outcome.inconclusive + outcome.idle : "") + outcome.cut_short;
+    if (!why.empty()) {
+      found.notices.insert("The " + name + " of seed " + std::to_string(one.seed) +
+                           " is incomplete: " + why + ".");
+    }
+    if (one.is_dense && !found.suspects.empty() && HistoriesOf(one).size() > 1)
+      found.round = PrintCase(one);
+    return found;
+  }
+
+  void TakeDiscovery(Discovery found, Origin& origin) {
+    --discovering_;
+    --origin.busy;
+    all_.notices.merge(found.notices);
+    if (!found.inconclusive.empty()) origin.may_gain = true;
+    Examination::Round round;
+    if (!found.round.empty()) round = std::make_shared<const std::string>(std::move(found.round));
+    Enqueue(std::exchange(found.suspects, {}), round, origin);
+    if (!origin.best || found.compared > origin.best->compared) origin.best = std::move(found);
+  }
+
+  void Enqueue(std::vector<Suspect> suspects, const Examination::Round& round, Origin& origin) {
+    const auto is_harm = [&](const Suspect& it) {
+      return GravityOf(it, plan_.has_baseline) >= Gravity::kHarm;
+    };
+    for (Suspect& suspect : suspects) {
+      const auto lesser = std::ranges::find_if_not(waiting_, is_harm, &Waiting::suspect);
+      const auto place = is_harm(suspect) ? lesser : waiting_.end();
+      waiting_.insert(place, {&origin, std::move(suspect), round});
+      ++origin.busy;
+    }
   }
 
   const Plan& plan_;
+  const Events& events_;
+  const Case* const saved_;
   Pair pair_;  // It keeps no stores.
   generate::GenerateOptions options_;
   env::SystemClock clock_;
   const int64_t began_ns_ = clock_.NowNs();
-  Kinship kinship_;
-  bool knows_blocks_ = false;
-  std::map<std::string, int> saved_;
+  const size_t attempts_ = std::max(plan_.attempts, saved_ ? saved_->scenario.attempts : 1);
+  const uint64_t cases_ = saved_ != nullptr ? 1 : plan_.cases;
+  const uint64_t rounds_ = (plan_.histories + kHistoriesPerRound - 1) / kHistoriesPerRound;
+  uint64_t cases_begun_ = 0;
+  uint64_t rounds_begun_ = 0;
+  size_t concluded_ = 0;
+  size_t discovering_ = 0;
+  policy::Kinship kinship_;
+  enum class Blocks { kUnknown, kAsked, kKnown } blocks_ = Blocks::kKnown;
+  std::list<Origin> origins_;
+  std::list<Waiting> waiting_;  // Harm comes first.
+  Findings findings_{plan_, pair_};
+  std::set<std::pair<std::string, std::string>> told_;
+  std::map<uint64_t, std::vector<std::string>> traces_;  // By seed.
+  Status failure_;
+  Comparison all_;
 };
 
 }  // namespace
 
-size_t Comparison::Count(Weight weight) const {
-  return static_cast<size_t>(std::ranges::count(divergences, weight, &Divergence::weight));
+size_t Comparison::CountFailures() const {
+  return static_cast<size_t>(std::ranges::count_if(divergences, &Divergence::counts));
 }
 
-Result<Comparison> RunComparison(const Plan& plan,
-                                 const std::function<void(size_t, size_t)>& watch) {
-  Comparer comparer(plan);
-  ATREST_TRY(comparer.Prepare());
-  return comparer.Run(watch);
+// An early end leaves out the same steps of every round: the damage, the faults and the last reads.
+std::string Comparison::WhyUndecided() const {
+  if (inconclusive > 0 || (equal > 0 && idle == equal)) return doubt;
+  if (steps == 0 && unfinished > 0) return "no round had ended when the time was over";
+  if (2 * compared < steps) return "less than half of the answers were compared";
+  return 4 * unreached > steps ? "the rounds have ended before more than a quarter of their steps"
+                               : "";
+}
+
+Result<Comparison> RunComparison(const Plan& plan, const Events& events) {
+  return Comparer(plan, events, nullptr).Run();
 }
 
 Result<Comparison> ReplayCase(const Plan& plan, const Case& one) {
-  Comparer comparer(plan);
-  ATREST_TRY(comparer.Prepare());
-  return comparer.Replay(one);
+  Plan replay = plan;
+  replay.histories = 0;
+  replay.keep.clear();
+  if (one.is_dense) replay.case_jobs = plan.jobs;
+  return Comparer(replay, {}, &one).Run();
+}
+
+Result<generate::GenerateOptions> CommonOptions(const Target& left, const Target& right,
+                                                size_t steps) {
+  ATREST_ASSIGN(const auto of_left, left.make(left.options));
+  ATREST_ASSIGN(const auto of_right, right.make(right.options));
+  const driver::TargetInfo one = of_left->Info();
+  const driver::TargetInfo other = of_right->Info();
+  const auto has = [](const driver::TargetInfo& info, const std::string& capability) {
+    return std::ranges::count(info.capabilities, capability) > 0;
+  };
+  if (has(one, scenario::kNeedsJetstream) != has(other, scenario::kNeedsJetstream))
+    return Status(Code::kInvalid, "a JetStream server can be compared only with another one");
+  generate::GenerateOptions options{steps, {}};
+  for (const std::string& name : one.capabilities) {
+    if (has(other, name)) options.capabilities.insert(name);
+  }
+  options.history.server =
+      std::min(generate::ReleaseIn(one.version), generate::ReleaseIn(other.version));
+  for (const driver::TargetInfo* info : {&one, &other}) {
+    if (info->lacks.contains(verdict::kOwnAccounts))
+      options.history.features.erase(generate::Feature::kAccounts);
+    if (info->lacks.contains(verdict::kMqttLogin))
+      options.history.features.erase(generate::Feature::kMqtt);
+  }
+  return options;
 }
 
 }  // namespace atrest::compare

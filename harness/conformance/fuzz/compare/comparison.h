@@ -1,75 +1,101 @@
 // A campaign whose oracle is a second server, for `compare` and for `fuzz --baseline`. Jobs perform
-// the cases and the rounds, and then shrink one example of each kind of difference.
+// the cases and the rounds, and examine their differences side by side (examination.h). Those that
+// matter are then shrunk.
 // Errors: a Status if a case cannot be saved.
 // Threads: as in drivers/process/jobs.h.
 #pragma once
 
-#include <array>
 #include <cstdint>
 #include <functional>
 #include <set>
 #include <string>
 #include <vector>
 
-#include "harness/conformance/fuzz/compare/blame.h"
-#include "harness/conformance/fuzz/compare/compare.h"
+#include "harness/conformance/fuzz/compare/isolation.h"
+#include "harness/conformance/policy/difference.h"
 
 namespace atrest::compare {
 
 struct Plan {
   Pair pair;
-  Records records = {};
-  bool has_baseline = false;  // It is the left server.
+  bool has_baseline = false;      // It is the left server.
+  bool is_deterministic = false;  // Both targets are, so no failure is a race.
   size_t steps = 30;
   uint64_t seed = 1;       // Of the first case, and of the first round.
   uint64_t seed_step = 1;  // Shards leave seeds to each other.
   uint64_t cases = 0;
   std::vector<const generate::Property*> properties = {nullptr};  // The cases take them in turn.
   uint64_t histories = 0;                                         // Of all rounds.
-  uint64_t jobs = 1;
-  int64_t time_ms = 0;  // Nothing is begun after this time; 0 means no limit.
+  uint64_t attempts = 1;   // Each case and round passes only after so many executions.
+  uint64_t jobs = 1;       // For all the work.
+  uint64_t case_jobs = 1;  // So many of them may perform cases and rounds.
+  // The cases and rounds end after this time, and their examinations at most a minute later.
+  int64_t time_ms = 0;  // 0 means no limit.
   size_t shrink_runs = 0;
   int64_t shrink_ms = 0;  // For all differences; 0 means no limit.
   std::string keep = {};  // The folder for the cases that differ.
   bool is_verbose = false;
 };
 
+// A difference that has been examined and decided.
 struct Divergence {
-  std::string case_text;  // As PrintCase writes it.
-  std::vector<std::string> steps;
-  uint64_t seed = 0;
-  bool is_dense = false;
-  Difference difference;
-  Blames blames = {};
-  Weight weight = Weight::kCounts;
-  bool is_steady = true;
-  enum class Stage { kUnexamined, kUnshrunk, kFinal } stage = Stage::kFinal;
+  Suspect suspect;
+  policy::Blames blames = {};
+  policy::Gravity gravity = policy::Gravity::kAnswer;
+  verdict::Rule rule = verdict::Rule::kNew;
+  verdict::Recurrence recurrence = {};
+  bool has_recurred = false;
+  std::string doubt = {};  // Why executions were in vain, if some were.
+  Symptom shows = {};
+
+  uint64_t count = 1;  // The suspects that it stands for.
+  std::vector<std::string> steps = {};
+  size_t attempts = 1;    // That a command needs to repeat it.
   std::string file = {};  // Empty unless it is saved.
+
+  // Whether it blames a server. One that is undecided does not, but lets no run pass either.
+  bool counts() const { return rule == verdict::Rule::kRegression || rule == verdict::Rule::kNew; }
 };
 
 struct Comparison {
-  std::array<uint64_t, 4> cases = {};  // By CaseReport::Kind.
-  uint64_t idle = 0;                   // The equal cases in which nothing was stored.
+  uint64_t cases = 0;
+  uint64_t equal = 0;
+  uint64_t inconclusive = 0;
+  uint64_t idle = 0;  // The equal cases in which nothing was stored.
   uint64_t histories = 0;
-  uint64_t whole_rounds = 0;  // Both servers have reached their end.
   uint64_t steps = 0;
-  uint64_t compared = 0;   // Of the steps.
-  uint64_t unsteady = 0;   // Differences in details and in rounds that were chance.
-  std::string doubt = {};  // Why the first inconclusive or idle case is so.
+  uint64_t compared = 0;    // Of the steps.
+  uint64_t unreached = 0;   // The steps after the early end of a round.
+  uint64_t unfinished = 0;  // Executions that had not ended when the time was over.
+  uint64_t unsteady = 0;    // Differences that were chance.
+  std::string doubt = {};   // Why the first inconclusive or idle case is so.
   std::set<std::string> notices = {};
   std::vector<std::string> trace = {};
-  std::vector<Divergence> divergences = {};  // One of each kind and weight.
+  std::vector<Divergence> divergences = {};  // One of each kind and rule; the gravest come first.
+  int64_t shrink_ms = 0;                     // The time that shrinking has taken.
   std::string error = {};                    // Why a job was lost, which has ended the comparison.
 
-  uint64_t CasesThatAre(CaseReport::Kind kind) const { return cases.at(static_cast<size_t>(kind)); }
-  size_t Count(Weight weight) const;
+  size_t CountFailures() const;
+  // Why it cannot pass even without a failure; empty if it can.
+  std::string WhyUndecided() const;
 };
 
-// `watch` is told about once a second how many of the cases and rounds are done.
-Result<Comparison> RunComparison(const Plan& plan,
-                                 const std::function<void(size_t done, size_t all)>& watch);
+struct Events {
+  // Is told about once a second how many of the cases and rounds are done, or how many differences
+  // are shrunk.
+  std::function<void(size_t done, size_t all, bool is_shrinking)> progress = {};
+  // Is told of the first failure of each kind, as soon as it has been saved.
+  std::function<void(const Divergence&)> found = {};
+};
+
+Result<Comparison> RunComparison(const Plan& plan, const Events& events);
 
 // Performs a saved case as it is. The targets' directories keep the first execution.
 Result<Comparison> ReplayCase(const Plan& plan, const Case& one);
+
+// The options for cases of about `steps` steps that both targets can perform. It is kInvalid if
+// only one of them is a JetStream server.
+Result<generate::GenerateOptions> CommonOptions(const Target& left, const Target& right,
+                                                size_t steps);
 
 }  // namespace atrest::compare

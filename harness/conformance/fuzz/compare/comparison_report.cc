@@ -7,38 +7,70 @@
 
 #include "harness/base/printable.h"
 #include "harness/base/text.h"
+#include "harness/conformance/policy/baseline.h"
+#include "harness/conformance/policy/decision.h"
+#include "harness/conformance/report/console_text.h"
 #include "harness/conformance/report/counterexample.h"
+#include "harness/conformance/report/outcome.h"
 
 namespace atrest::compare {
 namespace {
 
-std::string HeadingOf(const Divergence& divergence, bool has_baseline) {
-  std::string outcome = has_baseline ? "failed (regression)" : "failed";
-  if (!divergence.is_steady) outcome = "failed (seen only once)";
-  if (divergence.weight == Weight::kImprovement) outcome = "accepted (an improvement)";
-  if (divergence.weight == Weight::kNotice)
-    outcome = divergence.is_steady ? "accepted (another release or block size)"
-                                   : "accepted (did not recur)";
-  return outcome + ": the two servers differ";
+using verdict::Rule;
+
+std::array<std::string, 2> NamesOfSides(bool has_baseline) {
+  return {has_baseline ? "baseline" : "left", has_baseline ? "build" : "right"};
+}
+
+bool IsChance(const Divergence& divergence) {
+  return divergence.rule == Rule::kFlaky || divergence.rule == Rule::kBaseline;
+}
+
+bool IsNotice(const Divergence& divergence) {
+  return IsChance(divergence) || divergence.rule == Rule::kOtherRelease;
+}
+
+std::string OutcomeText(const Divergence& divergence, bool has_baseline) {
+  if (divergence.counts()) return has_baseline ? "failed (regression)" : "failed";
+  if (divergence.rule == Rule::kBaseline) return "accepted (a race of both servers)";
+  return report::OutcomeOf(divergence.rule).Text();
+}
+
+std::string AttemptsText(const Divergence& divergence, bool has_baseline) {
+  verdict::Recurrence counts = divergence.recurrence;
+  if (!counts.is_race() && divergence.rule != Rule::kUnanswered) return "";
+  if (has_baseline || counts.baseline_attempts == 0) return policy::CountsText(counts);
+  const std::string other = ", and in " + std::to_string(counts.baseline_seen) + " of " +
+                            std::to_string(counts.baseline_attempts) + " on the other server";
+  counts.baseline_attempts = 0;
+  return policy::CountsText(counts) + other;
+}
+
+std::string WhyUnexamined(const Divergence& divergence) {
+  return "it could not be examined" +
+         (divergence.doubt.empty() ? std::string(" in the time left") : ": " + divergence.doubt);
 }
 
 report::Counterexample ExampleOf(const Divergence& divergence, bool has_baseline) {
-  const Difference& difference = divergence.difference;
-  const std::array<std::string, 2> names = {has_baseline ? "baseline" : "left",
-                                            has_baseline ? "build" : "right"};
+  const Difference& difference = divergence.suspect.difference;
+  const auto names = NamesOfSides(has_baseline);
   report::Counterexample example{
-      HeadingOf(divergence, has_baseline),
+      OutcomeText(divergence, has_baseline) + ": the two servers differ",
       divergence.steps,
       {{"differs", difference.mismatch.field + ", in step " + std::to_string(difference.step + 1)},
        {names[0], difference.mismatch.left},
        {names[1], difference.mismatch.right}}};
   for (size_t side = 0; side < names.size(); ++side) {
-    const Blame& blame = divergence.blames[side];
+    const policy::Blame& blame = divergence.blames[side];
     if (!blame.finding.empty())
       example.lines.emplace_back("wrong", "the " + names[side] + ": " + blame.finding);
     for (const std::string& defect : blame.defects) example.lines.emplace_back("defect", defect);
   }
-  if (divergence.weight == Weight::kCounts && divergence.blames[0].finding.empty() &&
+  example.lines.emplace_back("attempts", AttemptsText(divergence, has_baseline));
+  if (divergence.rule == Rule::kUnanswered)
+    example.lines.emplace_back("note",
+                               "This may be a failure, but " + WhyUnexamined(divergence) + ".");
+  if (divergence.counts() && divergence.blames[0].finding.empty() &&
       divergence.blames[1].finding.empty()) {
     example.lines.emplace_back(
         "hint", "If you intend this, add --accept-difference '" + difference.kind + "'.");
@@ -46,7 +78,31 @@ report::Counterexample ExampleOf(const Divergence& divergence, bool has_baseline
   return example;
 }
 
+const char* ResultName(const Divergence& divergence) {
+  if (divergence.counts()) return "regression";
+  if (divergence.rule == Rule::kUnanswered) return "undecided";
+  return divergence.rule == Rule::kImprovement ? "improvement" : "notice";
+}
+
 }  // namespace
+
+std::string SummaryOf(const Divergence& divergence, bool has_baseline) {
+  constexpr size_t kValueMax = 80;
+  const Difference& difference = divergence.suspect.difference;
+  const auto names = NamesOfSides(has_baseline);
+  std::string text = difference.mismatch.field + " differs (" + names[0] + ": " +
+                     report::Shortened(difference.mismatch.left, kValueMax) + "; " + names[1] +
+                     ": " + report::Shortened(difference.mismatch.right, kValueMax) + ")";
+  if (const Fault& fault = difference.fault; fault.is_harm)
+    text = fault.kind + " on the " + names[fault.side] + ": " + text;
+  return divergence.rule == Rule::kUnanswered ? text + ", and " + WhyUnexamined(divergence) : text;
+}
+
+std::string NewsOf(const Divergence& divergence, bool has_baseline, const RepeatCommand& repeat) {
+  return report::Printable((has_baseline ? "Found a regression: " : "Found a difference: ") +
+                           SummaryOf(divergence, has_baseline)) +
+         "\n  " + report::Printable(repeat(divergence));
+}
 
 void PrintDifferences(const Comparison& comparison, const Plan& plan, const RepeatCommand& repeat,
                       std::ostream& out) {
@@ -55,10 +111,12 @@ void PrintDifferences(const Comparison& comparison, const Plan& plan, const Repe
   std::vector<std::string> kinds;
   std::vector<std::string> unsteady;
   for (const Divergence& divergence : comparison.divergences) {
-    if (divergence.weight == Weight::kNotice && !plan.is_verbose) {
-      std::string& kind =
-          (divergence.is_steady ? kinds : unsteady).emplace_back(divergence.difference.kind);
-      for (const Blame& blame : divergence.blames) {
+    if (IsNotice(divergence) && !plan.is_verbose) {
+      const Difference& difference = divergence.suspect.difference;
+      std::string& kind = (IsChance(divergence) ? unsteady : kinds).emplace_back(difference.kind);
+      if (const Fault& fault = difference.fault; fault.is_harm)
+        kind += " (" + fault.kind + " on the " + NamesOfSides(plan.has_baseline)[fault.side] + ")";
+      for (const policy::Blame& blame : divergence.blames) {
         for (const std::string& defect : blame.defects)
           kind += " (" + defect.substr(0, defect.find(':')) + ")";
       }
@@ -82,10 +140,10 @@ void PrintDifferences(const Comparison& comparison, const Plan& plan, const Repe
                        Join(kinds) + ".");
   }
   if (!unsteady.empty()) {
-    notices.insert(
-        notices.begin(),
-        "These differences did not recur steadily, so they are accepted (--verbose shows them): " +
-            Join(unsteady) + ".");
+    notices.insert(notices.begin(),
+                   "These differences did not recur steadily or are races of both servers, so they "
+                   "are accepted (--verbose shows them): " +
+                       Join(unsteady) + ".");
   }
   if (notices.size() > kNoticesMax && !plan.is_verbose) {
     notices.resize(kNoticesMax - 1);
@@ -104,15 +162,17 @@ std::string ShareText(const Comparison& comparison) {
 }
 
 nlohmann::ordered_json JsonOf(const Comparison& comparison, const RepeatCommand& repeat) {
-  constexpr const char* kWeights[] = {"regression", "improvement", "notice"};
   auto differences = nlohmann::ordered_json::array();
   for (const Divergence& one : comparison.divergences) {
-    differences.push_back({{"kind", one.difference.kind},
-                           {"result", kWeights[static_cast<size_t>(one.weight)]},
-                           {"seed", one.seed},
+    const Difference& difference = one.suspect.difference;
+    differences.push_back({{"kind", difference.kind},
+                           {"result", ResultName(one)},
+                           {"rule", policy::NameOfRule(one.rule)},
+                           {"fault", difference.fault.kind},
+                           {"seed", one.suspect.seed},
                            {"steps", one.steps.size()},
-                           {"baseline", one.difference.mismatch.left},
-                           {"build", one.difference.mismatch.right},
+                           {"baseline", difference.mismatch.left},
+                           {"build", difference.mismatch.right},
                            {"file", one.file},
                            {"again", repeat(one)}});
   }

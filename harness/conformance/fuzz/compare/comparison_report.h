@@ -14,7 +14,12 @@ namespace atrest::compare {
 // Returns the command that shows the difference again.
 using RepeatCommand = std::function<std::string(const Divergence&)>;
 
-// Each difference that counts, and each improvement, in full; then the notices.
+// What differs, in one sentence without a full stop.
+std::string SummaryOf(const Divergence& divergence, bool has_baseline);
+// The lines that tell of a failure as soon as it is known.
+std::string NewsOf(const Divergence& divergence, bool has_baseline, const RepeatCommand& repeat);
+
+// Each difference that fails the run, and each improvement, in full; then the notices.
 void PrintDifferences(const Comparison& comparison, const Plan& plan, const RepeatCommand& repeat,
                       std::ostream& out);
 

@@ -46,6 +46,18 @@ std::optional<Mismatch> FirstMismatch(const Facts& left, const Facts& right) {
   return std::nullopt;
 }
 
+std::string ValueIn(const Facts& facts, const std::string& field) {
+  std::string value;
+  for (const Fact& fact : facts) {
+    if (fact.field == field) value += (value.empty() ? "" : "; ") + fact.text;
+  }
+  if (!value.empty()) return value;
+  const bool is_unknown = std::ranges::any_of(facts, [&](const Fact& fact) {
+    return fact.field.ends_with('/') && fact.text.empty() && field.starts_with(fact.field);
+  });
+  return is_unknown ? "" : "(absent)";
+}
+
 std::string KindOf(const std::string& field) {
   const size_t slash = field.rfind('/');
   std::string kind;

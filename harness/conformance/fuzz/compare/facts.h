@@ -35,6 +35,9 @@ struct Mismatch {
 // field, its text says so and what it has instead.
 std::optional<Mismatch> FirstMismatch(const Facts& left, const Facts& right);
 
+// The texts of FIELD, or "(absent)". It is empty if a fact says that the field cannot be known.
+std::string ValueIn(const Facts& facts, const std::string& field);
+
 // FIELD without its numbers and, of a path, without its directory: what kind of difference it is.
 std::string KindOf(const std::string& field);
 

@@ -3,151 +3,144 @@
 #include <algorithm>
 #include <iterator>
 #include <map>
-#include <set>
 #include <utility>
 
 #include "harness/conformance/fuzz/compare/dense/round.h"
 #include "harness/conformance/fuzz/compare/settling.h"
+#include "harness/scenario/kinds.h"
 
 namespace atrest::compare {
 namespace {
 
-constexpr size_t kExaminationsMax = 8;
-constexpr size_t kExaminationsOfKindMax = 2;
-
-// Any stream can make a server panic or stall, also in the step of another.
-std::set<std::string> HistoriesBehind(const Case& round, const Difference& difference,
-                                      const Pair& pair) {
-  const auto shows = [&](const std::set<std::string>& histories) {
-    return DifferenceIn(PartOfRound(round, histories, difference.step), pair, difference.kind)
-        .has_value();
-  };
-  if (shows({difference.history})) return {difference.history};
-  std::set<std::string> suspects = HistoriesOf(round);
-  suspects.erase(difference.history);
-  while (suspects.size() > 1) {
-    const auto middle = std::next(suspects.begin(), std::ssize(suspects) / 2);
-    std::set<std::string> halves[] = {{suspects.begin(), middle}, {middle, suspects.end()}};
-    for (auto& half : halves) half.insert(difference.history);
-    auto* const guilty = std::ranges::find_if(halves, shows);
-    if (guilty == std::end(halves)) break;
-    suspects = *guilty;
-    suspects.erase(difference.history);
-  }
-  suspects.insert(difference.history);
-  return suspects;
+// The steps of these histories up to the difference, whose index then is one of the result.
+Case PartUpTo(const Case& whole, const std::set<std::string>& histories, Difference& difference) {
+  Case part = PartOfRound(whole, histories, difference.step);
+  part.shows = {};
+  part.scenario.attempts = 1;
+  difference.step = part.scenario.steps.size() - 1;
+  if (difference.needs_read)
+    part.scenario.steps.push_back({"", scenario::Read{difference.history}});
+  return part;
 }
 
-// A later difference of a history mostly follows from its first. So it is a suspect of its own only
-// after those that at least half of the histories show. The rarest kinds come first.
-std::vector<Difference> SuspectsAmong(const std::vector<Difference>& all, size_t histories) {
-  std::map<std::string, size_t> counts;
-  for (const Difference& difference : all) ++counts[difference.kind];
-  std::vector<Difference> suspects;
-  std::set<std::string> explained;
-  for (const Difference& difference : all) {
-    if (!explained.contains(difference.history)) suspects.push_back(difference);
-    if (2 * counts[difference.kind] < histories) explained.insert(difference.history);
-  }
-  std::ranges::stable_sort(suspects, {}, [&](const Difference& it) { return counts[it.kind]; });
-  return suspects;
+Suspect SuspectIn(const Case& whole, const std::set<std::string>& histories, Difference difference,
+                  bool is_end) {
+  const size_t step = difference.step;
+  const Case part = PartUpTo(whole, histories, difference);
+  return {PrintCase(part),
+          std::move(difference),
+          whole.seed,
+          whole.is_dense,
+          is_end,
+          whole.is_dense ? HistoriesOf(part) : std::set<std::string>(),
+          step};
+}
+
+Difference InRound(const Suspect& suspect) {
+  Difference difference = suspect.difference;
+  difference.step = suspect.step_in_round;
+  return difference;
 }
 
 }  // namespace
 
-std::optional<Difference> DifferenceIn(const Case& one, const Pair& pair, const std::string& kind) {
-  PairOutcome outcome = RunPair(one, pair);
-  if (outcome.difference) outcome.others.push_back(*outcome.difference);
-  const auto found = std::ranges::find(outcome.others, kind, &Difference::kind);
-  return found == outcome.others.end() ? std::nullopt : std::optional(*found);
-}
-
-// The servers take turns at going first, because the second has more time for background work.
-std::optional<Difference> SteadyDifference(const Case& one, const Pair& pair,
-                                           const std::string& kind) {
-  constexpr int kRepetitions = 4;
-  constexpr int kMissesMax = 1;
-  constexpr int kSelfComparisons = 2;
-  std::optional<Difference> first;
-  for (int shown = 0, missed = 0; shown < kRepetitions;) {
-    const bool is_turned = shown % 2 == 1;
-    auto seen = DifferenceIn(one, is_turned ? pair.Of(pair.right, pair.left) : pair, kind);
-    if (seen && is_turned) std::swap(seen->mismatch.left, seen->mismatch.right);
-    if (!first) first = seen;
-    if (seen && first && seen->step == first->step && seen->mismatch.left == first->mismatch.left) {
-      ++shown;
-    } else if (++missed > kMissesMax) {
-      return std::nullopt;
-    }
-  }
-  for (int i = 0; i < kSelfComparisons; ++i) {
-    if (DifferenceIn(one, pair.Of(pair.left, pair.left), kind)) return std::nullopt;
-  }
-  return first;
-}
-
-Isolation Isolate(const Case& performed, const PairOutcome& outcome, const Pair& pair,
-                  const std::function<bool()>& is_late) {
-  Isolation isolation;
-  const auto examine = [&](const Difference& seen, bool is_of_server) {
-    Case part = PartOfRound(
-        performed, is_of_server ? HistoriesBehind(performed, seen, pair) : std::set{seen.history},
-        seen.step);
-    const std::optional<Difference> steady = SteadyDifference(part, pair, seen.kind);
-    if (steady) isolation.steady.push_back({std::move(part), *steady});
-    return steady.has_value();
+std::vector<Suspect> SuspectsOf(const Case& performed, const PairOutcome& outcome) {
+  const std::set<std::string> all = HistoriesOf(performed);
+  std::vector<Suspect> suspects;
+  const auto add = [&](const Difference& difference, bool is_end) {
+    const std::string& history = difference.history;
+    suspects.push_back(
+        SuspectIn(performed, history.empty() ? all : std::set{history}, difference, is_end));
   };
-  if (performed.is_dense && outcome.difference) examine(*outcome.difference, /*is_of_server=*/true);
-  std::vector<Difference>& unsteady = isolation.unsteady;
-  std::map<std::string, size_t> tries;
-  size_t examined = 0;
-  for (const Difference& suspect :
-       SuspectsAmong(outcome.others, performed.is_dense ? HistoriesOf(performed).size() : 1)) {
-    if (++tries[suspect.kind] > kExaminationsOfKindMax) continue;
-    if (++examined > kExaminationsMax || (examined > 1 && is_late())) {
-      isolation.unexamined.push_back(suspect);
-    } else if (examine(suspect, performed.is_dense && suspect.history.empty())) {
-      tries[suspect.kind] = kExaminationsOfKindMax;
-    } else {
-      unsteady.push_back(suspect);
-    }
+  if (outcome.difference) add(*outcome.difference, /*is_end=*/true);
+  if (outcome.difference && !performed.is_dense) return suspects;
+  std::map<std::string, size_t> counts;
+  for (const Difference& difference : outcome.others) ++counts[difference.kind];
+  std::set<std::string> explained;
+  std::set<std::pair<std::string, size_t>> harmed;
+  for (const Difference& difference : outcome.others) {
+    const Fault& fault = difference.fault;
+    const bool is_new_harm =
+        fault.is_harm && harmed.emplace(difference.history + "/" + fault.kind, fault.side).second;
+    if (is_new_harm || (!fault.is_harm && !explained.contains(difference.history)))
+      add(difference, /*is_end=*/false);
+    if (fault.is_harm || (performed.is_dense && 2 * counts[difference.kind] < all.size()))
+      explained.insert(difference.history);
   }
-  if (!performed.is_dense || unsteady.empty()) return isolation;
-  // A difference may need the other streams, as one in a shared cache does.
-  const size_t last = std::ranges::max(unsteady, {}, &Difference::step).step;
-  const PairOutcome again =
-      RunPair(PartOfRound(performed, HistoriesOf(performed), last), pair.Of(pair.right, pair.left));
-  const auto recurring = std::ranges::find_first_of(
-      unsteady, again.others, [](const Difference& seen, const Difference& turned) {
-        return seen.step == turned.step && seen.mismatch.left == turned.mismatch.right;
-      });
-  if (recurring != unsteady.end() && examine(*recurring, /*is_of_server=*/true))
-    unsteady.erase(recurring);
-  return isolation;
+  return suspects;
 }
 
-std::optional<Isolated> Shrunk(const Isolated& found, const Pair& pair,
-                               const shrink::Limits& limits) {
-  const std::string& kind = found.difference.kind;
+std::optional<Difference> Recurring(const Difference& sought, const PairOutcome& outcome) {
+  const auto repeats = [&](const Difference& it) {
+    if (sought.fault.kind.empty()) return it.kind == sought.kind;
+    return it.fault.kind == sought.fault.kind && it.fault.side == sought.fault.side;
+  };
+  const auto found = std::ranges::find_if(outcome.others, repeats);
+  if (found != outcome.others.end()) return *found;
+  return outcome.difference && repeats(*outcome.difference) ? outcome.difference : std::nullopt;
+}
+
+std::optional<Suspect> Traced(const Suspect& suspect, const Case& round, const Pair& pair) {
+  const std::string& own = suspect.difference.history;
+  const auto shows = [&](std::set<std::string> histories) {
+    histories.insert(own);
+    Difference difference = InRound(suspect);
+    return Recurring(difference, RunPair(PartUpTo(round, histories, difference), pair)).has_value();
+  };
+  std::set<std::string> others = HistoriesOf(round);
+  others.erase(own);
+  const size_t count = others.size();
+  while (others.size() > 1) {
+    const auto middle = std::next(others.begin(), std::ssize(others) / 2);
+    const std::set<std::string> halves[] = {{others.begin(), middle}, {middle, others.end()}};
+    const auto* const guilty = std::ranges::find_if(halves, shows);
+    if (guilty == std::end(halves)) break;
+    others = *guilty;
+  }
+  if (others.size() == count && !shows(others)) return std::nullopt;
+  others.insert(own);
+  return SuspectIn(round, others, InRound(suspect), suspect.is_end);
+}
+
+Suspect Untraced(const Suspect& suspect, const Case& round) {
+  return SuspectIn(round, HistoriesOf(round), InRound(suspect), suspect.is_end);
+}
+
+std::vector<Suspect> ShrunkCases(const Suspect& suspect, const Case& one, const Pair& pair,
+                                 const shrink::Limits& limits) {
+  // What is dropped moves the later starts, so stores are exchanged before all of them or none.
+  bool exchanges = false;
   const auto case_of = [&](const scenario::Scenario& scenario) {
-    return Case{scenario, found.one.seed, {}, found.one.is_dense};
+    return Case{scenario, one.seed, exchanges ? LaterStartsOf(scenario) : std::set<size_t>(),
+                one.is_dense};
   };
+  Difference latest;
   const auto differs = [&](const scenario::Scenario& smaller) -> std::optional<size_t> {
-    if (!(found.one.is_dense ? KeepsWholeWaits(smaller) : IsUnequivocal(smaller)))
-      return std::nullopt;
-    const std::optional<Difference> seen = DifferenceIn(case_of(smaller), pair, kind);
-    return seen ? std::optional(seen->step) : std::nullopt;
+    if (!(one.is_dense ? KeepsWholeWaits(smaller) : IsUnequivocal(smaller))) return std::nullopt;
+    const auto seen = Recurring(suspect.difference, RunPair(case_of(smaller), pair));
+    if (!seen) return std::nullopt;
+    latest = *seen;
+    return seen->step;
   };
-  std::vector<Case> stages = {found.one};
-  shrink::Minimise(found.one.scenario, {found.one.scenario.suite, "difference", {}, "", ""},
-                   differs, limits,
-                   [&](const auto& better) { stages.push_back(case_of(better.scenario)); });
-  // Shrinking may have slipped into a race.
-  for (size_t count = stages.size(); count > 0; count /= 2) {
-    if (const auto steady = SteadyDifference(stages[count - 1], pair, kind))
-      return Isolated{stages[count - 1], *steady};
+  exchanges = !one.exchanges.empty() && !differs(one.scenario);
+  // A dense history spends most of its time in waits, which few differences need.
+  scenario::Scenario first = one.scenario;
+  const auto is_wait = [](const auto& step) { return scenario::Is<scenario::Wait>(step.action); };
+  if (one.is_dense && std::erase_if(first.steps, is_wait) > 0) {
+    size_t tries = 0;
+    while (tries < limits.confirm_of && !differs(first)) ++tries;
+    if (tries == limits.confirm_of) first = one.scenario;
   }
-  return std::nullopt;
+  std::vector<std::pair<scenario::Scenario, Difference>> stages;
+  shrink::Minimise(first, {first.suite, "difference", {}, "", ""}, differs, limits,
+                   [&](const auto& better) { stages.emplace_back(better.scenario, latest); });
+  std::vector<Suspect> cases;
+  for (size_t count = stages.size(); count > 0; count /= 2) {
+    const auto& [scenario, difference] = stages[count - 1];
+    const Case smaller = case_of(scenario);
+    cases.push_back(SuspectIn(smaller, HistoriesOf(smaller), difference, suspect.is_end));
+  }
+  return cases;
 }
 
 }  // namespace atrest::compare

@@ -1,11 +1,12 @@
-// Turns the differences in a round, and those in the details of answers, into small cases. One
-// counts only if the left server agrees with itself, and the right one steadily differs.
+// Turns the differences of an execution into suspects, each with the smallest case that may show
+// it, and finds smaller cases for those that have been confirmed.
 // Threads: one.
 #pragma once
 
 #include <cstddef>
-#include <functional>
+#include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -14,30 +15,33 @@
 
 namespace atrest::compare {
 
-struct Isolated {
-  Case one;
+struct Suspect {
+  std::string case_text;  // As PrintCase writes it. The difference is in its last step or read.
   Difference difference;
+  uint64_t seed = 0;
+  bool is_dense = false;
+  bool is_end = false;              // It has ended the execution.
+  std::set<std::string> histories;  // Those of the case, if it is dense.
+  size_t step_in_round = 0;
 };
 
-struct Isolation {
-  std::vector<Isolated> steady = {};
-  std::vector<Difference> unsteady = {};    // Of `outcome.others`.
-  std::vector<Difference> unexamined = {};  // Their kinds were too many, or the time was over.
-};
+// A later difference of a history mostly follows from its first. It is a suspect of its own only if
+// the model sees a new fault in it, or after those that at least half of the histories show.
+std::vector<Suspect> SuspectsOf(const Case& performed, const PairOutcome& outcome);
 
-// Examines each kind of `outcome.others`, and in a round also the difference that has ended it.
-Isolation Isolate(const Case& performed, const PairOutcome& outcome, const Pair& pair,
-                  const std::function<bool()>& is_late);
+// The difference of an execution that repeats `sought`: a fault of the same kind on the same side
+// at any step, or else the first difference of the same kind.
+std::optional<Difference> Recurring(const Difference& sought, const PairOutcome& outcome);
 
-// Performs the case, and returns its first difference of this kind.
-std::optional<Difference> DifferenceIn(const Case& one, const Pair& pair, const std::string& kind);
+// Any stream can make a server panic or stall, also in the step of another, and a difference may
+// need the other streams, as one in a shared cache does. Without a result, not even the whole round
+// has shown it again.
+std::optional<Suspect> Traced(const Suspect& suspect, const Case& round, const Pair& pair);
+// The suspect with all histories of its round.
+Suspect Untraced(const Suspect& suspect, const Case& round);
 
-// Like DifferenceIn, if that recurs in several executions.
-std::optional<Difference> SteadyDifference(const Case& one, const Pair& pair,
-                                           const std::string& kind);
-
-// The smallest case that is steady too. There is none if not even `found` is so a second time.
-std::optional<Isolated> Shrunk(const Isolated& found, const Pair& pair,
-                               const shrink::Limits& limits);
+// The smallest case comes first. Shrinking may slip into a race, so a few larger ones follow.
+std::vector<Suspect> ShrunkCases(const Suspect& suspect, const Case& one, const Pair& pair,
+                                 const shrink::Limits& limits);
 
 }  // namespace atrest::compare

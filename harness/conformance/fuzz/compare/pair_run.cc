@@ -7,6 +7,7 @@
 #include "harness/conformance/fuzz/compare/allowed_differences.h"
 #include "harness/conformance/fuzz/compare/dense/arguments.h"
 #include "harness/conformance/fuzz/compare/dense/round.h"
+#include "harness/conformance/fuzz/compare/evidence.h"
 #include "harness/conformance/fuzz/compare/settling.h"
 #include "harness/conformance/fuzz/compare/side.h"
 #include "harness/conformance/fuzz/compare/state_facts.h"
@@ -61,7 +62,12 @@ void Append(std::vector<verdict::LogLine>& to, const std::vector<verdict::LogLin
   to.insert(to.end(), lines.begin(), lines.end());
 }
 
-// The executor drives the left side.
+bool IsWholeRead(const scenario::Action& action) {
+  const auto* read = scenario::As<scenario::Read>(action);
+  return read != nullptr && read->from == scenario::From::kFirst && read->max == UINT64_MAX;
+}
+
+// The executor drives the left side. A server that runs alone is both sides, and so agrees.
 class SecondServer : public runner::Peer {
  public:
   SecondServer(const Case& one, const Pair& pair, Side& left, Side& right, Arguments* arguments)
@@ -72,7 +78,11 @@ class SecondServer : public runner::Peer {
         left_(left),
         right_(right),
         waits_together_(one.is_dense || (left_.LivesInRealTime() && right_.LivesInRealTime())),
-        compares_records_(left_.HasKnownRecords() && right_.HasKnownRecords()) {
+        is_alone_(&left == &right),
+        compares_records_(left_.HasKnownRecords() && right_.HasKnownRecords() &&
+                          (!is_alone_ || one.shows.has_records)),
+        evidence_(one, left, right) {
+    outcome_.planned = one.scenario.steps.size();
     if (compares_records_) return;
     if (left_.HasOwnFormat() && !one.is_dense) allowed_.emplace(one.scenario);
     left_.KeepToResults(one.is_dense);
@@ -80,18 +90,24 @@ class SecondServer : public runner::Peer {
   }
 
   Result<bool> Admits(size_t index) override {
+    reached_ = index + 1;
+    if (pair_.is_over && pair_.is_over()) return LeaveOut();
     if (arguments_ != nullptr) arguments_->Resolve(index, left_.driver());
     const scenario::Action& action = case_.scenario.steps[index].action;
     const bool needs_running =
         scenario::KindOf(action).server == scenario::StepKind::Server::kRunning;
-    if (needs_running && !is_running_) return false;  // behind a refused start
+    // This is behind a refused start, or in a round behind a crash.
+    if (needs_running && !is_running_) return case_.is_dense ? false : LeaveOut();
     const std::string history = HistoryIn(case_.scenario.steps[index]);
     if (stalled_.contains(history) || diverged_.contains(history)) return false;
-    if (case_.exchanges.contains(index)) {
+    if (case_.exchanges.contains(index) && !is_alone_) {
+      evidence_.NoteJointStep();
       ATREST_TRY(Side::ExchangeStores(left_, right_));
       outcome_.trace.push_back(std::to_string(index) + ". the stores are exchanged");
     }
-    return !allowed_ || !allowed_->NamesUnportableChannel(action);
+    if (!allowed_ || !allowed_->NamesUnportableChannel(action)) return true;
+    evidence_.NoteJointStep();
+    return LeaveOut();
   }
 
   Result<bool> Follow(size_t index, Result<Side::Seen> seen) override {
@@ -108,15 +124,54 @@ class SecondServer : public runner::Peer {
     return HasEnded();
   }
 
-  PairOutcome Conclude() {
+  PairOutcome Conclude(bool is_turned) {
+    outcome_.unreached = case_.scenario.steps.size() - reached_;
     const bool has_messages = std::ranges::any_of(case_.scenario.steps, [](const Step& step) {
       return scenario::Is<scenario::Publish>(step.action);
     });
     if (has_messages && !publishes_.has_stored()) outcome_.idle = publishes_.WhyNothingWasTested();
+    const auto turn = [](Difference& it) {
+      std::swap(it.mismatch.left, it.mismatch.right);
+      std::swap(it.values[0], it.values[1]);
+      std::swap(it.blames[0], it.blames[1]);
+      it.fault.side = 1 - it.fault.side;
+    };
+    if (is_turned && outcome_.difference) turn(*outcome_.difference);
+    if (is_turned) std::ranges::for_each(outcome_.others, turn);
+    evidence_.Conclude(pair_.records, is_turned, outcome_);
     return std::move(outcome_);
   }
 
+  // Harm stands however the case has ended, but another value may be that of a timeout.
+  Shown ConcludeAlone() {
+    Shown shown = evidence_.ShownAlone();
+    const bool has_fault = !case_.shows.fault.empty();
+    std::string why = outcome_.inconclusive;
+    if (!stalled_.empty()) why = "the server has not answered a step";
+    if (has_fault && reached_ < case_.scenario.steps.size()) why += outcome_.cut_short;
+    if (!why.empty() && !(has_fault && shown.size > case_.shows.tolerated)) shown.doubt = why;
+    shown.trace = std::move(outcome_.trace);
+    return shown;
+  }
+
  private:
+  bool LeaveOut() {
+    --outcome_.planned;
+    return false;
+  }
+
+  Result<Side::Seen> OnRight(const Step& step, const Side::Seen& left) {
+    return is_alone_ ? left : right_.Perform(ForTheOther(step));
+  }
+
+  // Those that have been found since `others` had this size.
+  std::vector<Difference*> FoundSince(size_t known) {
+    std::vector<Difference*> found;
+    for (size_t i = known; i < outcome_.others.size(); ++i) found.push_back(&outcome_.others[i]);
+    if (outcome_.difference) found.push_back(&*outcome_.difference);
+    return found;
+  }
+
   bool HasEnded() const {
     return outcome_.difference || !outcome_.inconclusive.empty() || !outcome_.cut_short.empty();
   }
@@ -138,13 +193,45 @@ class SecondServer : public runner::Peer {
     if (allowed_ && scenario::Is<scenario::Start>(step.action) && step.node.empty())
       return StartWithOwnFormat(index, step, std::move(left));
     if (!case_.is_dense) Note(step.action);
-    ATREST_ASSIGN(auto right, right_.Perform(ForTheOther(step)));
+    ATREST_ASSIGN(auto right, OnRight(step, left));
     if (compares_records_ && is_subscribed_ && HasStarted(left) && HasStarted(right))
       ATREST_TRY(Settle(left, right));
     Defer(step.action, left.front().log, right.front().log);
-    Compare(index, step, left, right);
+    const size_t known = outcome_.others.size();
+    const bool has_other_result = Compare(index, step, left, right);
+    if (is_alone_ && std::holds_alternative<verdict::Crashed>(left.front().outcome))
+      CutShort(index, "where the server crashes");
     if (case_.is_dense && !HasEnded()) NoteCommonEnd(index, step, left);
     NoteOutcome(step, left.front());
+    if (outcome_.difference) evidence_.AskModel(SIZE_MAX);
+    // What a failing write has done shows only after the next start.
+    if (outcome_.others.size() == known || HasEnded() || is_interrupted_) return Status();
+    if (case_.is_dense && is_running_ && !IsWholeRead(step.action))
+      ATREST_TRY(ReadStreamOf(outcome_.others[known]));
+    if (has_other_result || outcome_.others[known].needs_read) evidence_.AskModel(known);
+    return Status();
+  }
+
+  // The history may end before its next read, which alone can show that messages are lost.
+  Status ReadStreamOf(Difference& difference) {
+    if (difference.history.empty()) return Status();
+    const Step read{"", scenario::Read{difference.history}};
+    ATREST_ASSIGN(const auto left, left_.Perform(read));
+    ATREST_ASSIGN(const auto right, right_.Perform(read));
+    const auto mismatch = FirstMismatch(left_.FactsOf(left, ""), right_.FactsOf(right, ""));
+    evidence_.NoteStep(difference.history, read, left, right);
+    difference.needs_read = mismatch.has_value();
+    if (mismatch && left.front().outcome.index() != right.front().outcome.index()) {
+      EndAt({.step = difference.step,
+             .mismatch = *mismatch,
+             .kind = "no_answer",
+             .history = difference.history,
+             .needs_read = true});
+      evidence_.AskModel(SIZE_MAX);
+    } else if (!std::holds_alternative<verdict::Read>(left.front().outcome)) {
+      stalled_.insert(difference.history);
+      NoteOutcome(read, left.front());
+    }
     return Status();
   }
 
@@ -155,20 +242,23 @@ class SecondServer : public runner::Peer {
     for (auto& fallback : FallbacksOf(settings, scenario::IsOfJetstream(case_.scenario))) {
       if (!std::holds_alternative<verdict::Unimplemented>(of_first.front().outcome)) break;
       settings = std::move(fallback);
+      evidence_.NoteJointStep();
       ATREST_ASSIGN(of_first, left_.Perform(step));
     }
     const bool may_refuse = allowed_->MayRefuse(settings);
     if (may_refuse && HasRefused(of_first)) {
+      evidence_.NoteJointStep();
       outcome_.trace.push_back(std::to_string(index) + ". " + scenario::Describe(step.action) +
                                " -> refused, as a store with its own format may");
       return Status();
     }
-    ATREST_ASSIGN(const auto of_second, right_.Perform(step));
+    ATREST_ASSIGN(const auto of_second, OnRight(step, of_first));
     if (may_refuse && HasStarted(of_first) && HasRefused(of_second) && right_.HasOwnFormat()) {
       CutShort(index, "where only one target refuses a wrong or missing key");
       return Status();
     }
     Compare(index, step, of_first, of_second);
+    if (outcome_.difference) evidence_.AskModel(SIZE_MAX);
     NoteOutcome(step, of_first.front());
     return Status();
   }
@@ -187,7 +277,7 @@ class SecondServer : public runner::Peer {
   Status Settle(Side::Seen& left, Side::Seen& right) {
     const Step wait{"", scenario::Wait{kStartSettlesMs}};
     ATREST_ASSIGN(const auto of_left, left_.Perform(wait));
-    ATREST_ASSIGN(const auto of_right, right_.Perform(ForTheOther(wait)));
+    ATREST_ASSIGN(const auto of_right, OnRight(wait, of_left));
     Append(left.front().log, of_left.front().log);
     Append(right.front().log, of_right.front().log);
     return Status();
@@ -228,10 +318,22 @@ class SecondServer : public runner::Peer {
     return receive == nullptr ? "" : channels_[receive->subscription];
   }
 
-  void Compare(size_t index, const Step& step, const Side::Seen& left, const Side::Seen& right) {
+  // Returns whether the results differ, and not only the details of the answers.
+  bool Compare(size_t index, const Step& step, const Side::Seen& left, const Side::Seen& right) {
     const std::string channel = ChannelOf(step.action);
-    const Facts facts = left_.FactsOf(left, channel);
-    const Facts others = right_.FactsOf(right, channel);
+    Facts facts = left_.FactsOf(left, channel);
+    Facts others = is_alone_ ? facts : right_.FactsOf(right, channel);
+    const size_t known = outcome_.others.size();
+    NoteDifferences(index, step, left, right, facts, others);
+    const bool differ = facts != others;
+    evidence_.NoteStep(HistoryIn(step), step, left, right);
+    evidence_.NoteComparison(index, {std::move(facts), std::move(others)},
+                             {&left.front(), &right.front()}, FoundSince(known));
+    return differ;
+  }
+
+  void NoteDifferences(size_t index, const Step& step, const Side::Seen& left,
+                       const Side::Seen& right, const Facts& facts, const Facts& others) {
     auto mismatch = FirstMismatch(facts, others);
     if (!mismatch && outcome_.others.empty()) NoteWording(facts, others);
     if (!mismatch && left.front().state && right.front().state) {
@@ -263,7 +365,8 @@ class SecondServer : public runner::Peer {
       NoteSilence(step, unobserved);
     } else if (mismatch && lacking != nullptr && (!compares_records_ || is_kill)) {
       CutShort(index, "which one target cannot perform: " + lacking->why);
-    } else if (mismatch && have_read && allowed_ && allowed_->DependsOnConversion(channel)) {
+    } else if (mismatch && have_read && allowed_ &&
+               allowed_->DependsOnConversion(ChannelOf(step.action))) {
       // Unlike a subscription, a read leaves nothing behind that could differ later.
       if (!scenario::Is<scenario::Read>(step.action))
         CutShort(index, "where the deliveries depend on whether plaintext was converted");
@@ -354,7 +457,9 @@ class SecondServer : public runner::Peer {
     if (allowed_) NoteAccepted(step.action, seen.outcome);
     if (const auto* started = std::get_if<verdict::Started>(&seen.outcome))
       is_running_ = started->ok;
-    if (std::holds_alternative<scenario::Start>(step.action)) acks_by_itself_ = false;
+    if (std::holds_alternative<scenario::Start>(step.action))
+      acks_by_itself_ = is_interrupted_ = false;
+    if (scenario::Is<scenario::Interrupt>(step.action)) is_interrupted_ = true;
     // Of a cluster others may go on.
     const bool is_of_all = step.node.empty() || step.node == "all";
     const bool ends = scenario::Is<scenario::Stop, scenario::Kill>(step.action);
@@ -376,13 +481,15 @@ class SecondServer : public runner::Peer {
 
   Status CompareDisks(size_t index) {
     ATREST_ASSIGN(const auto left, left_.FactsOnDisk(polynomials_));
-    ATREST_ASSIGN(const auto right, right_.FactsOnDisk(polynomials_));
+    ATREST_ASSIGN(const auto right, is_alone_ ? left : right_.FactsOnDisk(polynomials_));
+    const size_t known = outcome_.others.size();
     if (case_.is_dense) {
       NoteExposures(index, left, right, {"", "on disk", "none"});
       NoteExposures(index, right, left, {"", "none", "on disk"});
     } else if (const auto mismatch = FirstMismatch(left, right)) {
       EndAt({index, *mismatch, KindOf(mismatch->field)});
     }
+    evidence_.NoteFiles(index, {left, right}, FoundSince(known));
     return Status();
   }
 
@@ -402,7 +509,10 @@ class SecondServer : public runner::Peer {
   Side& left_;
   Side& right_;
   const bool waits_together_;
+  const bool is_alone_;
   const bool compares_records_;
+  Evidence evidence_;
+  size_t reached_ = 0;  // The steps that the executor has come to.
   std::optional<AllowedDifferences> allowed_;  // Set if a target has its own format.
   WholeAnswers answers_;
   std::set<std::pair<std::string, std::string>> noted_;  // Histories, with kinds of difference.
@@ -411,6 +521,7 @@ class SecondServer : public runner::Peer {
   Settling settling_;
   judge::PublishTally publishes_;
   bool is_running_ = false;
+  bool is_interrupted_ = false;  // since the start
   bool is_subscribed_ = false;   // ever
   bool acks_by_itself_ = false;  // some subscription, since the start
   std::vector<verdict::LogLine> deferred_left_;
@@ -429,27 +540,41 @@ Result<Side> Make(const Case& one, const Pair& pair, const Target& target) {
   return Side(one.scenario, std::move(driver), pair.suite, pair.fixtures);
 }
 
-}  // namespace
-
-PairOutcome RunPair(const Case& one, const Pair& pair, Arguments* arguments) {
-  auto left = Make(one, pair, pair.left);
-  auto right = left.ok() ? Make(one, pair, pair.right) : left.status();
-  if (!right.ok()) return {{}, right.status().message(), {}};
-  const bool is_turned = right.value().HasOwnFormat() && !left.value().HasOwnFormat();
-  Side& first = (is_turned ? right : left).value();
-  SecondServer second(one, pair, first, (is_turned ? left : right).value(), arguments);
+// Returns why the harness has failed, or "".
+std::string Execute(const Case& one, const Pair& pair, Side& first, SecondServer& second) {
   runner::ExecuteOptions options;
   options.oracles = runner::ExecuteOptions::Oracles::kNone;
   options.peer = &second;
   const verdict::Verdict verdict =
       runner::ExecuteWith(one.scenario, first.driver(), pair.suite, pair.fixtures, options).verdict;
-  PairOutcome outcome = second.Conclude();
-  if (verdict.kind == verdict::Kind::kHarnessError) outcome.inconclusive = verdict.primary.message;
-  if (!is_turned) return outcome;
-  const auto turn = [](Difference& it) { std::swap(it.mismatch.left, it.mismatch.right); };
-  if (outcome.difference) turn(*outcome.difference);
-  std::ranges::for_each(outcome.others, turn);
+  return verdict.kind == verdict::Kind::kHarnessError ? verdict.primary.message : "";
+}
+
+}  // namespace
+
+PairOutcome RunPair(const Case& one, const Pair& pair, const HowToRun& how) {
+  auto left = Make(one, pair, pair.left);
+  auto right = left.ok() ? Make(one, pair, pair.right) : left.status();
+  if (!right.ok()) return {{}, right.status().message(), {}};
+  const bool is_turned = right.value().HasOwnFormat() == left.value().HasOwnFormat()
+                             ? how.is_turned
+                             : right.value().HasOwnFormat();
+  Side& first = (is_turned ? right : left).value();
+  SecondServer second(one, pair, first, (is_turned ? left : right).value(), how.arguments);
+  const std::string error = Execute(one, pair, first, second);
+  PairOutcome outcome = second.Conclude(is_turned);
+  if (!error.empty()) outcome.inconclusive = error;
   return outcome;
+}
+
+Shown RunAlone(const Case& one, const Pair& pair, const Target& target) {
+  auto side = Make(one, pair, target);
+  if (!side.ok()) return {.doubt = side.status().message()};
+  if (one.shows.has_records && !side.value().HasKnownRecords())
+    return {.doubt = "the case needs the files of NATS Streaming"};
+  SecondServer alone(one, pair, side.value(), side.value(), nullptr);
+  const std::string error = Execute(one, pair, side.value(), alone);
+  return error.empty() ? alone.ConcludeAlone() : Shown{.doubt = error};
 }
 
 }  // namespace atrest::compare

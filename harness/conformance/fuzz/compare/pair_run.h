@@ -8,6 +8,8 @@
 // Threads: one.
 #pragma once
 
+#include <array>
+#include <functional>
 #include <optional>
 #include <set>
 #include <string>
@@ -15,6 +17,7 @@
 
 #include "harness/conformance/fuzz/compare/case.h"
 #include "harness/conformance/fuzz/compare/facts.h"
+#include "harness/conformance/fuzz/compare/fault.h"
 #include "harness/conformance/suite/suite.h"
 #include "harness/drivers/server/driver.h"
 #include "reference/env/env.h"
@@ -32,10 +35,8 @@ struct Pair {
   Target left;
   Target right;
   std::vector<std::string> accepted = {};  // Patterns for the kinds of intended differences.
-
-  Pair Of(const Target& first, const Target& second) const {
-    return {suite, fixtures, first, second, accepted};
-  }
+  Records records = {};
+  std::function<bool()> is_over = {};  // It ends an execution before its next step.
 };
 
 struct Difference {
@@ -43,6 +44,14 @@ struct Difference {
   Mismatch mismatch;
   std::string kind = {};     // It stays the same while a case is shrunk.
   std::string history = {};  // In a round; empty if the step is one of all histories.
+  // What the model holds against what one server has answered. Its kind is empty for nothing.
+  Fault fault = {};
+  policy::Blames blames = {};
+  bool needs_read = false;  // The model has also seen a read of the whole stream after the step.
+  // As in Symptom, for each server. They are equal if a server alone would not show the field.
+  std::array<std::string, 2> values = {};
+  size_t part = 0;
+  bool has_records = false;
 };
 
 struct PairOutcome {
@@ -57,11 +66,26 @@ struct PairOutcome {
   std::vector<Difference> others = {};  // In each history, the first of each kind.
   std::set<std::string> notices = {};   // Sentences about differences that never count.
   size_t compared = 0;                  // Steps, without those that follow a wrong result.
+  size_t planned = 0;    // Steps, without those after a refused start or after `is_over`.
+  size_t unreached = 0;  // Steps after an early end.
 };
 
 class Arguments;
 
-// A round needs its `arguments` the first time.
-PairOutcome RunPair(const Case& one, const Pair& pair, Arguments* arguments = nullptr);
+struct HowToRun {
+  Arguments* arguments = nullptr;  // A round needs them the first time.
+  bool is_turned = false;          // The right server goes first.
+};
+PairOutcome RunPair(const Case& one, const Pair& pair, const HowToRun& how = {});
+
+// What one server shows of `one.shows`.
+struct Shown {
+  std::string doubt;   // Why that is unknown; empty if it is known.
+  uint64_t size = 0;   // Of the fault, or 1 for another value.
+  std::string seen = {};
+  std::vector<std::string> trace = {};
+};
+// The other target of the pair is not used.
+Shown RunAlone(const Case& one, const Pair& pair, const Target& target);
 
 }  // namespace atrest::compare

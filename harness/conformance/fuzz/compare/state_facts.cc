@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <string>
+#include <utility>
 
 #include "harness/conformance/judge/model/jetstream/state_rules.h"
 
@@ -46,18 +47,26 @@ Facts FactsOfReading(const verdict::StreamReading& reading) {
   return facts;
 }
 
+std::string FieldOfCount(const std::string& stream, const verdict::PendingCount& count) {
+  return stream + "/messages from sequence " + std::to_string(count.from);
+}
+
+// For a wildcard, release 2.9 does not even agree with itself (js-113).
+bool IsErratic(const verdict::PendingCount& count) {
+  return !count.is_direct && count.filters.size() == 1 && count.filters.front().ends_with('*');
+}
+
 // Releases differ in the ways of counting that they offer.
 std::optional<Mismatch> CountMismatch(const verdict::StreamReading& left,
                                       const verdict::StreamReading& right) {
   for (const verdict::PendingCount& one : left.counts) {
-    // For a wildcard, release 2.9 does not even agree with itself (js-113).
-    if (!one.is_direct && one.filters.size() == 1 && one.filters.front().ends_with('*')) continue;
+    if (IsErratic(one)) continue;
     for (const verdict::PendingCount& other : right.counts) {
       if (one.filters != other.filters || one.from != other.from ||
           one.is_direct != other.is_direct || one.count == other.count)
         continue;
-      return Mismatch{left.stream + "/messages from sequence " + std::to_string(one.from),
-                      std::to_string(one.count), std::to_string(other.count)};
+      return Mismatch{FieldOfCount(left.stream, one), std::to_string(one.count),
+                      std::to_string(other.count)};
     }
   }
   return std::nullopt;
@@ -75,6 +84,22 @@ std::optional<Mismatch> StateMismatch(const verdict::ServerState& left,
     if (auto mismatch = CountMismatch(one, *other)) return mismatch;
   }
   return std::nullopt;
+}
+
+Facts StateFacts(const verdict::ServerState& state) {
+  Facts facts;
+  for (const verdict::StreamReading& one : state.streams) {
+    if (!one.is_whole) {
+      facts.push_back({one.stream + "/", ""});
+      continue;
+    }
+    for (Fact& fact : FactsOfReading(one)) facts.push_back(std::move(fact));
+    for (const verdict::PendingCount& count : one.counts) {
+      if (!IsErratic(count))
+        facts.push_back({FieldOfCount(one.stream, count), std::to_string(count.count)});
+    }
+  }
+  return facts;
 }
 
 }  // namespace atrest::compare

@@ -15,4 +15,8 @@ namespace atrest::compare {
 std::optional<Mismatch> StateMismatch(const verdict::ServerState& left,
                                       const verdict::ServerState& right);
 
+// The numbers of one server, by the same fields. For a stream that has not held still, there is
+// only the field "NAME/".
+Facts StateFacts(const verdict::ServerState& state);
+
 }  // namespace atrest::compare

@@ -146,4 +146,24 @@ std::optional<Mismatch> WholeAnswers::CompareSettings(const verdict::StreamReadi
   return std::nullopt;
 }
 
+Facts AnswerFacts(const verdict::Observation& seen) {
+  Members members;
+  if (const auto answer = ParseJsonMessage(seen.answer); answer.ok())
+    AddMembers(answer.value(), "", members);
+  for (const auto readings : {&verdict::ServerState::outlines, &verdict::ServerState::streams}) {
+    if (!seen.state) break;
+    for (const verdict::StreamReading& one : (*seen.state).*readings) {
+      members[one.stream + "/stream"] = one.error.empty() ? "it exists" : "it does not exist";
+      for (const auto& [owner, values] : one.settings) {
+        members[one.stream + "/" + owner + "/consumer"] = "it exists";
+        const std::string prefix = one.stream + (owner.empty() ? "" : "/" + owner) + "/config.";
+        for (const auto& [name, value] : values) members[prefix + name] = value;
+      }
+    }
+  }
+  Facts facts;
+  for (const auto& [field, text] : members) facts.push_back({field, text});
+  return facts;
+}
+
 }  // namespace atrest::compare

@@ -11,6 +11,7 @@
 
 #include "harness/conformance/fuzz/compare/facts.h"
 #include "harness/scenario/scenario.h"
+#include "harness/scenario/verdict/observation.h"
 #include "harness/scenario/verdict/server_state.h"
 
 namespace atrest::compare {
@@ -40,5 +41,8 @@ class WholeAnswers {
   std::set<std::string> own_members_;           // Those that only one side knows.
   std::set<std::string> own_defaults_;          // Settings that have differed from the beginning.
 };
+
+// The members of one server's answer, and its streams, consumers and settings, by the same fields.
+Facts AnswerFacts(const verdict::Observation& seen);
 
 }  // namespace atrest::compare
