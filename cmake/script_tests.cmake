@@ -185,6 +185,8 @@ atrest_python_test(ci_job_reference ${ci_job_test} ReferenceTest)
 set(baseline_test SCRIPT harness/tests/conformance/baseline_test.py ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(baseline ${baseline_test} AdapterTest)
 atrest_python_test(baseline_jetstream ${baseline_test} JetstreamTest LABELS nats-server)
+atrest_python_test(every_command SCRIPT harness/tests/conformance/every_command_test.py
+  ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
 atrest_python_test(two_builds SCRIPT harness/tests/conformance/two_builds_test.py
   ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
 atrest_python_test(recovered_state SCRIPT harness/tests/conformance/recovered_state_test.py
@@ -324,4 +326,4 @@ atrest_python_test(hostile_clients SCRIPT harness/conformance/bench/load/hostile
 # The longest begin first, also where no earlier run has told which they are.
 math(EXPR timeout_s "${ATREST_TEST_TIMEOUT_S} * 5 / 2")
 set_tests_properties(reference_over_the_wire run_program rehearse_program promises_suites properties
-  two_builds foreign_server recovered_state PROPERTIES COST 200 TIMEOUT ${timeout_s})
+  two_builds every_command foreign_server recovered_state PROPERTIES COST 200 TIMEOUT ${timeout_s})

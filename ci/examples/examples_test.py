@@ -149,7 +149,8 @@ class ExamplesTest(unittest.TestCase):
         self.fail_on_faulty_fork(commands[-1], variables)
         self.assertIn('"rule": "regression"', (self.home / "atrest.json").read_text())
         self.assertTrue(list((self.home / files[1]).glob("*.json")))
-        self.assertEqual(files[2:], ["atrest-run/flaky", "atrest-run/baseline"])
+        self.assertEqual(files[2:], [f"atrest-run/{name}"
+                                     for name in ("flaky", "baseline", "accepted")])
 
     def test_github_has_zstd_before_it_looks_for_the_cache(self):
         # actions/cache makes its compression a part of the key, and building atrest installs zstd.

@@ -76,3 +76,4 @@ jobs:
             atrest-run/new
             atrest-run/flaky
             atrest-run/baseline
+            atrest-run/accepted

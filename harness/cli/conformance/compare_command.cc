@@ -204,8 +204,8 @@ ExitCode RunCompare(const CompareArguments& arguments) {
   compare::Pair pair{suite, files, TargetOnSide(/*is_left=*/true, left, arguments),
                      TargetOnSide(/*is_left=*/false, right, arguments), arguments.accepted};
   pair.records = {RecordFor(pair.left, suite), RecordFor(pair.right, suite)};
-  const uint64_t usual_jobs =
-      std::min(driver::DefaultJobs(left.name), driver::DefaultJobs(right.name));
+  const uint64_t usual_jobs = compare::JobsForExaminations(
+      std::min(driver::DefaultJobs(left.name), driver::DefaultJobs(right.name)));
   const uint64_t jobs = JobsFor(pair, arguments.has_jobs ? arguments.jobs : usual_jobs);
   const compare::Plan plan{
       .pair = pair,
@@ -258,7 +258,7 @@ void AddCompareCommand(options::Verb program, RunVerb& chosen) {
   AddAcceptOption(verb, arguments->accepted);
   AddJobsOption(verb, arguments->jobs,
                 "Number of cases to run in parallel. Unless you set this option, differences are "
-                "examined with as many jobs as `atrest run` takes");
+                "examined in parallel all the same");
   AddAttemptsOption(verb, arguments->attempts, "case");
   verb.Take("--shrink-runs", arguments->shrink_runs_max,
             "Maximum number of runs spent on reducing one case")

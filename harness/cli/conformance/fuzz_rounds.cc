@@ -72,7 +72,7 @@ compare::Plan PlanOfRounds(const FuzzArguments& arguments, const Rounds& rounds,
           .histories = std::min(campaign::CasesOfShard(jobs), kDenseCasesMax) *
                        (rounds.are_alone ? 1 : kHistoriesPerFuzzCase),
           .attempts = arguments.attempts,
-          .jobs = jobs.jobs,
+          .jobs = arguments.has_jobs ? jobs.jobs : compare::JobsForExaminations(jobs.jobs),
           .case_jobs = Processors() + 1,  // A round keeps a processor busy, except in its waits.
           .time_ms = left.time_ms / parts,
           .shrink_runs = left.shrink_ms > 0 ? kDenseShrinkRuns : 0,

@@ -11,6 +11,7 @@
 #include <cstdint>
 #include <map>
 #include <stdexcept>
+#include <utility>
 
 #include "harness/drivers/process/setup_error.h"
 
@@ -228,6 +229,24 @@ TEST(JobsTest, WorkApartHasItsOwnLimitAndCostsThePieceNoTime) {
   jobs.done = NoteIn(told);
   EXPECT_TRUE(DoInJobs(jobs).ok());
   EXPECT_EQ(told[0], std::string("apart: ") + kTookTooLong);
+}
+
+TEST(JobsTest, APieceOnDemandSeesTheAnswersBeforeIt) {
+  std::string text;
+  bool is_busy = false;
+  Jobs jobs;
+  jobs.jobs = 3;
+  jobs.has_next = [&] { return text.size() < 3 && !std::exchange(is_busy, true); };
+  jobs.work = [&](size_t piece) {
+    if (piece == 1) ::_exit(7);
+    return text + std::to_string(piece);
+  };
+  jobs.done = [&](size_t, const std::optional<std::string>& answer, const std::string& how) {
+    text = answer.value_or(text + how.back());
+    is_busy = false;
+  };
+  EXPECT_TRUE(DoInJobs(jobs).ok());
+  EXPECT_EQ(text, "072");
 }
 
 TEST(JobsTest, NothingToDoIsDone) { EXPECT_TRUE(Told(4, 0, nullptr).empty()); }

@@ -4,6 +4,7 @@ import json
 import unittest
 
 from support import program
+from support.faulty_builds import editing
 from support.jetstream_client import SERVER, server_version
 
 # Its log goes to the standard output, and in capitals it has none of the usual wording.
@@ -23,11 +24,6 @@ while (($#)); do
 done
 echo "jetstream { store_dir: \"$data\" $more }" >"$0.$port.conf"
 exec SERVER -a 127.0.0.1 -p "$port" -c "$0.$port.conf"
-"""
-# It edits its configuration, which is the last argument.
-EDITING = """#!/bin/bash
-[[ $1 == -v ]] || sed -i 'EDIT' "${@: -1}"
-exec SERVER "$@"
 """
 
 
@@ -93,7 +89,7 @@ class SmokeTest(ForeignServerTest):
 class CompareTest(ForeignServerTest):
     def compare(self, code, edit, *options):
         return self.ended(code, "compare", "nats-server", "nats-server", "--server-b",
-                          self.broker(EDITING.replace("EDIT", edit)), *options).stdout
+                          editing(self, "broker", edit), *options).stdout
 
     def test_a_release_is_equal_to_itself(self):
         self.assertIn("2 of 2 cases equal", self.compare(0, "", "--cases", 2))

@@ -117,6 +117,11 @@ class FuzzTest(ProgramTest):
             running.send_signal(signal.SIGINT)
             self.assertIn("; interrupted", running.stdout.read())
 
+    def test_a_time_alone_lifts_the_limit_of_cases(self):
+        for limits, cases in ((["--time", 1], "no limit"), (["--time", 1, "--cases", 5], "5")):
+            log = fuzz("--target", "inproc", "--shrink-time", 0, "--verbose", *limits).stdout
+            self.assertIn(f"  cases: {cases}\n", log)
+
     def test_what_cannot_be_run_is_said(self):
         done = fuzz("--target", "inproc", "--property", "nothing")
         self.assertEqual(done.returncode, NOTHING_RUN)

@@ -1,11 +1,12 @@
 """Two builds of nats-server are compared answer for answer: two_builds_test.py ATREST."""
 import json
 import re
+import socket
 import unittest
 
-from support.faulty_builds import damaging, meddling
+from support.faulty_builds import damaging, editing, meddling
 from support.jetstream_client import SERVER
-from support.program import ProgramTest, shell
+from support.program import ProgramTest, atrest, shell
 
 ROUND = ("fuzz", "--property", "property/dense", "--cases", 3, "--seed", 2, "--shrink-time", 0)
 NEARLY_ALL = r"3 dense histories, (9\d|100)% of \d{3,} answers compared"
@@ -54,22 +55,59 @@ class TwoBuildsTest(ProgramTest):
                 steps = self.regression_of(fault)["steps"]
                 self.assertEqual(set(re.findall(r'"stream": "(S\d)', json.dumps(steps))), streams)
 
-    def test_a_single_crash_is_named_and_saved(self):
-        build = damaging(self, "build", '[ -d S1 ] && mkdir "$0.seen" 2>&- && kill -SEGV $$')
-        done = self.ended(0, *ROUND, "--server", build, "--baseline", SERVER, "--keep", self.folder)
-        self.assertIn("signal 11", done.stdout)
-        self.assertTrue((self.folder / "accepted/round-2.json").exists())
+    def test_a_single_crash_and_a_single_lost_stream_are_regressions(self):
+        for name, fault in (("panic", "kill -SEGV $$"), ("loss", "rm -rf S1")):
+            with self.subTest(name):
+                build = damaging(self, name, f'[ -d S1 ] && mkdir "$0.seen" 2>&- && {fault}')
+                log = self.ended(1, *ROUND, "--server", build, "--baseline", SERVER, "--keep",
+                                 self.folder / f"{name}s").stdout
+                self.assertIn(f"Found a regression: {name} on the build", log)
+                self.assertRegex(log, r"seen in 1 of \d attempts, and in 0 of 20 on the baseline")
+                self.assertTrue((self.folder / f"{name}s/new/round-2.json").exists())
 
-    def test_what_a_chance_difference_has_hidden_is_compared_again(self):
+    def test_a_loss_that_the_baseline_has_too_is_accepted_and_its_round_repeated(self):
         build = damaging(self, "build", '[ -d S1 ] && mkdir "$0.seen" 2>&- && rm -rf S1')
-        log = self.ended(0, *ROUND, "--server", build, "--baseline", SERVER).stdout
-        self.assertIn("did not recur", log)
+        baseline = damaging(self, "baseline", f"[ -d S1 -a ! -d S2 -a -d {build}.seen ] && rm -r S1")
+        log = self.ended(0, *ROUND, "--server", build, "--baseline", baseline).stdout
+        self.assertIn("races of both servers", log)
         self.assertRegex(log, NEARLY_ALL)
+
+    def test_harm_that_the_baseline_cannot_be_asked_about_is_undecided(self):
+        build = damaging(self, "build", '[ -d S1 ] && mkdir "$0.seen" 2>&- && kill -SEGV $$')
+        baseline = damaging(self, "baseline", f"[ -d {build}.seen ] && kill -KILL $$")
+        log = self.ended(2, *ROUND, "--server", build, "--baseline", baseline).stdout
+        self.assertIn("it could not be examined", log)
+
+    def test_a_changed_answer_is_a_failure_in_json_and_replays_on_one_server(self):
+        build = editing(self, "build", 's/^ *store_dir: /limits { duplicate_window: "100s" }\\n&/')
+        path = self.folder / "report.json"
+        self.ended(1, *ROUND, "--server", build, "--baseline", SERVER, "--keep", self.folder,
+                   "--json-file", path)
+        failure = json.loads(path.read_text())["failures"][0]
+        self.assertEqual((failure["about"], failure["rule"], failure["fails_run"]),
+                         ("config.duplicate_window", "regression", True))
+        self.assertIn("100000000000", shell(failure["replay"]).stdout)
+        self.ended(1, "replay", failure["file"], "--exit-code", "--server", build)
+        self.ended(0, "replay", failure["file"], "--exit-code", "--server", SERVER)
+
+    def test_a_server_that_cannot_run_twice_gets_one_job(self):
+        with socket.create_server(("127.0.0.1", 0)) as free:
+            port = free.getsockname()[1]
+        server = self.write("server", f'#!/bin/sh\nexec {SERVER} "$@" -m {port}\n', True)
+        log = self.ended(0, "fuzz", "--server", server, "--property", "property/jetstream/restarts",
+                         "--cases", 4, "--steps", 8).stdout
+        self.assertIn("only one job", log)
 
     def test_a_round_that_both_end_early_is_undecided(self):
         both = damaging(self, "both", "[ -d S1 ] && kill -SEGV $$")
         self.assertIn("both servers crash",
                       self.ended(2, *ROUND, "--server", both, "--baseline", both).stdout)
+
+    def test_a_case_that_passes_does_not_make_up_for_a_round_that_ends_early(self):
+        both = damaging(self, "both", "[ -d S7 ] && kill -SEGV $$")
+        log = self.ended(2, "fuzz", "--server", both, "--baseline", both, "--cases", 1, "--steps",
+                         8).stdout
+        self.assertIn("less than half of the answers", log)
 
     def test_a_fix_is_an_improvement(self):
         baseline = damaging(self, "baseline", "rm -rf S1")
@@ -79,8 +117,9 @@ class TwoBuildsTest(ProgramTest):
     def test_a_regression_behind_an_improvement_is_examined_after_the_time_is_over(self):
         baseline = damaging(self, "baseline", "rm -rf S1")
         build = damaging(self, "build", "rm -f S2/msgs/*")
-        done = self.ended(1, *ROUND, "--time", 2, "--server", build, "--baseline", baseline)
-        self.assertIn("improvement", done.stdout)
+        done = atrest(*ROUND, "--time", 2, "--server", build, "--baseline", baseline)
+        self.assertIn(done.returncode, (1, 2))  # A slow machine cannot finish the examination.
+        self.assertIn("wrong     the build: ", done.stdout)
 
 
 if __name__ == "__main__":

@@ -14,6 +14,11 @@ store=$(printf %b "$(sed -n 's/^ *store_dir: "\(.*\)"/\1/p' "$conf")")
 (cd "$store/jetstream/\$G/streams" 2>/dev/null && { FAULT; })
 exec SERVER "$@"
 """
+# It edits its configuration, which is the last argument.
+EDITING = """#!/bin/bash
+[[ $1 == -v ]] || sed -i 'EDIT' "${@: -1}"
+exec SERVER "$@"
+"""
 # It passes the log on. After a recovery, FAULT strikes before the server is announced as ready.
 MEDDLER = r"""
 import json, os, re, socket, sys
@@ -43,6 +48,16 @@ for text in sys.stdin.buffer:
 def damaging(test: ProgramTest, name: str, command: str) -> pathlib.Path:
     text = WRAPPER.replace("SERVER", shlex.quote(str(SERVER))).replace("FAULT", command)
     return test.write(name, text, True)
+
+
+def editing(test: ProgramTest, name: str, edit: str) -> pathlib.Path:
+    text = EDITING.replace("SERVER", shlex.quote(str(SERVER))).replace("EDIT", edit)
+    return test.write(name, text, True)
+
+
+def every(nth: int, command: str) -> str:
+    """A fault for `damaging` that strikes at the first start with streams, and at every nth."""
+    return f'echo >>"$0.starts"; (($(wc -l <"$0.starts") % {nth} == 1)) && {command}'
 
 
 def meddling(test: ProgramTest, name: str, statement: str) -> pathlib.Path:

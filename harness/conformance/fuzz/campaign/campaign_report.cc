@@ -164,6 +164,7 @@ std::string JsonOf(const Report& report) {
         ToJson(report, {failure, PropertyOf(failure).id, AgainCommand(report, failure), reduced}));
   }
   Json json = {{"options", options},
+               {"exit", static_cast<int>(ExitCodeOf(report))},
                {"cases", tally.cases},
                {"steps", tally.steps},
                {"undecided", tally.undecided},

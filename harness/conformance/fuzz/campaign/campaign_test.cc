@@ -333,6 +333,23 @@ TEST_F(CampaignReportTest, NothingRunAndNothingDecidedAreSaid) {
   EXPECT_EQ(ExitCodeOf(report_), verdict::ExitCode::kNothingRun);
 }
 
+TEST_F(CampaignReportTest, MostlyUndecidedCasesAreTooLittleEvidence) {
+  outcome_.tally.undecided = 5;
+  EXPECT_EQ(ExitCodeOf(report_), verdict::ExitCode::kAsExpected);
+  outcome_.tally.skipped = 1;
+  EXPECT_EQ(ExitCodeOf(report_), verdict::ExitCode::kUndecided);
+  EXPECT_EQ(nlohmann::json::parse(JsonOf(report_))["failures"][0]["rule"], "unanswered");
+}
+
+TEST_F(CampaignReportTest, PassedCasesDoNotHideWhatTheComparisonHasLeftOpen) {
+  report_.compared.totals = "40 dense histories";
+  report_.compared.failures = {{LackOfEvidence("too little was compared", 1)}};
+  EXPECT_EQ(ExitCodeOf(report_), verdict::ExitCode::kUndecided);
+  const auto json = nlohmann::json::parse(JsonOf(report_));
+  EXPECT_EQ(json["exit"], 2);
+  EXPECT_EQ(json["failures"][0]["fails_run"], true);
+}
+
 TEST_F(CampaignReportTest, AFailureIsShownWithItsCommands) {
   Fail(Suite::kHardening, "H-swap");
   report_.reduced[0] = {true, "DIR/one.json", 6, 40, true, "", "", {"start", "stop"}, "one", "two"};

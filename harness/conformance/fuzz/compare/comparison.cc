@@ -151,7 +151,7 @@ class Comparer {
   std::optional<Task> NextTask() {
     ConcludeExamined();
     std::optional<Task> task;
-    if (discovering_ < plan_.jobs / 3) task = NextDiscovery();
+    if (discovering_ < plan_.jobs / 4) task = NextDiscovery();
     if (!task) task = NextOfExaminations();
     return task ? task : NextDiscovery();
   }

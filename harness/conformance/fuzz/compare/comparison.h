@@ -37,6 +37,9 @@ struct Plan {
   bool is_verbose = false;
 };
 
+// Examinations mostly wait, so by default they get twice the jobs of a run, unless that has one.
+inline uint64_t JobsForExaminations(uint64_t of_run) { return of_run > 1 ? 2 * of_run : 1; }
+
 // A difference that has been examined and decided.
 struct Divergence {
   Suspect suspect;
