@@ -165,7 +165,8 @@ compare::Comparison Replay(const CompareArguments& arguments, compare::Plan plan
 ExitCode Conclude(const compare::Comparison& result) {
   const size_t differences = result.CountFailures();
   const std::string why = result.WhyUndecided();
-  if (!why.empty() && differences == 0) std::cout << "\nundecided: " << report::Printable(why) << '\n';
+  if (!why.empty() && differences == 0)
+    std::cout << "\nundecided: " << report::Printable(why) << '\n';
   const bool is_unexamined = std::ranges::count(result.divergences, verdict::Rule::kUnanswered,
                                                 &compare::Divergence::rule) > 0;
   policy::Totals totals{.has_unanswered = !why.empty() || is_unexamined,
@@ -180,7 +181,8 @@ ExitCode Conclude(const compare::Comparison& result) {
             << (signal != 0 ? "INTERRUPTED"
                             : word + ", exit " + std::to_string(static_cast<int>(code)))
             << ": " << Counted(differences, "difference") << "; " << result.equal << " of "
-            << Counted(result.cases, "case") << " equal, " << compare::ShareText(result) << std::endl;
+            << Counted(result.cases, "case") << " equal, " << compare::ShareText(result)
+            << std::endl;
   if (signal != 0) runner::Interruption::EndBy(signal);
   return code;
 }

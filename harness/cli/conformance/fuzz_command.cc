@@ -385,7 +385,7 @@ void CheckArguments(FuzzArguments& arguments) {
     arguments.jobs.cases = campaign::kEndless;
 }
 
-// The rounds come first. What they leave of the time and of the time for shrinking is for the cases.
+// The rounds come first. The cases get what they leave of the two time limits.
 ExitCode RunCampaign(FuzzArguments& arguments, const std::optional<Rounds>& rounds,
                      campaign::CaseOptions& options, const campaign::Cases& cases,
                      campaign::Report& report, OutputFile& json) {

@@ -70,8 +70,8 @@ verdict::RunSummary ReplayDifference(compare::Case saved, const scenario::Scenar
     return verdict;
   };
   env::SystemClock clock;
-  auto summary = ValueOr(runner::Run(file.suite(), {scenario}, options,
-                                     wants_answer ? runner::RunEvents() : events, file.files(), clock));
+  const runner::RunEvents told = wants_answer ? runner::RunEvents() : events;
+  auto summary = ValueOr(runner::Run(file.suite(), {scenario}, options, told, file.files(), clock));
   if (!wants_answer) return summary;
   policy::ExitWithAnswer(summary);
   events.starting(summary);

@@ -27,7 +27,7 @@ bool IsDueToRelease(const Sides& sides) {
   const auto& [left, right] = sides.blames;
   if (sides.kinship.is_close()) return false;
   if (!sides.kinship.has_baseline) return left.is_on_record && right.is_on_record;
-  if (right.has_new_panic || (left.is_on_record && !right.is_on_record)) return false;
+  if (right.has_new_harm || (left.is_on_record && !right.is_on_record)) return false;
   // A baseline outranks the known defects, unless other blocks lead the same defect elsewhere.
   const bool has_returned = left.finding.empty() && !right.finding.empty();
   return !has_returned || !sides.kinship.has_same_blocks;

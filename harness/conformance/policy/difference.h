@@ -17,7 +17,7 @@ struct Blame {
   std::string finding = {};            // The first; empty if there is none.
   std::set<std::string> defects = {};  // The known ones, each with its summary.
   bool is_on_record = true;            // They explain every finding.
-  bool has_new_panic = false;          // Or a stall.
+  bool has_new_harm = false;           // One that they do not explain is harm or a stall.
   bool is_decided = true;              // The oracles have followed the case.
 };
 using Blames = std::array<Blame, 2>;

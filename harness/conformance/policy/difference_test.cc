@@ -29,7 +29,7 @@ TEST(DifferenceTest, ItIsWeighedByWhoIsWrongAndHowAlikeTheServersAre) {
   EXPECT_EQ(rule({known, right}, fork), kImprovement);
   EXPECT_EQ(rule({known, wrong}, fork), kRegression);
   EXPECT_EQ(rule({known, {.is_decided = false}}, fork), kRegression);
-  EXPECT_EQ(rule({wrong, {.finding = "panic", .has_new_panic = true}}, upgrade), kRegression);
+  EXPECT_EQ(rule({wrong, {.finding = "panic", .has_new_harm = true}}, upgrade), kRegression);
   EXPECT_EQ(rule({known, right}, {}), kRegression);
   EXPECT_EQ(rule({right, right}, upgrade), kOtherRelease);
   EXPECT_EQ(rule({right, known}, upgrade), kRegression);

@@ -35,7 +35,7 @@ class EveryCommandTest(ProgramTest):
         self.assert_repeats(build, f"atrest replay {file} --exit-code --server {build}")
 
     def assert_printed_repeats(self, build, log):
-        self.assert_repeats(build, re.search(r"(?m)^ +(?:repeat|again|replay):? +(atrest .*)", log)[1])
+        self.assert_repeats(build, re.search(r"(?m)^ +repeat +(atrest .*)", log)[1])
 
     def through_run(self, build, kept):
         log = self.fails(build, "run", SCENARIO, "--server", build, "--keep", kept)
@@ -64,7 +64,8 @@ class EveryCommandTest(ProgramTest):
 
     def through_replay_and_minimise(self, build, kept):
         file, small = ROOT / "scenarios" / f"{SCENARIO}.json", kept.with_suffix(".json")
-        self.assertIn("PRESENT", self.fails(build, "replay", file, "--exit-code", "--server", build))
+        log = self.fails(build, "replay", file, "--exit-code", "--server", build)
+        self.assertIn("PRESENT", log)
         pathlib.Path(f"{build}.starts").unlink(missing_ok=True)
         self.ended(0, "minimise", file, "--server", build, "--out", small, "--executions", 40)
         self.assert_replays(build, small)

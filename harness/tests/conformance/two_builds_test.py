@@ -67,7 +67,7 @@ class TwoBuildsTest(ProgramTest):
 
     def test_a_loss_that_the_baseline_has_too_is_accepted_and_its_round_repeated(self):
         build = damaging(self, "build", '[ -d S1 ] && mkdir "$0.seen" 2>&- && rm -rf S1')
-        baseline = damaging(self, "baseline", f"[ -d S1 -a ! -d S2 -a -d {build}.seen ] && rm -r S1")
+        baseline = damaging(self, "baseline", "[ -d S1 -a ! -d S2 ] && rm -r S1")  # Only alone.
         log = self.ended(0, *ROUND, "--server", build, "--baseline", baseline).stdout
         self.assertIn("races of both servers", log)
         self.assertRegex(log, NEARLY_ALL)

@@ -56,7 +56,8 @@ struct Origin {
   size_t busy = 0;  // Executions and suspects.
   std::optional<Discovery> best = {};
   bool has_failed = false;
-  bool may_gain = false;                // A repetition may compare more.
+  size_t steps_to_repeat = 0;           // Of the round. A repetition of them may show more.
+  size_t steps = SIZE_MAX;              // Those of the current repetition.
   std::set<std::string> left_out = {};  // Histories that have brought a server down.
   std::set<std::string> settled = {};   // The keys of its steady differences.
   std::set<std::pair<size_t, std::string>> unsteady = {};  // Steps, with their left answers.
@@ -80,7 +81,7 @@ class Comparer {
     ATREST_TRY(Prepare());
     const int64_t end_ms = plan_.time_ms > 0 ? plan_.time_ms + campaign::kOvertimeMs : 0;
     ATREST_TRY(DoTasks([this] { return NextTask(); }, end_ms,
-                       [this] { Tell(concluded_, cases_ + rounds_, /*is_shrinking=*/false); }));
+                       [this] { Tell(performed_, cases_ + rounds_, /*is_shrinking=*/false); }));
     ConcludeUnexamined();
     ATREST_TRY(failure_);
     if (plan_.shrink_runs > 0 && saved_ == nullptr) {
@@ -224,13 +225,15 @@ class Comparer {
     if (divergence.rule == Rule::kFlaky || divergence.rule == Rule::kBaseline) {
       ++all_.unsteady;
       origin.unsteady.insert(MarkOf(of.suspect));
-      origin.may_gain = origin.may_gain || origin.begun == 1 || IsIncomplete(origin);
+      if (findings_.CountFailures() == 0 && origin.begun == 1)
+        origin.steps_to_repeat = std::max(origin.steps_to_repeat, of.suspect.step_in_round + 1);
+      if (findings_.CountFailures() == 0 && IsIncomplete(origin)) origin.steps_to_repeat = SIZE_MAX;
     } else if (divergence.rule != Rule::kUnanswered) {
       // The next fault of this kind may be one that no known defect explains.
       if (divergence.gravity == Gravity::kAnswer) origin.settled.insert(KeyOf(suspect));
       if (suspect.is_end && origin.left_out.size() + suspect.histories.size() < origin.histories) {
         origin.left_out.insert(suspect.histories.begin(), suspect.histories.end());
-        origin.may_gain = true;
+        origin.steps_to_repeat = SIZE_MAX;
       }
     }
     const auto added = findings_.Add(std::move(divergence));
@@ -252,12 +255,13 @@ class Comparer {
            (!origin.has_failed || origin.begun >= attempts_);
   }
 
-  // A history ends where the servers diverge, and a round where one of them ends. So a round is
-  // repeated after chance, and without a history that brings a server down.
+  // A difference that has not recurred alone may need the other streams. Besides, a history ends
+  // where the servers diverge, and a round where one of them ends.
   bool ConcludeOrigin(Origin& origin) {
     if (origin.busy > 0 || WantsExecution(origin)) return false;
-    if (std::exchange(origin.may_gain, false) && origin.histories > 0 &&
+    if (origin.steps_to_repeat > 0 && origin.histories > 0 &&
         origin.begun < attempts_ + kRepeatsOfRoundMax) {
+      origin.steps = std::exchange(origin.steps_to_repeat, 0);
       origin.wanted = origin.begun + 1;
       if (WantsExecution(origin)) return false;
     }
@@ -268,7 +272,6 @@ class Comparer {
   void Count(const Origin& origin) {
     if (!origin.best) return;
     const Discovery& best = *origin.best;
-    ++concluded_;
     all_.steps += best.steps;
     all_.compared += best.compared;
     all_.unreached += best.unreached;
@@ -349,7 +352,7 @@ class Comparer {
     const size_t steps = round.scenario.steps.size();
     std::set<std::string> histories = HistoriesOf(round);
     std::erase_if(histories, [&](const std::string& it) { return origin.left_out.contains(it); });
-    round = PartOfRound(round, histories);
+    round = PartOfRound(round, histories, origin.steps - 1);
     Arguments arguments(round.scenario);
     const PairOutcome outcome = RunPair(round, pair, {.arguments = &arguments});
     Discovery found = Described(round, outcome, "round");
@@ -384,8 +387,9 @@ class Comparer {
   void TakeDiscovery(Discovery found, Origin& origin) {
     --discovering_;
     --origin.busy;
+    if (!origin.best) ++performed_;
     all_.notices.merge(found.notices);
-    if (!found.inconclusive.empty()) origin.may_gain = true;
+    if (!found.inconclusive.empty()) origin.steps_to_repeat = SIZE_MAX;
     Examination::Round round;
     if (!found.round.empty()) round = std::make_shared<const std::string>(std::move(found.round));
     Enqueue(std::exchange(found.suspects, {}), round, origin);
@@ -416,7 +420,7 @@ class Comparer {
   const uint64_t rounds_ = (plan_.histories + kHistoriesPerRound - 1) / kHistoriesPerRound;
   uint64_t cases_begun_ = 0;
   uint64_t rounds_begun_ = 0;
-  size_t concluded_ = 0;
+  size_t performed_ = 0;
   size_t discovering_ = 0;
   policy::Kinship kinship_;
   enum class Blocks { kUnknown, kAsked, kKnown } blocks_ = Blocks::kKnown;

@@ -77,7 +77,8 @@ void Evidence::NoteFiles(size_t index, const std::array<Facts, 2>& facts,
     Fault& fault = difference->fault = GravestExcess(by_field[difference->mismatch.field]);
     if (fault.kind.empty()) continue;
     fault.tolerated = fault.size - 1;
-    difference->blames[fault.side] = {.finding = fault.message, .is_on_record = false};
+    difference->blames[fault.side] = {
+        .finding = fault.message, .is_on_record = false, .has_new_harm = true};
   }
 }
 
@@ -96,8 +97,11 @@ void Evidence::Conclude(const Records& records, bool is_turned, PairOutcome& out
     const std::array verdicts = {Judged(difference.history, count, is_turned ? 1 : 0),
                                  Judged(difference.history, count, is_turned ? 0 : 1)};
     difference.fault = GravestExcess({FaultsIn(verdicts[0]), FaultsIn(verdicts[1])});
-    if (!difference.fault.kind.empty())
+    if (!difference.fault.kind.empty()) {
       difference.blames = BlamesOf(verdicts, records, /*is_on_disk=*/false);
+    } else if (case_.is_dense) {
+      difference.fault = transcript_.MissingIn(count, is_turned);
+    }
   }
 }
 

@@ -69,7 +69,7 @@ size_t Examination::WrongSide() const {
 Symptom Examination::SymptomOfCase() const {
   const Difference& difference = suspect_.difference;
   const Fault& fault = difference.fault;
-  if (!fault.kind.empty() && fault.side == WrongSide())
+  if (!fault.kind.empty() && fault.kind != kMissingMessages && fault.side == WrongSide())
     return {fault.kind, fault.stream, fault.tolerated};
   const std::string& right = difference.values[1 - WrongSide()];
   if (right.empty() || difference.values[0] == difference.values[1]) return {.needs_both = true};
@@ -97,35 +97,40 @@ verdict::Verdict Examination::Decided() const {
   if (!SymptomOfCase().is_known())
     finding.recurrence.baseline_attempts =
         policy::AttemptsWanted(gravity_, made_).baseline_attempts;
-  // Where no oracle has been asked yet, the difference cannot be put down to the release.
-  const bool has_blames = is_blamed_ || !fault.kind.empty();
+  // Until the oracles have been asked, nothing is put down to the release or to the baseline.
   return policy::DecideDifference(std::move(finding), gravity_,
-                                  has_blames ? sides_ : policy::Sides());
+                                  NeedsBlame() ? policy::Sides() : sides_);
+}
+
+// The model has judged a fault already, but the signature of an exposure needs the disk oracle, and
+// an improvement needs a check of the build's whole state.
+bool Examination::NeedsBlame() const {
+  const std::string& kind = sought_.fault.kind;
+  if (is_blamed_) return false;
+  if (kind.empty() || gravity_ == Gravity::kResult) return true;
+  return suspect_.histories.size() <= kBlamedHistoriesMax &&
+         (gravity_ == Gravity::kAnswer || kind == kMissingMessages ||
+          (kind == kExposure && !sides_.kinship.is_close()));
 }
 
 // Between releases most differences are accepted, however often they recur, so the oracles are
 // asked first. Otherwise most are chance, and the oracles are asked once one has recurred.
 Examination::Need Examination::NextNeed() const {
   if (in_vain_ >= kInVainMax || running_other_ > 0) return Need::kNothing;
-  const bool has_fault = !sought_.fault.kind.empty() && gravity_ != Gravity::kResult;
-  const bool is_close = sides_.kinship.is_close() || gravity_ == Gravity::kResult;
-  const bool is_small = suspect_.histories.size() <= kBlamedHistoriesMax;
-  const bool is_judged = has_fault && (!is_small || (is_close && gravity_ != Gravity::kAnswer));
-  const bool needs_blame = !is_blamed_ && !is_judged;
-  if (needs_blame && !is_close && !must_trace_) return Need::kBlame;
-  const verdict::Rule rule = policy::RuleOf(policy::Failure(Decided()), {});
-  const bool is_improvement = rule == verdict::Rule::kImprovement;
-  if (rule == verdict::Rule::kOtherRelease && !needs_blame) return Need::kNothing;
   if (must_trace_) return Need::kTrace;
+  if (NeedsBlame() && !sides_.kinship.is_close()) return Need::kBlame;
+  const verdict::Rule rule = policy::RuleOf(policy::Failure(Decided()), {});
+  if (rule == verdict::Rule::kOtherRelease) return Need::kNothing;
   const policy::Wanted wanted = WantedNow();
   if (made_.attempts + running_ < wanted.attempts) return Need::kAttempt;
   if (round_ && !has_recurred_ && made_.baseline_seen == 0)
     return running_ > 0 ? Need::kNothing : Need::kTrace;
   if (wanted.attempts == 0) return Need::kNothing;
-  if (needs_blame) return made_.seen > 0 ? Need::kBlame : Need::kNothing;
-  if (is_improvement || made_.baseline_attempts + running_alone_ >= wanted.baseline_attempts)
-    return Need::kNothing;
-  return Need::kBaselineAttempt;
+  if (NeedsBlame())
+    return has_recurred_ || gravity_ == Gravity::kResult ? Need::kBlame : Need::kNothing;
+  const bool has_enough = made_.baseline_attempts + running_alone_ >= wanted.baseline_attempts;
+  return has_enough || rule == verdict::Rule::kImprovement ? Need::kNothing
+                                                           : Need::kBaselineAttempt;
 }
 
 bool Examination::IsOver() const { return !is_busy() && NextNeed() == Need::kNothing; }
@@ -174,7 +179,7 @@ Task Examination::Blame() {
         is_blamed_ = true;
         // A rare fault need not show again.
         const Fault& fault = suspect_.difference.fault;
-        if (fault.kind.empty() || !blames[fault.side].finding.empty()) sides_.blames = blames;
+        if (!fault.is_harm || !blames[fault.side].finding.empty()) sides_.blames = blames;
       });
 }
 

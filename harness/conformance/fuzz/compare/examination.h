@@ -40,6 +40,7 @@ class Examination {
   struct Trial;
   enum class Need { kNothing, kTrace, kBlame, kAttempt, kBaselineAttempt };
 
+  bool NeedsBlame() const;
   Need NextNeed() const;
   policy::Wanted WantedNow() const;
   verdict::Verdict Decided() const;

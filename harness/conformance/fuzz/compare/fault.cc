@@ -10,6 +10,7 @@
 #include "harness/conformance/judge/judge.h"
 #include "harness/conformance/policy/attempts.h"
 #include "harness/conformance/policy/same_failure.h"
+#include "harness/scenario/kinds.h"
 
 namespace atrest::compare {
 namespace {
@@ -76,8 +77,8 @@ policy::Blame BlameOf(const verdict::Verdict& own, const verdict::Verdict& other
     const suite::Defect* const defect = matches[&finding].defect;
     if (defect != nullptr) blame.defects.insert(defect->id + ": " + defect->summary);
     if (defect == nullptr) blame.is_on_record = false;
-    if (defect == nullptr && (failure.kind() == kCrashed || failure.kind() == kTimeout))
-      blame.has_new_panic = true;
+    if (defect == nullptr && (failure.is_primary() || policy::CountsOnce(finding)))
+      blame.has_new_harm = true;
   }
   return blame;
 }
@@ -121,6 +122,22 @@ policy::Blames BlamesOf(const std::array<verdict::Verdict, 2>& verdicts, const R
 
 void Transcript::Add(std::string history, scenario::Step step, std::array<Seen, 2> seen) {
   entries_.push_back({std::move(history), std::move(step), std::move(seen)});
+}
+
+Fault Transcript::MissingIn(size_t count, bool is_turned) const {
+  const Entry& entry = entries_[count - 1];
+  const auto* step = scenario::As<scenario::Read>(entry.step.action);
+  std::array<std::set<uint64_t>, 2> sequences;
+  for (size_t side = 0; side < sequences.size(); ++side) {
+    const auto* read = std::get_if<verdict::Read>(&entry.seen[side].front().outcome);
+    if (step == nullptr || read == nullptr) return {};
+    for (const verdict::Delivery& delivery : read->deliveries)
+      sequences[is_turned ? 1 - side : side].insert(delivery.sequence);
+  }
+  const size_t side = sequences[0].size() < sequences[1].size() ? 0 : 1;
+  if (sequences[0] == sequences[1] || !std::ranges::includes(sequences[1 - side], sequences[side]))
+    return {};
+  return {.kind = kMissingMessages, .stream = step->channel, .size = 1, .side = side};
 }
 
 verdict::Verdict Transcript::Judged(const scenario::Scenario& whole, const std::string& history,

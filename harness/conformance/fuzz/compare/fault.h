@@ -20,6 +20,8 @@ namespace atrest::compare {
 using Records = std::array<policy::DefectRecord, 2>;
 
 inline constexpr char kExposure[] = "exposure";
+// Only the other server shows this, as after damage, where the model promises nothing.
+inline constexpr char kMissingMessages[] = "missing messages";
 
 // All findings of one kind in one stream, at whichever steps they show.
 struct Fault {
@@ -52,6 +54,8 @@ class Transcript {
   // other histories are left out. `whole` gives the keys and the cluster.
   verdict::Verdict Judged(const scenario::Scenario& whole, const std::string& history, size_t count,
                           size_t side, driver::Driver& server) const;
+  // If the last of these steps is a read that delivers less on one side, that side's fault.
+  Fault MissingIn(size_t count, bool is_turned) const;
 
  private:
   struct Entry {

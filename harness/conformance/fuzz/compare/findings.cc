@@ -57,9 +57,9 @@ Status Findings::Save(Divergence& divergence) {
   const Suspect& suspect = divergence.suspect;
   ATREST_ASSIGN(Case one, LoadCase("a difference", suspect.case_text, pair_.suite.requirements()));
   divergence.steps = campaign::StepLines(one.scenario);
-  const bool counts_once = divergence.gravity >= Gravity::kHarm;
+  const bool may_be_rare = divergence.gravity != Gravity::kAnswer;
   divergence.attempts =
-      plan_.is_deterministic ? 1 : policy::AttemptsToRepeat(counts_once, divergence.recurrence);
+      plan_.is_deterministic ? 1 : policy::AttemptsToRepeat(may_be_rare, divergence.recurrence);
   if (plan_.keep.empty()) return {};
   one.shows = divergence.shows;
   one.scenario.attempts = divergence.attempts;

@@ -11,7 +11,7 @@
 #include "harness/conformance/fuzz/compare/isolation.h"
 
 namespace atrest::policy {
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Blame, finding, defects, is_on_record, has_new_panic, is_decided)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Blame, finding, defects, is_on_record, has_new_harm, is_decided)
 }  // namespace atrest::policy
 
 namespace atrest::compare {
