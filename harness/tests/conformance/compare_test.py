@@ -17,7 +17,7 @@ class CompareTest(ProgramTest):
     def test_equal_targets(self):
         done = compare("inproc", "inproc", "--cases", 20, "--seed", 7, "--jobs", 3)
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
-        self.assertRegex(done.stdout, r"0 differences; 20 of 20 cases equal, 9\d% of \d+ answers")
+        self.assertRegex(done.stdout, r"0 differences; 20 of 20 cases equal, 100% of \d+ answers")
 
     def test_a_difference_is_shown_and_can_be_replayed(self):
         done = compare("inproc", "canary:plain", "--cases", 8, "--keep", self.folder)

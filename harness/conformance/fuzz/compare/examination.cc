@@ -16,6 +16,11 @@ constexpr size_t kInVainMax = 4;
 // The oracles read the state of every stream after each step.
 constexpr size_t kBlamedHistoriesMax = 3;
 
+bool IsReversed(Difference sought, const PairOutcome& outcome) {
+  sought.fault.side = 1 - sought.fault.side;
+  return !sought.fault.kind.empty() && Recurring(sought, outcome).has_value();
+}
+
 }  // namespace
 
 // What only the baseline does wrong fails nothing, so it need not be hunted.
@@ -191,9 +196,7 @@ Task Examination::Attempt() {
     const PairOutcome outcome = RunPair(one, pair_, {.is_turned = is_turned});
     Trial trial;
     if (const auto seen = Recurring(sought_, outcome)) trial.recurring = {*seen};
-    Difference reversed = sought_;
-    reversed.fault.side = 1 - reversed.fault.side;
-    trial.is_reversed = !sought_.fault.kind.empty() && Recurring(reversed, outcome).has_value();
+    trial.is_reversed = IsReversed(sought_, outcome);
     if (gravity_ < Gravity::kHarm) trial.further = SuspectsOf(one, outcome);
     std::erase_if(trial.further, [&](const Suspect& it) {
       return GravityOf(it, sides_.kinship.has_baseline) != Gravity::kHarm ||
@@ -233,8 +236,13 @@ void Examination::TakeAttempt(const Trial& trial) {
 // A smaller fault is not the same one. The saved case must tolerate it, or it would blame both.
 Task Examination::BaselineAttempt() {
   ++running_alone_;
-  const auto attempt = [this] {
+  const auto attempt = [this, is_turned = begun_++ % 2 == 1] {
     Case one = Loaded(suspect_.case_text);
+    // No model vouches for this fault, so its control must have the timing of the other attempts.
+    if (sought_.fault.kind == kMissingMessages) {
+      const PairOutcome outcome = RunPair(one, pair_, {.is_turned = is_turned});
+      return Shown{outcome.inconclusive, IsReversed(sought_, outcome) ? 1U : 0U};
+    }
     one.shows = SymptomOfCase();
     return RunAlone(one, pair_, WrongSide() == 0 ? pair_.right : pair_.left);
   };

@@ -127,6 +127,12 @@ void Transcript::Add(std::string history, scenario::Step step, std::array<Seen, 
 Fault Transcript::MissingIn(size_t count, bool is_turned) const {
   const Entry& entry = entries_[count - 1];
   const auto* step = scenario::As<scenario::Read>(entry.step.action);
+  // Which write a fault hits is chance, and so is what remains of the step that meets it.
+  for (size_t i = 1; i < count; ++i) {
+    if (entries_[i].history == entry.history &&
+        scenario::Is<scenario::Interrupt>(entries_[i - 1].step.action))
+      return {};
+  }
   std::array<std::set<uint64_t>, 2> sequences;
   for (size_t side = 0; side < sequences.size(); ++side) {
     const auto* read = std::get_if<verdict::Read>(&entry.seen[side].front().outcome);

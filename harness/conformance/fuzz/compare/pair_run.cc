@@ -155,6 +155,11 @@ class SecondServer : public runner::Peer {
   }
 
  private:
+  // Where a server was saved for another answer, its crash is one.
+  bool IsSoughtEnd(size_t index) const {
+    return !case_.shows.field.empty() && case_.shows.step == index;
+  }
+
   bool LeaveOut() {
     --outcome_.planned;
     return false;
@@ -199,8 +204,9 @@ class SecondServer : public runner::Peer {
     Defer(step.action, left.front().log, right.front().log);
     const size_t known = outcome_.others.size();
     const bool has_other_result = Compare(index, step, left, right);
-    if (is_alone_ && std::holds_alternative<verdict::Crashed>(left.front().outcome))
-      CutShort(index, "where the server crashes");
+    const auto* crashed = std::get_if<verdict::Crashed>(&left.front().outcome);
+    if (is_alone_ && crashed != nullptr && !IsSoughtEnd(index))
+      outcome_.inconclusive = "the server has crashed: " + crashed->how;
     if (case_.is_dense && !HasEnded()) NoteCommonEnd(index, step, left);
     NoteOutcome(step, left.front());
     if (outcome_.difference) evidence_.AskModel(SIZE_MAX);
