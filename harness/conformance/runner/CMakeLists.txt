@@ -20,6 +20,7 @@ atrest_library(harness_conformance_runner
         jetstream/disk_test.cc measured/measured_test.cc saved_secrets_test.cc
         own_format/experiment_test.cc own_format/alterations_test.cc own_format/equal_runs_test.cc
         own_format/scrambled_scenario_test.cc refusal/undo_test.cc sharing_test.cc
+        loss_watch_test.cc
   DEPS harness_base harness_conformance_judge harness_conformance_suite harness_drivers_process
        harness_conformance_judge_disk harness_conformance_policy
        harness_conformance_report harness_conformance_reproduction

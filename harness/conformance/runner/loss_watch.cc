@@ -1,6 +1,8 @@
 #include "harness/conformance/runner/loss_watch.h"
 
 #include <algorithm>
+#include <map>
+#include <optional>
 
 #include "harness/scenario/history_facts.h"
 #include "harness/scenario/kinds.h"
@@ -8,6 +10,8 @@
 
 namespace atrest::runner {
 namespace {
+
+using Keys = std::map<std::string, std::string>;
 
 // A delay lets messages expire, and keeps copies back for longer than any step waits.
 bool DependsOnTime(const scenario::Scenario& scenario, const std::string& stream) {
@@ -31,6 +35,32 @@ bool UsesConsumer(const scenario::Action& action, const std::string& consumer) {
   };
   const auto* step = std::get_if<scenario::JetstreamStep>(&action);
   return step != nullptr && std::visit(names_it, *step);
+}
+
+// Returns nothing if the target gives no answer.
+std::optional<verdict::Read> ReadAfterPause(driver::Driver& target, const scenario::Action& read,
+                                            const Keys& keys) {
+  constexpr int64_t kSettlingMs = 2'000;
+  if (!driver::Do(target, scenario::Wait{kSettlingMs}, keys).ok()) return std::nullopt;
+  const auto seen = driver::Do(target, read, keys);
+  const auto* answer = seen.ok() ? std::get_if<verdict::Read>(&seen.value().outcome) : nullptr;
+  return answer == nullptr ? std::nullopt : std::optional(*answer);
+}
+
+// A cluster goes on listing a consumer that no node can open, so nobody answers for it. The same
+// happens during an election, but not for this long while the consumer's stream is served.
+bool StaysLost(driver::Driver& target, const std::string& stream, const std::string& consumer,
+               const Keys& keys) {
+  constexpr int kQuestionsMax = 3;
+  for (int i = 0; i < kQuestionsMax; ++i) {
+    const auto fetched = ReadAfterPause(target, scenario::Fetch{stream, consumer, 1}, keys);
+    if (!fetched || fetched->error.empty()) return false;
+    if (verdict::EffectOfError(fetched->error) != verdict::Effect::kNone) return true;
+    const auto read =
+        ReadAfterPause(target, scenario::Read{stream, scenario::From::kLast, 0, 1}, keys);
+    if (!read || !read->error.empty()) return false;
+  }
+  return true;
 }
 
 }  // namespace
@@ -63,23 +93,20 @@ bool LossWatch::MayHang(const scenario::Action& action) const {
 
 // A cluster's driver also waits for the cluster to settle before it sends a request.
 bool LossWatch::Lasts(const verdict::Impact& loss) {
-  constexpr int64_t kSettlingMs = 2'000;
   if (target_.Disturbance().empty() && !target_.LostLeaderUnasked()) return true;
   const std::string stream = loss.stream.substr(loss.stream.find('/') + 1);
   if (loss.stream != scenario::QualifiedStream(account_, stream)) return false;
-  const bool is_of_consumer = loss.effect == verdict::Effect::kConsumerLost;
-  if (stream.empty() || (is_of_consumer && !scenario::IsOfJetstream(scenario_))) return false;
-  scenario::Action again = scenario::Read{stream};
-  if (is_of_consumer) again = scenario::Fetch{stream, loss.consumer, 1};
-  if (!driver::Do(target_, scenario::Wait{kSettlingMs}, scenario_.keys).ok()) return false;
-  const auto seen = driver::Do(target_, again, scenario_.keys);
-  const auto* read = seen.ok() ? std::get_if<verdict::Read>(&seen.value().outcome) : nullptr;
-  if (read == nullptr) return false;
+  if (stream.empty()) return false;
+  if (loss.effect == verdict::Effect::kConsumerLost) {
+    return scenario::IsOfJetstream(scenario_) &&
+           StaysLost(target_, stream, loss.consumer, scenario_.keys);
+  }
+  const auto read = ReadAfterPause(target_, scenario::Read{stream}, scenario_.keys);
+  if (!read) return false;
   if (!read->error.empty()) return verdict::EffectOfError(read->error) != verdict::Effect::kNone;
   std::set<uint64_t> delivered;
   for (const verdict::Delivery& delivery : read->deliveries) delivered.insert(delivery.sequence);
-  return !is_of_consumer && !std::ranges::includes(delivered, loss.sequences) &&
-         !DependsOnTime(scenario_, stream);
+  return !std::ranges::includes(delivered, loss.sequences) && !DependsOnTime(scenario_, stream);
 }
 
 bool LossWatch::Prevents(size_t index) const {
