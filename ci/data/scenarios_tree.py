@@ -115,7 +115,8 @@ def stale_entries(root, scenarios):
     for path in sorted((root / "scenarios/known_failures").glob("*.txt")):
         for line in path.read_text().splitlines():
             name = line.partition(" ")[0]
-            if line and not line.startswith("#") and not fnmatch.filter(names, name):
+            original = name.partition("+")[0]  # An entry may be only for some variants.
+            if line and not line.startswith("#") and not fnmatch.filter(names, original):
                 yield f"scenarios/known_failures/{path.name}", f"{name} is not a scenario"
 
 

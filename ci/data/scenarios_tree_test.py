@@ -104,7 +104,7 @@ class TreeTest(unittest.TestCase):
         self.assertRaises(ValueError, freeze_suite.freeze, self.root, "../1.0")
 
     def test_a_list_of_known_failures_names_scenarios(self):
-        self.write("known_failures/x.txt", "# why: x.md\na/claim # m\na/gone # m\n")
+        self.write("known_failures/x.txt", "# why: x.md\na/claim+kill* # m\na/gone # m\n")
         self.assertEqual(self.errors(),
                          ["scenarios/known_failures/x.txt: a/gone is not a scenario"])
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <set>
 
 #include "harness/conformance/judge/disk/jetstream/clear_check.h"
 #include "harness/scenario/verdict/own_users.h"
@@ -78,6 +79,40 @@ void ReportSubjectsIn(const std::string& path, Findings& findings) {
     SayNames(path, "an index in clear, with subjects", findings);
   } else {
     SayNames(path, kind == FileKind::kNameList ? "names in clear" : "a subject in clear", findings);
+  }
+}
+
+// The streams whose newest block, on any node, has no key file or holds plaintext.
+std::set<std::string> WithExposedEnd(const std::vector<StreamFolder>& folders,
+                                     const Findings& findings) {
+  std::set<std::string> streams;
+  for (const StreamFolder& folder : folders) {
+    if (folder.blocks.empty()) continue;
+    const std::string block = "msgs/" + std::to_string(std::ranges::max(folder.blocks));
+    const StoreFile file = ClassifyFile(folder.path + block + ".blk");
+    if (folder.Find(block + ".key") == nullptr ||
+        std::ranges::count(findings, folder.path + block + ".blk", &Finding::file) > 0)
+      streams.insert(file.account + "/" + file.name);
+  }
+  return streams;
+}
+
+// A known defect leaves only closed blocks in plaintext. Reports fold the findings of all blocks
+// into one, so none of them has this fact unless the whole stream is within that bound.
+void NoteClosedBlocks(const std::vector<StreamFolder>& folders, Findings& findings) {
+  const auto is_in_block = [](const Finding& finding) {
+    return finding.check == Check::kCanary && finding.requirement == "J-encrypted" &&
+           finding.file.ends_with(".blk");
+  };
+  if (folders.empty() || std::ranges::none_of(findings, is_in_block)) return;
+  const std::set<std::string> exposed = WithExposedEnd(folders, findings);
+  for (Finding& finding : findings) {
+    if (!is_in_block(finding)) continue;
+    const StoreFile file = ClassifyFile(finding.file);
+    const std::string stream = file.account + "/" + file.name;
+    if (file.group != StoreFile::Group::kStream || exposed.contains(stream)) continue;
+    finding.impact = {.stream = file.account == "$G" ? file.name : stream,
+                      .facts = {"closed_blocks"}};
   }
 }
 
@@ -173,6 +208,7 @@ Result<Findings> JetstreamTruth::Look(stores::Tree& tree, const std::string& ste
     has_changed_key_ = false;
   }
   findings.insert(findings.end(), audited.begin(), audited.end());
+  NoteClosedBlocks(folders, findings);
   KeepUnsaid(step, findings);
   return findings;
 }

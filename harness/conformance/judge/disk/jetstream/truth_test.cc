@@ -157,6 +157,25 @@ TEST_F(JetstreamTruthTest, PublishedUnderEncryptionAndInClear) {
   EXPECT_THAT(Look(Target::kRunning), ElementsAre("J-encrypted somewhere/else"));
 }
 
+TEST_F(JetstreamTruthTest, PlaintextIsOnlyInClosedBlocksIfTheNewestIsEncrypted) {
+  const std::string blocks = std::string(kOrders) + "msgs/";
+  const auto is_only_in_closed = [&](const std::string& block, const std::string& payload) {
+    truth_.Publish("orders.new", payload);
+    run_.tree.Put(blocks + block, ToBytes(payload));
+    const Findings found = truth_.Look(run_.tree, "", Target::kRunning).value();
+    const auto leak = std::ranges::find(found, blocks + block, &Finding::file);
+    EXPECT_NE(leak, found.end());
+    return leak != found.end() && leak->impact && leak->impact->facts.contains("closed_blocks");
+  };
+  StartWell();
+  run_.tree.Put(blocks + "3.blk", run_.tree.At(blocks + "1.blk"));
+  run_.tree.Put(blocks + "3.key", run_.tree.At(blocks + "1.key"));
+  EXPECT_TRUE(is_only_in_closed("2.blk", "a payload in a closed block"));
+  EXPECT_FALSE(is_only_in_closed("3.blk", "a payload in the newest block"));
+  EXPECT_FALSE(is_only_in_closed("4.blk", "a payload in a block without a key"));
+  EXPECT_FALSE(is_only_in_closed("1.blk", "a payload before that block"));
+}
+
 TEST_F(JetstreamTruthTest, ABlockWithoutAKey) {
   GoldenRun clear("2.15.1/plain");
   truth_.Start(run_.setting, true);
