@@ -148,6 +148,8 @@ atrest_python_test(unset_variables SCRIPT harness/tests/tools/unset_variables_te
   ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
 atrest_python_test(reproduce_program SCRIPT harness/tests/conformance/reproduce_test.py
   ARGS "$<TARGET_FILE:atrest>")
+atrest_python_test(file_harm SCRIPT harness/tests/conformance/file_harm_test.py
+  ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(simulate_program SCRIPT harness/tests/conformance/simulate_test.py
                    ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(simulated_hashes SCRIPT harness/tests/conformance/simulated_hashes.py

@@ -139,9 +139,10 @@ constexpr VerbText kVerbs[] = {
      "not needed."},
     {"minimise", kReproducers,
      "Removes and simplifies the steps of a failing scenario for as long as it still fails in the "
-     "same way. Writes the reduced scenario, and a copy of the store as it was before the last "
-     "step. The limits apply to the reduction, whose first run always finishes. One more run "
-     "before it identifies the failure, and one after it saves the store."},
+     "same way, and is still right about a correct server. Writes the reduced scenario, and a copy "
+     "of the store as it was before the last "
+     "step. The limits apply to the reduction, whose first run always finishes. Further runs "
+     "before it identify the failure, and one after it saves the store."},
     {"capture", kReproducers,
      "Copies a NATS Streaming file store and replaces its payloads, keys and names, so that you "
      "can attach the copy to a bug report. The structure, sizes, timestamps, ciphers, nonces and "
@@ -348,7 +349,7 @@ constexpr VerbExitCode kExitCodes[] = {
       "The command line is invalid, or a target is not a server program or refuses to "
       "start."}},
     {"minimise", {"0", "The reduced scenario was written."}},
-    {"minimise", {"2", "The failure could not be reproduced; try --confirm."}},
+    {"minimise", {"2", "The scenario is undecided, or its failure did not repeat; try --confirm."}},
     {"minimise", {"3", "The scenario does not fail on this target."}},
     {"capture", {"0", "The copy was written."}},
     {"capture", {"64", "The command line is invalid, or the store could not be copied."}},

@@ -1,11 +1,17 @@
+#include <algorithm>
 #include <iostream>
 #include <memory>
+#include <optional>
 
+#include "harness/cli/conformance/baseline_option.h"
+#include "harness/cli/conformance/run_lists.h"
 #include "harness/cli/conformance/scenario_file.h"
 #include "harness/cli/conformance/target_launcher.h"
 #include "harness/cli/number_values.h"
+#include "harness/conformance/answer/reduction.h"
 #include "harness/conformance/reproduction/failure_folder.h"
 #include "harness/conformance/runner/saved_secrets.h"
+#include "harness/scenario/verdict/known_race.h"
 
 namespace atrest::cli {
 namespace {
@@ -13,10 +19,12 @@ namespace {
 using verdict::ExitCode;
 
 constexpr int64_t kMsPerSecond = 1000;
+constexpr size_t kRareAttempts = 20;
 
 struct MinimiseArguments {
   FileArguments file;
   std::string out;
+  std::string baseline;
   std::string confirm = "1/1";
   int64_t time_s = 60;
   size_t executions = 1000;
@@ -38,50 +46,131 @@ void ParseConfirm(const std::string& text, shrink::Limits& limits) {
   }
 }
 
-// What the scenario fails by; a flaky one may need several executions.
-shrink::Fingerprint FailureOf(const shrink::Bench& bench, const scenario::Scenario& scenario,
-                              size_t executions) {
-  for (size_t i = 0; i < executions; ++i) {
-    auto failure = ValueOr(shrink::FailureOf(bench, scenario), ExitCode::kHarnessFailed);
-    if (failure) return *failure;
-  }
+// A flaky failure may need several executions.
+answer::Showing FirstFailure(const answer::Show& show, const scenario::Scenario& scenario,
+                             size_t executions) {
+  answer::Showing shown;
+  for (size_t i = 0; i < executions && shown.symptoms.empty(); ++i) shown = show(scenario);
+  if (!shown.symptoms.empty()) return shown;
+  const verdict::Verdict& verdict = shown.verdict;
+  if (verdict.kind == verdict::Kind::kHarnessError)
+    throw CommandError{ExitCode::kHarnessFailed, verdict.primary.message};
+  if (verdict.kind == verdict::Kind::kUndecided)
+    throw CommandError{ExitCode::kUndecided,
+                       "the scenario is undecided: " + verdict.primary.message};
   throw CommandError{ExitCode::kNothingRun, "the scenario does not fail on this target"};
 }
 
-ExitCode Minimise(const MinimiseArguments& arguments) {
-  ScenarioFile file(arguments.file);
-  const shrink::Bench bench = file.bench();
-  env::SystemClock clock;
-  shrink::Limits limits;
-  limits.executions_max = arguments.executions;
-  limits.time_ms = arguments.time_s * kMsPerSecond;
-  limits.clock = &clock;
-  ParseConfirm(arguments.confirm, limits);
-  const shrink::Fingerprint failure = FailureOf(bench, file.scenario(), limits.confirm_of);
-  std::cout << shrink::Show(failure) << std::endl;
-
-  const std::string out =
-      arguments.out.empty() ? Beside(arguments.file.file, ".minimal.json") : arguments.out;
-  const shrink::Output output{out, shrink::StoreBeforeOf(out)};
-  const auto minimum =
-      ValueOr(shrink::Reproduce(bench, file.scenario(), failure, limits, file.files(), output),
-              ExitCode::kUsage);
-  if (!minimum.reproduced) {
-    throw CommandError{ExitCode::kUndecided,
-                       "the scenario failed once, and then no more; try --confirm 1/10"};
+class MinimiseRun {
+ public:
+  explicit MinimiseRun(const MinimiseArguments& arguments)
+      : arguments_(arguments), file_(arguments.file), bench_(file_.bench()) {
+    const TargetArguments& target = arguments.file.target;
+    limits_.executions_max = arguments.executions;
+    limits_.time_ms = arguments.time_s * kMsPerSecond;
+    limits_.clock = &clock_;
+    ParseConfirm(arguments.confirm, limits_);
+    lists_.record = RecordOf(file_.suite(), ListNameOf(target.name, target.store),
+                             [&] { return ValueOr(bench_.make_driver({}))->Info(); });
+    const std::string out =
+        arguments.out.empty() ? Beside(arguments.file.file, ".minimal.json") : arguments.out;
+    output_ = {out, shrink::StoreBeforeOf(out)};
   }
-  const auto launcher = LauncherFor(arguments.file.target, FindRoot(arguments.file.root));
-  Must(runner::SavedSecrets(launcher->secrets, minimum.scenario)
-           .HideInStore(file.files(), output.store_before),
-       ExitCode::kHarnessFailed);
-  std::cout << file.scenario().steps.size() << " steps became " << minimum.scenario.steps.size()
-            << " in " << minimum.executions << " executions"
-            << (minimum.complete ? "" : " (the limit came before the end)") << '\n';
-  for (const scenario::Step& step : minimum.scenario.steps)
-    std::cout << "    step  " << scenario::Describe(step.action) << '\n';
-  std::cout << "scenario " << output.scenario << "\nstore    " << output.store_before << '\n';
-  return ExitCode::kAsExpected;
-}
+
+  ExitCode Run() {
+    const answer::Show target = ShowOn(bench_.make_driver, lists_);
+    const answer::Showing seen = FirstFailure(target, file_.scenario(), limits_.confirm_of);
+    const answer::Reduction reduction(file_.scenario(), seen, target, ChooseWitness());
+    for (const answer::Symptom& symptom : reduction.sought()) {
+      std::cout << shrink::Show(symptom.fingerprint)
+                << (symptom.defect.empty() ? "" : ", the known defect " + symptom.defect)
+                << std::endl;
+    }
+    shrink::Minimum minimum = Reduce(reduction);
+    if (!minimum.reproduced && reduction.sought().front().is_harm() &&
+        limits_.confirm_of < kRareAttempts && limits_.confirm_needed == 1) {
+      std::cout << "The harm did not repeat, so each candidate gets up to " << kRareAttempts
+                << " runs." << std::endl;
+      limits_.confirm_of = kRareAttempts;
+      minimum = Reduce(reduction);
+    }
+    if (!minimum.reproduced) {
+      throw CommandError{ExitCode::kUndecided,
+                         "the scenario failed once, and then no more; try --confirm 1/" +
+                             std::to_string(std::min<size_t>(10 * limits_.confirm_of, 999))};
+    }
+    const auto launcher = LauncherFor(arguments_.file.target, FindRoot(arguments_.file.root));
+    Must(runner::SavedSecrets(launcher->secrets, minimum.scenario)
+             .HideInStore(file_.files(), output_.store_before),
+         ExitCode::kHarnessFailed);
+    Print(minimum, reduction.is_fixed());
+    return ExitCode::kAsExpected;
+  }
+
+ private:
+  answer::Show ShowOn(const driver::DriverFactory& make_driver, const policy::Lists& lists) {
+    runner::RunOptions options;
+    options.make_driver = make_driver;
+    options.make_reference = bench_.make_reference;
+    options.seed = bench_.seed;
+    return answer::ShowOn(options, lists, file_.suite(), file_.files(),
+                          [this] { return deadline_ns_ && clock_.NowNs() > *deadline_ns_; });
+  }
+
+  answer::Witness ChooseWitness() {
+    if (arguments_.baseline.empty()) return {ShowOn(bench_.make_reference, no_lists_)};
+    const FileArguments& given = arguments_.file;
+    const Baseline baseline = BaselineFor(arguments_.baseline, given.target, given.root);
+    const answer::Show show = ShowOn(FactoryFor(baseline.target, FindRoot(given.root)), no_lists_);
+    const verdict::Verdict verdict = show(file_.scenario()).verdict;
+    if (verdict::IsPass(verdict)) return {show, /*is_given=*/true};
+    throw CommandError{ExitCode::kUsage,
+                       "the baseline does not pass the scenario: " + verdict.primary.message};
+  }
+
+  // The first reproduction may outlast the time limit.
+  shrink::Minimum Reduce(const answer::Reduction& reduction) {
+    const int64_t until_ns = clock_.NowNs() + limits_.time_ms * 1'000'000;
+    deadline_ns_.reset();
+    const auto run = [&](const scenario::Scenario& candidate) -> std::optional<size_t> {
+      if (deadline_ns_ && reduction.is_fixed()) return std::nullopt;
+      const std::optional<size_t> step = reduction.StepOfFailure(candidate);
+      if (step) deadline_ns_ = until_ns;
+      return step;
+    };
+    shrink::Limits limits = limits_;
+    if (reduction.is_fixed()) limits.executions_max = limits.confirm_of;
+    return ValueOr(
+        shrink::Reproduce(bench_, reduction.start(), reduction.sought().front().fingerprint, run,
+                          limits, file_.files(), output_),
+        ExitCode::kUsage);
+  }
+
+  void Print(const shrink::Minimum& minimum, bool is_fixed) const {
+    std::cout << file_.scenario().steps.size() << " steps became " << minimum.scenario.steps.size();
+    if (is_fixed) {
+      std::cout << "\nThe steps up to the failure are unchanged, because the listed expectations "
+                   "may be wrong for other steps. To reduce them, name a server that passes the "
+                   "scenario with --baseline.\n";
+    } else {
+      std::cout << " in " << minimum.executions << " executions"
+                << (minimum.complete ? "" : " (the limit came before the end)") << '\n';
+    }
+    for (const scenario::Step& step : minimum.scenario.steps)
+      std::cout << "    step  " << scenario::Describe(step.action) << '\n';
+    std::cout << "scenario " << output_.scenario << "\nstore    " << output_.store_before << '\n';
+  }
+
+  const MinimiseArguments& arguments_;
+  ScenarioFile file_;
+  const shrink::Bench bench_;
+  env::SystemClock clock_;
+  shrink::Limits limits_;
+  shrink::Output output_;
+  policy::Lists lists_;
+  const policy::Lists no_lists_;
+  std::optional<int64_t> deadline_ns_;  // It is set once the failure has been reproduced.
+};
 
 }  // namespace
 
@@ -92,6 +181,11 @@ void AddMinimiseCommand(options::Verb program, RunVerb& chosen) {
   AddFileOptions(verb, arguments->file);
   verb.Take("--out", arguments->out,
             "Output file (default: the input file name, ending in .minimal.json)");
+  verb.Take("--baseline", arguments->baseline,
+            "A server that passes the scenario, as an executable or as any value of --target. The "
+            "reduced scenario must pass on it too")
+      .Called("PROGRAM")
+      .Converted(NameWithoutLogin);
   verb.Take("--confirm", arguments->confirm,
             "For intermittent failures: run each candidate up to N times, and treat it as failing "
             "if it fails K times")
@@ -104,7 +198,7 @@ void AddMinimiseCommand(options::Verb program, RunVerb& chosen) {
   verb.WhenChosen([arguments, &chosen] {
     chosen = [arguments] {
       ResolveTarget(arguments->file.target, arguments->file.root);
-      return Minimise(*arguments);
+      return MinimiseRun(*arguments).Run();
     };
   });
 }

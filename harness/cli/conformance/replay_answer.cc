@@ -9,6 +9,7 @@
 #include "harness/conformance/answer/controls.h"
 #include "harness/conformance/answer/file_question.h"
 #include "harness/conformance/crash/examine.h"
+#include "harness/conformance/policy/attempts.h"
 #include "harness/conformance/policy/exit_code.h"
 #include "harness/conformance/policy/question.h"
 #include "harness/conformance/report/explanation.h"
@@ -42,10 +43,13 @@ class FileTrial {
     options.also = [&log](const scenario::Scenario& /*scenario*/) { return answer::LogInto(log); };
     verdict::RunSummary summary = RunOne(question_.scenario, options);
     verdict::Verdict& verdict = summary.verdicts.front();
-    const std::string why =
-        answer::WhyQuestionWasNotReached(question_.scenario, verdict, log, control_);
+    std::string why = answer::WhyQuestionWasNotReached(question_.scenario, verdict, log, control_);
     if (!why.empty()) answer::LeaveUndecided(why, verdict);
     if (IsBugPresent(summary)) return summary;
+    if (std::ranges::count(verdict.unchecked, policy::kUnconfirmedLoss) > 0) {
+      why = "a disturbed attempt lacked data, and it is unknown whether that was lost or late";
+      answer::LeaveUndecided(why, verdict);
+    }
     WithdrawReport(summary);
     const bool can_go_on = why.empty() && !question_.scenario.cluster;
     return can_go_on && answer::IsCrashWorkload(question_.scenario) ? RunCrashes() : summary;

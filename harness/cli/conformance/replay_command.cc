@@ -89,6 +89,7 @@ verdict::RunSummary ReplayFileOn(const TargetArguments& target, const ReplayArgu
   runner::RunOptions options = RunOptionsFor(target, given.root, arguments.options);
   options.jobs = 1;
   options.apart = false;
+  options.is_users_file = true;
   options.command = "atrest replay " + runner::Quoted(given.file);
   if (scenario.suite == verdict::Suite::kCompatibility && scenario.expectations.empty())
     options.make_reference = file.bench().make_reference;

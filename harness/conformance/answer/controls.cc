@@ -4,6 +4,7 @@
 #include <string_view>
 #include <utility>
 
+#include "harness/conformance/judge/model/expectation.h"
 #include "harness/conformance/judge/model/jetstream/rules.h"
 #include "harness/conformance/policy/failure.h"
 #include "harness/conformance/reproduction/transcript.h"
@@ -28,6 +29,7 @@ bool IsDefinition(const scenario::Action& action) {
 Scenario ControlOf(Scenario scenario, const scenario::Settings& settings) {
   scenario.suite = verdict::Suite::kConformance;
   scenario.expectations.clear();
+  std::erase(scenario.needs, scenario::kNeedsStanFiles);  // A control does not look at the files.
   scenario.steps = {{"", scenario::Start{settings}}};
   return scenario;
 }
@@ -123,9 +125,7 @@ class ControlRuns {
     const scenario::Step& step = log_[index].step;
     if (log_[index].outcome != StepOutcome::kRefused) return false;
     const auto allows_refusal = [&](const scenario::Expectation& wanted) {
-      return wanted.step == step.label &&
-             (wanted.started == false || wanted.refusal || wanted.exit_code || wanted.may_refuse ||
-              !wanted.answer.value_or("").empty());
+      return wanted.step == step.label && (oracle::ListsRefusal(wanted) || wanted.may_refuse);
     };
     if (std::ranges::any_of(scenario_.expectations, allows_refusal)) return true;
     if (scenario_.suite == verdict::Suite::kHardening) {

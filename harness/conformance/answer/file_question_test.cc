@@ -58,6 +58,16 @@ TEST_F(FileQuestionTest, AWeaknessInPassingCountsOnlyIfItIsNewAndTheRunIsStrict)
   EXPECT_EQ(Answer(/*is_strict=*/true), 0);
 }
 
+TEST_F(FileQuestionTest, HarmInPassingCountsInEverySuite) {
+  verdict_.suite = verdict::Suite::kHardening;
+  verdict_.findings = {{.oracle = verdict::Oracle::kModel,
+                        .requirement = "J-kept",
+                        .impacts = {{verdict::Effect::kMessagesLost, "ORDERS"}}}};
+  EXPECT_EQ(Answer(), 1);
+  verdict_.findings = {{.oracle = verdict::Oracle::kDisk, .requirement = "H-key-on-disk"}};
+  EXPECT_EQ(Answer(), 1);
+}
+
 TEST_F(FileQuestionTest, ACitedFindingCountsEvenIfTheScenarioDoesNotEnd) {
   verdict_.kind = verdict::Kind::kTimeout;
   verdict_.findings = {{.requirement = "H-secret-in-log", .defect = "js-34"}};

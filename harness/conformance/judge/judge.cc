@@ -122,6 +122,7 @@ Judge::Judge(const scenario::Scenario& scenario, driver::Driver& target, const O
       options_(options),
       oracles_(scenario, target, options.disk && options.oracles != Speak::kNone,
                std::move(on_reference), options.profile) {
+  if (options.is_users_file) oracles_.JudgeAsUsersFile();
   verdict_.scenario = scenario.id;
   verdict_.title = scenario.title;
   verdict_.suite = scenario.suite;
@@ -273,6 +274,10 @@ bool Judge::Weigh(std::vector<Found> all, bool is_ending) {
       if (found.finding.symptom == verdict::kRecordingGapSymptom)
         verdict_.has_recording_gaps = true;
       NoteUnchecked(found.finding.message);
+      continue;
+    }
+    if (found.by_model && found.finding.level == verdict::Level::kInfo) {
+      state_findings_.NoteListed(found.finding);
       continue;
     }
     must_start_ = must_start_ || (found.by_model && found.about_start);

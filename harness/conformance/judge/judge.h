@@ -37,6 +37,9 @@ struct Options {
   std::set<std::string> requirements = {};
   // Other checks do not count, nor do those that are newer than the root of the suite.
   verdict::SuiteProfile profile = {};
+  // The scenario asks a user's question, as in `replay`. An answer that it lists then outranks the
+  // models, and a missing message counts even where the documentation allows that.
+  bool is_users_file = false;
 };
 
 struct Judged {

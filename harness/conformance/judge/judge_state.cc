@@ -105,8 +105,8 @@ void Judge::NoteWhatWasNotJudged() {
   // Other oracles speak in the other suites.
   const bool asks_model =
       JudgesItself(scenario_) && scenario_.suite == verdict::Suite::kConformance;
-  if (verdict_.kind == verdict::Kind::kPass && asks_about_data && asks_model &&
-      oracles_.has_unjudged_read())
+  const bool is_unjudged = asks_about_data && asks_model && oracles_.has_unjudged_read();
+  if (verdict_.kind == verdict::Kind::kPass && (is_unjudged || oracles_.has_open_read()))
     verdict_.obstacle = verdict::Obstacle::kUnjudged;
 }
 

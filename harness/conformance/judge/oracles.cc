@@ -4,11 +4,13 @@
 #include <utility>
 
 #include "harness/conformance/judge/jetstream/survey.h"
+#include "harness/conformance/judge/model/expectation.h"
 #include "harness/conformance/judge/model/jetstream/model.h"
 #include "harness/conformance/judge/model/jetstream/rules.h"
 #include "harness/conformance/judge/replica_oracle.h"
 #include "harness/conformance/judge/stan/channel_survey.h"
 #include "harness/conformance/judge/stan/kept_state.h"
+#include "harness/conformance/judge/stan/missing_messages.h"
 #include "harness/scenario/absence.h"
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/needs.h"
@@ -19,6 +21,7 @@
 
 namespace atrest::judge {
 
+using oracle::ListedAnswer;
 using verdict::Observation;
 
 namespace {
@@ -88,6 +91,21 @@ Oracles::Oracles(const scenario::Scenario& scenario, driver::Driver& target, boo
 
 Oracles::~Oracles() = default;
 
+void Oracles::JudgeAsUsersFile() {
+  is_users_file_ = true;
+  // A compatibility scenario asks for what 0.25.6 does, with all its losses.
+  if (kept_ && scenario_.suite != verdict::Suite::kCompatibility) kept_->OwePlaintext();
+  if (channels_ && scenario_.suite == verdict::Suite::kConformance)
+    missing_ = std::make_unique<MissingMessages>(scenario_, model_);
+}
+
+bool Oracles::has_open_read() const { return missing_ && missing_->has_open_read(); }
+
+ListedAnswer Oracles::ListedAt(size_t index) const {
+  const auto found = listed_.find(index);
+  return found == listed_.end() ? ListedAnswer::kNone : found->second;
+}
+
 bool Oracles::FoundReasonToRefuse() const {
   // A node may refuse to start on its damaged files.
   if (jetstream_ && is_lost() && tampered_) return true;
@@ -116,7 +134,9 @@ Result<std::vector<Found>> Oracles::Observe(size_t index, const scenario::Step& 
   std::vector<Found> found;
   const scenario::StepKind& kind = scenario::KindOf(step.action);
   NoteRead(step.action, seen.front());
-  if (kept_ && !is_ending) kept_->Observe(index, step, seen);
+  if (is_users_file_ && !is_ending)
+    listed_[index] = oracle::ListedAnswerOf(scenario_.expectations, step, seen, history());
+  if (kept_ && !is_ending) kept_->Observe(index, step, seen, ListedAt(index));
   if (replicas_ && !is_ending) AskReplicas(index, step, seen, found);
   if (!step.node.empty()) {
     const bool is_absence = scenario_.expectations.empty() && scenario::HasOnlyAbsences(scenario_);
@@ -182,7 +202,7 @@ void Oracles::AskReplicas(size_t index, const scenario::Step& step,
 void Oracles::AskJetstream(size_t index, const scenario::Action& action, const Observation& seen,
                            const std::string& node, std::vector<Found>& found) {
   const bool is_start = std::holds_alternative<scenario::Start>(action);
-  for (oracle::Finding& finding : streams_->Observe(index, action, seen, node)) {
+  for (oracle::Finding& finding : streams_->Follow(index, action, seen, node, ListedAt(index))) {
     found.push_back(
         {index, verdict::Suite::kConformance, std::move(finding), false, true, is_start});
   }
@@ -214,18 +234,43 @@ Status Oracles::AskClients(size_t index, const scenario::Action& action, const O
   return {};
 }
 
-Status Oracles::AskChannels(size_t index, const scenario::Action& action, const Observation& seen,
+std::vector<oracle::Finding> Oracles::AskModel(const scenario::Action& action,
+                                               const Observation& seen, ListedAnswer listed) {
+  std::vector<oracle::Finding> findings = model_.Observe(action, seen);
+  if (listed != ListedAnswer::kNone) findings.clear();
+  if (!missing_) return findings;
+  for (oracle::Finding& finding : findings) {
+    // A store that no longer opens after an interrupt has lost all its messages.
+    if (finding.requirement != "H-starts-again") continue;
+    finding.requirement = "A-kept-after-kill";
+    finding.level = verdict::Level::kMust;
+  }
+  if (model_.has_unknown_limits())
+    std::erase_if(findings, [](const auto& one) { return HarmOf(one) == verdict::Harm::kLoss; });
+  std::optional<oracle::Finding> loss = missing_->Observe(action, seen.outcome, listed, *channels_);
+  if (!loss) return findings;
+  // The model says the same of plaintext, but only as a recommendation.
+  std::erase_if(findings, [](const auto& one) { return one.level != verdict::Level::kMust; });
+  if (findings.empty()) findings.push_back(*std::move(loss));
+  return findings;
+}
+
+Status Oracles::AskChannels(size_t index, const scenario::Action& written, const Observation& seen,
                             std::vector<Found>& found) {
   std::vector<oracle::Finding> differences;
   if (reference_) {
-    ATREST_ASSIGN(differences, reference_->Observe(action, seen));
+    ATREST_ASSIGN(differences, reference_->Observe(written, seen));
   }
+  std::optional<scenario::Action> unlimited;
+  if (missing_ && scenario::Is<scenario::Start>(written))
+    unlimited = WithoutIdleLimits(std::get<scenario::Start>(written), scenario_);
+  const scenario::Action& action = unlimited ? *unlimited : written;
   const auto* start = std::get_if<scenario::Start>(&action);
   const bool of_start = start != nullptr;
   const bool may_refuse = std::ranges::any_of(
       starts_, [&](const auto& other) { return of_start && other != start->settings; });
   if (of_start && is_clustered_) starts_.push_back(start->settings);
-  for (oracle::Finding& finding : model_.Observe(action, seen)) {
+  for (oracle::Finding& finding : AskModel(action, seen, ListedAt(index))) {
     // For an own format, the model already allows the refusal of a wrong key by an empty store.
     if (may_refuse && !has_own_format_) continue;
     if (may_refuse) finding.check = verdict::Check::kClusterStart;
@@ -235,6 +280,8 @@ Status Oracles::AskChannels(size_t index, const scenario::Action& action, const 
   }
   for (oracle::Finding& finding : ideal_.Observe(action, seen))
     found.push_back({index, verdict::Suite::kHardening, std::move(finding)});
+  if (missing_ && of_start && !start->settings.encrypt && start->settings.key_option)
+    std::get<scenario::Start>(*unlimited).settings.encrypt = true;  // As 0.25.6 takes that option.
   channels_->Observe(index, action, seen, "");
   for (Found& one : found) {
     if (one.finding.impacts.empty()) one.finding.impacts = channels_->impacts();

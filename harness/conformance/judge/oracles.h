@@ -9,6 +9,7 @@
 // Threads: none shared.
 #pragma once
 
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -17,6 +18,7 @@
 #include "harness/conformance/judge/disk_follower.h"
 #include "harness/conformance/judge/found.h"
 #include "harness/conformance/judge/model/ideal.h"
+#include "harness/conformance/judge/model/listed_answer.h"
 #include "harness/conformance/judge/model/model.h"
 #include "harness/conformance/judge/nodes_follower.h"
 #include "harness/conformance/judge/reference_follower.h"
@@ -30,6 +32,7 @@ namespace atrest::judge {
 
 class ChannelSurvey;
 class KeptState;
+class MissingMessages;
 class ReplicaOracle;
 class StreamSurvey;
 class Survey;
@@ -41,6 +44,8 @@ class Oracles {
           OnReference on_reference, verdict::SuiteProfile profile);
   ~Oracles();
 
+  // See Options::is_users_file in judge.h. Call this before anything else.
+  void JudgeAsUsersFile();
   void Adopt(const scenario::KnownStore& store);
   void Before(const scenario::Step& step);
 
@@ -58,6 +63,8 @@ class Oracles {
   bool has_missed() const { return has_missed_; }
   // Whether the model promises nothing about a read of the latest run that has had any.
   bool has_unjudged_read() const { return has_unjudged_read_; }
+  // Whether a read of a user's file has lacked messages that may or may not be lost.
+  bool has_open_read() const;
   // Why they cannot let the scenario pass; empty if they can.
   std::string WhyUndecided() const;
   // Whether the models are behind, because the order of an overlap is not known yet.
@@ -79,8 +86,12 @@ class Oracles {
                     const std::string& node, std::vector<Found>& found);
   Status AskClients(size_t index, const scenario::Action& action, const verdict::Observation& seen,
                     std::vector<Found>& found);
-  Status AskChannels(size_t index, const scenario::Action& action, const verdict::Observation& seen,
-                     std::vector<Found>& found);
+  Status AskChannels(size_t index, const scenario::Action& written,
+                     const verdict::Observation& seen, std::vector<Found>& found);
+  std::vector<oracle::Finding> AskModel(const scenario::Action& action,
+                                        const verdict::Observation& seen,
+                                        oracle::ListedAnswer listed);
+  oracle::ListedAnswer ListedAt(size_t index) const;
   Status AskDisk(size_t index, const scenario::Step& step,
                  const std::vector<verdict::Observation>& seen, std::vector<Found>& found);
 
@@ -90,6 +101,9 @@ class Oracles {
   std::unique_ptr<ChannelSurvey> channels_;  // It is null if `streams_` is not.
   std::unique_ptr<KeptState> kept_;
   oracle::Model model_;
+  std::unique_ptr<MissingMessages> missing_;  // Only for a user's file of NATS Streaming.
+  bool is_users_file_ = false;
+  std::map<size_t, oracle::ListedAnswer> listed_;  // By step, because an overlap delays the models.
   oracle::Ideal ideal_;
   OverlapOrder overlaps_;  // Outside JetStream, the steps reach the models through this.
   std::optional<DiskFollower> disk_;

@@ -170,8 +170,6 @@ std::string WhyReplaced(const Attempt& replaced, Retry reason) {
 }
 
 void KeepHarm(const Attempt& replaced, verdict::Verdict& verdict) {
-  constexpr char kUnconfirmed[] =
-      "A disturbed attempt lacked data that may only have been late, so it was repeated.";
   const bool was_disturbed = replaced.lost_leader || !replaced.disturbance.empty();
   for (const Failure& failure : NewFailuresOf(replaced.verdict)) {
     const auto is_same = [&](const Failure& other) {
@@ -182,8 +180,8 @@ void KeepHarm(const Attempt& replaced, verdict::Verdict& verdict) {
       continue;
     if (was_disturbed && !IsExposure(failure) && !verdict::IsPanic(failure.finding()) &&
         !IsLastingLoss(replaced, failure)) {
-      if (std::ranges::count(verdict.unchecked, kUnconfirmed) == 0)
-        verdict.unchecked.emplace_back(kUnconfirmed);
+      if (std::ranges::count(verdict.unchecked, kUnconfirmedLoss) == 0)
+        verdict.unchecked.emplace_back(kUnconfirmedLoss);
       continue;
     }
     verdict::Finding& kept = verdict.findings.emplace_back(failure.finding());

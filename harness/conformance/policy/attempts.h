@@ -28,6 +28,8 @@ enum class Retry {
 };
 
 inline constexpr size_t kRaceAttemptsMax = 3;
+inline constexpr char kUnconfirmedLoss[] =
+    "A disturbed attempt lacked data that may only have been late, so it was repeated.";
 
 struct Attempt {
   verdict::Verdict verdict;  // It is decided.

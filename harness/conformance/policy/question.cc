@@ -5,6 +5,7 @@
 
 #include "harness/conformance/policy/failure.h"
 #include "harness/scenario/verdict/known_race.h"
+#include "harness/scenario/verdict/requirement_traits.h"
 
 namespace atrest::policy {
 namespace {
@@ -55,7 +56,22 @@ void NarrowToDefect(const suite::Defect& defect, verdict::Verdict& verdict) {
   }
 }
 
+// Whoever asks about a file must hear of a loss, whichever suite the file names. Many releases
+// expose something in every history, so a secret counts in passing only if that is not on record.
+void CountHarmInPassing(verdict::Verdict& verdict) {
+  for (verdict::Finding& finding : verdict.findings) {
+    const verdict::Harm harm = verdict::HarmOf(finding);
+    const bool is_lost = harm == verdict::Harm::kLoss && finding.oracle == verdict::Oracle::kModel;
+    const bool is_exposed =
+        harm == verdict::Harm::kExposure && finding.defect.empty() &&
+        verdict::TraitsOf(finding.requirement).searches_for != verdict::Sought::kNothing;
+    if (is_lost || is_exposed || verdict::IsPanic(finding))
+      finding.suite = verdict::Suite::kConformance;
+  }
+}
+
 void NarrowToBug(verdict::Verdict& verdict) {
+  CountHarmInPassing(verdict);
   if (verdict.obstacle == verdict::Obstacle::kUnjudged && verdict.kind == verdict::Kind::kPass) {
     Restate(verdict, verdict::Kind::kUndecided,
             "the model promises nothing about one of the last reads, so \"expect\" has to list "

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <optional>
 
+#include "harness/conformance/judge/model/expectation.h"
 #include "harness/conformance/runner/evidence_notes.h"
 #include "harness/conformance/runner/loss_watch.h"
 #include "harness/conformance/runner/own_format/adaptation.h"
@@ -22,6 +23,21 @@ namespace atrest::runner {
 namespace {
 
 using verdict::Kind;
+
+// The driver of NATS Streaming takes any early end for a refusal. A node refuses a wrong key by a
+// deliberate panic, from which its driver removes the prefix, so only real faults match here.
+void TakePanicForCrash(const scenario::Scenario& scenario, const scenario::Step& step,
+                       verdict::Outcome& outcome) {
+  const auto* started = std::get_if<verdict::Started>(&outcome);
+  if (started == nullptr || started->ok) return;
+  const std::string refusal = started->refusal;
+  const bool is_panic = refusal.starts_with("panic: ") || refusal.starts_with("runtime error: ");
+  const auto is_listed = [&](const scenario::Expectation& expectation) {
+    return expectation.step == step.label && oracle::ListsRefusal(expectation);
+  };
+  if (is_panic && std::ranges::none_of(scenario.expectations, is_listed))
+    outcome = verdict::Crashed{"exit 2, " + refusal};
+}
 
 class Execution {
  public:
@@ -149,8 +165,11 @@ class Execution {
   Result<bool> Do(size_t index, const scenario::Step& planned) {
     if (options_.observer != nullptr) ATREST_TRY(options_.observer->Before(index, driver_));
     std::optional<scenario::Step> replacement;
-    ATREST_ASSIGN(const auto seen, Perform(planned, replacement));
+    ATREST_ASSIGN(auto seen, Perform(planned, replacement));
     ATREST_TRY(driver::SetupError());
+    for (verdict::Observation& one : seen) {
+      if (options_.is_users_file) TakePanicForCrash(scenario_, planned, one.outcome);
+    }
     const scenario::Step& step = replacement ? *replacement : planned;
     snapshots_.Observe(step, seen.front());
     if (scenario::Is<scenario::Start>(step.action)) last_start_ = step.action;

@@ -283,6 +283,7 @@ Result<verdict::Verdict> KeptScenario::Judge(const KeptHead& head, const Suite& 
                        NeedsScrambling(scenario_, head.info, suite, options.profile));
     Prompter prompter(scrambled.scenario(), driver);
     options.observer = options.survey_keeper = &prompter;
+    options.is_users_file = head.is_users_file;
     // An earlier release surveyed only JetStream. One that breaks off at once is undecided.
     options.surveys = scenario::IsOfJetstream(scenario_) || driver.Has(scenario_.steps.size()) ||
                       verdict_.kind == verdict::Kind::kUndecided;

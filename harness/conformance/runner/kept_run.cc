@@ -64,6 +64,7 @@ Status WriteHead(env::FileSystem& files, const std::string& directory, const Kep
                     {"requirements", head.requirements},
                     {"suite_version", head.suite_version},
                     {"left_out", head.left_out},
+                    {"is_users_file", head.is_users_file},
                     {"scenarios", head.scenarios}});
 }
 
@@ -100,6 +101,7 @@ Result<KeptHead> ReadHead(env::FileSystem& files, const std::string& directory) 
     head.suite_version = json.value("suite_version", head.requirements.empty() ? "" : "0.2");
     head.release = json.value("harness", "");
     head.left_out = json.value("left_out", std::set<std::string>());
+    head.is_users_file = json.value("is_users_file", false);
     head.scenarios = json.at("scenarios").get<std::vector<std::string>>();
     return head;
   } catch (const Json::exception& error) {

@@ -34,6 +34,7 @@ struct KeptHead {
   std::set<std::string> requirements = {};
   std::string suite_version = {};  // that was asked for; "" for none
   std::set<std::string> left_out = {};  // As in verdict::RunSummary.
+  bool is_users_file = false;           // As in judge::Options.
   std::string release = {};             // Of the atrest that has saved it. Only ReadHead sets it.
 };
 // DIRECTORY may hold an earlier kept run, and nothing else. kInvalid "DIRECTORY: why".

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "harness/conformance/judge/model/expectation.h"
 #include "harness/scenario/absence.h"
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/needs.h"
@@ -43,7 +44,11 @@ Status RefusedChange::After(size_t index, const scenario::Step& step,
     return {};
   }
   is_watching_ = false;
-  if (requirement == nullptr) return {};
+  const auto lists_refusal = [&](const scenario::Expectation& expectation) {
+    return expectation.step == step.label && oracle::ListsRefusal(expectation);
+  };
+  if (requirement == nullptr || std::ranges::any_of(scenario_.expectations, lists_refusal))
+    return {};
   const std::string change = accepted_.encrypt.value_or(false) ? "another cipher" : "a first key";
   refusal_ = {.oracle = verdict::Oracle::kExperiment,
               .check = verdict::Check::kRefusedChange,

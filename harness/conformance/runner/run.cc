@@ -69,6 +69,7 @@ KeptHead HeadOf(const RunOptions& options, const driver::TargetInfo& info,
   KeptHead head{options.target, options.server, options.seed, info, {}, options.requirements};
   head.suite_version = options.suite_version;
   head.left_out = options.left_out;
+  head.is_users_file = options.is_users_file;
   for (const Scenario& scenario : scenarios) {
     if (!IsExamined(scenario, options)) head.scenarios.push_back(scenario.id);
   }

@@ -57,6 +57,7 @@ struct RunOptions {
   // Failures of other requirements do not count; empty: all do.
   std::set<std::string> requirements;
   std::string suite_version;  // whose checks count; "" for all
+  bool is_users_file = false;  // As in judge::Options.
   // Makes one who asks more of a scenario than it says. May be empty.
   std::function<std::unique_ptr<AnotherJudge>(const scenario::Scenario&)> also;
   // If it is set, it gives the verdict on each scenario instead of one execution of its steps.

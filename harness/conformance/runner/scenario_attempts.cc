@@ -122,6 +122,7 @@ Attempt JudgeOn(driver::Driver& driver, const Scenario& written, const RunContex
   ExecuteOptions execute;
   execute.record = context.record;
   execute.requirements = options.requirements;
+  execute.is_users_file = options.is_users_file;
   execute.profile = context.suite.ProfileOf(options.suite_version);
   const auto reference = ReferenceFor(scenario, driver.Info(), options.make_reference);
   if (!reference.ok()) return {HarnessError(scenario, reference.status().message())};

@@ -112,6 +112,25 @@ done""")
             self.shell(code, "bash", folder / "reproduce.sh", server)
         self.probe(GOOD, folder, fixed)
 
+    def test_a_listed_refusal_outranks_the_model_which_goes_on(self):
+        forgetful = self.server("forgetful", HAS_STREAM + ' && rm -r "$store/jetstream"')
+        refused = {"make_consumer": {"stream": "S", "consumer": "c" * 300}, "as": "refused"}
+        bug = self.scenario(*HISTORY[:3], refused, HISTORY[3], START, READ, expect=[{
+            "step": "refused",
+            "answer": "consumer name is too long, maximum allowed is 255 (10102)"}])
+        self.probe(GOOD, bug, SERVER)
+        self.probe(BAD, bug, forgetful)
+
+    def test_a_reduced_scenario_with_listed_deliveries_passes_on_a_correct_server(self):
+        forgetful = self.server("forgetful", HAS_STREAM + ' && rm -r "$store/jetstream"')
+        bug = self.scenario(*HISTORY, START, {**READ, "as": "all"},
+                            expect=[{"step": "all", "receives": [[1, "the first order"]]}])
+        small = self.folder / "small.json"
+        self.ended(0, "minimise", bug, "--server", forgetful, "--out", small, "--executions", 15)
+        self.assertNotIn("publish", small.read_text())
+        self.probe(BAD, small, forgetful)
+        self.probe(GOOD, small, SERVER)
+
     def test_a_key_in_the_log_is_bad(self):
         for key, code in (("N", BAD), ("K", GOOD)):
             self.probe(code, self.scenario(

@@ -80,11 +80,8 @@ bool IsSame(const Found& found, const Fingerprint& failure, const Scenario& scen
 // What a failure looks like is decided by the oracle that found it.
 class Candidates {
  public:
-  Candidates(const Bench& bench, Fingerprint failure, const Scenario& original,
-             const Limits& limits)
-      : bench_(bench), failure_(std::move(failure)), deadline_(limits) {
-    must_hold_ = IsOfExpectations(failure_) && bench_.make_reference && Holds(original);
-  }
+  Candidates(const Bench& bench, Fingerprint failure, const Limits& limits)
+      : bench_(bench), failure_(std::move(failure)), deadline_(limits) {}
 
   std::optional<size_t> StepOfFailure(const Scenario& scenario) {
     const bool of_a_step = failure_.kind == verdict::NameOf(verdict::Kind::kFail);
@@ -93,7 +90,6 @@ class Candidates {
     if (!executed.ok() || deadline_.has_passed()) return std::nullopt;
     if (bench_.sift) bench_.sift(scenario, executed.value());
     const auto step = of_a_step ? StepIn(executed.value(), scenario) : EndIn(executed.value());
-    if (step && must_hold_ && !Holds(scenario)) return std::nullopt;
     has_failed_ = has_failed_ || step.has_value();
     return step;
   }
@@ -113,17 +109,9 @@ class Candidates {
     return executed.last;
   }
 
-  bool Holds(const Scenario& scenario) const {
-    Bench reference = bench_;
-    reference.make_driver = bench_.make_reference;
-    const auto executed = ExecuteOn(reference, scenario, false);
-    return executed.ok() && !FingerprintOf(executed.value().verdict);
-  }
-
   Bench bench_;
   Fingerprint failure_;
   ShrinkDeadline deadline_;
-  bool must_hold_ = false;
   bool has_failed_ = false;
 };
 
@@ -165,21 +153,27 @@ Result<std::optional<Fingerprint>> FailureOf(const Bench& bench, const Scenario&
   return failure;
 }
 
-Run RunFor(const Bench& bench, const Fingerprint& failure, const Scenario& original,
+Run RunFor(const Bench& bench, const Fingerprint& failure, const Scenario& /*original*/,
            const Limits& limits) {
-  const auto candidates = std::make_shared<Candidates>(bench, failure, original, limits);
+  const auto candidates = std::make_shared<Candidates>(bench, failure, limits);
   return [candidates](const Scenario& scenario) { return candidates->StepOfFailure(scenario); };
 }
 
 Result<Minimum> Reproduce(const Bench& bench, const Scenario& scenario, const Fingerprint& failure,
                           const Limits& limits, env::FileSystem& files, const Output& output) {
+  return Reproduce(bench, scenario, failure, RunFor(bench, failure, scenario, limits), limits,
+                   files, output);
+}
+
+Result<Minimum> Reproduce(const Bench& bench, const Scenario& scenario, const Fingerprint& failure,
+                          const Run& run, const Limits& limits, env::FileSystem& files,
+                          const Output& output) {
   Status written;
   const auto write = [&](const Minimum& minimum) {
     if (!written.ok()) return;
     written = WriteFile(files, output.scenario, scenario::PrintScenario(minimum.scenario));
   };
-  Minimum minimum =
-      Minimise(scenario, failure, RunFor(bench, failure, scenario, limits), limits, write);
+  Minimum minimum = Minimise(scenario, failure, run, limits, write);
   ATREST_TRY(written);
   if (!minimum.reproduced) return minimum;
   Snapshot snapshot(minimum.step, files, output.store_before);

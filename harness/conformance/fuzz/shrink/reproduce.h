@@ -24,8 +24,7 @@ struct Bench {
   const suite::Suite& suite;
   env::FileSystem& fixtures;  // that SUITE was opened on
   driver::DriverFactory make_driver;
-  // The reference, for the oracle of that name and as the one that says whether a scenario with
-  // expectations still asks for what is right. Empty: neither.
+  // The reference, for the oracle of that name. It may be empty.
   driver::DriverFactory make_reference;
   uint64_t seed = 1;  // of the target's entropy
   // If it is set, it removes from a candidate's result the failures that are not looked for.
@@ -40,9 +39,9 @@ Result<runner::Executed> ExecuteOn(const Bench& bench, const scenario::Scenario&
 Result<std::optional<Fingerprint>> FailureOf(const Bench& bench,
                                              const scenario::Scenario& scenario);
 
-// A Run for Minimise: where a candidate fails so. Candidates with expectations that the reference
-// breaks too, but did not in ORIGINAL, do not count: they have become wrong. Once the failure has
-// been reproduced, an execution takes no further step after the time of LIMITS, counted from now.
+// A Run for Minimise: where a candidate fails so. It does not ask whether listed expectations stay
+// right; answer/reduction.h does. Once the failure has been reproduced, an execution takes no
+// further step after the time of LIMITS, counted from now.
 Run RunFor(const Bench& bench, const Fingerprint& failure, const scenario::Scenario& original,
            const Limits& limits = {});
 
@@ -55,6 +54,10 @@ struct Output {
 Result<Minimum> Reproduce(const Bench& bench, const scenario::Scenario& scenario,
                           const Fingerprint& failure, const Limits& limits, env::FileSystem& files,
                           const Output& output);
+// The same with another RUN than that of RunFor.
+Result<Minimum> Reproduce(const Bench& bench, const scenario::Scenario& scenario,
+                          const Fingerprint& failure, const Run& run, const Limits& limits,
+                          env::FileSystem& files, const Output& output);
 
 // FILE's snapshot: beside it, under its name with ".store-before" for ".json".
 std::string StoreBeforeOf(const std::string& file);

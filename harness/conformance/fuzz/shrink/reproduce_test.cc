@@ -78,34 +78,6 @@ TEST_F(ReproduceTest, ATargetThatPassesLeavesNothing) {
   EXPECT_FALSE(files_.Exists("/found.json"));
 }
 
-// Without its first publish, the expectation of two messages would fail anywhere.
-TEST_F(ReproduceTest, AnExpectationStaysRight) {
-  Scenario scenario = Twice();
-  scenario.steps[5] = {"all", scenario::Read{"x.y"}};
-  scenario.steps.push_back({"", scenario::Stop{}});
-  scenario::Expectation expected;
-  expected.step = "all";
-  expected.requirement = "D-01";
-  expected.receives = {{1, "first text of two", {}}, {2, "second text of two", {}}};
-  scenario.expectations = {expected};
-  const Bench bench = On("canary:nothing");
-  const Fingerprint failure{verdict::Suite::kConformance, "fail", verdict::Oracle::kExpectation,
-                            "D-01", ""};
-  scenario.suite = verdict::Suite::kHardening;
-  Fingerprint in_hardening = failure;
-  in_hardening.suite = scenario.suite;
-  const shrink::Run run = RunFor(bench, in_hardening, scenario);
-  ASSERT_TRUE(run(scenario));
-  const Minimum minimum = Minimise(scenario, in_hardening, run, {}, nullptr);
-  size_t published = 0;
-  for (const scenario::Step& step : minimum.scenario.steps) {
-    if (const auto* publish = std::get_if<Publish>(&step.action))
-      published += publish->payloads.size();
-  }
-  EXPECT_EQ(published, 2u);
-  EXPECT_FALSE(FailureOf(On("inproc"), minimum.scenario).value());
-}
-
 TEST_F(ReproduceTest, TheSnapshotHasTheNameOfItsScenario) {
   EXPECT_EQ(StoreBeforeOf("out/found.json"), "out/found.store-before");
   EXPECT_EQ(StoreBeforeOf("found"), "found.store-before");

@@ -34,14 +34,14 @@ ExactRules::~ExactRules() = default;
 
 void ExactRules::Observe(size_t index, const scenario::Action& action,
                          const verdict::Observation& seen, const std::string& node,
-                         std::vector<verdict::Finding>& found) {
+                         oracle::ListedAnswer listed, std::vector<verdict::Finding>& found) {
   for (const auto& [check, model] : models_) {
     std::set<std::string> blamed;
     for (const verdict::Finding& finding : found) {
       for (const verdict::Impact& impact : finding.impacts) blamed.insert(impact.stream);
     }
     model->set_step(index);
-    for (verdict::Finding& finding : model->Observe(action, seen, node)) {
+    for (verdict::Finding& finding : model->Observe(action, seen, node, listed)) {
       if (finding.impacts.empty() || blamed.contains(finding.impacts.front().stream)) continue;
       finding.check = check;
       found.push_back(std::move(finding));

@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/conformance/judge/model/listed_answer.h"
 #include "harness/drivers/server/driver.h"
 #include "harness/scenario/scenario.h"
 #include "harness/scenario/verdict/finding.h"
@@ -28,7 +29,8 @@ class ExactRules {
 
   // `found` has the findings of the first model about this step, and gets the further ones.
   void Observe(size_t index, const scenario::Action& action, const verdict::Observation& seen,
-               const std::string& node, std::vector<verdict::Finding>& found);
+               const std::string& node, oracle::ListedAnswer listed,
+               std::vector<verdict::Finding>& found);
 
  private:
   std::map<verdict::Check, std::unique_ptr<oracle::JetstreamModel>> models_;

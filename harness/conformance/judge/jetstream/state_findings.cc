@@ -71,7 +71,10 @@ void StateFindings::Add(Found found) {
 }
 
 void StateFindings::NoteOther(const verdict::Finding& finding) {
-  if (finding.level != verdict::Level::kMust) return;
+  if (finding.level == verdict::Level::kMust) NoteListed(finding);
+}
+
+void StateFindings::NoteListed(const verdict::Finding& finding) {
   for (const verdict::Impact& impact : finding.impacts) {
     if (impact.effect != verdict::Effect::kNone) harm_.push_back(impact);
   }

@@ -20,6 +20,8 @@ class StateFindings {
   void Add(Found found);
   // Must be told of the findings that it does not take.
   void NoteOther(const verdict::Finding& finding);
+  // The same for an objection to an answer that the scenario has listed as right.
+  void NoteListed(const verdict::Finding& finding);
   // Returns the findings that are no consequences of others, those of the oldest checks first.
   std::vector<Found> Take();
   // Describes a state that could not be read although its stream is unharmed; empty if none.

@@ -16,16 +16,17 @@ StreamSurvey::StreamSurvey(oracle::JetstreamModel& model, const scenario::Scenar
     : model_(model), exact_(scenario, target) {}
 StreamSurvey::~StreamSurvey() = default;
 
-std::vector<verdict::Finding> StreamSurvey::Observe(size_t index, const scenario::Action& action,
-                                                    const verdict::Observation& seen,
-                                                    const std::string& node) {
+std::vector<verdict::Finding> StreamSurvey::Follow(size_t index, const scenario::Action& action,
+                                                   const verdict::Observation& seen,
+                                                   const std::string& node,
+                                                   oracle::ListedAnswer listed) {
   constexpr size_t kFindingsMax = 500;
   const bool is_damage = std::holds_alternative<scenario::Tamper>(action);
   if (is_damage && !model_.is_silent())
     undamaged_ = std::make_unique<oracle::JetstreamModel>(model_);
   model_.set_step(index);
-  std::vector<verdict::Finding> found = model_.Observe(action, seen, node);
-  exact_.Observe(index, action, seen, node, found);
+  std::vector<verdict::Finding> found = model_.Observe(action, seen, node, listed);
+  exact_.Observe(index, action, seen, node, listed, found);
   if (!model_.is_silent()) undamaged_.reset();
   if (is_damage) return found;
   const auto* read = std::get_if<scenario::Read>(&action);
@@ -35,8 +36,10 @@ std::vector<verdict::Finding> StreamSurvey::Observe(size_t index, const scenario
       reads_.back().delivered.insert(delivery.sequence);
   }
   if (undamaged_) undamaged_->set_step(index);
-  for (verdict::Finding finding : undamaged_ ? undamaged_->Observe(action, seen, node) : found) {
+  for (verdict::Finding finding :
+       undamaged_ ? undamaged_->Observe(action, seen, node, listed) : found) {
     finding.step = index;
+    if (finding.level == verdict::Level::kInfo) continue;
     if (StateFindings::Takes(finding)) continue;  // The judge adds those that it reports.
     if (finding.oracle == verdict::Oracle::kModel && findings().size() < kFindingsMax)
       Add(std::move(finding));

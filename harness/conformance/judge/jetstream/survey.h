@@ -28,7 +28,13 @@ class StreamSurvey : public Survey {
 
   std::vector<verdict::Finding> Observe(size_t index, const scenario::Action& action,
                                         const verdict::Observation& seen,
-                                        const std::string& node) override;
+                                        const std::string& node) override {
+    return Follow(index, action, seen, node, oracle::ListedAnswer::kNone);
+  }
+  // The same for a step whose answer may outrank the model.
+  std::vector<verdict::Finding> Follow(size_t index, const scenario::Action& action,
+                                       const verdict::Observation& seen, const std::string& node,
+                                       oracle::ListedAnswer listed);
   std::vector<verdict::Impact> ImpactsOf(size_t index, const scenario::Scenario& scenario,
                                          const scenario::Expectation& expectation,
                                          const verdict::Outcome& outcome) const override;

@@ -472,4 +472,29 @@ std::vector<Finding> Judge(const scenario::Expectation& expectation, const scena
   return judgement.Take();
 }
 
+bool ListsRefusal(const Expectation& expectation) {
+  return expectation.started == false || expectation.refusal || expectation.exit_code ||
+         expectation.published == false || !expectation.answer.value_or("").empty();
+}
+
+ListedAnswer ListedAnswerOf(const std::vector<Expectation>& expectations,
+                            const scenario::Step& step,
+                            const std::vector<verdict::Observation>& seen, const History& history) {
+  ListedAnswer listed = ListedAnswer::kNone;
+  for (const Expectation& expectation : expectations) {
+    if (step.label.empty() || expectation.step != step.label) continue;
+    for (const verdict::Observation& one : seen) {
+      if (!Judge(expectation, step.action, one, {history, /*reported=*/true}).empty())
+        return ListedAnswer::kNone;
+    }
+    // That a read is accepted says nothing about what it delivers.
+    const bool is_read = std::holds_alternative<verdict::Read>(seen.front().outcome);
+    if (!is_read && (expectation.answer || expectation.published))
+      listed = std::max(listed, ListedAnswer::kAcceptance);
+    if (ListsRefusal(expectation) || expectation.may_refuse) listed = ListedAnswer::kRefusal;
+    if (expectation.receives) return ListedAnswer::kDeliveries;
+  }
+  return listed;
+}
+
 }  // namespace atrest::oracle

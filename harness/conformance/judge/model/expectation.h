@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "harness/conformance/judge/model/finding.h"
+#include "harness/conformance/judge/model/listed_answer.h"
 #include "harness/conformance/judge/model/model.h"
 #include "harness/scenario/scenario.h"
 #include "harness/scenario/verdict/observation.h"
@@ -24,6 +25,14 @@ struct Past {
 // What EXPECTATION has against SEEN, the observation of the step it names.
 std::vector<Finding> Judge(const scenario::Expectation& expectation, const scenario::Action& action,
                            const verdict::Observation& seen, const Past& past);
+
+// Whether the expectation demands that its step is refused.
+bool ListsRefusal(const scenario::Expectation& expectation);
+
+// What `expectations` list of the answer to `step`, if every node in `seen` has answered so.
+ListedAnswer ListedAnswerOf(const std::vector<scenario::Expectation>& expectations,
+                            const scenario::Step& step,
+                            const std::vector<verdict::Observation>& seen, const History& history);
 
 // How tampering with a store ended, for a reader of a channel from its first message.
 enum class TamperingOutcome {

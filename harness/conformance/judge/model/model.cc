@@ -57,7 +57,8 @@ void Model::Adopt(const std::vector<scenario::KnownMessage>& messages) {
     entry.certain = known.certain;
     if (known.key) {
       entry.storage = Entry::Storage::kSealed;
-      entry.key = *known.key;
+      entry.key = entry.offered_key = *known.key;
+      if (first_key_.empty()) first_key_ = entry.key;
       entry.cipher = known.cipher;
       entry.cipher_chosen = !known.cipher.empty();
     }
@@ -109,6 +110,8 @@ Model::Mode Model::ModeOf(const scenario::Settings& settings) const {
   }
   if (!settings.encrypt.value_or(false)) {
     if (settings.key_option) mode.encryption = Mode::Encryption::kUnspecified;
+    if (!settings.encrypt && !settings.key_variable)
+      mode.offered_key = bytes_of(settings.key_option);
     mode.has_no_key = !settings.key_option && !settings.key_variable && !settings.previous_key;
     return mode;
   }
@@ -121,6 +124,7 @@ Model::Mode Model::ModeOf(const scenario::Settings& settings) const {
                             mode.cipher == "CHACHA" || scenario::OwnCipherIndex(mode.cipher));
   mode.encryption = described ? Mode::Encryption::kOn : Mode::Encryption::kUnspecified;
   mode.is_complete = described;
+  if (described) mode.offered_key = mode.key;
   if (mode.cipher.empty()) mode.cipher = DefaultCipher(platform_);
   return mode;
 }
@@ -129,6 +133,7 @@ Entry Model::EntryFor(const std::string& payload) const {
   Entry entry;
   entry.payload = payload;
   entry.key = mode_.key;
+  entry.offered_key = mode_.offered_key;
   entry.cipher = mode_.cipher;
   entry.cipher_chosen = mode_.cipher_chosen;
   entry.default_cipher = mode_.default_cipher;
@@ -233,8 +238,10 @@ void Model::FollowRotation(const scenario::Settings& settings) {
   if (!settings.previous_key || mode_.encryption != Mode::Encryption::kOn) return;
   const std::string& previous = keys_.at(*settings.previous_key);
   if (store_keys_.erase(previous) > 0) store_keys_.insert(mode_.key);
+  if (first_key_ == previous) first_key_ = mode_.key;
   for (Entry* entry : EntriesOnDisk()) {
     if (entry->storage == Entry::Storage::kSealed && entry->key == previous) entry->key = mode_.key;
+    if (entry->offered_key == previous) entry->offered_key = mode_.key;
     if (entry->converted_key == previous) entry->converted_key = mode_.key;
   }
 }
@@ -244,6 +251,7 @@ bool Model::IsJudged(const std::string& channel) const {
 }
 
 void Model::Limit(const std::string& channel, Messages& messages) {
+  NoteWhatFits(channel, messages);
   uint64_t keep = messages.size();
   const auto doubt = history_ == &on_disk_ ? doubts_.find(channel) : doubts_.end();
   const uint64_t behind = doubt == doubts_.end() ? 0 : doubt->second.sent.size();
@@ -271,6 +279,7 @@ void Model::Follow(const scenario::Start& start, const verdict::Started& started
   history_ = start.settings.store == "memory" ? &in_memory_ : &on_disk_;
   partition_ = start.settings.partition;
   max_messages_ = start.settings.max_messages;
+  NoteLimits(start.settings);
   other_limits_ = start.settings.max_bytes || start.settings.max_age_ms ||
                   start.settings.max_inactivity_ms || !start.settings.channels.empty();
   deletes_channels_ =
@@ -285,6 +294,7 @@ void Model::Follow(const scenario::Start& start, const verdict::Started& started
       is_of_others_ || may_refuse_ || is_interrupted_ || SomethingCannotBeRead();
   if (!started.ok) is_interrupted_ = false;
   if (started.ok) FollowConversion();
+  if (started.ok && history_ == &on_disk_ && first_key_.empty()) first_key_ = mode_.offered_key;
   if (started.ok || may_refuse) return;
   // The documentation does not speak of what a kill or a full disk leaves.
   findings.push_back({.oracle = Oracle::kModel,

@@ -38,10 +38,20 @@ struct Entry {
   std::optional<std::string> default_cipher = {};
   // For kPlain in a store with its own format: the key to which a start may have converted it.
   std::optional<std::string> converted_key = {};
+  std::string offered_key = {};  // That of the server that has accepted it; see Mode.
+  bool is_waived = false;        // The scenario has listed a read that rightly lacks it.
+  bool fits = true;              // No limit can have removed it, even if it is not `certain`.
 };
 
 using Messages = std::map<uint64_t, Entry>;       // by sequence
 using History = std::map<std::string, Messages>;  // by channel
+
+// What a read lacks of the acknowledged messages, whether or not the documentation allows that.
+struct Shortfall {
+  std::vector<uint64_t> owed;  // The present key should open these.
+  bool is_plaintext = false;   // The first of them was published without encryption.
+  bool is_open = false;        // Others are missing, and the model cannot tell whether rightly.
+};
 
 class Model {
  public:
@@ -67,6 +77,11 @@ class Model {
   // Follows one step and judges its outcome. REQUIRES: SEEN has the outcome of a step like ACTION.
   std::vector<Finding> Observe(const scenario::Action& action, const verdict::Observation& seen);
 
+  // For a read that has just been followed.
+  Shortfall ShortfallOf(const scenario::Read& read, const verdict::Read& seen) const;
+  // The scenario has listed the answer to this read, so what it lacks is no longer owed.
+  void Waive(const scenario::Read& read, const verdict::Read& seen);
+
   // Payloads that must not be found in any file: published under encryption only, and long enough
   // not to occur by chance.
   std::vector<std::string> Canaries() const;
@@ -78,6 +93,8 @@ class Model {
   // rather than for its settings alone.
   bool FoundReasonToRefuse() const;
   bool is_silent() const { return tampered_; }
+  // Whether arguments or a configuration file may have set limits that the model does not read.
+  bool has_unknown_limits() const { return has_unknown_limits_; }
 
  private:
   // How the running server treats payloads, by the documentation.
@@ -89,6 +106,8 @@ class Model {
     std::optional<std::string> default_cipher = {};  // as Entry::default_cipher
     bool is_complete = true;  // encryption, if it is on, has a key and a cipher that exists
     bool has_no_key = false;  // Encryption is off, and no key is given in any way.
+    // It equals `key`, or is a key option without `encrypt`, which servers may use or ignore.
+    std::string offered_key = {};
   };
   // What a store was made with that later starts may not change.
   struct Making {
@@ -143,6 +162,15 @@ class Model {
   void JudgeMissing(const scenario::Read& read, const verdict::Read& seen,
                     Findings& findings) const;
 
+  struct Missing {
+    uint64_t sequence = 0;  // It is an estimate after a publish that has failed.
+    const Entry* entry = nullptr;
+  };
+  std::vector<Missing> MissingFrom(const scenario::Read& read, const verdict::Read& seen) const;
+  bool ShouldOpen(const Entry& entry) const;
+  void NoteLimits(const scenario::Settings& settings);
+  void NoteWhatFits(const std::string& channel, Messages& messages) const;
+
   void JudgeDisk(const scenario::Inspect& inspect, const verdict::Disk& disk,
                  Findings& findings) const;
   void JudgeCopies(const std::string& channel, uint64_t sequence, const Entry& entry,
@@ -160,6 +188,8 @@ class Model {
   Mode mode_;
   std::optional<uint64_t> max_messages_;
   bool other_limits_ = false;
+  uint64_t room_ = 0;  // With `other_limits_`, the bytes that a channel may certainly keep.
+  bool has_unknown_limits_ = false;
   bool deletes_channels_ = false;  // Only the deletion of an inactive channel can empty one.
   std::optional<std::string> partition_;
   bool may_refuse_ = false;  // channels, subscriptions, or a start with arguments of any kind
@@ -172,6 +202,7 @@ class Model {
   std::map<std::string, std::string> subscribed_to_;  // subscription -> channel
   bool has_own_format_ = false;
   std::set<std::string> store_keys_;  // Those with which a store with its own format has started.
+  std::string first_key_;  // That to which a store may have tied its plaintext; empty if none.
   bool is_sql_ = false;
   bool has_blob_limit_ = false;
   bool is_database_away_ = false;

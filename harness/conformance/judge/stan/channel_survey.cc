@@ -13,6 +13,12 @@ std::string DurableName(const scenario::Subscribe& durable) {
   return (durable.queue.empty() ? durable.client : durable.queue) + "/" + durable.durable;
 }
 
+void NameChannel(const std::string& channel, verdict::Impact& impact) {
+  impact.stream = channel;
+  if (std::ranges::any_of(channel, [](char c) { return (c & 0x80) != 0; }))
+    impact.bounds.insert(verdict::Bound::kNonAsciiName);
+}
+
 std::string DescribeChannelHarm(const verdict::Impact& impact) {
   constexpr verdict::Named<Effect> kPhrases[] = {
       {Effect::kMessagesLost, "acknowledged messages are lost"},
@@ -151,11 +157,9 @@ void ChannelSurvey::EndRun(bool is_orderly) {
 }
 
 void ChannelSurvey::Report(const std::string& channel, std::vector<verdict::Impact> impacts) {
-  const bool is_ascii = std::ranges::all_of(channel, [](char c) { return (c & 0x80) == 0; });
   if (!impacts.empty()) impacts_.emplace_back();
   for (verdict::Impact& impact : impacts) {
-    impact.stream = channel;
-    if (!is_ascii) impact.bounds.insert(verdict::Bound::kNonAsciiName);
+    NameChannel(channel, impact);
     impacts_.push_back(impact);
     // The reads of the plan show whether such messages still exist.
     if (impact.effect == Effect::kMessagesUndelivered) continue;
@@ -166,6 +170,16 @@ void ChannelSurvey::Report(const std::string& channel, std::vector<verdict::Impa
          .impacts = {impact},
          .step = step_});
   }
+}
+
+std::vector<verdict::Impact> ChannelSurvey::HarmIn(const scenario::Read& read,
+                                                   const verdict::Read& seen) const {
+  const auto channel = channels_.find(read.channel);
+  if (is_silent_ || settings_.store == "memory" || channel == channels_.end()) return {};
+  std::vector<verdict::Impact> impacts = channel->second.Compare(read, seen, mode_.key);
+  for (verdict::Impact& impact : impacts) NameChannel(read.channel, impact);
+  std::ranges::sort(impacts, {}, &verdict::Impact::sequences);
+  return impacts;
 }
 
 std::vector<verdict::Impact> ChannelSurvey::ImpactsOf(size_t index, const scenario::Scenario&,

@@ -41,6 +41,8 @@ class ChannelSurvey : public Survey {
   // For a finding about the latest step. The first has no effect, so that a known defect must
   // explain the violated requirement as well as the harm.
   const std::vector<verdict::Impact>& impacts() const { return impacts_; }
+  // What the read has cost, in the order of the messages. It is empty if that is unknown.
+  std::vector<verdict::Impact> HarmIn(const scenario::Read& read, const verdict::Read& seen) const;
 
  private:
   struct Acknowledged {

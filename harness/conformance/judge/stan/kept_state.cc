@@ -102,8 +102,19 @@ void KeptState::Adopt(const scenario::KnownStore& store) {
 }
 
 void KeptState::Observe(size_t index, const scenario::Step& step,
-                        const std::vector<verdict::Observation>& seen) {
+                        const std::vector<verdict::Observation>& seen,
+                        oracle::ListedAnswer listed) {
   step_ = index;
+  Follow(step, seen);
+  if (listed == oracle::ListedAnswer::kNone || !harm_ || harm_->step != index) return;
+  harm_.reset();
+  if (listed != oracle::ListedAnswer::kDeliveries) return;
+  const std::string name = ChannelOf(step.action);
+  for (auto& [sequence, message] : channels_[name].messages) message.is_owed = false;
+  durables_.Forget(name);
+}
+
+void KeptState::Follow(const scenario::Step& step, const std::vector<verdict::Observation>& seen) {
   const scenario::Action& action = step.action;
   const auto* kill = As<scenario::Kill>(action);
   const bool is_crash = Is<scenario::Interrupt>(action) || (kill != nullptr && kill->power);

@@ -13,6 +13,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/conformance/judge/model/listed_answer.h"
 #include "harness/conformance/judge/stan/durable_ledger.h"
 #include "harness/conformance/judge/stan/node_keys.h"
 #include "harness/drivers/server/driver.h"
@@ -31,10 +32,13 @@ class KeptState {
  public:
   KeptState(const scenario::Scenario& scenario, driver::Driver& target);
 
+  // A node then owes all plaintext under its first key, although the documentation asks for less.
+  void OwePlaintext() { owes_plaintext_ = true; }
   void Adopt(const scenario::KnownStore& store);
-  // Takes every step that was completed.
+  // Takes every step that was completed. What is `listed` is no harm.
   void Observe(size_t index, const scenario::Step& step,
-               const std::vector<verdict::Observation>& seen);
+               const std::vector<verdict::Observation>& seen,
+               oracle::ListedAnswer listed = oracle::ListedAnswer::kNone);
 
   // The first harm. What follows may be its consequence, and is not reported.
   const std::optional<verdict::Finding>& harm() const { return harm_; }
@@ -64,6 +68,7 @@ class KeptState {
   };
 
   // These follow the history (kept_state.cc).
+  void Follow(const scenario::Step& step, const std::vector<verdict::Observation>& seen);
   void Start(const scenario::Settings& settings, const verdict::Observation& seen);
   bool MayRefuse(const NodeKey& node) const;
   void NoteCause(const NodeKey& before, const NodeKey& after);
@@ -83,6 +88,7 @@ class KeptState {
   static bool LooksEncrypted(const std::string& payload);
   bool CanRead(const NodeKey& node, const Message& message) const;
   Owed DutyFor(const Channel& channel, uint64_t sequence) const;
+  verdict::Impact WithCause(verdict::Impact missing) const;
   void CheckServed(const std::string& request, const std::string& error);
   void CheckDeliveries(const std::string& name, const verdict::Read& seen);
   void CheckRead(const scenario::Read& read, const verdict::Read& seen);
@@ -103,6 +109,7 @@ class KeptState {
   std::map<std::string, bool> is_secret_name_;
   uint64_t max_messages_ = 0;
   bool deletes_channels_ = false;
+  bool owes_plaintext_ = false;
   bool has_lookalike_ = false;  // A plaintext payload begins like a ciphertext.
   bool was_killed_ = false;     // Since all nodes were last down.
   bool is_silent_ = false;

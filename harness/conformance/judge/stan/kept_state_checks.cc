@@ -30,7 +30,20 @@ bool KeptState::CanRead(const NodeKey& node, const Message& message) const {
   const KeyId stored = message.keys[nodes_.IndexOf(node)].value_or(node.key);
   if (stored != kWithoutKey) return stored == node.key || !node.is_mixed;
   if (node.key != node.first_key) return false;
-  return node.key == kWithoutKey || (!has_own_format_ && !LooksEncrypted(message.payload));
+  return node.key == kWithoutKey || owes_plaintext_ ||
+         (!has_own_format_ && !LooksEncrypted(message.payload));
+}
+
+// The register of defects knows a missing message that looks encrypted by its bound.
+verdict::Impact KeptState::WithCause(verdict::Impact missing) const {
+  const Message& message = channels_.at(missing.stream).messages.at(missing.sequences.front());
+  const auto can_tell = [&](const NodeKey& node) {
+    return node.key == kWithoutKey || message.keys[nodes_.IndexOf(node)] != kWithoutKey;
+  };
+  if (!LooksEncrypted(message.payload) || nodes_.AllRunning(can_tell)) return missing;
+  missing.effect = Effect::kMessagesUndelivered;
+  missing.bounds.insert(verdict::Bound::kLooksEncrypted);
+  return missing;
 }
 
 Owed KeptState::DutyFor(const Channel& channel, uint64_t sequence) const {
@@ -110,7 +123,7 @@ void KeptState::CheckRead(const scenario::Read& read, const verdict::Read& seen)
     return ReportLoss(
         "is not delivered",
         MessageName(read.channel, sequence) + " was acknowledged, but is not delivered",
-        {Effect::kMessagesLost, read.channel, "", {sequence}});
+        WithCause({Effect::kMessagesLost, read.channel, "", {sequence}}));
   }
 }
 
@@ -128,7 +141,8 @@ void KeptState::CheckReceived(const std::string& subscription, const verdict::Re
     ReportLoss("has lost its position", who + " has lost its position, and gets " + message,
                *impact);
   } else {
-    ReportLoss("skips", who + " skips " + message + ", which it has not acknowledged", *impact);
+    ReportLoss("skips", who + " skips " + message + ", which it has not acknowledged",
+               WithCause(*impact));
   }
 }
 

@@ -31,6 +31,9 @@ void AdmitBySize(const StreamMessage& message, const AdmissionState& state, Admi
   const uint64_t least = is_exact ? SentSize(message) : message.payload.size();
   Refuse(admission, IsOver(most, limit), IsOver(least, limit),
          "it is larger than the stream allows");
+  // No release reads a larger record from its files, and the newer ones therefore refuse it.
+  constexpr uint64_t kRecordBytesMax = uint64_t{32} << 20;
+  admission.may_refuse |= IsOver(message.MaxSize(), kRecordBytesMax);
   // nats-server accepts a message that is larger than the whole stream, and then discards it.
   admission.may_refuse |= !is_exact && IsOver(message.MaxSize(), state.config.max_bytes);
 }

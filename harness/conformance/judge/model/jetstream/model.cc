@@ -91,7 +91,7 @@ JetstreamModel::JetstreamModel(std::map<std::string, std::string> keys, uint64_t
 
 std::vector<Finding> JetstreamModel::Observe(const scenario::Action& action,
                                              const verdict::Observation& seen,
-                                             const std::string& node) {
+                                             const std::string& node, ListedAnswer listed) {
   findings_.clear();
   effect_of_error_ = verdict::Effect::kNone;
   const auto* wait = std::get_if<scenario::Wait>(&action);
@@ -124,6 +124,7 @@ std::vector<Finding> JetstreamModel::Observe(const scenario::Action& action,
     const auto& started = std::get<verdict::Started>(seen.outcome);
     nodes.size() == nodes_.size() ? StartAll(start->settings, started)
                                   : StartSome(nodes, start->settings, started);
+    if (listed == ListedAnswer::kRefusal) findings_.clear();
   } else if (std::holds_alternative<scenario::Elect>(action)) {
     HandOver(RunEnd::kHandover);
   } else if (const auto* check = scenario::As<scenario::CheckState>(action)) {
@@ -131,7 +132,7 @@ std::vector<Finding> JetstreamModel::Observe(const scenario::Action& action,
   } else if (const auto* overlap = scenario::As<scenario::Overlap>(action)) {
     FollowOverlap(*overlap, std::get<verdict::Overlapped>(seen.outcome));
   } else if (!FollowInterrupted(action, seen.outcome)) {
-    FollowClient(action, seen.outcome);
+    FollowListed(action, seen.outcome, listed);
   }
   FollowDefinitions(action, seen);
   if (seen.state && !is_state_first) JudgeState(*seen.state);

@@ -26,6 +26,7 @@
 #include "harness/conformance/judge/model/jetstream/mqtt.h"
 #include "harness/conformance/judge/model/jetstream/stored.h"
 #include "harness/conformance/judge/model/jetstream/stream.h"
+#include "harness/conformance/judge/model/listed_answer.h"
 #include "harness/scenario/jetstream/buckets.h"
 #include "harness/scenario/scenario.h"
 #include "harness/scenario/verdict/observation.h"
@@ -40,9 +41,12 @@ class JetstreamModel {
 
   // Follows one step and judges its outcome. NODE is the node or the role that the step names, if
   // any; of several nodes, SEEN is one that refused to start, or else any.
+  // The model accepts what is `listed`. If that is the answer to a read, it returns its objections
+  // at the level kInfo, because they explain the numbers that the server reports elsewhere.
   // REQUIRES: SEEN has the outcome of a step like ACTION.
   std::vector<Finding> Observe(const scenario::Action& action, const verdict::Observation& seen,
-                               const std::string& node = "");
+                               const std::string& node = "",
+                               ListedAnswer listed = ListedAnswer::kNone);
 
   // Findings say in which steps the messages that they miss were published.
   void set_step(size_t index) { now_.step = index; }
@@ -191,6 +195,10 @@ class JetstreamModel {
   void WriteObject(const scenario::ObjectWrites& writes, const std::string& error);
   // The MQTT state of the current account, if the step that gave ERROR can be judged.
   HeldMqtt* PrepareMqtt(const std::string& error);
+
+  // model_listed.cc
+  void FollowListed(const scenario::Action& action, const verdict::Outcome& outcome,
+                    ListedAnswer listed);
 
   // model_definitions.cc
   void FollowDefinitions(const scenario::Action& action, const verdict::Observation& seen);

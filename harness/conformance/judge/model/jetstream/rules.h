@@ -36,6 +36,9 @@ bool SuitsWorkQueue(const scenario::MakeConsumer& consumer);
 // Whether the stream takes some subject that matches `pattern`.
 bool Captures(const scenario::MakeStream& config, const std::string& pattern);
 
+// An error of the API ends with its number. Any other error leaves open what the server did.
+inline bool IsApiError(const std::string& error) { return error.ends_with(')'); }
+
 // Whether the step sends `options` whose effect the model does not know. They may also affect other
 // streams. A stream's placement and the values in neutral_options.h change nothing that clients
 // see.

@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "harness/conformance/judge/model/finding.h"
+#include "harness/conformance/judge/model/jetstream/rules.h"
 #include "harness/conformance/judge/model/jetstream/subjects.h"
 
 namespace atrest::oracle {
@@ -24,9 +25,6 @@ std::optional<int64_t> ParseCounter(std::string_view text) {
   if (parsed.ec != std::errc() || value > kCounterMax || value < -kCounterMax) return std::nullopt;
   return value;
 }
-
-// An error of the API ends with its number. Any other error leaves open what the server did.
-bool IsApiError(const std::string& error) { return error.ends_with(')'); }
 
 }  // namespace
 
