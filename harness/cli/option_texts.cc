@@ -50,8 +50,9 @@ constexpr OptionSet kHeadings[] = {
      "--html --json --json-file --junit --markdown --messages --payloads --profile --prometheus "
      "--quiet --verbose"},
     {"JetStream options",
-     "--account --as --expect-sequences --features --kv --node --objects --older-server --replicas "
-     "--resolver --rewind --set --stream-config"},
+     "--account --as --expect-sequences --features --keep-older --keep-older-in --kv --node "
+     "--objects --older-server --replicas --resolver --rewind --set --set-aside-older "
+     "--stream-config"},
     {"NATS Streaming options",
      "--as-stored --backend --cluster-id --crc-poly --nodes --raft-log --same-limits "
      "--without-raft-log"},

@@ -3,6 +3,7 @@
 #include <CLI/CLI.hpp>
 #include <algorithm>
 #include <cstdio>
+#include <filesystem>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -14,6 +15,8 @@
 #include "harness/cli/help_texts.h"
 #include "harness/cli/number_values.h"
 #include "harness/cli/option_texts.h"
+#include "harness/cli/typed_words.h"
+#include "harness/stores/sql/database_rows.h"
 #include "reference/base/nearest.h"
 
 namespace atrest::cli {
@@ -60,6 +63,43 @@ std::string WhyExtra(const std::string& given, const CLI::App& verb) {
     return "there is no option " + name + DidYouMean(doubled, OptionsOf(verb));
   }
   return "too many arguments";
+}
+
+// Whether WORD names a file or a directory, something in an archive, or something missing in a
+// directory that exists.
+bool IsLikelyPath(const std::string& word) {
+  namespace fs = std::filesystem;
+  std::error_code error;
+  const fs::path parent = fs::path(word).parent_path();
+  if (fs::exists(fs::symlink_status(word, error))) return true;
+  if (parent.has_relative_path() && fs::is_directory(parent, error)) return true;
+  for (fs::path above = parent; above.has_relative_path(); above = above.parent_path()) {
+    if (fs::is_regular_file(above, error)) return true;
+  }
+  return false;
+}
+
+// A shell splits a key with spaces that has no quotes, and an error about the further words would
+// print them. Returns why WORDS, the arguments of VERB, are refused; empty if they are not.
+std::string WhyKeyMayBeSplit(const std::vector<std::string>& words, const CLI::App& verb) {
+  std::string key_option;  // Set while the words may continue its value.
+  for (size_t i = 1; i < words.size() && words[i] != "--"; ++i) {
+    const std::string& word = words[i];
+    const std::string name = word.substr(0, word.find('='));
+    if (word.starts_with('-') && verb.get_option_no_throw(name) != nullptr) {
+      key_option = name == "--key" || name == "--retired-key" ? name : "";
+      if (!key_option.empty() && name == word) ++i;
+      continue;
+    }
+    // The errors about the data source of a database never quote it.
+    if (key_option.empty() || IsLikelyPath(word) || stores::sql::LooksLikeDataSource(word))
+      continue;
+    return "argument " + std::to_string(i + 1) +
+           " is neither an option nor a path that exists. It is not shown, because it follows " +
+           key_option + ". If the key contains spaces, put it in quotes" +
+           (name.starts_with("--") ? DidYouMean(name, OptionsOf(verb)) : "");
+  }
+  return "";
 }
 
 // FIRST is the first argument. If it names a command, the parser has only that one.
@@ -129,6 +169,13 @@ std::optional<int> Parse(int argc, char** argv, Chosen& chosen) {
   const auto parser = MakeParser(first, is_help_short, chosen.run);
   if (argc < 2) {
     std::fputs(parser->help().c_str(), stderr);
+    return static_cast<int>(verdict::ExitCode::kUsage);
+  }
+  TypedWords().assign(argv + 1, argv + argc);
+  for (const CLI::App* verb : parser->get_subcommands({})) {
+    const std::string why = verb->get_name() == first ? WhyKeyMayBeSplit(TypedWords(), *verb) : "";
+    if (why.empty()) continue;
+    std::fprintf(stderr, "atrest: %s\n", why.c_str());
     return static_cast<int>(verdict::ExitCode::kUsage);
   }
   try {

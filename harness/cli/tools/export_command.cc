@@ -22,7 +22,7 @@ constexpr char kExportFooter[] =
     "      as expired ones, or that seem to be removed are marked with \"doubt\".\n"
     "  1   Some data is missing, could not be read or may be damaged. The summary\n"
     "      names each problem. Affected messages have an \"error\" or \"doubt\" member\n"
-    "      in the output.\n"
+    "      in the output. Or a merge has left messages out without a proof.\n"
     "  2   The answer is unknown, because a server is changing the store.\n"
     "  3   The store contains no messages, or none that is selected.\n"
     "  64  The arguments are wrong: there is no store, or the output already exists.\n"
@@ -75,7 +75,7 @@ void AddExportCommand(options::Verb program, RunVerb& chosen) {
   AddConfigOption(verb, source, ConfigUse::kKeys);
   AddKeyOptions(verb, source.keys);
   AddSqlOptions(verb, source);
-  AddOlderCopyOption(verb, source);
+  AddOlderCopyOptions(verb, source);
   AddServerVersionOption(verb, source);
   const options::Option out = verb.Take(
       "--out", arguments->task.out,

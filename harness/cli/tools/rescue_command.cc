@@ -25,7 +25,8 @@ constexpr char kRescueFooter[] =
     "To repair a JetStream cluster, run this command once for each node. If you\n"
     "name several JetStream stores in one command, they are merged into one store\n"
     "for a single server. If only one node is left, add --single-server to get such\n"
-    "a store.\n"
+    "a store. The report says what became of the messages that only an older copy\n"
+    "has, and --keep-older brings them all back.\n"
     "\n"
     "To repair a NATS Streaming cluster, name the stores and Raft directories of all\n"
     "nodes in one command. The output has NODE/store and NODE/raft for each node.\n"
@@ -128,7 +129,7 @@ void AddRescueCommand(options::Verb program, RunVerb& chosen) {
       .ShowDefault();
   AddSqlOptions(verb, source);
   AddSqlOutputOptions(verb, arguments->output.store);
-  AddOlderCopyOption(verb, source);
+  AddOlderCopyOptions(verb, source);
   AddServerVersionOption(verb, source);
   AddArchiveOptions(verb);
   verb.Flag("--verbose", arguments->output.store.is_verbose,

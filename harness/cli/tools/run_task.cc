@@ -9,6 +9,7 @@
 
 #include "harness/cli/quick_build.h"
 #include "harness/cli/tools/private_output.h"
+#include "harness/cli/tools/source_options.h"
 #include "harness/stores/live/view.h"
 #include "harness/tools/tasks/store_in_use.h"
 
@@ -42,6 +43,7 @@ ExitCode ExitCodeOf(const tasks::Ending& ending) {
 
 void PrepareReading(source::Request& request, ProgressLine& line, bool is_streamed) {
   NoteQuickBuildIfLarge(request.paths);
+  request.older.command = CommandToRepeat();
   request.view = std::make_shared<stores::live::View>();
   if (is_streamed && ::isatty(STDOUT_FILENO) == 1) return;
   request.progress = [&line](size_t done, size_t all, const char* what, uint64_t bytes) {

@@ -9,8 +9,10 @@
 #include <set>
 #include <system_error>
 
+#include "harness/base/shell_word.h"
 #include "harness/cli/command.h"
 #include "harness/cli/key_options.h"
+#include "harness/cli/typed_words.h"
 #include "harness/stores/archive/expansion.h"
 #include "harness/tools/source/configuration.h"
 #include "reference/base/utf8.h"
@@ -31,6 +33,17 @@ uint64_t ParseByteCount(const std::string& text) {
   }
   throw CommandError{verdict::ExitCode::kUsage,
                      "--max-expanded: \"" + text + "\" is not a size such as 500M or 20G"};
+}
+
+// VALUE follows OPTION on the command line.
+std::string ValueToRepeat(const std::string& option, std::string value) {
+  if (option == "--key") return "KEY";
+  if (option == "--to" && value.find('@') != std::string::npos) return "URL";
+  // The shell's <(...) does not outlive the command that it was given to.
+  if (value.starts_with("/dev/fd/") || value.starts_with("/proc/self/fd/")) return "FILE";
+  if (option != "--out" && option != "--files" && option != "--lost-and-found") return value;
+  while (value.size() > 1 && value.ends_with('/')) value.pop_back();
+  return value + "-kept";
 }
 
 // Of several files, the first becomes the server's option.
@@ -83,10 +96,39 @@ void AddSqlOptions(options::Verb verb, source::Request& request) {
       .Called("NAME");
 }
 
-void AddOlderCopyOption(options::Verb verb, source::Request& request) {
-  verb.Flag("--set-aside-older", request.sets_older_aside,
-            "In a merge of JetStream stores, set aside the messages that only an older copy has, "
-            "such as purged ones. By default they are kept unless their own removal is recorded");
+void AddOlderCopyOptions(options::Verb verb, source::Request& request) {
+  rescue::OlderChoice& older = request.older;
+  const options::Option set_aside = verb.Flag(
+      "--set-aside-older", older.sets_aside,
+      "In a merge of JetStream stores, set aside the messages that only an older copy has and that "
+      "are kept by default, such as purged ones");
+  verb.Flag("--keep-older", older.keeps_all,
+            "In a merge of JetStream stores, keep every message that an older copy has, even if it "
+            "was acknowledged, deleted or ERASED. Limits, retention and the positions of consumers "
+            "are changed where a server would otherwise remove such messages again")
+      .Excludes(set_aside);
+  verb.Take("--keep-older-in", older.kept_streams,
+            "Like --keep-older, but only for this stream ([ACCOUNT/]STREAM). May be repeated")
+      .Called("NAME")
+      .OneEach();
+}
+
+std::string CommandToRepeat() {
+  const std::vector<std::string>& words = TypedWords();
+  std::string command = "atrest";
+  std::string option;  // The previous word, which may take this one as its value.
+  for (const std::string& word : words) {
+    const size_t equals = word.starts_with("--") && option != "--key" ? word.find('=') : word.npos;
+    if (equals != word.npos) {
+      option = word.substr(0, equals);
+      command += " " + report::ShellWord(option);
+    }
+    const std::string value = equals == word.npos ? word : word.substr(equals + 1);
+    if (value != "--set-aside-older" || option == "--key")
+      command += " " + report::ShellWord(ValueToRepeat(option, value));
+    option = equals == word.npos && option != "--key" ? word : "";
+  }
+  return command;
 }
 
 void AddServerVersionOption(options::Verb verb, source::Request& request) {
@@ -182,7 +224,7 @@ void AddSourceOptions(options::Verb verb, SourceArguments& arguments) {
             "Replace a lost stream configuration with the one in this file, as `atrest rescue` "
             "does. May be repeated")
       .OneEach();
-  AddOlderCopyOption(verb, choice.source);
+  AddOlderCopyOptions(verb, choice.source);
   AddServerVersionOption(verb, choice.source);
   AddArchiveOptions(verb);
 }

@@ -18,7 +18,9 @@ std::optional<stores::Cipher> CipherCalled(const std::string& given);
 
 void AddArchiveOptions(options::Verb verb);
 void AddSqlOptions(options::Verb verb, source::Request& request);
-void AddOlderCopyOption(options::Verb verb, source::Request& request);
+void AddOlderCopyOptions(options::Verb verb, source::Request& request);
+// Returns OlderChoice::command. Placeholders stand for keys and passwords.
+std::string CommandToRepeat();
 void AddServerVersionOption(options::Verb verb, source::Request& request);
 
 // Refuses a directory as the value of --config.

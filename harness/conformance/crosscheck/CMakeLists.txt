@@ -1,5 +1,5 @@
 atrest_library(harness_conformance_crosscheck
-  SOURCES copy_behaviour.cc jetstream/merges.cc
+  SOURCES copy_behaviour.cc jetstream/accidents.cc jetstream/merges.cc
           damage.cc deployment.cc examine.cc plans.cc properties.cc run.cc saved_trial.cc served.cc
           tally.cc tool.cc trial.cc jetstream/deployment.cc jetstream/ending.cc stan/deployment.cc
           stan/history.cc jetstream/backups.cc audit_check.cc audit_property.cc payload_search.cc

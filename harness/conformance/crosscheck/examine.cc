@@ -130,7 +130,7 @@ class Examiner {
       return std::ranges::count(trial_.scenario.steps, label, &scenario::Step::label) > 0;
     };
     return CheckMerges({setup_, folder_, scratch_.path(), options, before, trial_.HasRunOnDamage(),
-                        has(kAccidentLabel), has(kPartialPurgeLabel)},
+                        has(kAccidentLabel), has(kPartialPurgeLabel), trial_.scenario.steps},
                        Caller());
   }
 

@@ -86,7 +86,7 @@ void MaybeReplaceEnd(Trial& trial, std::optional<Ending> ending, const Servers& 
   }
   std::vector<Step>& steps = trial.scenario.steps;
   steps.pop_back();
-  if (is_cluster || *ending == Ending::kOlderCopy) {
+  if (is_cluster || *ending == Ending::kOlderCopy || *ending == Ending::kAccidents) {
     // The unreplicated streams of a node that is down cannot be read, so only the start is kept.
     // A merge is checked only on the streams of its ending.
     const auto start = std::ranges::find_if(
@@ -95,8 +95,8 @@ void MaybeReplaceEnd(Trial& trial, std::optional<Ending> ending, const Servers& 
   }
   const scenario::Settings settings = LastSettings(steps);
   const std::string account = driver::JetstreamAccountsOf(settings).front();
-  for (Step& step :
-       StepsOf(*ending, servers.releases[trial.LastRelease()].numbers(), account, random)) {
+  for (Step& step : StepsOf(*ending, servers.releases[trial.LastRelease()].numbers(), account,
+                            is_cluster, random)) {
     if (scenario::Is<scenario::Start>(step.action)) step.action = scenario::Start{settings};
     steps.push_back(std::move(step));
     AddNeedsOfLastStep(trial.scenario);

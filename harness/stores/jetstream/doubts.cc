@@ -11,7 +11,7 @@ bool IsProven(Doubt doubt) {
 bool IsWeak(Doubt doubt) {
   return doubt == Doubt::kDiverged || doubt == Doubt::kPossiblyEvicted ||
          doubt == Doubt::kPossiblyAcknowledged || doubt == Doubt::kPossiblyCut ||
-         doubt == Doubt::kOnlyInOlderCopy;
+         doubt == Doubt::kOnlyInOlderCopy || doubt == Doubt::kRemovedInEarlierCopy;
 }
 
 const char* Explain(Doubt doubt) {
@@ -25,7 +25,7 @@ const char* Explain(Doubt doubt) {
     case Doubt::kLikelyEvicted:
       return "a limit of the stream seems to have removed it, but no file records that";
     case Doubt::kOnlyInOlderCopy:
-      return "only an older copy has it. It may have been purged on purpose, or lost";
+      return "only an older copy has it. It may have been lost, or purged or erased on purpose";
     case Doubt::kRemovedInEarlierCopy:
       return "another copy of the stream has removed it, but that copy may be the older one";
     case Doubt::kPossiblyEvicted:
@@ -34,6 +34,8 @@ const char* Explain(Doubt doubt) {
       return "another message has the same sequence, or its sequence is out of order";
     case Doubt::kOtherStream:
       return "it belongs to an earlier stream of the same name";
+    case Doubt::kTooLarge:
+      return "its record exceeds 32 MiB, so no release of nats-server can load it";
     case Doubt::kAcknowledged:
       return "its consumers have acknowledged it, but a server brings it back at its start";
     case Doubt::kPossiblyAcknowledged:

@@ -17,7 +17,7 @@ namespace atrest::stores::jetstream {
 enum class Doubt : uint8_t {
   kDiverged,            // Another replica lacks it, although this one is not behind.
   kRemoved,             // A tombstone, an index or a rollup in its own files proves its removal.
-  kRemovedInOtherCopy,  // Such a record in a later copy proves its removal.
+  kRemovedInOtherCopy,  // Such a record in a later copy shows its removal, but not why.
   kOnlyInOlderCopy,     // A later copy lacks it, without a record of its own removal.
   kLikelyEvicted,       // See Evictions in stream_scan.h.
   kRemovedInEarlierCopy,
@@ -25,6 +25,7 @@ enum class Doubt : uint8_t {
   // A stream cannot hold these beside its other messages.
   kOtherVersion,
   kOtherStream,
+  kTooLarge,  // See kLoadableRecordBytesMax.
   // The consumers of a queue are done with it, but no tombstone or index shows its removal.
   kAcknowledged,
   kPossiblyAcknowledged,  // A consumer may instead have skipped it, or given up on it.

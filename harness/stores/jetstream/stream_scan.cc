@@ -1,6 +1,8 @@
 #include "harness/stores/jetstream/stream_scan.h"
 
 #include <algorithm>
+#include <bit>
+#include <functional>
 #include <iterator>
 #include <utility>
 
@@ -80,6 +82,8 @@ void AddMessage(const ScanContext& context, const FoundMessage& message, uint64_
                 BlockScan& block) {
   const StreamRules& rules = context.rules;
   block.messages.Add(message.sequence);
+  if (size > kLoadableRecordBytesMax) block.oversized.Add(message.sequence);
+  if (rules.is_in_cluster) block.digest += QuickDigest(message);
   const MessageMarks marks = MarksOf(context, message);
   block.marks.push_back(marks);
   if (rules.max_bytes > 0) block.sizes.push_back(static_cast<uint32_t>(size));
@@ -246,6 +250,15 @@ void JoinBlocks(StreamScan& scan) {
 }
 
 }  // namespace
+
+uint64_t QuickDigest(const FoundMessage& message) {
+  constexpr uint64_t kOddFactor = 0x9e3779b97f4a7c15;
+  uint64_t digest = message.sequence;
+  for (const std::string_view part :
+       {std::string_view(message.subject), AsText(message.header), AsText(message.payload)})
+    digest = std::rotl(digest * kOddFactor, 31) ^ std::hash<std::string_view>()(part);
+  return digest;
+}
 
 uint64_t StreamScan::MissingCount() const {
   uint64_t count = 0;

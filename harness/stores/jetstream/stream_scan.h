@@ -24,6 +24,9 @@
 
 namespace atrest::stores::jetstream {
 
+// Releases up to 2.10.27 store a larger record, but every release takes its size for damage.
+inline constexpr uint64_t kLoadableRecordBytesMax = 32 << 20;
+
 // What the rules of its stream say about one message at the time of the scan.
 struct MessageMarks {
   bool is_too_old : 1 = false;  // By max_age.
@@ -74,6 +77,8 @@ struct BlockScan {
 
   Sequences messages = {};              // The intact ones, whether or not they were removed later.
   Sequences before_subject_start = {};  // Those whose subject begins in a later block by index.db.
+  Sequences oversized = {};             // Those above kLoadableRecordBytesMax.
+  uint64_t digest = 0;  // On a cluster node, the sum of QuickDigest over the messages.
   Sequences erased = {};
   Sequences tombstones = {};
   Place last = {};     // The highest sequence of a message, erased or not.
@@ -171,6 +176,9 @@ class ClusterNodes;
 StreamScan ScanStream(const StoreToRead& store, const StreamFolder& folder,
                       const StreamFiles& files, int64_t now_ns,
                       const ClusterNodes* nodes = nullptr);
+
+// A hash of the sequence, subject, headers and payload, which is valid only within one process.
+uint64_t QuickDigest(const FoundMessage& message);
 
 // Describes MISSING as damage of its block file.
 Unread AsUnread(const StreamFolder& folder, const MissingMessages& missing);

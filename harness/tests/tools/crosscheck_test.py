@@ -96,6 +96,15 @@ class CrosscheckTest(ProgramTest):
         report = self.crosscheck(1, self.write("reads-the-older-copy", script, True), *trial)
         self.assertIn("false_safe on 2 stores", report["failures"])
 
+    def test_a_merge_must_name_what_accidents_took_and_bring_it_back_on_request(self):
+        trial = ("--single", 2, "--seed", 1, "--steps", 8, "--ending", "accidents",
+                 "--verbs", "merge", "--shrink", 0)
+        self.crosscheck(0, ATREST, *trial)
+        script = f'#!/bin/bash\n"{ATREST}" "${{@/--keep-older/--set-aside-older}}"\nexit 0\n'
+        report = self.crosscheck(1, self.write("careless", script, True), *trial)
+        self.assertCountEqual(report["failures"],
+                              ["false_safe on 2 stores", "wrong_message on 2 stores"])
+
     def test_a_planted_fault_is_found_shrunk_and_replayed(self):
         faulty = self.write("drops-a-message", f'#!/bin/sh\n"{ATREST}" "$@" | sed 1d\n', True)
         report = self.crosscheck(1, faulty, "--single", 1, "--seed", 4, "--steps", 16,

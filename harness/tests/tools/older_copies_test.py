@@ -1,6 +1,7 @@
 """The four copying commands on a store of the installed nats-server, with last night's copy."""
 import base64
 import json
+import shlex
 import shutil
 import signal
 import unittest
@@ -21,6 +22,7 @@ class OlderCopyTest(program.ProgramTest):
     def setUp(self):
         super().setUp()
         self.store, self.night = self.folder / "live/target", self.folder / "night"
+        self.merges = 0
         self.start("live")
 
     def start(self, name):
@@ -42,14 +44,26 @@ class OlderCopyTest(program.ProgramTest):
             self.assertNotIn("error", json.loads(self.client.next().payload))
         return set(payloads)
 
-    def create(self, name, **settings):
+    def create(self, name, consumer=None, **settings):
         self.ask(f"STREAM.CREATE.{name}", name=name, subjects=[f"{name}.>"],
                  max_bytes=SMALL_BLOCKS, **settings)
-        self.add_consumer(name)
+        self.add_consumer(name, **consumer or {})
 
-    def add_consumer(self, stream):
+    def add_consumer(self, stream, **settings):
         self.ask(f"CONSUMER.DURABLE.CREATE.{stream}.worker", stream_name=stream,
-                 config={"durable_name": "worker", "ack_policy": "explicit"})
+                 config={"durable_name": "worker", "ack_policy": "explicit", **settings})
+
+    def update(self, name, **settings):
+        self.ask(f"STREAM.UPDATE.{name}", **self.ask(f"STREAM.INFO.{name}")["config"] | settings)
+
+    def account(self, code, *options):
+        """Returns the report's groups of messages by stream, and the whole account."""
+        self.server.stop()
+        done = self.ended(code, "export", self.store, self.night, "--key", KEY, "--json", *options)
+        merge = json.loads(done.stderr)["merge"]
+        return {stream["name"][3:]: {(it["fate"], it["evidence"]): it["messages"]
+                                     for it in stream["groups"]}
+                for stream in merge["streams"]}, merge
 
     def await_count(self, stream, count):
         program.wait_until(lambda: self.ask(f"STREAM.INFO.{stream}")["state"]["messages"] == count,
@@ -71,8 +85,9 @@ class OlderCopyTest(program.ProgramTest):
         """Leaves a server running on the result of `rescue`."""
         self.server.stop()
         inputs = (self.store, self.night, "--key", KEY, *options)
-        out = self.folder / f"out{len(options)}"
-        self.start(f"restored{len(options)}")
+        self.merges += 1
+        out = self.folder / f"out{self.merges}"
+        self.start(f"restored{self.merges}")
         out.mkdir()
         for verb, *more in (["restore", "--to", f"127.0.0.1:{self.server.port}",
                              "--lost-and-found", out / "restore.lost+found"],
@@ -89,21 +104,129 @@ class OlderCopyTest(program.ProgramTest):
         self.start(out.name)
         self.assertEqual(self.served(), wanted)
 
-    def test_ordinary_use_raises_no_alarm_and_nothing_removed_is_written(self):
-        self.create("JOBS", retention="workqueue")
+    def test_ordinary_use_raises_no_alarm_and_the_account_has_every_stream(self):
+        queues = [f"JOBS{number}" for number in range(8)]
+        for name in queues:
+            self.create(name, {"filter_subject": f"{name}.*"}, retention="workqueue")
         self.create("LOG", max_msgs=5)
         self.create("VALUES", max_msgs_per_subject=1)
-        self.create("USERS")
-        for name in ("JOBS", "LOG", "VALUES", "USERS"):
+        for name in (*queues, "LOG", "VALUES"):
             self.publish(f"{name}.old", 8, THIRD_OF_BLOCK)
         self.copy_at_night()
-        self.client.receive("JOBS", "worker", 8)
-        self.await_count("JOBS", 0)
+        for name in queues:
+            self.publish(f"{name}.new", 2)
+            self.client.receive(name, "worker", 10)
+            self.await_count(name, 0)
         self.publish("LOG.new", 4, THIRD_OF_BLOCK)
         self.publish("VALUES.old", 5, THIRD_OF_BLOCK)
-        self.ask("STREAM.MSG.DELETE.USERS", seq=2)
         self.create("NEW")
-        self.assert_merges(0, self.served())
+        self.assert_merges(0, self.served(), says=r"COMPLETE.*JOBS7: 8 messages only in an older")
+        self.assertEqual(self.account(0)[0], {
+            **dict.fromkeys(queues, {("left_out", "acknowledgement"): 8}), "NEW": {},
+            "LOG": {("left_out", "limit"): 4}, "VALUES": {("left_out", "limit"): 1}})
+
+    def test_the_operator_gets_back_even_what_was_rightly_removed(self):
+        self.create("JOBS", retention="workqueue")
+        self.create("EVENTS", retention="interest")
+        self.create("LOG", max_msgs=3)
+        self.create("OTHER", max_msgs=1)
+        old = set().union(*(self.publish(f"{name}.old", 3) for name in ("JOBS", "EVENTS", "LOG")))
+        self.publish("OTHER.old", 1)
+        self.copy_at_night()
+        for name in ("JOBS", "EVENTS"):
+            self.client.receive(name, "worker", 3)
+            self.await_count(name, 0)
+        later = self.publish("LOG.new", 3) | self.publish("OTHER.new", 1)
+        self.assert_merges(1, old | later, *(f"--keep-older-in={name}" for name in
+                                             ("JOBS", "$G/EVENTS", "LOG")),
+                           says="erased .* may be among")
+        self.assertEqual(len(self.client.receive("JOBS", "worker", 3)), 3)
+        self.assertIn("no input has a stream TYPO",
+                      self.ended(64, "export", self.night, "--key", KEY, "--keep-older-in",
+                                 "TYPO").stderr)
+
+    def test_a_setting_that_differs_proves_nothing(self):
+        self.create("COUNT")
+        self.create("AGE", duplicate_window=10**8)
+        self.create("EVENTS", {"filter_subject": "EVENTS.old"}, retention="interest")
+        old = set().union(*(self.publish(f"{name}.old", 4) for name in ("COUNT", "AGE", "EVENTS")))
+        self.copy_at_night()
+        self.update("COUNT", max_msgs=1)
+        self.update("AGE", max_age=10**8)
+        self.await_count("AGE", 0)
+        self.add_consumer("EVENTS", filter_subject="EVENTS.other")
+        later = self.publish("COUNT.new", 1)
+        groups, merge = self.account(1)
+        for name in ("COUNT", "AGE"):
+            self.assertEqual(groups[name], {("kept", "changed_setting"): 4})
+        self.assertEqual([stream["changed_settings"][0] for stream in merge["streams"]],
+                         ["max_age (none, later 100ms)", "max_msgs (none, later 1)",
+                          "the filter of consumer worker (EVENTS.old, later EVENTS.other)"])
+        if groups["EVENTS"]:  # Some releases keep the messages until their next start.
+            self.assertEqual(groups["EVENTS"], {("kept", "changed_setting"): 4})
+        self.assert_merges(1, old | later, "--keep-older",
+                           says="changed max_age from 100ms to none")
+
+    def test_a_filter_does_not_hide_a_purge(self):
+        self.create("JOBS", {"filter_subject": "JOBS.mail"}, retention="workqueue")
+        self.publish("JOBS.mail", 3)
+        self.copy_at_night()
+        self.ask("STREAM.PURGE.JOBS")
+        self.publish("JOBS.mail", 6)
+        self.client.receive("JOBS", "worker", 6)
+        self.await_count("JOBS", 0)
+        self.assertEqual(self.account(1)[0], {"JOBS": {("kept", "none"): 3}})
+
+    def test_one_tombstone_is_named_and_the_printed_command_undoes_it(self):
+        self.create("LOG")
+        old = self.publish("LOG.old", 3)
+        self.copy_at_night()
+        self.ask("STREAM.MSG.DELETE.LOG", seq=2)
+        groups, merge = self.account(1)
+        self.assertEqual(groups, {"LOG": {("left_out", "deletion"): 1}})
+        self.assertNotIn(KEY, merge["command"])
+        words = [KEY if word == "KEY" else word for word in shlex.split(merge["command"])]
+        self.assertEqual(payloads_in(self.ended(1, *words[1:]).stdout), old)
+        both = self.folder / "both"
+        for copy in (self.store, self.night):
+            shutil.copytree(copy, both / copy.name)
+        self.assertIn("1 left out", self.ended(1, "export", both, "--key", KEY).stderr)
+        self.assertEqual(payloads_in(self.ended(0, "export", both, "--key", KEY,
+                                                "--keep-older").stdout), old)
+
+    def test_times_order_the_copies_although_a_stream_has_begun_again(self):
+        self.create("ORDERS")
+        self.create("RETIRED")
+        old = self.publish("ORDERS.old", 8) | self.publish("RETIRED.old", 2)
+        self.copy_at_night()
+        for name in ("ORDERS", "RETIRED"):
+            self.ask(f"STREAM.DELETE.{name}")
+        self.create("ORDERS")
+        self.create("AUDIT")
+        later = self.publish("ORDERS.new", 1) | self.publish("AUDIT.new", 2)
+        self.assertEqual(self.account(1, "--set-aside-older")[0],
+                         {"AUDIT": {}, "ORDERS": {("set_aside", "other_stream"): 8},
+                          "RETIRED": {("set_aside", "none"): 2}})
+        self.assert_merges(1, old | later, "--keep-older", says="added 1 to the sequences")
+
+    def test_a_separate_server_is_no_older_copy(self):
+        self.create("ORDERS")
+        self.create("OWN")
+        self.publish("ORDERS.east", 2)
+        self.server.stop()
+        self.start("west")
+        self.create("ORDERS")
+        self.publish("ORDERS.west", 1)
+        self.server.stop()
+        self.start("live")
+        own = self.publish("OWN.east", 1)
+        self.server.stop()
+        self.start("west")
+        self.publish("ORDERS.west", 9)
+        self.server.stop()
+        done = self.ended(0, "export", self.folder, "--key", KEY, "--set-aside-older")
+        self.assertLessEqual(own, payloads_in(done.stdout))
+        self.assertNotIn("older copy", done.stdout)
 
     def test_purged_messages_return_unless_they_are_set_aside(self):
         self.create("JOBS", retention="workqueue")
@@ -113,7 +236,7 @@ class OlderCopyTest(program.ProgramTest):
         for name in ("JOBS", "LOG"):
             self.ask(f"STREAM.PURGE.{name}")
         later = self.publish("LOG.new", 1)
-        self.assert_merges(1, purged | later, says="Kept 8 messages .* --set-aside-older")
+        self.assert_merges(1, purged | later, says="8 messages: 8 kept.*erased may be among.*--set-aside-older")
         self.assertEqual(len(self.client.receive("JOBS", "worker", 4)), 4)
         self.assert_merges(0, later, "--set-aside-older", saved=purged)
 
@@ -149,8 +272,44 @@ class OlderCopyTest(program.ProgramTest):
         kept, deleted = self.publish("LOG.old", 1), self.publish("JOBS.old", 2)
         self.copy_at_night()
         self.ask("STREAM.DELETE.JOBS")
+        self.assert_merges(1, kept | deleted, "--set-aside-older",
+                           says="no time shows which copy is older")
+        self.server.stop()
+        self.start("live")
+        kept |= self.publish("LOG.new", 1)
         self.assert_merges(1, kept | deleted, says="JOBS: .*only an older copy .* has this stream")
         self.assert_merges(1, kept, "--set-aside-older", saved=deleted, says="has this stream")
+
+    def test_a_backup_does_not_show_that_a_deleted_message_was_not_erased(self):
+        self.create("USERS")
+        self.publish("USERS.old", 3)
+        self.copy_at_night()
+        self.ask("STREAM.MSG.DELETE.USERS", seq=2)
+        self.server.stop()
+        for copy in (self.store, self.night):
+            self.ended(0, "backup", copy, "--key", KEY, "--out", f"{copy}.backup")
+        self.ended(1, "rescue", f"{self.store}.backup", f"{self.night}.backup", "--set-aside-older",
+                   "--out", self.folder / "out")
+        self.assertFalse((self.folder / "out.lost+found").exists())
+
+    def test_rescue_gives_a_consumer_that_was_updated_to_memory_its_position_back(self):
+        self.create("LOG")
+        self.publish("LOG.old", 3)
+        self.client.receive("LOG", "worker", 2)
+        update = self.client.ask(
+            "CONSUMER.DURABLE.CREATE.LOG.worker", stream_name="LOG",
+            config={"durable_name": "worker", "ack_policy": "explicit", "mem_storage": True})
+        if "error" in update:
+            self.skipTest("this release refuses the update")
+        program.wait_until(lambda: self.ask("CONSUMER.INFO.LOG.worker")["num_ack_pending"] == 0,
+                           "the server does not take the acknowledgements")
+        self.server.stop()
+        self.assertIn("mem_storage", self.ended(1, "inspect", self.store, "--key", KEY,
+                                                "--check").stdout)
+        (self.folder / "out").mkdir()
+        self.ended(0, "rescue", self.store, "--key", KEY, "--out", self.folder / "out/target")
+        self.start("out")
+        self.assertEqual(self.client.receive("LOG", "worker", 1)[0][0], 3)
 
     def test_an_empty_block_before_another_one_is_a_loss(self):
         if server_series() < (2, 10):

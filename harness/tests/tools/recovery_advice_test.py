@@ -174,11 +174,13 @@ class RecoveryAdviceTest(program.ProgramTest):
         # Where the release has left tombstones, their messages are named instead of saved.
         self.check_removal("STREAM.PURGE.S", "--set-aside-older", codes=(0, 1), filter="s.b")
 
-    def test_a_merge_leaves_out_what_a_limit_has_removed(self):
-        self.check_removal("STREAM.UPDATE.S", **{**self.config, "max_msgs": 20})
+    def test_a_merge_leaves_out_what_a_new_limit_has_removed_on_request(self):
+        self.check_removal("STREAM.UPDATE.S", "--set-aside-older", codes=(0, 1),
+                           **{**self.config, "max_msgs": 20})
 
-    def test_a_merge_leaves_out_what_a_limit_per_subject_has_removed(self):
-        self.check_removal("STREAM.UPDATE.S", **{**self.config, "max_msgs_per_subject": 2})
+    def test_a_merge_names_what_a_new_limit_per_subject_has_removed(self):
+        self.check_removal("STREAM.UPDATE.S", codes=(1,),
+                           **{**self.config, "max_msgs_per_subject": 2})
 
 
 class RecordedStoreTest(program.ProgramTest):

@@ -186,5 +186,21 @@ class ExitCodeTest(ProgramTest):
             self.ended(answered, "inspect", "--exit-code", *words)
 
 
+class SplitKeyTest(ProgramTest):
+    def test_no_error_quotes_a_word_of_an_unquoted_key(self):
+        out = ("--out", self.folder / "out")
+        for verb, *more in (["export"], ["inspect"], ["audit"], ["rescue", *out], ["backup", *out],
+                            ["reseal", *out], ["restore"], ["rehearse"], ["move"]):
+            for key in (["--key", "first", "secondword"], ["--key=first", "-secondword"],
+                        ["--key", "first", ".", "a/secondword"]):
+                with self.subTest(verb=verb, key=key):
+                    done = self.ended(64, verb, JETSTREAM, *key, *more)
+                    self.assertNotIn("secondword", done.stdout + done.stderr)
+                    self.assertIn("put it in quotes", done.stderr)
+
+    def test_a_store_may_follow_a_key(self):
+        self.ended(0, "export", "--key", JETSTREAM_KEY, JETSTREAM)
+
+
 if __name__ == "__main__":
     unittest.main()

@@ -10,6 +10,7 @@ inline constexpr char kChangedWhileRead[] = "changed-while-read";
 inline constexpr char kConfigurationRefused[] = "configuration-refused";
 inline constexpr char kConsumerAhead[] = "consumer-ahead";
 inline constexpr char kConsumerAheadOfNode[] = "consumer-ahead-of-node";
+inline constexpr char kConsumerInMemory[] = "consumer-in-memory";
 inline constexpr char kCopyAheadOfOrigin[] = "copy-ahead-of-origin";
 inline constexpr char kDamagedBlock[] = "damaged-block";
 inline constexpr char kDamagedJournal[] = "damaged-journal";

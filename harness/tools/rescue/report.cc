@@ -1,7 +1,6 @@
 #include "harness/tools/rescue/report.h"
 
 #include <algorithm>
-#include <functional>
 #include <nlohmann/json.hpp>
 #include <utility>
 
@@ -35,12 +34,7 @@ std::string ProblemsText(const Report& report, const char* label,
                          std::vector<std::string> Rescued::*problems, bool is_verbose) {
   diagnosis::Paragraphs text;
   std::vector<std::string> others;
-  // A brief report must not hide the streams to which messages have returned.
-  std::vector<std::reference_wrapper<const Rescued>> streams(report.streams.begin(),
-                                                             report.streams.end());
-  std::stable_partition(streams.begin(), streams.end(),
-                        [](const Rescued& it) { return it.from_older_copy > 0; });
-  for (const Rescued& stream : streams) {
+  for (const Rescued& stream : report.streams) {
     if ((stream.*problems).empty()) continue;
     if (IsFull(text, is_verbose)) {
       others.push_back(stream.name);
@@ -190,6 +184,8 @@ std::string PrintReport(const Report& report, const std::string& out, bool is_ve
   const char* all = "All data in the store's files was recovered.";
   if (report.records().value_or(RecordAccount()).set_aside > 0)
     all = "Only messages that their stream no longer had were set aside.";
+  if (report.merge.Count(OlderAccount::Fate::kLeftOut) > 0)
+    all = "Only messages that their stream no longer had were left out.";
   if (has_dropped) all = "Only what the selection leaves out is missing.";
   const char* const rest =
       HasLoss(report) ? "Something was lost; see LOST and CHECK below." : "See CHECK below.";
@@ -200,16 +196,9 @@ std::string PrintReport(const Report& report, const std::string& out, bool is_ve
   return text.text() + PrintDetails(report, is_verbose);
 }
 
-std::string OlderMessagesText(uint64_t count) {
-  return "Kept " + Counted(count, "message") +
-         " that only an older copy has. To leave such messages out, add --set-aside-older.";
-}
-
 std::string PrintDetails(const Report& report, bool is_verbose) {
   diagnosis::Paragraphs problems;
-  uint64_t older = 0;
-  for (const Rescued& stream : report.streams) older += stream.from_older_copy;
-  if (older > 0) problems.Add("Answer", OlderMessagesText(older));
+  if (const std::string older = report.merge.Summary(); !older.empty()) problems.Add("", older);
   for (const std::string& doubt : report.to_check) problems.Add("CHECK", doubt);
   const std::string head = std::exchange(problems, {}).text() +
                            ProblemsText(report, "LOST", &Rescued::lost, is_verbose) +
@@ -242,7 +231,8 @@ std::string PrintDetails(const Report& report, bool is_verbose) {
     text.Add("Cluster", "repaired: " + repair + ".");
   for (const std::string& note : report.notes) text.Add("Note", note);
   for (const std::string& next : report.next) text.Add("Next", next);
-  return head + problems.text() + report.judgement.Text(is_verbose) + middle + text.text();
+  return head + problems.text() + report.merge.Text() + report.judgement.Text(is_verbose) + middle +
+         text.text();
 }
 
 std::string ReportJson(const Report& report, const std::string& out) {
@@ -281,6 +271,7 @@ std::string ReportJson(const Report& report, const std::string& out) {
                                {"consumers", std::move(consumers)}});
     if (stream.records) stream.records->AddTo(json["streams"].back());
   }
+  report.merge.AddTo(json);
   json["cluster"] = {{"mended", report.cluster.repaired}, {"to_check", report.cluster.to_check}};
   json["lost_and_found"] = report.lost_and_found.empty() ? Json() : Json(report.lost_and_found);
   json["to_check"] = report.to_check;

@@ -11,6 +11,7 @@
 
 #include "harness/stores/format.h"
 #include "harness/tools/analysis/judgement.h"
+#include "harness/tools/common/older_account.h"
 #include "harness/tools/common/record_account.h"
 
 namespace atrest::rescue {
@@ -32,7 +33,6 @@ struct Rescued {
   uint64_t dropped = 0;  // The messages that the selection has left out.
   std::optional<RecordAccount> records = {};
   bool had_finding = false;  // Something was wrong with it in the input.
-  uint64_t from_older_copy = 0;  // The kept messages that a later copy lacks.
 };
 
 // What concerns the Raft groups of a cluster node rather than one stream.
@@ -62,6 +62,7 @@ struct Report {
   std::string lost_and_found = {};  // The folder, if one was written.
   // The records of the streams that a cluster has deleted, which are not among `streams`.
   std::map<std::string, RecordAccount> deleted_streams = {};
+  MergeAccount merge = {};
 
   uint64_t messages() const;
   // The sum over the streams. It is empty for an SQL store, whose rows are all written or lost.
@@ -70,9 +71,6 @@ struct Report {
   // Nothing is lost, and nothing is a guess.
   bool is_all() const;
 };
-
-// What the answer of a command says if it has kept COUNT messages that a later copy lacks.
-std::string OlderMessagesText(uint64_t count);
 
 // OPENED: how much, by the names of keys. Of what a key may stand for besides, only what was of use
 // is told; and of the key itself then nothing.

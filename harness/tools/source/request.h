@@ -15,6 +15,7 @@
 #include "harness/tools/analysis/analysis.h"
 #include "harness/tools/common/dry_run/server_choice.h"
 #include "harness/tools/common/dry_run/server_limits.h"
+#include "harness/tools/common/older_account.h"
 
 namespace atrest::stores::live {
 class View;
@@ -46,7 +47,7 @@ struct Request {
   std::optional<analysis::Releases> releases = {};
   bool has_same_limits = false;           // The server has already run with its planned limits.
   forecast::LimitsByChannel limits = {};  // If set, they replace the limits in an SQL store.
-  bool sets_older_aside = false;          // A merge leaves out what only an older copy has.
+  rescue::OlderChoice older = {};
 
   Progress progress = {};
   // If it is set, Open takes this view of the stores, so that their servers may be running.

@@ -147,7 +147,9 @@ class ExportRun {
     for (const std::string& path : task_.source.paths) {
       if (!output_.empty()) ATREST_TRY(CheckIsOutside(output_, path));
     }
-    merged_.emplace(StreamChoice{.source = task_.source, .streams = task_.options.channels});
+    merged_.emplace(StreamChoice{.source = task_.source,
+                                 .streams = task_.options.channels,
+                                 .destination = rescue::Destination::kLines});
     if (const Status opened = merged_->Open(); !opened.ok())
       return opened.WithPrefix("the inputs cannot be merged: ");
     if (Ending recovered = merged_->Recover(); !recovered.is_complete()) return recovered;
@@ -194,9 +196,8 @@ class ExportRun {
         request.crc_polynomial};
     ATREST_ASSIGN(store_, OpenMessagesAs(source_, options, analyzed_.releases, question.now_ns));
     if (source_.kind == source::Kind::kJetStream) {
-      ATREST_ASSIGN(
-          store_, exporting::WithMergedReplicas(std::move(store_), source_.name, options, question,
-                                                request.sets_older_aside, ledger_));
+      ATREST_ASSIGN(store_, exporting::WithMergedReplicas(std::move(store_), source_.name, options,
+                                                          question, request.older, ledger_));
     }
     if (!source_.raft_logs.empty()) {
       // This fails unless the whole log could be read.
@@ -249,9 +250,11 @@ class ExportRun {
     return Outcome::kComplete;
   }
 
-  void PrintJson(bool is_complete, const analysis::Findings& findings) const {
+  void PrintJson(bool is_complete, const analysis::Findings& findings,
+                 const rescue::MergeAccount& merge) const {
     nlohmann::ordered_json json = {{"complete", is_complete}, {"written", summary_.written}};
     summary_.records.AddTo(json);
+    merge.AddTo(json);
     json["findings"] = analysis::FindingsJson(findings);
     (output_.empty() ? console_.err : console_.out) << JsonText(json, 2) << "\n";
   }
@@ -275,26 +278,28 @@ class ExportRun {
       findings.push_back(source::ChangedWhileRead(
           "The store is in use, so what was not read may only be a write in progress."));
     }
-    const bool has_all = unread == 0 && links.empty() &&
+    const rescue::MergeAccount merge = ledger_.MergeOf(task_.options.channels);
+    const bool is_read = unread == 0 && links.empty() &&
                          analysis::AnswerAboutFiles(findings) == analysis::Answer::kSafe;
+    const bool has_all = is_read && !merge.HasUnprovenLoss();
     const bool is_empty = has_all && summary_.written == 0;
     const bool is_unknown = source::HasChangedWhileRead(findings) &&
                             analysis::AnswerAboutFiles(findings) == analysis::Answer::kUnknown;
-    const char* const verdict = has_all ? "COMPLETE. " : is_unknown ? "UNKNOWN. " : "INCOMPLETE. ";
+    const char* const verdict = has_all      ? "COMPLETE. "
+                                : is_read    ? "NEEDS CHECKING. "
+                                : is_unknown ? "UNKNOWN. "
+                                             : "INCOMPLETE. ";
     diagnosis::Paragraphs head;
     head.Add("Answer", (is_empty ? "NOTHING. " : verdict) + written_.front());
-    const auto older =
-        summary_.not_served.find(Explain(stores::jetstream::Doubt::kOnlyInOlderCopy));
-    if (older != summary_.not_served.end())
-      head.Add("Answer", rescue::OlderMessagesText(older->second));
+    if (!merge.Summary().empty()) head.Add("Answer", merge.Summary());
     exporting::AddNotExported(summary_, head);
     for (const std::string& link : links) head.Add("NOT READ", link);
     diagnosis::Paragraphs details;
     for (size_t i = 1; i < written_.size(); ++i) details.Add("Output", written_[i]);
     if (task_.has_json_report) {
-      PrintJson(has_all, findings);
+      PrintJson(has_all, findings, merge);
     } else {
-      console_.OnErr().Print(head.text() + analysis::FindingsText(findings, false) +
+      console_.OnErr().Print(head.text() + analysis::FindingsText(findings, false) + merge.Text() +
                              details.text() + ExportStepText(summary_, findings));
     }
     if (is_unknown) return Outcome::kUndecided;

@@ -63,7 +63,8 @@ Status RecoveredSource::Open() {
   for (const source::Source& store : stores_) ATREST_TRY(CheckIsOfJetStream(store));
   request_.question = QuestionAbout(stores_.front(), given);
   request_.for_single_server = true;
-  request_.sets_older_aside = given.sets_older_aside;
+  request_.older = given.older;
+  request_.destination = choice_.destination;
   request_.has_earlier_key = given.keys.size() > 1 && given.node_configs.empty();
   for (const source::Source& store : stores_) request_.names.push_back(store.name);
   ATREST_ASSIGN(request_.configurations,
@@ -144,6 +145,7 @@ Status RecoveredSource::CheckChoice() const {
 void RecoveredSource::KeepChosenStreams() {
   std::erase_if(streams_, [&](const rescue::RecoveredStream& it) { return !IsChosen(it.shown()); });
   std::erase_if(report_.deleted_streams, [&](const auto& it) { return !IsChosen(it.first); });
+  std::erase_if(report_.merge.streams, [&](const auto& it) { return !IsChosen(it.stream); });
   const uint64_t others =
       std::erase_if(report_.streams, [&](const rescue::Rescued& it) { return !IsChosen(it.name); });
   std::erase_if(report_.judgement.carried_over, [&](const analysis::Finding& finding) {

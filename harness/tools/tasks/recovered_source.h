@@ -24,6 +24,7 @@ struct StreamChoice {
   std::vector<std::string> streams = {};
   std::vector<std::string> configurations = {};  // The files of --stream-config.
   selection::MessageSelection selection = {};
+  rescue::Destination destination = rescue::Destination::kStream;
 };
 
 // Reads the files of the option --stream-config.

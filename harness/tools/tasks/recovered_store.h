@@ -38,8 +38,11 @@ class RecoveredStore : public stores::Store {
  private:
   Status Read(const rescue::RecoveredStream& stream, stores::MessageVisitor& visitor) const {
     stores::jetstream::Sequences expiring;
-    for (const rescue::StreamCopy* copy : stream.copies)
+    stores::jetstream::Sequences oversized;
+    for (const rescue::StreamCopy* copy : stream.copies) {
       expiring = expiring.With(copy->contents.expiring);
+      oversized = oversized.With(copy->contents.oversized);
+    }
     using stores::jetstream::Removal;
     const auto rules = stores::jetstream::RulesOf(stream.contents.configuration);
     const int64_t oldest_ns = stream.copies.front()->contents.now_ns - rules.max_age_ns;
@@ -49,6 +52,8 @@ class RecoveredStore : public stores::Store {
       message.stream = stream.shown();
       if (const auto doubt = DoubtAbout(message.sequence, stream.doubts))
         message.why_not_served = Explain(*doubt);
+      if (oversized.Contains(message.sequence))
+        message.why_not_served = Explain(stores::jetstream::Doubt::kTooLarge);
       if (expiring.Contains(message.sequence)) {
         message.why_not_served = "a server removes it at its start, by the rules of its stream";
         // The export of a bucket leaves out these two kinds.

@@ -158,7 +158,7 @@ class FileRescue {
     request.question = QuestionAbout(stores_.front(), given);
     request.cipher = task_.output.cipher ? task_.output.cipher : given.jetstream_cipher;
     request.for_single_server = task_.for_single_server;
-    request.sets_older_aside = given.sets_older_aside;
+    request.older = given.older;
     request.selection = task_.selection;
     for (const std::string& text : task_.rewinds) {
       ATREST_ASSIGN(auto rewind, rescue::ParseRewind(text));

@@ -4,6 +4,8 @@
 #include <iterator>
 #include <utility>
 
+#include "harness/conformance/crosscheck/jetstream/accidents.h"
+
 namespace atrest::crosscheck {
 namespace {
 
@@ -31,7 +33,7 @@ class EndingWriter {
   EndingWriter(const generate::Release& release, const std::string& account, Random& random)
       : release_(release), account_(account), random_(random) {}
 
-  std::vector<scenario::Step> Write(Ending ending) {
+  std::vector<scenario::Step> Write(Ending ending, bool is_cluster) {
     Add(scenario::UseAccount{account_});
     switch (ending) {
       case Ending::kExpiry:
@@ -63,6 +65,9 @@ class EndingWriter {
       case Ending::kDamagedReplicas:
       case Ending::kOlderCopy:
         OutliveCopy(ending);
+        break;
+      case Ending::kAccidents:
+        SufferAccidents(is_cluster ? kEndingNodes : 1);
         break;
       case Ending::kEmptiedStreams:
         EmptyStreams();
@@ -274,8 +279,9 @@ class EndingWriter {
     if (drain == Drain::kLostConsumer) Add(scenario::RemoveConsumer{kBusyStream, kEndingConsumer});
     if (drain >= Drain::kPurge)
       Add(scenario::Purge{kBusyStream, drain == Drain::kPurge ? "" : "busy.b"});
-    if (drain >= Drain::kLostConsumer)
-      steps_.back().label = drain == Drain::kPurgeSubject ? kPartialPurgeLabel : kAccidentLabel;
+    const bool may_be_erasure = drain == Drain::kDelete || drain == Drain::kPurgeSubject;
+    if (drain >= Drain::kDelete)
+      steps_.back().label = may_be_erasure ? kPartialPurgeLabel : kAccidentLabel;
     if (random_.Below(2) == 0) PublishTo("busy.a", 2);
   }
 
@@ -337,6 +343,17 @@ class EndingWriter {
     replicas > 1 ? StopOrKill() : Add(scenario::Stop{});
   }
 
+  void SufferAccidents(uint64_t replicas) {
+    const AccidentSteps drawn = DrawAccidents(replicas, random_);
+    steps_.insert(steps_.end(), drawn.before_copy.begin(), drawn.before_copy.end());
+    steps_.push_back({kOlderCopyLabel, scenario::Stop{}});
+    Add(scenario::Start{});
+    Add(scenario::UseAccount{account_});
+    steps_.insert(steps_.end(), drawn.after_copy.begin(), drawn.after_copy.end());
+    Add(scenario::Wait{kEndingFlushMs});
+    Add(scenario::Stop{});
+  }
+
   const generate::Release& release_;
   const std::string& account_;
   Random& random_;
@@ -347,6 +364,7 @@ class EndingWriter {
 }  // namespace
 
 bool IsPossible(Ending ending, const generate::Release& release, bool is_cluster) {
+  if (ending == Ending::kAccidents) return true;
   const bool needs_cluster = ending == Ending::kStaleNode || ending == Ending::kLaggingNode ||
                              ending == Ending::kDamagedReplicas;
   if (is_cluster != needs_cluster) return false;
@@ -364,8 +382,8 @@ Ending ChooseEnding(const generate::Release& release, bool is_cluster, Random& r
 }
 
 std::vector<scenario::Step> StepsOf(Ending ending, const generate::Release& release,
-                                    const std::string& account, Random& random) {
-  return EndingWriter(release, account, random).Write(ending);
+                                    const std::string& account, bool is_cluster, Random& random) {
+  return EndingWriter(release, account, random).Write(ending, is_cluster);
 }
 
 }  // namespace atrest::crosscheck

@@ -4,6 +4,7 @@
 #include <filesystem>
 #include <utility>
 
+#include "harness/conformance/crosscheck/jetstream/accidents.h"
 #include "harness/conformance/crosscheck/jetstream/backups.h"
 #include "harness/conformance/crosscheck/jetstream/ending.h"
 #include "reference/base/assign.h"
@@ -34,6 +35,11 @@ class MergeCheck {
   Result<Disagreements> Run() {
     Words inputs = trial_.setup.StoresIn(trial_.folder + "/store");
     const Words older = trial_.setup.StoresIn(trial_.folder + "/older");
+    if (HasAccidents(trial_.steps)) {
+      inputs.insert(inputs.end(), older.begin(), older.end());
+      ATREST_TRY(CheckAccidents(inputs));
+      return std::move(found_);
+    }
     if (trial_.setup.nodes != 0) {
       ATREST_TRY(Inspect(inputs, older));
       ATREST_TRY(ExportNodes());
@@ -57,11 +63,44 @@ class MergeCheck {
   }
 
  private:
-  Status ReadOlderCopy() {
+  Result<Served> StartOlderCopy() {
     env::PosixFileSystem files;
     const std::string copy = NewPath();
     ATREST_TRY(env::CopyFolder(files, trial_.folder + "/older", files, copy));
-    ATREST_ASSIGN(lost_, StartOnce(trial_.setup, copy));
+    return StartOnce(trial_.setup, copy);
+  }
+
+  Status CheckAccidents(Words inputs) {
+    ATREST_ASSIGN(const Served older, StartOlderCopy());
+    if (older.streams.empty()) return Status(Code::kIo, "the older copy is not served");
+    const Served taken = TakenByAccidents(trial_.steps, older, trial_.wanted);
+    const auto check_all = [&](const std::string& verb, const Served& served) {
+      Note(verb + " --keep-older", JudgePresence(older, served));
+      Note(verb + " --keep-older", JudgePresence(trial_.wanted, served));
+    };
+    for (const std::string verb : {"rescue", "backup"}) {
+      Rewritten report;
+      ATREST_ASSIGN(const Served served, Serve(verb, inputs, report));
+      Note(verb, JudgeAccidents(taken, report, served));
+      Note(verb, JudgePresence(trial_.wanted, served));
+      std::ranges::reverse(inputs);
+    }
+    inputs.emplace_back("--keep-older");
+    for (const std::string verb : {"rescue", "backup"}) {
+      Rewritten report;
+      ATREST_ASSIGN(const Served served, Serve(verb, inputs, report));
+      check_all(verb, served);
+    }
+    ATREST_ASSIGN(const Served restored,
+                  RestoreAndRead(Command({"restore"}, inputs), single_, NewPath(), call_));
+    check_all("restore", restored);
+    ATREST_ASSIGN(const Exported exported, Export(inputs));
+    check_all("export", AsServed(exported, restored));
+    return {};
+  }
+
+  Status ReadOlderCopy() {
+    ATREST_ASSIGN(lost_, StartOlderCopy());
     std::erase_if(lost_.streams, [](const auto& it) { return !it.first.ends_with(kBusyStream); });
     return lost_.streams.empty() ? Status(Code::kIo, "the older copy is not served") : Status();
   }
@@ -139,20 +178,23 @@ class MergeCheck {
   std::string NewPath() { return trial_.scratch + "/merge-" + std::to_string(++outputs_); }
 
   // Runs `rescue` or `backup`, and returns what a server makes of its output.
-  Result<Served> Write(const std::string& verb, const std::string& what, const Words& inputs) {
+  Result<Served> Serve(const std::string& verb, const Words& inputs, Rewritten& report) {
     const std::string out = NewPath();
-    Rewritten report;
     ATREST_TRY(call_(Command({verb, "--json", "--out", out}, inputs),
                      [&](const Printed& printed) { return AddRewrite(printed, report); }));
     ATREST_TRY(AddSavedMessages(out + ".lost+found", report));
-    ATREST_ASSIGN(Served served, verb == "rescue"
-                                     ? StartOnce(single_, out)
-                                     : RestoreAndRead({"restore", out}, single_, NewPath(), call_));
+    return verb == "rescue" ? StartOnce(single_, out)
+                            : RestoreAndRead({"restore", out}, single_, NewPath(), call_);
+  }
+
+  Result<Served> Write(const std::string& verb, const std::string& what, const Words& inputs) {
+    Rewritten report;
+    ATREST_ASSIGN(Served served, Serve(verb, inputs, report));
     Note(verb + " of " + what, JudgeMerge(trial_.wanted, report, served, lost_));
     const bool has_older = inputs.size() > trial_.setup.nodes;
     if (!has_older || !(trial_.has_accident || trial_.has_partial_purge))
       NoteAlarm(verb + " of " + what, report);
-    if (has_older && trial_.has_partial_purge && report.exit_code == 0 && report.saved.empty())
+    if (has_older && trial_.has_partial_purge && report.exit_code == 0)
       Note(verb, {{Disagreement::Kind::kFalseSafe, "purged messages are dropped unannounced"}});
     return served;
   }

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "harness/conformance/crosscheck/deployment.h"
 #include "harness/conformance/crosscheck/properties.h"
@@ -20,6 +21,7 @@ struct MergeTrial {
   bool is_damaged = false;
   bool has_accident = false;  // See kAccidentLabel.
   bool has_partial_purge = false;
+  std::vector<scenario::Step> steps = {};
 };
 
 // `merged` is what the output of a merge has, and `report` what the command said about it. The

@@ -191,6 +191,21 @@ void ReportBlocks(StreamCase& stream, bool is_locked) {
   }
 }
 
+// A server fails to load the whole block, whether or not the large message was removed since.
+void ReportOversized(StreamCase& stream, const js::BlockScan& block, const std::string& file) {
+  if (block.oversized.empty()) return;
+  const uint64_t count = stream.recovery.served.SharedWith(block.messages).size();
+  if (count == 0) return;
+  stream
+      .Add("record-too-large", Effect::kDeleted, file,
+           "The record of message " + std::to_string(block.oversized.first()) +
+               " exceeds 32 MiB. Releases up to 2.10.27 acknowledge such a message, but no "
+               "release can load it or the rest of its block, and a server may DESTROY them.",
+           Step::kRescue)
+      .messages = count;
+  stream.Lose(count, 1);
+}
+
 // Such a backup needs no block, because the server that restores it creates one.
 bool IsBackupOfUnusedStream(const StreamFacts& facts) {
   return std::ranges::any_of(js::NotesOf(facts.tree).backups, [&](const js::BackupNote& backup) {
@@ -318,6 +333,9 @@ void ReportOtherFiles(StreamCase& stream, bool is_locked) {
 void AddBlockFindings(StreamCase& stream) {
   const bool is_locked = ReportLockedStream(stream);
   ReportBlocks(stream, is_locked);
+  for (const js::BlockScan& block : stream.facts.scan.blocks)
+    ReportOversized(stream, block, FileOfBlock(block.number));
+  ReportOversized(stream, stream.facts.scan.log.block, "");
   ReportSequences(stream);
   ReportMissingBlockIndexes(stream);
   ReportOtherFiles(stream, is_locked);

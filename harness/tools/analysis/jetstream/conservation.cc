@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <set>
 
 #include "harness/nats/settings.h"
 #include "harness/stores/jetstream/stream_rules.h"
@@ -103,19 +102,27 @@ class Hearing {
   Ruling Run() {
     const Sequences spread = SpreadGaps();
     for (const Statement& it : statements_) {
-      if (holder_.is_among_older_copies && it.standing != Standing::kUnrelated)
-        Remove(it, Proof::kTombstone, contents_.held.SharedWith(it.witness->contents->erased));
       if (it.standing < Standing::kLater)
         Admit(it, it.says.recorded.Without(spread.With(it.witness->abandoned)), false);
     }
-    for (const Statement& it : statements_) {
+    for (Statement& it : statements_) {
       if (it.standing > Standing::kLater) continue;
       Sequences open = it.says.recorded.All().With(it.says.Absent());
       if (it.witness->log != nullptr) open = open.With(it.says.unreadable);
-      const Proofs proofs =
-          ProofsByRules(open.Without(ruling_.removed.All()), holder_, *it.witness);
-      it.standing == Standing::kLater ? AdmitOfLaterCopy(it, proofs, spread)
-                                      : Admit(it, proofs, true);
+      it.by_rules = ProofsByRules(open.Without(ruling_.removed.All()), holder_, *it.witness);
+      if (it.standing != Standing::kLater) {
+        Admit(it, it.by_rules, true);
+        continue;
+      }
+      for (const Proof proof : {Proof::kAcknowledgement, Proof::kLimit, Proof::kReplacement})
+        Remove(it, proof, it.by_rules.By(proof));
+    }
+    const Sequences proven = ruling_.removed.All();
+    for (const Statement& it : statements_) {
+      if (holder_.is_among_older_copies && it.standing != Standing::kUnrelated)
+        LeaveOutUnproven(it,
+                         contents_.held.SharedWith(it.witness->contents->erased).Without(proven));
+      if (it.standing == Standing::kLater) AdmitDeletions(it, proven.With(spread));
     }
     if (!holder_.is_among_older_copies)
       ruling_.removed.Add(Proof::kPurge, PurgedOnMajority().Without(spread));
@@ -130,6 +137,7 @@ class Hearing {
     const Witness* witness = nullptr;
     Standing standing = Standing::kUnrelated;
     Testimony says = {};
+    Proofs by_rules = {};
   };
 
   // A replica that catches up from one with a gap deletes the same messages, and records that like
@@ -177,7 +185,9 @@ class Hearing {
         ruling_.removed.Add(proof, messages);
       } else {
         ruling_.removed.Add(proof, messages.SharedWith(conceded_));
-        if (!is_by_rules) ruling_.removed.Add(proof, ConsumedIn(*it.witness, messages));
+        // A level replica may be a later copy whose consumers were changed.
+        if (!is_by_rules && (!holder_.is_among_older_copies || it.standing == Standing::kBehind))
+          ruling_.removed.Add(proof, ConsumedIn(*it.witness, messages));
       }
     }
   }
@@ -189,57 +199,49 @@ class Hearing {
     removed_later_ = removed_later_.With(messages);
   }
 
+  void LeaveOutUnproven(const Statement& it, const Sequences& messages) {
+    Remove(it, Proof::kTombstone, messages);
+    ruling_.may_be_erased = ruling_.may_be_erased.With(messages);
+  }
+
   // Returns the messages whose intact records show that nobody has erased them. In an encrypted
-  // store, an erasure leaves the record, and cannot be told from any other deletion.
-  static Sequences UnerasedIn(const Witness& witness) {
-    const bool is_encrypted = witness.files->meta.key || !witness.files->block_keys.empty();
-    return is_encrypted ? Sequences() : witness.contents->recorded;
+  // store an erasure leaves the record, and so it does in a backup or a decrypted copy of one.
+  Sequences UnerasedIn(const Witness& witness) const {
+    const auto is_encrypted = [](const Witness& it) {
+      return it.files->meta.key || !it.files->block_keys.empty();
+    };
+    return witness.is_backup || is_encrypted(witness) || is_encrypted(holder_)
+               ? Sequences()
+               : witness.contents->recorded;
   }
 
-  // Returns the recorded removals that a purge explains better than deletions do. Since 2.10, each
-  // deletion has a tombstone. A purge may have them too, and then shows by leaving nothing.
-  Sequences RecordedPurge(const Statement& it) const {
+  // Returns the messages whose removal is recorded as a deletion would be. Since 2.10, a deletion
+  // of the first message has a tombstone.
+  static Sequences DeletedIn(const Statement& it) {
     const StreamContents& later = *it.witness->contents;
-    const js::StreamRules rules = js::RulesOf(it.witness->files->meta.json);
-    if (rules.retention != js::Retention::kLimits) return {};
-    const bool is_emptied = contents_.held.Without(ruling_.removed.All()).size() > 1 &&
-                            contents_.held.SharedWith(later.held).empty();
-    Sequences purged = is_emptied ? UnerasedIn(*it.witness) : Sequences();
-    if (later.has_block_indexes || rules.max_messages_per_subject > 0) return purged;
-    return purged.With(it.says.recorded.By(Proof::kIndex).Within({0, later.held.first() - 1}));
+    const Proofs& recorded = it.says.recorded;
+    Sequences purged = it.by_rules.By(Proof::kPurge).With(recorded.By(Proof::kPurge));
+    if (!later.has_block_indexes)
+      purged = purged.With(recorded.By(Proof::kIndex).Within({0, later.held.first() - 1}));
+    return recorded.All().With(it.by_rules.By(Proof::kRaftEntry)).Without(purged);
   }
 
-  // A partial purge takes the oldest messages of each subject that it concerns.
-  void NotePossiblePurge(const Statement& it, const Sequences& deleted) {
-    constexpr uint64_t kTellingCount = 10;
-    if (deleted.size() < kTellingCount) return;
-    Sequences oldest;
-    std::set<std::string> surviving;
-    holder_.read([&](const stores::FoundMessage& message) {
-      if (message.sequence > deleted.last()) return;
-      if (it.witness->contents->held.Contains(message.sequence)) surviving.insert(message.subject);
-      if (deleted.Contains(message.sequence) && !surviving.contains(message.subject))
-        oldest.Add(message.sequence);
-    });
-    if (oldest.size() >= kTellingCount)
-      ruling_.possibly_purged = ruling_.possibly_purged.With(oldest);
-  }
-
-  // The policy for older copies: only a message's own removal counts, or a limit that has certainly
-  // applied. A tombstone may also come from a partial purge, so its message is saved if it is
-  // certain that nobody has erased it.
-  void AdmitOfLaterCopy(const Statement& it, const Proofs& by_rules, const Sequences& spread) {
-    const Sequences purged = by_rules.By(Proof::kPurge);
-    for (const auto& [proof, messages] : by_rules.Without(purged)) Remove(it, proof, messages);
-    const Sequences unproven = purged.With(it.says.recorded.By(Proof::kPurge))
-                                   .With(RecordedPurge(it))
-                                   .With(it.witness->abandoned)
-                                   .With(spread);
-    const Proofs deleted = it.says.recorded.Without(unproven);
-    const Proofs unsaved = deleted.Without(UnerasedIn(*it.witness));
-    NotePossiblePurge(it, unsaved.All().Without(ruling_.removed.All()));
-    for (const auto& [proof, messages] : unsaved) Remove(it, proof, messages);
-    removed_later_ = removed_later_.With(deleted.All());
+  // A deletion, an erasure and a partial purge all leave the same records, which do not show
+  // whether anybody wanted them. Their messages are saved if it is certain that nobody has erased
+  // them. They stay in the stream if a changed setting accounts for their removal.
+  void AdmitDeletions(const Statement& it, const Sequences& settled) {
+    const Sequences lacking =
+        it.says.recorded.All().With(it.says.Absent()).With(it.by_rules.All()).Without(settled);
+    const Sequences changed = RemovedByChangedSettings(lacking, holder_, *it.witness)
+                                  .With(lacking.SharedWith(it.witness->abandoned));
+    ruling_.by_changed_setting = ruling_.by_changed_setting.With(changed);
+    const Sequences deleted = DeletedIn(it).Without(settled);
+    const Sequences unerased = UnerasedIn(*it.witness);
+    // The compaction of a block leaves only a hole where a deleted message was.
+    ruling_.may_be_erased = ruling_.may_be_erased.With(
+        deleted.With(it.says.skipped).Without(settled).Without(unerased));
+    LeaveOutUnproven(it, deleted.Without(changed).Without(unerased));
+    removed_later_ = removed_later_.With(deleted.Without(changed));
     if (contents_.doubts.contains(Doubt::kRemoved))
       Remove(it, Proof::kIndex,
              contents_.doubts.at(Doubt::kRemoved).Without(it.witness->contents->held));
@@ -374,11 +376,11 @@ Ruling RuleOnCopies(const std::vector<Witness>& copies) {
     unchallenged = unchallenged.With(left.Without(AllIn(own.doubts)));
     for (const auto& [proof, messages] : own.removed) all.removed.Add(proof, messages);
     for (const auto& [doubt, messages] : own.doubts) AddDoubt(doubt, messages, all.doubts);
-    all.possibly_purged = all.possibly_purged.With(own.possibly_purged);
+    all.may_be_erased = all.may_be_erased.With(own.may_be_erased);
+    all.by_changed_setting = all.by_changed_setting.With(own.by_changed_setting);
     all.divided = all.divided.With(own.divided);
   }
   all.removed = all.removed.Without(unproven);
-  all.possibly_purged = all.possibly_purged.Without(unproven);
   Sequences& removed = all.doubts[Doubt::kRemovedInOtherCopy];
   removed = removed.Without(all.doubts[Doubt::kOnlyInOlderCopy]);
   all.doubts = DoubtsAbout(unproven.Without(unchallenged), all.doubts);

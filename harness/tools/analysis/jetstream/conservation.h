@@ -1,8 +1,9 @@
 // The rule of conservation: a message that one copy of a stream holds belongs to the stream until
 // there is a proof of its removal (harness/stores/proof.h). No other code decides between copies.
-// inspect reports the ruling, and the copying commands apply it (copies/jetstream/accounting.h).
+// inspect reports the ruling, and the copying commands apply it (copies/jetstream/settlement.h).
 // Between replicas, a purge is a proof if removals continue on both sides of the gap, or if most
-// replicas show it. Against an older copy it is none, because it may be the accident.
+// replicas show it. Against an older copy, only an acknowledgement, a replacement or a limit that
+// both copies have is a proof, because any other removal may be the accident.
 // Ownership: all is borrowed. Threads: pure functions.
 #pragma once
 
@@ -18,10 +19,13 @@
 namespace atrest::analysis::jetstream {
 
 struct Ruling {
-  // These were removed on purpose, and are not saved.
+  // These are left out, and are not saved.
   Proofs removed = {};
-  // Those among them whose tombstones may come from a purge. They may also have been erased.
-  stores::jetstream::Sequences possibly_purged = {};
+  // A later copy has a trace of their deletion, but no proof. Clients may have erased them, so they
+  // must not be saved. Those among `removed` are left out for that reason alone.
+  stores::jetstream::Sequences may_be_erased = {};
+  // A later copy lacks them, and has a setting that would have removed them. They are in doubt.
+  stores::jetstream::Sequences by_changed_setting = {};
   // About the other messages that some copy counts as removed or doubts, with one doubt for each.
   stores::jetstream::Doubts doubts = {};
   // The messages that a replica holds, and that another one has dropped without a proof.

@@ -3,6 +3,7 @@
 #include <string>
 #include <utility>
 
+#include "harness/stores/jetstream/source_notes.h"
 #include "harness/tools/analysis/finding_ids.h"
 #include "harness/tools/analysis/jetstream/stream_case.h"
 
@@ -31,6 +32,7 @@ class ConsumerCheck {
     if (!CheckFiles() || !CheckKey() || !CheckConfiguration()) return;
     if (CheckState()) CheckPosition();
     if (stream_.is_loaded) CheckAcceptance();
+    CheckStorage();
   }
 
  private:
@@ -247,6 +249,33 @@ class ConsumerCheck {
     }
   }
 
+  // A consumer that is created in memory has no files. Up to 2.12 an update can set mem_storage,
+  // and the consumer then goes on writing a state file that no start reads.
+  void CheckStorage() {
+    if (!settings_.is_in_memory || HasMessageArchive()) return;
+    const uint64_t position = consumer_.state ? consumer_.state->delivered.stream : 0;
+    const uint64_t pending = consumer_.state ? consumer_.state->pending.size() : 0;
+    const js::Sequences& served = stream_.recovery.served;
+    const uint64_t passed = served.Within({0, position}).size();
+    const bool is_harmless = settings_.delivers_all ? passed <= pending : served.empty();
+    // In a cluster, another replica or the consumer's Raft log may supply the position.
+    const Effect effect =
+        facts_.surroundings.is_in_cluster ? Effect::kUnpredictable : Effect::kServedWrongly;
+    Report(ids::kConsumerInMemory, is_harmless ? Effect::kHarmless : effect, "meta.inf",
+           std::string("An update has given the consumer mem_storage, so a server ignores its "
+                       "state file and starts it from its deliver policy. ") +
+               (is_harmless ? "At present, that repeats and skips nothing."
+                            : "It then repeats acknowledged messages, or skips waiting ones."),
+           is_harmless ? Step::kNone : Step::kRescue);
+  }
+
+  // Such a backup has the positions of the consumers in memory too, and a server restores them.
+  bool HasMessageArchive() const {
+    return std::ranges::any_of(js::NotesOf(facts_.tree).backups, [&](const js::BackupNote& it) {
+      return it.folder == facts_.folder.path && it.has_message_archive;
+    });
+  }
+
   // The limit or rule that the consumer violates, as a clause; empty if there is none.
   std::string Violation() const {
     const auto exceeds = [](int64_t value, int64_t limit) { return limit > 0 && value > limit; };
@@ -320,7 +349,8 @@ class ConsumerCheck {
 void CheckInterest(StreamCase& stream) {
   const auto may_drop_consumer = [](const Finding& finding) {
     return !finding.consumer.empty() && finding.messages == 0 && !IsSafe(finding.effect) &&
-           finding.effect != Effect::kServedWrongly && finding.effect != Effect::kNoStart;
+           finding.id != ids::kConsumerInMemory && finding.effect != Effect::kServedWrongly &&
+           finding.effect != Effect::kNoStart;
   };
   if (stream.facts.scan.rules.retention != js::Retention::kInterest || !stream.is_loaded ||
       stream.recovery.served.empty() || std::ranges::none_of(stream.findings, may_drop_consumer)) {

@@ -16,18 +16,59 @@ namespace js = stores::jetstream;
 
 namespace {
 
-// A stream that has begun again has other messages under the same sequences.
-js::Sequences SameMessages(const Witness& a, const Witness& b) {
-  js::Sequences shared = a.contents->held.SharedWith(b.contents->held);
-  if (shared.empty()) return shared;
-  const auto time_in = [&](const Witness& copy) {
-    int64_t time_ns = 0;
+// Returns those of MESSAGES, which both copies hold, that differ between them. A stream that has
+// begun again has other messages under the same sequences.
+js::Sequences DifferingMessages(const Witness& a, const Witness& b, const js::Sequences& messages) {
+  if (messages.empty()) return {};
+  const auto digests_in = [&](const Witness& copy, const auto& take) {
     copy.read([&](const stores::FoundMessage& message) {
-      if (message.sequence == shared.first()) time_ns = message.timestamp_ns;
+      if (messages.Contains(message.sequence))
+        take(message.sequence, static_cast<uint32_t>(js::QuickDigest(message)));
     });
-    return time_ns;
   };
-  return time_in(a) == time_in(b) ? shared : js::Sequences();
+  std::vector<uint32_t> digests;
+  digests_in(a, [&](uint64_t, uint32_t digest) { digests.push_back(digest); });
+  js::Sequences differing;
+  size_t next = 0;
+  digests_in(b, [&](uint64_t sequence, uint32_t digest) {
+    if (next >= digests.size() || digests[next++] != digest) differing.Add(sequence);
+  });
+  return differing;
+}
+
+js::Sequences SameMessages(const Witness& a, const Witness& b) {
+  const js::Sequences shared = a.contents->held.SharedWith(b.contents->held);
+  return shared.Without(DifferingMessages(a, b, shared));
+}
+
+// A new leader replaces the entries of a log that were never committed.
+js::Sequences CommittedIn(const Witness& copy) {
+  if (copy.log == nullptr) return copy.contents->held;
+  return copy.contents->held.Within(
+      {0, std::max(copy.log->stored_last.sequence, copy.log->committed_last)});
+}
+
+// DIGESTS has an element for each of COPIES. A copy that has lost its place to other peers has a
+// finding of its own.
+js::Sequences ConflictsAmong(const std::vector<Witness>& copies,
+                             const std::vector<uint64_t>& digests) {
+  js::Sequences conflicts;
+  std::vector<size_t> distinct;
+  for (size_t i = 0; i < copies.size(); ++i) {
+    const Witness& copy = copies[i];
+    if (std::ranges::any_of(distinct, [&](size_t it) { return digests[it] == digests[i]; }))
+      continue;
+    for (const size_t earlier : distinct) {
+      const Witness& other = copies[earlier];
+      if (copy.assignment != nullptr && other.assignment != nullptr &&
+          ShareNoPeer(*copy.assignment, *other.assignment))
+        continue;
+      conflicts = conflicts.With(
+          DifferingMessages(copy, other, CommittedIn(copy).SharedWith(CommittedIn(other))));
+    }
+    distinct.push_back(i);
+  }
+  return conflicts;
 }
 
 // Judges COPY, one of COPIES, by the peers that the newest metadata gives its stream. No file has
@@ -95,6 +136,16 @@ Finding DividedReplicas(const std::string& name, const js::Sequences& messages) 
   return finding;
 }
 
+Finding ConflictingReplicas(const std::string& name, const js::Sequences& messages) {
+  Finding finding{"replicas-conflict", Effect::kServedWrongly, name};
+  finding.messages = messages.size();
+  finding.cause = "The replicas have different messages under the sequences from " +
+                  std::to_string(messages.first()) + " to " + std::to_string(messages.last()) +
+                  ", as when a node has missed that the stream was deleted and created again. A "
+                  "cluster does not repair that, so what clients get depends on which node leads.";
+  return finding;
+}
+
 void NoteDeletedCopy(const js::StreamFolder& folder, Finding finding, Analysis& analysis) {
   finding.stream = folder.shown;
   finding.folder = folder.path;
@@ -124,6 +175,8 @@ void ReplicaComparison::Add(const stores::StoreToRead& store, const js::ClusterN
       &store, nodes.NodeOf(folder), folder, {}, ExamineContents(folder, files, scan, std::nullopt)};
   if (scan.log.tail.group != nullptr)
     copy.contents = WithLogApplied(std::move(copy.contents), files, scan);
+  copy.digest = scan.log.block.digest;
+  for (const js::BlockScan& block : scan.blocks) copy.digest += block.digest;
   copy.files.meta = files.meta;
   copy.files.consumers = files.consumers;
   const std::lock_guard lock(mutex_);
@@ -172,6 +225,7 @@ void ReplicaComparison::Report(const Commands& commands, Analysis& analysis) con
   for (const auto& [name, copies] : streams_) {
     std::vector<Witness> listed;
     std::vector<const js::StreamFolder*> folders;
+    std::vector<uint64_t> digests;
     for (const auto& [path, copy] : copies) {
       Witness witness = WitnessOf(name, copy);
       if (newest != nullptr && witness.assignment != nullptr) {
@@ -181,7 +235,10 @@ void ReplicaComparison::Report(const Commands& commands, Analysis& analysis) con
       }
       listed.push_back(std::move(witness));
       folders.push_back(&copy.folder);
+      digests.push_back(copy.digest);
     }
+    if (const js::Sequences conflicts = ConflictsAmong(listed, digests); !conflicts.empty())
+      analysis.findings.push_back(ConflictingReplicas(name, conflicts));
     const Ruling ruling = RuleOnCopies(listed);
     if (!ruling.divided.empty()) analysis.findings.push_back(DividedReplicas(name, ruling.divided));
     for (size_t i = 0; newest != nullptr && i < listed.size(); ++i) {

@@ -1,7 +1,7 @@
 // Judges a cluster as a whole. It collects the streams of several nodes, and reports replicas that
 // have diverged and copies that the newest metadata makes a node delete. No single node shows that.
-// Memory: a few bits for each message. Ownership: the stores and the nodes are borrowed.
-// Threads: several may call Add at once.
+// Memory: a few bits for each message, and four bytes while two replicas are compared.
+// Ownership: the stores and the nodes are borrowed. Threads: several may call Add at once.
 #pragma once
 
 #include <map>
@@ -33,6 +33,7 @@ class ReplicaComparison {
     stores::jetstream::StreamFolder folder = {};
     stores::jetstream::StreamFiles files = {};  // Only the configuration and the consumers.
     StreamContents contents = {};
+    uint64_t digest = 0;  // Of all records. Replicas with the same one need no comparison.
   };
 
   static Witness WitnessOf(const std::string& name, const Copy& copy);

@@ -117,6 +117,7 @@ StoredSettings ConsumerSettingsOf(const std::string& text) {
   settings.max_ack_pending = consumer.max_ack_pending();
   settings.inactive_threshold_ns = consumer.inactive_threshold_ns();
   settings.is_internal = nats::FlagOf(json, "direct") || nats::FlagOf(json, "sourcing");
+  settings.is_in_memory = nats::FlagOf(json, "mem_storage");
   settings.is_filtered = !consumer.filters().empty();
   settings.acknowledges_each = consumer.ack_policy() == nats::AckPolicy::kExplicit;
   settings.acknowledges_by_flow_control = consumer.ack_policy() == nats::AckPolicy::kFlowControl;

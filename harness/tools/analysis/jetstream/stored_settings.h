@@ -21,13 +21,13 @@ struct StoredSettings {
   std::map<std::string, Release> used_members =
       {};                           // Those since 2.11 that are set, with their first releases.
   std::string unknown_member = {};  // One that no release knows.
+  bool is_in_memory = false;
   // For a stream, these two are the limits on its consumers.
   int64_t max_ack_pending = 0;
   int64_t inactive_threshold_ns = 0;
 
   // Of a stream.
   std::vector<std::string> subjects = {};
-  bool is_in_memory = false;
   bool has_template = false;
   int64_t replicas = 1;
   int64_t max_bytes = 0;

@@ -243,6 +243,7 @@ StreamContents ExamineContents(const stores::jetstream::StreamFolder& folder,
   for (const BlockScan& block : scan.blocks) {
     recorded.push_back(&block.messages);
     removed.push_back(&block.erased);
+    if (!block.oversized.empty()) contents.oversized = contents.oversized.With(block.oversized);
     contents.repeats += block.duplicates + block.out_of_order;
     contents.has_compressed_blocks = contents.has_compressed_blocks || block.is_compressed;
   }
@@ -287,6 +288,7 @@ StreamContents WithLogApplied(StreamContents stored, const StreamFiles& files,
   const Sequences stored_held = stored.held;
   StreamContents contents = std::move(stored);
   contents.recorded = contents.recorded.With(scan.log.block.messages);
+  contents.oversized = contents.oversized.With(scan.log.block.oversized);
   const Recovery recovery = FindHeld(files, scan, LogUse::kAll, contents);
   // A single server would deliver these jobs to a new consumer.
   const auto done = recovery.removed.find(stores::jetstream::Removal::kAcknowledged);

@@ -47,8 +47,9 @@ struct StreamContents {
   Sequences removed = {};  // The other sequences that have a record of any kind.
   // Those among `removed` that only the positions of this copy's consumers remove.
   Sequences acknowledged = {};
-  Sequences erased = {};   // A client has had their plaintext records overwritten.
-  Sequences missing = {};  // An index lists them, and no block has them.
+  Sequences erased = {};     // A client has had their plaintext records overwritten.
+  Sequences oversized = {};  // No server can load their records.
+  Sequences missing = {};    // An index lists them, and no block has them.
   // The sequences that damaged or locked blocks may have held. An unknown start is 0.
   std::vector<Range> unreadable = {};
   std::vector<Range> unexplained = {};  // Gaps that a purge or a lost block can have left.

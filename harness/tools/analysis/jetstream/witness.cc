@@ -30,14 +30,41 @@ std::optional<std::string> ChunksOfObject(const FoundMessage& message) {
          nats::TextOf(object, "nuid");
 }
 
+bool DeletesKey(const FoundMessage& message) {
+  const std::string_view operation = nats::HeaderValue(message.header, "KV-Operation");
+  return operation == "DEL" || operation == "PURGE";
+}
+
+// Returns the rules of WITNESS. Among older copies, a setting that HOLDER lacks may be the very
+// accident, so it is replaced by one that removes nothing.
+js::StreamRules BindingRules(const Witness& holder, const Witness& witness) {
+  js::StreamRules rules = js::RulesOf(witness.files->meta.json);
+  if (!witness.is_among_older_copies) return rules;
+  const js::StreamRules other = js::RulesOf(holder.files->meta.json);
+  const auto share = [&]<typename T>(T js::StreamRules::*setting, T harmless) {
+    if (rules.*setting != other.*setting) rules.*setting = harmless;
+  };
+  share(&js::StreamRules::max_messages, uint64_t{0});
+  share(&js::StreamRules::max_bytes, uint64_t{0});
+  share(&js::StreamRules::max_messages_per_subject, uint64_t{0});
+  share(&js::StreamRules::max_age_ns, int64_t{0});
+  share(&js::StreamRules::retention, js::Retention::kLimits);
+  share(&js::StreamRules::discards_new, true);
+  share(&js::StreamRules::discards_new_per_subject, true);
+  share(&js::StreamRules::allows_ttl, false);
+  share(&js::StreamRules::allows_rollup, false);
+  return rules;
+}
+
 // The rules of a stream, applied to what one of its copies holds. A limit has certainly removed a
 // message if the newer ones that the copy still has leave no room for it.
 class RemovalRules {
  public:
-  RemovalRules(const js::Sequences& messages, const Witness& holder, const Witness& witness)
+  RemovalRules(const js::Sequences& messages, const Witness& holder, const Witness& witness,
+               const js::StreamRules& rules)
       : witness_(witness),
         contents_(*witness.contents),
-        rules_(js::RulesOf(witness.files->meta.json)),
+        rules_(rules),
         acknowledgements_(witness.files->consumers),
         present_(contents_.held.With(contents_.missing)),
         is_full_(rules_.max_messages > 0 && present_.size() >= rules_.max_messages) {
@@ -57,38 +84,59 @@ class RemovalRules {
       }
       if (!messages.Contains(message.sequence)) return;
       if (replaces) subjects_.try_emplace(message.subject);
+      if (replaces && witness.read_records) NoteRecord(message, false);
       if (message.sequence + 1 == present_.first()) newest = RecordBytesOf(message);
       if (IsOldest(message)) largest = std::max(largest, RecordBytesOf(message));
     });
     witness.read([&](const FoundMessage& message) { Count(message); });
+    if (replaces && witness.read_records)
+      witness.read_records([&](const FoundMessage& message) { NoteRecord(message, true); });
     // The message that no longer fitted may be in neither copy.
     const uint64_t needed = bytes_ + (newest != 0 ? newest : largest);
     is_full_ = is_full_ || (rules_.max_bytes > 0 && needed > rules_.max_bytes);
   }
 
   std::optional<Proof> ProofOf(const FoundMessage& message, bool trusts_consumers) const {
+    const bool is_strict = witness_.is_among_older_copies;
     const bool is_logged = IsLogged(message);
-    const bool is_purged = is_logged && witness_.is_among_older_copies &&
-                           !witness_.log->removals.Deletes(message.sequence) &&
-                           !witness_.log->uncommitted_removals.Deletes(message.sequence);
-    // A cluster also logs what it removes for want of a consumer.
-    if (!witness_.abandoned.Contains(message.sequence)) {
-      if (is_logged && !is_purged) return Proof::kRaftEntry;
-      if (trusts_consumers && IsConsumed(message)) return Proof::kAcknowledgement;
-    }
+    if (is_logged && !is_strict) return Proof::kRaftEntry;
+    if (message.timestamp_ns < witness_.recreated_ns) return std::nullopt;
+    // That no consumer wants a message which an older copy has kept shows only a change.
+    if (trusts_consumers && !witness_.abandoned.Contains(message.sequence) &&
+        (IsAcknowledged(message) || (!is_strict && IsUnwanted(message))))
+      return Proof::kAcknowledgement;
+    if (const auto proof = ProofByLimits(message)) return proof;
+    if (!is_logged) return std::nullopt;
+    const bool is_deleted = witness_.log->removals.Deletes(message.sequence) ||
+                            witness_.log->uncommitted_removals.Deletes(message.sequence);
+    return is_deleted ? Proof::kRaftEntry : Proof::kPurge;
+  }
+
+  std::optional<Proof> ProofByLimits(const FoundMessage& message) const {
     if (IsOfReplacedObject(message)) return Proof::kReplacement;
     if (const auto found = subjects_.find(message.subject); found != subjects_.end()) {
       const Subject& subject = found->second;
       if (rules_.allows_rollup && message.sequence < std::max(last_rollup_, subject.last_rollup))
         return Proof::kReplacement;
-      const uint64_t limit = rules_.max_messages_per_subject;
-      if (limit > 0 && !rules_.discards_new_per_subject && subject.messages >= limit &&
-          message.sequence < subject.first)
+      const uint64_t limit = rules_.discards_new_per_subject ? 0 : rules_.max_messages_per_subject;
+      if (limit > 0 && subject.messages >= limit && message.sequence < subject.first)
         return Proof::kLimit;
+      if (limit == 1 && message.sequence < subject.last_record) return Proof::kLimit;
+      if (message.sequence <= subject.last_marker) return Proof::kReplacement;
     }
     const bool is_evicted = is_full_ && !rules_.discards_new && IsOldest(message);
-    if (is_evicted || HasExpired(message)) return Proof::kLimit;
-    return is_purged ? std::optional(Proof::kPurge) : std::nullopt;
+    return is_evicted || HasExpired(message) ? std::optional(Proof::kLimit) : std::nullopt;
+  }
+
+  bool IsAcknowledged(const FoundMessage& message) const {
+    return ReliesOnConsumers() &&
+           acknowledgements_.Of(message.sequence, message.subject) != js::Acknowledged::kNo;
+  }
+
+  bool IsUnwanted(const FoundMessage& message) const {
+    const auto matches = [&](const auto& it) { return nats::FilterMatches(it, message.subject); };
+    return ReliesOnConsumers() && rules_.retention == js::Retention::kInterest &&
+           contents_.CountsAsRemoved(message.sequence) && std::ranges::none_of(filters_, matches);
   }
 
  private:
@@ -96,17 +144,32 @@ class RemovalRules {
     uint64_t messages = 0;
     uint64_t first = 0;
     uint64_t last_rollup = 0;
+    // These two include removed messages. The compaction of a bucket purges a deleted key together
+    // with the marker of its deletion.
+    uint64_t last_record = 0;
+    uint64_t last_marker = 0;
   };
 
   void Count(const FoundMessage& message) {
     bytes_ += RecordBytesOf(message);
     if (const auto chunks = ChunksOfObject(message)) objects_.erase(*chunks);
-    const std::string rollup = ToLower(nats::HeaderValue(message.header, "Nats-Rollup"));
-    if (rollup == "all") last_rollup_ = message.sequence;
+    NoteRecord(message, true);
+    const auto found = subjects_.find(message.subject);
+    if (found != subjects_.end() && found->second.messages++ == 0)
+      found->second.first = message.sequence;
+  }
+
+  void NoteRecord(const FoundMessage& message, bool is_of_witness) {
+    const auto raise = [&](uint64_t& last) { last = std::max(last, message.sequence); };
+    const std::string rollup =
+        is_of_witness ? ToLower(nats::HeaderValue(message.header, "Nats-Rollup")) : "";
+    if (rollup == "all") raise(last_rollup_);
     const auto found = subjects_.find(message.subject);
     if (found == subjects_.end()) return;
-    if (found->second.messages++ == 0) found->second.first = message.sequence;
-    if (rollup == "sub") found->second.last_rollup = message.sequence;
+    if (rollup == "sub") raise(found->second.last_rollup);
+    if (is_of_witness) raise(found->second.last_record);
+    if (witness_.is_among_older_copies && rules_.is_bucket && DeletesKey(message))
+      raise(found->second.last_marker);
   }
 
   // A client that replaces or deletes an object rolls up its description, and purges its chunks.
@@ -132,15 +195,9 @@ class RemovalRules {
            });
   }
 
-  bool IsConsumed(const FoundMessage& message) const {
-    if (rules_.retention == js::Retention::kLimits || witness_.is_misled ||
-        !witness_.has_all_consumers)
-      return false;
-    if (acknowledgements_.Of(message.sequence, message.subject) != js::Acknowledged::kNo)
-      return true;
-    const auto matches = [&](const auto& it) { return nats::FilterMatches(it, message.subject); };
-    return rules_.retention == js::Retention::kInterest &&
-           contents_.CountsAsRemoved(message.sequence) && std::ranges::none_of(filters_, matches);
+  bool ReliesOnConsumers() const {
+    return rules_.retention != js::Retention::kLimits && !witness_.is_misled &&
+           witness_.has_all_consumers;
   }
 
   bool HasExpired(const FoundMessage& message) const {
@@ -167,36 +224,10 @@ class RemovalRules {
   uint64_t bytes_ = 0;
 };
 
-using BySubject = std::map<std::string, js::Sequences>;
-
-js::Sequences MatchingAny(const std::vector<std::string>& filters, const BySubject& messages) {
-  std::vector<const js::Sequences*> parts;
-  for (const std::string& filter : filters) {
-    if (!nats::HasWildcardToken(filter)) {
-      if (messages.contains(filter)) parts.push_back(&messages.at(filter));
-      continue;
-    }
-    for (const auto& [subject, own] : messages) {
-      if (nats::FilterMatches(filter, subject)) parts.push_back(&own);
-    }
-  }
-  return js::Sequences::UnionOf(parts);
-}
-
-// Returns how many messages a consumer can at most have delivered for the first time since BEFORE.
-uint64_t FirstDeliveries(const js::ConsumerState& before, const js::ConsumerState& now) {
-  uint64_t count = now.delivered.consumer;
-  count -= std::min(count, before.delivered.consumer);
-  for (const auto& [sequence, repeats] : now.redelivered) {
-    if (sequence > before.delivered.stream) count -= std::min(count, repeats);
-  }
-  return count;
-}
-
 // Returns those of DUE, the messages of HOLDER that are meant for CONSUMER, that it may have passed
-// without a delivery. If it has had redeliveries, its count says nothing about those in SUSPECT.
+// without a delivery.
 js::Sequences PassedUndelivered(const js::ConsumerFiles& consumer, const js::Sequences& due,
-                                const Witness& holder, const js::Sequences& suspect) {
+                                const Witness& holder) {
   if (!consumer.state) return {};
   const js::ConsumerState& now = *consumer.state;
   const uint64_t position = std::max(now.delivered.stream, now.acknowledged.stream);
@@ -218,15 +249,9 @@ js::Sequences PassedUndelivered(const js::ConsumerFiles& consumer, const js::Seq
     passed += position - std::min(position, end);
   if (passed > FirstDeliveries(before, now))
     return due.Within({before.acknowledged.stream + 1, position});
-  const js::SequenceRange since{before.delivered.stream + 1, position};
-  const uint64_t at_most = filters.empty()
-                               ? since.size()
-                               : due.Within(since).size() + position - std::min(position, end);
-  const bool has_repeated = FirstDeliveries(before, now) > at_most + before.pending.size();
   // The holder's own consumer may have followed the one that skipped.
   const js::Sequences all = due.Within({0, position});
-  if (reads_all && all.size() > FirstDeliveries(start, now)) return all;
-  return has_repeated ? due.Within(since).SharedWith(suspect) : js::Sequences();
+  return reads_all && all.size() > FirstDeliveries(start, now) ? all : js::Sequences();
 }
 
 }  // namespace
@@ -234,6 +259,31 @@ js::Sequences PassedUndelivered(const js::ConsumerFiles& consumer, const js::Seq
 uint64_t RecordBytesOf(const FoundMessage& message) {
   return js::kRecordBytesMin + message.subject.size() + message.payload.size() +
          (message.header.empty() ? 0 : sizeof(uint32_t) + message.header.size());
+}
+
+js::Sequences MatchingAny(const std::vector<std::string>& filters, const BySubject& messages) {
+  std::vector<const js::Sequences*> parts;
+  for (const std::string& filter : filters) {
+    if (!nats::HasWildcardToken(filter)) {
+      if (messages.contains(filter)) parts.push_back(&messages.at(filter));
+      continue;
+    }
+    for (const auto& [subject, own] : messages) {
+      if (nats::FilterMatches(filter, subject)) parts.push_back(&own);
+    }
+  }
+  return js::Sequences::UnionOf(parts);
+}
+
+uint64_t FirstDeliveries(const js::ConsumerState& before, const js::ConsumerState& now) {
+  uint64_t count = now.delivered.consumer;
+  count -= std::min(count, before.delivered.consumer);
+  for (const auto& [sequence, repeats] : now.redelivered) {
+    const auto earlier = before.redelivered.find(sequence);
+    const uint64_t known = earlier == before.redelivered.end() ? 0 : earlier->second;
+    count -= std::min(count, repeats - std::min(repeats, known));
+  }
+  return count;
 }
 
 Testimony TestimonyOn(const js::Sequences& messages, const StreamContents& contents) {
@@ -263,13 +313,9 @@ std::map<std::string, js::Sequences> SkippedByConsumers(const Witness& holder,
   if (js::RulesOf(witness.files->meta.json).retention == js::Retention::kLimits) return {};
   const js::Sequences& held = holder.contents->held;
   const Testimony says = TestimonyOn(held, *witness.contents);
-  const js::Sequences in_gaps = says.cut.With(says.looks_purged).With(says.unreadable);
-  const bool is_strict = witness.is_among_older_copies;
-  const js::Sequences lacking =
-      is_strict ? in_gaps.With(says.skipped).With(says.recorded.All()) : in_gaps;
-  const js::Sequences suspect = is_strict ? in_gaps : js::Sequences();
+  const js::Sequences lacking = says.cut.With(says.looks_purged).With(says.unreadable);
   if (lacking.empty() || witness.files->consumers.empty()) return {};
-  const RemovalRules rules(held, holder, witness);
+  const RemovalRules rules(held, holder, witness, BindingRules(holder, witness));
   js::Sequences due;
   BySubject by_subject;
   holder.read([&](const FoundMessage& message) {
@@ -281,7 +327,7 @@ std::map<std::string, js::Sequences> SkippedByConsumers(const Witness& holder,
   for (const js::ConsumerFiles& consumer : witness.files->consumers) {
     const auto filters = nats::ConsumerSettings(consumer.meta.json).filters();
     const js::Sequences own = filters.empty() ? due : MatchingAny(filters, by_subject);
-    js::Sequences passed = PassedUndelivered(consumer, own, holder, suspect).SharedWith(lacking);
+    js::Sequences passed = PassedUndelivered(consumer, own, holder).SharedWith(lacking);
     if (!passed.empty()) skipped[consumer.name] = std::move(passed);
   }
   return skipped;
@@ -303,7 +349,7 @@ js::Sequences OwedTo(const js::ConsumerFiles& consumer, const Witness& holder) {
 
 Proofs ProofsByRules(const js::Sequences& messages, const Witness& holder, const Witness& witness) {
   if (messages.empty()) return {};
-  const RemovalRules rules(messages, holder, witness);
+  const RemovalRules rules(messages, holder, witness, BindingRules(holder, witness));
   js::Sequences skipped = witness.undelivered;
   for (const auto& [consumer, own] : SkippedByConsumers(holder, witness))
     skipped = skipped.With(own);
@@ -316,6 +362,22 @@ Proofs ProofsByRules(const js::Sequences& messages, const Witness& holder, const
   Proofs proofs;
   for (const auto& [proof, own] : found) proofs.Add(proof, own);
   return proofs;
+}
+
+js::Sequences RemovedByChangedSettings(const js::Sequences& messages, const Witness& holder,
+                                       const Witness& witness) {
+  if (messages.empty() || holder.files->meta.json == witness.files->meta.json) return {};
+  const js::StreamRules own = js::RulesOf(witness.files->meta.json);
+  const bool has_new_retention = own.retention != js::RulesOf(holder.files->meta.json).retention;
+  const RemovalRules rules(messages, holder, witness, own);
+  js::Sequences removed;
+  holder.read([&](const FoundMessage& message) {
+    if (!messages.Contains(message.sequence)) return;
+    if (message.timestamp_ns < witness.recreated_ns || rules.ProofByLimits(message) ||
+        (has_new_retention && (rules.IsAcknowledged(message) || rules.IsUnwanted(message))))
+      removed.Add(message.sequence);
+  });
+  return removed;
 }
 
 }  // namespace atrest::analysis::jetstream

@@ -34,10 +34,15 @@ struct Witness {
 
   // Only a merge sets the rest. Without the first, the copies are the replicas of one cluster.
   bool is_among_older_copies = false;
+  bool is_backup = false;
+  // Shows every intact record, including those of removed messages.
+  std::function<void(const Visitor&)> read_records = {};
+  // If it is not 0, the stream may have been created again at this time.
+  int64_t recreated_ns = 0;
   uint64_t forks_after = UINT64_MAX;  // Later sequences may mean other messages in other copies.
-  // A consumer has passed these without a delivery.
+  // A consumer may have passed these without a delivery.
   stores::jetstream::Sequences undelivered = {};
-  // An interest stream may have removed these only because it lost their consumer.
+  // An interest stream may have removed these only because their consumer was lost or changed.
   stores::jetstream::Sequences abandoned = {};
 };
 
@@ -57,20 +62,34 @@ struct Testimony {
 Testimony TestimonyOn(const stores::jetstream::Sequences& messages, const StreamContents& contents);
 
 // Returns those of MESSAGES, which HOLDER holds, that the Raft log, the consumers or the limits of
-// WITNESS remove, whatever became of its blocks. Among older copies, a purge in the log is told
-// from a deletion. It may read both copies.
+// WITNESS remove, whatever became of its blocks. Among older copies, only the settings that both
+// have count, and a purge in the log is told from a deletion. It may read both copies.
 Proofs ProofsByRules(const stores::jetstream::Sequences& messages, const Witness& holder,
                      const Witness& witness);
 
+// Returns those of MESSAGES, for which ProofsByRules has no proof, that the settings of WITNESS
+// would remove if HOLDER had them too. It may read both copies.
+stores::jetstream::Sequences RemovedByChangedSettings(const stores::jetstream::Sequences& messages,
+                                                      const Witness& holder,
+                                                      const Witness& witness);
+
 // A consumer passes lost or purged messages as if it had acknowledged them. For each consumer of
 // the queue WITNESS whose deliveries do not match its position, this returns the messages of HOLDER
-// that it may have passed so. It may read both copies.
+// in a gap of its blocks that it may have passed so. It may read both copies.
 std::map<std::string, stores::jetstream::Sequences> SkippedByConsumers(const Witness& holder,
                                                                        const Witness& witness);
 
 // Returns the messages that CONSUMER, one of HOLDER, has yet to acknowledge. It reads HOLDER.
 stores::jetstream::Sequences OwedTo(const stores::jetstream::ConsumerFiles& consumer,
                                     const Witness& holder);
+
+using BySubject = std::map<std::string, stores::jetstream::Sequences>;
+stores::jetstream::Sequences MatchingAny(const std::vector<std::string>& filters,
+                                         const BySubject& messages);
+
+// Returns how many messages a consumer can at most have delivered for the first time since BEFORE.
+uint64_t FirstDeliveries(const stores::jetstream::ConsumerState& before,
+                         const stores::jetstream::ConsumerState& now);
 
 // The size of the record of MESSAGE in a block.
 uint64_t RecordBytesOf(const stores::FoundMessage& message);

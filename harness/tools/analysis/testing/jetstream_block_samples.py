@@ -1,8 +1,9 @@
 """Samples of JetStream stores whose message blocks or indexes are damaged or missing."""
 import os
 import shutil
+import struct
 
-from jetstream_edits import KEY, append, append_record, cut, flip, golden, inspect, update
+from jetstream_edits import KEY, LATER_NS, append, append_record, cut, flip, golden, inspect, update
 from jetstream_seal import highway
 from samples import FIXTURES, Arguments, Bench, sample
 
@@ -21,6 +22,16 @@ def flipped_bit_in_a_block_without_an_index(bench: Bench) -> Arguments:
 def flipped_bit_in_a_deleted_message(bench: Bench) -> Arguments:
     store, work = golden(bench, "2.15.1/plain", "WORK")
     flip(work / "msgs/1.blk", 30)
+    return inspect(store)
+
+
+@sample("record-too-large:deleted")
+def record_that_is_one_byte_too_large(bench: Bench) -> Arguments:
+    store, orders = golden(bench, "2.10.27/plain")
+    size = (32 << 20) + 1
+    # The checksum is given, because it takes the Python implementation too long.
+    append(orders / "msgs/1.blk", struct.pack("<IQqH", size, 13, LATER_NS, 1) + b"a"
+           + bytes(size - 31) + bytes.fromhex("3592a8f9dffd2957"))
     return inspect(store)
 
 

@@ -48,6 +48,14 @@ def replica_that_alone_has_deleted_a_message(bench: Bench) -> Arguments:
     return inspect(nodes)
 
 
+@sample("replicas-conflict:served_wrongly")
+def replicas_with_different_messages_under_their_last_sequence(bench: Bench) -> Arguments:
+    nodes = bench.copy("jetstream/2.10.27/cluster-plain/store")
+    for name, payload in (("n1", b"one"), ("n2", b"two"), ("n3", b"two")):
+        edits.append_record(node_at(nodes / name).stream / "msgs/1.blk", 12, SUBJECT, payload)
+    return inspect(nodes)
+
+
 def after_a_new_placement(bench: Bench, keeps_messages: bool) -> Arguments:
     """The node n1 has missed that only n2 keeps the stream."""
     nodes = bench.copy("jetstream/2.10.27/cluster-plain/store")

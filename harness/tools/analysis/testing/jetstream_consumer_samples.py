@@ -28,6 +28,20 @@ def flipped_bit_in_the_settings(bench: Bench) -> Arguments:
     return inspect(store)
 
 
+@sample("consumer-in-memory:served_wrongly")
+def consumer_that_was_updated_to_memory_storage(bench: Bench) -> Arguments:
+    store, orders = golden(bench, "2.10.27/plain")
+    update(orders / "obs/PEND", mem_storage=True)
+    return inspect(store)
+
+
+@sample("consumer-in-memory:harmless")
+def unused_consumer_that_was_updated_to_memory_storage(bench: Bench) -> Arguments:
+    store, orders = golden(bench, "2.10.27/plain")
+    update(orders / "obs/IDLE", mem_storage=True)
+    return inspect(store)
+
+
 @sample("lost-position:missing")
 def empty_position(bench: Bench) -> Arguments:
     store, orders = golden(bench, "2.10.27/plain")

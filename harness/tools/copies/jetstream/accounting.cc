@@ -5,24 +5,13 @@
 #include <string>
 #include <utility>
 
-#include "harness/stores/jetstream/stream_rules.h"
-#include "harness/tools/analysis/jetstream/conservation.h"
-#include "harness/tools/copies/jetstream/copy_witness.h"
-#include "harness/tools/copies/jetstream/doubtful_messages.h"
-#include "harness/tools/copies/jetstream/merge_consumers.h"
-#include "harness/tools/copies/jetstream/merge_logs.h"
 #include "harness/tools/copies/jetstream/merged_cursor.h"
-#include "harness/tools/copies/jetstream/older_copies.h"
 #include "reference/base/assign.h"
 
 namespace atrest::rescue {
 namespace {
 
-using analysis::jetstream::Witness;
-using stores::jetstream::ConsumerFiles;
 using stores::jetstream::Doubt;
-using stores::jetstream::Doubts;
-using stores::jetstream::Retention;
 using stores::jetstream::Sequences;
 
 // Tells the versions of contested sequences apart. The copies must come in the order of their
@@ -94,107 +83,7 @@ RecordAccount AccountOfCopy(const StreamContents& contents, const Sequences& wri
   return account;
 }
 
-bool HasAllConsumers(const StreamCopy& copy, const std::vector<StreamCopy*>& copies) {
-  std::set<std::string> own;
-  for (const ConsumerFiles& consumer : copy.files.consumers) own.insert(consumer.name);
-  return std::ranges::all_of(copies, [&](const StreamCopy* other) {
-    return std::ranges::all_of(other->files.consumers,
-                               [&](const ConsumerFiles& it) { return own.contains(it.name); });
-  });
-}
-
-void HoldAgain(const Sequences& messages, StreamContents& contents) {
-  if (messages.empty()) return;
-  contents.held = contents.held.With(messages);
-  contents.removed = contents.removed.Without(messages);
-  contents.proofs = contents.proofs.Without(messages);
-}
-
-// A queue gets back what only the positions of doubtful consumers have removed from COPY.
-Witness CallAsWitness(StreamCopy& copy, const MergedStream& merged) {
-  StreamContents& contents = copy.contents;
-  Witness witness = WitnessOf(copy);
-  witness.is_among_older_copies = merged.has_older_copies;
-  const StreamCopy& latest = *merged.copies.front();
-  if (merged.has_older_copies && !AreOfOneGroup(copy, latest) &&
-      contents.held != latest.contents.held.Within({0, contents.last.sequence}))
-    witness.forks_after = EndOfCommonHistory(copy, latest);
-  const Retention retention = stores::jetstream::RulesOf(copy.files.meta.json).retention;
-  if (retention == Retention::kLimits || merged.copies.size() < 2) return witness;
-  witness.is_misled =
-      merged.misplaced.contains(&copy) ||
-      analysis::jetstream::HasImpossibleConsumer(copy.files, contents.last.sequence);
-  for (const auto& [consumer, messages] : merged.undelivered)
-    witness.undelivered = witness.undelivered.With(messages);
-  if (merged.abandoned.contains(&copy)) witness.abandoned = merged.abandoned.at(&copy);
-  witness.has_all_consumers =
-      retention == Retention::kWorkQueue || HasAllConsumers(copy, merged.copies);
-  if (witness.is_misled || !witness.has_all_consumers) HoldAgain(contents.acknowledged, contents);
-  // The abandoned messages are all that the missing consumers still needed.
-  witness.has_all_consumers = witness.has_all_consumers || merged.has_older_copies;
-  return witness;
-}
-
-bool IsKept(Doubt doubt, DoubtPolicy policy) {
-  if (doubt == Doubt::kOnlyInOlderCopy) return !policy.sets_older_aside;
-  if (doubt == Doubt::kRemovedInOtherCopy || doubt == Doubt::kRemovedInEarlierCopy) return false;
-  return IsWeak(doubt) || !policy.sets_returned_aside;
-}
-
-void SetAside(const Doubts& doubts, StreamContents& contents) {
-  for (const auto& [doubt, messages] : doubts)
-    AddDoubt(doubt, contents.Release(messages), contents.set_aside);
-}
-
 }  // namespace
-
-SettledDoubts Conserve(MergedStream& merged, DoubtPolicy policy) {
-  std::vector<Witness> witnesses;
-  witnesses.reserve(merged.copies.size());
-  for (StreamCopy* copy : merged.copies) witnesses.push_back(CallAsWitness(*copy, merged));
-  for (size_t i = 0; i < witnesses.size(); ++i)
-    HoldAgain(RemovedBySpreadGap(witnesses[i], witnesses), merged.copies[i]->contents);
-  analysis::jetstream::Ruling ruling = RuleOnCopies(witnesses);
-  if (merged.is_only_in_older_copies) {
-    Sequences held;
-    for (const StreamCopy* copy : merged.copies) held = held.With(copy->contents.held);
-    AddDoubt(Doubt::kOnlyInOlderCopy, held, ruling.doubts);
-    ruling.doubts = DoubtsAbout(held.Without(ruling.removed.All()), ruling.doubts);
-  }
-  const auto fork = std::ranges::min_element(witnesses, {}, &Witness::forks_after);
-  if (fork != witnesses.end() && fork->forks_after != UINT64_MAX) {
-    merged.remarks.to_check.push_back("the copies have different messages after sequence " +
-                                      std::to_string(fork->forks_after));
-  }
-  if (!ruling.possibly_purged.empty()) {
-    merged.remarks.to_check.push_back(
-        "left out " + LostRangesText(ruling.possibly_purged.Ranges()) +
-        ", without saving them. Clients have purged, deleted or erased them, and the files do not "
-        "show which. If that was an accident, export them from the older copy alone");
-  }
-  SettledDoubts settled;
-  settled.stale = ruling.removed.All().size();
-  Doubts leaving;
-  for (const auto& [doubt, messages] : ruling.doubts)
-    (IsKept(doubt, policy) ? settled.kept : leaving)[doubt] = messages;
-  for (StreamCopy* copy : merged.copies) {
-    for (const auto& [proof, messages] : ruling.removed) copy->contents.Discard(proof, messages);
-    SetAside(leaving, copy->contents);
-    // The repair of a copy may have set messages aside already.
-    for (const auto& [doubt, messages] : copy->contents.set_aside)
-      AddDoubt(doubt, messages, settled.set_aside);
-  }
-  for (StreamCopy* copy : merged.earlier)
-    SetAside({{Doubt::kOtherStream, copy->contents.held}}, copy->contents);
-  for (StreamCopy* copy : merged.deleted) {
-    // The copy may be the backup of a stream whose place a new one has taken.
-    if (!merged.copies.empty())
-      SetAside({{Doubt::kOtherStream, copy->contents.held}}, copy->contents);
-    copy->contents.Discard(stores::Proof::kDeletedStream, Sequences(copy->contents.held));
-  }
-  ReturnToUndelivered(merged);
-  return settled;
-}
 
 Result<StreamAccount> AccountFor(const std::vector<const StreamCopy*>& copies,
                                  const std::vector<const StreamCopy*>& unused,

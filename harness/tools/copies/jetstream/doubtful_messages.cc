@@ -29,8 +29,6 @@ std::vector<std::string> KeptWarnings(const Doubts& doubts, const std::string& c
   for (const auto& [doubt, messages] : doubts) {
     std::string& text = warnings.emplace_back("kept " + LostRangesText(messages.Ranges()) +
                                               ". The doubt about each: " + Explain(doubt));
-    if (doubt == stores::jetstream::Doubt::kOnlyInOlderCopy)
-      text += ". --set-aside-older leaves such messages out";
     if (IsWeak(doubt)) continue;
     if (rules.max_messages > 0 || rules.max_bytes > 0)
       text += ". It counts against the stream's limits, and can displace an older message";

@@ -6,20 +6,18 @@
 #include <utility>
 
 #include "harness/base/text.h"
-#include "harness/nats/settings.h"
 #include "harness/stores/jetstream/cluster_nodes.h"
 #include "harness/tools/analysis/jetstream/conservation.h"
 #include "harness/tools/copies/jetstream/merge_consumers.h"
 #include "harness/tools/copies/jetstream/merge_logs.h"
 #include "harness/tools/copies/jetstream/older_copies.h"
+#include "harness/tools/copies/jetstream/stream_limits.h"
 
 namespace atrest::rescue {
 namespace {
 
-using analysis::jetstream::IsCreatedAgain;
 using stores::jetstream::ConsumerFiles;
 using stores::jetstream::MetaGroup;
-using stores::jetstream::Place;
 
 // COPIES have the most current node first.
 void RestoreConfigurations(const std::vector<StreamCopy*>& copies, MergeRemarks& remarks) {
@@ -53,88 +51,44 @@ void RestoreConfigurations(const std::vector<StreamCopy*>& copies, MergeRemarks&
     remarks.mended.push_back("took " + what + " from the cluster metadata");
 }
 
-// When a copy was created, and when its messages were stored.
-struct Timeline {
-  std::string created = {};  // RFC 3339 in UTC, or empty.
-  Place first = {};          // Its first message; 0 if it has none.
-  Place last = {};
-  bool is_replicated = false;
-  bool has_gaps = false;
-
-  explicit Timeline(const StreamCopy& copy)
-      : created(copy.assignment ? copy.assignment->stream.created
-                                : nats::StreamSettings(copy.files.meta.json).created()),
-        last(copy.contents.last),
-        is_replicated(stores::jetstream::IsReplicated(copy.files.meta.json)),
-        has_gaps(!copy.contents.damage.empty() || !copy.contents.unreadable.empty()) {
-    const stores::Workers alone;
-    CopyCursor cursor(copy, alone);
-    if (cursor.Next()) first = {cursor.message().sequence, cursor.message().timestamp_ns};
-  }
-
-  // Whether this copy has a message that OTHER cannot have had under the same sequence.
-  bool Contradicts(const Timeline& other) const {
-    if (first.sequence == 0) return false;
-    const auto is_before = [&](const Place& place) {
-      return place.timestamp_ns != 0 && first.sequence <= place.sequence &&
-             first.timestamp_ns > place.timestamp_ns;
-    };
-    return is_before(other.first) || is_before(other.last);
-  }
-};
-
-// A stream that is deleted and created again starts its sequences anew. The time of creation alone
-// does not show that: up to 2.10 it differs between replicas, and an update can change it.
-bool IsAnotherStream(const StreamCopy& newer, const StreamCopy& older) {
-  if (newer.assignment && older.assignment)
-    return IsCreatedAgain(newer.assignment->stream, older.assignment->stream);
-  const Timeline a(newer);
-  const Timeline b(older);
-  if (!a.created.empty() && a.created == b.created) return false;
-  if (a.Contradicts(b) || b.Contradicts(a)) return true;
-  // An intact stream never falls back, unless it is a replica that is catching up.
-  return !a.created.empty() && !b.created.empty() && !a.is_replicated && !a.has_gaps &&
-         a.last.sequence < b.last.sequence && a.first.sequence == 0;
-}
-
 bool IsUnused(const StreamCopy& copy) {
   const StreamContents& contents = copy.replayed ? *copy.replayed : copy.contents;
   const uint64_t first = stores::jetstream::RulesOf(copy.files.meta.json).first_sequence;
   return contents.damage.empty() && contents.last.sequence < std::max<uint64_t>(first, 1);
 }
 
-void SetAsideEarlierStreams(MergedStream& merged) {
+void SetAsideEarlierStreams(bool keeps_older, MergedStream& merged) {
   std::vector<StreamCopy*>& copies = merged.copies;
   if (copies.size() < 2) return;
-  const auto age = [](const StreamCopy* copy) {
-    const Timeline timeline(*copy);
-    // Without the final "Z", a shorter fraction of a second sorts before a longer one.
-    return timeline.created.substr(0, timeline.created.find('Z'));
-  };
+  const auto age = [](const StreamCopy* copy) { return CreatedNs(*copy); };
   const bool has_all_times =
-      std::ranges::none_of(copies, [&](const StreamCopy* copy) { return age(copy).empty(); });
+      std::ranges::none_of(copies, [&](const StreamCopy* copy) { return age(copy) == 0; });
   // A client that finds its stream gone creates it again, which must not displace the messages.
   const auto rank = [&](const StreamCopy* copy) {
-    return std::pair(!IsUnused(*copy), has_all_times ? age(copy) : "");
+    return std::pair(!IsUnused(*copy), has_all_times ? age(copy) : 0);
   };
   const StreamCopy* chosen = std::ranges::max(copies, {}, rank);
   std::erase_if(copies, [&](StreamCopy* copy) {
     const bool is_newer = has_all_times && age(copy) > age(chosen);
-    if (copy == chosen ||
-        !(is_newer ? IsAnotherStream(*copy, *chosen) : IsAnotherStream(*chosen, *copy)))
-      return false;
+    const bool is_separate = chosen->on_other_servers.contains(copy);
+    if (copy == chosen || !(is_separate || AreOtherStreams(*chosen, *copy))) return false;
     if (copy->replayed) copy->contents = *copy->replayed;
     merged.earlier.push_back(copy);
-    const std::string text =
-        "the stream was deleted and created again. Its copy in " + copy->store_name;
-    merged.remarks.to_check.push_back(
-        is_newer ? text +
-                       " has never had a message, so the messages, settings and consumers are "
-                       "those of " +
-                       chosen->store_name
-                 : text + " (" + Counted(copy->contents.held.size(), "message") +
-                       ") belongs to another stream of that name and was set aside. To have both "
-                       "on a server, pass that copy alone to `atrest restore` with --as NEW_NAME");
+    std::string text = is_separate ? "another server has a stream of this name"
+                                   : "the stream was deleted and created again";
+    text += ". Its copy in " + copy->store_name;
+    if (is_newer) {
+      text += " has never had a message, so the messages, settings and consumers are those of " +
+              chosen->store_name;
+    } else {
+      text += " (" + Counted(copy->contents.held.size(), "message") +
+              ") belongs to another stream of that name";
+      if (!keeps_older)
+        text +=
+            " and was set aside. To have both on a server, pass that copy alone to `atrest "
+            "restore` with --as NEW_NAME";
+    }
+    merged.remarks.to_check.push_back(text);
     return true;
   });
 }
@@ -156,14 +110,14 @@ bool MayOnlyLag(const std::string& name, const MetaGroup& newest, const NodeMeta
 
 // Sets aside the copies on nodes that have missed the deletion of the stream.
 void SetAsideDeletedStream(const std::string& name, const MetaGroup& newest,
-                           const NodeMetadata& nodes, MergedStream& merged) {
+                           const NodeMetadata& nodes, bool keeps_older, MergedStream& merged) {
   const auto is_deleted = [&](const StreamCopy* copy) {
     return copy->assignment && analysis::jetstream::ProvesDeletion(newest, *copy->metadata, name);
   };
   const bool is_listed = newest.assignments.contains(name);
   // Whoever adds a backup of a deleted stream wants it back, and the nodes may complete it.
   if (!is_listed && !std::ranges::all_of(merged.copies, is_deleted)) return;
-  const bool may_displace_backup = !MayOnlyLag(name, newest, nodes);
+  const bool may_displace_backup = keeps_older || !MayOnlyLag(name, newest, nodes);
   const auto is_used_successor = [&](const StreamCopy* it) {
     return !is_deleted(it) && !IsUnused(*it);
   };
@@ -172,6 +126,8 @@ void SetAsideDeletedStream(const std::string& name, const MetaGroup& newest,
     if (!is_deleted(copy)) return false;
     if (copy->replayed) copy->contents = *copy->replayed;
     merged.deleted.push_back(copy);
+    merged.may_be_backup = may_displace_backup;
+    if (keeps_older) return true;
     (may_displace_backup ? merged.remarks.to_check : merged.remarks.notes)
         .push_back("left out the copy in " + copy->store_name + " (" +
                    Counted(copy->contents.held.size(), "message") +
@@ -215,25 +171,37 @@ void PreferLatestCopies(std::vector<StreamCopy*>& copies) {
   });
 }
 
-// The limits of the first copy apply to the messages of all.
-void CompareLimits(MergedStream& merged) {
-  const auto limits = [](const StreamCopy* copy) {
-    const auto it = stores::jetstream::RulesOf(copy->files.meta.json);
-    return std::tuple(it.max_messages, it.max_bytes, it.max_messages_per_subject, it.max_age_ns);
-  };
+// The settings of the first copy apply to the messages of all.
+void CompareSettings(MergedStream& merged) {
   const StreamCopy* first = merged.copies.front();
   for (const StreamCopy* other : merged.copies) {
-    if (other == first || (first->assignment && other->assignment) ||
-        first->files.meta.json.empty() || other->files.meta.json.empty() ||
-        limits(first) == limits(other))
+    if (other == first || first->files.meta.json.empty() || other->files.meta.json.empty())
       continue;
-    merged.remarks.do_limits_differ = true;
+    const std::vector<std::string> changed = ChangedSettings(*other, *first);
+    if (merged.has_older_copies) merged.changed_settings.insert(changed.begin(), changed.end());
+    if (changed.empty() || (first->assignment && other->assignment)) continue;
     const bool may_be_later =
         other->contents.unread_end || (other->contents.held == first->contents.held &&
                                        (other->backup == nullptr) == (first->backup == nullptr));
     (may_be_later ? merged.remarks.to_check : merged.remarks.notes)
         .push_back("the stream has the limits of " + first->store_name +
                    ", which differ from those of " + other->store_name);
+  }
+}
+
+void NoteAbsence(MergedStream& merged) {
+  const StreamCopy& copy = *std::ranges::min(merged.copies, {}, &StreamCopy::absence);
+  merged.is_only_in_older_copies = merged.may_be_deleted || copy.absence == Absence::kLater;
+  std::vector<std::string>& to_check = merged.remarks.to_check;
+  if (merged.may_be_deleted) {
+    to_check.emplace_back("the cluster had deleted this stream, but one store still had it");
+  } else if (copy.absence == Absence::kLater) {
+    to_check.push_back("only an older copy (" + copy.store_name +
+                       ") has this stream. It may have been deleted on purpose, or lost");
+  } else if (copy.absence == Absence::kUnordered) {
+    to_check.push_back("only " + copy.store_name +
+                       " has this stream, and no time shows which copy is older. The stream was "
+                       "kept, but may have been deleted on purpose, or have had erased messages");
   }
 }
 
@@ -274,29 +242,22 @@ const MetaGroup* NewestOf(const NodeMetadata& nodes) {
 // 4. The consumers are merged. Whether one has skipped a message depends on those messages.
 // merge_test.cc checks the result against a model of the stream's history.
 MergedStream MergeCopies(std::vector<StreamCopy*> copies, const NodeMetadata& nodes,
-                         bool applies_logs) {
+                         bool applies_logs, bool keeps_older) {
   const stores::jetstream::StreamFolder& folder = copies.front()->folder;
   const std::string name = stores::jetstream::QualifiedName(folder.account, folder.stream);
   const MetaGroup* newest = applies_logs ? NewestOf(nodes) : nullptr;
   MergedStream merged{std::move(copies)};
   PreferLatestCopies(merged.copies);
-  if (newest != nullptr) SetAsideDeletedStream(name, *newest, nodes, merged);
+  if (newest != nullptr) SetAsideDeletedStream(name, *newest, nodes, keeps_older, merged);
   if (merged.copies.empty()) return merged;
-  SetAsideEarlierStreams(merged);
+  SetAsideEarlierStreams(keeps_older, merged);
   if (newest != nullptr) CheckForDeletion(name, *newest, nodes, merged);
-  merged.has_older_copies = MayIncludeOlderCopies(merged.copies, nodes);
-  merged.is_only_in_older_copies =
-      merged.may_be_deleted || std::ranges::all_of(merged.copies, &StreamCopy::is_gone_later);
-  if (merged.is_only_in_older_copies) {
-    merged.remarks.to_check.push_back(
-        merged.may_be_deleted
-            ? "the cluster had deleted this stream, but one store still had it"
-            : "only an older copy (" + merged.copies.front()->store_name +
-                  ") has this stream. It may have been deleted on purpose, or lost");
-  }
+  merged.has_older_copies =
+      (keeps_older && merged.copies.size() > 1) || MayIncludeOlderCopies(merged.copies, nodes);
+  NoteAbsence(merged);
   PreferCurrentNodes(merged.copies);
   RestoreConfigurations(merged.copies, merged.remarks);
-  CompareLimits(merged);
+  CompareSettings(merged);
   if (!applies_logs) return merged;
   ApplyRaftLogs(merged.copies, merged.remarks);
   MergeConsumers(name, newest, merged);

@@ -1,6 +1,6 @@
 // Merges the copies of a stream: the replicas on the nodes of a cluster, older copies and backups.
 // export, rescue, backup and restore all use these rules. A copy that is behind may supply what
-// another one has lost. Conserve (accounting.h) then decides about the messages that one
+// another one has lost. Conserve (settlement.h) then decides about the messages that one
 // copy holds and another one has removed.
 // Of several versions of a sequence, the first in the copy with the newest message is kept. A
 // stream or consumer that was created again needs checking, unless the metadata shows that only a
@@ -24,7 +24,6 @@ struct MergeRemarks {
   std::vector<std::string> mended = {};
   std::vector<std::string> to_check = {};
   std::vector<std::string> notes = {};
-  bool do_limits_differ = false;  // Between copies of which no metadata tells the newer one.
 };
 
 struct MergedStream {
@@ -35,6 +34,7 @@ struct MergedStream {
   // metadata of the cluster proves to be deleted.
   std::vector<StreamCopy*> earlier = {};
   std::vector<StreamCopy*> deleted = {};
+  bool may_be_backup = false;  // Those in `deleted` need not be of nodes that only lag.
   // The cluster seems to have deleted the stream, but its metadata may have been lost instead.
   bool may_be_deleted = false;
   // The copies with a consumer position that no delivery explains.
@@ -44,6 +44,7 @@ struct MergedStream {
   // By consumer, the messages that it may have passed without a delivery.
   std::map<std::string, stores::jetstream::Sequences> undelivered = {};
   std::map<const StreamCopy*, stores::jetstream::Sequences> abandoned = {};  // See Witness.
+  std::set<std::string> changed_settings = {};                               // See OlderAccount.
   MergeRemarks remarks = {};
 };
 
@@ -52,8 +53,8 @@ const stores::jetstream::MetaGroup* NewestOf(const NodeMetadata& nodes);
 
 // COPIES are all that have one account and name, in any order. NODES are
 // all that were given. With APPLIES_LOGS the result needs no Raft logs; without it, there must be
-// only one copy.
+// only one copy. With KEEPS_OLDER, no copy is taken for a replica that merely lags.
 MergedStream MergeCopies(std::vector<StreamCopy*> copies, const NodeMetadata& nodes,
-                         bool applies_logs);
+                         bool applies_logs, bool keeps_older = false);
 
 }  // namespace atrest::rescue

@@ -13,9 +13,11 @@
 #include "harness/stores/jetstream/consumer_log.h"
 #include "harness/stores/jetstream/stream_rules.h"
 #include "harness/tools/analysis/jetstream/witness.h"
-#include "harness/tools/common/message_selection.h"
 #include "harness/tools/copies/jetstream/copy_witness.h"
+#include "harness/tools/copies/jetstream/deliveries.h"
 #include "harness/tools/copies/jetstream/merge_logs.h"
+#include "harness/tools/copies/jetstream/older_copies.h"
+#include "harness/tools/copies/jetstream/stream_limits.h"
 
 namespace atrest::rescue {
 namespace {
@@ -29,12 +31,6 @@ using stores::jetstream::Sequences;
 
 // Up to 2.10, each replica of a consumer notes its own time of creation.
 constexpr int64_t kCreationSpreadNs = 1'000'000'000;
-
-// Returns 0 if TEXT is no time.
-int64_t NanosecondsOf(const std::string& text) {
-  const auto time = selection::ParseTime(text, 0);
-  return time.ok() ? time.value() : 0;
-}
 
 // One copy of a consumer.
 struct ConsumerCopy {
@@ -114,6 +110,14 @@ bool IsEarlierConsumer(const ConsumerCopy& older, const ConsumerCopy& newer) {
   if (!older.group.empty() && !newer.group.empty()) return older.group != newer.group;
   return !stores::jetstream::IsReplicated(newer.stream->files.meta.json) ||
          newer_ns - older_ns >= kCreationSpreadNs;
+}
+
+// Returns the copy in OLDER of the consumer that LATER has; null if that is new or was created again.
+const ConsumerFiles* SameConsumer(const CopiesOfConsumer& copies, const StreamCopy& older,
+                                  const StreamCopy& later) {
+  const auto before = std::ranges::find(copies, &older, &ConsumerCopy::stream);
+  const auto now = std::ranges::find(copies, &later, &ConsumerCopy::stream);
+  return before == copies.end() || IsEarlierConsumer(*before, *now) ? nullptr : before->files;
 }
 
 void ReadLogs(CopiesOfConsumer& copies) {
@@ -216,27 +220,42 @@ class ConsumerMerge {
  private:
   // This needs the positions that the copies had before the merge.
   void FindSkippedGaps() {
+    const auto consumers = CopiesByConsumer(streams_);
     for (const StreamCopy* copy : streams_) {
       for (const StreamCopy* holder : streams_) {
         if (holder == copy) continue;
         analysis::jetstream::Witness witness = WitnessOf(*copy);
         witness.is_among_older_copies = merged_.has_older_copies;
-        for (const auto& [name, passed] : SkippedByConsumers(WitnessOf(*holder), witness))
-          skipped_[{copy, name}] = skipped_[{copy, name}].With(passed);
+        const auto note = [&](const std::map<std::string, Sequences>& by_consumer) {
+          for (const auto& [name, passed] : by_consumer)
+            skipped_[{copy, name}] = skipped_[{copy, name}].With(passed);
+        };
+        note(SkippedByConsumers(WitnessOf(*holder), witness));
+        if (!merged_.has_older_copies) continue;
+        note(UnprovenDeliveries(*holder, *copy, [&](const std::string& name) {
+          return SameConsumer(consumers.at(name), *holder, *copy);
+        }));
       }
     }
   }
 
-  // An interest stream drops what a consumer was waiting for when it loses that consumer.
+  // An interest stream drops what a consumer was waiting for when it loses that consumer, or when
+  // an update makes the consumer give up on those messages.
   void FindAbandoned(const std::string& name, const CopiesOfConsumer& copies) {
     for (const StreamCopy* stream : streams_) {
       const auto retention = stores::jetstream::RulesOf(stream->files.meta.json).retention;
-      if (retention != stores::jetstream::Retention::kInterest) continue;
+      if (retention == stores::jetstream::Retention::kLimits) continue;
       const auto own = std::ranges::find(copies, stream, &ConsumerCopy::stream);
       for (const ConsumerCopy& copy : copies) {
-        if (own != copies.end() && !own->files->meta.json.empty() && !IsEarlierConsumer(copy, *own))
+        const bool is_gone = own == copies.end() || own->files->meta.json.empty();
+        const bool is_lost = is_gone || IsEarlierConsumer(copy, *own);
+        const std::vector<std::string> changed =
+            is_gone ? std::vector<std::string>() : ChangedSettings(*copy.files, *own->files);
+        if (stream == streams_.front())
+          merged_.changed_settings.insert(changed.begin(), changed.end());
+        if (retention != stores::jetstream::Retention::kInterest || (!is_lost && changed.empty()))
           continue;
-        const Sequences gone = OwedTo(*copy.files, WitnessOf(*copy.stream))
+        const Sequences gone = GivenUp(*copy.stream, *copy.files, is_lost ? nullptr : own->files)
                                    .Without(stream->contents.held)
                                    .Within({0, stream->contents.last.sequence});
         merged_.abandoned[stream] = merged_.abandoned[stream].With(gone);
@@ -245,17 +264,24 @@ class ConsumerMerge {
     }
   }
 
-  // Names a durable consumer that only older copies have.
+  // Names a durable consumer that only older copies have, or may have.
   bool KeepsFromOlderCopy(const std::string& name, const CopiesOfConsumer& copies) {
-    const auto is_gone = [&](const ConsumerCopy& it) {
-      return it.stream->consumers_gone_later.contains(name) || IsDeleted(name, it);
-    };
-    if (!merged_.has_older_copies || !std::ranges::all_of(copies, is_gone) ||
+    Absence absence = Absence::kLater;
+    for (const ConsumerCopy& copy : copies) {
+      const auto& absent = copy.stream->absent_consumers;
+      if (!IsDeleted(name, copy))
+        absence = std::min(absence, absent.contains(name) ? absent.at(name) : Absence::kNone);
+    }
+    if (!merged_.has_older_copies || absence == Absence::kNone ||
         !nats::ConsumerSettings(copies.front().files->meta.json).is_durable())
       return false;
-    remarks_.to_check.push_back("only an older copy (" + copies.front().stream->store_name +
-                                ") has the consumer " + name +
-                                ", which was kept. It may have been deleted on purpose, or lost");
+    const std::string& store = copies.front().stream->store_name;
+    remarks_.to_check.push_back(
+        absence == Absence::kLater
+            ? "only an older copy (" + store + ") has the consumer " + name +
+                  ", which was kept. It may have been deleted on purpose, or lost"
+            : "only " + store + " has the consumer " + name +
+                  ", which was kept. No time shows whether it is new or was deleted");
     return true;
   }
 
@@ -492,7 +518,7 @@ void MergeConsumers(const std::string& stream, const MetaGroup* newest, MergedSt
   ConsumerMerge(stream, newest, merged).Run();
 }
 
-void ReturnToUndelivered(MergedStream& merged) {
+void ReturnToUndelivered(bool is_on_request, MergedStream& merged) {
   Sequences kept;
   for (const StreamCopy* copy : merged.copies) kept = kept.With(copy->contents.held);
   for (const auto& [name, copies] : CopiesByConsumer(merged.copies)) {
@@ -507,9 +533,11 @@ void ReturnToUndelivered(MergedStream& merged) {
     if (!has_moved) continue;
     merged.remarks.to_check.push_back(
         "consumer " + name +
-        " has passed messages that one copy lacks, and its deliveries do not "
-        "prove that it got them. It was set back to sequence " +
-        std::to_string(first) + ", so it may repeat later messages");
+        (is_on_request ? " had passed messages that were kept"
+                       : " has passed messages that one copy lacks, and its deliveries do not "
+                         "prove that it got them") +
+        ". It was set back to sequence " + std::to_string(first) +
+        ", so it may repeat later messages");
   }
 }
 

@@ -19,6 +19,7 @@ void MergeConsumers(const std::string& stream, const stores::jetstream::MetaGrou
 
 // Sets each consumer back to the first message that the merge keeps and that it has passed without
 // a delivery. A server would otherwise never deliver that message.
-void ReturnToUndelivered(MergedStream& merged);
+// IS_ON_REQUEST says that the user wants acknowledged messages back as well.
+void ReturnToUndelivered(bool is_on_request, MergedStream& merged);
 
 }  // namespace atrest::rescue

@@ -10,7 +10,7 @@
 #include <memory>
 #include <utility>
 
-#include "harness/tools/copies/jetstream/accounting.h"
+#include "harness/tools/copies/jetstream/settlement.h"
 #include "harness/tools/copies/jetstream/testing/stream_history.h"
 
 namespace atrest::rescue {

@@ -2,61 +2,235 @@
 
 #include <algorithm>
 #include <map>
-#include <optional>
+#include <set>
 #include <string>
 #include <utility>
 
 #include "harness/nats/settings.h"
 #include "harness/stores/jetstream/cluster_nodes.h"
+#include "harness/tools/analysis/jetstream/conservation.h"
+#include "harness/tools/common/message_selection.h"
 
 namespace atrest::rescue {
 namespace {
 
 using stores::jetstream::ConsumerFiles;
+using stores::jetstream::Place;
 using StreamsOfStore = std::map<std::string, StreamCopy*>;
+
+// When the messages of a copy were stored.
+struct Timeline {
+  Place first_record = {};  // Even if its message was removed; 0 if it has none.
+  Place first = {};         // Its first message; 0 if it has none.
+  Place last = {};
+
+  explicit Timeline(const StreamCopy& copy)
+      : first_record(FirstOf(copy, &CopyCursor::NextRecord)),
+        first(FirstOf(copy, &CopyCursor::Next)),
+        last(copy.contents.last) {}
+
+  static Place FirstOf(const StreamCopy& copy, bool (CopyCursor::*next)()) {
+    const stores::Workers alone;
+    CopyCursor cursor(copy, alone);
+    if (!(cursor.*next)()) return {};
+    return {cursor.message().sequence, cursor.message().timestamp_ns};
+  }
+
+  // Whether this copy has a message that OTHER cannot have had under the same sequence.
+  bool Contradicts(const Timeline& other) const {
+    const auto follows = [&](const Place& own) {
+      const auto is_before = [&](const Place& place) {
+        return place.timestamp_ns != 0 && own.sequence <= place.sequence &&
+               own.timestamp_ns > place.timestamp_ns;
+      };
+      return own.sequence != 0 && (is_before(other.first) || is_before(other.last));
+    };
+    return follows(first) || follows(first_record);
+  }
+};
 
 const ConsumerFiles* ConsumerCalled(const std::string& name, const StreamCopy& copy) {
   const auto found = std::ranges::find(copy.files.consumers, name, &ConsumerFiles::name);
   return found == copy.files.consumers.end() ? nullptr : &*found;
 }
 
-// Counts the messages and deliveries of the streams and consumers that OTHER has too.
-std::optional<uint64_t> ProgressOf(const StreamsOfStore& store, const StreamsOfStore& other) {
-  std::optional<uint64_t> progress;
-  for (const auto& [name, copy] : store) {
-    if (!other.contains(name)) continue;
-    progress = progress.value_or(0) + copy->contents.last.sequence;
-    for (const ConsumerFiles& consumer : copy->files.consumers) {
-      if (consumer.state && ConsumerCalled(consumer.name, *other.at(name)) != nullptr)
-        *progress += consumer.state->delivered.consumer;
-    }
-  }
-  return progress;
+int64_t LastMessageNs(const StreamCopy& copy) {
+  return (copy.replayed ? *copy.replayed : copy.contents).last.timestamp_ns;
 }
 
-void MarkWhatIsLacking(const StreamsOfStore& store, const StreamsOfStore& later) {
-  const StreamCopy& own = *store.begin()->second;
-  const StreamCopy& other = *later.begin()->second;
-  // The metadata decides between nodes, and a backup need not have every stream or consumer.
-  if ((own.metadata && other.metadata) || (own.backup == nullptr && other.backup != nullptr))
-    return;
-  const std::optional<uint64_t> progress = ProgressOf(store, later);
-  const bool is_backup_of_store = own.backup != nullptr && other.backup == nullptr;
-  if (!is_backup_of_store && (!progress || progress > ProgressOf(later, store))) return;
-  for (const auto& [name, copy] : store) {
-    const auto found = later.find(name);
-    copy->is_gone_later = copy->is_gone_later || found == later.end();
-    if (found == later.end() ||
-        (found->second->backup != nullptr && found->second->backup->is_incomplete))
-      continue;
-    for (const ConsumerFiles& consumer : copy->files.consumers) {
-      if (ConsumerCalled(consumer.name, *found->second) == nullptr)
-        copy->consumers_gone_later.insert(consumer.name);
+// Compares two stores by the times at which their streams, consumers and messages were created.
+class StorePair {
+ public:
+  StorePair(const StreamsOfStore& store, const StreamsOfStore& other)
+      : store_(store), other_(other) {
+    for (const auto& [name, copy] : store) {
+      if (!other.contains(name)) continue;
+      has_common_name_ = true;
+      if (AreOneStream(*copy, *other.at(name))) common_.insert(name);
     }
   }
-}
+
+  // Marks in the first store what the other one lacks.
+  void Mark() const {
+    if (AreSeparateServers()) return MarkSeparate();
+    // A backup need not have every stream or consumer.
+    if (!IsBackup(store_) && IsBackup(other_)) return;
+    const Absence absence = AbsenceFromOther();
+    for (const auto& [name, copy] : store_) {
+      const auto found = other_.find(name);
+      if (found == other_.end()) {
+        copy->absence = std::max(copy->absence, absence);
+      } else if (found->second->backup == nullptr || !found->second->backup->is_incomplete) {
+        MarkConsumers(absence, *found->second, *copy);
+      }
+    }
+  }
+
+ private:
+  static bool IsBackup(const StreamsOfStore& store) {
+    return store.begin()->second->backup != nullptr;
+  }
+
+  static int64_t LatestIn(const StreamsOfStore& store) {
+    int64_t latest = 0;
+    for (const auto& [name, copy] : store) {
+      latest = std::max({latest, CreatedNs(*copy), LastMessageNs(*copy)});
+      for (const ConsumerFiles& it : copy->files.consumers)
+        latest = std::max(latest, NanosecondsOf(nats::ConsumerSettings(it.meta.json).created()));
+    }
+    return latest;
+  }
+
+  static bool AreOneStream(const StreamCopy& a, const StreamCopy& b) {
+    if (CreatedNs(a) != 0 && CreatedNs(a) == CreatedNs(b)) return true;
+    return !AreOtherStreams(a, b) && !MayBeRecreated(a, b) && !MayBeRecreated(b, a);
+  }
+
+  // A store that was copied at some time has every stream that existed by then.
+  bool Precedes(const StreamsOfStore& earlier, const StreamsOfStore& later) const {
+    const int64_t end_ns = LatestIn(earlier);
+    return end_ns < LatestIn(later) && std::ranges::all_of(later, [&](const auto& named) {
+             return common_.contains(named.first) || CreatedNs(*named.second) > end_ns ||
+                    (IsBackup(earlier) && !earlier.contains(named.first));
+           });
+  }
+
+  // A stream or consumer that only the first store has is no evidence, since it may be new in that
+  // store as well as deleted from the other one.
+  bool LeadsInCommonStreams() const {
+    const int64_t end_ns = LatestIn(other_);
+    return std::ranges::any_of(store_, [&](const auto& named) {
+      const auto found = other_.find(named.first);
+      if (found == other_.end()) return false;
+      const StreamCopy& own = *named.second;
+      const auto has_delivered_more = [&](const ConsumerFiles& it) {
+        const ConsumerFiles* same = ConsumerCalled(it.name, *found->second);
+        return same != nullptr && it.state && same->state && it.meta.json == same->meta.json &&
+               it.state->delivered.consumer > same->state->delivered.consumer;
+      };
+      return std::max(CreatedNs(own), LastMessageNs(own)) > end_ns ||
+             std::ranges::any_of(own.files.consumers, has_delivered_more);
+    });
+  }
+
+  Absence AbsenceFromOther() const {
+    const bool is_backup_of_store = IsBackup(store_) && !IsBackup(other_);
+    if (!has_common_name_ && !is_backup_of_store) return Absence::kNone;
+    if (Precedes(store_, other_)) return Absence::kLater;
+    return LeadsInCommonStreams() ? Absence::kNone : Absence::kUnordered;
+  }
+
+  // One server cannot have had two streams of one name at the same time.
+  bool AreSeparateServers() const {
+    const auto is_dated = [](const auto& named) {
+      return CreatedNs(*named.second) != 0 && !named.second->is_of_node;
+    };
+    const auto lived_together = [&](const auto& named) {
+      const auto found = other_.find(named.first);
+      return found != other_.end() && CreatedNs(*named.second) <= LatestIn(other_) &&
+             CreatedNs(*found->second) <= LatestIn(store_);
+    };
+    return common_.empty() && std::ranges::all_of(store_, is_dated) &&
+           std::ranges::all_of(other_, is_dated) && std::ranges::any_of(store_, lived_together);
+  }
+
+  void MarkSeparate() const {
+    for (const auto& [name, copy] : store_) {
+      if (other_.contains(name)) copy->on_other_servers.insert(other_.at(name));
+    }
+  }
+
+  static void MarkConsumers(Absence absence, const StreamCopy& other, StreamCopy& copy) {
+    for (const ConsumerFiles& consumer : copy.files.consumers) {
+      if (ConsumerCalled(consumer.name, other) != nullptr) continue;
+      Absence& known = copy.absent_consumers[consumer.name];
+      known = std::max(known, absence);
+    }
+  }
+
+  const StreamsOfStore& store_;
+  const StreamsOfStore& other_;
+  bool has_common_name_ = false;
+  std::set<std::string> common_;  // The names under which both have the same stream.
+};
 
 }  // namespace
+
+int64_t NanosecondsOf(const std::string& time) {
+  if (time.empty()) return 0;
+  const auto parsed = selection::ParseTime(time, 0);
+  return parsed.ok() ? std::max<int64_t>(parsed.value(), 0) : 0;
+}
+
+int64_t CreatedNs(const StreamCopy& copy) {
+  return NanosecondsOf(copy.assignment ? copy.assignment->stream.created
+                                       : nats::StreamSettings(copy.files.meta.json).created());
+}
+
+// A stream that is deleted and created again starts its sequences anew. The time of creation alone
+// does not show that: up to 2.10 it differs between replicas, and an update can change it.
+bool AreOtherStreams(const StreamCopy& a, const StreamCopy& b) {
+  if (a.assignment && b.assignment)
+    return analysis::jetstream::IsCreatedAgain(a.assignment->stream, b.assignment->stream);
+  if (CreatedNs(a) != 0 && CreatedNs(a) == CreatedNs(b)) return false;
+  const StreamCopy& newer = CreatedNs(a) > CreatedNs(b) ? a : b;
+  const StreamCopy& older = &newer == &a ? b : a;
+  const Timeline own(newer);
+  const Timeline other(older);
+  if (own.Contradicts(other) || other.Contradicts(own)) return true;
+  // An intact stream never falls back, unless it is a replica that is catching up.
+  return CreatedNs(older) != 0 && !stores::jetstream::IsReplicated(newer.files.meta.json) &&
+         newer.contents.damage.empty() && newer.contents.unreadable.empty() &&
+         own.last.sequence < other.last.sequence && own.first.sequence == 0;
+}
+
+bool MayBeRecreated(const StreamCopy& copy, const StreamCopy& older) {
+  const int64_t created_ns = CreatedNs(copy);
+  if (CreatedNs(older) == 0 || created_ns <= CreatedNs(older)) return false;
+  const auto first_ns = [](const StreamCopy& it) {
+    return Timeline::FirstOf(it, &CopyCursor::NextRecord).timestamp_ns;
+  };
+  const int64_t own_ns = first_ns(copy);
+  const int64_t older_ns = first_ns(older);
+  return older_ns != 0 && older_ns < created_ns && (own_ns == 0 || own_ns >= created_ns);
+}
+
+stores::jetstream::Sequences OfEarlierStream(const StreamCopy& copy,
+                                             const std::vector<StreamCopy*>& copies) {
+  const int64_t created_ns = copy.assignment && copies.size() > 1 ? CreatedNs(copy) : 0;
+  stores::jetstream::Sequences earlier;
+  const stores::Workers alone;
+  for (CopyCursor cursor(copy, alone);
+       created_ns != 0 && cursor.Next() && cursor.message().timestamp_ns < created_ns;)
+    earlier.Add(cursor.message().sequence);
+  // A restored stream has such messages too, but no replica contradicts them.
+  const bool is_refuted = !earlier.empty() && std::ranges::any_of(copies, [&](const auto* other) {
+    const Place first = Timeline::FirstOf(*other, &CopyCursor::NextRecord);
+    return other->assignment && first.timestamp_ns >= created_ns &&
+           first.sequence <= earlier.last();
+  });
+  return is_refuted ? earlier : stores::jetstream::Sequences();
+}
 
 bool MayIncludeOlderCopies(const std::vector<StreamCopy*>& copies, const NodeMetadata& nodes) {
   uint64_t replicas = 1;
@@ -90,7 +264,9 @@ void MarkWhatLaterStoresLack(std::vector<StreamCopy>& copies) {
   }
   for (const auto& [place, store] : by_store) {
     for (const auto& [other_place, other] : by_store) {
-      if (place != other_place) MarkWhatIsLacking(store, other);
+      // The metadata decides between nodes.
+      const bool are_nodes = store.begin()->second->metadata && other.begin()->second->metadata;
+      if (place != other_place && !are_nodes) StorePair(store, other).Mark();
     }
   }
 }

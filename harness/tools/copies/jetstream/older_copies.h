@@ -1,19 +1,33 @@
 // Recognises backups and older copies among the inputs of a merge. No file says which input is the
-// backup, or which node a store belongs to, so this goes by their number and their progress.
+// backup, or which node a store belongs to, so this goes by their number and by the times at
+// which streams, consumers and messages were created. Where those do not decide, no copy is older.
 // Ownership: the copies are borrowed. Threads: none shared.
 #pragma once
 
 #include <cstdint>
+#include <string>
 #include <vector>
 
 #include "harness/tools/copies/jetstream/stream_copy.h"
 
 namespace atrest::rescue {
 
+// These return 0 if the time is unknown.
+int64_t NanosecondsOf(const std::string& time);
+int64_t CreatedNs(const StreamCopy& copy);
+
+// Whether the two copies certainly share only the name of their stream.
+bool AreOtherStreams(const StreamCopy& a, const StreamCopy& b);
+// Whether COPY was created after a message of OLDER, and no record shows that it continues OLDER.
+bool MayBeRecreated(const StreamCopy& copy, const StreamCopy& older);
+// Returns the messages that COPY, a replica among COPIES, has kept from a deleted stream of its name.
+stores::jetstream::Sequences OfEarlierStream(const StreamCopy& copy,
+                                             const std::vector<StreamCopy*>& copies);
+
 // Whether COPIES, which are of one stream, are anything but one copy of each of its replicas.
 bool MayIncludeOlderCopies(const std::vector<StreamCopy*>& copies, const NodeMetadata& nodes);
 
-// Sets StreamCopy::is_gone_later and StreamCopy::consumers_gone_later in the copies of all inputs.
+// Sets `absence`, `absent_consumers` and `on_other_servers` in the copies of all inputs.
 void MarkWhatLaterStoresLack(std::vector<StreamCopy>& copies);
 
 // If the two have different messages under one sequence, returns the last sequence before it on

@@ -306,6 +306,7 @@ bool CopyCursor::NextRecord() {
       continue;
     }
     if (!message_ || !message_->is_right || message_->kind != stores::FoundKind::kMessage) continue;
+    message_->sequence += copy_.offset;
     is_repeat_ = message_->sequence <= last_;
     last_ = std::max(last_, message_->sequence);
     return true;
@@ -318,6 +319,7 @@ bool CopyCursor::NextLogged() {
   is_repeat_ = false;
   message_.reset();
   if (logged_ && logged_->Next()) message_ = logged_->message();
+  if (message_) message_->sequence += copy_.offset;
   return message_.has_value();
 }
 

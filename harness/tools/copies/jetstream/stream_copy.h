@@ -28,6 +28,13 @@ namespace atrest::rescue {
 
 using analysis::jetstream::StreamContents;
 
+// How another store lacks a stream or a consumer. The later value prevails.
+enum class Absence : uint8_t {
+  kNone,       // No store lacks it, or only older ones and those of other servers do.
+  kUnordered,  // The times do not show which of the two stores is older.
+  kLater,
+};
+
 // One stream or Raft group as one store has it.
 struct StreamCopy {
   const stores::StoreToRead* store = nullptr;
@@ -39,9 +46,11 @@ struct StreamCopy {
   StreamContents contents = {};            // Empty for a Raft group.
   analysis::Findings findings = {};
   const stores::jetstream::BackupNote* backup = nullptr;  // Set if the copy is a backup.
-  // Whether a store that is not older lacks the stream, and the consumers that such a store lacks.
-  bool is_gone_later = false;
-  std::set<std::string> consumers_gone_later = {};
+  // What the other stores lack of it (older_copies.h).
+  Absence absence = Absence::kNone;
+  std::map<std::string, Absence> absent_consumers = {};
+  std::set<const StreamCopy*> on_other_servers = {};  // These share only its name.
+  uint64_t offset = 0;  // CopyCursor adds this to each sequence, as `contents` has done.
   // These concern a stream on a cluster node.
   bool is_of_node = false;
   std::optional<StreamContents> replayed = {};  // The contents once its Raft log is applied.

@@ -61,8 +61,9 @@ WriterTuning TuningFor(const std::vector<const StreamCopy*>& copies,
 // schedule is due.
 std::pair<std::vector<std::string>, const StreamCopy*> LastingSideFiles(
     const std::vector<const StreamCopy*>& copies) {
-  const StreamCopy* newest = std::ranges::max(
-      copies, {}, [](const StreamCopy* copy) { return copy->contents.last.sequence; });
+  const StreamCopy* newest = std::ranges::max(copies, {}, [](const StreamCopy* copy) {
+    return copy->offset == 0 ? copy->contents.last.sequence : 0;
+  });
   std::vector<std::string> paths = {"sources.db", "msgs/sched.db"};
   std::erase_if(paths,
                 [&](const std::string& path) { return !newest->files.side_files.contains(path); });

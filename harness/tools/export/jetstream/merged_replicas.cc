@@ -11,12 +11,12 @@
 
 #include "harness/stores/jetstream/cluster_nodes.h"
 #include "harness/stores/jetstream/store_tree.h"
-#include "harness/tools/copies/jetstream/accounting.h"
 #include "harness/tools/copies/jetstream/doubtful_messages.h"
 #include "harness/tools/copies/jetstream/merge.h"
 #include "harness/tools/copies/jetstream/merge_logs.h"
 #include "harness/tools/copies/jetstream/merged_cursor.h"
 #include "harness/tools/copies/jetstream/older_copies.h"
+#include "harness/tools/copies/jetstream/settlement.h"
 #include "reference/base/assign.h"
 
 namespace atrest::exporting {
@@ -52,9 +52,9 @@ Sequences CertainIn(const StreamCopy& copy) {
   return contents.held.Within({0, last}).Without(contents.acknowledged);
 }
 
-Result<MergedMessages> MergeMessages(rescue::MergedStream& stream, bool sets_older_aside,
+Result<MergedMessages> MergeMessages(const rescue::MergedStream& stream,
+                                     rescue::SettledDoubts settled,
                                      const stores::Workers& workers) {
-  rescue::SettledDoubts settled = Conserve(stream, {sets_older_aside});
   MergedMessages merged{{}, std::move(settled.kept)};
   merged.doubts.merge(settled.set_aside);
   rescue::MergedCursor cursor({stream.copies.begin(), stream.copies.end()}, workers);
@@ -94,7 +94,8 @@ void DealMessages(const rescue::MergedStream& stream,
 
 // REPLICAS are the streams that their configuration shows to be replicas, on a node or not.
 Result<Shares> SharesOf(rescue::ExaminedStore& examined, const std::set<std::string>& replicas,
-                        bool sets_older_aside, const stores::Workers& workers) {
+                        const rescue::OlderChoice& older, const stores::Workers& workers,
+                        rescue::MergeAccount& account) {
   std::map<std::string, std::vector<StreamCopy*>> streams;
   rescue::MarkWhatLaterStoresLack(examined.copies);
   for (StreamCopy& copy : examined.copies) {
@@ -103,7 +104,8 @@ Result<Shares> SharesOf(rescue::ExaminedStore& examined, const std::set<std::str
   }
   Shares shares;
   for (const auto& [name, copies] : streams) {
-    rescue::MergedStream merged = rescue::MergeCopies(copies, examined.metadata, true);
+    rescue::MergedStream merged =
+        rescue::MergeCopies(copies, examined.metadata, true, older.Keeps(name));
     // Separate servers can have streams of the same name.
     if (!merged.earlier.empty() && examined.metadata.empty() &&
         !replicas.contains(copies.front()->folder.shown))
@@ -116,7 +118,10 @@ Result<Shares> SharesOf(rescue::ExaminedStore& examined, const std::set<std::str
       if (is_used && is_merged) share.channel = name;
     }
     if (merged.copies.empty() || !is_merged) continue;
-    ATREST_ASSIGN(MergedMessages messages, MergeMessages(merged, sets_older_aside, workers));
+    rescue::SettledDoubts settled = Conserve(
+        merged, {older.sets_aside, false, older.Keeps(name), rescue::Destination::kAllVersions});
+    account.streams.emplace_back(settled.older).stream = name;
+    ATREST_ASSIGN(MergedMessages messages, MergeMessages(merged, std::move(settled), workers));
     DealMessages(merged, std::make_shared<const MergedMessages>(std::move(messages)), shares);
   }
   return shares;
@@ -249,6 +254,14 @@ void ProofLedger::Add(const std::string& stream, const rescue::StreamContents& m
   set_aside_[stream] = merged.set_aside;
 }
 
+rescue::MergeAccount ProofLedger::MergeOf(const std::vector<std::string>& channels) const {
+  rescue::MergeAccount chosen = merge_;
+  std::erase_if(chosen.streams, [&](const rescue::OlderAccount& it) {
+    return !channels.empty() && std::ranges::count(channels, it.stream) == 0;
+  });
+  return chosen;
+}
+
 // Unlike a stream, an export has room for the messages on which copies contradict each other.
 bool ProofLedger::IsSetAside(const stores::FoundMessage& message) const {
   using stores::jetstream::Doubt;
@@ -266,7 +279,7 @@ Result<std::unique_ptr<stores::Store>> WithMergedReplicas(std::unique_ptr<stores
                                                           const std::string& address,
                                                           const stores::OpenOptions& options,
                                                           const analysis::Question& question,
-                                                          bool sets_older_aside,
+                                                          const rescue::OlderChoice& older,
                                                           ProofLedger& ledger) {
   ATREST_ASSIGN(const auto streams, store->ListStreams());
   std::set<std::string> replicas;
@@ -275,6 +288,7 @@ Result<std::unique_ptr<stores::Store>> WithMergedReplicas(std::unique_ptr<stores
     names.insert(stream.served_as);
     if (!stream.replica_of.empty()) replicas.insert(stream.name);
   }
+  ATREST_TRY(older.CheckStreams({names.begin(), names.end()}));
   stores::jetstream::StoreTree tree(address, {.follow_links = true});
   std::error_code error;
   const std::string place = std::filesystem::canonical(address, error).string();
@@ -282,7 +296,9 @@ Result<std::unique_ptr<stores::Store>> WithMergedReplicas(std::unique_ptr<stores
   ATREST_ASSIGN(files.files, tree.List());
   if (replicas.empty() && names.size() == streams.size() && !HasSeveralNodes(files)) return store;
   ATREST_ASSIGN(rescue::ExaminedStore examined, rescue::ExamineStore(files, address, question));
-  ATREST_ASSIGN(Shares shares, SharesOf(examined, replicas, sets_older_aside, options.workers));
+  rescue::MergeAccount account{{}, older.command};
+  ATREST_ASSIGN(Shares shares, SharesOf(examined, replicas, older, options.workers, account));
+  ledger.SetMerge(std::move(account));
   for (const StreamCopy& copy : examined.copies) {
     if (!copy.folder.is_raft) ledger.Add(copy.folder.shown, copy.contents);
   }

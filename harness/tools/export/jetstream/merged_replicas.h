@@ -12,11 +12,13 @@
 #include <mutex>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "harness/stores/format.h"
 #include "harness/tools/analysis/analysis.h"
 #include "harness/tools/analysis/jetstream/stream_contents.h"
+#include "harness/tools/common/older_account.h"
 
 namespace atrest::exporting {
 
@@ -29,6 +31,9 @@ class ProofLedger {
                const stores::jetstream::StreamScan& scan);
   // STREAM is a StreamInfo::name.
   void Add(const std::string& stream, const analysis::jetstream::StreamContents& merged);
+  void SetMerge(rescue::MergeAccount merge) { merge_ = std::move(merge); }
+  // Returns the account of the merged streams among CHANNELS, or of all if there are none.
+  rescue::MergeAccount MergeOf(const std::vector<std::string>& channels) const;
   bool IsSetAside(const stores::FoundMessage& message) const;
   std::optional<stores::Proof> Of(const stores::FoundMessage& message) const;
   // Fails if an export of CHANNELS, or of all STREAMS if there are none, has accounted for fewer
@@ -41,15 +46,16 @@ class ProofLedger {
   std::map<std::string, analysis::jetstream::Proofs> streams_;
   std::map<std::string, stores::jetstream::Doubts> set_aside_;
   std::map<std::string, uint64_t> records_;
+  rescue::MergeAccount merge_;
 };
 
 // STORE was opened from ADDRESS with OPTIONS. It is returned as it is if it has nothing to merge.
-// LEDGER gets the proofs of the merge.
+// LEDGER gets the proofs and the account of the merge.
 Result<std::unique_ptr<stores::Store>> WithMergedReplicas(std::unique_ptr<stores::Store> store,
                                                           const std::string& address,
                                                           const stores::OpenOptions& options,
                                                           const analysis::Question& question,
-                                                          bool sets_older_aside,
+                                                          const rescue::OlderChoice& older,
                                                           ProofLedger& ledger);
 
 }  // namespace atrest::exporting

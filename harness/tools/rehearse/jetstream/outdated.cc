@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <deque>
 
-#include "harness/tools/copies/jetstream/accounting.h"
 #include "harness/tools/copies/jetstream/merge.h"
 #include "harness/tools/copies/jetstream/merge_logs.h"
+#include "harness/tools/copies/jetstream/settlement.h"
 #include "reference/base/assign.h"
 
 namespace atrest::rehearse {
@@ -42,7 +42,7 @@ void NoteOutdated(const std::vector<rescue::StreamCopy*>& copies, const rescue::
       all[copy->store_name].consumers.emplace(copy->folder.shown, consumer.name);
   }
   rescue::MergedStream merged = rescue::MergeCopies(copies, nodes, true);
-  Conserve(merged, {});
+  Conserve(merged, {.destination = rescue::Destination::kAllVersions});
   // If the merge is in doubt, everything that any node has must be served.
   const bool is_certain = merged.remarks.to_check.empty();
   for (const rescue::StreamCopy* copy : copies) {

@@ -6,6 +6,7 @@
 #include <string>
 #include <utility>
 
+#include "harness/base/parse_json.h"
 #include "harness/base/shell_word.h"
 #include "harness/nats/settings.h"
 #include "harness/stores/jetstream/consumer_log.h"
@@ -28,9 +29,11 @@ struct ConsumerCopies {
   bool has_lost_position = false;
   bool is_ahead = false;
   bool is_changed = false;
+  bool is_in_memory = false;
 };
 
-std::map<std::string, ConsumerCopies> ConsumersIn(const std::vector<const StreamCopy*>& copies) {
+std::map<std::string, ConsumerCopies> ConsumersIn(const std::vector<const StreamCopy*>& copies,
+                                                  bool keeps_cluster) {
   std::map<std::string, ConsumerCopies> consumers;
   for (const StreamCopy* copy : copies) {
     for (const ConsumerFiles& files : copy->files.consumers) {
@@ -41,6 +44,9 @@ std::map<std::string, ConsumerCopies> ConsumersIn(const std::vector<const Stream
     for (const analysis::Finding& finding : copy->findings) {
       const auto found = consumers.find(finding.consumer);
       if (found == consumers.end() || analysis::IsSafe(finding.effect)) continue;
+      // The metadata of a node that stays in its cluster would bring the setting back.
+      found->second.is_in_memory |=
+          finding.id == analysis::ids::kConsumerInMemory && !(copy->is_of_node && keeps_cluster);
       found->second.has_problem = true;
       found->second.has_lost_position |= finding.id == analysis::ids::kLostPosition;
       found->second.is_ahead |= finding.id == analysis::ids::kConsumerAhead ||
@@ -85,6 +91,14 @@ Bytes InitialState(const std::string& configuration) {
   return delivers_all ? stores::jetstream::EncodeConsumerState({}) : Bytes();
 }
 
+// Returns whether CONFIGURATION had the setting.
+bool TakeOutOfMemory(std::string& configuration) {
+  nlohmann::ordered_json json = ParseOrderedJson(configuration);
+  if (!json.is_object() || json.erase("mem_storage") == 0) return false;
+  configuration = AsServersWrite(json);
+  return true;
+}
+
 std::string RewindAdvice(const std::string& stream, const std::string& consumer) {
   return "consumer " + consumer +
          " was ahead of the stream, and skips all that was published after the stream fell back. "
@@ -95,10 +109,11 @@ std::string RewindAdvice(const std::string& stream, const std::string& consumer)
 }  // namespace
 
 Result<uint64_t> RescueConsumers(const std::vector<const StreamCopy*>& copies,
-                                 bool is_single_server, StreamOutput& output, Rescued& outcome) {
+                                 bool is_single_server, bool keeps_cluster, StreamOutput& output,
+                                 Rescued& outcome) {
   const uint64_t last = LastOf(copies).sequence;
   uint64_t passed = 0;
-  for (const auto& [name, found] : ConsumersIn(copies)) {
+  for (const auto& [name, found] : ConsumersIn(copies, keeps_cluster)) {
     if (found.best == nullptr) {
       // An interrupted creation or deletion leaves a folder that the analysis calls harmless.
       if (found.has_problem || IsEncryptedForOthers(found.any->meta))
@@ -131,7 +146,10 @@ Result<uint64_t> RescueConsumers(const std::vector<const StreamCopy*>& copies,
       outcome.to_check.push_back("the settings of consumer " + name +
                                  ": they do not match their checksum");
     }
-    const std::string& json = found.best->meta.json;
+    std::string json = found.best->meta.json;
+    if (found.is_in_memory && TakeOutOfMemory(json))
+      outcome.mended.push_back("removed mem_storage from consumer " + name +
+                               ", so that a server reads its position");
     ATREST_TRY(output.WriteConsumer(name, is_single_server ? ForSingleServer(json) : json,
                                     has_position                       ? found.best->state_bytes
                                     : state || found.has_lost_position ? InitialState(json)

@@ -14,7 +14,9 @@ namespace atrest::rescue {
 
 // Adds what became of each consumer to OUTCOME. Returns the highest sequence of the stream that a
 // consumer has passed.
+// With KEEPS_CLUSTER, the output also has the metadata of the node.
 Result<uint64_t> RescueConsumers(const std::vector<const StreamCopy*>& copies,
-                                 bool is_single_server, StreamOutput& output, Rescued& outcome);
+                                 bool is_single_server, bool keeps_cluster, StreamOutput& output,
+                                 Rescued& outcome);
 
 }  // namespace atrest::rescue

@@ -6,7 +6,6 @@
 
 #include "harness/base/text.h"
 #include "harness/nats/settings.h"
-#include "harness/tools/analysis/finding_ids.h"
 #include "harness/tools/copies/jetstream/accounting.h"
 #include "reference/base/assign.h"
 
@@ -46,23 +45,21 @@ Status AddAccount(const JoinedStream& joined, const WrittenStream& written, Resc
   const SettledDoubts& doubts = joined.doubts;
   using stores::jetstream::Doubt;
   stores::jetstream::Doubts kept = DoubtsAbout(written.messages, doubts.kept);
+  if (doubts.older.is_overruled) kept.erase(Doubt::kOnlyInOlderCopy);  // The merge has warned.
   const std::vector<std::string> warnings = KeptWarnings(kept, written.configuration);
-  outcome.from_older_copy = kept[Doubt::kOnlyInOlderCopy].size();
   outcome.to_check.insert(
-      outcome.from_older_copy > 0 ? outcome.to_check.begin() : outcome.to_check.end(),
+      kept.contains(Doubt::kOnlyInOlderCopy) ? outcome.to_check.begin() : outcome.to_check.end(),
       warnings.begin(), warnings.end());
   for (const auto& [doubt, messages] : doubts.set_aside) {
-    const bool is_expected = IsProven(doubt) || doubt == Doubt::kOnlyInOlderCopy;
-    const bool do_all_agree = is_expected || doubt == Doubt::kRemovedInEarlierCopy;
-    (is_expected ? outcome.mended : outcome.to_check)
-        .push_back(
-            "set aside " + LostRangesText(messages.Ranges()) +
-            ". The reason for each: " + Explain(doubt) +
-            (do_all_agree ? "" : ". `atrest reseal` and `atrest backup` keep such messages"));
-  }
-  if (doubts.stale > 0) {
-    outcome.mended.push_back("left out " + Counted(doubts.stale, "message") +
-                             " that the stream had removed, and that only an outdated copy had");
+    // The account of the merge has these.
+    if (doubt == Doubt::kOnlyInOlderCopy || doubt == Doubt::kRemovedInOtherCopy) continue;
+    const bool has_no_place = doubt == Doubt::kOtherStream || doubt == Doubt::kTooLarge;
+    (IsProven(doubt) ? outcome.mended : outcome.to_check)
+        .push_back("set aside " + LostRangesText(messages.Ranges()) +
+                   ". The reason for each: " + Explain(doubt) +
+                   (IsProven(doubt) || has_no_place
+                        ? ""
+                        : ". `atrest reseal` and `atrest backup` keep such messages"));
   }
   if (account.other_versions == 0) return {};
   outcome.lost.push_back(
@@ -72,22 +69,6 @@ Status AddAccount(const JoinedStream& joined, const WrittenStream& written, Resc
       ". The first version in the copy with the newest message was kept. `atrest export` of each "
       "store writes all versions");
   return {};
-}
-
-void CheckLimitsOfMerge(const JoinedStream& joined, const StreamCopy& merged, Rescued& outcome) {
-  const auto excess = [](const StreamCopy* copy) -> uint64_t {
-    const auto found =
-        std::ranges::find(copy->findings, analysis::ids::kOverLimit, &analysis::Finding::id);
-    return found == copy->findings.end() ? 0 : found->messages;
-  };
-  // Where the copies agree about the limits, the stream itself had no room for these either.
-  if (joined.copies.size() < 2 || excess(&merged) <= excess(joined.copies.front()) ||
-      (joined.doubts.kept.empty() && !joined.remarks.do_limits_differ))
-    return;
-  outcome.to_check.push_back(
-      "the copies together exceed a limit of the stream, so a server removes " +
-      Counted(excess(&merged), "message") +
-      " at its first start. `atrest restore` with --set can raise the limit");
 }
 
 void CompareWithMetadata(const NodeMetadata& nodes, Report& report) {

@@ -9,6 +9,7 @@
 #include "harness/tools/copies/jetstream/accounting.h"
 #include "harness/tools/copies/jetstream/doubtful_messages.h"
 #include "harness/tools/copies/jetstream/merge.h"
+#include "harness/tools/copies/jetstream/settlement.h"
 #include "harness/tools/copies/jetstream/stream_output.h"
 #include "harness/tools/rescue/report.h"
 
@@ -25,9 +26,6 @@ struct JoinedStream {
 void AddRemarks(const JoinedStream& joined, Rescued& outcome);
 // Adds to OUTCOME what has become of each record, and fails if one is unaccounted for.
 Status AddAccount(const JoinedStream& joined, const WrittenStream& written, Rescued& outcome);
-
-// Tells OUTCOME if the messages of several copies exceed a limit in MERGED, their new stream.
-void CheckLimitsOfMerge(const JoinedStream& joined, const StreamCopy& merged, Rescued& outcome);
 
 // Adds to REPORT what the newest metadata of NODES lists and the store for a single server lacks.
 void CompareWithMetadata(const NodeMetadata& nodes, Report& report);

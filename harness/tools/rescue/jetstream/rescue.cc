@@ -70,11 +70,20 @@ Status JetstreamRescue::ReadAll() {
 
 // Leaves in STREAMS only the copies that go into the new store.
 Status JetstreamRescue::Merge(std::map<Group, std::vector<StreamCopy*>>& streams) {
+  const OlderChoice& older = request_.older;
+  report_.merge.command = older.command;
+  std::vector<std::string> names;
   for (auto& [group, copies] : streams) {
+    const std::string& name = names.emplace_back(group.first + "/" + group.second);
+    const bool has_several = copies.size() > 1;
     PreferIntactConsumers(copies);
-    MergedStream merged = MergeCopies(copies, metadata_, is_single_server_);
+    MergedStream merged = MergeCopies(copies, metadata_, is_single_server_, older.Keeps(name));
+    SettledDoubts doubts = Conserve(
+        merged, {older.sets_aside, out_ != nullptr, older.Keeps(name), request_.destination});
     copies = merged.copies;
-    SettledDoubts doubts = Conserve(merged, {request_.sets_older_aside, out_ != nullptr});
+    doubts.older.stream = name;
+    if (has_several || stores_.size() > 1 || !doubts.older.groups.empty())
+      report_.merge.streams.push_back(doubts.older);
     if (!copies.empty()) {
       JoinedStream& joined = streams_[group] = {{copies.begin(), copies.end()},
                                                 std::move(merged.remarks),
@@ -85,12 +94,12 @@ Status JetstreamRescue::Merge(std::map<Group, std::vector<StreamCopy*>>& streams
     }
     ATREST_ASSIGN(const auto account,
                   AccountFor({}, {merged.deleted.begin(), merged.deleted.end()}, {}));
-    report_.deleted_streams[group.first + "/" + group.second] = account.records;
+    report_.deleted_streams[name] = account.records;
     for (const std::string& note : merged.remarks.notes)
-      report_.notes.push_back(group.first + "/" + group.second + ": " + note + ".");
+      report_.notes.push_back(name + ": " + note + ".");
   }
   std::erase_if(streams, [](const auto& stream) { return stream.second.empty(); });
-  return {};
+  return older.CheckStreams(names);
 }
 
 Status JetstreamRescue::RewindConsumers(const std::map<Group, std::vector<StreamCopy*>>& streams) {
@@ -330,8 +339,6 @@ Status JetstreamRescue::Verify() {
       return {Code::kCorrupt,
               "verification of the new copy of " + stream.name + " failed (" + difference + ")"};
     }
-    CheckLimitsOfMerge(streams_.at({rescues_[i].place().account, rescues_[i].place().stream}),
-                       *copy, stream);
     const analysis::StreamOutcome* outcome = outcomes[copy->folder.shown];
     if (outcome == nullptr || !rescues_[i].uses_given()) continue;
     const uint64_t served =

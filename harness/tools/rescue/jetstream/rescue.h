@@ -43,7 +43,8 @@ struct JetstreamRequest {
   std::optional<stores::Cipher> cipher = {};  // Of the new store; by default, that of the input.
   bool has_earlier_key = false;    // The user gave the key that the store had before a rotation.
   bool for_single_server = false;  // Even if the input is one node of a cluster.
-  bool sets_older_aside = false;  // See DoubtPolicy.
+  OlderChoice older = {};
+  Destination destination = Destination::kStream;
   selection::MessageSelection selection = {};
   std::vector<Rewind> rewinds = {};
 };

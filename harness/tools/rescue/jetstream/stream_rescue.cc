@@ -167,8 +167,9 @@ Status StreamRescue::Write(const stores::Workers& workers) {
   std::string json = stored;
   if (uses_given_) json = RestoreConfiguration(*options_.given, 0, 0).json;
   if (drops_replicas()) json = ForSingleServer(json);
-  ATREST_ASSIGN(const uint64_t delivered,
-                RescueConsumers(copies_, drops_replicas(), *output_, outcome_));
+  ATREST_ASSIGN(
+      const uint64_t delivered,
+      RescueConsumers(copies_, drops_replicas(), !options_.is_single_server, *output_, outcome_));
   ReportBackups(copies_, outcome_);
   const auto last = LastPlace(delivered, json);
   const bool is_copied =

@@ -1,0 +1,153 @@
+#include "harness/tools/copies/jetstream/deliveries.h"
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+#include "harness/nats/settings.h"
+#include "harness/nats/subjects.h"
+#include "harness/tools/copies/jetstream/copy_witness.h"
+#include "harness/tools/copies/jetstream/stream_limits.h"
+
+namespace atrest::rescue {
+namespace {
+
+using analysis::jetstream::BySubject;
+using stores::jetstream::ConsumerFiles;
+using stores::jetstream::ConsumerState;
+using stores::jetstream::Retention;
+using stores::jetstream::SequenceRange;
+using stores::jetstream::Sequences;
+
+// What one consumer has done between the two copies.
+struct DeliveryCount {
+  std::string name = {};
+  std::vector<std::string> filters = {};
+  SequenceRange passed = {};
+  uint64_t deliveries = 0;
+  uint64_t known = 0;       // The passed messages that a record shows to be meant for it.
+  Sequences at_stake = {};  // Only the older copy has these, and the consumer seems done with them.
+  bool is_changed = false;
+};
+
+class DeliveryAudit {
+ public:
+  DeliveryAudit(const StreamCopy& older, const StreamCopy& later, Sequences lacking)
+      : later_(later), end_(older.contents.last.sequence), lacking_(std::move(lacking)) {
+    const stores::Workers alone;
+    for (CopyCursor cursor(older, alone); cursor.Next();) Note(cursor.message());
+    for (CopyCursor cursor(later, alone); cursor.NextRecord();) {
+      if (!cursor.is_repeat() && cursor.message().sequence > end_) Note(cursor.message());
+    }
+  }
+
+  // BEFORE is null for a new consumer. REQUIRES: CONSUMER has a state.
+  void Add(const ConsumerFiles& consumer, const ConsumerFiles* before) {
+    const ConsumerState& now = *consumer.state;
+    const ConsumerState start =
+        before != nullptr && before->state ? *before->state : ConsumerState();
+    DeliveryCount& count = counts_.emplace_back(
+        DeliveryCount{consumer.name, nats::ConsumerSettings(consumer.meta.json).filters()});
+    count.passed = {start.delivered.stream + 1,
+                    std::max(now.delivered.stream, now.acknowledged.stream)};
+    count.deliveries = analysis::jetstream::FirstDeliveries(start, now);
+    const Sequences due =
+        count.filters.empty() ? all_ : analysis::jetstream::MatchingAny(count.filters, by_subject_);
+    count.known = due.Within(count.passed).size();
+    count.at_stake =
+        due.Within({start.acknowledged.stream + 1, count.passed.last}).SharedWith(lacking_);
+    count.is_changed = before != nullptr && !ChangedSettings(*before, consumer).empty();
+  }
+
+  std::map<std::string, Sequences> Unproven(Retention retention) const {
+    const bool do_add_up = DoFilteredConsumersAddUp(retention);
+    std::map<std::string, Sequences> unproven;
+    for (const DeliveryCount& it : counts_) {
+      // The consumer of a hot copy can lag behind the messages that its stream has removed.
+      const bool is_exact = it.deliveries == it.known + UnknownIn(it.passed) ||
+                            (it.filters.empty() ? it.deliveries == it.passed.size() : do_add_up);
+      if ((it.is_changed || !is_exact) && !it.at_stake.empty()) unproven[it.name] = it.at_stake;
+    }
+    return unproven;
+  }
+
+ private:
+  void Note(const stores::FoundMessage& message) {
+    all_.Add(message.sequence);
+    by_subject_[message.subject].Add(message.sequence);
+  }
+
+  // Counts the messages that came after the older copy and have left no record in the later one.
+  uint64_t UnknownIn(SequenceRange range) const {
+    range.first = std::max(range.first, end_ + 1);
+    range.last = std::min(range.last, later_.contents.last.sequence);
+    return range.size() - all_.Within(range).size();
+  }
+
+  // The subjects of unknown messages are lost. But if no two consumers can share a message, each
+  // must account for one delivery among them all.
+  bool DoFilteredConsumersAddUp(Retention retention) const {
+    uint64_t surplus = 0;
+    SequenceRange passed{0, 0};
+    for (const DeliveryCount& it : counts_) {
+      if (it.filters.empty()) continue;
+      if (it.deliveries < it.known) return false;
+      surplus += it.deliveries - it.known;
+      passed.last = std::max(passed.last, it.passed.last);
+    }
+    if (surplus != UnknownIn(passed)) return false;
+    return surplus == 0 || retention == Retention::kWorkQueue || !DoFiltersOverlap();
+  }
+
+  bool DoFiltersOverlap() const {
+    std::vector<std::string_view> seen;
+    for (const DeliveryCount& count : counts_) {
+      for (const std::string& filter : count.filters) {
+        if (std::ranges::any_of(seen, [&](auto it) { return nats::SubjectsOverlap(it, filter); }))
+          return true;
+        seen.emplace_back(filter);
+      }
+    }
+    return false;
+  }
+
+  const StreamCopy& later_;
+  const uint64_t end_;  // Of the older copy.
+  const Sequences lacking_;
+  Sequences all_;  // The messages of the older copy, and the later records of the other one.
+  BySubject by_subject_;
+  std::vector<DeliveryCount> counts_;
+};
+
+}  // namespace
+
+std::map<std::string, Sequences> UnprovenDeliveries(const StreamCopy& older,
+                                                    const StreamCopy& later,
+                                                    const OlderConsumer& older_consumer) {
+  const Retention retention = stores::jetstream::RulesOf(later.files.meta.json).retention;
+  if (retention == Retention::kLimits || later.files.consumers.empty()) return {};
+  Sequences lacking =
+      older.contents.held.Without(later.contents.held).Within({0, later.contents.last.sequence});
+  if (lacking.empty()) return {};
+  DeliveryAudit audit(older, later, std::move(lacking));
+  for (const ConsumerFiles& consumer : later.files.consumers) {
+    const ConsumerFiles* before = older_consumer(consumer.name);
+    // A new consumer of an interest stream begins after what the others have finished with.
+    if (consumer.state && (before != nullptr || retention == Retention::kWorkQueue))
+      audit.Add(consumer, before);
+  }
+  return audit.Unproven(retention);
+}
+
+Sequences GivenUp(const StreamCopy& older, const ConsumerFiles& consumer,
+                  const ConsumerFiles* changed) {
+  Sequences owed = OwedTo(consumer, WitnessOf(older));
+  if (changed == nullptr || nats::ConsumerSettings(changed->meta.json).max_deliveries() !=
+                                nats::ConsumerSettings(consumer.meta.json).max_deliveries())
+    return owed;
+  ConsumerFiles refiltered = consumer;
+  refiltered.meta.json = changed->meta.json;
+  return owed.Without(OwedTo(refiltered, WitnessOf(older)));
+}
+
+}  // namespace atrest::rescue
