@@ -177,6 +177,19 @@ class OlderCopyTest(program.ProgramTest):
         self.await_count("JOBS", 0)
         self.assertEqual(self.account(1)[0], {"JOBS": {("kept", "none"): 3}})
 
+    def test_a_purged_dead_letter_does_not_pass_for_acknowledged(self):
+        self.create("JOBS", {"max_deliver": 2}, retention="workqueue")
+        self.publish("JOBS.mail", 1)
+        for _ in range(2):
+            self.client.publish("$JS.API.CONSUMER.MSG.NEXT.JOBS.worker", b"1", "answer")
+            self.client.publish(self.client.next().reply, b"-NAK")
+        self.publish("JOBS.later", 1)
+        self.client.receive("JOBS", "worker", 1)
+        self.await_count("JOBS", 1)
+        self.copy_at_night()
+        self.ask("STREAM.PURGE.JOBS")
+        self.assertEqual(self.account(1)[0], {"JOBS": {("kept", "none"): 1}})
+
     def test_one_tombstone_is_named_and_the_printed_command_undoes_it(self):
         self.create("LOG")
         old = self.publish("LOG.old", 3)

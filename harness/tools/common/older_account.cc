@@ -128,7 +128,8 @@ std::string MergeAccount::Text() const {
   diagnosis::Paragraphs text;
   if (Summary().empty()) text.Add(kLabel, "No message is only in an older copy.");
   for (const OlderAccount& account : streams) {
-    if (account.groups.empty() && account.changed_settings.empty()) continue;
+    if (account.groups.empty() && account.changed_settings.empty() && account.new_settings.empty())
+      continue;
     text.Add(kLabel, account.stream + ": " + Counted(MessagesIn(account), "message") +
                          " only in an older copy.");
     for (const OlderAccount::Group& group : account.groups) {
@@ -137,6 +138,8 @@ std::string MergeAccount::Text() const {
     }
     if (!account.changed_settings.empty())
       text.Add(kLabel, "  The copies differ in " + Join(account.changed_settings) + ".");
+    if (!account.new_settings.empty())
+      text.Add(kLabel, "  Changed " + Join(account.new_settings) + ".");
   }
   if (MayHaveErased(*this, Fate::kKept))
     text.Add(kLabel, "Messages that a client has erased may be among those that were kept.");
@@ -172,7 +175,8 @@ void MergeAccount::AddTo(nlohmann::ordered_json& report) const {
     all.push_back({{"name", account.stream},
                    {"only_in_older", MessagesIn(account)},
                    {"groups", std::move(groups)},
-                   {"changed_settings", account.changed_settings}});
+                   {"changed_settings", account.changed_settings},
+                   {"new_settings", account.new_settings}});
   }
   const std::string keep = CommandToKeep(*this);
   report["merge"] = {{"streams", std::move(all)}, {"command", keep.empty() ? Json() : Json(keep)}};

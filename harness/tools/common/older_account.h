@@ -47,6 +47,7 @@ struct OlderAccount {
   std::string stream = {};
   std::vector<Group> groups = {};
   std::vector<std::string> changed_settings = {};  // Each with both of its values.
+  std::vector<std::string> new_settings = {};      // What was changed to keep the messages.
   bool is_overruled = false;                       // The user has chosen to keep everything.
   bool lacks_room = false;         // The stream's settings would remove kept messages again.
   bool has_unproven_loss = false;  // Messages are out of the stream without proof or request.

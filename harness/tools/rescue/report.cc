@@ -231,7 +231,7 @@ std::string PrintDetails(const Report& report, bool is_verbose) {
     text.Add("Cluster", "repaired: " + repair + ".");
   for (const std::string& note : report.notes) text.Add("Note", note);
   for (const std::string& next : report.next) text.Add("Next", next);
-  return head + problems.text() + report.merge.Text() + report.judgement.Text(is_verbose) + middle +
+  return head + problems.text() + report.judgement.Text(is_verbose) + report.merge.Text() + middle +
          text.text();
 }
 

@@ -45,13 +45,16 @@ constexpr Accident kAccidentDraws[] = {
 // Odd sequences have the subject NAME.a, and even ones NAME.b.
 class AccidentWriter {
  public:
-  AccidentWriter(const std::string& name, uint64_t replicas, Random& random, AccidentSteps& steps)
+  AccidentWriter(const std::string& name, const generate::Release& release, uint64_t replicas,
+                 Random& random, AccidentSteps& steps)
       : name_(name), random_(random), steps_(&steps.before_copy), later_(steps.after_copy) {
     stream_ = {name, {name + ".*"}};
     stream_.replicas = replicas;
     stream_.retention = static_cast<QueueKind>(random.Below(3));
     stream_.duplicate_window_ms = kShortLifeMs / 2;
-    const uint64_t filters = random.Below(3);
+    // Release 2.9 can overlook one of two consumers of an interest stream at its start (js-45).
+    const bool has_one_consumer = release.minor < 10 && stream_.retention == QueueKind::kInterest;
+    const uint64_t filters = random.Below(has_one_consumer ? 2 : 3);
     consumers_.push_back({name, "first"});
     if (filters > 0) consumers_.back().filters = {name + ".a"};
     if (filters > 1) consumers_.push_back({name, "second", 30, {name + ".b"}});
@@ -213,10 +216,11 @@ std::string LackText(const std::string& name, const std::vector<uint64_t>& lacki
 
 }  // namespace
 
-AccidentSteps DrawAccidents(uint64_t replicas, Random& random) {
+AccidentSteps DrawAccidents(const generate::Release& release, uint64_t replicas, Random& random) {
   AccidentSteps steps;
   for (uint64_t number = 0; number < kAccidentStreams; ++number)
-    AccidentWriter(kAccidentStream + std::to_string(number), replicas, random, steps).Write();
+    AccidentWriter(kAccidentStream + std::to_string(number), release, replicas, random, steps)
+        .Write();
   return steps;
 }
 

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "harness/conformance/crosscheck/properties.h"
+#include "harness/conformance/fuzz/generate/jetstream/features.h"
 #include "harness/scenario/scenario.h"
 #include "reference/base/random.h"
 
@@ -17,7 +18,7 @@ struct AccidentSteps {
   std::vector<scenario::Step> before_copy = {};
   std::vector<scenario::Step> after_copy = {};
 };
-AccidentSteps DrawAccidents(uint64_t replicas, Random& random);
+AccidentSteps DrawAccidents(const generate::Release& release, uint64_t replicas, Random& random);
 
 // Whether STEPS include those of DrawAccidents.
 bool HasAccidents(const std::vector<scenario::Step>& steps);

@@ -27,13 +27,18 @@ struct DeliveryCount {
   uint64_t deliveries = 0;
   uint64_t known = 0;       // The passed messages that a record shows to be meant for it.
   Sequences at_stake = {};  // Only the older copy has these, and the consumer seems done with them.
+  Sequences dead_letters = {};  // Those among the passed ones that it had failed at before.
   bool is_changed = false;
 };
 
 class DeliveryAudit {
  public:
-  DeliveryAudit(const StreamCopy& older, const StreamCopy& later, Sequences lacking)
-      : later_(later), end_(older.contents.last.sequence), lacking_(std::move(lacking)) {
+  DeliveryAudit(const StreamCopy& older, const StreamCopy& later, Retention retention,
+                Sequences lacking)
+      : later_(later),
+        retention_(retention),
+        end_(older.contents.last.sequence),
+        lacking_(std::move(lacking)) {
     const stores::Workers alone;
     for (CopyCursor cursor(older, alone); cursor.Next();) Note(cursor.message());
     for (CopyCursor cursor(later, alone); cursor.NextRecord();) {
@@ -56,17 +61,27 @@ class DeliveryAudit {
     count.known = due.Within(count.passed).size();
     count.at_stake =
         due.Within({start.acknowledged.stream + 1, count.passed.last}).SharedWith(lacking_);
+    // No further delivery shows what became of a job that the consumer had given up on.
+    const bool may_give_up = retention_ == Retention::kWorkQueue &&
+                             nats::ConsumerSettings(consumer.meta.json).max_deliveries() > 0;
+    due.Within({0, start.delivered.stream}).SharedWith(lacking_).ForEach([&](uint64_t sequence) {
+      if (start.redelivered.contains(sequence) ||
+          (may_give_up && !start.pending.contains(sequence)))
+        count.dead_letters.Add(sequence);
+    });
     count.is_changed = before != nullptr && !ChangedSettings(*before, consumer).empty();
   }
 
-  std::map<std::string, Sequences> Unproven(Retention retention) const {
-    const bool do_add_up = DoFilteredConsumersAddUp(retention);
+  std::map<std::string, Sequences> Unproven() const {
+    const bool do_add_up = DoFilteredConsumersAddUp();
     std::map<std::string, Sequences> unproven;
     for (const DeliveryCount& it : counts_) {
       // The consumer of a hot copy can lag behind the messages that its stream has removed.
       const bool is_exact = it.deliveries == it.known + UnknownIn(it.passed) ||
                             (it.filters.empty() ? it.deliveries == it.passed.size() : do_add_up);
-      if ((it.is_changed || !is_exact) && !it.at_stake.empty()) unproven[it.name] = it.at_stake;
+      const Sequences own =
+          it.dead_letters.With(it.is_changed || !is_exact ? it.at_stake : Sequences());
+      if (!own.empty()) unproven[it.name] = own;
     }
     return unproven;
   }
@@ -86,7 +101,7 @@ class DeliveryAudit {
 
   // The subjects of unknown messages are lost. But if no two consumers can share a message, each
   // must account for one delivery among them all.
-  bool DoFilteredConsumersAddUp(Retention retention) const {
+  bool DoFilteredConsumersAddUp() const {
     uint64_t surplus = 0;
     SequenceRange passed{0, 0};
     for (const DeliveryCount& it : counts_) {
@@ -96,7 +111,7 @@ class DeliveryAudit {
       passed.last = std::max(passed.last, it.passed.last);
     }
     if (surplus != UnknownIn(passed)) return false;
-    return surplus == 0 || retention == Retention::kWorkQueue || !DoFiltersOverlap();
+    return surplus == 0 || retention_ == Retention::kWorkQueue || !DoFiltersOverlap();
   }
 
   bool DoFiltersOverlap() const {
@@ -112,6 +127,7 @@ class DeliveryAudit {
   }
 
   const StreamCopy& later_;
+  const Retention retention_;
   const uint64_t end_;  // Of the older copy.
   const Sequences lacking_;
   Sequences all_;  // The messages of the older copy, and the later records of the other one.
@@ -129,14 +145,14 @@ std::map<std::string, Sequences> UnprovenDeliveries(const StreamCopy& older,
   Sequences lacking =
       older.contents.held.Without(later.contents.held).Within({0, later.contents.last.sequence});
   if (lacking.empty()) return {};
-  DeliveryAudit audit(older, later, std::move(lacking));
+  DeliveryAudit audit(older, later, retention, std::move(lacking));
   for (const ConsumerFiles& consumer : later.files.consumers) {
     const ConsumerFiles* before = older_consumer(consumer.name);
     // A new consumer of an interest stream begins after what the others have finished with.
     if (consumer.state && (before != nullptr || retention == Retention::kWorkQueue))
       audit.Add(consumer, before);
   }
-  return audit.Unproven(retention);
+  return audit.Unproven();
 }
 
 Sequences GivenUp(const StreamCopy& older, const ConsumerFiles& consumer,

@@ -1,6 +1,7 @@
 #include "harness/tools/copies/jetstream/earlier_streams.h"
 
 #include <algorithm>
+#include <memory>
 #include <set>
 #include <string>
 #include <utility>
@@ -60,6 +61,24 @@ void SetAsidePresentKeys(const std::vector<StreamCopy*>& copies, const MergedStr
 }
 
 }  // namespace
+
+void SplitOffEarlierStream(const Sequences& messages, StreamCopy& copy, MergedStream& merged) {
+  copy.leftover = std::make_shared<StreamCopy>(copy);
+  StreamContents& contents = copy.contents;
+  StreamContents& own = copy.leftover->contents = {.held = messages};
+  own.recorded = messages;
+  own.last = {messages.last(), contents.last.timestamp_ns};
+  own.tail = contents.tail;
+  merged.earlier.push_back(copy.leftover.get());
+  contents.held = contents.held.Without(messages);
+  contents.recorded = contents.recorded.Without(messages);
+  contents.doubts = DoubtsAbout(contents.held, contents.doubts);
+  // The replica has never had the present messages with these sequences.
+  contents.unexplained.insert(contents.unexplained.begin(), {1, messages.last()});
+  merged.remarks.to_check.push_back(
+      "a replica has missed that the stream was deleted and created again, and still has " +
+      LostRangesText(messages.Ranges()) + ", of the earlier stream");
+}
 
 std::vector<std::vector<StreamCopy*>> EarlierStreamsOf(const MergedStream& merged) {
   std::vector<StreamCopy*> copies = merged.earlier;

@@ -9,6 +9,11 @@
 
 namespace atrest::rescue {
 
+// Makes MESSAGES, which the replica COPY has kept from a deleted stream, a copy of their own in
+// MERGED.earlier. COPY owns it.
+void SplitOffEarlierStream(const stores::jetstream::Sequences& messages, StreamCopy& copy,
+                           MergedStream& merged);
+
 // Groups the copies in MERGED.earlier and MERGED.deleted by the stream that they belong to.
 std::vector<std::vector<StreamCopy*>> EarlierStreamsOf(const MergedStream& merged);
 

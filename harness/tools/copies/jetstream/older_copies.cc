@@ -215,21 +215,20 @@ bool MayBeRecreated(const StreamCopy& copy, const StreamCopy& older) {
   return older_ns != 0 && older_ns < created_ns && (own_ns == 0 || own_ns >= created_ns);
 }
 
-stores::jetstream::Sequences OfEarlierStream(const StreamCopy& copy,
-                                             const std::vector<StreamCopy*>& copies) {
-  const int64_t created_ns = copy.assignment && copies.size() > 1 ? CreatedNs(copy) : 0;
+stores::jetstream::Sequences OlderThanStream(const StreamCopy& copy) {
+  const int64_t created_ns = copy.assignment ? CreatedNs(copy) : 0;
   stores::jetstream::Sequences earlier;
   const stores::Workers alone;
   for (CopyCursor cursor(copy, alone);
        created_ns != 0 && cursor.Next() && cursor.message().timestamp_ns < created_ns;)
     earlier.Add(cursor.message().sequence);
-  // A restored stream has such messages too, but no replica contradicts them.
-  const bool is_refuted = !earlier.empty() && std::ranges::any_of(copies, [&](const auto* other) {
-    const Place first = Timeline::FirstOf(*other, &CopyCursor::NextRecord);
-    return other->assignment && first.timestamp_ns >= created_ns &&
-           first.sequence <= earlier.last();
-  });
-  return is_refuted ? earlier : stores::jetstream::Sequences();
+  return earlier;
+}
+
+bool HasReused(const StreamCopy& copy, const stores::jetstream::Sequences& earlier) {
+  const Place first = Timeline::FirstOf(copy, &CopyCursor::NextRecord);
+  return copy.assignment && first.timestamp_ns >= CreatedNs(copy) &&
+         first.sequence <= earlier.last();
 }
 
 bool MayIncludeOlderCopies(const std::vector<StreamCopy*>& copies, const NodeMetadata& nodes) {

@@ -20,9 +20,11 @@ int64_t CreatedNs(const StreamCopy& copy);
 bool AreOtherStreams(const StreamCopy& a, const StreamCopy& b);
 // Whether COPY was created after a message of OLDER, and no record shows that it continues OLDER.
 bool MayBeRecreated(const StreamCopy& copy, const StreamCopy& older);
-// Returns the messages that COPY, a replica among COPIES, has kept from a deleted stream of its name.
-stores::jetstream::Sequences OfEarlierStream(const StreamCopy& copy,
-                                             const std::vector<StreamCopy*>& copies);
+// Returns the messages of a replica that were stored before its cluster created the stream. Either
+// the stream was restored, or the node has missed the deletion of an earlier one.
+stores::jetstream::Sequences OlderThanStream(const StreamCopy& copy);
+// Whether the replica COPY shows the latter, because its new messages have the sequences EARLIER.
+bool HasReused(const StreamCopy& copy, const stores::jetstream::Sequences& earlier);
 
 // Whether COPIES, which are of one stream, are anything but one copy of each of its replicas.
 bool MayIncludeOlderCopies(const std::vector<StreamCopy*>& copies, const NodeMetadata& nodes);

@@ -98,7 +98,7 @@ class Settlement {
   Settlement(MergedStream& merged, DoubtPolicy policy) : merged_(merged), policy_(policy) {}
 
   SettledDoubts Run() {
-    SetAsideStaleReplicas();
+    SeparateStaleReplicas();
     Rule();
     policy_.keeps_older ? KeepOlder() : DecideAboutOlder();
     Apply();
@@ -127,22 +127,19 @@ class Settlement {
   void Warn(std::string text) { merged_.remarks.to_check.push_back(std::move(text)); }
 
   // A node that has missed the deletion of its stream can carry its messages over to the next one.
-  void SetAsideStaleReplicas() {
-    Sequences all;
+  void SeparateStaleReplicas() {
+    if (merged_.copies.size() < 2) return;
     for (StreamCopy* copy : merged_.copies) {
-      const Sequences stale = OfEarlierStream(*copy, merged_.copies);
-      all = all.With(stale);
-      if (policy_.destination == Destination::kAllVersions) {
+      const Sequences stale = OlderThanStream(*copy);
+      if (stale.empty()) continue;
+      if (std::ranges::none_of(merged_.copies, [&](auto* it) { return HasReused(*it, stale); })) {
+        older_than_stream_ = older_than_stream_.With(stale);
+      } else if (policy_.destination == Destination::kAllVersions) {
         AddDoubt(Doubt::kOtherStream, stale, copy->contents.doubts);
-      } else if (!stale.empty()) {
-        SetAside({{Doubt::kOtherStream, stale}}, copy->contents);
-        // The replica has never had the present messages with these sequences.
-        copy->contents.removed = copy->contents.removed.Without(stale);
-        copy->contents.missing = copy->contents.missing.With(stale);
+      } else {
+        SplitOffEarlierStream(stale, *copy, merged_);
       }
     }
-    if (policy_.destination != Destination::kAllVersions)
-      account_.Add(Fate::kSetAside, Evidence::kOtherStream, all.size());
   }
 
   void Rule() {
@@ -152,6 +149,11 @@ class Settlement {
     for (size_t i = 0; i < witnesses.size(); ++i)
       HoldAgain(RemovedBySpreadGap(witnesses[i], witnesses), merged_.copies[i]->contents);
     ruling_ = RuleOnCopies(witnesses);
+    // They may be of a deleted stream whose successor has no message yet.
+    AddDoubt(Doubt::kDiverged,
+             older_than_stream_.SharedWith(ruling_.divided)
+                 .Without(ruling_.removed.All().With(AllIn(ruling_.doubts))),
+             ruling_.doubts);
     if (merged_.is_only_in_older_copies) {
       const Sequences held = HeldByAny(merged_.copies);
       AddDoubt(Doubt::kOnlyInOlderCopy, held, ruling_.doubts);
@@ -270,7 +272,12 @@ class Settlement {
         SetAside({{Doubt::kTooLarge, copy->contents.oversized}}, copy->contents);
     }
     if (merged_.copies.size() < 2 && returned_.empty()) return;
-    if (policy_.keeps_older) return MakeRoom(returned_, merged_);
+    if (policy_.keeps_older) {
+      account_.new_settings = MakeRoom(returned_, merged_);
+      if (!account_.new_settings.empty())
+        Warn("changed " + Join(account_.new_settings) + ", so that a server keeps all messages");
+      return;
+    }
     // Where the copies agree, the stream itself had no room for more either.
     if (settled_.kept.empty() && merged_.changed_settings.empty()) return;
     const std::vector<std::string> settings = SettingsWithoutRoom(merged_, returned_);
@@ -286,6 +293,7 @@ class Settlement {
   analysis::jetstream::Ruling ruling_;
   SettledDoubts settled_;
   OlderAccount& account_ = settled_.older;
+  Sequences older_than_stream_;
   Sequences returned_;  // The kept messages that only older copies have.
 };
 

@@ -52,6 +52,7 @@ struct StreamCopy {
   std::set<const StreamCopy*> on_other_servers = {};  // These share only its name.
   uint64_t offset = 0;  // CopyCursor adds this to each sequence, as `contents` has done.
   // These concern a stream on a cluster node.
+  std::shared_ptr<StreamCopy> leftover = {};  // See SplitOffEarlierStream.
   bool is_of_node = false;
   std::optional<StreamContents> replayed = {};  // The contents once its Raft log is applied.
   std::optional<stores::jetstream::StreamAssignment> assignment = {};

@@ -181,12 +181,12 @@ std::vector<std::string> SettingsWithoutRoom(const MergedStream& merged,
   return names;
 }
 
-void MakeRoom(const Sequences& returned, MergedStream& merged) {
+std::vector<std::string> MakeRoom(const Sequences& returned, MergedStream& merged) {
   Sequences all;
   for (const StreamCopy* copy : merged.copies) all = all.With(copy->contents.held);
   std::string& configuration = merged.copies.front()->files.meta.json;
   nlohmann::ordered_json settings = ParseOrderedJson(configuration);
-  if (!settings.is_object()) return;
+  if (!settings.is_object()) return {};
   const RoomCensus census(merged, all, returned);
   NewSettings needed = census.Needed();
   // Some releases purge a stream at their start if it still has its configured first sequence.
@@ -196,14 +196,17 @@ void MakeRoom(const Sequences& returned, MergedStream& merged) {
   for (const auto& [name, value] : needed) settings[name] = value;
   if (!needed.empty()) configuration = JsonText(settings);
   const nats::StreamSettings now(configuration);
+  std::vector<std::string> changes;
   for (const auto& [name, value] : needed) {
-    merged.remarks.to_check.push_back(
-        "changed " + std::string(name) + " from " + ValueText(before, name) + " to " +
-        ValueText(now.json(), name) + ", because a server would otherwise remove kept messages");
+    changes.push_back(std::string(name) + " from " + ValueText(before, name) + " to " +
+                      ValueText(now.json(), name));
   }
-  if (now.retention() == Retention::kLimits) return;
+  if (now.retention() == Retention::kLimits) return changes;
+  // Release 2.9 can cut an interest stream off at the ack floor of any consumer (js-45).
+  const bool moves_all = now.retention() == Retention::kInterest;
   for (const auto& [name, due] : census.ReturnedByConsumer())
-    merged.undelivered[name] = merged.undelivered[name].With(due);
+    merged.undelivered[name] = merged.undelivered[name].With(moves_all ? returned : due);
+  return changes;
 }
 
 }  // namespace atrest::rescue

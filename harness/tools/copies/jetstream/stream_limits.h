@@ -21,9 +21,10 @@ std::vector<std::string> ChangedSettings(const stores::jetstream::ConsumerFiles&
 std::vector<std::string> SettingsWithoutRoom(const MergedStream& merged,
                                              const stores::jetstream::Sequences& returned);
 
-// Changes the settings so that a server keeps all messages of MERGED, and says so in its remarks. A
+// Changes the settings so that a server keeps all messages of MERGED, and describes each change. A
 // limit gets the value of another copy if that is enough, and is lifted otherwise. In a queue, the
 // RETURNED messages are added to MergedStream::undelivered. It reads all copies.
-void MakeRoom(const stores::jetstream::Sequences& returned, MergedStream& merged);
+std::vector<std::string> MakeRoom(const stores::jetstream::Sequences& returned,
+                                  MergedStream& merged);
 
 }  // namespace atrest::rescue

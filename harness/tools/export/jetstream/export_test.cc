@@ -56,10 +56,9 @@ class FoundExportTest : public testing::Test {
     stores::jetstream::StoreTree tree(address);
     EXPECT_TRUE(Analyze({tree, tree.List().value(), address, open.keys}, request).ok());
     options.proof_of = [&](const auto& message) { return ledger.Of(message); };
-    const auto opened =
-        WithMergedReplicas(stores::OpenStore({address}, open).value(), address, open, {}, false,
-                           ledger)
-            .value();
+    const auto opened = WithMergedReplicas(stores::OpenStore({address}, open).value(), address,
+                                           open, {}, {}, ledger)
+                            .value();
     streams_ = ChannelNames(*opened).value();
     ExportSummary summary = exporting::Export(*opened, options, kept_).value();
     const auto streams = opened->ListStreams().value();
