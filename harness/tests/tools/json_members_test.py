@@ -136,6 +136,8 @@ class MembersTest(program.ProgramTest):
                                 lambda data: data[:-5])
         self.see("JETSTREAM_STORE", "inspect", cut, *NATS_KEY, *DETAILS)
         self.see("MESSAGE_LINE", "export", FIXTURES / source, *NATS_KEY)
+        self.see("EXPORT", "export", FIXTURES / "jetstream/2.10.27/cluster-plain/store",
+                 "--out", self.out(), "--json")
         self.see("EXPORT", "export", cut, *NATS_KEY, "--out", self.out(), "--json")
         stateless = self.changed_copy(source, "jetstream/$G/streams/ORDERS/obs/DONE/o.dat",
                                       lambda data: b"")

@@ -165,7 +165,7 @@ class OlderCopyTest(program.ProgramTest):
         if groups["EVENTS"]:  # Some releases keep the messages until their next start.
             self.assertEqual(groups["EVENTS"], {("kept", "changed_setting"): 4})
         self.assert_merges(1, old | later, "--keep-older",
-                           says="changed max_age from 100ms to none")
+                           says=r"differ in max_age \(none, later 100ms\)")
 
     def test_a_filter_does_not_hide_a_purge(self):
         self.create("JOBS", {"filter_subject": "JOBS.mail"}, retention="workqueue")
@@ -249,7 +249,8 @@ class OlderCopyTest(program.ProgramTest):
         for name in ("JOBS", "LOG"):
             self.ask(f"STREAM.PURGE.{name}")
         later = self.publish("LOG.new", 1)
-        self.assert_merges(1, purged | later, says="8 messages: 8 kept.*erased may be among.*--set-aside-older")
+        self.assert_merges(1, purged | later,
+                           says="8 messages: 8 kept.*erased may be among.*--set-aside-older")
         self.assertEqual(len(self.client.receive("JOBS", "worker", 4)), 4)
         self.assert_merges(0, later, "--set-aside-older", saved=purged)
 
@@ -285,8 +286,9 @@ class OlderCopyTest(program.ProgramTest):
         kept, deleted = self.publish("LOG.old", 1), self.publish("JOBS.old", 2)
         self.copy_at_night()
         self.ask("STREAM.DELETE.JOBS")
-        self.assert_merges(1, kept | deleted, "--set-aside-older",
-                           says="no time shows which copy is older")
+        if server_series() >= (2, 10):  # Release 2.9 records the time of each start.
+            self.assert_merges(1, kept | deleted, "--set-aside-older",
+                               says="no time shows which copy is older")
         self.server.stop()
         self.start("live")
         kept |= self.publish("LOG.new", 1)

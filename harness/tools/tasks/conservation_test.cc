@@ -404,7 +404,7 @@ RC_GTEST_PROP(ConservationTest, AllCommandsGiveAMessageOfAnOlderCopyTheSameFate,
   RC_ASSERT(backup.saved.all == rescued.saved.all);
   RC_ASSERT(Restored(bench / "all") == rescued.output.all);
   RC_ASSERT(bench.Exported("all").all == rescued.output.all);
-  RC_ASSERT(Lacking(wanted, rescued.output.all) == Names());
+  RC_ASSERT(Lacking(Lacking(wanted, rescued.output.all), rescued.saved.all) == Names());
   if (is_purged) RC_ASSERT(!rescued.is_complete && !backup.is_complete);
   if (!is_purged) RC_ASSERT(rescued.output.all == wanted);
 }

@@ -234,7 +234,9 @@ bool HasAccidents(const std::vector<scenario::Step>& steps) {
 Served TakenByAccidents(const std::vector<scenario::Step>& steps, Served older,
                         const Served& today) {
   Served taken;
-  for (auto& [name, stream] : older.streams) {
+  for (auto& named : older.streams) {
+    const std::string& name = named.first;
+    Stream& stream = named.second;
     for (const scenario::Step& step : steps) {
       const auto* reply = scenario::As<scenario::AckFetched>(step.action);
       if (reply == nullptr || !step.label.starts_with(kFinishedLabel) ||

@@ -110,6 +110,8 @@ class Hearing {
       Sequences open = it.says.recorded.All().With(it.says.Absent());
       if (it.witness->log != nullptr) open = open.With(it.says.unreadable);
       it.by_rules = ProofsByRules(open.Without(ruling_.removed.All()), holder_, *it.witness);
+      // The holder has not applied a purge that the log of the witness has.
+      if (!it.by_rules.By(Proof::kPurge).empty()) it.standing = Standing::kLater;
       if (it.standing != Standing::kLater) {
         Admit(it, it.by_rules, true);
         continue;

@@ -112,7 +112,7 @@ bool IsEarlierConsumer(const ConsumerCopy& older, const ConsumerCopy& newer) {
          newer_ns - older_ns >= kCreationSpreadNs;
 }
 
-// Returns the copy in OLDER of the consumer that LATER has; null if that is new or was created again.
+// Returns the copy in OLDER of the consumer that LATER has; null if it is a new one.
 const ConsumerFiles* SameConsumer(const CopiesOfConsumer& copies, const StreamCopy& older,
                                   const StreamCopy& later) {
   const auto before = std::ranges::find(copies, &older, &ConsumerCopy::stream);

@@ -58,6 +58,25 @@ int64_t LastMessageNs(const StreamCopy& copy) {
   return (copy.replayed ? *copy.replayed : copy.contents).last.timestamp_ns;
 }
 
+int64_t FirstRecordNs(const StreamCopy& copy) {
+  return Timeline::FirstOf(copy, &CopyCursor::NextRecord).timestamp_ns;
+}
+
+// Release 2.9 replaces the time of creation at every start, and 2.10 at an update after one.
+int64_t BeganNs(const StreamCopy& copy) {
+  const int64_t first_ns = FirstRecordNs(copy);
+  return first_ns == 0 ? CreatedNs(copy) : std::min(first_ns, CreatedNs(copy));
+}
+
+bool ShareConsumer(const StreamCopy& a, const StreamCopy& b) {
+  return std::ranges::any_of(a.files.consumers, [&](const ConsumerFiles& it) {
+    const ConsumerFiles* same = ConsumerCalled(it.name, b);
+    const std::string created = nats::ConsumerSettings(it.meta.json).created();
+    return same != nullptr && !created.empty() &&
+           created == nats::ConsumerSettings(same->meta.json).created();
+  });
+}
+
 // Compares two stores by the times at which their streams, consumers and messages were created.
 class StorePair {
  public:
@@ -110,7 +129,7 @@ class StorePair {
   bool Precedes(const StreamsOfStore& earlier, const StreamsOfStore& later) const {
     const int64_t end_ns = LatestIn(earlier);
     return end_ns < LatestIn(later) && std::ranges::all_of(later, [&](const auto& named) {
-             return common_.contains(named.first) || CreatedNs(*named.second) > end_ns ||
+             return common_.contains(named.first) || BeganNs(*named.second) > end_ns ||
                     (IsBackup(earlier) && !earlier.contains(named.first));
            });
   }
@@ -147,8 +166,8 @@ class StorePair {
     };
     const auto lived_together = [&](const auto& named) {
       const auto found = other_.find(named.first);
-      return found != other_.end() && CreatedNs(*named.second) <= LatestIn(other_) &&
-             CreatedNs(*found->second) <= LatestIn(store_);
+      return found != other_.end() && BeganNs(*named.second) <= LatestIn(other_) &&
+             BeganNs(*found->second) <= LatestIn(store_);
     };
     return common_.empty() && std::ranges::all_of(store_, is_dated) &&
            std::ranges::all_of(other_, is_dated) && std::ranges::any_of(store_, lived_together);
@@ -207,12 +226,14 @@ bool AreOtherStreams(const StreamCopy& a, const StreamCopy& b) {
 bool MayBeRecreated(const StreamCopy& copy, const StreamCopy& older) {
   const int64_t created_ns = CreatedNs(copy);
   if (CreatedNs(older) == 0 || created_ns <= CreatedNs(older)) return false;
-  const auto first_ns = [](const StreamCopy& it) {
-    return Timeline::FirstOf(it, &CopyCursor::NextRecord).timestamp_ns;
-  };
-  const int64_t own_ns = first_ns(copy);
-  const int64_t older_ns = first_ns(older);
-  return older_ns != 0 && older_ns < created_ns && (own_ns == 0 || own_ns >= created_ns);
+  // In release 2.9 a new time is usual, and only the consumers of a queue make up for it.
+  const bool is_queue =
+      nats::StreamSettings(copy.files.meta.json).retention() != nats::Retention::kLimits;
+  if (ShareConsumer(copy, older) || (copy.contents.has_block_indexes && !is_queue)) return false;
+  const int64_t own_ns = FirstRecordNs(copy);
+  const int64_t older_ns = FirstRecordNs(older);
+  return older_ns != 0 && older_ns < created_ns &&
+         (own_ns == 0 || own_ns > std::max(older_ns, LastMessageNs(older)));
 }
 
 stores::jetstream::Sequences OlderThanStream(const StreamCopy& copy) {
