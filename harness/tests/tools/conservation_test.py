@@ -136,15 +136,15 @@ class ConservationTest(program.ProgramTest):
         self.fork()
         out = self.folder / "out"
         self.ended(1, "rescue", self.store("a"), self.store("b"), "--out", out)
-        self.assertEqual(self.payloads(out), ["one", "three", "a4", "b5"])
-        self.assertEqual(self.saved("out"), ["two", "b4"])
+        self.assertEqual(self.payloads(out), ["one", "two", "three", "a4", "b5"])
+        self.assertEqual(self.saved("out"), ["b4"])
 
     def test_backup_keeps_what_a_stream_can_hold_and_saves_the_rest(self):
         self.fork()
         out = self.folder / "out"
         self.ended(1, "backup", self.store("a"), self.store("b"), "--out", out)
-        self.assertEqual(self.payloads(out), ["one", "three", "a4", "b5"])
-        self.assertEqual(self.saved("out"), ["two", "b4"])
+        self.assertEqual(self.payloads(out), ["one", "two", "three", "a4", "b5"])
+        self.assertEqual(self.saved("out"), ["b4"])
 
     def test_two_servers_have_written_to_one_block(self):
         self.fork()

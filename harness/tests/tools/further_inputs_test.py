@@ -57,7 +57,7 @@ class GoldenInputsTest(CopyTest):
         older = shutil.copytree(store, self.folder / "older")
         jetstream_edits.append_record(store / ORDERS / "msgs/1.blk", TOMBSTONE | 9, "", b"")
         jetstream_edits.append_record(store / ORDERS / "msgs/1.blk", 13, "orders.new", b"new")
-        records = self.copied(0, "backup", store, older)["streams"][0]["records"]
+        records = self.copied(1, "backup", store, older)["streams"][0]["records"]
         self.assertEqual((records["written"], records["set_aside"]), (10, 1))
 
     def test_a_limit_with_room_brings_no_deleted_message_back(self):
@@ -65,7 +65,7 @@ class GoldenInputsTest(CopyTest):
         jetstream_edits.update(store / ORDERS, max_msgs=10, max_bytes=10**6)
         older = shutil.copytree(store, self.folder / "older")
         jetstream_edits.append_record(store / ORDERS / "msgs/1.blk", TOMBSTONE | 9, "", b"")
-        records = self.copied(0, "backup", store, older)["streams"][0]["records"]
+        records = self.copied(1, "backup", store, older)["streams"][0]["records"]
         self.assertEqual((records["written"], records["set_aside"]), (9, 1))
 
     def test_a_copy_from_the_last_stop_hides_no_torn_end(self):
