@@ -202,6 +202,7 @@ Result<Scenario> LoadScenario(const std::string& file, const std::string& id, st
     if (const auto old = cursor.Find(kOldStores); old && old->Bool())
       scenario = Aged(*old, std::move(scenario));
     cursor.Allow("compare");  // conformance/fuzz/compare/case.h reads it.
+    if (const auto accepts = cursor.Find("accept_known_defects")) accepts->Bool();  // For `replay`.
     cursor.Finish();
     return scenario;
   } catch (const LoadError& error) {

@@ -9,8 +9,11 @@
 #include "harness/cli/conformance/target_launcher.h"
 #include "harness/cli/number_values.h"
 #include "harness/conformance/answer/reduction.h"
+#include "harness/conformance/policy/attempts.h"
 #include "harness/conformance/reproduction/failure_folder.h"
 #include "harness/conformance/runner/saved_secrets.h"
+#include "harness/conformance/targets/registry.h"
+#include "harness/scenario/print.h"
 #include "harness/scenario/verdict/known_race.h"
 
 namespace atrest::cli {
@@ -79,7 +82,8 @@ class MinimiseRun {
 
   ExitCode Run() {
     const answer::Show target = ShowOn(bench_.make_driver, lists_);
-    const answer::Showing seen = FirstFailure(target, file_.scenario(), limits_.confirm_of);
+    const answer::Showing seen = FirstFailure(
+        target, file_.scenario(), std::max<size_t>(limits_.confirm_of, file_.scenario().attempts));
     const answer::Reduction reduction(file_.scenario(), seen, target, ChooseWitness());
     for (const answer::Symptom& symptom : reduction.sought()) {
       std::cout << shrink::Show(symptom.fingerprint)
@@ -99,6 +103,14 @@ class MinimiseRun {
                          "the scenario failed once, and then no more; try --confirm 1/" +
                              std::to_string(std::min<size_t>(10 * limits_.confirm_of, 999))};
     }
+    const bool is_harm = reduction.sought().front().is_harm() && !seen.verdict.self &&
+                         !driver::IsInProcess(arguments_.file.target.name);
+    const size_t attempts =
+        policy::AttemptsToRepeat(is_harm, {.seen = 1, .attempts = limits_.confirm_of});
+    minimum.scenario.attempts = std::max<uint64_t>(minimum.scenario.attempts, attempts);
+    Must(env::WriteWhole(file_.files(), output_.scenario,
+                         AsBytes(scenario::PrintScenario(minimum.scenario))),
+         ExitCode::kUsage);
     const auto launcher = LauncherFor(arguments_.file.target, FindRoot(arguments_.file.root));
     Must(runner::SavedSecrets(launcher->secrets, minimum.scenario)
              .HideInStore(file_.files(), output_.store_before),

@@ -2,10 +2,13 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <functional>
 #include <iostream>
 #include <memory>
+#include <nlohmann/json.hpp>
 #include <optional>
 
+#include "harness/base/parse_json.h"
 #include "harness/cli/conformance/replay_answer.h"
 #include "harness/cli/conformance/replay_defect.h"
 #include "harness/cli/conformance/run_lists.h"
@@ -13,6 +16,7 @@
 #include "harness/cli/conformance/saved_reports.h"
 #include "harness/cli/conformance/scenario_file.h"
 #include "harness/cli/conformance/target_runs.h"
+#include "harness/conformance/fuzz/campaign/recognition.h"
 #include "harness/conformance/fuzz/compare/saved_case.h"
 #include "harness/conformance/policy/causes.h"
 #include "harness/conformance/report/comparison.h"
@@ -50,22 +54,40 @@ policy::Question QuestionAbout(const scenario::Scenario& scenario,
           .is_strict = arguments.options.strict};
 }
 
-// A case of a comparison, if it says what one server does wrong.
-std::optional<compare::Case> SavedDifferenceIn(ScenarioFile& file, const std::string& path) {
-  auto one = ValueOr(compare::LoadCase(path, file.text(), file.suite().requirements()));
-  return one.shows.is_known() || one.shows.needs_both ? std::optional(one) : std::nullopt;
+policy::Lists KnownDefectsOf(const TargetArguments& target, const suite::Suite& suite,
+                             const driver::DriverFactory& make) {
+  return {.record = RecordOf(suite, ListNameOf(target.name, target.store),
+                             [&] { return ValueOr(make({}))->Info(); })};
 }
 
-verdict::RunSummary ReplayDifference(compare::Case saved, const scenario::Scenario& scenario,
-                                     runner::RunOptions options, bool wants_answer,
-                                     const runner::RunEvents& events, ScenarioFile& file) {
-  saved.scenario = scenario;
+// A case that `compare` or `fuzz` has saved may ask a narrower question than a scenario does.
+// The result is empty for any other file.
+using AskSaved = std::function<verdict::Verdict(const scenario::Scenario&)>;
+AskSaved QuestionOfSaved(ScenarioFile& file, const FileArguments& given,
+                         const driver::DriverFactory& make) {
+  auto one = ValueOr(compare::LoadCase(given.file, file.text(), file.suite().requirements()));
+  if (one.shows.is_known() || one.shows.needs_both) {
+    return [one, &file, make](const scenario::Scenario& scenario) mutable {
+      one.scenario = scenario;
+      return compare::VerdictOfSaved(one, file.suite(), file.files(), make);
+    };
+  }
+  const auto json = ValueOr(ParseJsonFile(given.file, file.text()));
+  if (!json.value(campaign::kAcceptKnownDefects, false)) return {};
+  return [known = KnownDefectsOf(given.target, file.suite(), make),
+          &file](const scenario::Scenario& scenario) {
+    return campaign::VerdictOfSavedCase(file.bench(), scenario, known);
+  };
+}
+
+verdict::RunSummary ReplaySaved(const AskSaved& ask, const scenario::Scenario& scenario,
+                                runner::RunOptions options, bool wants_answer,
+                                const runner::RunEvents& events, ScenarioFile& file) {
   if (wants_answer) options.command += " --exit-code";
   options.keep.clear();
   options.settle = nullptr;
   options.examine = [&](const scenario::Scenario& /*scenario*/, bool /*is_first*/) {
-    verdict::Verdict verdict =
-        compare::VerdictOfSaved(saved, file.suite(), file.files(), options.make_driver);
+    verdict::Verdict verdict = ask(scenario);
     verdict.replay = options.command + runner::TargetArguments(options);
     return verdict;
   };
@@ -97,18 +119,15 @@ verdict::RunSummary ReplayFileOn(const TargetArguments& target, const ReplayArgu
   options.settle = [&](verdict::Verdict& verdict) {
     const bool is_judged = verdict.obstacle != verdict::Obstacle::kUnjudged;
     if (verdict.kind == verdict::Kind::kPass && verdict.findings.empty() && is_judged) return;
-    if (!lists) {
-      lists = {.record = RecordOf(file.suite(), ListNameOf(target.name, target.store),
-                                  [&] { return ValueOr(options.make_driver({}))->Info(); })};
-    }
+    if (!lists) lists = KnownDefectsOf(target, file.suite(), options.make_driver);
     verdict = policy::Decide(verdict, *lists, QuestionAbout(scenario, arguments));
   };
   env::SystemClock clock;
-  if (const auto saved = SavedDifferenceIn(file, given.file)) {
-    // Only the model's own execution can leave a report for the server's maintainers.
+  if (const AskSaved ask = QuestionOfSaved(file, given, options.make_driver)) {
+    // Only an ordinary execution can leave a report for the server's maintainers.
     if (!options.keep.empty())
       ValueOr(runner::Run(file.suite(), {scenario}, options, {}, file.files(), clock));
-    return ReplayDifference(*saved, scenario, options, arguments.wants_answer, events, file);
+    return ReplaySaved(ask, scenario, options, arguments.wants_answer, events, file);
   }
   if (!arguments.wants_answer)
     return ValueOr(runner::Run(file.suite(), {scenario}, options, events, file.files(), clock));

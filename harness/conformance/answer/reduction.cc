@@ -112,7 +112,8 @@ bool Symptom::is_listed() const {
 Show ShowOn(runner::RunOptions options, const policy::Lists& lists, const suite::Suite& suite,
             env::FileSystem& files, std::function<bool()> is_over) {
   options.is_users_file = true;
-  return [options, &lists, &suite, &files, is_over](const Scenario& scenario) {
+  return [options, &lists, &suite, &files, is_over](Scenario scenario) {
+    scenario.attempts = 1;  // The caller decides how often a candidate is tried.
     Showing shown;
     runner::RunOptions own = options;
     own.also = [&](const Scenario& /*scenario*/) {

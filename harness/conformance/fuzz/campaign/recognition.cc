@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/conformance/policy/attempts.h"
 #include "harness/drivers/process/jobs.h"
 #include "reference/env/posix_env.h"
 
@@ -98,6 +99,36 @@ void ConfirmByShrinking(const shrink::Bench& bench, const scenario::Scenario& sc
         std::ranges::find(present, shown.ok() ? shown.value() : "", &suite::Defect::id);
     question.when_shrunk[match.defect->id] = defect == present.end() ? nullptr : *defect;
   }
+}
+
+verdict::Verdict VerdictOfSavedCase(const shrink::Bench& bench, const scenario::Scenario& scenario,
+                                    const policy::Lists& known) {
+  const auto executed = shrink::ExecuteOn(bench, scenario, /*all_oracles=*/true);
+  verdict::Verdict verdict;
+  if (!executed.ok()) {
+    verdict.scenario = scenario.id;
+    verdict.kind = Kind::kHarnessError;
+    verdict.primary.message = executed.status().message();
+    return verdict;
+  }
+  verdict = VerdictOfCase(executed.value());
+  policy::Question question{policy::Question::Kind::kCase};
+  ConfirmByShrinking(bench, scenario, verdict, known.record, kConfirmingMs, question);
+  verdict = policy::Decide(verdict, known, question);
+  for (verdict::Finding& finding : verdict.findings)
+    verdict::CiteByDefault(scenario.requirements.front(), finding);
+  std::erase_if(verdict.findings, [&](const verdict::Finding& finding) {
+    const bool is_harm =
+        finding.suite == verdict::Suite::kConformance && policy::CountsOnce(finding);
+    return !is_harm && std::ranges::count(scenario.requirements, finding.requirement) == 0;
+  });
+  const auto first = std::ranges::find(verdict.findings, "", &verdict::Finding::known);
+  if (first == verdict.findings.end() || verdict.kind == Kind::kCrashed) return verdict;
+  verdict.kind = Kind::kFail;
+  verdict.suite = first->suite;
+  verdict.primary = *first;
+  verdict.findings.clear();
+  return verdict;
 }
 
 }  // namespace atrest::campaign

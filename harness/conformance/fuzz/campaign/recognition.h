@@ -22,4 +22,11 @@ void ConfirmByShrinking(const shrink::Bench& bench, const scenario::Scenario& sc
                         const verdict::Verdict& observed, const policy::DefectRecord& record,
                         int64_t case_ms, policy::Question& question);
 
+// A saved case that is not minimal has this member, since it may meet known defects in passing.
+inline constexpr char kAcceptKnownDefects[] = "accept_known_defects";
+
+// Executes such a case as its campaign has. Only harm and the cited requirements are asked about.
+verdict::Verdict VerdictOfSavedCase(const shrink::Bench& bench, const scenario::Scenario& scenario,
+                                    const policy::Lists& known);
+
 }  // namespace atrest::campaign

@@ -5,6 +5,9 @@
 #include <optional>
 
 #include "harness/base/packed_json.h"
+#include "harness/base/parse_json.h"
+#include "harness/base/print_json.h"
+#include "harness/conformance/fuzz/campaign/recognition.h"
 #include "harness/conformance/fuzz/campaign/sought_failure.h"
 #include "harness/conformance/fuzz/shrink/reproduce.h"
 #include "harness/conformance/judge/condensed_file.h"
@@ -45,6 +48,18 @@ std::string FolderOf(const Failure& failure, const ReduceOptions& options) {
 
 std::string ReportFolderOf(const Failure& failure, const ReduceOptions& options) {
   return FolderOf(failure, options) + "/" + NameOf(failure);
+}
+
+std::string TextOfCase(const Failure& failure, const scenario::Scenario& scenario,
+                       const Cases& cases, bool is_minimal) {
+  std::string text = scenario::PrintScenario(scenario);
+  const CaseOptions& options = cases.options();
+  if (is_minimal || !(failure.defect == "") || !options.accepts_defects ||
+      options.known.record.Present().empty())
+    return text;
+  nlohmann::ordered_json json = ParseOrderedJson(text);
+  json[kAcceptKnownDefects] = true;
+  return JsonText(json, 2) + "\n";
 }
 
 // Executes the reduced scenario once more, and saves a report if it fails in the same way.
@@ -124,7 +139,8 @@ Status ReduceHere(const Failure& failure, const Cases& cases, const ReduceOption
   reduced.steps = minimum.value().scenario.steps.size();
   const scenario::Scenario smallest =
       Citing(failure, minimum.value().scenario, cases.suite().requirements());
-  ATREST_TRY(env::WriteWhole(files, reduced.file, AsBytes(scenario::PrintScenario(smallest))));
+  ATREST_TRY(env::WriteWhole(files, reduced.file,
+                             AsBytes(TextOfCase(failure, smallest, cases, reduced.complete))));
   reduced.step_lines = StepLines(smallest);
   if (failure.disputed()) return Status();
   return SaveReport(failure, smallest, cases, options, files, reduced);
@@ -186,7 +202,8 @@ Result<Reduced> SaveCase(const Failure& failure, const Cases& cases, const Reduc
   saved.steps = given.steps.size();
   ATREST_TRY(files.MakeDirectories(FolderOf(failure, options)));
   ATREST_TRY(reproduction::RemoveFailure(files, stem));
-  ATREST_TRY(env::WriteWhole(files, saved.file, AsBytes(scenario::PrintScenario(given))));
+  ATREST_TRY(env::WriteWhole(files, saved.file,
+                             AsBytes(TextOfCase(failure, given, cases, /*is_minimal=*/false))));
   const std::string store = cases.StoreOf(failure.seed);
   const std::string copy = stem + ".store-after";
   ATREST_TRY(files.RemoveAll(copy));
