@@ -242,7 +242,7 @@ TEST(JobsTest, APieceOnDemandSeesTheAnswersBeforeIt) {
     return text + std::to_string(piece);
   };
   jobs.done = [&](size_t, const std::optional<std::string>& answer, const std::string& how) {
-    text = answer.value_or(text + how.back());
+    text = answer ? *answer : text + how.back();
     is_busy = false;
   };
   EXPECT_TRUE(DoInJobs(jobs).ok());
