@@ -110,7 +110,7 @@ Shown Evidence::ShownAlone() const {
   if (shows.fault.empty()) {
     if (value_.empty()) return {.doubt = "the server did not report " + shows.field};
     if (value_ == shows.value) return {};
-    return {.size = 1, .seen = value_};
+    return {"", 1, value_};
   }
   std::vector<Fault> faults = exposures_[0];
   if (shows.fault != kExposure) {
@@ -120,7 +120,7 @@ Shown Evidence::ShownAlone() const {
   }
   for (const Fault& fault : faults) {
     if (fault.kind == shows.fault && fault.stream == shows.stream)
-      return {.size = fault.size, .seen = fault.message};
+      return {"", fault.size, fault.message};
   }
   return {};
 }
