@@ -128,7 +128,7 @@ class Comparer {
     jobs.jobs = plan_.jobs;
     jobs.has_next = [&] {
       std::optional<Task> task = next();
-      if (task) begun.emplace(count++, *std::move(task));
+      if (task) begun.emplace(count++, *task);
       return task.has_value();
     };
     jobs.work = [&](size_t piece) { return begun.at(piece).work(); };
