@@ -274,10 +274,16 @@ class Recorder:
             shutil.copy(path, self.here / "_".join(["known", *path.relative_to(lists).parts]))
 
     def make_root(self) -> None:
-        """what --root needs to run scenarios, without the corpus and the golden stores"""
+        """what --root needs to run scenarios, without the golden stores, and of the corpus only
+        what variants.txt names"""
         left_out = shutil.ignore_patterns("corpus", "kill_matrix.json")
         for name in ("scenarios", "harness/targets", "harness/workloads"):
             shutil.copytree(ROOT / name, self.folder / "root" / name, ignore=left_out)
+        variants = (ROOT / "scenarios/variants.txt").read_text(encoding="utf-8")
+        for name in re.findall(r"(?m)^jetstream/corpus/[\w-]+", variants):
+            copy = self.folder / "root/scenarios" / f"{name}.json"
+            copy.parent.mkdir(exist_ok=True)
+            shutil.copy(ROOT / "scenarios" / f"{name}.json", copy)
         (self.folder / "root/fixtures").mkdir()
         self.pack("root", self.folder / "root")
 
