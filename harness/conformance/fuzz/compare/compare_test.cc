@@ -1,6 +1,7 @@
 #include <gtest/gtest.h>
 
 #include "harness/conformance/fuzz/compare/comparison.h"
+#include "harness/conformance/fuzz/compare/examination.h"
 #include "harness/conformance/fuzz/compare/saved_case.h"
 #include "harness/conformance/targets/registry.h"
 #include "reference/env/posix_env.h"
@@ -94,6 +95,20 @@ TEST_F(CompareTest, ADifferenceThatNeedsBothTargetsIsUndecidedOnOne) {
 TEST_F(CompareTest, AnUnknownTargetIsRefused) {
   EXPECT_EQ(CommonOptions(Named("inproc", 1), Named("nobody", 2), 30).status().code(),
             Code::kNotFound);
+}
+
+TEST(ComparisonTest, AKnownOrSharedLossMustRecur) {
+  Suspect suspect;
+  suspect.is_dense = true;
+  Fault& fault = suspect.difference.fault = {"loss", "S1", 3, true, "", 1};
+  EXPECT_EQ(GravityOf(suspect, /*has_baseline=*/true), policy::Gravity::kHarm);
+  fault.tolerated = 2;
+  EXPECT_EQ(GravityOf(suspect, /*has_baseline=*/true), policy::Gravity::kFault);
+  fault.tolerated = 0;
+  suspect.difference.blames[1] = {"acked and lost", {"js-4"}};
+  EXPECT_EQ(GravityOf(suspect, /*has_baseline=*/true), policy::Gravity::kFault);
+  suspect.difference.blames[1].is_on_record = false;
+  EXPECT_EQ(GravityOf(suspect, /*has_baseline=*/true), policy::Gravity::kHarm);
 }
 
 TEST(ComparisonTest, ItIsUndecidedIfMuchWasLeftOut) {

@@ -4,6 +4,7 @@
 #include <stdexcept>
 #include <utility>
 
+#include "harness/base/threads.h"
 #include "harness/conformance/fuzz/compare/blame.h"
 #include "harness/conformance/policy/decision.h"
 
@@ -15,6 +16,8 @@ using policy::Gravity;
 constexpr size_t kInVainMax = 4;
 // The oracles read the state of every stream after each step.
 constexpr size_t kBlamedHistoriesMax = 3;
+// A wider case keeps a processor busy, and too many of them would disturb each other's timers.
+constexpr size_t kNarrowHistoriesMax = 8;
 
 bool IsReversed(Difference sought, const PairOutcome& outcome) {
   sought.fault.side = 1 - sought.fault.side;
@@ -23,12 +26,16 @@ bool IsReversed(Difference sought, const PairOutcome& outcome) {
 
 }  // namespace
 
-// What only the baseline does wrong fails nothing, so it need not be hunted.
+// What only the baseline does wrong fails nothing, so it need not be hunted. Stock servers have
+// races, so a known defect must recur, and so must a loss that differs only in its size.
 Gravity GravityOf(const Suspect& suspect, bool has_baseline) {
   const Fault& fault = suspect.difference.fault;
   if (suspect.is_end && !suspect.is_dense) return Gravity::kResult;
   if (fault.kind.empty() || (has_baseline && fault.side == 0)) return Gravity::kAnswer;
-  return fault.is_harm ? Gravity::kHarm : Gravity::kFault;
+  const policy::Blame& blame = suspect.difference.blames[fault.side];
+  const bool is_known = blame.is_on_record && !blame.defects.empty();
+  const bool is_shared = fault.tolerated > 0 && fault.kind != kExposure;
+  return fault.is_harm && !is_known && !is_shared ? Gravity::kHarm : Gravity::kFault;
 }
 
 struct Examination::Trial {
@@ -122,6 +129,8 @@ bool Examination::NeedsBlame() const {
 // asked first. Otherwise most are chance, and the oracles are asked once one has recurred.
 Examination::Need Examination::NextNeed() const {
   if (in_vain_ >= kInVainMax || running_other_ > 0) return Need::kNothing;
+  if (suspect_.histories.size() > kNarrowHistoriesMax && running_ + running_alone_ > Processors())
+    return Need::kNothing;
   if (must_trace_) return Need::kTrace;
   if (NeedsBlame() && !sides_.kinship.is_close()) return Need::kBlame;
   const verdict::Rule rule = policy::RuleOf(policy::Failure(Decided()), {});
