@@ -65,6 +65,8 @@ struct RunOptions {
   std::function<verdict::Verdict(const scenario::Scenario&, bool is_first)> examine;
   // If it is set, `examine` is only for the scenarios that it accepts.
   std::function<bool(const scenario::Scenario&)> is_examined;
+  // It is told of the examined scenarios that one process is about to take in a row. May be empty.
+  std::function<void(const std::vector<const scenario::Scenario*>&)> expect_group;
   // New failures are tried again alone (policy/attempts.h), and the summary is marked `is_ci`.
   bool is_ci = false;
   // If it is set, a scenario with a new failure also runs under these options, for comparison.

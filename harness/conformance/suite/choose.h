@@ -18,6 +18,9 @@ bool IsSlow(const std::string& path);
 // Whether an id or a pattern is that of crash workloads, which belong to no suite.
 inline bool IsWorkload(const std::string& path) { return path.starts_with("crash/"); }
 
+// Whether an id stands for all short histories under one change of encryption. It has no file.
+inline bool IsEnumeration(const std::string& id) { return id.starts_with("short/"); }
+
 // Whether an id is that of a generated history in the fixed corpus.
 inline bool IsCorpus(const std::string& id) { return id.starts_with("jetstream/corpus/"); }
 

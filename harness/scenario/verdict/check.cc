@@ -58,6 +58,7 @@ constexpr CheckRow kCheckTable[] = {
     {Check::kAfterDifference, 9, "after-difference"},
     {Check::kRefusedChange, 9, "refused-change"},
     {Check::kNarrowDoubts, 9, "narrow-doubts", kHeldToEnd},
+    {Check::kTwin, 10, "twin"},
 };
 
 struct SuiteFeatureRow {
@@ -75,6 +76,7 @@ constexpr SuiteFeatureRow kSuiteFeatureTable[] = {
     {SuiteFeature::kEvidenceOfNatsServers, 8},
     {SuiteFeature::kVariantsOfHistories, 8},
     {SuiteFeature::kEveryHistoryInCluster, 9},
+    {SuiteFeature::kShortHistories, 10},
 };
 
 // Frozen suites do not list the workloads. Those without a row belong to every suite.

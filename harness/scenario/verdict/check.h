@@ -52,6 +52,7 @@ enum class Check {
   kAfterDifference,  // A compatibility scenario fails in a step after its first difference.
   kRefusedChange,    // A cluster refuses a change of encryption that a single server accepts.
   kNarrowDoubts,     // The model of JetStream that forgives no release its bugs.
+  kTwin,             // Harm in a short history that only the comparison with its twin shows.
 };
 
 // What the runner and the policy do besides checks.
@@ -66,6 +67,7 @@ enum class SuiteFeature {
   kEvidenceOfNatsServers,
   kVariantsOfHistories,    // In clusters, and through other recoveries.
   kEveryHistoryInCluster,  // For an own format, under --ci.
+  kShortHistories,
 };
 
 class SuiteProfile {

@@ -41,6 +41,7 @@ enum class Obstacle {
 };
 
 struct CrashTimeline;  // See crash.h.
+struct Enumeration;    // See enumeration.h.
 struct History;        // See circumstances.h.
 
 struct Unobserved {
@@ -76,6 +77,7 @@ struct Verdict {
   bool needs_older_server = false;          // the result also depends on --older-server
   std::string attempts = {};  // A sentence on its attempts, if the scenario was repeated alone.
   std::shared_ptr<const CrashTimeline> timeline = {};  // Only crash tests set it.
+  std::shared_ptr<const Enumeration> enumeration = {};  // Only short histories set it.
   // The policy recognises known defects by these two, in the process that has made the verdict.
   std::shared_ptr<const History> history = {};  // Null if nothing was found.
   std::vector<Finding> survey = {};  // All harm that was seen, whether or not it is reported.

@@ -12,8 +12,6 @@ namespace {
 using StreamRetention = scenario::MakeStream::Retention;
 
 constexpr uint64_t kTinyBlockBytes = 32'000;
-constexpr uint64_t kLimitForTinyBlocks = 127'000;
-constexpr int64_t kHourInSeconds = 3'600;
 
 }  // namespace
 
@@ -40,24 +38,25 @@ StreamScript::StreamScript(const std::string& name, uint64_t seed, int minor)
   if (has_timers_ && minor >= 11 && !config_.allow_ttl && OneIn(2))
     config_.delete_marker_ms = kHourInSeconds * 1'000;
 
-  const std::pair<Move, size_t> weights[] = {
-      {&StreamScript::Delete, 4},         {&StreamScript::Delete, 2},
-      {&StreamScript::LookUp, 5},         {&StreamScript::Consume, 4},
-      {&StreamScript::Purge, 2},          {&StreamScript::PublishSpecially, 2},
-      {&StreamScript::PublishExtreme, 1}, {&StreamScript::ChangeLimits, 1},
-      {&StreamScript::Read, 1},           {&StreamScript::Copy, 1},
-      {&StreamScript::Recreate, 1}};
   moves_.assign(6, &StreamScript::Publish);
-  for (const auto& [move, weight] : weights) {
-    if (OneIn(2)) moves_.insert(moves_.end(), weight, move);
+  for (const StepKind& kind : StepKinds()) {
+    if (kind.weight != 0 && OneIn(2)) moves_.insert(moves_.end(), kind.weight, kind.draw);
   }
   if (config_.retention != StreamRetention::kLimits)
     moves_.insert(moves_.end(), 3, &StreamScript::Consume);
 }
 
+StreamScript::StreamScript(scenario::MakeStream config)
+    : random_(0), config_(std::move(config)), bytes_limit_(config_.max_bytes) {}
+
+StreamScript::Actions StreamScript::Take(Move move) {
+  (this->*move)();
+  return std::exchange(actions_, {});
+}
+
 StreamScript::Actions StreamScript::Work(bool is_encrypted) {
   constexpr uint64_t kMovesMax = 32;
-  is_encrypted_ = is_encrypted;
+  text_ = is_encrypted ? kSecretText : "no key";
   if (config_.memory) consumers_.clear();
   // Some streams meet their first change before anything has loaded their blocks.
   if (!std::exchange(is_made_, true) || config_.memory || OneIn(4)) {
@@ -144,8 +143,7 @@ std::string StreamScript::Filter() {
 
 scenario::Publish StreamScript::Messages(uint64_t count, uint64_t size) {
   const uint64_t first = std::exchange(published_, published_ + count) + 1;
-  return {Subject(),
-          scenario::PayloadsOf({is_encrypted_ ? kSecretText : "no key", count, size, first})};
+  return {Subject(), scenario::PayloadsOf({text_, count, size, first})};
 }
 
 void StreamScript::Add(scenario::Action action) { actions_.push_back(std::move(action)); }

@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "harness/scenario/scenario.h"
@@ -15,9 +16,37 @@ namespace atrest::compare {
 // Every payload that is published under a key begins with this, so one search finds them all.
 inline constexpr char kSecretText[] = "qZ7vKx2Wd9Lm";
 
+inline constexpr uint64_t kLimitForTinyBlocks = 127'000;
+inline constexpr int64_t kHourInSeconds = 3'600;
+inline constexpr int64_t kLapseMs = 1'000;
+
+// Where a step can stand in a short history.
+enum class StepRole {
+  kAny,
+  kWrites,
+  kNeeds,    // It does nothing unless an earlier step has written.
+  kEndsRun,  // It writes messages that expire while the server is down, so only a restart follows.
+};
+
 class StreamScript {
  public:
   using Actions = std::vector<scenario::Action>;
+  using Move = void (StreamScript::*)();
+
+  // The one table of steps (step_kinds.cc). Rounds draw the kinds with random arguments, and the
+  // short histories (short/histories.h) try every sequence of their forms.
+  struct Form {
+    const char* name;
+    StepRole role;
+    Move write;
+    uint64_t max_bytes = kLimitForTinyBlocks;  // Its stream needs this from the beginning.
+  };
+  struct StepKind {
+    Move draw;
+    size_t weight;  // In the streams that have the kind. With 0, a round schedules it by itself.
+    std::vector<Form> forms = {};
+  };
+  static const std::vector<StepKind>& StepKinds();
 
   // The servers have the features of the release 2.`minor`.
   StreamScript(const std::string& name, uint64_t seed, int minor);
@@ -33,9 +62,16 @@ class StreamScript {
   Actions Damage();
   Actions ReadAll();
 
- private:
-  using Move = void (StreamScript::*)();
+  // The stream of a short history, whose steps are chosen for it.
+  explicit StreamScript(scenario::MakeStream config);
+  void BeginPayloadsWith(std::string text) { text_ = std::move(text); }
+  bool has_consumer() const { return !consumers_.empty(); }
+  Actions Take(Move move);
+  void PublishOne();
+  void AckOne();
+  void EndExpiry();  // Waits for the end of Lapse, and lifts the limit.
 
+ private:
   bool OneIn(uint64_t count) { return random_.Below(count) == 0; }
   uint64_t Between(uint64_t least, uint64_t most) {
     return least + random_.Below(most - least + 1);
@@ -62,20 +98,37 @@ class StreamScript {
   void Copy();
   void Recreate();
 
+  void PublishTo(const char* subject, uint64_t count, uint64_t size);
+  void PublishMany();
+  void RollUp();
+  void DeleteAt(uint64_t position, bool erases);
+  void DeleteFirst();
+  void DeleteLast();
+  void EraseMiddle();
+  void PurgeAll();
+  void KeepOne();
+  void PurgeSubject();
+  void AddConsumer();
+  void FetchOne();
+  void LimitCount();
+  void Compact();
+  void Expire();
+  void Lapse();
+
   Random random_;
-  int minor_;
+  int minor_ = 0;
   scenario::MakeStream config_;
   uint64_t bytes_limit_ = 0;  // A start takes the size of the blocks from it.
   bool lifts_limit_ = false;
   bool has_timers_ = false;
   bool is_made_ = false;
-  bool is_encrypted_ = false;
   bool is_damaged_ = false;
   uint64_t subjects_ = 1;
   uint64_t published_ = 0;
   std::vector<uint64_t> sizes_;
   std::vector<Move> moves_;
   std::vector<std::string> consumers_;
+  std::string text_;  // Payloads begin with it.
   Actions actions_;
 };
 

@@ -1,0 +1,127 @@
+// The table of a stream's steps, and the forms of them that have fixed arguments.
+#include <utility>
+
+#include "harness/conformance/fuzz/compare/dense/arguments.h"
+#include "harness/conformance/fuzz/compare/dense/stream_script.h"
+
+namespace atrest::compare {
+namespace {
+
+// A server compacts only a block of more than 2 MiB, and a block has a quarter of the limit.
+constexpr uint64_t kLimitForLargeBlocks = 10'000'000;
+constexpr uint64_t kThirdOfLargeBlock = 710'000;
+constexpr uint64_t kSmallPayload = 40;
+constexpr char kFixedConsumer[] = "first";
+
+}  // namespace
+
+const std::vector<StreamScript::StepKind>& StreamScript::StepKinds() {
+  using enum StepRole;
+  using S = StreamScript;
+  static const std::vector<StepKind> kinds = {
+      {&S::Publish, 0, {{"one", kWrites, &S::PublishOne}, {"many", kWrites, &S::PublishMany}}},
+      {&S::Delete,
+       4,
+       {{"del_first", kNeeds, &S::DeleteFirst}, {"del_last", kNeeds, &S::DeleteLast}}},
+      {&S::Delete, 2, {{"erase", kNeeds, &S::EraseMiddle}}},
+      {&S::LookUp, 5},
+      {&S::Consume,
+       4,
+       {{"consumer", kAny, &S::AddConsumer},
+        {"fetch", kNeeds, &S::FetchOne},
+        {"ack", kNeeds, &S::AckOne}}},
+      {&S::Purge,
+       2,
+       {{"purge", kAny, &S::PurgeAll},
+        {"keep", kNeeds, &S::KeepOne},
+        {"by_subject", kNeeds, &S::PurgeSubject}}},
+      {&S::PublishSpecially, 2, {{"rollup", kWrites, &S::RollUp}}},
+      {&S::PublishExtreme, 1},
+      {&S::ChangeLimits, 1, {{"update", kAny, &S::LimitCount}}},
+      {&S::Read, 1},
+      {&S::Copy, 1},
+      {&S::Recreate, 1},
+      {&S::Compact, 1, {{"compact", kWrites, &S::Compact, kLimitForLargeBlocks}}},
+      // The timers of a round run out together, so they are no move of a single stream.
+      {nullptr, 0, {{"expire", kNeeds, &S::Expire}, {"lapse", kEndsRun, &S::Lapse}}}};
+  return kinds;
+}
+
+void StreamScript::PublishTo(const char* subject, uint64_t count, uint64_t size) {
+  scenario::Publish publish = Messages(count, size);
+  publish.channel = config_.stream + subject;
+  Add(std::move(publish));
+}
+
+void StreamScript::PublishOne() { PublishTo(".a.0", 1, kSmallPayload); }
+
+// They fill more than two tiny blocks.
+void StreamScript::PublishMany() {
+  for (const char* subject : {".a.0", ".b.0", ".a.1", ".a.0", ".b.0"})
+    PublishTo(subject, 1, 14'000);
+}
+
+void StreamScript::RollUp() {
+  PublishOne();
+  std::get<scenario::Publish>(actions_.back()).headers["Nats-Rollup"] = "sub";
+}
+
+void StreamScript::DeleteAt(uint64_t position, bool erases) {
+  Add(scenario::ListStream{config_.stream});
+  Add(scenario::RemoveMessages{config_.stream, {position}, erases});
+}
+
+void StreamScript::DeleteFirst() { DeleteAt(1, /*erases=*/false); }
+void StreamScript::DeleteLast() { DeleteAt(kPositions, /*erases=*/false); }
+void StreamScript::EraseMiddle() { DeleteAt(kPositions / 2, /*erases=*/true); }
+
+void StreamScript::PurgeAll() { Add(scenario::Purge{config_.stream}); }
+void StreamScript::KeepOne() { Add(scenario::Purge{config_.stream, "", /*keep=*/1}); }
+void StreamScript::PurgeSubject() { Add(scenario::Purge{config_.stream, config_.stream + ".a.0"}); }
+
+void StreamScript::AddConsumer() {
+  consumers_ = {kFixedConsumer};
+  Add(scenario::MakeConsumer{config_.stream, kFixedConsumer, kHourInSeconds});
+}
+
+void StreamScript::FetchOne() {
+  if (consumers_.empty()) AddConsumer();
+  Add(scenario::Fetch{config_.stream, kFixedConsumer, 1});
+}
+
+void StreamScript::AckOne() {
+  FetchOne();
+  Add(scenario::AckFetched{config_.stream, kFixedConsumer, {kPositions}});
+}
+
+void StreamScript::LimitCount() {
+  config_.max_messages = 2;
+  Update();
+}
+
+void StreamScript::Compact() {
+  if (bytes_limit_ == kLimitForTinyBlocks) return;
+  for (const char* subject : {".a.2", ".a.3", ".a.4"}) PublishTo(subject, 1, kThirdOfLargeBlock);
+  PublishOne();
+  KeepOne();
+}
+
+void StreamScript::Expire() {
+  config_.max_age_ms = 100;
+  Update();
+  EndExpiry();
+}
+
+void StreamScript::Lapse() {
+  PublishOne();
+  config_.max_age_ms = kLapseMs;
+  Update();
+}
+
+void StreamScript::EndExpiry() {
+  if (std::exchange(config_.max_age_ms, 0) == 0) return;
+  Add(scenario::AwaitStream{config_.stream, /*messages=*/0});
+  Update();
+}
+
+}  // namespace atrest::compare

@@ -1,0 +1,29 @@
+// What has become of all short histories under one change of encryption
+// (docs/reference/short-histories.md).
+// Threads: values.
+#pragma once
+
+#include <cstddef>
+#include <string>
+#include <vector>
+
+namespace atrest::verdict {
+
+// The histories that differ from their twins in the same way.
+struct HistoryGroup {
+  std::string summary;
+  std::string history;  // The shortest, such as "queue: many, purge".
+  size_t count = 0;
+  bool is_harm = false;
+  std::string defect = {};  // Its id, if the harm is on record.
+  std::string file = {};    // The scenario of that history, if it was saved.
+};
+
+struct Enumeration {
+  size_t depth = 0;      // The longest history has so many steps.
+  size_t histories = 0;  // Those that the target can perform.
+  size_t tried = 0;      // Those that were compared with their twins.
+  std::vector<HistoryGroup> groups = {};
+};
+
+}  // namespace atrest::verdict
