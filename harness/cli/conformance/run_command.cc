@@ -6,6 +6,7 @@
 
 #include "harness/cli/command.h"
 #include "harness/cli/conformance/baseline_option.h"
+#include "harness/cli/conformance/run_histories.h"
 #include "harness/cli/conformance/run_lists.h"
 #include "harness/cli/conformance/run_reporters.h"
 #include "harness/cli/conformance/run_scorecard.h"
@@ -13,6 +14,7 @@
 #include "harness/cli/conformance/saved_reports.h"
 #include "harness/cli/conformance/target_runs.h"
 #include "harness/conformance/crash/requirements.h"
+#include "harness/conformance/fuzz/compare/short/enumerate.h"
 #include "harness/conformance/runner/jetstream/recognition.h"
 #include "harness/conformance/runner/own_format/selection.h"
 #include "harness/conformance/runner/run.h"
@@ -43,6 +45,7 @@ struct RunArguments {
   std::vector<std::string> suites;
   bool quick = false;
   bool slow = false;
+  std::optional<uint64_t> depth;
   std::optional<uint64_t> shuffle;
   std::string version;
   std::string known;
@@ -152,12 +155,24 @@ std::vector<std::string> IdsOf(const Scenarios& scenarios) {
   return ids;
 }
 
+bool HasShortHistories(const RunArguments& arguments, const suite::Suite& suite) {
+  return suite.ProfileOf(arguments.options.suite_version)
+             .Has(verdict::SuiteFeature::kShortHistories) &&
+         (arguments.suites.empty() || std::ranges::count(arguments.suites, "conformance") > 0);
+}
+
+size_t DepthOf(const RunArguments& arguments) {
+  return arguments.depth.value_or(arguments.quick ? 1 : compare::kDefaultDepth);
+}
+
 void CheckPatterns(const RunArguments& arguments, const suite::Suite& suite,
                    const suite::ScorecardRules& rules, const Scenarios& matching) {
   env::PosixFileSystem files;
   const auto with_workloads = [&](std::vector<std::string> ids) {
     if (arguments.options.is_ci && !arguments.patterns.empty())
       std::ranges::move(WorkloadIds(suite, files), std::back_inserter(ids));
+    if (HasShortHistories(arguments, suite))
+      std::ranges::move(compare::TrialIds(), std::back_inserter(ids));
     return ids;
   };
   SayUnmatched(arguments.patterns, with_workloads(IdsOf(matching)),
@@ -196,6 +211,9 @@ void ResolveRows(const suite::Suite& suite, RunArguments& arguments, suite::Scor
   }
   const auto of_workloads = rules.RowOfRequirement(crash::kAckedSurvives);
   if (arguments.options.is_ci && of_workloads) available["crash/*"] = *of_workloads;
+  if (HasShortHistories(arguments, suite) && !rules.rows.empty()) {
+    for (const std::string& id : compare::TrialIds()) available[id] = rules.RowOfScenario(id, {});
+  }
   const suite::RowSelection selection = suite::SelectRows(arguments.patterns, rules, available);
   arguments.names_scenarios = !arguments.patterns.empty() && !selection.has_only_rows;
   if (selection.has_only_rows) rules.asked_rows = selection.rows;
@@ -212,6 +230,14 @@ void AddCiWorkloads(const RunArguments& arguments, const TargetArguments& target
   Scenarios workloads = AddWorkloads(target, arguments.patterns, suite, files, options);
   for (size_t i = 0; i < workloads.size(); i += arguments.quick ? kSampleStep : 1)
     scenarios.push_back(std::move(workloads[i]));
+}
+
+// A cluster is too dear for --quick.
+void AddShortHistories(const RunArguments& arguments, const runner::RunOptions& options,
+                       Scenarios& scenarios) {
+  for (scenario::Scenario& trial : TrialScenarios(arguments.given_patterns, options)) {
+    if (!arguments.quick || !trial.cluster) scenarios.push_back(std::move(trial));
+  }
 }
 
 // --ci adds its variants to a row or a folder, but not to a single scenario. A store with its own
@@ -284,6 +310,7 @@ void AddBaseline(const RunArguments& arguments, const TargetArguments& target,
   other.keep.clear();
   SettleFormat(scenarios, other);
   if (other.is_ci) AddCiWorkloads(arguments, baseline.target, suite, files, other, scenarios);
+  ExamineTrials(DepthOf(arguments), suite, files, other);
   options.baseline = std::make_shared<const runner::RunOptions>(std::move(other));
   options.configuration["baseline"] = baseline.release;
 }
@@ -326,6 +353,7 @@ ExitCode RunScenarios(RunArguments arguments) {
     const runner::Recognition recognition = SettleFormat(chosen, options);
     Scenarios scenarios = FittedToTarget(arguments, suite, rules, chosen, options);
     if (options.is_ci) AddCiWorkloads(arguments, target, suite, files, options, scenarios);
+    if (HasShortHistories(arguments, suite)) AddShortHistories(arguments, options, scenarios);
     if (!arguments.baseline.empty()) AddBaseline(arguments, target, suite, files, chosen, options);
     const auto describe = [&] {
       return ValueOr(options.make_driver({}), ExitCode::kUsage)->Info();
@@ -335,6 +363,7 @@ ExitCode RunScenarios(RunArguments arguments) {
                    options.is_ci ? RunLists::Of::kBoth : RunLists::Of::kScenarios);
     options.settle = [&](verdict::Verdict& verdict) { lists.Settle(verdict); };
     options.known_failures = lists.name();
+    ExamineTrials(DepthOf(arguments), suite, files, options);
     if (arguments.profile) options.profile = profile.get();
     auto summary =
         ValueOr(runner::Run(suite, scenarios, options, events, files, clock), ExitCode::kUsage);
@@ -383,6 +412,10 @@ void AddRunCommand(options::Verb program, RunVerb& chosen) {
   verb.Flag("--quick", arguments->quick,
             "Run a small subset of the selected scenarios that covers all of their folders and "
             "requirements. On server programs, only a sample of the cluster scenarios runs");
+  verb.Take("--depth", arguments->depth,
+            "Take every history of up to N steps through each change of encryption. The default is "
+            "2, or 1 with --quick. Each further step takes about 15 times as long")
+      .Within(0, compare::kDepthMax);
   verb.Flag("--slow", arguments->slow,
             "Also run the scenarios in directories named slow, which take minutes. Otherwise they "
             "run only if you name such a directory, or with --update");

@@ -85,13 +85,15 @@ void NoteLossBehind(Verdict& verdict) {
 void NoteSignatures(const Lists& lists, const Question& question, Verdict& verdict) {
   const std::string& id = verdict.scenario;
   const bool is_workload = lists.known && suite::IsWorkload(id);
-  const bool is_derived = lists.known && (suite::IsCorpus(id) || suite::OriginalOf(id) != id);
+  const bool is_short = suite::IsEnumeration(id);  // Such a history needs no shrinking.
+  const bool is_derived =
+      lists.known && (is_short || suite::IsCorpus(id) || suite::OriginalOf(id) != id);
   const bool is_for_all = question.kind == Question::Kind::kCase || is_workload || is_derived;
   if (!is_for_all && !lists.known) return;
   for (const auto& [matched, match] : lists.record.Match(verdict)) {
     if (!is_for_all && !IsLeftToSignatures(*matched)) continue;
     const suite::Defect* defect = match.defect;
-    if (match.needs_shrinking && is_for_all) {
+    if (match.needs_shrinking && is_for_all && !is_short) {
       const auto shrunk = question.when_shrunk.find(defect->id);
       defect = shrunk == question.when_shrunk.end() ? nullptr : shrunk->second;
     }

@@ -13,6 +13,7 @@
 #include "harness/conformance/report/crash_summary.h"
 #include "harness/conformance/report/outcome.h"
 #include "harness/scenario/verdict/known_race.h"
+#include "harness/conformance/report/short_histories.h"
 
 namespace atrest::report {
 namespace {
@@ -232,6 +233,7 @@ std::vector<std::string> NoticesOf(const RunSummary& summary) {
     notices.push_back("The run leaves out " + Counted(summary.left_out.size(), "scenario") +
                       " about other servers, or for capabilities that the store does not declare.");
   for (const std::string& notice : CrashNotices(summary)) notices.push_back(notice);
+  for (const std::string& notice : TwinNotices(summary)) notices.push_back(notice);
   const size_t harmless = static_cast<size_t>(
       std::ranges::count_if(summary.verdicts, [&](const verdict::Verdict& verdict) {
         return policy::IsTolerated(policy::Failure(verdict), policy::ModeOf(summary));

@@ -70,7 +70,9 @@ class Rows {
   Json Cell(const Verdict& verdict, const RunSummary& summary) {
     const std::string kind = OutcomeOf(verdict, policy::ModeOf(summary)).word;
     Json cell = {kinds_.IndexOf(kind), std::round(verdict.seconds * 1e3) / 1e3};
-    if (IsAsExpected(verdict) && verdict.findings.empty() && !verdict.timeline) return cell;
+    if (IsAsExpected(verdict) && verdict.findings.empty() && !verdict.timeline &&
+        !verdict.enumeration)
+      return cell;
     cell.push_back(details_.IndexOf(DetailOf(verdict, summary)));
     return cell;
   }

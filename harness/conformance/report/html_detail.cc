@@ -10,6 +10,8 @@
 #include "harness/conformance/report/crash_report.h"
 #include "harness/conformance/report/explanation.h"
 #include "harness/scenario/verdict/known_race.h"
+#include "harness/conformance/report/short_histories.h"
+#include "harness/scenario/verdict/enumeration.h"
 
 namespace atrest::report {
 namespace {
@@ -90,6 +92,21 @@ void AddLog(pugi::xml_node parent, const Verdict& verdict) {
   AddElement(whole, "pre", "", lines(verdict.log));
 }
 
+void AddShortHistories(pugi::xml_node parent, const verdict::Enumeration& all) {
+  AddElement(parent, "h4", "",
+             "Short histories: " + RowBound{all.depth, all.histories, all.tried}.Text());
+  if (all.groups.empty()) return;
+  pugi::xml_node list = AddElement(parent, "ul");
+  for (const verdict::HistoryGroup& group : all.groups) {
+    std::string text = group.is_harm ? "Harm" : "A harmless difference";
+    if (!group.defect.empty()) text += " (" + group.defect + ")";
+    text += " in " + std::to_string(group.count) + ", of which the shortest is \"" + group.history;
+    text += "\": " + group.summary;
+    if (!group.file.empty()) text += " (saved as " + group.file + ")";
+    AddElement(list, "li", "", text);
+  }
+}
+
 }  // namespace
 
 pugi::xml_node AddElement(pugi::xml_node parent, const char* name, const std::string& kind,
@@ -155,6 +172,7 @@ void AddDetail(pugi::xml_node parent, const policy::Failure& failure, const RunS
     }
   }
   AddCrashDetail(parent, verdict.timeline.get(), shown.crash.get());
+  if (verdict.enumeration) AddShortHistories(parent, *verdict.enumeration);
   if (!verdict.trace.empty()) {
     AddElement(parent, "h4", "", "Steps");
     pugi::xml_node steps = AddElement(parent, "ol", "steps");

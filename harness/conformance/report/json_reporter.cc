@@ -8,6 +8,7 @@
 #include "harness/conformance/report/crash_report.h"
 #include "harness/conformance/report/explanation.h"
 #include "harness/conformance/report/scorecard.h"
+#include "harness/scenario/verdict/enumeration.h"
 
 namespace atrest::report {
 namespace {
@@ -84,6 +85,22 @@ Json ToJson(const std::vector<ScoredFailure>& failures) {
   return json;
 }
 
+Json ToJson(const verdict::Enumeration& enumeration) {
+  Json groups = Json::array();
+  for (const verdict::HistoryGroup& group : enumeration.groups) {
+    groups.push_back({{"summary", group.summary},
+                      {"is_harm", group.is_harm},
+                      {"count", group.count},
+                      {"shortest", group.history},
+                      {"defect", group.defect},
+                      {"file", group.file}});
+  }
+  return {{"depth", enumeration.depth},
+          {"histories", enumeration.histories},
+          {"tried", enumeration.tried},
+          {"differences", groups}};
+}
+
 Json ToJson(const Scorecard& card, const ScorecardRules& rules) {
   Json json = {{"complete", card.is_complete},
                {"counts", ToJson(card.counts)},
@@ -100,6 +117,11 @@ Json ToJson(const Scorecard& card, const ScorecardRules& rules) {
                             {"counts", ToJson(row.counts)},
                             {"defects", row.defects}});
     if (!row.missing.empty()) json["rows"].back()["missing"] = row.missing;
+    if (!row.bound) continue;
+    json["rows"].back()["bound"] = {{"depth", row.bound->depth},
+                                    {"histories", row.bound->histories},
+                                    {"tried", row.bound->tried},
+                                    {"text", row.bound->Text()}};
   }
   const std::string page = rules.page_url.empty() ? ScorecardRules().page : rules.page;
   for (const ScoredDefect& scored : card.defects) {
@@ -160,6 +182,7 @@ nlohmann::ordered_json ToDocument(const verdict::RunSummary& summary, const Scor
       entry["row"] = rules.rows[policy::RowOfVerdict(verdict, policy::ModeOf(summary), rules)].id;
     if (verdict.primary.crash) entry["crash"] = CrashJson(*verdict.primary.crash);
     if (verdict.timeline) entry["timeline"] = CrashJson(*verdict.timeline);
+    if (verdict.enumeration) entry["enumeration"] = ToJson(*verdict.enumeration);
   }
   return document;
 }

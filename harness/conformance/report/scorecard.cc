@@ -1,6 +1,7 @@
 #include "harness/conformance/report/scorecard.h"
 
 #include <algorithm>
+#include <functional>
 #include <map>
 #include <set>
 #include <string_view>
@@ -41,7 +42,8 @@ std::set<size_t> IncompleteRows(const RunSummary& summary, const ScorecardRules&
   std::set<bool> kinds;
   for (const Verdict& verdict : summary.verdicts) {
     done.insert(verdict.scenario);
-    if (!verdict.is_for_other_server && !suite::IsWorkload(verdict.scenario))
+    if (!verdict.is_for_other_server && !suite::IsWorkload(verdict.scenario) &&
+        !suite::IsEnumeration(verdict.scenario))
       kinds.insert(is_jetstream(verdict.scenario));
   }
   std::set<size_t> rows;
@@ -114,6 +116,17 @@ std::string StateOf(const ScoredRow& row, bool is_complete) {
                              : row.text;
 }
 
+// Rows with the same bound share a sentence.
+void AddBounds(const Scorecard& card, const std::string& of_target,
+               std::vector<std::string>& notes) {
+  std::map<std::string, std::vector<std::string>, std::greater<>> rows;
+  for (const ScoredRow& row : card.rows) {
+    if (row.bound) rows[row.bound->Text()].push_back(row.name);
+  }
+  for (const auto& [text, names] : rows)
+    notes.push_back("For " + Join(names).append(of_target).append(", ").append(text) + ".");
+}
+
 }  // namespace
 
 Scorecard ScorecardOf(const RunSummary& summary, const ScorecardRules& rules) {
@@ -132,6 +145,8 @@ Scorecard ScorecardOf(const RunSummary& summary, const ScorecardRules& rules) {
     if (row.result == RowResult::kHolds && row.id == "tampering" && summary.has_own_format)
       row.text += " (damage only)";
     row.state = StateOf(row, !incomplete.contains(index));
+    row.name = rules.rows[index].name;
+    row.bound = BoundOfRow(index, summary, rules);
   }
   for (const policy::Cause& cause : policy::CausesOf(summary)) {
     if (!cause.example.is_violation()) continue;
@@ -220,6 +235,8 @@ std::string TargetsText(const ScoredDefect& defect, const std::vector<Scorecard>
 
 std::vector<std::string> RowNotes(const std::vector<Scorecard>& cards) {
   std::vector<std::string> notes;
+  for (const Scorecard& card : cards)
+    AddBounds(card, cards.size() > 1 ? " of " + card.target : "", notes);
   if (!std::ranges::all_of(cards, &Scorecard::is_complete))
     notes.emplace_back("Only part of the suite was run. A full run may find more defects.");
   for (const Scorecard& card : cards) {

@@ -4,10 +4,12 @@
 #pragma once
 
 #include <cstddef>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "harness/conformance/policy/rows.h"
+#include "harness/conformance/report/short_histories.h"
 #include "harness/conformance/suite/scorecard_rules.h"
 #include "harness/scenario/verdict/verdict.h"
 
@@ -24,6 +26,8 @@ struct ScoredRow : policy::Row {
   std::string text = {};  // For JSON.
   // For people: holds, known defects, FAILS or not shown, each with its reason.
   std::string state = {};
+  std::string name = {};  // By which a user asks for it.
+  std::optional<RowBound> bound = {};
 };
 
 struct ScoredFailure {
@@ -70,8 +74,8 @@ std::string CountsText(const ScenarioCounts& counts);
 std::string PlaceText(const ScoredFailure& failure);
 // The names of the targets that have a defect from DefectsOf.
 std::string TargetsText(const ScoredDefect& defect, const std::vector<Scorecard>& cards);
-// The sentences below the rows: that a card is not complete, and why a row fails although none of
-// its scenarios has failed.
+// The sentences below the rows: their bounds, that a card is not complete, and why a row fails
+// although none of its scenarios has failed.
 std::vector<std::string> RowNotes(const std::vector<Scorecard>& cards);
 
 }  // namespace atrest::report

@@ -11,6 +11,7 @@
 #include "harness/conformance/policy/failure.h"
 #include "harness/scenario/verdict/circumstances.h"
 #include "harness/scenario/verdict/crash.h"
+#include "harness/scenario/verdict/enumeration.h"
 
 namespace atrest::verdict {
 
@@ -27,6 +28,8 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Impact, stream, consumer, sequences, first_st
                                    facts, facts_from)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Event, facts, streams, warnings)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(History, events)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(HistoryGroup, summary, history, count, is_harm, defect, file)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Enumeration, depth, histories, tried, groups)
 
 }  // namespace atrest::verdict
 
@@ -234,6 +237,7 @@ Json ToJson(const verdict::Verdict& verdict) {
                        {"attempts", verdict.attempts},
                        {"self", verdict.self},
                        {"seconds", verdict.seconds}});
+  document = WithMember(std::move(document), "enumeration", verdict.enumeration);
   return WithMember(std::move(document), "timeline", verdict.timeline);
 }
 
@@ -257,6 +261,7 @@ Result<verdict::Verdict> VerdictFrom(const Json& document) {
     verdict.feature = document.value("feature", "");
     verdict.attempts = document.value("attempts", "");
     verdict.timeline = MemberOf<verdict::CrashTimeline>(document, "timeline");
+    verdict.enumeration = MemberOf<verdict::Enumeration>(document, "enumeration");
     verdict.history = MemberOf<verdict::History>(document, "history");
     if (document.contains("unobserved"))
       verdict.unobserved = document.at("unobserved").get<verdict::Unobserved>();

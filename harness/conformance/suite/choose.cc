@@ -166,8 +166,10 @@ std::vector<size_t> StartingOrder(const std::vector<Scenario>& scenarios, uint64
   if (jobs <= 1) return order;
   std::vector<uint64_t> costs;
   costs.reserve(scenarios.size());
-  for (const Scenario& scenario : scenarios)
-    costs.push_back(std::max(CostOnServersOf(scenario), kLongCost));
+  for (const Scenario& scenario : scenarios) {
+    costs.push_back(IsEnumeration(scenario.id) ? UINT64_MAX
+                                               : std::max(CostOnServersOf(scenario), kLongCost));
+  }
   std::ranges::stable_sort(order, [&](size_t a, size_t b) { return costs[a] > costs[b]; });
   return order;
 }

@@ -5,6 +5,7 @@
 #include <string>
 #include <utility>
 
+#include "harness/conformance/suite/choose.h"
 #include "harness/conformance/suite/variants.h"
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/needs.h"
@@ -45,6 +46,11 @@ bool NeedsOwnCluster(const Step& step) {
 
 // All that the scenario does to its nodes, or nothing if it cannot share them.
 std::string TreatmentOfNodes(const Scenario& variant) {
+  if (IsEnumeration(variant.id)) {
+    std::string treatment = "short";
+    for (const Step& step : variant.steps) treatment += scenario::Describe(step.action);
+    return treatment;
+  }
   // The other requirements ask for experiments.
   const auto is_of_jetstream = [](const std::string& id) { return id.starts_with("J-"); };
   if (!VariantsIn(variant.id).contains(Variant::kCluster) || !scenario::IsOfJetstream(variant) ||

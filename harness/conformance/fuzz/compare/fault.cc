@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <memory>
 #include <set>
 #include <tuple>
 #include <utility>
@@ -84,7 +85,7 @@ policy::Blame BlameOf(const verdict::Verdict& own, const verdict::Verdict& other
 }
 
 const verdict::Crashed* CrashIn(const Transcript::Seen& seen) {
-  return std::get_if<verdict::Crashed>(&seen.front().outcome);
+  return seen.empty() ? nullptr : std::get_if<verdict::Crashed>(&seen.front().outcome);
 }
 
 }  // namespace
@@ -166,18 +167,26 @@ verdict::Verdict Transcript::Judged(const scenario::Scenario& whole, const std::
       answers.push_back(&entry.seen[side]);
     }
   }
+  return VerdictOfAnswers(part, answers, server, /*has_trace=*/false);
+}
+
+verdict::Verdict VerdictOfAnswers(const scenario::Scenario& scenario,
+                                  const std::vector<const Transcript::Seen*>& answers,
+                                  driver::Driver& server, bool has_trace) {
   const judge::Options options{
-      .oracles = judge::Options::Oracles::kAll, .disk = false, .trace = false};
-  judge::Judge judge(part, server, options, {});
+      .oracles = judge::Options::Oracles::kAll, .disk = false, .trace = has_trace};
+  judge::Judge judge(scenario, server, options, {});
   for (size_t i = 0; i < answers.size(); ++i) {
-    if (!judge.CanDo(i, part.steps[i])) continue;
-    const auto is_over = judge.Observe(part.steps[i], *answers[i]);
+    if (!judge.CanDo(i, scenario.steps[i]) || answers[i]->empty()) continue;
+    const auto is_over = judge.Observe(scenario.steps[i], *answers[i]);
     if (is_over.ok() ? is_over.value() : judge.BreakOff(is_over.status().message())) break;
   }
   // A crash needs no model, which may have given up before it.
   if (const auto* crashed = answers.empty() ? nullptr : CrashIn(*answers.back()))
     judge.End(verdict::Kind::kCrashed, "the target ended by itself: " + crashed->how);
-  return campaign::VerdictOfCase(judge.Conclude());
+  verdict::Verdict verdict = campaign::VerdictOfCase(judge.Conclude());
+  if (!verdict.history) verdict.history = std::make_shared<const verdict::History>(judge.History());
+  return verdict;
 }
 
 }  // namespace atrest::compare

@@ -66,4 +66,10 @@ class Transcript {
   std::vector<Entry> entries_;
 };
 
+// The model's verdict on answers that were recorded, as for a generated case. It has its history.
+// A step that was not performed has no observation.
+verdict::Verdict VerdictOfAnswers(const scenario::Scenario& scenario,
+                                  const std::vector<const Transcript::Seen*>& answers,
+                                  driver::Driver& server, bool has_trace);
+
 }  // namespace atrest::compare

@@ -1,0 +1,23 @@
+// Lets a run try every short history beside its scenarios (conformance/fuzz/compare/short).
+// Errors: CommandError (command.h).
+// Threads: one.
+#pragma once
+
+#include <cstddef>
+#include <string>
+#include <vector>
+
+#include "harness/conformance/runner/run.h"
+
+namespace atrest::cli {
+
+// The trials that the target can perform and that match one of `patterns`, or all if there is none.
+std::vector<scenario::Scenario> TrialScenarios(const std::vector<std::string>& patterns,
+                                               const runner::RunOptions& options);
+
+// Makes `options` examine the trials too. `suite` and `files` must outlive the run.
+// REQUIRES: `options` has its `settle`, if it is to have one.
+void ExamineTrials(size_t depth, const suite::Suite& suite, env::FileSystem& files,
+                   runner::RunOptions& options);
+
+}  // namespace atrest::cli

@@ -1,0 +1,72 @@
+// Every history of one stream or channel up to a number of steps, and the steps that a target has
+// for them (docs/reference/short-histories.md).
+// Threads: values and pure functions.
+#pragma once
+
+#include <cstddef>
+#include <functional>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "harness/conformance/fuzz/compare/dense/stream_script.h"
+#include "harness/drivers/server/driver.h"
+#include "harness/scenario/scenario.h"
+
+namespace atrest::compare {
+
+// A step that restarts the server is one of all histories in a store.
+enum class Restart { kNone, kPlain, kWithLimit, kWithExpiry };
+
+struct ShortStep {
+  std::string name;
+  StepRole role = StepRole::kAny;
+  Restart restart = Restart::kNone;
+};
+
+struct ShortKind {
+  std::string name;
+  scenario::Settings settings = {};  // What the server needs for it, besides its encryption.
+};
+
+struct ShortHistory {
+  std::string name;  // Of its stream or channel. It does not depend on the bound.
+  size_t kind = 0;   // The indices are those of a Vocabulary.
+  std::vector<size_t> steps = {};
+};
+
+// Writes what one history does, in the order in which it is asked.
+class HistoryScript {
+ public:
+  using Actions = std::vector<scenario::Action>;
+
+  virtual ~HistoryScript() = default;
+  virtual void BeginPayloadsWith(const std::string& text) = 0;
+  virtual Actions Begin() = 0;
+  virtual Actions Take(size_t step) = 0;
+  virtual Actions BeforeEnd() = 0;
+  virtual Actions AfterStart() = 0;
+  // These follow each start that is compared.
+  virtual Actions Read() = 0;
+  virtual Actions Write() = 0;
+  virtual Actions Consume() = 0;
+};
+
+struct Vocabulary {
+  std::vector<ShortKind> kinds;
+  std::vector<ShortStep> steps;
+  std::function<std::unique_ptr<HistoryScript>(const ShortHistory&)> script_of;
+  std::vector<scenario::Action> after_start = {};  // Once for all histories.
+};
+Vocabulary StreamVocabulary(const driver::TargetInfo& target, uint64_t replicas);
+Vocabulary ChannelVocabulary(const driver::TargetInfo& target);
+
+// Visits the shortest first, until `visit` returns false. A history is left out if one of its steps
+// can do nothing, since a shorter one then stands for it.
+void ForEachHistory(const Vocabulary& words, size_t depth,
+                    const std::function<bool(ShortHistory)>& visit);
+
+// An example is "queue: many, purge".
+std::string Describe(const ShortHistory& history, const Vocabulary& words);
+
+}  // namespace atrest::compare

@@ -1,0 +1,207 @@
+#include "harness/conformance/fuzz/compare/short/store_plan.h"
+
+#include <algorithm>
+#include <functional>
+#include <iterator>
+#include <memory>
+#include <utility>
+
+namespace atrest::compare {
+namespace {
+
+// A server writes the state of its consumers, and removes what they have acknowledged, in the
+// background. A consumer also hears of a new message only after its publisher does.
+constexpr int64_t kBeforeKillMs = 300;
+constexpr int64_t kBackgroundMs = 50;
+constexpr uint64_t kLowerLimit = 2;
+
+scenario::Settings WithEncryption(scenario::Settings limits, const scenario::Settings& encryption) {
+  limits.encrypt = encryption.encrypt;
+  limits.cipher = encryption.cipher;
+  limits.key_variable = encryption.key_variable;
+  limits.key_option = encryption.key_option;
+  limits.previous_key = encryption.previous_key;
+  return limits;
+}
+
+std::vector<Restart> RestartsOf(const ShortHistory& history, const Vocabulary& words) {
+  std::vector<Restart> restarts;
+  for (const size_t step : history.steps) {
+    if (words.steps[step].restart != Restart::kNone) restarts.push_back(words.steps[step].restart);
+  }
+  return restarts;
+}
+
+// A history with fewer restarts than its store begins in a later run of the server.
+class StoreWriter {
+ public:
+  StoreWriter(std::span<const ShortHistory> histories, const Vocabulary& words,
+              const scenario::Settings& encryption)
+      : words_(words), encryption_(encryption), limits_(words.kinds[histories[0].kind].settings) {
+    for (const ShortHistory& history : histories) {
+      std::vector<Restart> restarts = RestartsOf(history, words);
+      members_.push_back({history, words.script_of(history), restarts.size()});
+      if (restarts.size() > restarts_.size()) restarts_ = std::move(restarts);
+    }
+  }
+
+  StorePlan Write(bool ends_with_kill) {
+    StorePlan plan;
+    MarkPayloads(kBeforeChange);
+    for (size_t run = 0; run <= restarts_.size(); ++run) {
+      restarts_left_ = restarts_.size() - run;
+      out_.Add(scenario::Start{WithEncryption(limits_, encryption_)});
+      const bool has_lapse = WriteRun();
+      const bool kills = restarts_left_ == 0 && ends_with_kill;
+      out_.Add(scenario::Wait{kills ? kBeforeKillMs : kBackgroundMs});
+      kills ? out_.Add(scenario::Kill{}) : out_.Add(scenario::Stop{});
+      if (has_lapse) out_.Add(scenario::Wait{kLapseMs});
+      if (restarts_left_ > 0) ChangeLimits(restarts_[run]);
+    }
+    plan.histories = std::exchange(out_, {});
+    plan.visits.limits = limits_;
+    MarkPayloads(kAfterChange);
+    for (OwnedSteps& visit : plan.visits.steps) visit = WriteVisit();
+    return plan;
+  }
+
+ private:
+  using Actions = HistoryScript::Actions;
+  struct Member {
+    const ShortHistory& history;
+    std::unique_ptr<HistoryScript> script;
+    size_t restarts;
+    size_t next = 0;  // Of its steps.
+  };
+
+  void MarkPayloads(char phase) {
+    for (Member& member : members_)
+      member.script->BeginPayloadsWith(kSecretText + (phase + member.history.name));
+  }
+
+  // The histories take turns, so that their waits overlap. Returns whether any did something.
+  bool AddEach(const std::function<Actions(Member&, StepOwner&)>& actions_of) {
+    std::vector<std::pair<Actions, StepOwner>> all;
+    size_t turns = 0;
+    for (size_t index = 0; index < members_.size(); ++index) {
+      if (members_[index].restarts < restarts_left_) continue;
+      StepOwner owner{index};
+      Actions actions = actions_of(members_[index], owner);
+      turns = std::max(turns, actions.size());
+      all.emplace_back(std::move(actions), owner);
+    }
+    for (size_t turn = 0; turn < turns; ++turn) {
+      for (auto& [actions, owner] : all) {
+        if (turn < actions.size()) out_.Add(std::move(actions[turn]), owner);
+      }
+    }
+    return turns > 0;
+  }
+
+  bool AddEach(Actions (HistoryScript::*part)()) {
+    return AddEach([&](Member& member, StepOwner&) { return (*member.script.*part)(); });
+  }
+
+  bool AddNextSteps(bool ends_run) {
+    bool has_taken = false;
+    AddEach([&](Member& member, StepOwner& owner) {
+      if (member.next == member.history.steps.size()) return Actions();
+      owner.step = member.history.steps[member.next];
+      const ShortStep& step = words_.steps[owner.step];
+      if (step.restart != Restart::kNone || (step.role == StepRole::kEndsRun) != ends_run)
+        return Actions();
+      ++member.next;
+      has_taken = true;
+      return member.script->Take(owner.step);
+    });
+    return has_taken;
+  }
+
+  // Returns whether messages are to expire before the next start.
+  bool WriteRun() {
+    for (const scenario::Action& action : words_.after_start) out_.Add(action);
+    AddEach([&](Member& member, StepOwner&) {
+      if (member.restarts == restarts_left_) return member.script->Begin();
+      ++member.next;  // That step was the restart.
+      return member.script->AfterStart();
+    });
+    while (AddNextSteps(/*ends_run=*/false)) out_.Add(scenario::Wait{kBackgroundMs});
+    const bool has_lapse = AddNextSteps(/*ends_run=*/true);
+    AddEach(&HistoryScript::BeforeEnd);
+    return has_lapse;
+  }
+
+  void ChangeLimits(Restart restart) {
+    if (restart == Restart::kWithLimit) limits_.max_messages = kLowerLimit;
+    if (restart != Restart::kWithExpiry) return;
+    scenario::Settings expiring = WithEncryption(limits_, encryption_);
+    expiring.max_age_ms = kLapseMs;
+    out_.Add(scenario::Wait{kLapseMs + kBackgroundMs});
+    out_.Add(scenario::Start{std::move(expiring)});
+    out_.Add(scenario::Wait{kBackgroundMs});
+    out_.Add(scenario::Stop{});
+  }
+
+  OwnedSteps WriteVisit() {
+    for (const scenario::Action& action : words_.after_start) out_.Add(action);
+    AddEach(&HistoryScript::AfterStart);
+    AddEach(&HistoryScript::Read);
+    AddEach(&HistoryScript::Write);
+    out_.Add(scenario::Wait{kBackgroundMs});
+    if (AddEach(&HistoryScript::Consume)) out_.Add(scenario::Wait{kBackgroundMs});
+    return std::exchange(out_, {});
+  }
+
+  const Vocabulary& words_;
+  const scenario::Settings& encryption_;
+  scenario::Settings limits_;
+  std::vector<Member> members_;
+  std::vector<Restart> restarts_;
+  size_t restarts_left_ = 0;
+  OwnedSteps out_;
+};
+
+}  // namespace
+
+void OwnedSteps::Add(scenario::Action action, StepOwner owner) {
+  steps.push_back({"", std::move(action)});
+  owners.push_back(owner);
+}
+
+void OwnedSteps::Append(OwnedSteps more) {
+  std::ranges::move(more.steps, std::back_inserter(steps));
+  std::ranges::copy(more.owners, std::back_inserter(owners));
+}
+
+OwnedSteps Visits::Through(const Course& course) const {
+  OwnedSteps all;
+  for (const scenario::Settings& encryption : course.unread) {
+    all.Add(scenario::Start{WithEncryption(limits, encryption)});
+    all.Add(scenario::Stop{});
+  }
+  for (size_t visit = 0; visit < steps.size(); ++visit) {
+    all.Add(scenario::Start{WithEncryption(limits, course.read[visit])});
+    all.Append(steps[visit]);
+    all.Add(scenario::Stop{});
+  }
+  return all;
+}
+
+std::string StoreKeyOf(const ShortHistory& history, const Vocabulary& words) {
+  const ShortKind& kind = words.kinds[history.kind];
+  std::string key = kind.settings == scenario::Settings() ? "" : kind.name;
+  // Plain restarts that come first do nothing to a history that begins after them.
+  bool is_leading = true;
+  for (const Restart restart : RestartsOf(history, words)) {
+    is_leading = is_leading && restart == Restart::kPlain;
+    if (!is_leading) key += ' ' + std::to_string(static_cast<int>(restart));
+  }
+  return key;
+}
+
+StorePlan PlanStore(std::span<const ShortHistory> histories, const Vocabulary& words,
+                    const scenario::Settings& encryption, bool ends_with_kill) {
+  return StoreWriter(histories, words, encryption).Write(ends_with_kill);
+}
+
+}  // namespace atrest::compare

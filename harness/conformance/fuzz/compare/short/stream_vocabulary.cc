@@ -1,0 +1,84 @@
+// The kinds of JetStream's streams. Their steps are the forms in the table of the dense rounds.
+#include <algorithm>
+#include <utility>
+
+#include "harness/conformance/fuzz/compare/short/histories.h"
+#include "harness/nats/release.h"
+
+namespace atrest::compare {
+namespace {
+
+using StreamConfig = scenario::MakeStream;
+
+struct StreamKind {
+  const char* name;
+  int minor;  // The first series that has it.
+  void (*configure)(StreamConfig&);
+};
+constexpr StreamKind kStreamKinds[] = {
+    {"plain", 9, [](StreamConfig&) {}},
+    {"queue", 9, [](StreamConfig& it) { it.retention = StreamConfig::Retention::kWorkQueue; }},
+    {"interest", 9, [](StreamConfig& it) { it.retention = StreamConfig::Retention::kInterest; }},
+    {"bucket", 9, [](StreamConfig& it) { it.max_messages_per_subject = 1; }},
+    {"s2", 10, [](StreamConfig& it) { it.compressed = true; }},
+    {"first", 10, [](StreamConfig& it) { it.first_sequence = 100; }}};
+
+using StreamForms = std::vector<StreamScript::Form>;
+
+class StreamHistoryScript : public HistoryScript {
+ public:
+  StreamHistoryScript(const StreamConfig& config, std::shared_ptr<const StreamForms> forms)
+      : config_(config), script_(config), forms_(std::move(forms)) {}
+
+  void BeginPayloadsWith(const std::string& text) override { script_.BeginPayloadsWith(text); }
+  Actions Begin() override { return {config_}; }
+  Actions Take(size_t step) override { return script_.Take((*forms_)[step].write); }
+  Actions BeforeEnd() override { return {}; }
+  Actions AfterStart() override { return script_.Take(&StreamScript::EndExpiry); }
+  Actions Read() override {
+    return {scenario::ListStream{config_.stream}, scenario::Read{config_.stream}};
+  }
+  Actions Write() override { return script_.Take(&StreamScript::PublishOne); }
+  Actions Consume() override {
+    return script_.has_consumer() ? script_.Take(&StreamScript::AckOne) : Actions();
+  }
+
+ private:
+  const StreamConfig config_;
+  StreamScript script_;
+  const std::shared_ptr<const StreamForms> forms_;
+};
+
+}  // namespace
+
+Vocabulary StreamVocabulary(const driver::TargetInfo& target, uint64_t replicas) {
+  Vocabulary words;
+  const auto release = nats::ServerReleaseIn(target.version);
+  for (const StreamKind& kind : kStreamKinds) {
+    if (!release || release->minor >= kind.minor) words.kinds.push_back({kind.name});
+  }
+  const auto forms = std::make_shared<StreamForms>();
+  for (const StreamScript::StepKind& kind : StreamScript::StepKinds()) {
+    for (const StreamScript::Form& form : kind.forms) {
+      forms->push_back(form);
+      words.steps.push_back({form.name, form.role});
+    }
+  }
+  words.steps.push_back({"restart", StepRole::kAny, Restart::kPlain});
+  words.script_of = [forms, replicas, kinds = words.kinds](const ShortHistory& history) {
+    StreamConfig config{history.name, {history.name + ".>"}};
+    config.replicas = replicas;
+    config.allow_rollup = true;
+    config.max_bytes = kLimitForTinyBlocks;
+    for (const size_t step : history.steps) {
+      if (step < forms->size())
+        config.max_bytes = std::max(config.max_bytes, (*forms)[step].max_bytes);
+    }
+    const auto is_it = [&](const StreamKind& it) { return it.name == kinds[history.kind].name; };
+    std::ranges::find_if(kStreamKinds, is_it)->configure(config);
+    return std::make_unique<StreamHistoryScript>(config, forms);
+  };
+  return words;
+}
+
+}  // namespace atrest::compare

@@ -1,0 +1,40 @@
+// The changes of encryption that every short history meets. A trial is one of them after a stop or
+// after a kill, and a run treats it as one scenario.
+// Threads: values and pure functions.
+#pragma once
+
+#include <array>
+#include <string>
+#include <vector>
+
+#include "harness/drivers/server/driver.h"
+#include "harness/scenario/scenario.h"
+
+namespace atrest::compare {
+
+// The encryption of each start of one store.
+struct Course {
+  scenario::Settings before;                    // While the histories are performed.
+  std::vector<scenario::Settings> unread = {};  // No client sees these starts.
+  std::array<scenario::Settings, 2> read = {};
+
+  bool operator==(const Course&) const = default;
+};
+
+struct Trial {
+  // It has all but the steps of each history. Trials with equal steps can share their stores.
+  scenario::Scenario head;
+  bool is_after_kill = false;
+  bool may_be_refused = false;  // An own format need not convert a store.
+  Course twin = {};
+  Course changed = {};
+};
+
+// Those that the target can perform.
+std::vector<Trial> TrialsFor(const driver::TargetInfo& target);
+// Those of all targets.
+std::vector<std::string> TrialIds();
+
+bool HasKey(const scenario::Settings& settings);
+
+}  // namespace atrest::compare
