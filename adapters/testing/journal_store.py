@@ -24,6 +24,8 @@ These traits are faults:
   rotation-drops A key rotation ignores the journal.
   trusts-length  A length beyond the end of a file is taken for a torn write.
   far-copy       With `sparse`, payloads are copied to the far end of the mapped file.
+  drops-a-pair   A cipher switch drops an empty message that follows a large one in its channel.
+  copies-a-pair  Such a large message is copied to a file in plaintext when the empty one arrives.
   never-starts   Every start is refused.
 """
 import hashlib
@@ -41,6 +43,7 @@ from atrest_adapter import Refused, Settings
 TRAITS = set(sys.argv[1:])
 CIPHERS = ["ONE", "TWO", "THREE"]
 SPARSE_BYTES = 8 << 30
+LARGE_BYTES = 65536
 HEADER_BYTES = 8
 NONCE_BYTES = 16
 TAG_BYTES = 32
@@ -85,6 +88,9 @@ class JournalStore(atrest_adapter.Store):
         self.load(data[TAG_BYTES:], may_be_torn=False)
         if "forgets" not in TRAITS and not ("rotation-drops" in TRAITS and settings.previous_key):
             self.load(journal, may_be_torn=True)
+        if "drops-a-pair" in TRAITS and self.key and self.cipher != settings.cipher:
+            self.messages = [one for index, one in enumerate(self.messages)
+                             if not self.large_before(index)]
         self.key, self.cipher = wanted
         self.checkpoint()
         if "sparse" in TRAITS:
@@ -102,6 +108,13 @@ class JournalStore(atrest_adapter.Store):
         if f"discards-on-{cause}" in TRAITS:
             self.write("journal", b"")
         raise Refused(f"the files do not fit ({cause})")
+
+    def large_before(self, index: int) -> bytes:
+        """The large message that this one follows in its channel, if this one is empty."""
+        channel, payload = self.messages[index].split(b"\0", 1)
+        earlier = [] if payload else [one for one in self.messages[:index]
+                                      if one.startswith(channel + b"\0")]
+        return earlier[-1] if earlier and len(earlier[-1]) > LARGE_BYTES else b""
 
     def map_and_churn(self) -> None:
         with open(f"{self.directory}/cache", "a+b") as file:
@@ -167,6 +180,8 @@ class JournalStore(atrest_adapter.Store):
     def append(self, channel: str, payload: bytes) -> None:
         self.messages.append(channel.encode() + b"\0" + payload)
         self.write("journal", self.frame(len(self.messages) - 1), "ab")
+        if "copies-a-pair" in TRAITS:
+            self.write("spill", self.large_before(len(self.messages) - 1), "ab")
         if "far-copy" in TRAITS:
             self.cache.write(payload)
 

@@ -7,7 +7,7 @@ atrest_library(harness_conformance_fuzz_compare
           short/channel_vocabulary.cc short/enumerate.cc short/histories.cc short/store_plan.cc
           short/store_runs.cc short/stream_vocabulary.cc short/tally.cc short/trials.cc
   TESTS case_test.cc compare_test.cc disk_facts_test.cc normaliser_test.cc settling_test.cc
-        result_facts_test.cc state_facts_test.cc whole_answers_test.cc
+        result_facts_test.cc state_facts_test.cc whole_answers_test.cc short/histories_test.cc
   DEPS harness_base harness_conformance_fuzz_generate harness_conformance_fuzz_shrink
        harness_conformance_judge harness_conformance_runner harness_conformance_suite
        harness_drivers_server harness_scenario harness_scenario_verdict harness_stores

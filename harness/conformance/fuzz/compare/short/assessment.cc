@@ -60,9 +60,7 @@ std::optional<Mismatch> MismatchOfStep(const RecordedStep& twin, const RecordedS
   const verdict::Observation& right = changed.seen.front();
   const ResultFacts results(is_jetstream, /*is_dense=*/true);
   if (auto mismatch = FirstMismatch(results.Of(left), results.Of(right))) return mismatch;
-  // The answer to a read only restates the listing before it.
-  if (!compares_details || scenario::Is<scenario::Read>(changed.step->action) ||
-      WithoutTimes(left.answer) == WithoutTimes(right.answer))
+  if (!compares_details || WithoutTimes(left.answer) == WithoutTimes(right.answer))
     return std::nullopt;
   auto [values, members] = WholeAnswers().Compare(changed.step->action, left.answer, right.answer);
   if (!values.empty()) return values.front();

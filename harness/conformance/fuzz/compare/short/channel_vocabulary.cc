@@ -63,7 +63,7 @@ class ChannelScript : public HistoryScript {
         scenario::Publish{channel_, scenario::PayloadsOf({text_, count, size, first})});
   }
 
-  // Returns the name of the subscription. The second receive finds its acknowledgements processed.
+  // Returns the name of the subscription.
   std::string Subscribe(const std::string& durable, bool acks) {
     durables_.insert(durable);
     scenario::Subscribe step;
@@ -76,7 +76,7 @@ class ChannelScript : public HistoryScript {
     step.ack_wait_s = kHourInSeconds;
     step.manual_acks = !acks;
     Add(step);
-    for (int left = acks ? 2 : 1; left > 0; --left) Add(scenario::Receive{step.name});
+    Add(scenario::Receive{step.name});
     return step.name;
   }
 
@@ -119,7 +119,7 @@ constexpr ChannelStep kChannelSteps[] = {
 
 }  // namespace
 
-Vocabulary ChannelVocabulary(const driver::TargetInfo& target) {
+Vocabulary ChannelVocabulary(const driver::TargetInfo& target, bool is_cluster) {
   const auto can = [&](const char* need) {
     return need == nullptr || std::ranges::count(target.capabilities, need) > 0;
   };
@@ -134,6 +134,9 @@ Vocabulary ChannelVocabulary(const driver::TargetInfo& target) {
     moves.push_back(step.move);
   }
   if (can("client")) words.after_start = {scenario::ClientStep(scenario::Connect{kHistoryClient})};
+  // A restarted cluster may refuse the id of a client that has not said goodbye.
+  if (can("client") && is_cluster)
+    words.before_end = {scenario::ClientStep(scenario::Disconnect{kHistoryClient})};
   words.script_of = [moves](const ShortHistory& history) {
     return std::make_unique<ChannelScript>(history.name, moves);
   };

@@ -133,7 +133,7 @@ class TrialRun {
     return true;
   }
 
-  // Returns false if it is a single history that has crashed the server or kept it from starting.
+  // Returns false if it is a single history that has crashed the server or made it refuse.
   bool DealsWithEnd(const Histories& histories, const CourseRecord& record) {
     const RecordedStep& last = *record.steps.back();
     if (const auto* const lacking = EndOf<verdict::Unimplemented>(record)) {
@@ -142,7 +142,8 @@ class TrialRun {
       patience_ = runner::kConfirmingPatience;
       waiting_.push_back(histories);
     } else if (EndOf<verdict::Crashed>(record) == nullptr &&
-               EndOf<verdict::Started>(record) == nullptr) {
+               EndOf<verdict::Started>(record) == nullptr &&
+               EndOf<verdict::Answered>(record) == nullptr) {
       const size_t owner = last.owner.history;
       const bool is_late = EndOf<verdict::TimedOut>(record) != nullptr;
       tally_.End(
@@ -232,7 +233,7 @@ std::vector<verdict::Verdict> Enumerate(const std::vector<Trial>& trials,
   if (probe.ok()) probe.value().reset();
   const Vocabulary words = scenario::IsOfJetstream(trials.front().head)
                                ? StreamVocabulary(target, cluster ? cluster->nodes : 1)
-                               : ChannelVocabulary(target);
+                               : ChannelVocabulary(target, cluster.has_value());
   std::vector<TrialRun> runs;
   runs.reserve(trials.size());
   for (const Trial& trial : trials) runs.emplace_back(trial, bench, words, options);

@@ -56,10 +56,12 @@ struct Vocabulary {
   std::vector<ShortKind> kinds;
   std::vector<ShortStep> steps;
   std::function<std::unique_ptr<HistoryScript>(const ShortHistory&)> script_of;
-  std::vector<scenario::Action> after_start = {};  // Once for all histories.
+  // These two are done once for all histories.
+  std::vector<scenario::Action> after_start = {};
+  std::vector<scenario::Action> before_end = {};
 };
 Vocabulary StreamVocabulary(const driver::TargetInfo& target, uint64_t replicas);
-Vocabulary ChannelVocabulary(const driver::TargetInfo& target);
+Vocabulary ChannelVocabulary(const driver::TargetInfo& target, bool is_cluster = false);
 
 // Visits the shortest first, until `visit` returns false. A history is left out if one of its steps
 // can do nothing, since a shorter one then stands for it.

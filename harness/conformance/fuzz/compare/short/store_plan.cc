@@ -128,6 +128,7 @@ class StoreWriter {
     while (AddNextSteps(/*ends_run=*/false)) out_.Add(scenario::Wait{kBackgroundMs});
     const bool has_lapse = AddNextSteps(/*ends_run=*/true);
     AddEach(&HistoryScript::BeforeEnd);
+    for (const scenario::Action& action : words_.before_end) out_.Add(action);
     return has_lapse;
   }
 
@@ -149,6 +150,7 @@ class StoreWriter {
     AddEach(&HistoryScript::Write);
     out_.Add(scenario::Wait{kBackgroundMs});
     if (AddEach(&HistoryScript::Consume)) out_.Add(scenario::Wait{kBackgroundMs});
+    for (const scenario::Action& action : words_.before_end) out_.Add(action);
     return std::exchange(out_, {});
   }
 

@@ -80,9 +80,11 @@ class CourseRecorder : public runner::Peer {
     RecordedStep& now = steps_[index];
     ATREST_ASSIGN(now.seen, std::move(seen));
     const verdict::Outcome& outcome = now.seen.front().outcome;
-    if (now.is_of_history || !scenario::Is<scenario::ListStream>(now.step->action))
-      arguments_.Learn(index, now.seen.front());
-    record_.is_broken = EndsEveryHistory(outcome);
+    arguments_.Learn(index, now.seen.front());
+    const auto* const answered = std::get_if<verdict::Answered>(&outcome);
+    record_.is_broken =
+        EndsEveryHistory(outcome) ||
+        (answered != nullptr && !answered->error.empty() && now.owner.history == StepOwner::kAll);
     if (const auto* started = std::get_if<verdict::Started>(&outcome)) {
       const bool is_read = now.is_of_history || ++later_starts_ > course_.unread.size();
       is_refused_ = !started->ok;

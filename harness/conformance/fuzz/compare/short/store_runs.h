@@ -40,7 +40,8 @@ struct RecordedStep {
 
 struct CourseRecord {
   std::vector<const RecordedStep*> steps = {};
-  // The last step has crashed the server, was not answered, or is a start that was refused.
+  // The last step has crashed the server, was not answered, or was one of all histories and
+  // was refused.
   bool is_broken = false;
   bool is_disturbed = false;  // A busy machine may have changed the answers.
 };

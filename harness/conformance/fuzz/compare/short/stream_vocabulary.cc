@@ -35,9 +35,7 @@ class StreamHistoryScript : public HistoryScript {
   Actions Take(size_t step) override { return script_.Take((*forms_)[step].write); }
   Actions BeforeEnd() override { return {}; }
   Actions AfterStart() override { return script_.Take(&StreamScript::EndExpiry); }
-  Actions Read() override {
-    return {scenario::ListStream{config_.stream}, scenario::Read{config_.stream}};
-  }
+  Actions Read() override { return {scenario::Read{config_.stream}}; }
   Actions Write() override { return script_.Take(&StreamScript::PublishOne); }
   Actions Consume() override {
     return script_.has_consumer() ? script_.Take(&StreamScript::AckOne) : Actions();
