@@ -202,6 +202,10 @@ atrest_python_test(stan_bounds SCRIPT harness/tests/conformance/stan_bounds_test
 set(harm_test SCRIPT harness/tests/conformance/harm_test.py ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(harm ${harm_test} HarmTest)
 atrest_python_test(harm_in_whole_rows ${harm_test} LongTest LABELS long)
+set(ways_to_run_test SCRIPT harness/tests/conformance/ways_to_run_test.py
+  ARGS "$<TARGET_FILE:atrest>")
+atrest_python_test(ways_to_run ${ways_to_run_test} StreamingTest)
+atrest_python_test(ways_to_run_jetstream ${ways_to_run_test} JetstreamTest LABELS nats-server)
 atrest_python_test(replay_defect SCRIPT harness/tests/conformance/replay_defect_test.py
   ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
 atrest_python_test(replay_answer SCRIPT harness/tests/conformance/replay_answer_test.py

@@ -67,18 +67,20 @@ const std::vector<std::string>& Capabilities() {
                                                  kNeedsKeyRotation,
                                                  kAlwaysEncrypts,
                                                  kNeedsNodeFaults,
-                                                 kNeedsPartitioning};
+                                                 kNeedsPartitioning,
+ kNeedsModes};
   return names;
 }
 
 bool IsReloadable(const Setting& setting) {
   static const std::set<std::string> shared = {"cipher", "key_option", "config"};
-  if (std::string_view(setting.name) == "fips") return false;
+  const std::string_view name = setting.name;
+  if (name == "fips" || name == "leaf_node") return false;
   return std::string_view(setting.need) == kNeedsJetstream || shared.contains(setting.name);
 }
 
 std::string UnknownToJetstream(const Settings& settings) {
-  static const std::set<std::string> of_process = {"key", "arguments", "server", "fips"};
+  static const std::set<std::string> of_process = {"key", "arguments", "server", "fips", "leaf_node"};
   for (const Setting& setting : AllSettings()) {
     const bool is_known = IsReloadable(setting) || of_process.contains(setting.name);
     if (IsGiven(settings, setting) && !is_known) return setting.name;

@@ -19,6 +19,8 @@ inline constexpr char kNeedsCipherSwitch[] = "cipher_switch";
 inline constexpr char kNeedsJetstream[] = "jetstream";
 // A target that is no JetStream server takes the setting `previous_key`.
 inline constexpr char kNeedsKeyRotation[] = "key_rotation";
+// A NATS Streaming program can be asked to run in other ways, which it may still turn down.
+inline constexpr char kNeedsModes[] = "modes";
 inline constexpr char kNeedsNodeFaults[] = "node_faults";
 inline constexpr char kNeedsStanFiles[] = "format:stan-file-1";
 inline constexpr char kOwnFormat[] = "format:own";

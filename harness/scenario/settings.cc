@@ -43,6 +43,13 @@ constexpr Setting kSettings[] = {
     {"arguments", kArguments, kProgram, false, false, &Settings::arguments},
     {"config", kTextWithKeys, kProgram, false, false, &Settings::config},
     {"partition", kText, kNeedsPartitioning, false, false, &Settings::partition},
+    {"encryption_in", kWord, kNeedsModes, false, false, &Settings::encryption_in,
+     kEncryptionPlaces},
+    {"external_nats", kSwitch, kNeedsModes, false, false, &Settings::external_nats},
+    {"standby", kSwitch, kNeedsModes, false, false, &Settings::standby},
+    {"parallel_recovery", kAmount, kNeedsModes, true, false, &Settings::parallel_recovery},
+    {"max_open_files", kAmount, kNeedsModes, true, false, &Settings::max_open_files},
+    {"trailing_logs", kAmount, kNeedsModes, true, false, &Settings::trailing_logs},
     {"cluster_sync", kSwitch, kNodes, false, false, &Settings::cluster_sync},
     {"cluster_peers", kSwitch, kNodes, false, false, &Settings::cluster_peers},
     {"sql_no_caching", kSwitch, kNeedsSql, true, false, &Settings::sql_no_caching},
@@ -67,6 +74,7 @@ constexpr Setting kSettings[] = {
     {"domain", kName, kNeedsJetstream, false, false, &Settings::domain},
     {"tuning", kWord, kNeedsJetstream, false, false, &Settings::tuning, kTunings},
     {"fips", kSwitch, kNeedsJetstream, false, false, &Settings::fips},
+    {"leaf_node", kSwitch, kNeedsJetstream, false, false, &Settings::leaf_node},
 };
 }  // namespace table
 

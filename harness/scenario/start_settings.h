@@ -19,7 +19,9 @@ inline constexpr const char* kKeySources[] = {"escaped",
                                               "quoted_environment",
                                               "config_variable",
                                               "include",
-                                              "missing_environment"};
+                                              "missing_environment",
+                                              "shadowed_environment"};
+inline constexpr const char* kEncryptionPlaces[] = {"file", "both"};
 inline constexpr const char* kLogLevels[] = {"info", "debug", "trace"};
 inline constexpr const char* kTunings[] = {"limits", "snapshots", "queues"};
 
@@ -55,6 +57,18 @@ struct Settings {
   std::vector<std::string> arguments;
   std::optional<std::string> config;
   std::optional<std::string> partition;  // See partition.h.
+  // The other ways to run a NATS Streaming program; they need the capability "modes".
+  // One of kEncryptionPlaces. With "file", the configuration file has `encrypt`, `cipher` and
+  // `key_option`. With "both", it has the same key and the opposite of the others, which the
+  // command line overrides.
+  std::optional<std::string> encryption_in;
+  std::optional<bool> external_nats;  // It uses another NATS server than its embedded one.
+  // It belongs to a fault-tolerance group on such a server. If the previous run did too, this
+  // server has stood by during that run, and now takes over.
+  std::optional<bool> standby;
+  std::optional<uint64_t> parallel_recovery;
+  std::optional<uint64_t> max_open_files;
+  std::optional<uint64_t> trailing_logs;  // So many entries stay when a Raft log is compacted.
   // What only a node of a cluster has; needs the capability "nodes".
   std::optional<bool> cluster_sync;
   std::optional<bool> cluster_peers;  // false: it names no peers, and joins where it has no log
@@ -84,7 +98,8 @@ struct Settings {
   std::optional<std::string> domain;
   // One of kTunings: further options of the section "jetstream" that change no answer to a client.
   std::optional<std::string> tuning;
-  std::optional<bool> fips;  // The server runs in Go's FIPS 140 mode.
+  std::optional<bool> fips;       // The server runs in Go's FIPS 140 mode.
+  std::optional<bool> leaf_node;  // It is the leaf node of a second server without JetStream.
 
   bool operator==(const Settings&) const = default;
 };

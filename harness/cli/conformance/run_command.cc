@@ -241,7 +241,8 @@ void AddShortHistories(const RunArguments& arguments, const runner::RunOptions& 
 }
 
 // --ci adds its variants to a row or a folder, but not to a single scenario. A store with its own
-// format has the variants for its rows instead, and repeats every history on its cluster.
+// format has the variants for its rows instead, and repeats every history on its cluster. If it is
+// a program, it is also run in each way.
 std::vector<std::string> VariantPatterns(const RunArguments& arguments, const suite::Suite& suite,
                                          const driver::TargetInfo& target) {
   std::vector<std::string> patterns = arguments.given_patterns;
@@ -249,13 +250,15 @@ std::vector<std::string> VariantPatterns(const RunArguments& arguments, const su
   if (!arguments.options.is_ci || arguments.quick ||
       !profile.Has(verdict::SuiteFeature::kVariantsOfHistories))
     return patterns;
-  if (suite::EvidenceFor(target.capabilities, profile) == verdict::Evidence::kOwnFormat) {
+  const bool is_own = suite::EvidenceFor(target.capabilities, profile) == verdict::Evidence::kOwnFormat;
+  if (is_own) {
     if (profile.Has(verdict::SuiteFeature::kEveryHistoryInCluster) && !arguments.names_scenarios)
       patterns.emplace_back("*+cluster");
-    return patterns;
+    if (std::ranges::count(target.capabilities, "program") == 0) return patterns;
   }
   for (const std::string& id :
        ValueOr(suite.LoadCiVariants(target.version, arguments.version), ExitCode::kUsage)) {
+    if (is_own && !suite::NamesWayToRun(id)) continue;
     if (!arguments.names_scenarios ||
         std::ranges::count(arguments.patterns, suite::OriginalOf(id)) == 0)
       patterns.push_back(id);

@@ -101,6 +101,9 @@ void ServerCommands::ConfigureStanNode(const std::string& node,
 }
 
 Result<ServerCommand> ServerCommands::For(scenario::Settings settings, const std::string& node) {
+  if (settings.standby.value_or(false) || settings.external_nats.value_or(false) ||
+      settings.leaf_node.value_or(false))
+    return Status(Code::kUnsupported, "it cannot start the second server that this mode needs");
   const bool is_jetstream = driver::IsJetstream(target_);
   driver::Place place{node.empty() ? "store" : "store/" + node, ".", ++starts_};
   place.node = node;

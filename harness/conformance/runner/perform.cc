@@ -57,7 +57,7 @@ Result<std::vector<Observation>> Performer::Perform(const scenario::Step& step,
 bool Performer::HasSqlStore() {
   if (!has_sql_store_) {
     has_sql_store_ = !scenario::DatabaseAmong(driver_.Info().capabilities).empty();
-    if (*has_sql_store_) driver_.PrepareFor(scenario_);
+    driver_.PrepareFor(scenario_);
   }
   return *has_sql_store_;
 }

@@ -10,6 +10,8 @@
 #include "harness/conformance/suite/cluster_variants.h"
 #include "harness/conformance/suite/glob.h"
 #include "harness/conformance/suite/recovery_variants.h"
+#include "harness/conformance/suite/server_runs.h"
+#include "harness/conformance/suite/ways_to_run.h"
 #include "harness/scenario/jetstream/old_stores.h"
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/needs.h"
@@ -147,6 +149,11 @@ std::optional<Scenario> WithoutArguments(const Scenario& original, const MarkArg
   return arguments.word.empty() && arguments.position == 0 ? kDerive(original) : std::nullopt;
 }
 
+template <WayKind kKind>
+std::vector<Scenario> WayVariants(const Scenario& original, const VariantTarget& /*target*/) {
+  return InEachWay(original, kKind);
+}
+
 // A row has one of the two functions. The first gives the variants their ids by itself.
 struct Transformation {
   Variant variant;
@@ -157,6 +164,7 @@ struct Transformation {
 };
 constexpr auto kOfEvidence = verdict::SuiteFeature::kEvidenceOfOwnFormats;
 constexpr auto kOfHistories = verdict::SuiteFeature::kVariantsOfHistories;
+constexpr auto kOfWays = verdict::SuiteFeature::kWaysToRun;
 constexpr Transformation kTransformations[] = {
     {Variant::kOldStores, verdict::SuiteFeature::kOldStores, kOldFolder, OldStoreVariants, nullptr},
     {Variant::kCipher, kOfEvidence, "@", CipherVariants, nullptr},
@@ -165,6 +173,8 @@ constexpr Transformation kTransformations[] = {
     {Variant::kUnread, kOfHistories, "+unread", nullptr, WithoutArguments<WithoutEarlyReads>},
     {Variant::kKill, kOfEvidence, "+kill", nullptr, KillVariant},
     {Variant::kCluster, kOfHistories, "+cluster", nullptr, ClusterVariant},
+    {Variant::kMode, kOfWays, kModeMark, WayVariants<WayKind::kMode>, nullptr},
+    {Variant::kKeySource, kOfWays, kKeyMark, WayVariants<WayKind::kKeySource>, nullptr},
 };
 
 // The row's mark with its arguments, or "" if the id does not have it.
@@ -206,6 +216,17 @@ std::vector<Scenario> VariantsOf(const Scenario& original, const std::set<Varian
   return variants;
 }
 
+// A way to run the server changes only settings, so a cluster can keep its own steps.
+std::optional<Scenario> BaseOfVariants(const Scenario& original, const std::string& marks) {
+  std::set<Variant> others = VariantsIn(marks);
+  others.erase(Variant::kMode);
+  others.erase(Variant::kKeySource);
+  const bool stays = original.cluster && others.empty() &&
+                     original.suite == verdict::Suite::kConformance &&
+                     !scenario::HasNeeded(original, scenario::kNeedsNodeFaults);
+  return stays ? original : AsHistory(original);
+}
+
 std::vector<Scenario> VariantsMarked(const Scenario& original, const std::string& marks,
                                      const VariantTarget& target) {
   std::vector<Scenario> variants(1, original);
@@ -235,6 +256,9 @@ bool HasValidMarks(const std::string& id) {
   for (size_t at = id.find('+'); at != std::string::npos; at = id.find('+', at + 1)) {
     const std::string mark = id.substr(at, id.find('+', at + 1) - at);
     const std::string name = mark.substr(0, mark.find('.'));
+    const auto names_way = [&](const std::string& way) { return MatchesGlob(mark, way); };
+    if (std::ranges::any_of(MarksOfWays(), names_way)) continue;
+    if (name == kModeMark || name == kKeyMark) return false;
     const std::string word = ArgumentsOfMark(mark).word;
     const auto is_fault = [&](const auto& it) { return name == "+cluster" && it.first == word; };
     if (std::ranges::count(kTransformations, name, &Transformation::mark) == 0 ||
@@ -250,6 +274,11 @@ std::set<Variant> VariantsIn(const std::string& id) {
     if (WithoutMark(id, row) != id) kinds.insert(row.variant);
   }
   return kinds;
+}
+
+bool NamesWayToRun(const std::string& id) {
+  const std::set<Variant> kinds = VariantsIn(id);
+  return kinds.contains(Variant::kMode) || kinds.contains(Variant::kKeySource);
 }
 
 bool HasVariant(verdict::SuiteProfile profile, const std::string& id) {

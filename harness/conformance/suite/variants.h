@@ -4,11 +4,13 @@
 //   ID@CIPHER           begins with another of the target's ciphers.
 //   ID+kill, ID+cold, ID+read and ID+unread recover in other ways (recovery_variants.h).
 //   ID+cluster          runs on three replicas (cluster_variants.h).
+//   ID+mode.WAY and ID+key.WAY run the server in another way (ways_to_run.h).
 //
 // A mark may have arguments after dots. Marks apply from left to right, as in "ID@AES+cold.3+kill".
 // Threads: pure functions.
 #pragma once
 
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -19,7 +21,17 @@
 
 namespace atrest::suite {
 
-enum class Variant { kOldStores, kCipher, kKill, kCold, kRead, kUnread, kCluster };
+enum class Variant {
+  kOldStores,
+  kCipher,
+  kKill,
+  kCold,
+  kRead,
+  kUnread,
+  kCluster,
+  kMode,
+  kKeySource
+};
 
 inline constexpr std::string_view kOldFolder = "jetstream/old/";
 
@@ -34,7 +46,11 @@ std::vector<scenario::Scenario> VariantsOf(const scenario::Scenario& original,
                                            const std::set<Variant>& kinds,
                                            const VariantTarget& target = {});
 
-// The variants with these marks, such as "+kill+cluster.log". Only a cipher may have wildcards.
+// The form of the scenario from which variants with these marks are derived, if it has one.
+std::optional<scenario::Scenario> BaseOfVariants(const scenario::Scenario& original,
+                                                 const std::string& marks);
+// The variants with these marks, such as "+kill+cluster.log". Only a cipher and a way to run the
+// server may have wildcards.
 std::vector<scenario::Scenario> VariantsMarked(const scenario::Scenario& original,
                                                const std::string& marks,
                                                const VariantTarget& target);
@@ -45,6 +61,8 @@ bool AsksForSnapshot(const std::string& id);
 bool HasValidMarks(const std::string& id);
 // The transformations that an id or a pattern names.
 std::set<Variant> VariantsIn(const std::string& id);
+// Whether it names a way to run the server.
+bool NamesWayToRun(const std::string& id);
 // Whether a suite with this profile has all of those.
 bool HasVariant(verdict::SuiteProfile profile, const std::string& id);
 // The id itself, then all from which it can be derived, and last the one that has a file.

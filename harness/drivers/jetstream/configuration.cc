@@ -59,7 +59,8 @@ Result<std::string> LineOf(const KeyMember& key, Configuration& made) {
     made.included[key.variable + ".conf"] = line(escaped);
     return " include \"" + key.variable + ".conf\"\n";
   }
-  if (key.source == "config_variable") {
+  if (key.source == "shadowed_environment") made.environment["LOCAL_" + key.variable] = "shadowed";
+  if (key.source == "config_variable" || key.source == "shadowed_environment") {
     made.text += "LOCAL_" + key.variable + ": " + escaped + "\n";
     return line("$LOCAL_" + key.variable);
   }

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "harness/drivers/jetstream/launch.h"
+#include "harness/drivers/jetstream/leaf_hub.h"
 #include "harness/drivers/jetstream/monitoring.h"
 #include "harness/drivers/jetstream/version.h"
 #include "harness/drivers/process/reserved_port.h"
@@ -54,6 +55,10 @@ class JetstreamServer : public Server {
     const bool is_fips = settings_.fips.value_or(false);
     if (is_fips && !KnowsFipsMode(target_))
       return {Code::kUnsupported, "the server is too old for the FIPS mode (2.11.11 is needed)"};
+    if (settings_.leaf_node.value_or(false)) {
+      ATREST_TRY(hub_.Start(target_, place_));
+      more_ += hub_.ConfigurationOfLeaf();
+    }
     ATREST_ASSIGN(const JetstreamLaunch launch, Configure(settings_));
     environment_ = launch.configuration.environment;
     for (const auto& [name, value] : environment_) target_.environment[name] = value;
@@ -71,7 +76,8 @@ class JetstreamServer : public Server {
     const bool wants_log = settings_.log.value_or("info") != "info";
     if (wants_log && !refusal() && !WasInterrupted() && !HasOutputWithin(answer_max()))
       return {Code::kUnsupported, "no output of the server reaches atrest"};
-    return {};
+    const bool runs = !refusal() && !WasInterrupted();
+    return runs && settings_.leaf_node.value_or(false) ? hub_.AwaitLeaf(answer_max()) : Status();
   }
 
   // Writes the configuration and asks the server to read it. A running process keeps its
@@ -192,7 +198,8 @@ class JetstreamServer : public Server {
   scenario::Settings settings_;  // Those that the server has accepted last.
   scenario::Settings options_;   // Those that went on the command line.
   const Keys keys_;
-  const std::string more_;
+  std::string more_;
+  LeafHub hub_;
   std::map<std::string, std::string> environment_;
   env::PosixFileSystem files_;
   ReservedPort mqtt_port_;

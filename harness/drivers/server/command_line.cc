@@ -3,12 +3,14 @@
 #include <algorithm>
 #include <utility>
 
+#include "harness/drivers/server/config_words.h"
 #include "harness/drivers/server/fill_in.h"
 #include "harness/drivers/server/hooks.h"
 #include "harness/drivers/server/target_security.h"
 #include "harness/scenario/partition.h"
 #include "harness/scenario/settings.h"
 #include "reference/base/assign.h"
+#include "reference/base/bytes.h"
 
 namespace atrest::driver {
 namespace {
@@ -69,10 +71,48 @@ std::string ConfigOf(const scenario::Settings& settings) {
   return text + "  }\n }\n}\n";
 }
 
+std::string QuotedInConfig(const std::string& bytes) {
+  std::string text = "\"";
+  for (const char c : bytes) {
+    const bool is_plain = c >= ' ' && c <= '~' && c != '"' && c != '\\';
+    text += is_plain ? std::string(1, c) : "\\x" + ToHex(AsBytes(std::string_view(&c, 1)));
+  }
+  return text + '"';
+}
+
+// The lines of the configuration file that `encryption_in` asks for.
+std::string EncryptionLinesOf(const scenario::Settings& settings, const Keys& keys) {
+  const bool is_overridden = settings.encryption_in == "both";
+  std::string lines = "\n";
+  if (settings.encrypt)
+    lines += *settings.encrypt != is_overridden ? " encrypt: true\n" : " encrypt: false\n";
+  if (settings.cipher) {
+    const std::string other = settings.cipher == "AES" ? "CHACHA" : "AES";
+    lines += " encryption_cipher: " + QuotedInConfig(is_overridden ? other : *settings.cipher);
+    lines += "\n";
+  }
+  if (settings.key_option)
+    lines += " encryption_key: " + QuotedInConfig(keys.at(*settings.key_option)) + "\n";
+  return lines;
+}
+
+// Without a section "streaming", a server takes its settings from the top level.
+std::string WithStreamingLines(std::string config, const std::string& lines) {
+  if (config.empty()) return "streaming {" + lines + "}\n";
+  size_t brace = std::string::npos;
+  for (const ConfigWord& word : ConfigWordsOf(config)) {
+    if (word.depth == 0 && AsciiLowered(word.text) == "streaming")
+      brace = config.find('{', word.end);
+  }
+  return brace == std::string::npos ? config + lines : config.insert(brace + 1, lines);
+}
+
 Status AddConfig(const scenario::Settings& settings, const Keys& keys, StartCommand& command,
                  CommandLine& line, const TargetFile& target) {
   const bool lists_channels = !settings.channels.empty() || settings.partition;
-  if (!settings.config && !lists_channels && SecurityOf(target).config.empty()) return Status();
+  if (!settings.config && !lists_channels && !settings.encryption_in &&
+      SecurityOf(target).config.empty())
+    return Status();
   if (settings.partition && (settings.config || !settings.channels.empty()))
     return Status(Code::kInvalid, "partition cannot be combined with config or channels");
   if (settings.config && !settings.channels.empty())
@@ -108,8 +148,11 @@ bool IsClusteredByArguments(const scenario::Settings& settings) {
 }
 
 std::string ConfigTextOf(const scenario::Settings& settings, const Keys& keys) {
-  if (!settings.channels.empty() || settings.partition) return ConfigOf(settings);
-  return WithKeys(settings.config.value_or(""), keys);
+  std::string text = !settings.channels.empty() || settings.partition
+                         ? ConfigOf(settings)
+                         : WithKeys(settings.config.value_or(""), keys);
+  if (!settings.encryption_in) return text;
+  return WithStreamingLines(std::move(text), EncryptionLinesOf(settings, keys));
 }
 
 Result<StartCommand> StartCommandOf(const TargetFile& target, const Place& place,
@@ -137,6 +180,7 @@ Result<StartCommand> StartCommandOf(const TargetFile& target, const Place& place
   for (const scenario::Setting& setting : scenario::AllSettings()) {
     const auto value = scenario::ValueOf(settings, setting);
     if (!value || (!setting.has_option && !target.options.contains(setting.name))) continue;
+    if (setting.of_encryption && settings.encryption_in == "file") continue;
     const std::string text = scenario::TextOf(*value);
     line.Option(setting.name, setting.form == scenario::Setting::Form::kKey ? keys.at(text) : text);
   }

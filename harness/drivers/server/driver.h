@@ -144,10 +144,10 @@ class Driver {
     return Status(Code::kInvalid, "the target's clients cannot overlap");
   }
 
-  // The next four functions are for a target with the capability "sql". Its directory shows the
-  // rows as files (harness/drivers/database/target_store.h).
-  // Adapts the database and the time limits to a scenario, before its first step.
+  // Adapts the database, the time limits and any standby to a scenario, before its first start.
   virtual void PrepareFor(const scenario::Scenario&) {}
+  // The next three functions are for a target with the capability "sql". Its directory shows the
+  // rows as files (harness/drivers/database/target_store.h).
   // Updates the directory of every node; `with_files` also reads the database's own files.
   virtual Status ShowRows(bool /*with_files*/) { return {}; }
   // Stores what the harness has changed in a node's directory, and executes the statements among

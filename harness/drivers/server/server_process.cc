@@ -15,6 +15,8 @@
 #include "harness/drivers/server/secured_server.h"
 #include "harness/drivers/server/server_control.h"
 #include "harness/drivers/server/target_security.h"
+#include "harness/scenario/needs.h"
+#include "harness/scenario/settings.h"
 #include "reference/base/assign.h"
 #include "reference/env/posix_env.h"
 
@@ -75,6 +77,24 @@ std::string ProgramForHooks(const std::string& program) {
   return std::filesystem::absolute(program, error);
 }
 
+// A server need not have the options of other modes, and then names the one that it rejects.
+Status CheckOptionsOfModes(const TargetFile& target, const scenario::Settings& settings,
+                           const std::string& refusal) {
+  for (const scenario::Setting& setting : scenario::AllSettings()) {
+    const auto spelling = target.options.find(setting.name);
+    if (std::string_view(setting.need) != scenario::kNeedsModes ||
+        !scenario::IsGiven(settings, setting) || spelling == target.options.end() ||
+        spelling->second.empty())
+      continue;
+    std::string option = spelling->second.front();
+    option = option.substr(0, option.find_first_of("={"));
+    const std::string name = option.substr(std::min(option.find_first_not_of('-'), option.size()));
+    if (!name.empty() && refusal.find(name) != std::string::npos)
+      return {Code::kUnsupported, "the server rejects the option " + option};
+  }
+  return {};
+}
+
 }  // namespace
 
 uint16_t FreePort() {
@@ -90,6 +110,7 @@ Result<std::unique_ptr<Server>> ServerProcess::Start(const TargetFile& target, c
     std::unique_ptr<ServerProcess> server(new ServerProcess(target, std::move(port)));
     ATREST_TRY(server->Launch(place, settings, keys));
     ATREST_TRY(server->WaitUntilReady(settings));
+    if (server->refusal_) ATREST_TRY(CheckOptionsOfModes(target, settings, server->RefusalText()));
     // A program other than atrest may have taken the port in between.
     const bool port_taken = server->refusal_ && server->log_.Saw("address already in use");
     if (!port_taken || attempt == kPortTries) return std::unique_ptr<Server>(std::move(server));
@@ -100,6 +121,7 @@ Status ServerProcess::Launch(const Place& place, const scenario::Settings& setti
                              const Keys& keys) {
   ATREST_ASSIGN(endpoint_.access, AccessFor(target_, settings));
   patience_ = place.patience;
+  only_stands_by_ = place.only_stands_by;
   control_path_ = target_.control.empty() ? "" : ControlIn(place.scratch);
   log_file_ = place.log_file;
   ATREST_ASSIGN(StartCommand start, StartCommandOf(target_, place, std::to_string(port()),
@@ -168,6 +190,10 @@ void ServerProcess::ReadOutput() {
   output = secured_->Filtered(std::move(output), has_ended);
   log_.Append(output.err);
   log_.AppendStandardOutput(output.out);
+  if (target_.cluster && !has_ready_line_ && !has_standby_line_) {
+    has_standby_line_ =
+        HasArrived(target_.cluster->standby_line, standby_output_, output.err + output.out);
+  }
   has_ready_line_ = has_ready_line_ || HasArrived(target_.ready_line, starting_err_, output.err) ||
                     HasArrived(target_.ready_line, starting_out_, output.out);
   if (!refusal_ && out_.size() < kOutMax) out_ += output.out;
@@ -256,6 +282,7 @@ Status ServerProcess::WaitUntilReady(const scenario::Settings& settings) {
       answers = true;
       until = std::min(until, Clock::now() + kReadyLineLagMax * patience_);
     }
+    if (only_stands_by_ && has_standby_line_) return {};
     if (has_ready_line_ || (answers && target_.probes_port)) {
       control_->NoteReady();
       return {};
@@ -272,6 +299,11 @@ Status ServerProcess::WaitUntilReady(const scenario::Settings& settings) {
   if (!is_sql && (answers || Answers(settings, /*is_overdue=*/true)))
     subject += R"(, which accepts clients but does not print the "ready_line" of its target,)";
   return Status(Code::kTimeout, subject + " " + kLate);
+}
+
+Status ServerProcess::AwaitTakeover(const scenario::Settings& settings) {
+  only_stands_by_ = false;
+  return WaitUntilReady(settings);
 }
 
 std::string ServerProcess::RefusalText() const {

@@ -53,6 +53,7 @@ struct Place {
   // The files whose writes an interrupt counts, if they are not just those of the store.
   std::optional<SyscallTracer::Files> counted = {};
   std::string node = {};  // Its name in a cluster.
+  bool only_stands_by = false;  // The start is complete once the server says that it stands by.
 };
 
 // A server after its start, or after it refused to.
@@ -139,6 +140,11 @@ class ServerProcess : public Server {
   bool HasOutputWithin(ChildProcess::Duration limit) override;
   // Makes the server read its configuration again. It is kUnsupported if that cannot be asked.
   Status Reload();
+  // Whether it has said that it stands by, and whether it has been ready for clients.
+  bool has_stood_by() const { return has_standby_line_; }
+  bool was_ready() const { return has_ready_line_; }
+  // Completes the start of a server that stands by. It is then ready, or has refused.
+  Status AwaitTakeover(const scenario::Settings& settings);
   bool has_nats_log_format() const { return log_.has_nats_format(); }
   Status Interrupt(const scenario::Interrupt& interrupt) override {
     return child_->Interrupt(interrupt);
@@ -173,6 +179,9 @@ class ServerProcess : public Server {
   std::string raw_;              // of both streams, since it was taken
   std::string starting_err_;     // Until the server is ready, the end of each stream is kept here.
   std::string starting_out_;
+  std::string standby_output_;
+  bool only_stands_by_ = false;
+  bool has_standby_line_ = false;
   bool has_ready_line_ = false;
   bool has_output_ = false;
   std::optional<ProcessEnd> refusal_;

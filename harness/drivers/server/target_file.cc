@@ -63,6 +63,9 @@ ClusterFile TakenCluster(JsonCursor cursor) {
   cluster.sync = TextsIn(cursor, "sync");
   cluster.snapshots = TextsIn(cursor, "snapshots");
   cluster.partition = TextsIn(cursor, "partition");
+  cluster.external = TextsIn(cursor, "external");
+  cluster.standby = TextsIn(cursor, "standby");
+  cluster.standby_line = TextIn(cursor, "standby_line");
   cluster.ready_line = TextIn(cursor, "ready_line");
   cluster.config = TextIn(cursor, "config");
   cluster.leads = TextIn(cursor, "leads");

@@ -27,6 +27,9 @@ struct ClusterFile {
   // of which {trailing} stay in the log.
   std::vector<std::string> snapshots;
   std::vector<std::string> partition;  // All that a partition is given besides, with {nats_port}.
+  std::vector<std::string> external;   // The same for a single server that uses that NATS server.
+  std::vector<std::string> standby;    // These follow if it belongs to a fault-tolerance group.
+  std::string standby_line;            // It is found in the output when that server stands by.
   std::string ready_line;  // as the target's, of a node; "" for the same
   std::string config;      // the contents of its configuration file, where a scenario has none
   std::string leads;       // found in a node's log line when it has come to lead

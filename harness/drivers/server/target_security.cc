@@ -53,9 +53,9 @@ std::vector<ArgumentList*> ArgumentListsOf(TargetFile& target) {
                                       &target.sql_store, &target.config,     &target.version};
   for (auto& option : target.options) lists.push_back(&option.second);
   if (auto& cluster = target.cluster) {
-    lists.insert(lists.end(),
-                 {&cluster->nats, &cluster->arguments, &cluster->peers, &cluster->alone,
-                  &cluster->sync, &cluster->snapshots, &cluster->partition});
+    lists.insert(lists.end(), {&cluster->nats, &cluster->arguments, &cluster->peers,
+                               &cluster->alone, &cluster->sync, &cluster->snapshots,
+                               &cluster->partition, &cluster->external, &cluster->standby});
   }
   return lists;
 }

@@ -1,7 +1,7 @@
 atrest_library(harness_drivers_stan
   SOURCES attach_server.cc process_cluster_driver.cc process_driver.cc wire_clients.cc
           process_cluster_replicas.cc
-          secured_hub.cc wire_partitions.cc wire_overlap.cc
+          hub.cc server_group.cc wire_partitions.cc wire_overlap.cc
   TESTS attach_server_test.cc timer_lag_test.cc
   DEPS harness_base harness_drivers_client harness_drivers_database harness_drivers_process
        harness_drivers_server reference_database

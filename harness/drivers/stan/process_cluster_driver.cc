@@ -15,21 +15,18 @@
 #include "harness/drivers/server/overlap_run.h"
 #include "harness/drivers/server/slow_answer.h"
 #include "harness/drivers/stan/process_driver.h"
-#include "harness/drivers/stan/secured_hub.h"
 #include "harness/scenario/sql.h"
 #include "reference/base/assign.h"
 
 namespace atrest::driver {
 namespace {
 
-constexpr std::chrono::milliseconds kLookEvery(10);
 constexpr std::chrono::milliseconds kAlone(1'000);
 // A leader tries a node that did not answer more and more seldom, at last every ten seconds.
 constexpr std::chrono::milliseconds kStuck(12'000);
 // A node that has the entries asks for the messages that it lacks every three seconds.
 constexpr std::chrono::milliseconds kApplying(4'000);
 constexpr std::chrono::milliseconds kNatsMax(10'000);
-constexpr int kPortTries = 5;
 constexpr uint64_t kSeedStep = 7'919;
 
 // An index has a version and then entries that begin with their sequence (standalone.md 1.6).
@@ -122,12 +119,12 @@ TargetInfo ProcessClusterDriver::Info() const {
 Status ProcessClusterDriver::Make(const scenario::Cluster& cluster) {
   if (cluster.partitions && target_.cluster->partition.empty())
     return {Code::kUnsupported, "the target file does not say how to start a partition"};
-  ATREST_TRY(StartNats());
+  ATREST_TRY(hub_.Start(target_, scratch_.path(), patience_));
   for (size_t node = 0; node < cluster.nodes; ++node) members_.push_back(MakeNode(node, cluster));
   for (const auto& member : members_) {
     if (auto store = MakeSqlStore(target_, member->node->store())) sql_.push_back(std::move(store));
   }
-  clients_.Meet({kClusterOfNodes, hub_, target_.answer_max}, nullptr);
+  clients_.Meet({kClusterOfNodes, hub_.endpoint(), target_.answer_max}, nullptr);
   return {};
 }
 
@@ -135,28 +132,6 @@ Result<verdict::Observation> ProcessClusterDriver::Start(
     const scenario::Settings& settings, const std::map<std::string, std::string>& keys) {
   if (members_.empty()) ATREST_TRY(Make({1, {}, {}}));
   return ClusterDriver::Start(settings, keys);
-}
-
-Status ProcessClusterDriver::StartNats() {
-  for (int i = 0; i < kPortTries; ++i) {
-    ATREST_ASSIGN(nats_port_, ReservedPort::Reserve());
-    auto line = FillIn(target_.cluster->nats, {{"port", std::to_string(nats_port_.number())}});
-    const std::string program = line.front();
-    line.erase(line.begin());
-    ATREST_ASSIGN(hub_, SecureHub(target_, scratch_.path(), nats_port_.number(), line));
-    auto child = ChildProcess::Start({program, std::move(line), EnvironmentWithout({})});
-    if (!child.ok()) return child.status();
-    nats_ = std::move(child).value();
-    const auto until = std::chrono::steady_clock::now() + kNatsMax * patience_;
-    // Who has ended may have met another on its port.
-    while (!nats_->WaitFor(kLookEvery) && std::chrono::steady_clock::now() < until) {
-      const Status greeted = RawNats::Open(hub_).status();
-      if (greeted.ok() || greeted.code() == Code::kRefused) return greeted;
-    }
-  }
-  ATREST_TRY(CheckFailedHub(target_, *nats_));
-  return {Code::kIo,
-          "the NATS server between the nodes does not start: " + target_.cluster->nats.front()};
 }
 
 std::unique_ptr<ServerNodes::Member> ProcessClusterDriver::MakeNode(
@@ -168,7 +143,7 @@ std::unique_ptr<ServerNodes::Member> ProcessClusterDriver::MakeNode(
       {"node", NameOf(node)},
       {"peers", NamesOf(cluster.nodes)},
       {"raft", directory + "/raft"},
-      {"nats_port", std::to_string(nats_port_.number())},
+      {"nats_port", std::to_string(hub_.endpoint().port)},
       {"entries", std::to_string(cluster.snapshot_entries.value_or(kSnapshotEntries))},
       {"trailing", std::to_string(cluster.trailing_entries.value_or(kTrailingEntries))}};
   if (cluster.partitions) {
@@ -257,7 +232,7 @@ ClusterDriver::Duration ProcessClusterDriver::StuckAfter() {
 
 bool ProcessClusterDriver::AskToLead(size_t node) {
   ++takeovers_asked_;
-  return SendTimeoutNow(hub_, kClusterOfNodes, NameOf(node), kNatsMax * patience_);
+  return SendTimeoutNow(hub_.endpoint(), kClusterOfNodes, NameOf(node), kNatsMax * patience_);
 }
 
 bool ProcessClusterDriver::LostBootstrapRace(size_t node) {
@@ -273,6 +248,8 @@ Status ProcessClusterDriver::Begin(const Numbers& nodes, const scenario::Setting
                                    const std::map<std::string, std::string>& keys) {
   if (settings.partition && !has_partitions())
     return {Code::kUnsupported, "a node of a Raft cluster cannot be a partition"};
+  if (settings.standby.value_or(false) || settings.external_nats.value_or(false))
+    return {Code::kUnsupported, "only a single server takes standby and external_nats"};
   if (has_partitions()) {
     // If no partition runs, a request to disconnect would wait for its timeout.
     if (std::ranges::none_of(members_, [](const auto& it) { return it->node->runs(); }))

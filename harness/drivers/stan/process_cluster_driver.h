@@ -19,9 +19,9 @@
 
 #include "harness/drivers/client/endpoint.h"
 #include "harness/drivers/database/target_store.h"
-#include "harness/drivers/process/reserved_port.h"
 #include "harness/drivers/process/temporary_folder.h"
 #include "harness/drivers/server/server_nodes.h"
+#include "harness/drivers/stan/hub.h"
 #include "harness/drivers/stan/wire_clients.h"
 
 namespace atrest::driver {
@@ -75,7 +75,6 @@ class ProcessClusterDriver : public ServerNodes {
   std::string LogsBehind();
   // How far each channel of a node's store has got, in a unit that all nodes share.
   std::map<std::string, uint64_t> StoredIn(size_t node);
-  Status StartNats();
   // Waits for a leader, or tells the clients which partitions run.
   void PrepareClients();
   std::string BarrierOf(size_t node) const;
@@ -94,9 +93,7 @@ class ProcessClusterDriver : public ServerNodes {
   size_t takeovers_asked_ = 0;
   std::set<std::string> channels_;  // Those that steps have published or subscribed to.
   std::set<std::tuple<std::string, std::string, std::string>> durables_;  // Channel, client, name.
-  ReservedPort nats_port_;
-  client::Endpoint hub_;
-  std::unique_ptr<ChildProcess> nats_;
+  Hub hub_;
 };
 
 }  // namespace atrest::driver

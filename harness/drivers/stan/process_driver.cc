@@ -54,6 +54,8 @@ TargetInfo InfoOf(const TargetFile& target) {
     info.capabilities.emplace_back(scenario::kNeedsNodeFaults);
   if ((has("client") || has(scenario::kNeedsJetstream)) && !has(scenario::kNeedsOverlap))
     info.capabilities.emplace_back(scenario::kNeedsOverlap);
+  if (has("program") && !has(scenario::kNeedsJetstream) && !has(scenario::kNeedsModes))
+    info.capabilities.emplace_back(scenario::kNeedsModes);
   return info;
 }
 
@@ -83,7 +85,7 @@ ProcessDriver::ProcessDriver(TargetFile target, TemporaryFolder scratch, Place p
       sql_(MakeSqlStore(target_, place.store, WireClients::kBarrierChannel)),
       clients_(place.patience),
       older_(older),
-      node_(target_, place, WithOlderServer(WithProgram(target_, older), std::move(start))) {}
+      node_(target_, place, WithOlderServer(WithProgram(target_, older), group_.StarterOr(std::move(start)))) {}
 
 TargetInfo ProcessDriver::Info() const {
   TargetInfo info = InfoOf(target_);
@@ -105,9 +107,9 @@ Result<verdict::Observation> ProcessDriver::Start(const scenario::Settings& sett
   if (!seen.ok() || !node_.runs()) return seen;
   if (settings.partition)
     clients_.SetPartitions({{*settings.partition, WireClients::kBarrierChannel}});
-  clients_.Meet(
-      {settings.cluster_id.value_or(kClusterId), node_.server().endpoint(), target_.answer_max},
-      node_.control());
+  const client::Endpoint& endpoint = UsesHub(settings) ? group_.hub() : node_.server().endpoint();
+  clients_.Meet({settings.cluster_id.value_or(kClusterId), endpoint, target_.answer_max},
+                node_.control());
   return seen;
 }
 
@@ -155,6 +157,12 @@ Result<verdict::Observation> ProcessDriver::Interrupt(const scenario::Interrupt&
 }
 
 void ProcessDriver::PrepareFor(const scenario::Scenario& scenario) {
+  std::vector<scenario::Settings> starts;
+  for (const scenario::Step& step : scenario.steps) {
+    if (const auto* start = std::get_if<scenario::Start>(&step.action))
+      starts.push_back(WireClients::WithBarrier(start->settings, WireClients::kBarrierChannel));
+  }
+  group_.Expect(std::move(starts));
   if (!sql_) return;
   if (scenario::NeedsWideColumn(scenario)) sql_->WidenColumn();
   if (!scenario::IsOfSql(scenario) || target_.answer_max != TargetFile().answer_max) return;
@@ -177,10 +185,14 @@ Result<verdict::Observation> ProcessDriver::ActOnDatabase(const scenario::Databa
 
 Result<verdict::Observation> ProcessDriver::Stop() {
   if (!node_.HasEnded()) clients_.DisconnectOwn();
+  group_.HoldStandby();
   return Cut(node_.Stop());
 }
 
-Result<verdict::Observation> ProcessDriver::Kill() { return Cut(node_.Kill()); }
+Result<verdict::Observation> ProcessDriver::Kill() {
+  group_.HoldStandby();
+  return Cut(node_.Kill());
+}
 
 Result<verdict::Observation> ProcessDriver::Wait(const scenario::Wait& wait) {
   const milliseconds time(wait.ms);

@@ -16,6 +16,7 @@
 
 #include "harness/drivers/database/target_store.h"
 #include "harness/drivers/server/lone_server.h"
+#include "harness/drivers/stan/server_group.h"
 #include "harness/drivers/stan/timer_lag.h"
 #include "harness/drivers/stan/wire_clients.h"
 
@@ -70,6 +71,7 @@ class ProcessDriver : public LoneServer {
   const std::string older_;
   std::string disturbance_;
   TimerLag lag_;
+  ServerGroup group_;
   Node node_;  // goes before the clients, which a server then need not see off
 };
 

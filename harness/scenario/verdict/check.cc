@@ -77,6 +77,7 @@ constexpr SuiteFeatureRow kSuiteFeatureTable[] = {
     {SuiteFeature::kVariantsOfHistories, 8},
     {SuiteFeature::kEveryHistoryInCluster, 9},
     {SuiteFeature::kShortHistories, 10},
+    {SuiteFeature::kWaysToRun, 10},
 };
 
 // Frozen suites do not list the workloads. Those without a row belong to every suite.

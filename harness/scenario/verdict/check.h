@@ -68,6 +68,7 @@ enum class SuiteFeature {
   kVariantsOfHistories,    // In clusters, and through other recoveries.
   kEveryHistoryInCluster,  // For an own format, under --ci.
   kShortHistories,
+  kWaysToRun,  // The variants with other modes and sources of the key.
 };
 
 class SuiteProfile {

@@ -2,13 +2,16 @@
 
 #include <algorithm>
 #include <initializer_list>
+#include <iterator>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "harness/conformance/suite/server_runs.h"
 #include "harness/conformance/suite/variants.h"
+#include "harness/conformance/suite/ways_to_run.h"
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/loader.h"
 #include "harness/scenario/needs.h"
@@ -21,6 +24,7 @@ using scenario::Scenario;
 
 constexpr int kHistoryDrawsMax = 500;
 constexpr int kMarkDrawsMax = 20;
+constexpr uint64_t kCasesPerWay = 3;
 
 // A mark that ends with a dot gets a position.
 std::string DrawMarks(const Scenario& history, bool is_in_cluster, bool may_empty, Random& random) {
@@ -75,6 +79,35 @@ std::optional<Scenario> ShippedHistory(const std::string& id, const suite::Suite
   return suite::AsHistory(!old.empty() && random.Below(2) == 0 ? old.front() : loaded.value());
 }
 
+// Only a cluster that begins with a captured snapshot compacts its Raft log within a case.
+std::optional<Scenario> CompactingCluster(const suite::Suite& suite,
+                                          const std::vector<const suite::Defect*>& known,
+                                          const std::set<std::string>& capabilities,
+                                          Random& random) {
+  const std::string mark = "+mode.compacted";
+  const auto shipped = suite.Load({"cluster/snapshot"});
+  if (!shipped.ok()) return std::nullopt;
+  std::vector<Scenario> variants;
+  for (const Scenario& each : shipped.value()) {
+    const auto base = suite::BaseOfVariants(each, mark);
+    if (base && !ReproducesOneOf(known, each.id))
+      std::ranges::move(suite::VariantsMarked(*base, mark, {}), std::back_inserter(variants));
+  }
+  std::erase_if(variants, [&](const Scenario& variant) {
+    return !std::ranges::all_of(variant.needs, [&](auto& it) { return capabilities.contains(it); });
+  });
+  if (variants.empty()) return std::nullopt;
+  variants = suite::InEachWay(variants[random.Below(variants.size())], suite::WayKind::kKeySource);
+  if (variants.empty()) return std::nullopt;
+  return std::move(variants[random.Below(variants.size())]);
+}
+
+Scenario AsCaseOf(const generate::Property& property, Scenario variant) {
+  variant.title = std::exchange(variant.id, property.id);
+  variant.requirements = property.requirements;
+  return variant;
+}
+
 }  // namespace
 
 Scenario DrawVariant(const generate::Property& property, uint64_t seed,
@@ -89,6 +122,13 @@ Scenario DrawVariant(const generate::Property& property, uint64_t seed,
   generate::GenerateOptions of_history = options;
   of_history.history.will_be_replicated = is_in_cluster;
   Random random(seed);
+  Random of_ways(~seed);
+  // An adapter need not know the sources of a program's key.
+  const bool has_way = is_offered("program") && of_ways.Below(kCasesPerWay) == 0;
+  if (has_way && is_in_cluster && of_ways.Below(3) == 0) {
+    if (auto cluster = CompactingCluster(suite, known, options.capabilities, of_ways))
+      return AsCaseOf(property, *std::move(cluster));
+  }
   const auto ids = suite.Ids();
   const bool is_shipped = random.Below(3) != 0 && is_nats && ids.ok() && !ids.value().empty();
   for (int i = 0; i < kHistoryDrawsMax; ++i) {
@@ -106,9 +146,8 @@ Scenario DrawVariant(const generate::Property& property, uint64_t seed,
       if (variants.empty() || marks.find('+') == std::string::npos) continue;
       Scenario& variant = variants[random.Below(variants.size())];
       if (!std::ranges::all_of(variant.needs, is_offered)) break;
-      variant.title = std::exchange(variant.id, property.id);
-      variant.requirements = property.requirements;
-      return std::move(variant);
+      if (has_way) variant = suite::InRandomWay(std::move(variant), options.capabilities, of_ways);
+      return AsCaseOf(property, std::move(variant));
     }
   }
   return generate::Generate(property, seed, options);

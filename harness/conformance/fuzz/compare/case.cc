@@ -7,6 +7,8 @@
 #include "harness/base/parse_json.h"
 #include "harness/base/print_json.h"
 #include "harness/conformance/fuzz/compare/settling.h"
+#include "harness/conformance/suite/ways_to_run.h"
+#include "harness/scenario/kinds.h"
 #include "harness/scenario/loader.h"
 #include "harness/scenario/needs.h"
 #include "harness/scenario/print.h"
@@ -92,6 +94,21 @@ scenario::Scenario JetstreamHistory(uint64_t seed, const generate::GenerateOptio
   return generate::GenerateHistory(seed, history);
 }
 
+// Damage names the files of the default mode, and raw bytes are meant for the server's own port.
+void RunSomeInOtherWays(Case& one, const std::set<std::string>& capabilities) {
+  constexpr uint64_t kComparedCasesPerWay = 4;
+  const auto needs_default = [](const scenario::Step& step) {
+    return scenario::Is<scenario::Tamper>(step.action) || scenario::IsRaw(step.action);
+  };
+  Random random(one.seed ^ uint64_t{0x77617973});
+  if (!capabilities.contains("program") || random.Below(kComparedCasesPerWay) != 0 ||
+      std::ranges::any_of(one.scenario.steps, needs_default))
+    return;
+  const std::string id = one.scenario.id;
+  one.scenario = suite::InRandomWay(std::move(one.scenario), capabilities, random);
+  one.scenario.id = id;
+}
+
 }  // namespace
 
 // Where a server is interrupted depends on how it groups its writes, and what damage does to
@@ -117,6 +134,7 @@ Case MakeCase(uint64_t seed, const generate::GenerateOptions& options,
                                     seed, patient),
            seed,
            {}};
+  RunSomeInOtherWays(one, options.capabilities);
   Settling settling;
   for (scenario::Step& step : one.scenario.steps) {
     if (settling.IsEquivocal(step)) step.action = scenario::Stop{};

@@ -28,6 +28,13 @@ bool HasOnlyModelledSettings(const scenario::Settings& settings) {
   modelled.slice_max_bytes = settings.slice_max_bytes;
   modelled.buffer_size = settings.buffer_size;
   modelled.read_buffer_size = settings.read_buffer_size;
+  if (settings.partition == ">") modelled.partition = settings.partition;
+  modelled.encryption_in = settings.encryption_in;
+  modelled.external_nats = settings.external_nats;
+  modelled.standby = settings.standby;
+  modelled.parallel_recovery = settings.parallel_recovery;
+  modelled.max_open_files = settings.max_open_files;
+  modelled.trailing_logs = settings.trailing_logs;
   modelled.cluster_sync = settings.cluster_sync;
   modelled.cluster_peers = settings.cluster_peers;
   return settings == modelled && settings.max_messages.value_or(0) <= INT32_MAX;

@@ -7,7 +7,6 @@
 
 #include "harness/conformance/runner/own_format/adaptation.h"
 #include "harness/conformance/suite/evidence.h"
-#include "harness/conformance/suite/server_runs.h"
 #include "harness/conformance/suite/suite.h"
 #include "harness/conformance/suite/variants.h"
 #include "harness/scenario/kinds.h"
@@ -52,8 +51,8 @@ void AddRequestedVariants(const scenario::Scenario& original,
   for (const std::string& pattern : patterns) {
     const std::string marks = suite::MarksOf(pattern);
     if (marks.empty() || !suite::MatchesPattern(suite::OriginalOf(pattern), original.id)) continue;
-    const std::optional<scenario::Scenario> history = suite::AsHistory(original);
-    if (!history) return;
+    const std::optional<scenario::Scenario> history = suite::BaseOfVariants(original, marks);
+    if (!history) continue;
     for (scenario::Scenario& variant : suite::VariantsMarked(*history, marks, target)) {
       if (std::ranges::count(variants, variant.id, &scenario::Scenario::id) == 0)
         variants.push_back(std::move(variant));
