@@ -119,39 +119,64 @@ bool MayBePartition(Scenario& variant) {
          !HasStart(variant, [](auto& it) { return it.partition || !it.channels.empty(); });
 }
 
-// The real server takes its first snapshot after minutes. A node of a captured cluster that is
-// behind gets one at once, and then compacts its log.
-bool BeginsWithSnapshot(Scenario& variant) {
-  return IsRaftCluster(variant) && scenario::Is<scenario::UseGolden>(variant.steps.front().action);
-}
-
 // The FIPS mode forbids ChaCha.
 bool MayUseOnlyAes(Scenario& variant) {
   return !HasStart(variant, [](auto& it) { return it.cipher && it.cipher != "AES"; });
 }
 
-void InsertAfterStarts(Scenario& variant, const scenario::Action& action, size_t count) {
+void InsertAfterStarts(Scenario& variant, const Step& added, size_t count) {
   for (Step& step : std::exchange(variant.steps, {})) {
     const bool is_start = scenario::Is<scenario::Start>(step.action);
     variant.steps.push_back(std::move(step));
     if (!is_start || count == 0) continue;
-    variant.steps.push_back({"", action});
+    variant.steps.push_back(added);
     --count;
   }
+}
+
+// The real server takes its first snapshot after minutes. The last node of a captured cluster is
+// behind, gets a snapshot at once, and then compacts its log. The history keeps its writes and its
+// restarts of all nodes, and what it reads when that node leads for the last time.
+bool FocusOnCompaction(Scenario& variant) {
+  constexpr char kBehind[] = "c";
+  const auto elects_it = [&](const Step& step) {
+    return scenario::Is<scenario::Elect>(step.action) && step.node == kBehind;
+  };
+  const std::vector<Step> steps = std::exchange(variant.steps, {});
+  const auto last = std::find_if(steps.rbegin(), steps.rend(), elects_it);
+  if (!IsRaftCluster(variant) || !variant.expectations.empty() || last == steps.rend() ||
+      !scenario::Is<scenario::UseGolden>(steps.front().action))
+    return false;
+  bool is_reading = false;
+  const Settings* of_all = nullptr;
+  for (const Step& step : steps) {
+    if (!step.node.empty()) is_reading = &step == &*last;
+    const bool is_of_all = step.node.empty() || step.node == "all";
+    if (const auto* start = scenario::As<scenario::Start>(step.action)) {
+      if (is_of_all) of_all = &start->settings;
+      // The history is about a node that differs from the others.
+      if (of_all == nullptr || *of_all != start->settings) return false;
+    }
+    const bool reads = scenario::Is<scenario::Read>(step.action) ||
+                       std::holds_alternative<scenario::ClientStep>(step.action);
+    if (is_reading || (is_of_all && !reads)) variant.steps.push_back(step);
+  }
+  InsertAfterStarts(variant, {"", scenario::Elect{}, kBehind}, 1);
+  return true;
 }
 
 constexpr char kTenant[] = "TENANT";
 
 bool MoveIntoAccount(Scenario& variant) {
   if (HasStart(variant, [](auto& it) { return !it.accounts.empty() || it.mqtt; })) return false;
-  InsertAfterStarts(variant, scenario::UseAccount{kTenant}, 1);
+  InsertAfterStarts(variant, {"", scenario::UseAccount{kTenant}}, 1);
   return true;
 }
 
 bool ReloadAfterStarts(Scenario& variant) {
   scenario::Reload reload;
   reload.changes.log = "debug";
-  InsertAfterStarts(variant, reload, SIZE_MAX);
+  InsertAfterStarts(variant, {"", reload}, SIZE_MAX);
   return IsSingle(variant);
 }
 
@@ -196,7 +221,7 @@ constexpr Way kWays[] = {
     {kOfStan, kAsMode, "few_files", [](auto& it) { it.settings.max_open_files = 4; }, HasFileStore},
     {kOfStan, kAsMode, "synced", [](auto& it) { it.settings.cluster_sync = true; }, IsRaftCluster},
     {kOfStan, kAsMode, "compacted", [](auto& it) { it.settings.trailing_logs = 15; },
-     BeginsWithSnapshot},
+     FocusOnCompaction},
 
     {kOfJetstream, kAsSource, "variable", [](auto& it) { Supply(it, "environment"); },
      MakeKeysPlain},
