@@ -348,7 +348,14 @@ class Comparer {
       const Case one = MakeCase(origin.seed, options_, property);
       return Described(one, RunPair(one, pair), "case");
     }
-    Case round = MakeRound(origin.seed, origin.histories, options_);
+    // A target may lack a setting of the round's starts, and then stores nothing.
+    Discovery found = DiscoverInRound(origin, pair, /*is_plain=*/false);
+    if (found.idle.empty() || !found.suspects.empty()) return found;
+    return DiscoverInRound(origin, pair, /*is_plain=*/true);
+  }
+
+  Discovery DiscoverInRound(const Origin& origin, const Pair& pair, bool is_plain) {
+    Case round = MakeRound(origin.seed, origin.histories, options_, is_plain);
     const size_t steps = round.scenario.steps.size();
     std::set<std::string> histories = HistoriesOf(round);
     std::erase_if(histories, [&](const std::string& it) { return origin.left_out.contains(it); });

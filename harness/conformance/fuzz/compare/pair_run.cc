@@ -501,7 +501,7 @@ class SecondServer : public runner::Peer {
 
   void NoteExposures(size_t index, const Facts& own, const Facts& other, Mismatch mismatch) {
     for (const Fact& fact : own) {
-      const std::string history = fact.field.substr(0, fact.field.find_first_of("_/"));
+      const std::string history = HistoryOfStream(fact.field.substr(0, fact.field.rfind('/')));
       mismatch.field = fact.field;
       if (std::ranges::count(other, fact) == 0 && IsNews(history, KindOf(fact.field)))
         outcome_.others.push_back({index, mismatch, KindOf(fact.field), history});

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "harness/base/text.h"
+#include "harness/conformance/fuzz/compare/dense/round.h"
 #include "harness/conformance/fuzz/compare/dense/stream_script.h"
 #include "harness/conformance/runner/workspace.h"
 #include "harness/scenario/history_facts.h"
@@ -39,6 +40,7 @@ void ResultFacts::NoteSent(const std::string& payload) {
 }
 
 void ResultFacts::Follow(const scenario::Action& action) {
+  has_sequences_ = !is_dense_ || !StreamOfStep(action).ends_with(kUnnumberedSuffix);
   if (const auto* start = scenario::As<scenario::Start>(action)) {
     const scenario::Settings& settings = start->settings;
     is_encrypting_ = (settings.key_option || settings.key_variable) &&
@@ -73,8 +75,9 @@ Facts ResultFacts::OfRead(const verdict::Read& read) const {
   if (!read.error.empty()) facts.push_back(ErrorFact("error", read.error));
   size_t number = 0;
   for (const verdict::Delivery& delivery : read.deliveries) {
-    std::string text = "sequence " + std::to_string(delivery.sequence) + ", subject " +
-                       delivery.subject + (delivery.redelivered ? ", redelivered" : "") + ", " +
+    std::string text = "sequence " + (has_sequences_ ? std::to_string(delivery.sequence) : "?") +
+                       ", subject " + delivery.subject +
+                       (delivery.redelivered ? ", redelivered" : "") + ", " +
                        PayloadText(delivery.payload);
     if (delivery.numbers && delivery.numbers->count != 0) {
       text += ", delivery count " + std::to_string(delivery.numbers->count) +
@@ -102,7 +105,7 @@ Facts ResultFacts::Of(const verdict::Observation& seen) const {
     std::vector<std::string> sequences;
     sequences.reserve(published->sequences.size());
     for (const uint64_t each : published->sequences) sequences.push_back(std::to_string(each));
-    if (!sequences.empty()) facts.push_back({"sequences", Join(sequences)});
+    if (!sequences.empty() && has_sequences_) facts.push_back({"sequences", Join(sequences)});
     if (published->duplicates > 0)
       facts.push_back({"duplicates", std::to_string(published->duplicates)});
     return facts;

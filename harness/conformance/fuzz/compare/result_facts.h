@@ -40,6 +40,7 @@ class ResultFacts {
   const bool is_jetstream_;
   const bool is_dense_;
   bool is_encrypting_ = false;
+  bool has_sequences_ = true;  // Those in the answer to the latest step are compared.
   std::set<std::string> sent_;
   std::set<std::string> secrets_;  // Those that were sent since the last start without a key.
 };

@@ -34,6 +34,7 @@ void PlaceSequence(const std::set<uint64_t>& live, uint64_t& position) {
 void PlaceDamage(driver::Driver& server, scenario::TamperOperation& operation) {
   std::string& file = std::visit([](auto& one) -> std::string& { return one.file; }, operation);
   const std::string folder = file.substr(0, file.rfind('/') + 1);
+  if (file.find_first_not_of("0123456789", folder.size()) != std::string::npos) return;
   const auto entries = server.files().List(server.directory() + "/" + folder);
   if (!entries.ok()) return;
   std::vector<std::string> names;
@@ -49,19 +50,19 @@ void PlaceDamage(driver::Driver& server, scenario::TamperOperation& operation) {
   if (!size.ok() || size.value() == 0) return;
   if (auto* flip = std::get_if<scenario::FlipByte>(&operation))
     flip->at %= static_cast<int64_t>(size.value());
-  if (auto* cut = std::get_if<scenario::Truncate>(&operation))
-    cut->size = cut->size.value_or(0) % size.value();
+  auto* cut = std::get_if<scenario::Truncate>(&operation);
+  if (cut != nullptr && cut->size) *cut->size %= size.value();
 }
 
 }  // namespace
 
-std::string FilePosition(const std::string& stream, uint64_t position) {
-  return "jetstream/$G/streams/" + stream + "/msgs/" + std::to_string(position);
+std::string FilePosition(const std::string& folder, uint64_t position) {
+  return folder + "/msgs/" + std::to_string(position);
 }
 
 void Arguments::Resolve(size_t index, driver::Driver& server) {
   scenario::Action& action = round_.steps[index].action;
-  Sequences& live = live_[HistoryOf(action)];
+  Sequences& live = live_[StreamOfStep(action)];
   const auto* ack = scenario::As<scenario::AckFetched>(action);
   if (ack != nullptr && fetched_[{ack->stream, ack->consumer}].empty())
     action = scenario::ListStream{ack->stream};
@@ -88,7 +89,7 @@ void Arguments::Resolve(size_t index, driver::Driver& server) {
 
 void Arguments::Learn(size_t index, const verdict::Observation& seen) {
   const scenario::Action& action = round_.steps[index].action;
-  Sequences& live = live_[HistoryOf(action)];
+  Sequences& live = live_[StreamOfStep(action)];
   if (const auto* published = std::get_if<verdict::Published>(&seen.outcome))
     live.insert(published->sequences.begin(), published->sequences.end());
   const auto* read = std::get_if<verdict::Read>(&seen.outcome);

@@ -19,7 +19,8 @@ namespace atrest::compare {
 
 // Position 1 is the first message or file that exists, and this is the last.
 inline constexpr uint64_t kPositions = 1000;
-std::string FilePosition(const std::string& stream, uint64_t position);
+// `folder` is that of a stream.
+std::string FilePosition(const std::string& folder, uint64_t position);
 
 class Arguments {
  public:

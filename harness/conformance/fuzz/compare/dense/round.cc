@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "harness/conformance/fuzz/compare/dense/starts.h"
 #include "harness/conformance/fuzz/compare/dense/stream_script.h"
 #include "harness/scenario/history_facts.h"
 #include "harness/scenario/kinds.h"
@@ -23,14 +24,24 @@ constexpr int64_t kBackgroundWritesMs = 300;
 
 class RoundWriter {
  public:
-  RoundWriter(uint64_t seed, size_t histories, const generate::GenerateOptions& options)
-      : random_(seed), options_(options) {
-    for (size_t i = 1; i <= histories; ++i)
-      scripts_.emplace_back("S" + std::to_string(i), random_.Next(), options.history.server.minor);
+  RoundWriter(uint64_t seed, size_t histories, const generate::GenerateOptions& options,
+              bool is_plain)
+      : random_(seed),
+        options_(options),
+        round_(StartsOfRound(random_.Next(), kRestartsOfRound + 1, options, is_plain)),
+        starts_(std::exchange(round_.steps, {})),
+        settings_(std::get<scenario::Start>(starts_.front().action).settings) {
+    StreamScript::Server server;
+    if (!settings_.accounts.empty()) server.account = settings_.accounts.front();
+    server.has_mqtt = settings_.mqtt.value_or(false);
+    server.can_overlap = Can("overlap");
+    for (size_t i = 1; i <= histories; ++i) {
+      scripts_.emplace_back("S" + std::to_string(i), random_.Next(), options.history.server.minor,
+                            server);
+    }
     round_.title = "Two servers give the same answers";
     round_.requirements = {"J-kept"};
-    round_.needs = {"file", "jetstream"};
-    for (const char* need : {"kill", "interrupt"}) {
+    for (const char* need : {"kill", "interrupt", "overlap"}) {
       if (Can(need)) round_.needs.emplace_back(need);
     }
   }
@@ -38,9 +49,10 @@ class RoundWriter {
   scenario::Scenario Write() {
     const uint64_t with_timers = random_.Below(kRestartsOfRound - 1);
     const uint64_t with_downtime = random_.Below(2 * kRestartsOfRound);
-    Start(/*is_first=*/true);
+    Start();
     for (uint64_t run = 0; run <= kRestartsOfRound; ++run) {
-      AddEach([&](StreamScript& script) { return script.Work(settings_.key_option.has_value()); });
+      const bool is_encrypted = settings_.key_option || settings_.key_variable;
+      AddEach([&](StreamScript& script) { return script.Work(is_encrypted); });
       if (run == with_timers) LetTimersRunOut();
       if (run == kRestartsOfRound) break;
       AddEach(&StreamScript::BeforeEnd);
@@ -50,12 +62,13 @@ class RoundWriter {
       End(has_faults && run != with_downtime);
       if (has_faults && Can("format:jetstream")) AddEach(&StreamScript::Damage);
       if (run == with_downtime) Add(scenario::Wait{kTicks * kTickMs});
-      Start(/*is_first=*/false);
+      Start();
       if (run != with_downtime) continue;
       Add(scenario::Wait{kTicks * kTickMs});
       AddEach(&StreamScript::AfterTimers);
     }
     AddEach(&StreamScript::ReadAll);
+    if (settings_.monitoring.value_or(false)) Add(scenario::Monitor{});
     Add(scenario::Stop{});
     return std::move(round_);
   }
@@ -78,18 +91,12 @@ class RoundWriter {
     }
   }
 
-  void Start(bool is_first) {
-    settings_.previous_key.reset();
-    if (is_first && OneIn(6)) return Add(scenario::Start{settings_});
-    if (!settings_.key_option || (options_.history.server.minor >= 10 && OneIn(8))) {
-      const std::string name = "K" + std::to_string(round_.keys.size() + 1);
-      round_.keys[name] = "key" + std::to_string(random_.Next()) + "of" + name;
-      settings_.previous_key = std::exchange(settings_.key_option, name);
-      if (!settings_.cipher) settings_.cipher = OneIn(2) ? "AES" : "CHACHA";
-    } else if (OneIn(4)) {
-      settings_.cipher = settings_.cipher == "AES" ? "CHACHA" : "AES";
-    }
-    Add(scenario::Start{settings_});
+  void Start() {
+    settings_ = std::get<scenario::Start>(starts_[next_start_].action).settings;
+    do {
+      Add(starts_[next_start_++].action);
+    } while (next_start_ < starts_.size() &&
+             !scenario::Is<scenario::Start>(starts_[next_start_].action));
   }
 
   void LetTimersRunOut() {
@@ -110,9 +117,15 @@ class RoundWriter {
     using Interrupt = scenario::Interrupt;
     Add(scenario::Wait{kBackgroundWritesMs});
     if (!Can("kill") || OneIn(may_fail ? 3 : 2)) return Add(scenario::Stop{});
-    if (may_fail && Can("interrupt")) {
-      Add(Interrupt{Interrupt::At::kWrite, 1 + random_.Below(3),
-                    OneIn(2) ? Interrupt::How::kFull : Interrupt::How::kKill});
+    if (may_fail && Can("interrupt") && !scripts_.empty()) {
+      Interrupt interrupt{Interrupt::At::kWrite, 1 + random_.Below(3)};
+      if (OneIn(2)) {
+        interrupt.how = Interrupt::How::kFull;
+        interrupt.writes = random_.Below(2);
+      } else if (OneIn(4)) {
+        interrupt.at = Interrupt::At::kSync;
+      }
+      Add(interrupt);
       for (auto& action : scripts_[random_.Below(scripts_.size())].Change()) Add(std::move(action));
     }
     Add(scenario::Kill{});
@@ -121,29 +134,48 @@ class RoundWriter {
   Random random_;
   const generate::GenerateOptions& options_;
   std::vector<StreamScript> scripts_;
-  scenario::Settings settings_;
   scenario::Scenario round_;
+  const std::vector<scenario::Step> starts_;
+  size_t next_start_ = 0;
+  scenario::Settings settings_;  // Of the latest start.
 };
 
 }  // namespace
 
-Case MakeRound(uint64_t seed, size_t histories, const generate::GenerateOptions& options) {
-  return {RoundWriter(seed, histories, options).Write(), seed, {}, /*is_dense=*/true};
+Case MakeRound(uint64_t seed, size_t histories, const generate::GenerateOptions& options,
+               bool is_plain) {
+  return {RoundWriter(seed, histories, options, is_plain).Write(), seed, {}, /*is_dense=*/true};
 }
 
-std::string HistoryOf(const scenario::Action& action) {
+std::string StreamOfStep(const scenario::Action& action) {
   std::string name;
   const auto note = [&](const auto& step) {
     if constexpr (requires { step.stream; }) name = step.stream;
-    if constexpr (requires { step.file; }) name = scenario::OwnerOfFile(step.file).stream;
+    if constexpr (requires { step.session; }) name = step.session;
+    if constexpr (requires { step.topic; }) name = step.topic.substr(0, step.topic.find('/'));
+    if constexpr (requires { step.file; }) name = scenario::OwnerOfFile(step.file + "/").stream;
   };
   if (const auto* step = std::get_if<scenario::JetstreamStep>(&action)) std::visit(note, *step);
   if (const auto* publish = scenario::As<scenario::Publish>(action)) name = publish->channel;
   if (const auto* read = scenario::As<scenario::Read>(action)) name = read->channel;
+  const auto* overlap = scenario::As<scenario::Overlap>(action);
+  if (overlap != nullptr && !overlap->publishers.empty()) name = overlap->publishers[0].channel;
   const auto* tamper = scenario::As<scenario::Tamper>(action);
   if (tamper != nullptr && !tamper->operations.empty())
     std::visit(note, tamper->operations.front());
-  return name.substr(0, name.find_first_of("._"));
+  if (name.starts_with("$KV.")) name.replace(0, 4, "KV_");
+  return name.substr(0, name.find('.'));
+}
+
+std::string HistoryOfStream(std::string stream) {
+  stream.erase(0, stream.rfind('/') + 1);
+  if (stream.starts_with("KV_") || stream.starts_with("OBJ_"))
+    stream.erase(0, stream.find('_') + 1);
+  return stream.substr(0, stream.find('_'));
+}
+
+std::string HistoryOf(const scenario::Action& action) {
+  return HistoryOfStream(StreamOfStep(action));
 }
 
 std::set<std::string> HistoriesOf(const Case& round) {

@@ -16,8 +16,14 @@ namespace atrest::compare {
 inline constexpr uint64_t kHistoriesPerRound = 40;
 
 // Its steps need Arguments (arguments.h) when they are first performed.
-Case MakeRound(uint64_t seed, size_t histories, const generate::GenerateOptions& options);
+// The starts of a plain round have only keys and ciphers, for a target that lacks other settings.
+Case MakeRound(uint64_t seed, size_t histories, const generate::GenerateOptions& options,
+               bool is_plain = false);
 
+// The stream or the MQTT session that a step concerns; empty if there is none.
+std::string StreamOfStep(const scenario::Action& action);
+// A history S1 may have side streams, such as S1_COPY and KV_S1. An account may precede the name.
+std::string HistoryOfStream(std::string stream);
 // The name of the history to which a step belongs; empty if all share it.
 std::string HistoryOf(const scenario::Action& action);
 std::set<std::string> HistoriesOf(const Case& round);

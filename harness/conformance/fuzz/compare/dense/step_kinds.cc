@@ -41,6 +41,16 @@ const std::vector<StreamScript::StepKind>& StreamScript::StepKinds() {
       {&S::Read, 1},
       {&S::Copy, 1},
       {&S::Recreate, 1},
+      {&S::PublishWithExpectation, 1},
+      {&S::PublishOtherBatch, 1},
+      {&S::SteerConsumer, 1},
+      {&S::Schedule, 1},
+      {&S::Count, 1},
+      {&S::UseBucket, 1},
+      {&S::UseObjects, 1},
+      {&S::Seal, 1},
+      {&S::Overlap, 1},
+      {&S::UseMqtt, 1},
       {&S::Compact, 1, {{"compact", kWrites, &S::Compact, kLimitForLargeBlocks}}},
       // The timers of a round run out together, so they are no move of a single stream.
       {nullptr, 0, {{"expire", kNeeds, &S::Expire}, {"lapse", kEndsRun, &S::Lapse}}}};

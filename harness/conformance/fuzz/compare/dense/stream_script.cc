@@ -11,12 +11,10 @@ namespace {
 
 using StreamRetention = scenario::MakeStream::Retention;
 
-constexpr uint64_t kTinyBlockBytes = 32'000;
-
 }  // namespace
 
-StreamScript::StreamScript(const std::string& name, uint64_t seed, int minor)
-    : random_(seed), minor_(minor), config_{name, {name + ".>"}} {
+StreamScript::StreamScript(const std::string& name, uint64_t seed, int minor, Server server)
+    : random_(seed), minor_(minor), config_{name, {name + ".>"}}, server_(std::move(server)) {
   constexpr uint64_t kSubjectCounts[] = {1, 2, 4, 4, 12, 300};
   subjects_ = kSubjectCounts[random_.Below(std::size(kSubjectCounts))];
   for (uint64_t left = Between(1, 3); left > 0; --left)
@@ -37,6 +35,9 @@ StreamScript::StreamScript(const std::string& name, uint64_t seed, int minor)
   config_.allow_ttl = has_timers_ && minor >= 11 && !OneIn(3);
   if (has_timers_ && minor >= 11 && !config_.allow_ttl && OneIn(2))
     config_.delete_marker_ms = kHourInSeconds * 1'000;
+  DrawRareOptions();
+  has_busy_schedules_ = minor >= 12 && OneIn(10);
+  has_redeliveries_ = !has_timers_ && config_.retention == StreamRetention::kLimits && OneIn(8);
 
   moves_.assign(6, &StreamScript::Publish);
   for (const StepKind& kind : StepKinds()) {
@@ -73,7 +74,8 @@ StreamScript::Actions StreamScript::Work(bool is_encrypted) {
 }
 
 StreamScript::Actions StreamScript::SetTimers() {
-  if (!has_timers_) return {};
+  AwaitRedelivery();
+  if (!has_timers_) return std::exchange(actions_, {});
   scenario::Publish due = Messages(Between(1, 4), sizes_.front());
   if (config_.allow_ttl) due.headers["Nats-TTL"] = "1s";
   Add(std::move(due));
@@ -84,13 +86,17 @@ StreamScript::Actions StreamScript::SetTimers() {
 
 // With a limit, the moment of an expiry would decide what else is removed.
 StreamScript::Actions StreamScript::Traffic() {
-  if (!config_.allow_ttl || config_.max_messages + config_.max_messages_per_subject != 0) return {};
-  scenario::Publish lasting = Messages(1, 0);
-  lasting.headers["Nats-TTL"] = "1h";
-  return {std::move(lasting)};
+  KeepScheduling();
+  if (config_.allow_ttl && config_.max_messages + config_.max_messages_per_subject == 0) {
+    scenario::Publish lasting = Messages(1, 0);
+    lasting.headers["Nats-TTL"] = "1h";
+    Add(std::move(lasting));
+  }
+  return std::exchange(actions_, {});
 }
 
 StreamScript::Actions StreamScript::AfterTimers() {
+  EndSideTimers();
   if (has_timers_) List();
   if (std::exchange(config_.max_age_ms, 0) != 0) Update();
   return std::exchange(actions_, {});
@@ -108,21 +114,12 @@ StreamScript::Actions StreamScript::Change() {
   return std::exchange(actions_, {});
 }
 
-StreamScript::Actions StreamScript::Damage() {
-  if (config_.memory || !OneIn(4)) return {};
-  is_damaged_ = true;
-  const std::string file = FilePosition(config_.stream, Position());
-  const uint64_t at = OneIn(3) ? random_.Below(30) : random_.Below(kTinyBlockBytes);
-  scenario::TamperOperation operation = scenario::FlipByte{file, static_cast<int64_t>(at), 1};
-  if (OneIn(3)) operation = scenario::Truncate{file, OneIn(4) ? 0 : at, {}};
-  if (OneIn(4)) operation = scenario::RemoveFile{file};
-  return {scenario::Tamper{{operation}}};
-}
-
 StreamScript::Actions StreamScript::ReadAll() {
   List();
   Add(scenario::Read{config_.stream});
   for (const std::string& consumer : consumers_) Add(scenario::Fetch{config_.stream, consumer, 10});
+  ReadSideStreams();
+  if (OneIn(4)) Add(scenario::CheckState{config_.stream, /*write=*/consumers_.empty()});
   return std::exchange(actions_, {});
 }
 
@@ -172,7 +169,7 @@ void StreamScript::PublishSpecially() {
     publish.headers["Nats-Rollup"] = OneIn(5) ? "all" : "sub";
   } else if (OneIn(2)) {
     publish.headers["Nats-Expected-Last-Subject-Sequence"] = "0";
-  } else if (!has_timers_) {
+  } else if (!has_timers_ && config_.duplicate_window_ms == 0) {
     publish.headers["Nats-Msg-Id"] = std::to_string(random_.Below(4));
   }
   Add(std::move(publish));
@@ -229,6 +226,9 @@ void StreamScript::LookUp() {
 }
 
 void StreamScript::Read() {
+  if (OneIn(4))
+    return Add(
+        scenario::Read{config_.stream, OneIn(4) ? scenario::From::kNew : scenario::From::kLast});
   Add(scenario::Read{config_.stream, scenario::From::kSequence, Position(), Between(1, 6)});
 }
 
@@ -248,6 +248,7 @@ void StreamScript::DefineConsumer(const std::string& name) {
           static_cast<Consumer::Deliver>(Between(1, consumer.filters.empty() ? 2 : 3));
     }
   }
+  DrawRareOptions(consumer);
   Add(std::move(consumer));
 }
 
@@ -265,14 +266,23 @@ void StreamScript::Consume() {
   Add(scenario::Fetch{config_.stream, name, Between(1, 6)});
   const uint64_t count = Between(1, 5);
   Add(scenario::AckFetched{config_.stream, name, std::vector<uint64_t>(count, Position()),
-                           OneIn(8) ? Reply::kNak : Reply::kAck});
+                           OneIn(4) ? static_cast<Reply>(Between(1, 3)) : Reply::kAck});
 }
 
 // A copy that stayed would race with the removals from its origin.
 void StreamScript::Copy() {
   if (config_.retention != StreamRetention::kLimits || is_damaged_ || !OneIn(6)) return;
   scenario::MakeStream copy{config_.stream + "_COPY"};
-  const scenario::StreamSource origin{config_.stream, OneIn(2) ? Filter() : ""};
+  scenario::StreamSource origin{config_.stream, OneIn(2) ? Filter() : ""};
+  if (OneIn(4)) {
+    origin.start_sequence = Between(2, 10);
+  } else if (OneIn(4)) {
+    origin.start_time = "2000-01-01T00:00:00Z";
+  }
+  if (minor_ >= 10 && OneIn(4)) {
+    origin.filter = config_.stream + ".a.>";
+    origin.transform_to = copy.stream + ".>";
+  }
   if (OneIn(2)) {
     copy.mirror = origin;
   } else {
@@ -287,9 +297,11 @@ void StreamScript::Copy() {
 void StreamScript::Recreate() {
   if (!OneIn(5)) return;
   const bool restores = !config_.memory && OneIn(2);
-  if (restores) Add(scenario::BackUpStream{config_.stream, config_.stream, /*consumers=*/false});
+  scenario::BackUpStream backup{config_.stream, config_.stream, restores && OneIn(2)};
+  if (OneIn(2)) backup.options = {{"jsck", "true"}, {"chunk_size", "4096"}};
+  if (restores) Add(backup);
   Add(scenario::RemoveStream{config_.stream});
-  consumers_.clear();
+  if (!backup.consumers) consumers_.clear();
   restores ? Add(scenario::RestoreStream{config_.stream, config_.stream}) : Add(config_);
   List();
 }

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -16,6 +17,11 @@ namespace atrest::compare {
 // Every payload that is published under a key begins with this, so one search finds them all.
 inline constexpr char kSecretText[] = "qZ7vKx2Wd9Lm";
 
+// In a stream whose name ends so, a timer stores messages among those of the steps. Their sequences
+// are therefore not compared.
+inline constexpr char kUnnumberedSuffix[] = "_BUSY";
+
+inline constexpr uint64_t kTinyBlockBytes = 32'000;
 inline constexpr uint64_t kLimitForTinyBlocks = 127'000;
 inline constexpr int64_t kHourInSeconds = 3'600;
 inline constexpr int64_t kLapseMs = 1'000;
@@ -48,8 +54,15 @@ class StreamScript {
   };
   static const std::vector<StepKind>& StepKinds();
 
+  // What the starts of the round and its targets allow.
+  struct Server {
+    std::string account = scenario::kGlobalAccount;
+    bool has_mqtt = false;
+    bool can_overlap = false;
+  };
+
   // The servers have the features of the release 2.`minor`.
-  StreamScript(const std::string& name, uint64_t seed, int minor);
+  StreamScript(const std::string& name, uint64_t seed, int minor, Server server);
 
   // One run of the server consists of these, in this order.
   Actions Work(bool is_encrypted);
@@ -98,6 +111,31 @@ class StreamScript {
   void Copy();
   void Recreate();
 
+  // These are in feature_steps.cc.
+  void DrawRareOptions();
+  void DrawRareOptions(scenario::MakeConsumer& consumer);
+  void PublishWithExpectation();
+  void PublishOtherBatch();
+  void SteerConsumer();
+  bool MakeSideStream(scenario::MakeStream config);
+  scenario::Publish MessagesTo(const std::string& subject, uint64_t count);
+  scenario::Publish ScheduleIn(const std::string& stream, bool is_due);
+  void Schedule();
+  void KeepScheduling();
+  void AwaitRedelivery();
+  void EndSideTimers();
+  void Count();
+  void UseBucket();
+  void UseObjects();
+  void Seal();
+  void Overlap();
+  void UseMqtt();
+  void ReadSideStreams();
+
+  // These are in damage.cc.
+  scenario::TamperOperation DamageOfMessages(const std::string& folder);
+  scenario::TamperOperation DamageOfFolder(const std::string& folder);
+
   void PublishTo(const char* subject, uint64_t count, uint64_t size);
   void PublishMany();
   void RollUp();
@@ -129,6 +167,15 @@ class StreamScript {
   std::vector<Move> moves_;
   std::vector<std::string> consumers_;
   std::string text_;  // Payloads begin with it.
+  Server server_;
+  std::set<std::string> side_streams_;
+  uint64_t fired_schedules_ = 0;
+  uint64_t distant_schedules_ = 0;
+  bool has_busy_schedules_ = false;
+  bool has_redeliveries_ = false;
+  bool has_mqtt_session_ = false;
+  uint64_t mqtt_pending_ = 0;
+  std::string saved_;  // The file of which the last stop has saved a copy, if any.
   Actions actions_;
 };
 
