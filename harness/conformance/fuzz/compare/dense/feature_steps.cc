@@ -228,7 +228,7 @@ void StreamScript::Overlap() {
 
 // A session collects what the next such step receives, often after a restart.
 void StreamScript::UseMqtt() {
-  if (!server_.has_mqtt || !OneIn(2)) return;
+  if (!server_.has_mqtt) return;
   const std::string session = config_.stream + "_MQTT";
   const bool is_new = !std::exchange(has_mqtt_session_, true);
   const uint64_t qos = minor_ >= 10 ? 1 + subjects_ % 2 : 1;
@@ -238,7 +238,7 @@ void StreamScript::UseMqtt() {
   if (acks) mqtt_pending_ = 0;
   scenario::MqttPublish publish{session + "/a", Messages(Between(1, 3), kSidePayload).payloads, qos,
                                 OneIn(4)};
-  publish.release = qos != 2 || publish.retain || !OneIn(4);
+  publish.release = qos != 2 || publish.retain || !OneIn(3);
   if (publish.release) mqtt_pending_ += publish.payloads.size();
   Add(std::move(publish));
 }

@@ -76,6 +76,7 @@ std::string PathOfMember(const std::string& path, const std::string& member) {
 class RoundVocabularyTest : public testing::Test {
  protected:
   void AddSayable(const nlohmann::json& schema, std::string path) {
+    if (!schema.is_object()) return;
     if (schema.contains("$ref")) {
       const nlohmann::json::json_pointer place(schema["$ref"].get<std::string>().substr(1));
       return AddSayable(schema_.at(place), path);
@@ -86,7 +87,7 @@ class RoundVocabularyTest : public testing::Test {
     if (schema.contains("items")) AddSayable(schema["items"], path);
     // The first word is the default, which a printed scenario leaves out.
     const auto words = schema.value("enum", nlohmann::json::array());
-    for (size_t i = 1; i < words.size(); ++i)
+    for (size_t i = 1; i < words.size() && words[i].is_string(); ++i)
       sayable_.insert(path + "=" + words[i].get<std::string>());
     const auto members = schema.value("properties", nlohmann::json::object());
     if (members.contains("op")) path += "." + members["op"]["const"].get<std::string>();
@@ -151,23 +152,28 @@ class RoundVocabularyTest : public testing::Test {
 TEST_F(RoundVocabularyTest, EachNameIsSaidOrHasAReason) {
   AddSayable(schema_["properties"]["steps"], "");
   AddSayableBesideSchema();
-  // The first rounds have many histories, and the others are needed only for their starts.
-  for (uint64_t seed = 1; seed <= 200; ++seed) AddRound(seed, seed <= 12 ? 16 : 0);
   RoundNames excused;
   for (const NeverInRounds& never : kNeverInRounds) {
     std::istringstream patterns(never.patterns);
     for (std::string pattern; patterns >> pattern;) {
       const size_t before = excused.size();
       for (const std::string& name : sayable_) {
-        if (!suite::MatchesGlob(pattern, name)) continue;
-        EXPECT_FALSE(said_.contains(name)) << name << " is said, despite: " << never.reason;
-        excused.insert(name);
+        if (suite::MatchesGlob(pattern, name)) excused.insert(name);
       }
       EXPECT_GT(excused.size(), before) << pattern << " has a reason, but the language lacks it";
     }
   }
+  const auto is_settled = [&](const std::string& name) {
+    return said_.contains(name) || excused.contains(name);
+  };
+  // Rounds without histories are cheap, and have all kinds of starts.
+  for (uint64_t seed = 1; seed <= 200; ++seed) AddRound(seed, 0);
+  for (uint64_t seed = 1; seed <= 100 && !std::ranges::all_of(sayable_, is_settled); ++seed)
+    AddRound(seed, 16);
   for (const std::string& name : sayable_)
-    EXPECT_TRUE(said_.contains(name) || excused.contains(name)) << name << " is never said";
+    EXPECT_TRUE(is_settled(name)) << name << " is never said";
+  for (const std::string& name : excused)
+    EXPECT_FALSE(said_.contains(name)) << name << " is said, although it has a reason";
   RecordProperty("said", std::to_string(sayable_.size() - excused.size()));
   RecordProperty("never_said", std::to_string(excused.size()));
 }
