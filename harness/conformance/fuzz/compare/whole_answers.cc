@@ -69,8 +69,8 @@ bool IsOfWorkInProgress(const scenario::Action& action, const Members& answer) {
 
 WholeAnswers::Mismatches WholeAnswers::Compare(const scenario::Action& action,
                                                const std::string& left, const std::string& right) {
-  // A check of the state is compared as a whole. Its first answer may list a reader's consumer.
-  if (left.empty() || right.empty() || scenario::Is<scenario::CheckState>(action)) return {};
+  // To receive MQTT messages, the driver lists consumers that the server names at random.
+  if (left.empty() || right.empty() || scenario::Is<scenario::MqttReceive>(action)) return {};
   std::array<Members, 2> members;
   for (size_t side = 0; side < members.size(); ++side) {
     const auto answer = ParseJsonMessage(side == 0 ? left : right);

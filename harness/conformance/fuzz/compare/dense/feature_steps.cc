@@ -232,10 +232,8 @@ void StreamScript::UseMqtt() {
   const std::string session = config_.stream + "_MQTT";
   const bool is_new = !std::exchange(has_mqtt_session_, true);
   const uint64_t qos = minor_ >= 10 ? 1 + subjects_ % 2 : 1;
-  // Without acknowledgements, the same messages come again.
-  const bool acks = qos == 2 || !OneIn(4);
-  Add(scenario::MqttReceive{session, is_new ? session + "/#" : "", qos, mqtt_pending_, acks});
-  if (acks) mqtt_pending_ = 0;
+  Add(scenario::MqttReceive{session, is_new ? session + "/#" : "", qos,
+                            std::exchange(mqtt_pending_, 0)});
   scenario::MqttPublish publish{session + "/a", Messages(Between(1, 3), kSidePayload).payloads, qos,
                                 OneIn(4)};
   publish.release = qos != 2 || publish.retain || !OneIn(3);
@@ -244,6 +242,9 @@ void StreamScript::UseMqtt() {
 }
 
 void StreamScript::ReadSideStreams() {
+  // Only a timer would repeat what is not acknowledged, so that happens only in the last step.
+  if (has_mqtt_session_)
+    Add(scenario::MqttReceive{config_.stream + "_MQTT", "", 1, mqtt_pending_, /*ack=*/false});
   for (const std::string& stream : side_streams_) {
     if (stream.starts_with("OBJ_")) {
       Add(scenario::GetObject{stream, "report"});
