@@ -68,7 +68,7 @@ const std::vector<std::string>& Capabilities() {
                                                  kAlwaysEncrypts,
                                                  kNeedsNodeFaults,
                                                  kNeedsPartitioning,
- kNeedsModes};
+                                                 kNeedsModes};
   return names;
 }
 
@@ -80,7 +80,8 @@ bool IsReloadable(const Setting& setting) {
 }
 
 std::string UnknownToJetstream(const Settings& settings) {
-  static const std::set<std::string> of_process = {"key", "arguments", "server", "fips", "leaf_node"};
+  static const std::set<std::string> of_process = {"key", "arguments", "server", "fips",
+                                                   "leaf_node"};
   for (const Setting& setting : AllSettings()) {
     const bool is_known = IsReloadable(setting) || of_process.contains(setting.name);
     if (IsGiven(settings, setting) && !is_known) return setting.name;

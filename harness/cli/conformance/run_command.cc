@@ -250,7 +250,8 @@ std::vector<std::string> VariantPatterns(const RunArguments& arguments, const su
   if (!arguments.options.is_ci || arguments.quick ||
       !profile.Has(verdict::SuiteFeature::kVariantsOfHistories))
     return patterns;
-  const bool is_own = suite::EvidenceFor(target.capabilities, profile) == verdict::Evidence::kOwnFormat;
+  const bool is_own =
+      suite::EvidenceFor(target.capabilities, profile) == verdict::Evidence::kOwnFormat;
   if (is_own) {
     if (profile.Has(verdict::SuiteFeature::kEveryHistoryInCluster) && !arguments.names_scenarios)
       patterns.emplace_back("*+cluster");

@@ -85,7 +85,8 @@ ProcessDriver::ProcessDriver(TargetFile target, TemporaryFolder scratch, Place p
       sql_(MakeSqlStore(target_, place.store, WireClients::kBarrierChannel)),
       clients_(place.patience),
       older_(older),
-      node_(target_, place, WithOlderServer(WithProgram(target_, older), group_.StarterOr(std::move(start)))) {}
+      node_(target_, place,
+            WithOlderServer(WithProgram(target_, older), group_.StarterOr(std::move(start)))) {}
 
 TargetInfo ProcessDriver::Info() const {
   TargetInfo info = InfoOf(target_);
