@@ -62,6 +62,12 @@ void Append(std::vector<verdict::LogLine>& to, const std::vector<verdict::LogLin
   to.insert(to.end(), lines.begin(), lines.end());
 }
 
+// A target that cannot do this may still behave like the other.
+bool MayBeLacking(const scenario::Action& action) {
+  return scenario::Is<scenario::Kill>(action) ||
+         std::ranges::count(scenario::NeedsOf(action), scenario::kNeedsModes) > 0;
+}
+
 bool IsWholeRead(const scenario::Action& action) {
   const auto* read = scenario::As<scenario::Read>(action);
   return read != nullptr && read->from == scenario::From::kFirst && read->max == UINT64_MAX;
@@ -359,7 +365,6 @@ class SecondServer : public runner::Peer {
     const std::string unobserved = WhyUnobserved(left.front().outcome);
     const auto* lacking = std::get_if<verdict::Unimplemented>(&left.front().outcome);
     if (lacking == nullptr) lacking = std::get_if<verdict::Unimplemented>(&right.front().outcome);
-    const bool is_kill = scenario::Is<scenario::Kill>(step.action);
     const auto* undecided = std::get_if<verdict::Undecided>(&left.front().outcome);
     if (undecided == nullptr) undecided = std::get_if<verdict::Undecided>(&right.front().outcome);
     const bool have_read = std::holds_alternative<verdict::Read>(left.front().outcome) &&
@@ -369,7 +374,7 @@ class SecondServer : public runner::Peer {
     } else if (!unobserved.empty() &&
                left.front().outcome.index() == right.front().outcome.index()) {
       NoteSilence(step, unobserved);
-    } else if (mismatch && lacking != nullptr && (!compares_records_ || is_kill)) {
+    } else if (mismatch && lacking != nullptr && (!compares_records_ || MayBeLacking(step.action))) {
       CutShort(index, "which one target cannot perform: " + lacking->why);
     } else if (mismatch && have_read && allowed_ &&
                allowed_->DependsOnConversion(ChannelOf(step.action))) {
