@@ -144,6 +144,7 @@ class RoundWriter {
 
 Case MakeRound(uint64_t seed, size_t histories, const generate::GenerateOptions& options,
                bool is_plain) {
+  is_plain = is_plain || seed % 2 == 0;
   return {RoundWriter(seed, histories, options, is_plain).Write(), seed, {}, /*is_dense=*/true};
 }
 

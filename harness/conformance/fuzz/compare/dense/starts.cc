@@ -25,7 +25,7 @@ class StartsWriter {
     }
     if (is_plain) return std::move(starts_);
     if (OneIn(2)) AddSettings(begins_with_key);
-    if (OneIn(2)) return std::move(starts_);
+    if (OneIn(4)) return std::move(starts_);
     scenario::Scenario other = suite::InRandomWay(starts_, options_.capabilities, random_);
     const bool has_source = suite::VariantsIn(other.id).contains(suite::Variant::kKeySource);
     if (has_source && !begins_with_key) return std::move(starts_);
@@ -38,7 +38,7 @@ class StartsWriter {
 
   void ChangeEncryption() {
     settings_.previous_key.reset();
-    if (!settings_.key_option || (options_.history.server.minor >= 10 && OneIn(8))) {
+    if (!settings_.key_option || (OneIn(8) && options_.history.server.minor >= 10)) {
       const std::string name = "K" + std::to_string(starts_.keys.size() + 1);
       starts_.keys[name] = "key" + std::to_string(random_.Next()) + "of" + name;
       settings_.previous_key = std::exchange(settings_.key_option, name);
@@ -54,7 +54,7 @@ class StartsWriter {
     if (!options_.has_own_users && !OneIn(3)) more.mqtt = more.monitoring = true;
     if (OneIn(4)) more.log = "debug";
     if (OneIn(4)) more.log_file = true;
-    if (options_.history.server.minor >= 15 && OneIn(4)) more.tuning = "queues";
+    if (OneIn(4) && options_.history.server.minor >= 15) more.tuning = "queues";
     if (may_move_key && OneIn(4)) more.key_source = OneIn(2) ? "double_quoted" : "config_variable";
     const bool has_variable = may_move_key && !more.key_source && OneIn(4);
     for (scenario::Step& step : starts_.steps) {
