@@ -167,7 +167,7 @@ TEST_F(RoundVocabularyTest, EachNameIsSaidOrHasAReason) {
     return said_.contains(name) || excused.contains(name);
   };
   // Rounds without histories are cheap, and have all kinds of starts.
-  for (uint64_t seed = 1; seed <= 400; seed += 2) AddRound(seed, 0);
+  for (uint64_t seed = 1; seed <= 2'000; seed += 2) AddRound(seed, 0);
   for (uint64_t seed = 1; seed <= 200 && !std::ranges::all_of(sayable_, is_settled); seed += 2)
     AddRound(seed, 16);
   for (const std::string& name : sayable_)
