@@ -374,7 +374,8 @@ class SecondServer : public runner::Peer {
     } else if (!unobserved.empty() &&
                left.front().outcome.index() == right.front().outcome.index()) {
       NoteSilence(step, unobserved);
-    } else if (mismatch && lacking != nullptr && (!compares_records_ || MayBeLacking(step.action))) {
+    } else if (mismatch && lacking != nullptr &&
+               (!compares_records_ || MayBeLacking(step.action))) {
       CutShort(index, "which one target cannot perform: " + lacking->why);
     } else if (mismatch && have_read && allowed_ &&
                allowed_->DependsOnConversion(ChannelOf(step.action))) {

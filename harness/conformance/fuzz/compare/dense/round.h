@@ -16,7 +16,7 @@ namespace atrest::compare {
 inline constexpr uint64_t kHistoriesPerRound = 40;
 
 // Its steps need Arguments (arguments.h) when they are first performed.
-// The starts of a plain round have only keys and ciphers. The rounds of even seeds are always plain.
+// The starts of a plain round have only keys and ciphers. Even seeds give only plain rounds.
 Case MakeRound(uint64_t seed, size_t histories, const generate::GenerateOptions& options,
                bool is_plain = false);
 
