@@ -129,14 +129,25 @@ JetstreamClients::Answer JetstreamClients::Do(const scenario::JetstreamStep& ste
 }
 
 // The client library does not tell the server's version, so it is read from a new greeting.
-Status JetstreamClients::Require(const JetstreamFeature& feature) {
+Status JetstreamClients::Require(const JetstreamFeature& feature, bool is_in_doubt) {
   const auto greeted = RawNats::Open(server_);
   if (!greeted.ok()) return Status(Code::kIo, greeted.status().message());
   const std::string& line = greeted.value()->greeting();
   const client::Answered info = client::ReadAnswer(line.substr(line.find(' ')));
-  if (!feature.IsMissingFrom(client::TextOf(info.body, "version"))) return Status();
+  const std::string version = client::TextOf(info.body, "version");
+  if (!(is_in_doubt ? feature.MayBeMissingFrom(version) : feature.IsMissingFrom(version)))
+    return Status();
   return Status(Code::kUnsupported, std::string("the server is too old for ") + feature.name +
                                         " (2." + std::to_string(feature.since) + " is needed)");
+}
+
+// A server that knows the request answers it, if only with an error code.
+Status JetstreamClients::AskFor(const JetstreamFeature& feature, const std::string& subject,
+                                const nlohmann::json& request) {
+  Status status = Ask(subject, request).status();
+  if (status.ok() || status.peer_code() != 0) return status;
+  const Status lacking = Require(feature, /*is_in_doubt=*/true);
+  return lacking.code() == Code::kUnsupported ? lacking : status;
 }
 
 // Depending on its release, a server either refuses an unknown option or silently ignores it.
@@ -152,7 +163,7 @@ Status JetstreamClients::Configure(const std::string& subject, const nlohmann::j
         HasAllOf(client::PartOf(client::PartOf(answer.value(), "config"), feature.member),
                  config.at(feature.member));
     if (is_applied) continue;
-    ATREST_TRY(Require(feature));
+    ATREST_TRY(Require(feature, /*is_in_doubt=*/true));
     if (status.ok())
       status =
           Status(Code::kInvalid, std::string("the server ignored the option ") + feature.member);

@@ -99,8 +99,12 @@ class JetstreamClients {
   // Decodes the answer to STREAM.MSG.GET.
   static Result<verdict::Delivery> DeliveryIn(const nlohmann::json& answer);
   Result<client::Connection*> Connection();
-  // Returns kUnsupported if the server is older than the feature.
-  Status Require(const JetstreamFeature& feature);
+  // Returns kUnsupported if the server is older than the feature. With `is_in_doubt`, because the
+  // server has refused it or cannot be asked, that includes a development build that may lack it.
+  Status Require(const JetstreamFeature& feature, bool is_in_doubt = false);
+  // Sends a request that only a server with the feature understands.
+  Status AskFor(const JetstreamFeature& feature, const std::string& subject,
+                const nlohmann::json& request);
   // Sends a request that holds `config`, and checks that the server has applied its features.
   Status Configure(const std::string& subject, const nlohmann::json& request,
                    const nlohmann::json& config);

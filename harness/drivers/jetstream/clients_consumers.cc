@@ -51,18 +51,20 @@ Status JetstreamClients::Perform(const scenario::RemoveConsumer& step) {
 }
 
 Status JetstreamClients::Perform(const scenario::PauseConsumer& step) {
-  ATREST_TRY(Require({"paused consumers", 11}));
+  constexpr JetstreamFeature kPause = {"paused consumers", 11};
+  ATREST_TRY(Require(kPause));
   const Json request = step.resume ? Json() : Json{{"pause_until", kFarFuture}};
-  return Ask("CONSUMER.PAUSE." + step.stream + "." + step.consumer, request).status();
+  return AskFor(kPause, "CONSUMER.PAUSE." + step.stream + "." + step.consumer, request);
 }
 
 Status JetstreamClients::Perform(const scenario::ResetConsumer& step) {
-  ATREST_TRY(Require({"resets of consumers", 14}));
+  constexpr JetstreamFeature kReset = {"resets of consumers", 14};
+  ATREST_TRY(Require(kReset));
   // Nobody would answer the reset of a missing consumer.
   ATREST_TRY(Ask("CONSUMER.INFO." + step.stream + "." + step.consumer, nullptr).status());
   acks_.erase({account_, step.stream, step.consumer});
   const Json request = {{"seq", step.start_sequence}};
-  return Ask("CONSUMER.RESET." + step.stream + "." + step.consumer, request).status();
+  return AskFor(kReset, "CONSUMER.RESET." + step.stream + "." + step.consumer, request);
 }
 
 // A pull ends with a status message. A consumer that holds messages back may send none; then the

@@ -54,9 +54,10 @@ Status TooManyResults() {
 }  // namespace
 
 Status JetstreamClients::Perform(const scenario::LookUp& step, verdict::Read& read) {
-  if (step.by_time) ATREST_TRY(Require({"lookups by time", 11}));
+  // A server ignores the members that it does not know, so it cannot be asked about these.
+  if (step.by_time) ATREST_TRY(Require({"lookups by time", 11}, /*is_in_doubt=*/true));
   if (step.max > 1 || step.find == scenario::LookUp::Find::kLastPerSubject)
-    ATREST_TRY(Require({"lookups of several messages", 11}));
+    ATREST_TRY(Require({"lookups of several messages", 11}, /*is_in_doubt=*/true));
   std::string time;
   if (step.by_time) {
     ATREST_ASSIGN(time, TimeFrom(step.stream, std::max(step.start_sequence, step.before)));

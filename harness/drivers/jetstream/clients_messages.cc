@@ -78,7 +78,7 @@ Status JetstreamClients::Perform(const scenario::Publish& step, verdict::Publish
   Status status = PublishEach(step, published);
   const auto schedule = step.headers.find("Nats-Schedule");
   if (IsAnswer(status) && schedule != step.headers.end() && !schedule->second.starts_with("@at "))
-    ATREST_TRY(Require({"repeating schedules", 14}));
+    ATREST_TRY(Require({"repeating schedules", 14}, /*is_in_doubt=*/true));
   return status;
 }
 

@@ -217,6 +217,10 @@ TEST(JetstreamRequestsTest, OnlyAnOlderReleaseMayLackAFeature) {
   for (const char* version : {"2.9.10", "2.11.17"}) EXPECT_TRUE(feature.IsMissingFrom(version));
   for (const char* version : {"2.12.0-RC.1", "2.100.0", "3.0.0", "2.x", ""})
     EXPECT_FALSE(feature.IsMissingFrom(version)) << version;
+  for (const char* version : {"2.11.17", "2.12.0-RC.1", "2.12.0-dev"})
+    EXPECT_TRUE(feature.MayBeMissingFrom(version)) << version;
+  for (const char* version : {"2.12.0", "2.12.1-RC.1", "2.14.0-dev"})
+    EXPECT_FALSE(feature.MayBeMissingFrom(version)) << version;
 }
 
 TEST(JetstreamRequestsTest, AReturnedConfigurationMayHaveMoreButNotLess) {

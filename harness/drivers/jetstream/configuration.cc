@@ -204,7 +204,8 @@ std::vector<std::string> JetstreamAccountsOf(const Settings& settings) {
 
 std::string OptionTooNewFor(const std::string& version, const std::string& refusal) {
   const auto release = nats::ServerReleaseIn(version);
-  const bool is_old = !release || *release < nats::Release(2, 10, 0);
+  const bool is_old = !release || *release < nats::Release(2, 10, 0) ||
+                      version.find("2.10.0-") != std::string::npos;
   std::string lower = refusal;
   for (char& c : lower) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
   for (const std::string_view option : kOptionsSince210) {
@@ -214,14 +215,19 @@ std::string OptionTooNewFor(const std::string& version, const std::string& refus
   return "";
 }
 
-bool IsTuningTooNewFor(const std::string& version, const std::string& tuning) {
-  const nats::Release since[] = {nats::Release(2, 9, 0), nats::Release(2, 12, 5),
-                                 nats::Release(2, 14, 4)};
-  const auto release = nats::ServerReleaseIn(version);
-  for (size_t i = 0; release && i < std::size(since); ++i) {
-    if (tuning == scenario::kTunings[i]) return *release < since[i];
+std::string UnknownOptionOfTuning(const std::string& tuning, const std::string& refusal) {
+  constexpr std::string_view kUnknown = "unknown field \"";
+  const size_t found = refusal.find(kUnknown);
+  if (found == std::string::npos) return "";
+  const size_t begin = found + kUnknown.size();
+  const std::string option = refusal.substr(begin, refusal.find('"', begin) - begin);
+  for (size_t i = 0; i < std::size(kTuningLines); ++i) {
+    const std::string_view lines = kTuningLines[i];
+    const bool has_it = lines.find(" " + option + ":") != lines.npos ||
+                        lines.find(" " + option + " {") != lines.npos;
+    if (tuning == scenario::kTunings[i] && has_it) return option;
   }
-  return true;
+  return "";
 }
 
 }  // namespace atrest::driver

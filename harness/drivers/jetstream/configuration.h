@@ -48,10 +48,12 @@ std::vector<std::string> JetstreamAccountsOf(const scenario::Settings& settings)
 
 // Returns the option that a server rejected in `refusal` because it is older than that option, or
 // "" if the refusal has another reason. `version` is what the program prints, such as
-// "nats-server: v2.9.10". A server that tells no version counts as old.
+// "nats-server: v2.9.10". A server that tells no version counts as old, and so does a development
+// build of 2.10.0. A later server that rejects one of these options has lost a part of encryption.
 std::string OptionTooNewFor(const std::string& version, const std::string& refusal);
 
-// Whether such a server may lack an option of this one of scenario::kTunings.
-bool IsTuningTooNewFor(const std::string& version, const std::string& tuning);
+// Returns the option of this one of scenario::kTunings that a server has said it does not know, or
+// "" if the refusal has another reason. Any build may lack such an option.
+std::string UnknownOptionOfTuning(const std::string& tuning, const std::string& refusal);
 
 }  // namespace atrest::driver

@@ -90,10 +90,20 @@ TEST(JetstreamConfiguration, OnlyAnOldReleaseMayLackAnOption) {
   const std::string refusal = "server.conf:4:2: unknown field \"PREV_EK\"";
   EXPECT_EQ(OptionTooNewFor("nats-server: v2.9.10", refusal), "prev_ek");
   EXPECT_EQ(OptionTooNewFor("unknown", refusal), "prev_ek");
-  EXPECT_TRUE(IsTuningTooNewFor("nats-server: v2.14.3", "queues"));
-  EXPECT_FALSE(IsTuningTooNewFor("nats-server: v2.14.4", "queues"));
+  EXPECT_EQ(OptionTooNewFor("nats-server: v2.10.0-beta.4", refusal), "prev_ek");
   EXPECT_EQ(OptionTooNewFor("nats-server: v2.10.0", refusal), "");
   EXPECT_EQ(OptionTooNewFor("nats-server: v2.9.10", "unknown field \"ek\""), "");
+}
+
+TEST(JetstreamConfiguration, AnyBuildMayLackAnOptionOfATuningButNoOther) {
+  const auto lacked = [](const std::string& field) {
+    return UnknownOptionOfTuning("queues", "server.conf:4:2: unknown field \"" + field + "\"");
+  };
+  EXPECT_EQ(lacked("max_concurrent_io"), "max_concurrent_io");
+  EXPECT_EQ(lacked("batch"), "batch");
+  for (const char* field : {"cipher", "key", "io", "meta_compact", ""})
+    EXPECT_EQ(lacked(field), "");
+  EXPECT_EQ(UnknownOptionOfTuning("queues", "max_concurrent_io is too small"), "");
 }
 
 }  // namespace

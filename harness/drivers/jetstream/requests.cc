@@ -172,6 +172,10 @@ bool JetstreamFeature::IsMissingFrom(const std::string& version) const {
   return release && release->major == 2 && release->minor < since;
 }
 
+bool JetstreamFeature::MayBeMissingFrom(const std::string& version) const {
+  return IsMissingFrom(version) || version.starts_with("2." + std::to_string(since) + ".0-");
+}
+
 std::vector<JetstreamFeature> FeaturesIn(const Json& config) {
   std::vector<JetstreamFeature> features;
   for (const JetstreamFeature& feature : kConfigFeatures) {

@@ -31,6 +31,8 @@ struct JetstreamFeature {
 
   // `version` is that of a server, such as "2.10.29". One that cannot be parsed lacks nothing.
   bool IsMissingFrom(const std::string& version) const;
+  // A development build of the feature's first release has it from some commit on.
+  bool MayBeMissingFrom(const std::string& version) const;
 };
 
 // Returns the features that the configuration of a stream or a consumer uses.

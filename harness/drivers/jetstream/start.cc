@@ -231,10 +231,9 @@ ServerStarter JetstreamStarter(std::function<std::string()> more) {
         if (!option.empty())
           return Status(Code::kUnsupported, "the server has no option " + option);
       }
-      if (settings.tuning && refusal.find("unknown field") != std::string::npos &&
-          IsTuningTooNewFor(JetstreamVersionOf(target), *settings.tuning))
-        return Status(Code::kUnsupported,
-                      "the server is too old for the tuning " + *settings.tuning);
+      const std::string unknown = UnknownOptionOfTuning(settings.tuning.value_or(""), refusal);
+      if (!unknown.empty())
+        return Status(Code::kUnsupported, "the server has no option " + unknown);
       if (!refusal.ends_with(kPortTaken) || attempt == kStartAttempts)
         return std::unique_ptr<Server>(std::move(server));
     }
