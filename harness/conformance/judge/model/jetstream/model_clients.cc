@@ -150,8 +150,12 @@ void JetstreamModel::Forget(const Held& held) {
   contents_.streams.erase(found);
 }
 
+// A cluster that cannot read a stream need not serve one that a client has created in its place.
 void JetstreamModel::Judge(Held& held, const std::string& error, const Objection& objection) {
-  if (error.empty() || IsServed(held.stream.config().replicas))
+  const scenario::MakeStream& config = held.stream.config();
+  const bool is_replacement =
+      nodes_.size() > 1 && contents_.streams.count({account_, config.stream}) > 1;
+  if (error.empty() || (IsServed(config.replicas) && !is_replacement))
     Report(held, held.change, objection);
 }
 

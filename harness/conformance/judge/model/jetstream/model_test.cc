@@ -173,6 +173,20 @@ TEST_F(JetstreamModelTest, AWrongKeyMayHideButNotDestroy) {
   EXPECT_EQ(Read({}), "J-wrong-key: acked and lost: S:1, \"one\" on S, and 2 more");
 }
 
+TEST_F(JetstreamModelTest, OnlyAClusterNeedNotServeWhatReplacesAnUnreadableStream) {
+  const verdict::Published refused{0, "No responders available for request"};
+  for (const uint64_t nodes : {1u, 3u}) {
+    model_ = JetstreamModel({{"K", "the key"}, {"L", "another key"}}, nodes);
+    Begin();
+    EXPECT_EQ(Restart(Key("L")), "");
+    EXPECT_EQ(Make({"S"}) + Make({"T"}), "");
+    EXPECT_EQ(See(scenario::Publish{"S", {"new"}}, refused).empty(), nodes == 3);
+    EXPECT_NE(See(scenario::Publish{"T", {"new"}}, refused), "");
+    EXPECT_EQ(Restart(Key("K")), "");
+    EXPECT_NE(Read({}), "");
+  }
+}
+
 TEST_F(JetstreamModelTest, WhatIsMadeUnderANewKeyIsKeptUnderIt) {
   Begin();
   EXPECT_EQ(Restart(Key("L")), "");
