@@ -88,7 +88,7 @@ class EveryCommandTest(ProgramTest):
     def test_the_correct_server_passes_each_command(self):
         file = ROOT / "scenarios" / f"{SCENARIO}.json"
         self.ended(0, "run", SCENARIO, "--server", SERVER)
-        self.ended(0, "fuzz", *CASES, "--server", SERVER)
+        self.ended(0, "fuzz", *CASES, "--server", SERVER, "--baseline", SERVER)
         self.ended(0, "fuzz", *ROUND, "--server", SERVER, "--baseline", SERVER)
         self.ended(0, "compare", SERVER, SERVER, "cipher-switch", "--cases", 1)
         self.ended(0, "replay", file, "--exit-code", "--server", SERVER)

@@ -36,16 +36,17 @@ class JetstreamTest(ProgramTest):
             self.assertTrue(shown.shows(without_defect_counts(done.stdout)),
                             f"The scorecard in the manual is out of date:\n{done.stdout}")
 
-    def test_generated_histories_hold(self):
+    def test_generated_histories_are_decided(self):
+        # A case may meet a real bug of the server, which is a good result too.
         path = self.folder / "campaign.json"
         done = atrest("fuzz", "--target", "jetstream", "--property", "property/jetstream/history",
                       "--cases", 2, "--steps", 40, "--json", path,
                       "--features", "headers,buckets,deletes,redeliveries,stops")
-        self.assertEqual(done.returncode, 0, done.stdout)
+        self.assertIn(done.returncode, (0, 1), done.stdout)
         document = json.loads(path.read_text())
         self.assertEqual((document["undecided"], document["skipped"]), (0, 0))
-        self.assertEqual(document["properties"],
-                         [{"id": "property/jetstream/history", "cases": 2, "broken": 0}])
+        self.assertEqual([(one["id"], one["cases"]) for one in document["properties"]],
+                         [("property/jetstream/history", 2)])
         self.assertEqual(document["coverage"]["possible"], 5)
         self.assertGreaterEqual(document["coverage"]["seen"], 3)
 

@@ -178,10 +178,14 @@ class KnownDefectsTest(ProgramTest):
         arguments = ("--property", "property/jetstream/mistakes", "--seed", seed, "--cases", 3,
                      "--steps", 10, "--strict", "--server")
         code, document = self.fuzz(*arguments, SERVER)
-        self.assertEqual(code, 0, document["failures"])
+        self.assertFalse(any(one["defect"] and one["fails_run"] for one in document["failures"]))
+        self.assertEqual(code, any(one["fails_run"] for one in document["failures"]))
         self.assertIn("js-19", [defect["id"] for defect in document["known_defects"]])
-        code, document = self.fuzz(*arguments, self.wrapper(2, "rm -f */msgs/*.blk"))
-        self.assertEqual((code, document["failures"][0]["defect"]), (1, ""))
+        path = self.folder / "faulty.json"
+        faulty = self.wrapper(2, "rm -f */msgs/*.blk")
+        log = self.ended(1, "fuzz", *arguments, faulty, "--json-file", path).stdout
+        self.assertEqual(json.loads(path.read_text())["failures"][0]["defect"], "")
+        self.assertRegex(log, "is not on record.* --baseline ")
         code, document = self.fuzz(*arguments, SERVER, "--known-failures", "none")
         self.assertEqual((code, document["known_defects"]), (1, []))
 

@@ -94,9 +94,11 @@ class TwoBuildsTest(ProgramTest):
         with socket.create_server(("127.0.0.1", 0)) as free:
             port = free.getsockname()[1]
         server = self.write("server", f'#!/bin/sh\nexec {SERVER} "$@" -m {port}\n', True)
-        log = self.ended(0, "fuzz", "--server", server, "--property", "property/jetstream/restarts",
-                         "--cases", 4, "--steps", 8).stdout
-        self.assertIn("only one job", log)
+        done = atrest("fuzz", "--server", server, "--property", "property/jetstream/restarts",
+                      "--cases", 4, "--steps", 8)
+        self.assertIn(done.returncode, (0, 1), done.stdout + done.stderr)
+        self.assertIn("only one job", done.stdout)
+        self.assertNotIn("undecided", done.stdout)
 
     def test_a_round_that_both_end_early_is_undecided(self):
         both = damaging(self, "both", "[ -d S1 ] && kill -SEGV $$")

@@ -17,6 +17,10 @@ namespace {
 
 using verdict::Rule;
 
+constexpr char kNotOnRecord[] =
+    "A failure above is not on record. That does not make it a regression, because released "
+    "servers have unknown bugs too. --baseline with your last good build separates the two.";
+
 // The coverage is about options and features, which the properties with node faults do not vary.
 bool HasOnlyNodeFaults(const Tally& tally) {
   const auto& all = generate::Properties();
@@ -88,6 +92,16 @@ void PrintFailures(const Report& report, std::ostream& out) {
   for (const auto& example : examples) report::Print(example, report.is_verbose, out);
 }
 
+// Nothing is on record for an adapter, or under --known-failures none.
+bool HasUnrecordedFailure(const Report& report) {
+  const Tally& tally = report.outcome->tally;
+  return !report.has_baseline && !report.summaries.empty() &&
+         std::ranges::any_of(InOrder(tally), [&](size_t index) {
+           return tally.failure(index).rule == Rule::kNew &&
+                  tally.failure(index).defect.str().empty();
+         });
+}
+
 std::vector<std::string> RemarksOf(const Report& report) {
   const Tally& tally = report.outcome->tally;
   std::vector<std::string> remarks;
@@ -107,6 +121,7 @@ std::vector<std::string> RemarksOf(const Report& report) {
     remarks.push_back(std::string("accepted (known defects") + (loses ? " that lose data" : "") +
                       ", see docs/server-defects.md): " + Join(ids));
   }
+  if (HasUnrecordedFailure(report)) remarks.emplace_back(kNotOnRecord);
   if (tally.undecided > 0) remarks.push_back("undecided: " + tally.undecided_why.str());
   for (const Report::Further& further : report.compared.failures) {
     if (further.again.empty()) remarks.push_back("undecided: " + further.failure.message.str());
