@@ -85,6 +85,7 @@ def cases_of(run: pathlib.Path, folder: pathlib.Path) -> Iterator[list[str]]:
 
 def masked(text: str, folder: pathlib.Path) -> str:
     text = text.replace(str(folder), "TMPDIR").replace(f"{promises.ROOT}/", "")
+    text = text.replace(f" --root {promises.ROOT}", "")
     for pattern, mask in MASKS:
         text = re.sub(pattern, mask, text)
     return text

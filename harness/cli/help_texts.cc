@@ -34,7 +34,7 @@ constexpr VerbText kVerbs[] = {
      "both what clients receive and what is written to disk.\n\nUse --ci for a verdict on which "
      "you can gate a release: it counts every failure that is not a known defect. Without it, the "
      "run leaves out the crash tests, and may count only what the server's documentation "
-     "promises."},
+     "promises. --gate is the short form of --ci for pull requests."},
     {"fuzz", kTesters,
      "Generates random scenarios, called cases, and runs them against the server under test (the "
      "target). Each case tests one property, such as \"acknowledged messages survive a kill\". The "
@@ -136,7 +136,9 @@ constexpr VerbText kVerbs[] = {
     {"judge", kReproducers,
      "Reads a run that was saved with `atrest run --keep`, applies the checks to the saved "
      "observations again, and reports which results have changed. The server that was tested is "
-     "not needed."},
+     "not needed.\n\nGiven the shards of a run, or a file of `atrest run --results`, it takes the "
+     "results as they are, and joins them into one scorecard and one exit code. With --update, it "
+     "makes a list of known defects match them."},
     {"minimise", kReproducers,
      "Removes and simplifies the steps of a failing scenario for as long as it still fails in the "
      "same way, and is still right about a correct server. Writes the reduced scenario, and a copy "
@@ -201,6 +203,9 @@ constexpr VerbExample kExamples[] = {
      {"atrest audit /data/nats --config nats.conf --prometheus /metrics/nats.prom",
       "Audit a running server with its own key, and leave the result for Prometheus."}},
     {"run",
+     {"atrest run --gate --server ./my-build --baseline ./main-build",
+      "Fail if a pull request has made the encryption worse."}},
+    {"run",
      {"atrest run --server ./my-build --ci --html report.html",
       "Run the whole CI job on your own build of nats-server or NATS Streaming."}},
     {"run",
@@ -243,6 +248,12 @@ constexpr VerbExample kExamples[] = {
       "Check that each fault in the SQL store is detected, on PostgreSQL or MariaDB."}},
     {"judge",
      {"atrest judge saved-run", "Check the results of `atrest run --keep saved-run` again."}},
+    {"judge",
+     {"atrest judge shard-0.json shard-1.json --html report.html",
+      "Join the results of `atrest run --shard I/2 --results shard-I.json`."}},
+    {"judge",
+     {"atrest judge saved-run --known-failures known.txt --update",
+      "Accept the failures of a saved run in your list of known defects."}},
     {"fuzz",
      {"atrest fuzz --target nats-server --cases 1000000 --time 10m",
       "Run random cases for ten minutes."}},

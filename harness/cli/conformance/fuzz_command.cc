@@ -23,6 +23,7 @@
 #include "harness/conformance/report/explanation.h"
 #include "harness/conformance/runner/calibrate.h"
 #include "harness/conformance/runner/summary.h"
+#include "harness/conformance/suite/shards.h"
 #include "harness/conformance/targets/registry.h"
 #include "harness/drivers/process/interruption.h"
 #include "harness/drivers/process/setup_error.h"
@@ -42,17 +43,6 @@ constexpr int64_t kNanosecondsPerMs = 1'000'000;
 constexpr int64_t kJetstreamCaseFactor = 10;
 constexpr int64_t kNodeFaultCaseFactor = 30;  // A repetition doubles the limits of its steps.
 constexpr char kReference[] = "inproc";
-
-void ParseShard(const std::string& text, campaign::JobOptions& jobs) {
-  const size_t slash = text.find('/');
-  char* end = nullptr;
-  jobs.shard = std::strtoull(text.c_str(), &end, 10);
-  const bool first_ok = slash != std::string::npos && end == text.c_str() + slash && slash > 0;
-  jobs.shards = first_ok ? std::strtoull(text.c_str() + slash + 1, &end, 10) : 0;
-  if (!first_ok || *end != '\0' || jobs.shard >= jobs.shards)
-    throw CommandError{ExitCode::kUsage,
-                       "--shard must have the form I/N, where I is from 0 to N-1"};
-}
 
 // What the commands that repeat a failure need.
 void SayTarget(const FuzzArguments& arguments, campaign::Report& report) {
@@ -229,7 +219,9 @@ void LearnKnownDefects(const FuzzArguments& arguments, const suite::Suite& suite
   if (const auto older = options.generate.history.older_server)
     options.known.record.AddRelease(older->ToString());
   for (const suite::Defect* defect : options.known.record.Present()) {
-    options.generate.defects.insert(defect->id);
+    // A baseline can tell whether a defect has returned, so the cases do not avoid it for that.
+    if (arguments.baseline.empty() || !options.known.record.IsInherited(defect->id))
+      options.generate.defects.insert(defect->id);
     report.summaries[defect->id] = defect->summary;
     if (defect->cost == suite::DefectCost::kDataLost) report.losing_defects.insert(defect->id);
   }
@@ -378,7 +370,9 @@ void CheckArguments(FuzzArguments& arguments) {
     throw CommandError{ExitCode::kUsage,
                        "a list names scenarios, so fuzz accepts only --known-failures none"};
   }
-  ParseShard(arguments.shard, arguments.jobs);
+  const suite::Shard shard = ValueOr(suite::Shard::Parse(arguments.shard));
+  arguments.jobs.shard = shard.index;
+  arguments.jobs.shards = shard.count;
   arguments.patterns.insert(arguments.patterns.end(), arguments.rows.begin(), arguments.rows.end());
   arguments.jobs.time_ms = arguments.time_s * kMsPerSecond;
   if (arguments.time_s > 0 && !arguments.has_cases && arguments.write_cases.empty())

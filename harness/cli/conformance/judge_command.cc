@@ -3,6 +3,7 @@
 #include <memory>
 
 #include "harness/cli/command.h"
+#include "harness/cli/conformance/judge_results.h"
 #include "harness/cli/conformance/run_lists.h"
 #include "harness/cli/conformance/run_reporters.h"
 #include "harness/cli/conformance/run_scorecard.h"
@@ -23,14 +24,6 @@ namespace atrest::cli {
 namespace {
 
 using verdict::ExitCode;
-
-struct JudgeArguments {
-  std::string directory;
-  std::string root;
-  std::string known;
-  bool strict = false;
-  ReportArguments reports;
-};
 
 // "crypto/a: pass, it was fail: why".
 void Compare(const verdict::Verdict& now, const verdict::Verdict& then,
@@ -57,6 +50,7 @@ verdict::RunSummary Judge(const JudgeArguments& arguments, const runner::KeptHea
                           const runner::RunEvents& events, std::vector<std::string>& differences) {
   env::PosixFileSystem files;
   env::SystemClock clock;
+  const std::string& directory = arguments.paths.front();
   runner::RunOptions options;
   options.target = head.target;
   if (!head.server.empty()) options.details = " --server " + runner::Quoted(head.server);
@@ -66,7 +60,7 @@ verdict::RunSummary Judge(const JudgeArguments& arguments, const runner::KeptHea
   options.suite_version = head.suite_version;
   options.left_out = head.left_out;
   options.strict = arguments.strict;
-  options.configuration = {{"judged again from", arguments.directory}};
+  options.configuration = {{"judged again from", directory}};
   const int64_t began = clock.NowNs();
   verdict::RunSummary summary = runner::BeginSummary(options, head.info, clock);
   // A NATS server keeps the rows that the release which saved its run has given it.
@@ -77,7 +71,7 @@ verdict::RunSummary Judge(const JudgeArguments& arguments, const runner::KeptHea
   }
   // A scenario that cannot be read is reported when its turn comes.
   const auto is_applicable = [&](const std::string& id) {
-    const auto kept = runner::KeptScenario::Read(files, arguments.directory, id, suite);
+    const auto kept = runner::KeptScenario::Read(files, directory, id, suite);
     return !kept.ok() ||
            scenario::IsForKindOfServer(kept.value().scenario(), head.info.capabilities);
   };
@@ -85,10 +79,11 @@ verdict::RunSummary Judge(const JudgeArguments& arguments, const runner::KeptHea
   size_t done = 0;
   size_t failed = 0;
   events.starting(summary);
-  const RunLists lists(
-      suite, ListNameOf(head.target, store), [&] { return head.info; }, arguments.known);
+  RunLists lists(
+      suite, ListNameOf(head.target, store), [&] { return head.info; }, arguments.known,
+      arguments.update);
   for (const std::string& id : head.scenarios) {
-    const auto kept = ValueOr(runner::KeptScenario::Read(files, arguments.directory, id, suite),
+    const auto kept = ValueOr(runner::KeptScenario::Read(files, directory, id, suite),
                               ExitCode::kUsage);
     runner::AddClaims(kept.scenario(), suite, summary);
     runner::ExecuteOptions execute;
@@ -102,7 +97,7 @@ verdict::RunSummary Judge(const JudgeArguments& arguments, const runner::KeptHea
     Compare(verdict, kept.verdict(), differences);
     verdict.seconds = runner::SecondsOf(clock.NowNs() - scenario_began);
     verdict.replay =
-        CommandToRepeat(id, arguments.directory, suite) + runner::TargetArguments(options);
+        CommandToRepeat(id, directory, suite) + runner::TargetArguments(options);
     lists.Settle(verdict);
     events.ended(verdict);
     if (policy::NeedsExplanation(verdict)) ++failed;
@@ -111,16 +106,22 @@ verdict::RunSummary Judge(const JudgeArguments& arguments, const runner::KeptHea
     events.progress({++done, summary.planned, runner::SecondsOf(clock.NowNs() - began), failed});
   }
   runner::AddBrokenClaims(suite, summary);
+  if (arguments.update)
+    lists.UpdateAndTell(summary, /*is_whole=*/false, head.suite_version, arguments.reports.quiet);
   lists.Conclude(summary);
+  if (lists.LacksOwnList()) summary.notices.push_back(AdviceToRecordList(CommandOf(arguments)));
   runner::EndSummary(summary, began, clock);
   return summary;
 }
 
 ExitCode JudgeKept(const JudgeArguments& arguments) {
+  if (arguments.update && (arguments.known.empty() || arguments.known == "none"))
+    throw CommandError{ExitCode::kUsage, "--update needs --known-failures FILE"};
+  if (NeedsOnlyResults(arguments)) return JudgeResults(arguments);
   const std::string root = FindRoot(arguments.root);
   env::PosixFileSystem files;
   const auto suite = ValueOr(suite::Suite::Open(files, root), ExitCode::kHarnessFailed);
-  const auto head = ValueOr(runner::ReadHead(files, arguments.directory), ExitCode::kUsage);
+  const auto head = ValueOr(runner::ReadHead(files, arguments.paths.front()), ExitCode::kUsage);
   const auto profile = suite.ProfileOf(head.suite_version).Within(suite.ProfileOf(head.release));
   RunReporters reporters(arguments.reports, ScorecardRulesOf(suite, profile));
   std::vector<std::string> differences;
@@ -138,14 +139,19 @@ ExitCode JudgeKept(const JudgeArguments& arguments) {
 }  // namespace
 
 void AddJudgeCommand(options::Verb program, RunVerb& chosen) {
-  const options::Verb verb = program.Add("judge", "Check a saved run again, without the server");
+  const options::Verb verb = program.Add("judge", "Check a saved run again, or join shards");
   auto arguments = std::make_shared<JudgeArguments>();
-  verb.Take("directory", arguments->directory, "Directory that contains the saved run").Required();
+  verb.Take("run", arguments->paths,
+            "Directory that contains the saved run, or a file of results. For a run in shards, one "
+            "for each shard")
+      .Required();
   AddReportOptions(verb, arguments->reports);
   verb.Take("--known-failures", arguments->known,
             "Compare the results with the list of known defects in FILE, and fail on any "
             "difference. Use \"none\" for no list (default: the target's list in "
             "scenarios/known_failures, if it has one)");
+  verb.Flag("--update", arguments->update,
+            "Make that list match the saved run. The entries of other scenarios stay");
   verb.Flag("--strict", arguments->strict, "Also fail if a compatibility or hardening check fails");
   verb.Take("--root", arguments->root,
             "Directory that contains scenarios/ and fixtures/ (default: the enclosing atrest "

@@ -9,6 +9,7 @@
 #include "harness/cli/conformance/run_histories.h"
 #include "harness/cli/conformance/run_lists.h"
 #include "harness/cli/conformance/run_reporters.h"
+#include "harness/cli/conformance/run_saving.h"
 #include "harness/cli/conformance/run_scorecard.h"
 #include "harness/cli/conformance/run_workloads.h"
 #include "harness/cli/conformance/saved_reports.h"
@@ -21,6 +22,7 @@
 #include "harness/conformance/runner/summary.h"
 #include "harness/conformance/suite/choose.h"
 #include "harness/conformance/suite/evidence.h"
+#include "harness/conformance/suite/gate.h"
 #include "harness/conformance/suite/row_selection.h"
 #include "harness/conformance/suite/variants.h"
 #include "harness/drivers/process/interruption.h"
@@ -43,6 +45,7 @@ struct RunArguments {
   std::vector<std::string> given_patterns;  // These may name variants, which have no files.
   bool names_scenarios = false;             // Otherwise, whole rows or all of them are asked for.
   std::vector<std::string> suites;
+  bool gate = false;
   bool quick = false;
   bool slow = false;
   std::optional<uint64_t> depth;
@@ -55,8 +58,34 @@ struct RunArguments {
   TargetChoice choice;
   std::vector<TargetArguments> targets;  // What the choice comes to.
   ReportArguments reports;
+  SavingArguments saving;
+  std::string selection;  // The arguments that have chosen the scenarios, as a shell takes them.
   runner::RunOptions options;
 };
+
+bool IsWholeSuite(const RunArguments& arguments) {
+  return arguments.patterns.empty() && arguments.suites.empty() && !arguments.quick &&
+         !arguments.gate && arguments.version.empty();
+}
+
+// A CI job updates the entries of its own scenarios. Any other update without a selection also
+// takes those that otherwise run only on request.
+bool RunsEverything(const RunArguments& arguments) {
+  return arguments.update && !arguments.options.is_ci && IsWholeSuite(arguments);
+}
+
+std::string SelectionOf(const RunArguments& arguments) {
+  std::string text;
+  for (const std::string& pattern : arguments.patterns) text += " " + runner::Quoted(pattern);
+  if (arguments.options.is_ci) text += arguments.gate ? " --gate" : " --ci";
+  if (arguments.options.strict) text += " --strict";
+  if (arguments.quick) text += " --quick";
+  if (arguments.slow) text += " --slow";
+  if (arguments.depth) text += " --depth " + std::to_string(*arguments.depth);
+  for (const std::string& name : arguments.suites) text += " --suite " + name;
+  if (!arguments.version.empty()) text += " --suite-version " + runner::Quoted(arguments.version);
+  return text;
+}
 
 runner::RunOptions OptionsFor(const RunArguments& arguments, const TargetArguments& target,
                               const std::string& root) {
@@ -105,6 +134,8 @@ void CheckUsage(const RunArguments& arguments) {
     throw CommandError{ExitCode::kUsage,
                        "--junit, --keep, --known-failures and --update are for one target"};
   }
+  if (several && !(arguments.saving.shard.empty() && arguments.saving.results.empty()))
+    throw CommandError{ExitCode::kUsage, "--shard and --results are for one target"};
   if (arguments.update && arguments.known == "none")
     throw CommandError{ExitCode::kUsage,
                        "--update needs a list, so --known-failures cannot be none"};
@@ -112,11 +143,12 @@ void CheckUsage(const RunArguments& arguments) {
     throw CommandError{ExitCode::kUsage, "with --ci, --update needs --known-failures FILE"};
   if (arguments.update && !arguments.baseline.empty())
     throw CommandError{ExitCode::kUsage, "--update lists every failure, so it takes no --baseline"};
-  const bool is_filtered = !arguments.patterns.empty() || !arguments.suites.empty() ||
-                           arguments.quick || !arguments.version.empty();
-  if (arguments.update && is_filtered) {
+  if (arguments.update && !IsWholeSuite(arguments) && arguments.known.empty())
+    throw CommandError{ExitCode::kUsage, "with a selection, --update needs --known-failures FILE"};
+  if (arguments.update && !arguments.saving.shard.empty()) {
     throw CommandError{ExitCode::kUsage,
-                       "--update rewrites the whole list, so it needs a run of all scenarios"};
+                       "shards would overwrite each other's list; save each with --results, and "
+                       "give --update to `atrest judge`"};
   }
 }
 
@@ -129,9 +161,8 @@ Scenarios Chosen(const RunArguments& arguments, const suite::Suite& suite, Scena
              arguments.suites.end();
     });
   }
-  // A list that is rewritten needs the verdicts of all scenarios.
   std::erase_if(all, [&](const scenario::Scenario& scenario) {
-    return suite::IsSlow(scenario.id) && !arguments.slow && !arguments.update &&
+    return suite::IsSlow(scenario.id) && !arguments.slow && !RunsEverything(arguments) &&
            std::ranges::none_of(arguments.patterns, suite::IsSlow);
   });
   if (arguments.quick) {
@@ -162,7 +193,7 @@ bool HasShortHistories(const RunArguments& arguments, const suite::Suite& suite)
 }
 
 size_t DepthOf(const RunArguments& arguments) {
-  return arguments.depth.value_or(arguments.quick ? 1 : compare::kDefaultDepth);
+  return arguments.depth.value_or(arguments.quick || arguments.gate ? 1 : compare::kDefaultDepth);
 }
 
 void CheckPatterns(const RunArguments& arguments, const suite::Suite& suite,
@@ -217,6 +248,7 @@ void ResolveRows(const suite::Suite& suite, RunArguments& arguments, suite::Scor
   const suite::RowSelection selection = suite::SelectRows(arguments.patterns, rules, available);
   arguments.names_scenarios = !arguments.patterns.empty() && !selection.has_only_rows;
   if (selection.has_only_rows) rules.asked_rows = selection.rows;
+  if (arguments.gate && arguments.patterns.empty()) rules.asked_rows = suite::RowsOfGate(rules);
   arguments.given_patterns = arguments.patterns = selection.patterns;
   for (std::string& pattern : arguments.patterns) pattern = suite::OriginalOf(pattern);
 }
@@ -226,6 +258,7 @@ void AddCiWorkloads(const RunArguments& arguments, const TargetArguments& target
                     const suite::Suite& suite, env::FileSystem& files, runner::RunOptions& options,
                     Scenarios& scenarios) {
   constexpr size_t kSampleStep = 5;
+  if (arguments.gate) return;
   if (!arguments.suites.empty() && std::ranges::count(arguments.suites, "conformance") == 0) return;
   Scenarios workloads = AddWorkloads(target, arguments.patterns, suite, files, options);
   for (size_t i = 0; i < workloads.size(); i += arguments.quick ? kSampleStep : 1)
@@ -247,7 +280,7 @@ std::vector<std::string> VariantPatterns(const RunArguments& arguments, const su
                                          const driver::TargetInfo& target) {
   std::vector<std::string> patterns = arguments.given_patterns;
   const verdict::SuiteProfile profile = suite.ProfileOf(arguments.options.suite_version);
-  if (!arguments.options.is_ci || arguments.quick ||
+  if (!arguments.options.is_ci || arguments.quick || arguments.gate ||
       !profile.Has(verdict::SuiteFeature::kVariantsOfHistories))
     return patterns;
   const bool is_own =
@@ -276,12 +309,12 @@ bool SelectsVariant(const std::string& pattern, const std::string& id) {
 }
 
 // A store with its own format gets the variants that its rows need. Unless the user has chosen the
-// scenarios, it does not get those that say nothing about it.
+// scenarios, it does not get those that say nothing about it. `info` gets what it says of itself.
 Scenarios FittedToTarget(const RunArguments& arguments, const suite::Suite& suite,
                          const suite::ScorecardRules& rules, Scenarios scenarios,
-                         runner::RunOptions& options) {
+                         runner::RunOptions& options, driver::TargetInfo& info) {
   const auto target = ValueOr(runner::Probe(options));
-  const driver::TargetInfo info = target->Info();
+  info = target->Info();
   const auto profile = verdict::SuiteProfile::Of(options.suite_version);
   if (profile.Has(verdict::SuiteFeature::kEvidenceOfOwnFormats)) {
     if (scenario::HasOwnFormat(info.capabilities) && !arguments.names_scenarios &&
@@ -306,7 +339,7 @@ Scenarios FittedToTarget(const RunArguments& arguments, const suite::Suite& suit
 }
 
 // The baseline is judged as the target is, but without lists, and none of its files are saved.
-void AddBaseline(const RunArguments& arguments, const TargetArguments& target,
+TargetArguments AddBaseline(const RunArguments& arguments, const TargetArguments& target,
                  const suite::Suite& suite, env::FileSystem& files, Scenarios scenarios,
                  runner::RunOptions& options) {
   const Baseline baseline = BaselineFor(arguments.baseline, target, arguments.root);
@@ -317,15 +350,15 @@ void AddBaseline(const RunArguments& arguments, const TargetArguments& target,
   ExamineTrials(DepthOf(arguments), suite, files, other);
   options.baseline = std::make_shared<const runner::RunOptions>(std::move(other));
   options.configuration["baseline"] = baseline.release;
+  return baseline.target;
 }
 
 // The scenarios that the arguments ask for, and which requirements count among OPTIONS.
 Scenarios Load(const RunArguments& arguments, const suite::Suite& suite,
                const suite::ScorecardRules& rules, runner::RunOptions& options) {
   if (arguments.version.empty()) {
-    // A list that is rewritten also needs the variants that otherwise run only on request.
     const std::vector<std::string> everything = {"*", std::string(suite::kOldFolder)};
-    auto all = ValueOr(suite.Load(arguments.update ? everything : arguments.patterns),
+    auto all = ValueOr(suite.Load(RunsEverything(arguments) ? everything : arguments.patterns),
                        ExitCode::kHarnessFailed);
     CheckPatterns(arguments, suite, rules, all);
     return Chosen(arguments, suite, std::move(all), options.configuration);
@@ -337,7 +370,46 @@ Scenarios Load(const RunArguments& arguments, const suite::Suite& suite,
   return Chosen(arguments, suite, std::move(all), options.configuration);
 }
 
+// Adds what only this command knows to the results that are saved.
+void DescribeRun(const RunArguments& arguments, const suite::ScorecardRules& rules,
+                 const RunLists& lists, RunSaving& saving) {
+  runner::RunResults& results = saving.results();
+  results.is_whole = IsWholeSuite(arguments);
+  results.needs_own_list = lists.LacksOwnList() && arguments.baseline.empty();
+  for (const size_t row : rules.asked_rows) results.asked_rows.insert(rules.rows[row].id);
+  if (!saving.is_shard()) return;
+  results.identity["list of known defects"] = lists.Fingerprint();
+  results.identity["depth of the short histories"] = std::to_string(DepthOf(arguments));
+}
+
+// Compares the run with its lists, which it may update first, and saves its results.
+void Conclude(const RunArguments& arguments, const runner::RunOptions& options, RunLists& lists,
+              RunSaving& saving, verdict::RunSummary& summary) {
+  // The changes come first, so that the scorecard stays on the screen.
+  if (arguments.update) {
+    lists.UpdateAndTell(summary, IsWholeSuite(arguments), arguments.version,
+                        arguments.reports.quiet);
+  }
+  const size_t own_notices = summary.notices.size();
+  lists.Conclude(summary);
+  lists.NoteNewerChecks(summary);
+  if (arguments.update) saving.results().needs_own_list = false;
+  saving.Save(summary, own_notices);
+  if (!saving.results().needs_own_list || saving.is_shard()) return;
+  const std::string root =
+      arguments.root.empty() ? "" : " --root " + runner::Quoted(arguments.root);
+  summary.notices.push_back(AdviceToRecordList(
+      saving.location().empty()
+          ? "atrest run" + arguments.selection + runner::TargetArguments(options)
+          : "atrest judge " + runner::Quoted(saving.location()) + root));
+}
+
 ExitCode RunScenarios(RunArguments arguments) {
+  if (arguments.gate) {
+    arguments.options.is_ci = true;
+    arguments.options.configuration["gate"] = "yes";
+  }
+  arguments.selection = SelectionOf(arguments);
   arguments.targets = TargetsOf(arguments.choice, arguments.root);
   const std::string root = FindRoot(arguments.root);
   env::PosixFileSystem files;
@@ -355,33 +427,35 @@ ExitCode RunScenarios(RunArguments arguments) {
   const auto run = [&](const TargetArguments& target, const runner::RunEvents& events) {
     runner::RunOptions options = OptionsFor(arguments, target, root);
     const runner::Recognition recognition = SettleFormat(chosen, options);
-    Scenarios scenarios = FittedToTarget(arguments, suite, rules, chosen, options);
+    driver::TargetInfo info;
+    Scenarios scenarios = FittedToTarget(arguments, suite, rules, chosen, options, info);
     if (options.is_ci) AddCiWorkloads(arguments, target, suite, files, options, scenarios);
     if (HasShortHistories(arguments, suite)) AddShortHistories(arguments, options, scenarios);
-    if (!arguments.baseline.empty()) AddBaseline(arguments, target, suite, files, chosen, options);
-    const auto describe = [&] {
-      return ValueOr(options.make_driver({}), ExitCode::kUsage)->Info();
-    };
+    if (arguments.gate)
+      std::erase_if(scenarios, [&](const auto& each) { return !suite::IsInGate(each, rules); });
+    RunSaving saving(arguments.saving);
+    std::map<std::string, std::string>& identity = saving.results().identity;
+    if (saving.is_shard()) identity["build"] = FingerprintOfBuild(target, root);
+    if (!arguments.baseline.empty()) {
+      const auto baseline = AddBaseline(arguments, target, suite, files, chosen, options);
+      if (saving.is_shard()) identity["baseline"] = FingerprintOfBuild(baseline, root);
+    }
+    const auto describe = [&] { return info; };
     RunLists lists(suite, ListNameOf(target.name, target.store), describe, arguments.known,
                    arguments.update,
                    options.is_ci ? RunLists::Of::kBoth : RunLists::Of::kScenarios);
     options.settle = [&](verdict::Verdict& verdict) { lists.Settle(verdict); };
     options.known_failures = lists.name();
     ExamineTrials(DepthOf(arguments), suite, files, options);
+    options.keeps_surveys = arguments.update;
+    DescribeRun(arguments, rules, lists, saving);
+    saving.TakePart(suite, info, scenarios, options);
     if (arguments.profile) options.profile = profile.get();
     auto summary =
         ValueOr(runner::Run(suite, scenarios, options, events, files, clock), ExitCode::kUsage);
-    if (arguments.update) {
-      // The changes come first, so that the scorecard stays on the screen.
-      const auto changes = lists.Update(summary);
-      summary.late_error = changes.status().message();
-      if (!changes.ok()) std::cerr << "atrest: " << summary.late_error << '\n';
-      if (changes.ok()) TellOfUpdate(changes, arguments.reports.quiet);
-    }
     runner::ReportRecognition(recognition, summary);
     runner::AddBrokenClaims(suite, summary);
-    lists.Conclude(summary);
-    lists.NoteNewerChecks(summary);
+    Conclude(arguments, options, lists, saving, summary);
     NameDefectsInReports(summary, options.keep, rules, files);
     return summary;
   };
@@ -394,35 +468,44 @@ ExitCode RunScenarios(RunArguments arguments) {
   return code;
 }
 
+void AddSelectionOptions(options::Verb verb, RunArguments& arguments) {
+  verb.Take("scenario", arguments.patterns,
+            "Rows of the scorecard such as wrong-key, scenario IDs, directories such as "
+            "crypto/round_trip, or patterns with * and ? "
+            "(default: all scenarios). Name jetstream/old to run the JetStream scenarios on old "
+            "stores, whose closed blocks a start does not load; by default only some run so. "
+            "Append +kill, +cold or +cluster to run a variant");
+  verb.Flag("--ci", arguments.options.is_ci,
+            "Run the whole CI job: all scenarios and crash tests, with every failure counted. "
+            "Each new failure is tried again alone. Exit with 0 if nothing is new, 1 if something "
+            "is, and 2 if that is undecided");
+  verb.Flag("--gate", arguments.gate,
+            "Run the short job for a pull request, usually with --baseline: the rows about "
+            "encryption with their short histories, without crash tests and with only one cluster. "
+            "Failures count as with --ci");
+  AddSavingOptions(verb, arguments.saving);
+  verb.Take("--suite", arguments.suites, "Run only the scenarios of this suite; may be repeated")
+      .OneOf({"conformance", "compatibility", "hardening"})
+      .OneEach();
+  verb.Flag("--quick", arguments.quick,
+            "Run a small subset of the selected scenarios that covers all of their folders and "
+            "requirements. On server programs, only a sample of the cluster scenarios runs");
+  verb.Take("--depth", arguments.depth,
+            "Take every history of up to N steps through each change of encryption. The default is "
+            "2, or 1 with --quick and --gate. Each further step takes about 15 times as long")
+      .Within(0, compare::kDepthMax);
+  verb.Flag("--slow", arguments.slow,
+            "Also run the scenarios in directories named slow, which take minutes. Otherwise they "
+            "run only if you name such a directory");
+}
+
 }  // namespace
 
 void AddRunCommand(options::Verb program, RunVerb& chosen) {
   const options::Verb verb =
       program.Add("run", "Run the test scenarios against a server and report the results");
   auto arguments = std::make_shared<RunArguments>();
-  verb.Take("scenario", arguments->patterns,
-            "Rows of the scorecard such as wrong-key, scenario IDs, directories such as "
-            "crypto/round_trip, or patterns with * and ? "
-            "(default: all scenarios). Name jetstream/old to run the JetStream scenarios on old "
-            "stores, whose closed blocks a start does not load; by default only some run so. "
-            "Append +kill, +cold or +cluster to run a variant");
-  verb.Flag("--ci", arguments->options.is_ci,
-            "Run the whole CI job: all scenarios and crash tests, with every failure counted. "
-            "Each new failure is tried again alone. Exit with 0 if nothing is new, 1 if something "
-            "is, and 2 if that is undecided");
-  verb.Take("--suite", arguments->suites, "Run only the scenarios of this suite; may be repeated")
-      .OneOf({"conformance", "compatibility", "hardening"})
-      .OneEach();
-  verb.Flag("--quick", arguments->quick,
-            "Run a small subset of the selected scenarios that covers all of their folders and "
-            "requirements. On server programs, only a sample of the cluster scenarios runs");
-  verb.Take("--depth", arguments->depth,
-            "Take every history of up to N steps through each change of encryption. The default is "
-            "2, or 1 with --quick. Each further step takes about 15 times as long")
-      .Within(0, compare::kDepthMax);
-  verb.Flag("--slow", arguments->slow,
-            "Also run the scenarios in directories named slow, which take minutes. Otherwise they "
-            "run only if you name such a directory, or with --update");
+  AddSelectionOptions(verb, *arguments);
   verb.Take("--shuffle", arguments->shuffle,
             "Run the scenarios in random order, with N as the seed");
   verb.Take("--jobs", arguments->jobs,
@@ -444,7 +527,8 @@ void AddRunCommand(options::Verb program, RunVerb& chosen) {
             "Compare the results with the list of known defects in FILE, and fail on any "
             "difference. Use \"none\" for no list (default: the target's list in "
             "scenarios/known_failures, if it has one)");
-  verb.Flag("--update", arguments->update, "Rewrite the list of known defects to match this run");
+  verb.Flag("--update", arguments->update, 
+            "Make the list of known defects match this run. The entries of other scenarios stay");
   verb.Take("--keep", arguments->options.keep,
             "Save the run in DIR, including the store of each scenario. `atrest judge` can check "
             "it again later");

@@ -8,8 +8,11 @@
 #include "harness/base/printable.h"
 #include "harness/cli/conformance/run_scorecard.h"
 #include "harness/cli/root.h"
+#include "harness/conformance/policy/list_update.h"
 #include "harness/conformance/suite/older_register.h"
+#include "harness/conformance/suite/suite_version.h"
 #include "harness/conformance/targets/registry.h"
+#include "reference/base/assign.h"
 #include "reference/env/posix_env.h"
 
 namespace atrest::cli {
@@ -24,6 +27,16 @@ suite::ScorecardRules RegisterOf(const suite::Suite& suite) {
                  ExitCode::kHarnessFailed);
 }
 
+Status WriteList(const std::string& path, const std::string& text) {
+  env::PosixFileSystem files;
+  const size_t slash = path.rfind('/');
+  if (slash != std::string::npos) ATREST_TRY(files.MakeDirectories(path.substr(0, slash)));
+  // A link stays one.
+  std::error_code error;
+  const auto linked = std::filesystem::canonical(path, error);
+  return env::ReplaceWhole(files, error ? path : linked.string(), AsBytes(text));
+}
+
 }  // namespace
 
 policy::DefectRecord RecordOf(const suite::Suite& suite, const std::string& target,
@@ -35,47 +48,62 @@ policy::DefectRecord RecordOf(const suite::Suite& suite, const std::string& targ
 
 RunLists::RunLists(const suite::Suite& suite, const std::string& target, const Describe& describe,
                    const std::string& file, bool is_update, Of of)
-    : register_(RegisterOf(suite)) {
+    : suite_(suite),
+      register_(RegisterOf(suite)),
+      request_{target, describe, driver::IsTargetFile, file, is_update, of} {
   env::PosixFileSystem files;
-  auto disputes = ValueOr(policy::Disputes::Load(files, suite.root()), ExitCode::kHarnessFailed);
-  lists_ = ValueOr(policy::ChooseLists(
-      {target, describe, driver::IsTargetFile, file, is_update, of}, register_, suite, files));
-  lists_.disputes = std::move(disputes);
-  lists_.record =
-      ValueOr(policy::RecordOf({target, describe, driver::IsTargetFile}, register_, suite, files));
-  if (of != Of::kCrashes) suite_version_ = suite.release();
+  disputes_ = ValueOr(policy::Disputes::Load(files, suite.root()), ExitCode::kHarnessFailed);
+  lists_ = ValueOr(Choose(request_));
+  if (!is_update || !IsOfUser()) return;
+  // The run itself is decided as usual, so that it does not try its known failures again.
+  policy::ListRequest usual = request_;
+  usual.is_update = false;
+  if (!files.Exists(file)) usual.file.clear();
+  lists_ = ValueOr(Choose(usual));
+}
+
+Result<policy::Lists> RunLists::Choose(const policy::ListRequest& request) const {
+  env::PosixFileSystem files;
+  ATREST_ASSIGN(policy::Lists lists, policy::ChooseLists(request, register_, suite_, files));
+  lists.disputes = disputes_;
+  return lists;
+}
+
+std::string RunLists::Fingerprint() const {
+  return lists_.known ? suite::HashOf(lists_.known->Print()) : "";
 }
 
 void RunLists::NoteNewerChecks(verdict::RunSummary& summary) const {
   policy::NoteNewerChecks(lists_, summary);
 }
 
-Result<std::vector<std::string>> RunLists::Update(verdict::RunSummary& summary) {
-  const Status may = policy::KnownFailures::MayUpdateFrom(summary);
-  if (!lists_.known) return Status(Code::kInvalid, "there is no list to update");
-  if (!may.ok())
-    return Status(may.code(), "--update left " + lists_.name +
-                                  " as it was, since a list cannot be made "
-                                  "of this run: " +
-                                  may.message());
-  env::PosixFileSystem files;
-  policy::KnownFailures& known = *lists_.known;
-  policy::KnownFailures updated = known.Updated(summary.verdicts, lists_.related);
-  updated.set_suite_version(suite_version_.empty() ? known.suite_version() : suite_version_);
-  const size_t slash = lists_.path.rfind('/');
-  if (slash != std::string::npos) ATREST_TRY(files.MakeDirectories(lists_.path.substr(0, slash)));
-  // A link stays one.
-  std::error_code error;
-  const auto linked = std::filesystem::canonical(lists_.path, error);
-  ATREST_TRY(
-      env::ReplaceWhole(files, error ? lists_.path : linked.string(), AsBytes(updated.Print())));
-  auto changes = updated.ChangesFrom(known);
-  for (const std::string& line : updated.Unseen(summary.verdicts))
-    changes.push_back("kept, but not seen in this run: " + line);
-  known = updated;
-  known.ResolveDefects(register_);
-  for (verdict::Verdict& verdict : summary.verdicts) verdict = policy::Relisted(verdict, lists_);
-  return changes;
+Result<std::vector<std::string>> RunLists::Update(verdict::RunSummary& summary, bool is_whole,
+                                                  const std::string& suite_version) {
+  const auto choose = [&](bool is_update) {
+    policy::ListRequest request = request_;
+    request.is_update = is_update;
+    return Choose(request);
+  };
+  const std::string& version = suite_version.empty() ? suite_.release() : suite_version;
+  ATREST_ASSIGN(policy::UpdatedList updated,
+                policy::UpdateList({choose, WriteList, register_, IsOfUser(), is_whole,
+                                    request_.of == Of::kCrashes ? "" : version},
+                                   summary));
+  lists_ = std::move(updated.lists);
+  return std::move(updated.changes);
+}
+
+void RunLists::UpdateAndTell(verdict::RunSummary& summary, bool is_whole,
+                             const std::string& suite_version, bool is_quiet) {
+  const auto changes = Update(summary, is_whole, suite_version);
+  if (changes.ok()) return TellOfUpdate(changes, is_quiet);
+  summary.late_error = changes.status().message();
+  std::cerr << "atrest: " << summary.late_error << '\n';
+}
+
+std::string AdviceToRecordList(const std::string& command) {
+  return "To record a list of your own, and accept all failures of this run, use: " + command +
+         " --known-failures known.txt --update";
 }
 
 void TellOfUpdate(const Result<std::vector<std::string>>& changes, bool is_quiet) {

@@ -21,29 +21,48 @@ class RunLists {
   using Describe = std::function<driver::TargetInfo()>;
   using Of = policy::ListsOf;
 
-  // The arguments are those of a policy::ListRequest.
+  // The arguments are those of a policy::ListRequest. `suite` and `describe` must stay usable.
   RunLists(const suite::Suite& suite, const std::string& target, const Describe& describe,
            const std::string& file, bool is_update = false, Of of = Of::kScenarios);
 
   // For runner::RunOptions::settle.
   void Settle(verdict::Verdict& verdict) const { verdict = policy::Decide(verdict, lists_); }
+  // For a verdict that other lists have decided.
+  void SettleAgain(verdict::Verdict& verdict) const { verdict = policy::Relisted(verdict, lists_); }
+  // Whether the build is unmeasured, and the user has no list for it.
+  bool LacksOwnList() const { return policy::IsLeftToRegister(lists_); }
+  // Changes with the contents of the list in use.
+  std::string Fingerprint() const;
   // The name of the list in use; empty if there is none.
   std::string name() const { return lists_.known ? lists_.name : ""; }
   void Conclude(verdict::RunSummary& summary) const { policy::CompareWithLists(lists_, summary); }
   void NoteNewerChecks(verdict::RunSummary& summary) const;
-  // Writes the list that SUMMARY, of all scenarios, agrees with, and takes it from now on. A line
-  // for each change. Fails, the file as it was, where no list may be made of SUMMARY.
-  Result<std::vector<std::string>> Update(verdict::RunSummary& summary);
+  // Writes the list that SUMMARY agrees with, and takes it from now on. The other arguments are
+  // those of a policy::ListUpdate, but an empty version is the root's own. Returns a line for each
+  // change. Fails, and leaves the file as it was, if no list may be made of SUMMARY.
+  Result<std::vector<std::string>> Update(verdict::RunSummary& summary, bool is_whole = false,
+                                          const std::string& suite_version = "");
+  // The same, but it prints the changes, and a failure becomes the summary's late error.
+  void UpdateAndTell(verdict::RunSummary& summary, bool is_whole, const std::string& suite_version,
+                     bool is_quiet);
 
  private:
+  bool IsOfUser() const { return !request_.file.empty() && request_.of != Of::kCrashes; }
+  Result<policy::Lists> Choose(const policy::ListRequest& request) const;
+
+  const suite::Suite& suite_;
   suite::ScorecardRules register_;
+  policy::ListRequest request_;
+  policy::Disputes disputes_;
   policy::Lists lists_;
-  std::string suite_version_;  // The one that Update records. Crash workloads belong to none.
 };
 
 // All that the supplied lists say about the kind of server that TARGET is. An adapter has none.
 policy::DefectRecord RecordOf(const suite::Suite& suite, const std::string& target,
                               const RunLists::Describe& describe);
+
+// The notice that tells how to get a list. `command` runs the scenarios, or reads their results.
+std::string AdviceToRecordList(const std::string& command);
 
 // Prints CHANGES, the result of RunLists::Update. Throws CommandError if the update has failed.
 void TellOfUpdate(const Result<std::vector<std::string>>& changes, bool is_quiet);

@@ -86,6 +86,13 @@ class CountedAttempts {
     return {.seen = count, .attempts = results_.size(), .is_outvoted = true};
   }
 
+  // Of a failure that stays although an attempt was clean.
+  verdict::Recurrence Unsteady() const {
+    const size_t clean = Count(AttemptResult::kClean);
+    if (!Stays() || clean == 0) return {};
+    return {.seen = results_.size() - clean, .attempts = results_.size()};
+  }
+
   // It is empty if only one attempt counts.
   std::string Sentence() const {
     if (results_.size() == 1) return "";
@@ -251,6 +258,10 @@ verdict::Verdict VerdictOfAttempts(std::span<const Attempt> attempts, const Atte
   verdict::Verdict verdict = attempts[deciding].verdict;
   verdict.attempts = counted.Sentence();
   if (verdict::IsPass(verdict)) verdict.primary.recurrence = counted.Outvoted();
+  // A list that is made from this run must not demand the failure.
+  if (rules.mode.is_ci && verdict::IsFailure(verdict) && verdict.primary.recurrence.attempts == 0 &&
+      verdict.primary.known.empty())
+    verdict.primary.recurrence = counted.Unsteady();
   for (size_t at = deciding; at > 0 && WasReplaced(attempts, at - 1); --at) {
     const std::string why = WhyReplaced(attempts[at - 1], attempts[at].reason);
     if (!why.empty()) verdict.trace.insert(verdict.trace.begin(), why);

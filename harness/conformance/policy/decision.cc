@@ -161,14 +161,30 @@ Verdict Decide(const Verdict& observed, const Lists& lists, const Question& ques
 }
 
 Verdict Relisted(Verdict verdict, const Lists& lists) {
-  const auto unlist = [](Finding& finding) {
-    if (finding.accepted_by == Rule::kListed) finding.known.clear();
-    finding.listing = {};
+  const auto for_each_finding = [&](const auto& change) {
+    change(verdict.primary);
+    std::ranges::for_each(verdict.findings, change);
   };
-  unlist(verdict.primary);
-  std::ranges::for_each(verdict.findings, unlist);
-  verdict.history.reset();  // Its survey has been assessed.
-  return Decide(verdict, lists);
+  for_each_finding([&](Finding& finding) {
+    finding.listing = {};
+    if (!finding.known.empty() && finding.accepted_by == Rule::kKnownDefect && !verdict.history &&
+        MayAcceptBySignature({verdict, finding}, lists))
+      return;
+    finding.known.clear();
+    finding.has_signature = finding.is_consequence = false;
+    if (verdict.history) finding.defect.clear();
+  });
+  for (Finding& seen : verdict.survey) seen.defect.clear();
+  verdict = Decide(verdict, lists);
+  // The baseline has refuted these, and only the user's own list outranks it.
+  for_each_finding([](Finding& finding) {
+    const bool is_users = !finding.listing.reason.empty() && !finding.listing.is_supplied;
+    if (finding.beyond_baseline.empty() || is_users) return;
+    finding.known.clear();
+    finding.listing = {};
+    finding.has_signature = false;
+  });
+  return verdict;
 }
 
 Rule RuleOf(const Failure& failure, const Mode& mode) {
@@ -188,5 +204,10 @@ std::optional<Rule> RuleOf(const Verdict& verdict, const Mode& mode) {
 bool FailsRun(Rule rule) { return RowOfRule(rule).fails_run; }
 
 const char* NameOfRule(Rule rule) { return RowOfRule(rule).name; }
+
+std::optional<Rule> RuleNamed(std::string_view name) {
+  const auto* const row = std::ranges::find(kRuleTable, name, &RuleRow::name);
+  return row == std::end(kRuleTable) ? std::nullopt : std::optional(row->rule);
+}
 
 }  // namespace atrest::policy

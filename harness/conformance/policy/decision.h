@@ -4,6 +4,7 @@
 #pragma once
 
 #include <optional>
+#include <string_view>
 
 #include "harness/conformance/policy/failure.h"
 #include "harness/conformance/policy/lists.h"
@@ -17,7 +18,9 @@ namespace atrest::policy {
 verdict::Verdict Decide(const verdict::Verdict& observed, const Lists& lists,
                         const Question& question = {});
 
-// Decides a verdict of a run again, after the list in use has been rewritten.
+// Decides a verdict of a run again, under other lists. What its repetitions and a baseline have
+// shown stays, and so does the word of a signature if the verdict has no history to match again,
+// unless these lists object.
 verdict::Verdict Relisted(verdict::Verdict verdict, const Lists& lists);
 
 // The rule for a failure of a decided verdict. The later rules depend on the mode of the run.
@@ -28,5 +31,6 @@ std::optional<verdict::Rule> RuleOf(const verdict::Verdict& verdict, const Mode&
 // Whether a failure under this rule keeps the exit code from being 0.
 bool FailsRun(verdict::Rule rule);
 const char* NameOfRule(verdict::Rule rule);
+std::optional<verdict::Rule> RuleNamed(std::string_view name);
 
 }  // namespace atrest::policy

@@ -128,7 +128,37 @@ bool HasNewFailure(const Verdict& verdict) {
   });
 }
 
+// The parts of `ranges` that lie within one of `limits`.
+std::vector<suite::ReleaseRange> Intersection(const std::vector<suite::ReleaseRange>& ranges,
+                                              const std::vector<suite::ReleaseRange>& limits) {
+  std::vector<suite::ReleaseRange> common;
+  for (const suite::ReleaseRange& range : ranges) {
+    for (const suite::ReleaseRange& limit : limits) {
+      const nats::Release first = std::max(range.first, limit.first);
+      if (!range.Contains(first) || !limit.Contains(first)) continue;
+      const bool ends_first = range.last && limit.Contains(*range.last);
+      common.push_back({first, ends_first ? range.last : limit.last});
+    }
+  }
+  return common;
+}
+
 }  // namespace
+
+void DefectRecord::Inherit(const suite::ReleaseRange& releases, const std::set<std::string>* only) {
+  const auto own = releases_.empty() ? std::nullopt : suite::ReleaseIn(releases_.front());
+  if (!own) return;
+  const suite::ReleaseRange itself{own->numbers, own->numbers};
+  for (suite::Defect& defect : rules_.defects) {
+    const auto affected = Intersection(defect.releases, {releases});
+    if (affected.empty() || (only != nullptr && !only->contains(defect.id))) continue;
+    if (!defect.Affects(own->name)) inherited_.insert(defect.id);
+    defect.releases.push_back(itself);
+    for (suite::DefectForm& form : defect.signature) {
+      if (!Intersection(form.releases, affected).empty()) form.releases.push_back(itself);
+    }
+  }
+}
 
 const suite::Defect* DefectRecord::Find(const std::string& id) const {
   return rules_.DefectNamed(id);

@@ -1,9 +1,10 @@
 // Names the defect behind a failure: from the supplied lists of all releases, which know
 // their scenarios, and from the signatures, which apply to any history (defect_match.h). The name
-// excuses nothing: outside the corpus, only the list that is in use decides what fails a run.
+// excuses nothing by itself: facts.cc says where a match takes the place of an entry.
 // Threads: values.
 #pragma once
 
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -27,6 +28,12 @@ class DefectRecord {
   // Another release takes part in the histories, as the older server of an upgrade.
   void AddRelease(const std::string& release) { releases_.push_back(release); }
 
+  // The server is a build that nobody has measured, so it may have any defect of these releases,
+  // in the forms that they have. With `only`, that holds just for the defects with these ids.
+  void Inherit(const suite::ReleaseRange& releases, const std::set<std::string>* only = nullptr);
+  // Whether nothing but Inherit says that the server has this defect.
+  bool IsInherited(const std::string& id) const { return inherited_.contains(id); }
+
   // Sets the member `defect` of the verdict's failure and of its findings, where it is on record.
   // If the survey shows more harm than that defect does, each excess becomes a new finding.
   void Name(verdict::Verdict& verdict) const;
@@ -43,7 +50,7 @@ class DefectRecord {
   bool IsRace(const std::string& scenario, const std::string& defect) const;
   // Whether the signature of the finding's defect limits what else may be lost.
   bool IsBounded(const verdict::Finding& finding) const;
-  // The defects of the server's release.
+  // The defects of the server's release, with those that it has inherited.
   std::vector<const suite::Defect*> Present() const;
 
  private:
@@ -52,6 +59,7 @@ class DefectRecord {
   suite::ScorecardRules rules_;
   std::vector<KnownFailures> lists_;
   std::vector<std::string> releases_;
+  std::set<std::string> inherited_;
 };
 
 }  // namespace atrest::policy

@@ -34,6 +34,12 @@ void NoteListing(const Lists& lists, const Verdict& verdict, Finding& finding) {
   if (listing.reason.empty() && lists.known) listing = lists.known->ListingOf(failure);
   if (listing.reason.empty() && lists.supplement) listing = lists.supplement->ListingOf(failure);
   if (IsRejected(listing.defect, failure, lists)) listing = {};
+  // Only the nearest list may call a pass a known race.
+  if (!IsLeftToRegister(failure, lists) || (failure.is_primary() && !verdict::IsFailure(verdict)))
+    return;
+  for (const KnownFailures& list : lists.unmeasured->lists) {
+    if (listing.reason.empty()) listing = list.ListingOf(failure);
+  }
 }
 
 // Whether an additional finding may follow from a failure that is disputed, or listed by its name.
@@ -80,6 +86,15 @@ void NoteLossBehind(Verdict& verdict) {
     primary.harm = verdict::Harm::kLoss;
 }
 
+void NoteSignature(const Finding& matched, const suite::Defect& defect, Verdict& verdict) {
+  Finding& finding =
+      &matched == &verdict.primary
+          ? verdict.primary
+          : verdict.findings[static_cast<size_t>(&matched - verdict.findings.data())];
+  finding.defect = defect.id;
+  finding.has_signature = true;
+}
+
 // Signatures take the place of the entries that no list can have: for generated histories, for
 // the newer checks of crash workloads, and for variants.
 void NoteSignatures(const Lists& lists, const Question& question, Verdict& verdict) {
@@ -97,16 +112,37 @@ void NoteSignatures(const Lists& lists, const Question& question, Verdict& verdi
       const auto shrunk = question.when_shrunk.find(defect->id);
       defect = shrunk == question.when_shrunk.end() ? nullptr : shrunk->second;
     }
-    if (defect == nullptr || !matched->listing.reason.empty() ||
+    if (defect == nullptr || !matched->listing.reason.empty() || !matched->beyond_defect.empty() ||
         IsRejected(defect->id, {verdict, *matched}, lists) ||
         (is_workload && verdict::SuiteProfile::OfCrashLists().Has(matched->check)))
       continue;
-    Finding& finding =
-        matched == &verdict.primary
-            ? verdict.primary
-            : verdict.findings[static_cast<size_t>(matched - verdict.findings.data())];
-    finding.defect = defect->id;
-    finding.has_signature = true;
+    NoteSignature(*matched, *defect, verdict);
+  }
+}
+
+// No list has the entries of an unmeasured build, so signatures apply to all its scenarios. A
+// generated history is long, and may have by chance what a defect needs shrinking for.
+void NoteInheritedDefects(const Lists& lists, Verdict& verdict) {
+  if (!lists.unmeasured || (!IsLeftToRegister(lists) && !lists.supplement)) return;
+  for (const auto& [matched, match] : lists.unmeasured->record.Match(verdict)) {
+    if (match.defect != nullptr && !matched->has_signature && matched->listing.reason.empty() &&
+        matched->beyond_defect.empty() && IsLeftToRegister({verdict, *matched}, lists) &&
+        !(match.needs_shrinking && suite::IsCorpus(verdict.scenario)))
+      NoteSignature(*matched, *match.defect, verdict);
+  }
+}
+
+// No signature finds a defect that is tied to its scenarios, and no measured release of the build's
+// series need have it. The list of any release then recognises it.
+// REQUIRES: the defects of the verdict are named.
+void NoteTiedDefects(const Lists& lists, Verdict& verdict) {
+  for (const Failure& failure : FailuresOf(verdict)) {
+    const Finding& finding = failure.finding();
+    if (!failure.is_violation() || !IsLeftToRegister(failure, lists)) continue;
+    const suite::Defect* const defect = lists.unmeasured->record.Find(finding.defect);
+    if (defect != nullptr && !defect->tied.empty() && finding.listing.reason.empty() &&
+        finding.beyond_defect.empty() && MayAcceptBySignature(failure, lists))
+      NoteSignature(finding, *defect, verdict);
   }
 }
 
@@ -121,19 +157,31 @@ void NoteImitatedDefect(const Lists& lists, Verdict& verdict) {
 
 }  // namespace
 
+bool MayAcceptBySignature(const Failure& failure, const Lists& lists) {
+  const std::string& defect = failure.finding().defect;
+  const DefectRecord& record =
+      IsLeftToRegister(failure, lists) ? lists.unmeasured->record : lists.record;
+  return lists.known && !IsRejected(defect, failure, lists) &&
+         std::ranges::count(record.Present(), defect, &suite::Defect::id) > 0;
+}
+
 Verdict WithFacts(Verdict verdict, const Lists& lists, const Question& question) {
   const bool is_run = question.kind == Question::Kind::kRun;
   if (is_run) NoteDisputeAndConsequences(lists, verdict);
   NoteListing(lists, verdict, verdict.primary);
   for (Finding& finding : verdict.findings) NoteListing(lists, verdict, finding);
   NoteSignatures(lists, question, verdict);
+  if (is_run) NoteInheritedDefects(lists, verdict);
+  const DefectRecord& record =
+      IsLeftToRegister(Failure(verdict), lists) ? lists.unmeasured->record : lists.record;
   // An entry says which defect bounds the harm, so the survey comes after the entries. A generated
   // case has all of its harm among its findings already.
   const bool is_repetition = question.kind == Question::Kind::kRepetition;
   const size_t reported = verdict.findings.size();
-  if (question.kind != Question::Kind::kCase && !is_repetition) lists.record.Name(verdict);
+  if (question.kind != Question::Kind::kCase && !is_repetition) record.Name(verdict);
   for (size_t i = reported; i < verdict.findings.size(); ++i)
     NoteListing(lists, verdict, verdict.findings[i]);
+  if (is_run) NoteTiedDefects(lists, verdict);
   if (is_run) NoteLossBehind(verdict);
   if (is_run) NoteImitatedDefect(lists, verdict);
   NarrowToQuestion(question, verdict);

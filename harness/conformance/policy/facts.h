@@ -11,4 +11,7 @@ namespace atrest::policy {
 
 verdict::Verdict WithFacts(verdict::Verdict verdict, const Lists& lists, const Question& question);
 
+// Whether these lists let a signature of the failure's defect accept it.
+bool MayAcceptBySignature(const Failure& failure, const Lists& lists);
+
 }  // namespace atrest::policy

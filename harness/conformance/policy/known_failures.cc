@@ -159,6 +159,13 @@ std::string AsOnSingleServer(std::string message, const verdict::Verdict& verdic
   return message;
 }
 
+// A trial of short histories puts 'after "HISTORY": ' before the message that the history has had.
+std::string WithoutHistory(const std::string& message) {
+  constexpr std::string_view kEnd = "\": ";
+  const size_t end = message.starts_with("after \"") ? message.find(kEnd) : message.npos;
+  return end == message.npos ? message : message.substr(end + kEnd.size());
+}
+
 void AddLine(std::string& text, const std::string& line) {
   if (!text.empty()) text += '\n';
   text += line;
@@ -278,6 +285,8 @@ bool KnownFailures::FindingEntry::Matches(const verdict::Verdict& verdict,
       finding.crash && !finding.crash->is_comparison && !finding.crash->bare_message.empty();
   return MatchesGlob(pattern, Listed(finding.message)) ||
          MatchesGlob(pattern, Listed(AsOnSingleServer(finding.message, verdict))) ||
+         (suite::IsEnumeration(verdict.scenario) &&
+          MatchesGlob(pattern, Listed(WithoutHistory(finding.message)))) ||
          (has_bare && MatchesGlob(pattern, Listed(finding.crash->bare_message)));
 }
 
@@ -352,11 +361,18 @@ verdict::Listing KnownFailures::ListingFor(const std::string& reason) const {
           origin_ != Origin::kUser};
 }
 
+std::set<std::string> KnownFailures::CitedDefects() const {
+  std::set<std::string> cited;
+  for (const auto& [reason, defect] : defects_) cited.insert(defect);
+  cited.erase("");
+  return cited;
+}
+
 std::set<std::string> KnownFailures::DefectsLeftOutBy(const KnownFailures& users) const {
   const std::set<std::string> named = users.NamedScenarios();
   std::set<std::string> shown;
-  std::set<std::string> accepted = {""};
-  for (const auto& [reason, defect] : users.defects_) accepted.insert(defect);
+  std::set<std::string> accepted = users.CitedDefects();
+  accepted.insert("");
   const auto note = [&](const std::string& id, const std::string& reason, bool is_race) {
     if (named.contains(id)) accepted.insert(ListingFor(reason).defect);
     if (!is_race && id.find("/upgrade/") == std::string::npos)
@@ -401,6 +417,7 @@ std::set<std::string> KnownFailures::NamedScenarios() const {
     if (entry.scenarios.find_first_of("*?") == std::string::npos) named.insert(entry.scenarios);
   }
   std::erase_if(named, IsWorkload);
+  std::erase_if(named, suite::IsEnumeration);
   return named;
 }
 
@@ -452,22 +469,6 @@ std::vector<verdict::Departure> KnownFailures::UnknownScenarios(
       departures.push_back({id, id + ": listed, but there is no such scenario"});
   }
   return departures;
-}
-
-Status KnownFailures::MayUpdateFrom(const verdict::RunSummary& summary) {
-  if (!summary.trouble.empty())
-    return {Code::kInvalid, "the target was not ready for any scenario: " + summary.trouble};
-  if (summary.interrupted != 0) return {Code::kInvalid, "it was ended early"};
-  for (const verdict::Verdict& verdict : summary.verdicts) {
-    if (verdict.kind != verdict::Kind::kHarnessError && verdict.kind != verdict::Kind::kTimeout &&
-        verdict.kind != verdict::Kind::kUndecided)
-      continue;
-    // Only a person can tell a server that hangs from a slow machine, and list it.
-    if (verdict.kind == verdict::Kind::kTimeout && !verdict.primary.known.empty()) continue;
-    return {Code::kInvalid, verdict.scenario + ": " + verdict::ShownKind(verdict) + ": " +
-                                report::Printable(verdict.primary.message)};
-  }
-  return {};
 }
 
 std::vector<std::string> KnownFailures::ChangesFrom(const KnownFailures& before) const {

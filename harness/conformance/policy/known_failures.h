@@ -59,6 +59,7 @@ class KnownFailures {
   // Looks up which defect each reason cites. Until then, none cites any.
   void ResolveDefects(const suite::ScorecardRules& rules);
 
+  std::set<std::string> CitedDefects() const;
   // The defects that any whole run shows according to this list, and that the user's list neither
   // cites nor has a scenario of.
   std::set<std::string> DefectsLeftOutBy(const KnownFailures& users) const;
@@ -76,21 +77,31 @@ class KnownFailures {
   // The defect of each scenario among VERDICTS that is listed as a certain failure but has passed.
   std::map<std::string, std::string> Fixed(const std::vector<verdict::Verdict>& verdicts) const;
 
-  // Why no list may be made of SUMMARY: some verdict of it says nothing lasting of the target. OK
-  // for one that it may be made of.
-  static Status MayUpdateFrom(const verdict::RunSummary& summary);
+  // Whether the verdict says something lasting of the target, unlike a timeout, for example.
+  static bool IsAnswer(const verdict::Verdict& verdict);
+  // Why no list may be made of SUMMARY. OK for one that it may be made of.
+  static Status MayUpdateFrom(const verdict::RunSummary& summary, bool needs_all_answers = true);
 
-  // The list that VERDICTS, of all scenarios, agree with. An unchanged entry keeps its reason. A
-  // new one takes the reason that this list or the first of RELATED gives for the same defect, or
+  // The list that VERDICTS agree with. The entries of other scenarios stay as they are. An
+  // unchanged entry keeps its reason. A new one takes the reason that this list or the first of
+  // RELATED gives for the same failure, or that which REASONS have for the id of its defect, or
   // else is "unreviewed". Entries for findings stay even if they did not show, as some depend on
   // timing.
   KnownFailures Updated(const std::vector<verdict::Verdict>& verdicts,
-                        const std::vector<KnownFailures>& related = {}) const;
+                        const std::vector<KnownFailures>& related = {},
+                        const std::map<std::string, std::string>& reasons = {}) const;
+  // Drops the entries of the scenarios that are not among ALL, and of their variants.
+  void DropUnknown(const std::set<std::string>& all);
+  // Takes those entries of OTHER that may or may not show, and that `wants`. It is given the
+  // entry's pattern of scenarios, the id of its defect, and whether it is marked may-pass.
+  using Wants = std::function<bool(const std::string&, const std::string&, bool)>;
+  void TakeUncertain(const KnownFailures& other, const Wants& wants);
+  bool empty() const { return entries_.empty() && findings_.empty(); }
 
   // A line for each entry that was added to BEFORE, changed or dropped to come to this list.
   std::vector<std::string> ChangesFrom(const KnownFailures& before) const;
 
-  // The entries for findings that none of VERDICTS shows.
+  // The entries for findings of these scenarios that none of VERDICTS shows.
   std::vector<std::string> Unseen(const std::vector<verdict::Verdict>& verdicts) const;
 
   // The file: entries by reason, both in order.

@@ -6,22 +6,23 @@
 #include <utility>
 #include <vector>
 
+#include "harness/base/printable.h"
 #include "harness/conformance/policy/known_failures.h"
 #include "harness/conformance/suite/choose.h"
+#include "harness/conformance/suite/glob.h"
+#include "harness/conformance/suite/variants.h"
 #include "harness/scenario/verdict/message_pattern.h"
 #include "harness/scenario/verdict/requirement_traits.h"
 
 namespace atrest::policy {
 
-using suite::IsWorkload;
 using verdict::Verdict;
 
 namespace {
 
-// A list may hold both scenarios and crash workloads, and a run may have only one of the two kinds.
-bool HasKindOf(const std::string& id, const std::vector<Verdict>& verdicts) {
+bool HasRun(const std::string& scenarios, const std::vector<Verdict>& verdicts) {
   return std::ranges::any_of(verdicts, [&](const Verdict& verdict) {
-    return IsWorkload(verdict.scenario) == IsWorkload(id);
+    return suite::MatchesGlob(scenarios, verdict.scenario);
   });
 }
 
@@ -29,17 +30,18 @@ bool HasKindOf(const std::string& id, const std::vector<Verdict>& verdicts) {
 
 class KnownFailures::Updater {
  public:
-  Updater(const KnownFailures& before, const std::vector<KnownFailures>& related)
-      : before_(before), sources_{&before} {
+  Updater(const KnownFailures& before, const std::vector<KnownFailures>& related,
+          const std::map<std::string, std::string>& reasons)
+      : before_(before), sources_{&before}, reasons_(reasons) {
     for (const KnownFailures& list : related) sources_.push_back(&list);
     list_.head_ = before.head_;
+    list_.suite_version_ = before.suite_version_;
   }
 
   KnownFailures From(const std::vector<Verdict>& verdicts) {
     KeepFindings(verdicts);
-    for (const auto& entry : before_.entries_) {
-      if (!HasKindOf(entry.first, verdicts)) list_.entries_.insert(entry);
-    }
+    list_.entries_ = before_.entries_;
+    for (const Verdict& verdict : verdicts) list_.entries_.erase(verdict.scenario);
     for (const Verdict& verdict : verdicts) {
       AddFailure(verdict);
       for (const verdict::Finding& finding : verdict.findings) NoteFinding(verdict, finding);
@@ -54,7 +56,7 @@ class KnownFailures::Updater {
 
   using Defect = std::pair<std::string, std::string>;  // the requirement and the message pattern
   struct Scenarios {
-    std::set<std::string> ids;
+    std::map<std::string, std::string> ids;  // with the reason that the register gives
     std::set<std::string> incidental;  // those of them that an entry for any scenario may cover
     bool depends_on_timing = false;
   };
@@ -63,19 +65,19 @@ class KnownFailures::Updater {
     return std::ranges::find(verdict.requirements, requirement) != verdict.requirements.end();
   }
 
-  // In the corpus, the signatures of the defects accept findings.
+  // In the corpus, in variants and in short histories, signatures accept findings.
   static bool NeedsNoEntry(const Verdict& verdict, const verdict::Finding& finding) {
-    return suite::IsCorpus(verdict.scenario) && !finding.known.empty();
+    if (finding.known.empty()) return false;
+    const std::string& id = verdict.scenario;
+    const bool is_derived = suite::IsEnumeration(id) || suite::OriginalOf(id) != id;
+    return suite::IsCorpus(id) ||
+           (is_derived && finding.accepted_by == verdict::Rule::kKnownDefect);
   }
 
-  // Keeps every entry for a finding, unless its scenario no longer exists.
   void KeepFindings(const std::vector<Verdict>& verdicts) {
     for (auto [line, entry] : before_.findings_) {
-      const bool is_pattern = entry.scenarios.find_first_of("*?") != std::string::npos;
-      if (!is_pattern && HasKindOf(entry.scenarios, verdicts) &&
-          std::ranges::find(verdicts, entry.scenarios, &Verdict::scenario) == verdicts.end())
-        continue;
-      if (entry.reason == kUnreviewed) entry.reason = ReasonFor({entry.requirement, entry.pattern});
+      if (entry.reason == kUnreviewed && HasRun(entry.scenarios, verdicts))
+        entry.reason = ReasonFor({entry.requirement, entry.pattern});
       list_.findings_[line] = entry;
     }
   }
@@ -86,16 +88,22 @@ class KnownFailures::Updater {
     if (!verdict::IsFailure(verdict) || before_.entries_.contains(verdict.scenario)) return false;
     for (const KnownFailures* source : sources_) {
       if (const FindingEntry* race = source->FindRace(verdict)) {
+        // The original of a variant may have a certain failure in this list.
+        if (list_.entries_.contains(race->scenarios)) continue;
         list_.findings_[race->Line()] = *race;
         return true;
       }
     }
-    const bool may_pass = std::ranges::any_of(before_.findings_, [&](const auto& item) {
+    const bool may_pass = std::ranges::any_of(list_.findings_, [&](const auto& item) {
       return item.second.requirement == kMayPass && item.second.scenarios == verdict.scenario;
     });
-    if (!may_pass) return false;
-    const FindingEntry entry{verdict.scenario, kMayPass, Listed(verdict.primary.message),
-                             kUnreviewed};
+    const verdict::Recurrence& counts = verdict.primary.recurrence;
+    const bool is_unsteady = counts.seen < counts.attempts;
+    if (!may_pass && !is_unsteady) return false;
+    const std::string message = Listed(verdict.primary.message);
+    const FindingEntry entry{verdict.scenario, kMayPass,
+                             is_unsteady ? verdict::MessagePattern(message) : message,
+                             RecordedReason(verdict.primary)};
     if (before_.FindFinding(verdict, verdict.primary) == nullptr)
       list_.findings_[entry.Line()] = entry;
     return true;
@@ -129,7 +137,9 @@ class KnownFailures::Updater {
         verdict.kind == verdict::Kind::kFail && (is_newer || is_incidental || has_pattern);
     if (is_finding && !is_listed) return NoteFinding(verdict, own);
     const std::string message = Listed(own.message);
-    list_.entries_[verdict.scenario] = {message, ReasonFor(verdict.scenario, message)};
+    const std::string reason = ReasonFor(verdict.scenario, message);
+    list_.entries_[verdict.scenario] = {
+        message, reason != kUnreviewed || is_listed ? reason : RecordedReason(own)};
   }
 
   void NoteFinding(const Verdict& verdict, const verdict::Finding& finding) {
@@ -143,7 +153,7 @@ class KnownFailures::Updater {
     }
     Scenarios& scenarios =
         unlisted_[{finding.requirement, verdict::MessagePattern(Listed(finding.message))}];
-    scenarios.ids.insert(verdict.scenario);
+    scenarios.ids.emplace(verdict.scenario, RecordedReason(finding));
     // The messages about lost data and about a secret in the log do not name the cause, so an entry
     // for any scenario would hide every other such defect.
     const bool names_cause = finding.oracle == verdict::Oracle::kDisk &&
@@ -160,11 +170,18 @@ class KnownFailures::Updater {
     const bool is_widespread =
         scenarios.depends_on_timing || scenarios.incidental.size() >= kWidespread;
     const std::string reason = ReasonFor(defect);
-    for (const std::string& id : scenarios.ids) {
+    for (const auto& [id, recorded] : scenarios.ids) {
       const bool is_covered = is_widespread && scenarios.incidental.contains(id);
-      const FindingEntry entry{is_covered ? kAnyScenario : id, defect.first, defect.second, reason};
+      const FindingEntry entry{is_covered ? kAnyScenario : id, defect.first, defect.second,
+                               reason != kUnreviewed ? reason : recorded};
       list_.findings_[entry.Line()] = entry;
     }
+  }
+
+  // Harm beyond a defect is not on record.
+  std::string RecordedReason(const verdict::Finding& finding) const {
+    const auto found = reasons_.find(finding.defect);
+    return found == reasons_.end() || !finding.beyond_defect.empty() ? kUnreviewed : found->second;
   }
 
   // In the list itself only the same message counts: its author reviewed that one and no other.
@@ -194,13 +211,49 @@ class KnownFailures::Updater {
 
   const KnownFailures& before_;
   std::vector<const KnownFailures*> sources_;  // of reasons, the best first
+  const std::map<std::string, std::string>& reasons_;
   KnownFailures list_;
   std::map<Defect, Scenarios> unlisted_;
 };
 
 KnownFailures KnownFailures::Updated(const std::vector<Verdict>& verdicts,
-                                     const std::vector<KnownFailures>& related) const {
-  return Updater(*this, related).From(verdicts);
+                                     const std::vector<KnownFailures>& related,
+                                     const std::map<std::string, std::string>& reasons) const {
+  return Updater(*this, related, reasons).From(verdicts);
+}
+
+// Only a person can tell a server that hangs from a slow machine, and list it.
+bool KnownFailures::IsAnswer(const Verdict& verdict) {
+  if (verdict.kind == verdict::Kind::kTimeout) return !verdict.primary.known.empty();
+  return verdict.kind != verdict::Kind::kHarnessError && verdict.kind != verdict::Kind::kUndecided;
+}
+
+Status KnownFailures::MayUpdateFrom(const verdict::RunSummary& summary, bool needs_all_answers) {
+  if (!summary.trouble.empty())
+    return {Code::kInvalid, "the target was not ready for any scenario: " + summary.trouble};
+  if (summary.interrupted != 0) return {Code::kInvalid, "it was ended early"};
+  const auto open = std::ranges::find_if_not(summary.verdicts, IsAnswer);
+  if (!needs_all_answers || open == summary.verdicts.end()) return {};
+  return {Code::kInvalid, open->scenario + ": " + verdict::ShownKind(*open) + ": " +
+                              report::Printable(open->primary.message)};
+}
+
+void KnownFailures::DropUnknown(const std::set<std::string>& all) {
+  const auto is_unknown = [&](const std::string& id) {
+    return id.find_first_of("*?") == std::string::npos && !suite::IsWorkload(id) &&
+           !suite::IsEnumeration(id) && !all.contains(suite::OriginalOf(id));
+  };
+  std::erase_if(entries_, [&](const auto& item) { return is_unknown(item.first); });
+  std::erase_if(findings_, [&](const auto& item) { return is_unknown(item.second.scenarios); });
+}
+
+void KnownFailures::TakeUncertain(const KnownFailures& other, const Wants& wants) {
+  for (const auto& [line, entry] : other.findings_) {
+    const bool may_pass = entry.requirement == kMayPass;
+    if (!(may_pass && entries_.contains(entry.scenarios)) &&
+        wants(entry.scenarios, other.ListingFor(entry.reason).defect, may_pass))
+      findings_.emplace(line, entry);
+  }
 }
 
 std::vector<std::string> KnownFailures::Unseen(const std::vector<Verdict>& verdicts) const {
@@ -213,7 +266,7 @@ std::vector<std::string> KnownFailures::Unseen(const std::vector<Verdict>& verdi
       if (item.second.IsRaceOf(verdict)) return verdict::IsFailure(verdict);
       return matches(verdict.primary) || std::ranges::any_of(verdict.findings, matches);
     };
-    if (HasKindOf(item.first, verdicts) && std::ranges::none_of(verdicts, shows_it))
+    if (HasRun(item.second.scenarios, verdicts) && std::ranges::none_of(verdicts, shows_it))
       lines.push_back(item.first);
   }
   return lines;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cctype>
+#include <climits>
 #include <iterator>
 #include <utility>
 #include <vector>
@@ -27,7 +28,31 @@ struct ReleaseLists {
   std::string release;             // Of the server that is tested; empty if it reports none.
   std::string own;                 // The name of that release's list, which may not exist.
   std::vector<std::string> files;  // Those that exist, the nearest release first.
+  std::vector<nats::Release> numbers = {};  // Of the same.
 };
+
+// From the newest measured series before that of `own` to the end of its own. A build that is older
+// than all measured ones gets the oldest series.
+suite::ReleaseRange InheritedSeries(const nats::Release& own,
+                                    const std::vector<nats::Release>& measured) {
+  const auto start = [](const nats::Release& one) {
+    return nats::Release(one.major, one.minor, 0);
+  };
+  const nats::Release last = start(std::max(own, std::ranges::min(measured)));
+  std::optional<nats::Release> preceding;
+  for (const nats::Release& other : measured) {
+    if (other < last) preceding = std::max(preceding.value_or(start(other)), start(other));
+  }
+  return {preceding.value_or(last), nats::Release(last.major, last.minor, INT_MAX)};
+}
+
+std::string SeriesInWords(const suite::ReleaseRange& range) {
+  const auto name = [](const nats::Release& one) {
+    return std::to_string(one.major) + "." + std::to_string(one.minor);
+  };
+  const std::string last = name(range.last.value_or(range.first));
+  return name(range.first) == last ? last : name(range.first) + " or " + last;
+}
 
 class ListChooser {
  public:
@@ -36,21 +61,42 @@ class ListChooser {
       : request_(request), rules_(rules), suite_(suite), files_(files) {}
 
   Result<Lists> Choose() {
-    if (request_.file == "none") return Lists();
-    ATREST_TRY(ChooseListInUse());
-    if (request_.of == ListsOf::kBoth && !is_adapter()) {
+    if (request_.file != "none") ATREST_TRY(ChooseListInUse());
+    if (is_adapter()) return std::move(lists_);
+    ATREST_TRY(ChooseRecord());
+    if (!lists_.known) return std::move(lists_);
+    if (request_.is_update) {
+      ATREST_TRY(ChooseSourcesOfUpdate());
+    } else if (request_.of == ListsOf::kBoth && !lists_.known->HasWorkloads()) {
       ATREST_ASSIGN(auto supplied, Supplied(ListsOf::kCrashes));
-      if (request_.is_update) {
-        std::ranges::move(supplied, std::back_inserter(lists_.related));
-      } else if (lists_.known && !lists_.known->HasWorkloads() && !supplied.empty()) {
-        lists_.of_workloads = std::move(supplied.front());
-      }
+      if (!supplied.empty()) lists_.of_workloads = std::move(supplied.front());
     }
     return std::move(lists_);
   }
 
   bool is_adapter() const { return request_.target.starts_with("stdio:"); }
 
+  // It has inherited nothing yet.
+  Result<DefectRecord> Record() {
+    ATREST_ASSIGN(auto lists, Supplied(ListsOf::kScenarios));
+    ATREST_ASSIGN(auto of_crashes, Supplied(ListsOf::kCrashes));
+    std::ranges::move(of_crashes, std::back_inserter(lists));
+    DefectRecord record(rules_, std::move(lists), Release());
+    // NATS Streaming has one list for all its builds, whatever number a fork gives itself.
+    if (info().version.starts_with("nats-streaming-server version "))
+      record.Inherit({{0, 0, 0}, nats::Release(0, INT_MAX, INT_MAX)});
+    return record;
+  }
+
+  // The releases whose defects the server may have. There are none if it was measured.
+  std::optional<suite::ReleaseRange> Inherited() {
+    const ReleaseLists releases = ByRelease(FileOf(ShippedTarget(), ListsOf::kScenarios));
+    const auto own = suite::ReleaseIn(releases.release);
+    if (!own || releases.files.empty() || releases.files.front() == releases.own) return {};
+    return InheritedSeries(own->numbers, releases.numbers);
+  }
+
+ private:
   // The version of a reference in this process ends with the release of which it is a model.
   // That of the program ends with the release of its NATS server.
   std::string Release() {
@@ -60,13 +106,17 @@ class ListChooser {
   }
 
   // The supplied lists of one kind for the target's server, the nearest release first.
-  Result<std::vector<KnownFailures>> Supplied(ListsOf of) {
+  Result<std::vector<KnownFailures>> Supplied(ListsOf of, const suite::ReleaseRange& within = {}) {
     const std::string plain = FileOf(ShippedTarget(), of);
     const auto version = [&] {
       return suite::ReleaseIn(info().version) ? info().version : std::string("0.0.0");
     };
-    std::vector<std::string> names = ByRelease(plain, version).files;
-    if (names.empty() && IsSupplied(plain)) names = {plain};
+    const ReleaseLists releases = ByRelease(plain, version);
+    std::vector<std::string> names;
+    for (size_t i = 0; i < releases.files.size(); ++i) {
+      if (within.Contains(releases.numbers[i])) names.push_back(releases.files[i]);
+    }
+    if (releases.files.empty() && IsSupplied(plain)) names = {plain};
     std::vector<KnownFailures> lists;
     for (const std::string& name : names) {
       ATREST_ASSIGN(auto list, Read(InRoot(name), name, Origin::kOtherRelease));
@@ -75,7 +125,6 @@ class ListChooser {
     return lists;
   }
 
- private:
   const driver::TargetInfo& info() {
     if (!info_) info_ = request_.describe();
     return *info_;
@@ -123,7 +172,10 @@ class ListChooser {
     if (!own) return {"", name_of(""), {}};
     suite::SortByDistance(*own, releases);
     ReleaseLists lists{own->name, name_of(own->name), {}};
-    for (const suite::Release& release : releases) lists.files.push_back(name_of(release.name));
+    for (const suite::Release& release : releases) {
+      lists.files.push_back(name_of(release.name));
+      lists.numbers.push_back(release.numbers);
+    }
     return lists;
   }
   ReleaseLists ByRelease(const std::string& file) {
@@ -191,7 +243,8 @@ class ListChooser {
     } else if (!releases.own.empty()) {
       ATREST_TRY(BorrowNearest(releases));
     }
-    for (const std::string& other : is_update ? releases.files : std::vector<std::string>()) {
+    const bool needs_others = is_update && !is_users;
+    for (const std::string& other : needs_others ? releases.files : std::vector<std::string>()) {
       if (other == lists_.name) continue;
       ATREST_ASSIGN(auto list, Read(InRoot(other), other, Origin::kOtherRelease));
       lists_.related.push_back(std::move(list));
@@ -202,6 +255,43 @@ class ListChooser {
     // A list also covers the variants that run only on request.
     for (const std::string& id : ids) lists_.scenario_ids->insert(suite::OldVariantOf(id));
     return is_users && !is_update ? Supplement(*lists_.known) : Status();
+  }
+
+  // Under the user's list, the build inherits only the defects that this list cites.
+  Status ChooseRecord() {
+    ATREST_ASSIGN(lists_.record, Record());
+    const auto series = Inherited();
+    if (!series) return {};
+    UnmeasuredBuild& build = lists_.unmeasured.emplace();
+    build.series = SeriesInWords(*series);
+    build.record = lists_.record;
+    build.record.Inherit(*series);
+    for (const ListsOf kind : Kinds()) {
+      ATREST_ASSIGN(auto supplied, Supplied(kind, *series));
+      std::ranges::move(supplied, std::back_inserter(build.lists));
+    }
+    if (lists_.known && lists_.known->origin() == Origin::kUser && !request_.is_update) {
+      const std::set<std::string> cited = lists_.known->CitedDefects();
+      lists_.record.Inherit(*series, &cited);
+    } else {
+      lists_.record = build.record;
+    }
+    return {};
+  }
+
+  std::vector<ListsOf> Kinds() const {
+    if (request_.of == ListsOf::kBoth) return {ListsOf::kScenarios, ListsOf::kCrashes};
+    return {request_.of};
+  }
+
+  Status ChooseSourcesOfUpdate() {
+    if (request_.file.empty()) return {};
+    for (const ListsOf kind : Kinds()) {
+      ATREST_ASSIGN(auto supplied, Supplied(kind));
+      if (!supplied.empty()) lists_.nearest.push_back(supplied.front());
+      std::ranges::move(supplied, std::back_inserter(lists_.related));
+    }
+    return {};
   }
 
   Origin OriginOfListInUse() {
@@ -221,9 +311,8 @@ class ListChooser {
                       ", so the results were compared with that of the nearest release, " +
                       lists_.name + ".";
     }
-    lists_.notice +=
-        " To record a list for this server, run all scenarios with `--known-failures FILE " +
-        std::string(request_.of == ListsOf::kCrashes ? "--add-known" : "--update") + "`.";
+    if (request_.of == ListsOf::kCrashes)
+      lists_.notice += " To record a list, add `--known-failures FILE --add-known`.";
     return {};
   }
 
@@ -269,14 +358,13 @@ Result<Lists> ChooseLists(const ListRequest& request, const suite::ScorecardRule
   return ListChooser(request, rules, suite, files).Choose();
 }
 
-Result<DefectRecord> RecordOf(const ListRequest& request, suite::ScorecardRules rules,
+Result<DefectRecord> RecordOf(const ListRequest& request, const suite::ScorecardRules& rules,
                               const suite::Suite& suite, env::FileSystem& files) {
   ListChooser chooser(request, rules, suite, files);
   if (chooser.is_adapter()) return DefectRecord();
-  ATREST_ASSIGN(auto lists, chooser.Supplied(ListsOf::kScenarios));
-  ATREST_ASSIGN(auto of_crashes, chooser.Supplied(ListsOf::kCrashes));
-  std::ranges::move(of_crashes, std::back_inserter(lists));
-  return DefectRecord(std::move(rules), std::move(lists), chooser.Release());
+  ATREST_ASSIGN(DefectRecord record, chooser.Record());
+  if (const auto series = chooser.Inherited()) record.Inherit(*series);
+  return record;
 }
 
 std::string ListNameOf(const std::string& target, const std::string& store) {

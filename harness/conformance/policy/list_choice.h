@@ -31,13 +31,14 @@ struct ListRequest {
   ListsOf of = ListsOf::kScenarios;
 };
 
-// The caller adds the disputes and the record. A user's list that was written for an earlier suite
-// is supplemented (list_supplement.h).
+// The caller adds the disputes. A user's list that was written for an earlier suite is supplemented
+// (list_supplement.h).
 Result<Lists> ChooseLists(const ListRequest& request, const suite::ScorecardRules& rules,
                           const suite::Suite& suite, env::FileSystem& files);
 
-// All that the supplied lists say about the target's kind of server. An adapter has none.
-Result<DefectRecord> RecordOf(const ListRequest& request, suite::ScorecardRules rules,
+// All that the supplied lists say about the target's kind of server. An adapter has none. An
+// unmeasured build inherits the defects of its own and of the preceding series.
+Result<DefectRecord> RecordOf(const ListRequest& request, const suite::ScorecardRules& rules,
                               const suite::Suite& suite, env::FileSystem& files);
 
 // The name of the list of a target with an SQL store, such as "reference-mysql".

@@ -28,10 +28,30 @@ bool IsComparedInCi(const verdict::Verdict& verdict, bool is_users_list, const M
   return primary.is_violation() && !IsDifference(primary, mode);
 }
 
+// A baseline has tried every failure that the register accepts, so nothing remains in doubt.
+std::string NoticeOfList(const Lists& lists, const verdict::RunSummary& summary) {
+  if (!IsLeftToRegister(lists)) return lists.notice;
+  const std::string text = lists.notice + " Any recorded defect of series " +
+                           lists.unmeasured->series + " is accepted within its bounds";
+  if (summary.configuration.contains("baseline")) return text + ", if the baseline has it too.";
+  return text +
+         ", so this run cannot tell whether such a defect has returned after a fix. A run can tell "
+         "that with `--baseline` and your last good build, or with a list of your own.";
+}
+
 }  // namespace
 
+bool IsLeftToRegister(const Lists& lists) {
+  return lists.unmeasured && lists.known && lists.known->origin() != KnownFailures::Origin::kUser;
+}
+
+bool IsLeftToRegister(const Failure& failure, const Lists& lists) {
+  return IsLeftToRegister(lists) ||
+         (lists.unmeasured && lists.supplement && lists.supplement->IsNewer(failure));
+}
+
 void CompareWithLists(const Lists& lists, verdict::RunSummary& summary) {
-  if (!lists.notice.empty()) summary.notices.push_back(lists.notice);
+  if (!lists.notice.empty()) summary.notices.push_back(NoticeOfList(lists, summary));
   if (!lists.known) return;
   const KnownFailures& known = *lists.known;
   const auto is_newer = [&](const verdict::Verdict& verdict) {
@@ -73,7 +93,7 @@ void NoteNewerChecks(const Lists& lists, verdict::RunSummary& summary) {
   summary.notices.push_back("A check that is new since suite version " + supplement.version() +
                             ", for which " + summary.known_failures +
                             " was written, has failed in " + *scenarios.begin() + others +
-                            ". To accept that, run all scenarios with `--update`. To keep the "
+                            ". To accept that, add `--update`. To keep the "
                             "earlier checks, add `--suite-version " +
                             supplement.version() + "`.");
 }

@@ -16,6 +16,14 @@
 
 namespace atrest::policy {
 
+// A build of a server that has supplied lists only for other releases. Nobody knows which defects
+// of its own and of the preceding series it has, so any of them is accepted.
+struct UnmeasuredBuild {
+  std::string series;                // In words, such as "2.11 or 2.12".
+  DefectRecord record;               // It has inherited all those defects.
+  std::vector<KnownFailures> lists;  // Of these series, the nearest release first.
+};
+
 struct Lists {
   Disputes disputes = {};
   DefectRecord record = {};
@@ -30,8 +38,17 @@ struct Lists {
   // The user's list leaves these defects out, so no signature or supplied list accepts them.
   std::set<std::string> rejected = {};
   std::optional<KnownFailures> of_workloads = {};  // A supplied list, beside the one in use.
-  std::vector<KnownFailures> related = {};         // Where --update looks for reasons.
+  std::optional<UnmeasuredBuild> unmeasured = {};
+  // Only for --update: where it looks for reasons, and the supplied lists of the nearest release.
+  std::vector<KnownFailures> related = {};
+  std::vector<KnownFailures> nearest = {};
 };
+
+// Whether any recorded defect of `lists.unmeasured` accepts the failure. The user's list outranks
+// the register, except for what is newer than that list.
+bool IsLeftToRegister(const Failure& failure, const Lists& lists);
+// Whether that holds for all failures, because the user has no list.
+bool IsLeftToRegister(const Lists& lists);
 
 // Gives a run of decided verdicts the name of its list, its departures from it, and notices.
 // Under --ci, a supplied list adds nothing to what fails a row.

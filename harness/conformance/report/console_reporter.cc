@@ -199,8 +199,13 @@ void PrintRemarks(const RunSummary& summary, const ConsoleStyle& style, std::ost
                      "The target is the reference server, so this run shows only that it agrees "
                      "with the model and with the measurements of NATS Streaming 0.25.6.",
                      0, width);
-  for (const std::string& notice : NoticesOf(summary))
-    out << Paragraph("\n", Printable(notice), 0, width);
+  for (const std::string& notice : NoticesOf(summary)) {
+    // Somebody copies the command with which a notice may end, so that is never wrapped.
+    const size_t colon = notice.find(": atrest ");
+    const size_t end = colon == std::string::npos ? notice.size() : colon + 1;
+    out << Paragraph("\n", Printable(notice.substr(0, end)), 0, width);
+    if (end < notice.size()) out << "   " << Printable(notice.substr(end)) << '\n';
+  }
 }
 
 void PrintNumbers(const RunSummary& summary, const ConsoleStyle& style, bool has_rows,

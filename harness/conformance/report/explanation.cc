@@ -124,12 +124,14 @@ std::string CircumstancesOfRun(const RunSummary& summary) {
       {"judged again from", "as saved in "}, {"suite version", "with suite version "},
       {"store", "with the backend "},        {"model", "under the crash model "},
       {"shuffle", "in the random order "},   {"seed", "with the seed "},
-      {"baseline", "against the baseline "}};
+      {"baseline", "against the baseline "}, {"shard", "as shard "}};
   std::map<std::string, std::string> settings = summary.configuration;
   if (settings["seed"] == "1") settings["seed"].clear();
   std::vector<std::string> parts;
   if (summary.has_own_format) parts.emplace_back("which has its own file format");
-  if (summary.strict) parts.emplace_back(summary.is_ci ? "as a CI job" : "with --strict");
+  const char* const job = settings.contains("gate") ? "as a gate" : "as a CI job";
+  if (summary.strict) parts.emplace_back(summary.is_ci ? job : "with --strict");
+  if (settings.contains("shards")) parts.push_back("in " + settings["shards"] + " shards");
   if (settings.contains("quick")) parts.emplace_back("with a sample of the scenarios");
   for (const auto& [name, words] : kWithValue) {
     if (!settings[name].empty()) parts.push_back(words + settings[name]);

@@ -46,26 +46,30 @@ Status MayKeepIn(env::FileSystem& files, const std::string& directory) {
   return {Code::kInvalid, directory + ": is not empty, and holds no kept run (no run.json)"};
 }
 
+Json ToJson(const KeptHead& head) {
+  return {{"format", kFormat},
+          {"harness", suite::kVersion},
+          {"target", head.target},
+          {"server", head.server},
+          {"seed", head.seed},
+          {"name", head.info.name},
+          {"version", BytesToJson(head.info.version)},
+          {"capabilities", head.info.capabilities},
+          {"ciphers", head.info.ciphers},
+          {"is_reference", head.info.is_reference},
+          {"platform", head.info.platform},
+          {"lacks", head.info.lacks},
+          {"requirements", head.requirements},
+          {"suite_version", head.suite_version},
+          {"left_out", head.left_out},
+          {"is_users_file", head.is_users_file},
+          {"is_shard", head.is_shard},
+          {"scenarios", head.scenarios}};
+}
+
 Status WriteHead(env::FileSystem& files, const std::string& directory, const KeptHead& head) {
   ATREST_TRY(files.MakeDirectories(directory));
-  return WriteJson(files, directory + "/run.json",
-                   {{"format", kFormat},
-                    {"harness", suite::kVersion},
-                    {"target", head.target},
-                    {"server", head.server},
-                    {"seed", head.seed},
-                    {"name", head.info.name},
-                    {"version", BytesToJson(head.info.version)},
-                    {"capabilities", head.info.capabilities},
-                    {"ciphers", head.info.ciphers},
-                    {"is_reference", head.info.is_reference},
-                    {"platform", head.info.platform},
-                    {"lacks", head.info.lacks},
-                    {"requirements", head.requirements},
-                    {"suite_version", head.suite_version},
-                    {"left_out", head.left_out},
-                    {"is_users_file", head.is_users_file},
-                    {"scenarios", head.scenarios}});
+  return WriteJson(files, directory + "/run.json", ToJson(head));
 }
 
 Result<Json> ReadKept(env::FileSystem& files, const std::string& path) {
@@ -77,6 +81,30 @@ Result<Json> ReadKept(env::FileSystem& files, const std::string& path) {
   return document;
 }
 
+KeptHead HeadFrom(const Json& json) {
+  KeptHead head;
+  head.target = json.at("target");
+  head.server = json.at("server");
+  head.seed = json.at("seed");
+  head.info.name = json.at("name");
+  head.info.version = json.at("version").is_string() ? json.at("version") : Json("?");
+  head.info.capabilities = json.at("capabilities").get<std::vector<std::string>>();
+  head.info.ciphers = json.value("ciphers", std::vector<std::string>());
+  head.info.is_reference = json.at("is_reference");
+  // Runs that are kept without it were made and judged on one machine.
+  head.info.platform = json.value("platform", head.info.platform);
+  head.info.lacks = json.at("lacks").get<std::map<std::string, std::string>>();
+  head.requirements = json.at("requirements").get<std::set<std::string>>();
+  // Earlier releases saved only the requirements, and their suite versions have the same checks.
+  head.suite_version = json.value("suite_version", head.requirements.empty() ? "" : "0.2");
+  head.release = json.value("harness", "");
+  head.left_out = json.value("left_out", std::set<std::string>());
+  head.is_users_file = json.value("is_users_file", false);
+  head.is_shard = json.value("is_shard", false);
+  head.scenarios = json.at("scenarios").get<std::vector<std::string>>();
+  return head;
+}
+
 Result<KeptHead> ReadHead(env::FileSystem& files, const std::string& directory) {
   const std::string path = directory + "/run.json";
   ATREST_ASSIGN(const auto document, ReadKept(files, path));
@@ -84,26 +112,7 @@ Result<KeptHead> ReadHead(env::FileSystem& files, const std::string& directory) 
   try {
     if (json.at("format") != kFormat)
       return Status(Code::kInvalid, path + ": a run kept by another version of atrest");
-    KeptHead head;
-    head.target = json.at("target");
-    head.server = json.at("server");
-    head.seed = json.at("seed");
-    head.info.name = json.at("name");
-    head.info.version = json.at("version").is_string() ? json.at("version") : Json("?");
-    head.info.capabilities = json.at("capabilities").get<std::vector<std::string>>();
-    head.info.ciphers = json.value("ciphers", std::vector<std::string>());
-    head.info.is_reference = json.at("is_reference");
-    // Runs that are kept without it were made and judged on one machine.
-    head.info.platform = json.value("platform", head.info.platform);
-    head.info.lacks = json.at("lacks").get<std::map<std::string, std::string>>();
-    head.requirements = json.at("requirements").get<std::set<std::string>>();
-    // Earlier releases saved only the requirements, and their suite versions have the same checks.
-    head.suite_version = json.value("suite_version", head.requirements.empty() ? "" : "0.2");
-    head.release = json.value("harness", "");
-    head.left_out = json.value("left_out", std::set<std::string>());
-    head.is_users_file = json.value("is_users_file", false);
-    head.scenarios = json.at("scenarios").get<std::vector<std::string>>();
-    return head;
+    return HeadFrom(json);
   } catch (const Json::exception& error) {
     return Status(Code::kInvalid, path + ": " + error.what());
   }

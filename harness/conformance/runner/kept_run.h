@@ -35,12 +35,17 @@ struct KeptHead {
   std::string suite_version = {};  // that was asked for; "" for none
   std::set<std::string> left_out = {};  // As in verdict::RunSummary.
   bool is_users_file = false;           // As in judge::Options.
-  std::string release = {};             // Of the atrest that has saved it. Only ReadHead sets it.
+  bool is_shard = false;                // It is only a part of a run.
+  std::string release = {};             // Of the atrest that has saved it. Only reading sets it.
 };
 // DIRECTORY may hold an earlier kept run, and nothing else. kInvalid "DIRECTORY: why".
 Status MayKeepIn(env::FileSystem& files, const std::string& directory);
 Status WriteHead(env::FileSystem& files, const std::string& directory, const KeptHead& head);
 Result<KeptHead> ReadHead(env::FileSystem& files, const std::string& directory);
+nlohmann::json ToJson(const KeptHead& head);
+KeptHead HeadFrom(const nlohmann::json& json);  // Throws nlohmann::json::exception.
+// The file in which `atrest run` saves its results (run_results.h). Other commands save none.
+inline std::string ResultsIn(const std::string& directory) { return directory + "/results.json"; }
 
 // A JSON file of a kept run.
 Result<nlohmann::json> ReadKept(env::FileSystem& files, const std::string& path);

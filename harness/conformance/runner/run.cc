@@ -70,6 +70,7 @@ KeptHead HeadOf(const RunOptions& options, const driver::TargetInfo& info,
   head.suite_version = options.suite_version;
   head.left_out = options.left_out;
   head.is_users_file = options.is_users_file;
+  head.is_shard = options.configuration.contains("shard");
   for (const Scenario& scenario : scenarios) {
     if (!IsExamined(scenario, options)) head.scenarios.push_back(scenario.id);
   }
@@ -100,9 +101,10 @@ Status RunInJobs(const std::vector<Scenario>& scenarios, const RunContext& conte
   jobs.is_urgent = Interruption::IsUrgent;
   jobs.work = [&](size_t piece) {
     nlohmann::json packed;
-    for (const Verdict& verdict : RunGroup(scenarios, groups[piece], context))
-      packed.push_back(
-          Packed(verdict, context.options.baseline && !policy::NewFailuresOf(verdict).empty()));
+    for (const Verdict& verdict : RunGroup(scenarios, groups[piece], context)) {
+      const bool is_compared = context.options.baseline && !policy::NewFailuresOf(verdict).empty();
+      packed.push_back(Packed(verdict, is_compared || context.options.keeps_surveys));
+    }
     return PackedJson(packed);
   };
   jobs.done = [&](size_t piece, const std::optional<std::string>& answer, const std::string& how) {
@@ -260,6 +262,7 @@ Result<verdict::RunSummary> Run(const Suite& suite, const std::vector<Scenario>&
   for (const Scenario& scenario : scenarios) AddClaims(scenario, suite, summary);
   if (!options.keep.empty()) {
     ATREST_TRY(MayKeepIn(files, options.keep));
+    ATREST_TRY(files.RemoveAll(ResultsIn(options.keep)));
     ATREST_TRY(WriteHead(files, options.keep, HeadOf(options, info, scenarios)));
   }
   const auto applicable = std::ranges::count_if(scenarios, [&](const Scenario& each) {

@@ -50,6 +50,7 @@ struct RunOptions {
   Profile* profile = nullptr;  // where times are added up, shared with the jobs; null for none
   bool strict = false;
   std::string keep;  // directory that keeps the run, to be judged again; "": nothing is kept
+  bool keeps_surveys = false;  // The verdicts come with all that is needed to decide them again.
   // If it is set, each failure in a saved run gets a report for the server's maintainers.
   std::shared_ptr<const reproduction::Launcher> launcher;
   // Fresh references, for what is judged by comparison; none: such scenarios are undecided.

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "harness/base/packed_json.h"
+#include "harness/conformance/policy/decision.h"
 #include "harness/conformance/policy/failure.h"
 #include "harness/scenario/verdict/circumstances.h"
 #include "harness/scenario/verdict/crash.h"
@@ -73,7 +74,7 @@ verdict::ShownRecord RecordFrom(const Json& document) {
   return record;
 }
 
-// Such members are never saved.
+// Such members may be absent.
 template <typename T>
 Json WithMember(Json document, const char* name, const std::shared_ptr<const T>& value) {
   if (value) document[name] = *value;
@@ -137,8 +138,8 @@ Json CommonMembersOf(const verdict::Finding& finding) {
   if (finding.harm) json["harm"] = verdict::NameIn(kHarmNames, *finding.harm);
   for (const verdict::Impact& impact : finding.impacts) json["impacts"].push_back(ToJson(impact));
   json["step"] = finding.step;
-  // A saved verdict has not been decided yet, so only a pipe carries these.
-  if (!finding.known.empty()) json["accepted_by"] = finding.accepted_by;
+  // The verdict of a saved scenario has not been decided, so only pipes and results carry these.
+  if (!finding.known.empty()) json["accepted_by"] = policy::NameOfRule(finding.accepted_by);
   if (finding.recurrence.attempts > 0) json["recurrence"] = finding.recurrence;
   if (!finding.beyond_baseline.empty()) json["beyond_baseline"] = finding.beyond_baseline;
   if (!finding.listing.reason.empty()) json["listing"] = finding.listing;
@@ -156,7 +157,9 @@ bool ReadCommonMembers(const Json& json, verdict::Finding& finding) {
   finding.message = json.at("message");
   finding.known = json.at("known");
   finding.defect = json.value("defect", "");
-  finding.accepted_by = json.value("accepted_by", verdict::Rule::kListed);
+  const auto rule = policy::RuleNamed(json.value("accepted_by", "listed"));
+  if (!rule) return false;
+  finding.accepted_by = *rule;
   finding.recurrence = json.value("recurrence", verdict::Recurrence());
   finding.beyond_baseline = json.value("beyond_baseline", "");
   finding.listing = json.value("listing", verdict::Listing());
@@ -303,12 +306,15 @@ Result<ExperimentResult> ExperimentsFrom(const Json& document) {
   return Status(Code::kInvalid, "not the result of experiments: an unknown suite or oracle");
 }
 
-std::string Packed(const verdict::Verdict& verdict, bool has_survey) {
+Json ToJsonWithSurvey(const verdict::Verdict& verdict) {
   Json document = ToJson(verdict);
-  if (!has_survey) return PackedJson(document);
   document["survey"]["findings"] = ToJson(verdict.survey);
   if (verdict.unobserved) document["unobserved"] = *verdict.unobserved;
-  return PackedJson(WithMember(std::move(document), "history", verdict.history));
+  return WithMember(std::move(document), "history", verdict.history);
+}
+
+std::string Packed(const verdict::Verdict& verdict, bool has_survey) {
+  return PackedJson(has_survey ? ToJsonWithSurvey(verdict) : ToJson(verdict));
 }
 
 Result<verdict::Verdict> Unpacked(const std::string& bytes) {

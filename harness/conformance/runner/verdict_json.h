@@ -16,13 +16,14 @@ namespace atrest::runner {
 // Texts are the target's, so they may hold bytes that are not UTF-8: fit for CBOR as it is, for
 // text only with those replaced.
 nlohmann::json ToJson(const verdict::Verdict& verdict);
+// With all that is needed to decide the verdict or to compare it with another.
+nlohmann::json ToJsonWithSurvey(const verdict::Verdict& verdict);
 Result<verdict::Verdict> VerdictFrom(const nlohmann::json& document);
 
 nlohmann::json ToJson(const ExperimentResult& result);
 Result<ExperimentResult> ExperimentsFrom(const nlohmann::json& document);
 
-// As bytes, for a pipe. With `has_survey`, they include all that is needed to decide the verdict
-// or to compare it with another.
+// As bytes, for a pipe.
 std::string Packed(const verdict::Verdict& verdict, bool has_survey = false);
 Result<verdict::Verdict> Unpacked(const std::string& bytes);
 

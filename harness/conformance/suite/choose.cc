@@ -51,9 +51,10 @@ uint64_t ClusterCostOf(const Scenario& scenario) {
   return cost;
 }
 
+constexpr uint64_t kOwnFormatCost = 100'000;
+
 uint64_t CostOf(const Scenario& scenario) {
   constexpr uint64_t kRareNeed = 30;
-  constexpr uint64_t kOwnFormatCost = 100'000;
   uint64_t cost = 1;
   for (const scenario::Step& step : scenario.steps) cost += std::visit(StepCost{}, step.action);
   for (const std::string& need : scenario.needs) {
@@ -172,6 +173,11 @@ std::vector<size_t> StartingOrder(const std::vector<Scenario>& scenarios, uint64
   }
   std::ranges::stable_sort(order, [&](size_t a, size_t b) { return costs[a] > costs[b]; });
   return order;
+}
+
+uint64_t EstimatedCostOf(const Scenario& scenario) {
+  const bool is_own = std::ranges::count(scenario.needs, scenario::kOwnFormat) > 0;
+  return CostOnServersOf(scenario) - (is_own ? kOwnFormatCost : 0);
 }
 
 void Shuffle(uint64_t seed, std::vector<Scenario>& scenarios) {

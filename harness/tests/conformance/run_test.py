@@ -292,13 +292,6 @@ class KnownFailuresTest(RunTest):
         self.assertIn(f"--update left {known} as it was", done.stderr)
         self.assertEqual(known.read_text(), "# unreviewed\na # b\n")
 
-    def test_an_update_needs_all_scenarios(self):
-        known = self.write("list.txt", "")
-        for some in (["crypto"], ["--quick"], ["--suite", "hardening"]):
-            self.ended(64, "run", "--target", "inproc", "--known-failures", known,
-                       "--update", *some)
-        self.assertEqual(known.read_text(), "")
-
     def test_a_malformed_list_is_wrong_usage(self):
         known = self.write("list.txt", "a # b\n")
         done = atrest("run", self.SWAP, "--target", "inproc", "--known-failures", known)

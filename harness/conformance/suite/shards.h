@@ -1,0 +1,31 @@
+// Divides the scenarios of a run among shards, in the same way on every machine.
+// Errors: kInvalid for a text that names no shard.
+// Threads: pure functions.
+#pragma once
+
+#include <cstdint>
+#include <string_view>
+#include <vector>
+
+#include "harness/scenario/scenario.h"
+#include "reference/base/status.h"
+
+namespace atrest::suite {
+
+struct Shard {
+  // Reads "I/N", where I counts from 0.
+  static Result<Shard> Parse(std::string_view text);
+
+  uint64_t index = 0;
+  uint64_t count = 1;
+};
+
+// The index of the shard of each scenario, whatever their order. Each shard gets about the same
+// work of each kind, and the scenarios that share a cluster or stores stay together. `capabilities`
+// are those of the target.
+// REQUIRES: `count` is not 0.
+std::vector<uint64_t> DivideAmongShards(const std::vector<scenario::Scenario>& scenarios,
+                                        const std::vector<std::string>& capabilities,
+                                        uint64_t count);
+
+}  // namespace atrest::suite
