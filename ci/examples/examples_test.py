@@ -62,6 +62,7 @@ class ExamplesTest(unittest.TestCase):
         self.home = pathlib.Path(folder.name)
         # Installed, it finds the scenarios by itself; a few will do.
         self.write(self.home / "atrest",
+                   f"[ \"$1\" = run ] || exec '{ATREST}' \"$@\" --root '{ROOT}'\n"
                    f"exec '{ATREST}' \"$@\" --root '{ROOT}' 'crypto/round_trip/golden_*' "
                    "jetstream/disk/encrypted 'jetstream/disk/random_*' jetstream/disk/checksums")
         with tarfile.open(self.home / "archive", "w:gz") as archive:
@@ -152,9 +153,51 @@ class ExamplesTest(unittest.TestCase):
         self.assertEqual(files[2:], [f"atrest-run/{name}"
                                      for name in ("flaky", "baseline", "accepted")])
 
+    @unittest.skipUnless(NATS_SERVER, "there is no nats-server")
+    def test_github_gate(self):
+        commands, variables, files, _ = github("github-gate.yml")
+        (self.home / ".baseline").mkdir()
+        self.run_job(self.home, commands, variables, files)
+        self.fail_on_faulty_fork(commands[-1], variables)
+        self.assertIn("regression", (self.home / "summary").read_text())
+
+    def check_shards(self, building, shard, settings, joining, variables):
+        """The joined shards pass, and without one of them they do not."""
+        self.run_commands(self.home, building, variables)
+        for more in settings:
+            self.run_commands(self.home, shard, {**variables, **more})
+        self.run_job(self.home, joining, variables, ["atrest.html", "atrest.xml"])
+        min(self.home.glob("shard-*.json")).unlink()
+        self.run_commands(self.home, [joining[-1].strip() + " && exit 9 || [ $? = 2 ]"], variables)
+
+    @unittest.skipUnless(NATS_SERVER, "there is no nats-server")
+    def test_github_shards(self):
+        jobs = yaml.safe_load((FOLDER / "github-shards.yml").read_text())["jobs"]
+        building, shard, joining = ([step["run"] for step in jobs[name]["steps"] if "run" in step]
+                                    for name in ("build", "shard", "join"))
+        numbers = jobs["shard"]["strategy"]["matrix"]["shard"]
+        settings = [{"SHARD": str(one), "SHARDS": str(len(numbers))} for one in numbers]
+        self.check_shards(building, shard, settings, joining, jobs["build"]["env"])
+
+    def test_gitlab_shards(self):
+        jobs = yaml.safe_load((FOLDER / "gitlab-shards.yml").read_text())
+        build, shard, join = (jobs[f"atrest-{name}"] for name in ("build", "shard", "join"))
+        settings = [{"CI_NODE_INDEX": str(one + 1), "CI_NODE_TOTAL": str(shard["parallel"])}
+                    for one in range(shard["parallel"])]
+        self.check_shards(build["script"], shard["script"], settings, join["script"],
+                          build["variables"])
+
+    @unittest.skipUnless(NATS_SERVER, "there is no nats-server")
+    def test_kubernetes(self):
+        jobs = [job["spec"] for job in yaml.safe_load_all((FOLDER / "kubernetes.yml").read_text())]
+        shard, join = (job["template"]["spec"]["containers"][0]["args"] for job in jobs)
+        (self.home / "nats-server").symlink_to(NATS_SERVER)
+        settings = [{"JOB_COMPLETION_INDEX": str(one)} for one in range(jobs[0]["completions"])]
+        self.check_shards([], shard, settings, join, {})
+
     def test_github_has_zstd_before_it_looks_for_the_cache(self):
         # actions/cache makes its compression a part of the key, and building atrest installs zstd.
-        for file in ("github.yml", "github-nightly.yml"):
+        for file in ("github.yml", "github-gate.yml", "github-nightly.yml"):
             steps = yaml.safe_load((FOLDER / file).read_text())["jobs"]["atrest"]["steps"]
             restore = [step.get("uses", "").partition("@")[0] for step in steps].index(
                 "actions/cache/restore")

@@ -1,6 +1,7 @@
 # Tests the encryption at rest of a fork of nats-server on every push. Copy it to
 # .github/workflows/atrest.yml and change what is marked. The scorecard is in the job's summary,
 # failures are annotated, and the artifacts hold the full report and the files of new failures.
+# `atrest judge --update` can make a list of known defects from the artifact results.json.
 # atrest is built once for each revision. Later runs take its portable archive from the cache.
 name: encryption at rest
 on: [push, pull_request]
@@ -11,7 +12,7 @@ jobs:
     container: debian:13
     env:
       ATREST_REPOSITORY: https://example.org/atrest.git # yours
-      ATREST_REVISION: COMMIT # yours: a commit or a tag after release 0.5, but not a branch
+      ATREST_REVISION: COMMIT # yours: a commit or a tag of release 0.10 or later, but not a branch
       ATREST_DOCS_URL: https://example.org/atrest/docs # yours; without it, defects have no links
     steps:
       - uses: actions/checkout@v6
@@ -74,3 +75,4 @@ jobs:
             atrest.html
             atrest.xml
             atrest-failures
+            atrest-run/results.json
