@@ -130,18 +130,29 @@ std::string KindOfHarm(const verdict::Finding& finding) {
   return "harm: " + finding.defect + ' ' + Join(effects);
 }
 
-// A stream that is lost fails every later step too, which is no further harm.
+// The first step at which the stream is gone, or SIZE_MAX.
+size_t StepOfLostStream(const verdict::Verdict& verdict) {
+  size_t first = SIZE_MAX;
+  for (const verdict::Finding& finding : verdict.findings) {
+    if (std::ranges::count(finding.impacts, verdict::Effect::kStreamLost, &verdict::Impact::effect))
+      first = std::min(first, finding.step);
+  }
+  return first;
+}
+
+// A stream that is lost fails every later step too, which is no further harm. Once the twin has
+// lost it, the copy can do no worse.
 std::vector<Deviation> HarmOfChange(const verdict::Verdict& changed, const verdict::Verdict& twin) {
   const policy::FailureComparison comparison(changed, twin);
   std::vector<Deviation> all;
-  size_t lost_at = SIZE_MAX;
+  const size_t lost_at = StepOfLostStream(changed);
+  const size_t twin_lost_at = StepOfLostStream(twin);
   for (const policy::Failure& failure : policy::FailuresOf(changed)) {
     verdict::Finding finding = failure.finding();
     const bool is_exposure = finding.oracle == verdict::Oracle::kDisk;
-    const bool is_consequence = !is_exposure && !failure.is_primary() && finding.step > lost_at;
+    const bool is_consequence = !is_exposure && !failure.is_primary() &&
+                                (finding.step > lost_at || finding.step >= twin_lost_at);
     if (!IsHarmful(failure) || is_consequence || comparison.Recurs(failure)) continue;
-    if (std::ranges::count(finding.impacts, verdict::Effect::kStreamLost, &verdict::Impact::effect))
-      lost_at = std::min(lost_at, finding.step);
     if (failure.is_primary()) finding.suite = verdict::Suite::kConformance;
     const std::string kind = KindOfHarm(finding);
     if (std::ranges::count(all, kind, &Deviation::kind) == 0)

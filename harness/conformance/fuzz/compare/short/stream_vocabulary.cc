@@ -55,6 +55,8 @@ Vocabulary StreamVocabulary(const driver::TargetInfo& target, uint64_t replicas)
   for (const StreamKind& kind : kStreamKinds) {
     if (!release || release->minor >= kind.minor) words.kinds.push_back({kind.name});
   }
+  // The cost of a cluster grows with the square of its Raft groups.
+  if (replicas > 1) words.kinds.resize(1);
   const auto forms = std::make_shared<StreamForms>();
   for (const StreamScript::StepKind& kind : StreamScript::StepKinds()) {
     for (const StreamScript::Form& form : kind.forms) {
