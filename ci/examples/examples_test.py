@@ -157,9 +157,11 @@ class ExamplesTest(unittest.TestCase):
     def test_github_gate(self):
         commands, variables, files, _ = github("github-gate.yml")
         (self.home / ".baseline").mkdir()
-        self.run_job(self.home, commands, variables, files)
-        self.fail_on_faulty_fork(commands[-1], variables)
-        self.assertIn("regression", (self.home / "summary").read_text())
+        self.run_commands(self.home, commands, variables)
+        self.assertEqual([name for name in files if (self.home / name).exists()], files)
+        restarting = commands[-1].replace("--gate", "jetstream/ciphers/aes_to_chacha --gate")
+        self.fail_on_faulty_fork(restarting, variables)
+        self.assertIn("**FAILED**", (self.home / "summary").read_text())
 
     def check_shards(self, building, shard, settings, joining, variables):
         """The joined shards pass, and without one of them they do not."""
