@@ -186,8 +186,13 @@ std::vector<std::string> IdsOf(const Scenarios& scenarios) {
   return ids;
 }
 
-bool HasShortHistories(const RunArguments& arguments, const suite::Suite& suite) {
-  return suite.ProfileOf(arguments.options.suite_version)
+// The trials belong to the rows, so a root whose scorecard does not name them has none.
+bool HasShortHistories(const RunArguments& arguments, const suite::Suite& suite,
+                       const suite::ScorecardRules& rules) {
+  const auto has_trials = [](const suite::ScorecardRow& row) {
+    return std::ranges::any_of(row.scenarios, suite::IsEnumeration);
+  };
+  return std::ranges::any_of(rules.rows, has_trials) && suite.ProfileOf(arguments.options.suite_version)
              .Has(verdict::SuiteFeature::kShortHistories) &&
          (arguments.suites.empty() || std::ranges::count(arguments.suites, "conformance") > 0);
 }
@@ -202,7 +207,7 @@ void CheckPatterns(const RunArguments& arguments, const suite::Suite& suite,
   const auto with_workloads = [&](std::vector<std::string> ids) {
     if (arguments.options.is_ci && !arguments.patterns.empty())
       std::ranges::move(WorkloadIds(suite, files), std::back_inserter(ids));
-    if (HasShortHistories(arguments, suite))
+    if (HasShortHistories(arguments, suite, rules))
       std::ranges::move(compare::TrialIds(), std::back_inserter(ids));
     return ids;
   };
@@ -242,7 +247,7 @@ void ResolveRows(const suite::Suite& suite, RunArguments& arguments, suite::Scor
   }
   const auto of_workloads = rules.RowOfRequirement(crash::kAckedSurvives);
   if (arguments.options.is_ci && of_workloads) available["crash/*"] = *of_workloads;
-  if (HasShortHistories(arguments, suite) && !rules.rows.empty()) {
+  if (HasShortHistories(arguments, suite, rules)) {
     for (const std::string& id : compare::TrialIds()) available[id] = rules.RowOfScenario(id, {});
   }
   const suite::RowSelection selection = suite::SelectRows(arguments.patterns, rules, available);
@@ -430,7 +435,7 @@ ExitCode RunScenarios(RunArguments arguments) {
     driver::TargetInfo info;
     Scenarios scenarios = FittedToTarget(arguments, suite, rules, chosen, options, info);
     if (options.is_ci) AddCiWorkloads(arguments, target, suite, files, options, scenarios);
-    if (HasShortHistories(arguments, suite)) AddShortHistories(arguments, options, scenarios);
+    if (HasShortHistories(arguments, suite, rules)) AddShortHistories(arguments, options, scenarios);
     if (arguments.gate)
       std::erase_if(scenarios, [&](const auto& each) { return !suite::IsInGate(each, rules); });
     RunSaving saving(arguments.saving);

@@ -79,7 +79,8 @@ class JetstreamTest(ProgramTest):
         return self.write("build", f"""#!/bin/bash
 for a; do [ "$before" = -c ] && conf=$a; before=$a; done
 if [ -n "$conf" ] && grep -qi chacha "$conf"; then
-  cd "$(sed -n 's/.*store_dir: *"\\([^"]*\\)".*/\\1/p' "$conf")/jetstream/\\$G/streams" && {fault}
+  cd "$(dirname "$conf")/store/jetstream/\\$G/streams" || exit 1
+  {fault}
 fi
 exec "{SERVER}" "$@"
 """, is_program=True)
