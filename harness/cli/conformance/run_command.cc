@@ -192,7 +192,8 @@ bool HasShortHistories(const RunArguments& arguments, const suite::Suite& suite,
   const auto has_trials = [](const suite::ScorecardRow& row) {
     return std::ranges::any_of(row.scenarios, suite::IsEnumeration);
   };
-  return std::ranges::any_of(rules.rows, has_trials) && suite.ProfileOf(arguments.options.suite_version)
+  return std::ranges::any_of(rules.rows, has_trials) &&
+         suite.ProfileOf(arguments.options.suite_version)
              .Has(verdict::SuiteFeature::kShortHistories) &&
          (arguments.suites.empty() || std::ranges::count(arguments.suites, "conformance") > 0);
 }
@@ -345,8 +346,8 @@ Scenarios FittedToTarget(const RunArguments& arguments, const suite::Suite& suit
 
 // The baseline is judged as the target is, but without lists, and none of its files are saved.
 TargetArguments AddBaseline(const RunArguments& arguments, const TargetArguments& target,
-                 const suite::Suite& suite, env::FileSystem& files, Scenarios scenarios,
-                 runner::RunOptions& options) {
+                            const suite::Suite& suite, env::FileSystem& files, Scenarios scenarios,
+                            runner::RunOptions& options) {
   const Baseline baseline = BaselineFor(arguments.baseline, target, arguments.root);
   runner::RunOptions other = OptionsFor(arguments, baseline.target, suite.root());
   other.keep.clear();
@@ -435,7 +436,8 @@ ExitCode RunScenarios(RunArguments arguments) {
     driver::TargetInfo info;
     Scenarios scenarios = FittedToTarget(arguments, suite, rules, chosen, options, info);
     if (options.is_ci) AddCiWorkloads(arguments, target, suite, files, options, scenarios);
-    if (HasShortHistories(arguments, suite, rules)) AddShortHistories(arguments, options, scenarios);
+    if (HasShortHistories(arguments, suite, rules))
+      AddShortHistories(arguments, options, scenarios);
     if (arguments.gate)
       std::erase_if(scenarios, [&](const auto& each) { return !suite::IsInGate(each, rules); });
     RunSaving saving(arguments.saving);
@@ -532,7 +534,7 @@ void AddRunCommand(options::Verb program, RunVerb& chosen) {
             "Compare the results with the list of known defects in FILE, and fail on any "
             "difference. Use \"none\" for no list (default: the target's list in "
             "scenarios/known_failures, if it has one)");
-  verb.Flag("--update", arguments->update, 
+  verb.Flag("--update", arguments->update,
             "Make the list of known defects match this run. The entries of other scenarios stay");
   verb.Take("--keep", arguments->options.keep,
             "Save the run in DIR, including the store of each scenario. `atrest judge` can check "

@@ -27,7 +27,8 @@ class AdapterTest(ProgramTest):
     def test_a_fault_that_needs_one_pair_of_steps_fails_with_exactly_that_history(self):
         code, report = self.report("run", SWITCH, *store("drops-a-pair"), "--depth", 1)
         self.assertEqual((code, row_of(report, "cipher-switch")["bound"]["depth"]), (0, 1))
-        code, report = self.report("run", SWITCH, *store("drops-a-pair"), "--keep", self.folder / "k")
+        code, report = self.report("run", SWITCH, *store("drops-a-pair"),
+                                   "--keep", self.folder / "kept")
         self.assertEqual((code, row_of(report, "cipher-switch")["result"]), (1, "fails"))
         self.assertEqual({found[:2] for found in harm_in(report)}, {("plain: large, empty", 1)})
         saved = report["scenarios"][0]["enumeration"]["differences"][0]["file"]
@@ -42,7 +43,8 @@ class AdapterTest(ProgramTest):
     def test_a_refusal_is_no_failure_unless_it_destroys_something(self):
         code, report = self.report("run", "short", *store("fixed"), "--depth", 1)
         self.assertEqual((code, report["counts"]["skipped"], report["counts"]["passed"]), (0, 6, 6))
-        code, report = self.report("run", "short/wrong_key", *store("discards-on-key"), "--depth", 1)
+        code, report = self.report("run", "short/wrong_key", *store("discards-on-key"),
+                                   "--depth", 1)
         self.assertEqual((code, report["counts"]["failed"]), (1, 1))
         self.assertIn("plain: one", [found[0] for found in harm_in(report)])
 
