@@ -36,7 +36,7 @@ constexpr std::string_view kFactWords[] = {
     "one_per_subject", "compressed", "interest", "work_queue", "replicated", "total_limit",
     "subject_limit", "first_sequence", "sealed", "mirror", "sourcing", "source_start",
     "never_written", "no_index", "has_consumer", "max_deliver", "several_filters", "filtered_copy",
-    "several_blocks", "large", "max_age", "ack_all", "updated"};
+    "several_blocks", "large", "max_age", "ack_all", "updated", "blank"};
 
 constexpr uint64_t kSmallestBlock = 32'000;
 constexpr uint64_t kLargeBlock = uint64_t{2} << 20;  // The next size that a server chooses.
@@ -67,6 +67,8 @@ struct StreamRecord {
   const char* obstacle = nullptr;  // Why the running server cannot read it.
   bool was_compressed = false;
   bool was_written = false;
+  uint64_t records = 0;
+  bool is_purged = false;  // Of all its messages, and none has come since.
   bool has_index = false;  // A server has been stopped in order since the first write.
   bool had_small_blocks = false;
   bool was_updated = false;  // Since all nodes were last stopped in order.
@@ -76,6 +78,8 @@ struct StreamRecord {
   void AddRecord(uint64_t size) {
     constexpr uint64_t kOverheadMax = 256;  // With its subject, its headers and a tombstone.
     bytes += size + kOverheadMax;
+    ++records;
+    is_purged = false;
     had_small_blocks = had_small_blocks || BlockBytesMax(config) == kSmallestBlock ||
                        (config.max_messages != 0 && config.max_message_size != 0);
   }
@@ -98,6 +102,7 @@ struct StreamRecord {
         {"several_blocks", bytes > (had_small_blocks ? kSmallestBlock : kLargeBlock)},
         {"large", bytes > kLargeBlock},
         {"never_written", !was_written},
+        {"blank", !was_written || (is_purged && records == 1 && config.first_sequence == 0)},
         {"updated", was_updated},
         {"no_index", !has_index},
         {"has_consumer", !consumers.empty()},
@@ -326,6 +331,8 @@ class FactCollector {
 
   void ApplyToStream(const Purge& purge) {
     NotePurge(purge.stream);
+    if (StreamRecord* stream = Touch(purge.stream); stream != nullptr && IsDone())
+      stream->is_purged |= purge.subject.empty() && purge.keep == 0 && purge.before == 0;
     if (!purge.subject.empty()) Touch(purge.stream, {"purge_subject"});
     if (purge.before == 1) Touch(purge.stream, {"before_first"});
   }

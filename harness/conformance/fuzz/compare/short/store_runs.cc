@@ -70,9 +70,12 @@ class CourseRecorder : public runner::Peer {
     if (runner::Interruption::Signal() != 0)
       return Status(Code::kInvalid, "the run was ended early");
     record_.steps.push_back(&steps_[index]);
-    if (is_refused_ && scenario::Is<scenario::Stop>(steps_[index].step->action)) return false;
+    const scenario::Action& action = steps_[index].step->action;
+    if (is_refused_ && scenario::Is<scenario::Stop>(action)) return false;
+    // If nothing was fetched, no other step may replace the acknowledgement, as the twin lacks it.
+    const bool acknowledges = scenario::Is<scenario::AckFetched>(action);
     arguments_.Resolve(index, server_);
-    return true;
+    return !acknowledges || scenario::Is<scenario::AckFetched>(action);
   }
 
   Result<bool> Follow(size_t index, Result<std::vector<verdict::Observation>> seen) override {

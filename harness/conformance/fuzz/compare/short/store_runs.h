@@ -34,7 +34,7 @@ struct RecordedStep {
   const scenario::Step* step;
   StepOwner owner;
   bool is_of_history;                           // It comes before the change.
-  std::vector<verdict::Observation> seen = {};  // Empty if no server ran that could perform it.
+  std::vector<verdict::Observation> seen = {};  // Empty if it was not performed.
   std::vector<Leak> leaks = {};
 };
 
