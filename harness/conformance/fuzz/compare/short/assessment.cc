@@ -130,28 +130,34 @@ std::string KindOfHarm(const verdict::Finding& finding) {
   return "harm: " + finding.defect + ' ' + Join(effects);
 }
 
-// The first step at which the stream is gone, or SIZE_MAX.
-size_t StepOfLostStream(const verdict::Verdict& verdict) {
+bool HasImpact(const verdict::Finding& finding, verdict::Effect effect) {
+  return std::ranges::count(finding.impacts, effect, &verdict::Impact::effect) > 0;
+}
+
+// SIZE_MAX if there is none.
+size_t FirstStepWith(verdict::Effect effect, const verdict::Verdict& verdict) {
   size_t first = SIZE_MAX;
   for (const verdict::Finding& finding : verdict.findings) {
-    if (std::ranges::count(finding.impacts, verdict::Effect::kStreamLost, &verdict::Impact::effect))
-      first = std::min(first, finding.step);
+    if (HasImpact(finding, effect)) first = std::min(first, finding.step);
   }
   return first;
 }
 
 // A stream that is lost fails every later step too, which is no further harm. Once the twin has
-// lost it, the copy can do no worse.
+// lost it, the copy can do no worse. After one reused sequence, all later ones are off too.
 std::vector<Deviation> HarmOfChange(const verdict::Verdict& changed, const verdict::Verdict& twin) {
   const policy::FailureComparison comparison(changed, twin);
   std::vector<Deviation> all;
-  const size_t lost_at = StepOfLostStream(changed);
-  const size_t twin_lost_at = StepOfLostStream(twin);
+  const size_t lost_at = FirstStepWith(verdict::Effect::kStreamLost, changed);
+  const size_t twin_lost_at = FirstStepWith(verdict::Effect::kStreamLost, twin);
+  const size_t reused_at = FirstStepWith(verdict::Effect::kSequenceReused, changed);
   for (const policy::Failure& failure : policy::FailuresOf(changed)) {
     verdict::Finding finding = failure.finding();
     const bool is_exposure = finding.oracle == verdict::Oracle::kDisk;
-    const bool is_consequence = !is_exposure && !failure.is_primary() &&
-                                (finding.step > lost_at || finding.step >= twin_lost_at);
+    const bool is_consequence =
+        !is_exposure && !failure.is_primary() &&
+        (finding.step > lost_at || finding.step >= twin_lost_at ||
+         (finding.step > reused_at && HasImpact(finding, verdict::Effect::kSequenceReused)));
     if (!IsHarmful(failure) || is_consequence || comparison.Recurs(failure)) continue;
     if (failure.is_primary()) finding.suite = verdict::Suite::kConformance;
     const std::string kind = KindOfHarm(finding);
