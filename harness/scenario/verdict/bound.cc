@@ -27,7 +27,7 @@ constexpr BoundRow kBoundTable[] = {
     {Bound::kBlocksKept, kOfStream, "blocks_kept"},
     {Bound::kEmpty, kOfStream | kOfSequence | kOfNumber, "empty"},
     {Bound::kConsumer, kOfConsumer, "consumer"},
-    {Bound::kOneMessage, kOfMessages, "one_message"},
+    {Bound::kOneMessage, kOfSequence | kOfMessages, "one_message"},
     {Bound::kOneBlock, kOfMessages, "one_block"},
     {Bound::kOldest, kOfMessages, "oldest"},
     {Bound::kNewest, kOfMessages, "newest"},

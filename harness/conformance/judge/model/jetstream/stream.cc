@@ -285,6 +285,8 @@ uint64_t JetstreamStream::SequenceFor(uint64_t acked_sequence) {
       if (acked_sequence < next) {
         late_objection_.impacts = ImpactsOf(verdict::Effect::kSequenceReused);
         late_objection_.impacts.front().sequences = {acked_sequence};
+        if (acked_sequence + 1 == next)
+          late_objection_.impacts.front().bounds.insert(verdict::Bound::kOneMessage);
       }
     }
     return next;
