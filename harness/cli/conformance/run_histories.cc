@@ -75,10 +75,15 @@ std::vector<scenario::Scenario> TrialScenarios(const std::vector<std::string>& p
 
 void ExamineTrials(size_t depth, const suite::Suite& suite, env::FileSystem& files,
                    runner::RunOptions& options) {
+  const auto settle = [asked = options.requirements, own = options.settle](verdict::Verdict& it) {
+    std::erase_if(it.findings, [&](const verdict::Finding& finding) {
+      return !asked.empty() && !asked.contains(finding.requirement);
+    });
+    if (own) own(it);
+  };
   const auto examiner = std::make_shared<TrialExaminer>(
       shrink::Bench{suite, files, options.make_driver, {}, options.seed},
-      compare::EnumerationOptions{depth, options.settle, options.keep,
-                                  runner::TargetArguments(options)});
+      compare::EnumerationOptions{depth, settle, options.keep, runner::TargetArguments(options)});
   options.expect_group = [examiner](const auto& group) { examiner->Expect(group); };
   options.is_examined = [other = options.is_examined](const scenario::Scenario& one) {
     return suite::IsEnumeration(one.id) || (other && other(one));

@@ -113,8 +113,10 @@ class TwoBuildsTest(ProgramTest):
 
     def test_a_fix_is_an_improvement(self):
         baseline = damaging(self, "baseline", "rm -rf S1")
+        # In the round of seed 2, 2.9.10 has a known defect in S1, so that both servers are wrong.
+        other = (*ROUND[:-4], "--seed", 4, *ROUND[-2:])
         self.assertIn("improvement",
-                      self.ended(0, *ROUND, "--server", SERVER, "--baseline", baseline).stdout)
+                      self.ended(0, *other, "--server", SERVER, "--baseline", baseline).stdout)
 
     def test_a_regression_behind_an_improvement_is_examined_after_the_time_is_over(self):
         baseline = damaging(self, "baseline", "rm -rf S1")

@@ -111,7 +111,11 @@ TEST_F(HistoryVariantsTest, OnlyThoseThatTreatTheirNodesAlikeShareThem) {
 TEST_F(HistoryVariantsTest, EachVariantOfTheCiJobExists) {
   const std::set<std::string> ids = suite_.LoadCiVariants("").value();
   ASSERT_FALSE(ids.empty());
-  for (const std::string& id : ids) EXPECT_EQ(Derived(id).size(), 1U) << id;
+  for (const std::string& id : ids) {
+    // A line about the ways to run a server stands for several, which ways_to_run_test.cc checks.
+    if (suite::NamesWayToRun(id)) continue;
+    EXPECT_EQ(Derived(id).size(), 1U) << id;
+  }
 }
 
 TEST_F(HistoryVariantsTest, TheCiJobLeavesAVariantOutOnlyForTheReleasesBeforeItsRange) {

@@ -43,7 +43,8 @@ class ChannelScript : public HistoryScript {
   void Unsubscribe() { Add(scenario::Unsubscribe{Subscribe(kDurable, /*acks=*/true)}); }
   // The subscription is still open when the server ends.
   void Listen() {
-    if (listener_.empty()) listener_ = Subscribe(kListener, /*acks=*/false);
+    if (!listener_.empty()) return Add(scenario::Receive{listener_});
+    listener_ = Subscribe(kListener, /*acks=*/false);
   }
 
  private:

@@ -36,6 +36,19 @@ const Outcome* EndOf(const CourseRecord& record) {
                           : nullptr;
 }
 
+// Without a step, the only messages are those that the first visit has published.
+bool HasReadBack(const CourseRecord& twin, size_t depth) {
+  const std::string mark = std::string(kSecretText) + (depth == 0 ? kAfterChange : kBeforeChange);
+  return std::ranges::any_of(twin.steps, [&](const RecordedStep* it) {
+    if (it->is_of_history || it->seen.empty() || !scenario::Is<scenario::Read>(it->step->action))
+      return false;
+    const auto* const read = std::get_if<verdict::Read>(&it->seen.front().outcome);
+    return read != nullptr && std::ranges::any_of(read->deliveries, [&](const auto& delivery) {
+             return delivery.payload.starts_with(mark);
+           });
+  });
+}
+
 // Takes the stores of one trial, one after another.
 class TrialRun {
  public:
@@ -106,6 +119,7 @@ class TrialRun {
     }
     ATREST_ASSIGN(const CourseRecord* const changed, runs.Through(trial_.changed, trial_));
     if (changed->is_broken && (IsRefused(*changed) || DealsWithEnd(histories, *changed))) return {};
+    tally_.has_read_back = tally_.has_read_back || HasReadBack(*twin, options_.depth);
     ATREST_ASSIGN(const auto server, bench_.make_driver({}));
     const TwinComparison comparison(trial_, histories, *twin, *changed, *server);
     for (size_t index = 0; index < histories.size(); ++index) {

@@ -30,6 +30,7 @@ struct TrialTally {
 
   size_t histories = 0;
   size_t tried = 0;
+  bool has_read_back = false;  // Two stores that keep nothing would agree in every history.
   std::vector<DeviationGroup> groups = {};
   std::vector<verdict::Finding> all_harm = {};  // For the comparison with a baseline.
   std::optional<verdict::Verdict> ending = {};  // Why the trial has ended early.

@@ -164,7 +164,7 @@ bool MayFindLast(const Draft& draft, const StreamState& stream) {
 
 // Older releases skip the messages of a literal filter that stands beside a wildcard.
 bool MayMixFilters(const Draft& draft) {
-  return draft.options.known_defects || draft.release() >= Release{2, 12, 1};
+  return draft.options.known_defects || draft.release() >= Release{2, 12, 4};
 }
 
 bool MustStopBeforeKeyChange(const Draft& draft) {
