@@ -78,7 +78,7 @@ constexpr OptionSet kShortHelp[] = {
     {"backup", "--config --key-file --out --stream --json"},
     {"restore", "--to --creds --config --key-file --stream --replicas"},
     {"move", "--to --creds --config --key-file --channel --replicas"},
-    {"run", "--server --gate --baseline --ci --target --quick --known-failures --junit --html"},
+    {"run", "--server --gate --baseline --ci --target --quick --junit --html"},
     {"smoke", "--target --server"},
     {"list", "--targets --requirements --faults --json"},
     {"fuzz", "--target --server --cases --time --seed --keep"},

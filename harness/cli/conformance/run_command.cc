@@ -487,9 +487,9 @@ void AddSelectionOptions(options::Verb verb, RunArguments& arguments) {
             "Each new failure is tried again alone. Exit with 0 if nothing is new, 1 if something "
             "is, and 2 if that is undecided");
   verb.Flag("--gate", arguments.gate,
-            "Run the short job for a pull request, usually with --baseline: the rows about "
-            "encryption with their short histories, without crash tests and with only one cluster. "
-            "Failures count as with --ci");
+            "Run the short job for a pull request. It has the rows about encryption with their "
+            "short histories, no crash tests and only one cluster. Failures count as with --ci, "
+            "usually against --baseline");
   AddSavingOptions(verb, arguments.saving);
   verb.Take("--suite", arguments.suites, "Run only the scenarios of this suite; may be repeated")
       .OneOf({"conformance", "compatibility", "hardening"})

@@ -19,8 +19,10 @@ bool IsChance(Gravity gravity, const verdict::Recurrence& made) {
 
 bool IsImprovement(const Sides& sides) {
   const auto& [left, right] = sides.blames;
-  return sides.kinship.has_baseline && !left.finding.empty() && right.finding.empty() &&
-         right.is_decided;
+  // A baseline that has lost a stream cannot show the known defects which both have in it.
+  const bool is_uncovered = left.has_new_harm && right.is_on_record && !right.has_new_harm;
+  return sides.kinship.has_baseline && !left.finding.empty() &&
+         (right.finding.empty() || is_uncovered) && right.is_decided;
 }
 
 bool IsDueToRelease(const Sides& sides) {

@@ -28,6 +28,10 @@ TEST(DifferenceTest, ItIsWeighedByWhoIsWrongAndHowAlikeTheServersAre) {
   EXPECT_EQ(rule({right, right}, fork), kRegression);
   EXPECT_EQ(rule({known, right}, fork), kImprovement);
   EXPECT_EQ(rule({known, wrong}, fork), kRegression);
+  const Blame harmed{.finding = "the stream is lost", .is_on_record = false, .has_new_harm = true};
+  EXPECT_EQ(rule({harmed, known}, fork), kImprovement);
+  EXPECT_EQ(rule({harmed, wrong}, fork), kRegression);
+  EXPECT_EQ(rule({known, known}, fork), kRegression);
   EXPECT_EQ(rule({known, {.is_decided = false}}, fork), kRegression);
   EXPECT_EQ(rule({wrong, {.finding = "panic", .has_new_harm = true}}, upgrade), kRegression);
   EXPECT_EQ(rule({known, right}, {}), kRegression);

@@ -68,6 +68,13 @@ class ReportTest(ProgramTest):
         self.assertIn(sentence, page.read_text())
         self.assertIn(sentence, " ".join(self.ended(0, *job).stdout.split()))
 
+    def test_each_trial_counts_in_the_row_of_its_change(self):
+        _, report = self.report("run", "short", "--target", "inproc", "--depth", 0)
+        rows = {one["id"].split("/")[1]: one["row"] for one in report["scenarios"]}
+        self.assertEqual(rows, {"encrypted": "payloads", "first_key": "plaintext-store",
+                                "aes_to_chacha": "cipher-switch", "chacha_to_aes": "cipher-switch",
+                                "wrong_key": "wrong-key", "no_key": "wrong-key"})
+
     def test_a_pinned_suite_has_no_short_histories(self):
         _, report = self.report("run", "wrong-key", "--target", "inproc", "--quick",
                                 "--suite-version", "0.9")

@@ -94,11 +94,9 @@ class TwoBuildsTest(ProgramTest):
         with socket.create_server(("127.0.0.1", 0)) as free:
             port = free.getsockname()[1]
         server = self.write("server", f'#!/bin/sh\nexec {SERVER} "$@" -m {port}\n', True)
-        done = atrest("fuzz", "--server", server, "--property", "property/jetstream/restarts",
-                      "--cases", 4, "--steps", 8)
-        self.assertIn(done.returncode, (0, 1), done.stdout + done.stderr)
-        self.assertIn("only one job", done.stdout)
-        self.assertNotIn("undecided", done.stdout)
+        log = self.ended(0, "fuzz", "--server", server, "--property", "property/jetstream/restarts",
+                         "--cases", 4, "--steps", 8).stdout
+        self.assertIn("only one job", log)
 
     def test_a_round_that_both_end_early_is_undecided(self):
         both = damaging(self, "both", "[ -d S1 ] && kill -SEGV $$")
@@ -113,10 +111,8 @@ class TwoBuildsTest(ProgramTest):
 
     def test_a_fix_is_an_improvement(self):
         baseline = damaging(self, "baseline", "rm -rf S1")
-        # In the round of seed 2, 2.9.10 has a known defect in S1, so that both servers are wrong.
-        other = (*ROUND[:-4], "--seed", 4, *ROUND[-2:])
         self.assertIn("improvement",
-                      self.ended(0, *other, "--server", SERVER, "--baseline", baseline).stdout)
+                      self.ended(0, *ROUND, "--server", SERVER, "--baseline", baseline).stdout)
 
     def test_a_regression_behind_an_improvement_is_examined_after_the_time_is_over(self):
         baseline = damaging(self, "baseline", "rm -rf S1")

@@ -18,7 +18,7 @@ constexpr char kFixedConsumer[] = "first";
 const std::vector<StreamScript::StepKind>& StreamScript::StepKinds() {
   using enum StepRole;
   using S = StreamScript;
-  static const std::vector<StepKind> kinds = {
+  static const std::vector<StepKind> kKinds = {
       {&S::Publish, 0, {{"one", kWrites, &S::PublishOne}, {"many", kWrites, &S::PublishMany}}},
       {&S::Delete,
        4,
@@ -54,7 +54,7 @@ const std::vector<StreamScript::StepKind>& StreamScript::StepKinds() {
       {&S::Compact, 1, {{"compact", kWrites, &S::Compact, kLimitForLargeBlocks}}},
       // The timers of a round run out together, so they are no move of a single stream.
       {nullptr, 0, {{"expire", kNeeds, &S::Expire}, {"lapse", kEndsRun, &S::Lapse}}}};
-  return kinds;
+  return kKinds;
 }
 
 void StreamScript::PublishTo(const char* subject, uint64_t count, uint64_t size) {
