@@ -196,8 +196,11 @@ atrest_python_test(two_builds SCRIPT harness/tests/conformance/two_builds_test.p
   ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
 atrest_python_test(recovered_state SCRIPT harness/tests/conformance/recovered_state_test.py
   ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
-atrest_python_test(short_histories SCRIPT harness/tests/conformance/short_histories_test.py
-  ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
+set(short_histories_test SCRIPT harness/tests/conformance/short_histories_test.py
+  ARGS "$<TARGET_FILE:atrest>")
+atrest_python_test(short_histories ${short_histories_test} AdapterTest ReportTest)
+atrest_python_test(short_histories_jetstream ${short_histories_test} JetstreamTest
+  LABELS nats-server)
 atrest_python_test(known_defects SCRIPT harness/tests/conformance/known_defects_test.py
   ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
 atrest_python_test(stan_bounds SCRIPT harness/tests/conformance/stan_bounds_test.py
