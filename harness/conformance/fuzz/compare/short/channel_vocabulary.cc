@@ -125,6 +125,7 @@ Vocabulary ChannelVocabulary(const driver::TargetInfo& target, bool is_cluster) 
     return need == nullptr || std::ranges::count(target.capabilities, need) > 0;
   };
   Vocabulary words;
+  words.histories_per_store = 90;  // NATS Streaming allows 100 channels by default.
   words.kinds = {{"plain"}, {"limited"}};
   words.kinds.back().settings.max_messages = 4;
   if (can(scenario::kNeedsStanFiles)) words.kinds.back().settings.slice_max_messages = 2;

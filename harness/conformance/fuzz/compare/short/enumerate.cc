@@ -19,8 +19,6 @@ namespace {
 
 using Histories = std::vector<ShortHistory>;
 
-// A start costs more than in proportion to the streams, and large payloads are held in memory.
-constexpr size_t kHistoriesPerStore = 180;
 // In one trial, so many further stores may search for the histories that bring a server down.
 constexpr size_t kSearchingStoresMax = 40;
 constexpr size_t kConfirmedKindsMax = 8;
@@ -37,9 +35,9 @@ const Outcome* EndOf(const CourseRecord& record) {
 }
 
 // Without a step, the only messages are those that the first visit has published.
-bool HasReadBack(const CourseRecord& twin, size_t depth) {
+bool HasReadBack(const CourseRecord& record, size_t depth) {
   const std::string mark = std::string(kSecretText) + (depth == 0 ? kAfterChange : kBeforeChange);
-  return std::ranges::any_of(twin.steps, [&](const RecordedStep* it) {
+  return std::ranges::any_of(record.steps, [&](const RecordedStep* it) {
     if (it->is_of_history || it->seen.empty() || !scenario::Is<scenario::Read>(it->step->action))
       return false;
     const auto* const read = std::get_if<verdict::Read>(&it->seen.front().outcome);
@@ -119,7 +117,8 @@ class TrialRun {
     }
     ATREST_ASSIGN(const CourseRecord* const changed, runs.Through(trial_.changed, trial_));
     if (changed->is_broken && (IsRefused(*changed) || DealsWithEnd(histories, *changed))) return {};
-    tally_.has_read_back = tally_.has_read_back || HasReadBack(*twin, options_.depth);
+    tally_.has_read_back = tally_.has_read_back || HasReadBack(*twin, options_.depth) ||
+                           HasReadBack(*changed, options_.depth);
     ATREST_ASSIGN(const auto server, bench_.make_driver({}));
     const TwinComparison comparison(trial_, histories, *twin, *changed, *server);
     for (size_t index = 0; index < histories.size(); ++index) {
@@ -227,7 +226,7 @@ void TryAllStores(const Vocabulary& words, size_t depth, const shrink::Bench& be
   ForEachHistory(words, depth, [&](ShortHistory history) {
     Histories& store = stores[StoreKeyOf(history, words)];
     store.push_back(std::move(history));
-    if (store.size() == kHistoriesPerStore) try_store(std::exchange(store, {}));
+    if (store.size() == words.histories_per_store) try_store(std::exchange(store, {}));
     return true;
   });
   for (const auto& [key, store] : stores) {

@@ -56,6 +56,8 @@ struct Vocabulary {
   std::vector<ShortKind> kinds;
   std::vector<ShortStep> steps;
   std::function<std::unique_ptr<HistoryScript>(const ShortHistory&)> script_of;
+  // A start costs more than in proportion to the streams, and large payloads are held in memory.
+  size_t histories_per_store = 180;
   // These two are done once for all histories.
   std::vector<scenario::Action> after_start = {};
   std::vector<scenario::Action> before_end = {};

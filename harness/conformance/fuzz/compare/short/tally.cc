@@ -70,7 +70,8 @@ void NoteWhatWasNotTried(const TrialTally& tally, verdict::Verdict& verdict) {
     ending.primary.message = "unimplemented: " + tally.why_unsupported;
   } else if (!tally.ending && !tally.has_read_back) {
     ending.kind = verdict::Kind::kUndecided;
-    ending.primary.message = "no twin has delivered a message that was stored before a restart";
+    ending.primary.message =
+        "neither store has delivered a message that was stored before a restart";
   }
   if (ending.kind == verdict::Kind::kPass) return;
   if (has_failed && verdict.primary.known.empty())
