@@ -143,6 +143,21 @@ size_t FirstStepWith(verdict::Effect effect, const verdict::Verdict& verdict) {
   return first;
 }
 
+// A consumer does no harm by passing over removed messages that have come back.
+bool SkipsReturnedMessages(const verdict::Finding& finding, const verdict::Verdict& verdict) {
+  std::set<uint64_t> back;
+  for (const verdict::Finding& other : verdict.findings) {
+    for (const verdict::Impact& impact : other.impacts) {
+      if (impact.effect == verdict::Effect::kMessagesBack && other.step < finding.step)
+        back.insert(impact.sequences.begin(), impact.sequences.end());
+    }
+  }
+  return !finding.impacts.empty() && std::ranges::all_of(finding.impacts, [&](const auto& impact) {
+    return impact.effect == verdict::Effect::kMessagesUndelivered && !impact.sequences.empty() &&
+           std::ranges::includes(back, impact.sequences);
+  });
+}
+
 // A stream that is lost fails every later step too, which is no further harm. Once the twin has
 // lost it, the copy can do no worse. After one reused sequence, all later ones are off too.
 std::vector<Deviation> HarmOfChange(const verdict::Verdict& changed, const verdict::Verdict& twin) {
@@ -157,6 +172,7 @@ std::vector<Deviation> HarmOfChange(const verdict::Verdict& changed, const verdi
     const bool is_consequence =
         !is_exposure && !failure.is_primary() &&
         (finding.step > lost_at || finding.step >= twin_lost_at ||
+         SkipsReturnedMessages(finding, changed) ||
          (finding.step > reused_at && HasImpact(finding, verdict::Effect::kSequenceReused)));
     if (!IsHarmful(failure) || is_consequence || comparison.Recurs(failure)) continue;
     if (failure.is_primary()) finding.suite = verdict::Suite::kConformance;
