@@ -182,6 +182,10 @@ class Store:
         """Names a key that the store derives or generates, so that atrest searches for it."""
         self.adapter.derived_keys.append(base64.b64encode(key).decode())
 
+    def declare_cipher(self, name: str) -> None:
+        """Names the cipher that the store says it writes with. Do not repeat the setting here."""
+        self.adapter.cipher_in_use = name
+
     def memory_file(self, content: bytes) -> str:
         """The path of a file that is on no disk, for a server that reads its key from a file."""
         self.memory_files.append(descriptor := os.memfd_create("atrest"))
@@ -383,6 +387,7 @@ class Adapter:
         self.preferred = ""  # The node that was elected last.
         self.log: list[dict] = []
         self.derived_keys: list[str] = []
+        self.cipher_in_use = ""
 
     def hello(self, request: dict) -> dict:
         model = self.model
@@ -529,6 +534,8 @@ class Adapter:
             response, self.log = {**response, "log": self.log}, []
         if self.derived_keys:
             response, self.derived_keys = {**response, "derived_keys": self.derived_keys}, []
+        if self.cipher_in_use:
+            response, self.cipher_in_use = {**response, "cipher_in_use": self.cipher_in_use}, ""
         return {"id": request["id"], **response}
 
     def run(self) -> None:

@@ -24,7 +24,8 @@ CLAIM_PREFIX = "D-"
 CHECKERS = ("harness/conformance/judge/cluster/*.cc", "harness/conformance/sim/*.cc",
             "harness/conformance/crash/requirements.h",
             "harness/conformance/fuzz/campaign/reduce_failure.cc",
-            "harness/conformance/runner/own_format/plaintext_copy.h")
+            "harness/conformance/runner/own_format/plaintext_copy.h",
+            "harness/scenario/verdict/finding.h")
 # Requirements that are in the register before their first scenario. Empty at a release; one that
 # has a scenario must not be here.
 AWAITED = set()

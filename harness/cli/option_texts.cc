@@ -86,7 +86,7 @@ constexpr OptionSet kShortHelp[] = {
     {"compare", "--server-a --server-b --cases --seed --keep"},
     {"bench", "--target --server --against --size --html"},
     {"judge", "--known-failures --update --strict --junit --html"},
-    {"replay", "--server --target --keep --html"},
+    {"replay", "--server --target --exit-code --keep --html"},
     {"minimise", "--target --server --out --time"},
     {"capture", "--key-file --out"},
     {"record", "--target --server --out"},

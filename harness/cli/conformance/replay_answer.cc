@@ -13,6 +13,7 @@
 #include "harness/conformance/policy/exit_code.h"
 #include "harness/conformance/policy/question.h"
 #include "harness/conformance/report/explanation.h"
+#include "harness/conformance/report/steps_of_harm.h"
 #include "harness/conformance/runner/summary.h"
 #include "reference/env/posix_env.h"
 
@@ -119,8 +120,9 @@ void PrintStepsOfAnswer(const verdict::RunSummary& run, const AnswerPrinter& pri
     if (verdict.primary.crash) unexplained = std::exchange(verdict.findings, {});
     printer.Evidence(run, verdict);
   } else {
-    for (size_t i = 0; i < verdict.trace.size(); ++i)
-      printer.Line("  step " + std::to_string(i + 1) + "  ", verdict.trace[i]);
+    for (const report::ShownStep& step : report::NumberedSteps(verdict))
+      printer.Line(step.number == 0 ? "  " : "  step " + std::to_string(step.number) + "  ",
+                   step.text);
     for (const std::string& line : report::LogWorthReading(verdict))
       printer.Line("  log     ", line);
   }

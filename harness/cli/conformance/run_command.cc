@@ -16,7 +16,7 @@
 #include "harness/cli/conformance/target_runs.h"
 #include "harness/conformance/crash/requirements.h"
 #include "harness/conformance/fuzz/compare/short/enumerate.h"
-#include "harness/conformance/runner/jetstream/recognition.h"
+#include "harness/conformance/runner/recognition.h"
 #include "harness/conformance/runner/own_format/selection.h"
 #include "harness/conformance/runner/run.h"
 #include "harness/conformance/runner/summary.h"
@@ -29,6 +29,7 @@
 #include "harness/drivers/process/jobs.h"
 #include "harness/drivers/server/own_format.h"
 #include "harness/scenario/needs.h"
+#include "harness/scenario/sql.h"
 #include "reference/env/posix_env.h"
 
 namespace atrest::cli {
@@ -99,6 +100,20 @@ runner::RunOptions OptionsFor(const RunArguments& arguments, const TargetArgumen
   return options;
 }
 
+// The reference has the format by construction, and a run that asks only for imitation must fail on
+// each difference.
+bool ProbesStanFormat(const Scenarios& scenarios, const driver::TargetInfo& target,
+                      const runner::RunOptions& options) {
+  const auto needs_no_imitation = [](const scenario::Scenario& each) {
+    return !scenario::IsOfJetstream(each) && each.suite != verdict::Suite::kCompatibility;
+  };
+  return verdict::SuiteProfile::Of(options.suite_version)
+             .Has(verdict::SuiteFeature::kProbedStanFormat) &&
+         !target.is_reference && scenario::DatabaseAmong(target.capabilities).empty() &&
+         std::ranges::count(target.capabilities, scenario::kNeedsStanFiles) > 0 &&
+         std::ranges::any_of(scenarios, needs_no_imitation);
+}
+
 // Decides in which format the target's files are judged. Older suite versions keep their
 // verdicts, so they neither adapt the scenarios for NATS Streaming nor probe a JetStream server.
 runner::Recognition SettleFormat(const Scenarios& scenarios, runner::RunOptions& options) {
@@ -115,13 +130,16 @@ runner::Recognition SettleFormat(const Scenarios& scenarios, runner::RunOptions&
         driver::WithCapabilityReplaced(options.make_driver, scenario::kOwnFormat, "");
     options.configuration["format"] = "own";
   }
-  if (is_older || std::ranges::count(can, kJetstreamFiles) == 0 ||
-      std::ranges::none_of(scenarios, scenario::IsOfJetstream))
+  const bool is_stan = ProbesStanFormat(scenarios, target->Info(), options);
+  if (!is_stan && (is_older || std::ranges::count(can, kJetstreamFiles) == 0 ||
+                   std::ranges::none_of(scenarios, scenario::IsOfJetstream)))
     return runner::Recognition::kRecognised;
-  const runner::Recognition recognition = runner::RecogniseJetstreamFiles(*target);
+  const runner::Recognition recognition =
+      is_stan ? runner::RecogniseStanFiles(*target) : runner::RecogniseJetstreamFiles(*target);
   if (recognition != runner::Recognition::kRecognised) {
-    options.make_driver =
-        driver::WithCapabilityReplaced(options.make_driver, kJetstreamFiles, scenario::kOwnFormat);
+    options.make_driver = driver::WithCapabilityReplaced(
+        options.make_driver, is_stan ? scenario::kNeedsStanFiles : kJetstreamFiles,
+        scenario::kOwnFormat);
   }
   return recognition;
 }

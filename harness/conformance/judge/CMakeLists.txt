@@ -5,8 +5,9 @@ atrest_library(harness_conformance_judge
           derived_keys.cc jetstream/survey.cc jetstream/exact_rules.cc
           jetstream/expected_impacts.cc judge_survey.cc judge_state.cc jetstream/state_findings.cc
           stan/channel_ledger.cc stan/channel_survey.cc stan/stored_channels.cc
-          stan/overlap_order.cc stan/durable_ledger.cc stan/essentials.cc stan/kept_state.cc
-          stan/kept_state_checks.cc stan/missing_messages.cc judge_harm.cc
+          stan/overlap_order.cc stan/durable_ledger.cc stan/harmful_part.cc stan/kept_state.cc
+          stan/kept_state_checks.cc stan/missing_messages.cc judge_harm.cc judge_format.cc
+          judge_trace.cc stan/delivered_ciphertext.cc
           condensed_file.cc loss_requirement.cc random_bytes.cc
   TESTS jetstream/state_findings_test.cc stan/overlap_order_test.cc stan/kept_state_test.cc
         disk_follower_test.cc disk_speed_test.cc trace_test.cc jetstream/follower_test.cc

@@ -159,8 +159,7 @@ bool Judge::CanDo(size_t index, const scenario::Step& step) {
   const bool is_down = was_refused_ || refused_nodes_.contains(step.node);
   if (!is_absence && !(NeedsServer(step.action) && is_down) && !LacksServerFor(step)) return true;
   is_unseen_ = is_unseen_ || (was_refused_ && !oracles_.FoundReasonToRefuse());
-  if (options_.trace)
-    verdict_.trace.push_back(scenario::Describe(step.action) + ": (the server does not run)");
+  if (options_.trace) NoteLine(scenario::Describe(step.action) + ": (the server does not run)");
   noted_ = now_ + 1;
   return false;
 }
@@ -185,6 +184,7 @@ Result<bool> Judge::Observe(const scenario::Step& step, const std::vector<Observ
   NoteRefusedNodes(step, seen);
   if (scenario::Is<scenario::Tamper, scenario::Interrupt>(step.action))
     is_damaged_ = !scenario::HasOnlyAbsences(scenario_);
+  NoteCiphertexts(seen.front());
   if (options_.trace) Note(step, seen);
   if (options_.oracles != Speak::kNone) {
     const bool is_ending = std::ranges::any_of(
@@ -200,20 +200,11 @@ Result<bool> Judge::Observe(const scenario::Step& step, const std::vector<Observ
   }
   // What is expected of the step must hold of each node that it is done to.
   for (const Observation& one : seen) {
-    if (EndsByOutcome(one)) return true;
+    if (EndsByOtherLayout(step, one) || EndsByOutcome(one)) return true;
     if (options_.oracles == Speak::kOfSuite ? EndsByExpectation(step, one) : PassesOver(one))
       return true;
   }
   return false;
-}
-
-void Judge::Note(const scenario::Step& step, const std::vector<Observation>& seen) {
-  noted_ = now_ + 1;
-  for (const Observation& one : seen) {
-    verdict_.trace.push_back((one.node.empty() ? "" : one.node + ": ") +
-                             scenario::Describe(step.action) + ": " + Summarise(one));
-    NoteLog(one);
-  }
 }
 
 void Judge::NoteRefusedNodes(const scenario::Step& step, const std::vector<Observation>& seen) {
@@ -241,11 +232,6 @@ void Judge::NoteResult(const std::vector<Observation>& seen) {
       if (IsWarning(line)) results_.back().warnings.push_back(line.text);
     }
   }
-}
-
-void Judge::NoteLog(const Observation& seen) {
-  for (const verdict::LogLine& line : seen.log)
-    verdict_.log.push_back("[" + line.level + "] " + line.text);
 }
 
 // Whether anybody was told that something is wrong, since the last start or tampering.
@@ -284,8 +270,7 @@ bool Judge::Weigh(std::vector<Found> all, bool is_ending) {
     if (!IsAskedFor(found.finding)) continue;
     if (found.by_model) CiteLoss(found.finding);
     NoteLoss(found.finding);
-    found.finding.is_harmless =
-        oracles_.kept() != nullptr && found.finding.cause == verdict::kNonceCounterCause;
+    if (SetsAside(found)) continue;
     if (StateFindings::Takes(found.finding)) {
       state_findings_.Add(std::move(found));
       continue;
@@ -515,10 +500,14 @@ Judged Judge::Conclude() {
     ConcludeWhatPassed();
   ConcludeStateAfterEnd();
   ConcludeHarm();
+  ConcludeUnparsedRecords();
   NoteWhatWasNotJudged();
   std::erase_if(verdict_.findings, [&](const verdict::Finding& finding) {
     return IsSameDefect(finding, verdict_.primary);
   });
+  NameCiphertexts(verdict_.primary);
+  for (verdict::Finding& finding : verdict_.findings) NameCiphertexts(finding);
+  for (Found& found : found_) NameCiphertexts(found.finding);
   // The refusal trial may yet add findings.
   const bool has_trial = is_damaged_ || Contains(scenario_.requirements, "H-refusal");
   if (verdict::IsFailure(verdict_) || !verdict_.findings.empty() || !found_.empty() || has_trial)
@@ -585,8 +574,7 @@ bool Judge::EndForLackOf(const std::string& need, const std::string& why) {
 }
 
 bool Judge::BreakOff(const std::string& why) {
-  if (options_.trace && noted_ <= now_)
-    verdict_.trace.push_back(scenario::Describe(scenario_.steps[now_].action));
+  if (options_.trace && noted_ <= now_) NoteLine(scenario::Describe(scenario_.steps[now_].action));
   return End(Kind::kHarnessError, why);
 }
 

@@ -7,6 +7,7 @@
 #pragma once
 
 #include <cstddef>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -16,6 +17,7 @@
 #include "harness/conformance/judge/jetstream/state_findings.h"
 #include "harness/conformance/judge/oracles.h"
 #include "harness/conformance/judge/publish_tally.h"
+#include "harness/conformance/judge/stan/delivered_ciphertext.h"
 #include "harness/drivers/server/driver.h"
 #include "harness/scenario/history_facts.h"
 #include "harness/scenario/scenario.h"
@@ -109,6 +111,10 @@ class Judge {
  private:
   bool NeverCameToItsKill(const scenario::Action& action);
   void Note(const scenario::Step& step, const std::vector<verdict::Observation>& seen);
+  void NoteLine(std::string line);
+  void NoteChange(const scenario::Action& action, const std::string& node);
+  void NoteCiphertexts(const verdict::Observation& seen);
+  void NameCiphertexts(verdict::Finding& finding) const;
   void NoteRefusedNodes(const scenario::Step& step, const std::vector<verdict::Observation>& seen);
   void NoteResult(const std::vector<verdict::Observation>& seen);
   void NoteLoss(const verdict::Finding& finding);
@@ -138,10 +144,19 @@ class Judge {
   std::vector<verdict::Finding> CheckExpectation(const scenario::Expectation& expectation,
                                                  const scenario::Action& action,
                                                  const verdict::Observation& seen, bool may_lose);
+  bool AsksForOwnAnswer(scenario::Expectation expectation, const scenario::Action& action,
+                        const verdict::Observation& seen) const;
   bool EndsByDifference(const scenario::Step& step, const verdict::Observation& seen,
                         verdict::Finding finding);
   void ConcludeDifference();
   void ConcludeHarm();
+  bool IsOtherBuild() const;
+  // Whether the finding is dealt with, because it shows only that the files have another layout.
+  bool SetsAside(Found& found);
+  void NoteUnparsedRecords(const std::string& place);
+  void NoteOtherLayout(verdict::Finding finding);
+  bool EndsByOtherLayout(const scenario::Step& step, const verdict::Observation& seen);
+  void ConcludeUnparsedRecords();
   bool Fail(Found found);
   bool FailByRefusal(const scenario::Step& step, const verdict::Observation& seen);
   bool EndsByOutcome(const verdict::Observation& seen);
@@ -164,7 +179,10 @@ class Judge {
   bool is_damaged_ = false;        // the scenario has tampered with the files
   std::string refusal_;
   std::optional<Found> difference_;  // The first harmless one, after which the scenario goes on.
-  bool has_diverged_ = false;        // See stan/essentials.h.
+  bool has_diverged_ = false;        // See stan/harmful_part.h.
+  std::optional<verdict::Finding> unparsed_records_;
+  std::map<size_t, std::vector<DeliveredCiphertext>> ciphertexts_;  // By the index of the step.
+  std::map<std::string, scenario::Settings> last_settings_;         // By node.
   bool has_refused_node_ = false;
   std::set<std::string> refused_nodes_;  // whose last start was refused, as `may_refuse` allows
   PublishTally publishes_;

@@ -5,7 +5,7 @@
 
 #include "harness/conformance/judge/judge.h"
 #include "harness/conformance/judge/model/expectation.h"
-#include "harness/conformance/judge/stan/essentials.h"
+#include "harness/conformance/judge/stan/harmful_part.h"
 #include "harness/scenario/kinds.h"
 
 namespace atrest::judge {
@@ -40,16 +40,47 @@ std::vector<verdict::Finding> Judge::CheckExpectation(const scenario::Expectatio
   std::vector<verdict::Finding> findings = check(expectation);
   const KeptState* const kept = oracles_.kept();
   if (findings.empty() || kept == nullptr) return findings;
-  if (!ToleratesDifferences()) return check(WithRewrittenLog(expectation, seen, *kept));
-  auto essential = check(EssentialsOf(expectation, action, seen, *kept, has_diverged_));
-  if (!essential.empty()) return difference_ ? essential : findings;
+  if (!ToleratesDifferences()) {
+    findings = check(WithRewrittenLog(expectation, seen, *kept));
+    const bool is_of_layout =
+        IsOtherBuild() && !options_.is_users_file && scenario::Is<scenario::Inspect>(action);
+    if (findings.empty() || !is_of_layout) return findings;
+  }
+  const HarmfulPart part =
+      HarmfulPartOf(expectation, action, seen,
+                    {scenario_, *kept, has_diverged_, reported_, unparsed_records_.has_value()});
+  auto harm = check(part.expectation);
+  if (!harm.empty()) return difference_ || !ToleratesDifferences() ? harm : findings;
+  if (AsksForOwnAnswer(expectation, action, seen) || (part.has_unparsed_records && !IsOtherBuild()))
+    return findings;
+  if (part.has_unparsed_records) NoteUnparsedRecords("");
+  // What the records would say is unknown, and so is no difference either.
+  if (unparsed_records_ && scenario::Is<scenario::Inspect>(action)) return {};
   findings.front().is_harmless = true;
   has_diverged_ = has_diverged_ || Diverges(expectation, action, seen.outcome);
   return findings;
 }
 
+// Whoever replays a file asks for the answers that it lists, if the store gives no reason for others.
+bool Judge::AsksForOwnAnswer(scenario::Expectation expectation, const scenario::Action& action,
+                             const verdict::Observation& seen) const {
+  const Latitude& latitude = oracles_.kept()->latitude();
+  if (!options_.is_users_file || has_diverged_ || latitude.is_damaged || latitude.has_unreadable ||
+      latitude.may_refuse_start || scenario::Is<scenario::Inspect>(action))
+    return false;
+  if (expectation.refusal || expectation.exit_code) expectation.started = false;
+  expectation.errors = expectation.warnings = std::nullopt;
+  expectation.refusal.reset();
+  expectation.exit_code.reset();
+  return !oracle::Judge(expectation, action, seen, {oracles_.history(), reported_}).empty();
+}
+
 bool Judge::EndsByDifference(const scenario::Step& step, const verdict::Observation& seen,
                              verdict::Finding finding) {
+  if (!ToleratesDifferences()) {
+    NoteOtherLayout(std::move(finding));
+    return false;
+  }
   finding.step = now_;
   if (!difference_) difference_ = {now_, scenario_.suite, std::move(finding)};
   const auto* started = std::get_if<verdict::Started>(&seen.outcome);
@@ -58,7 +89,10 @@ bool Judge::EndsByDifference(const scenario::Step& step, const verdict::Observat
       std::ranges::any_of(scenario_.expectations, [&](const scenario::Expectation& expected) {
         return expected.step == step.label && Diverges(expected, step.action, seen.outcome);
       });
-  if (!runs_unasked && (!has_diverged_ || oracles_.kept()->is_following())) return false;
+  // The files still show whether the server has stored a message that it has accepted unexpectedly.
+  const bool is_judged = !has_diverged_ || oracles_.kept()->is_following() ||
+                         (started == nullptr && IsAccepted(seen.outcome));
+  if (!runs_unasked && is_judged) return false;
   return End(Kind::kSkipped, "");
 }
 
@@ -70,7 +104,8 @@ bool Judge::FailByRefusal(const scenario::Step& step, const verdict::Observation
                       .message = "a start is expected, but it refused: " + refusal,
                       .expected = "a start",
                       .seen = "it refused: " + refusal});
-  if (!ToleratesDifferences() || !oracles_.kept()->latitude().may_refuse_start)
+  if (!ToleratesDifferences() || oracles_.kept()->latitude().must_start ||
+      (options_.is_users_file && !oracles_.kept()->latitude().may_refuse_start))
     return Fail({now_, scenario_.suite, std::move(finding)});
   finding.is_harmless = has_diverged_ = true;
   return EndsByDifference(step, seen, std::move(finding));

@@ -60,8 +60,11 @@ void Judge::NoteFinalCheck(const scenario::Step& step, const verdict::Observatio
 // Like those of the disk oracle, these findings fail only a scenario that would pass otherwise.
 void Judge::ConcludeState() {
   std::vector<Found> all = state_findings_.Take();
-  if (options_.trace && !all.empty())
+  if (options_.trace && !all.empty()) {
     verdict_.trace.insert(verdict_.trace.end(), final_trace_.begin(), final_trace_.end());
+    for (size_t left = final_trace_.size(); left > 0; --left)
+      verdict_.trace_steps.push_back(results_.size() + 1 - left);
+  }
   for (Found& found : all) {
     if (!options_.profile.Has(found.finding.check)) continue;
     oracles_.survey().Add(found.finding);

@@ -17,6 +17,22 @@ std::string TextOf(const cluster::Violation& violation) {
   return (violation.node.empty() ? "" : "node " + violation.node + ": ") + violation.text;
 }
 
+oracle::Finding FindingOf(const cluster::Violation& violation) {
+  using cluster::Nature;
+  const Nature nature = violation.nature;
+  const bool is_hardening = violation.requirement.starts_with("H-");
+  oracle::Finding finding{
+      .oracle = verdict::Oracle::kDisk,
+      .check = verdict::Check::kFiles,
+      .requirement = nature == Nature::kOtherCipher ? "D-08" : violation.requirement,
+      .level = is_hardening ? verdict::Level::kShould : verdict::Level::kMust,
+      .message = TextOf(violation)};
+  if (nature == Nature::kExposure) finding.harm = verdict::Harm::kExposure;
+  if (nature == Nature::kUnparsedRecords) finding.unparsed = verdict::Unparsed::kRecords;
+  if (nature == Nature::kUnparsedFile) finding.unparsed = verdict::Unparsed::kFile;
+  return finding;
+}
+
 }  // namespace
 
 NodesFollower::NodesFollower(const scenario::Scenario& scenario, driver::Driver& driver)
@@ -134,11 +150,7 @@ std::vector<oracle::Finding> NodesFollower::Look() {
   for (const cluster::Violation& violation : look()) still.insert(TextOf(violation));
   std::vector<oracle::Finding> findings;
   for (const cluster::Violation& violation : first) {
-    const auto level =
-        violation.requirement.starts_with("H-") ? verdict::Level::kShould : verdict::Level::kMust;
-    if (still.contains(TextOf(violation)))
-      findings.push_back({verdict::Oracle::kDisk, verdict::Check::kFiles, violation.requirement,
-                          level, TextOf(violation)});
+    if (still.contains(TextOf(violation))) findings.push_back(FindingOf(violation));
   }
   return findings;
 }

@@ -59,6 +59,7 @@ class Oracles {
   std::vector<std::string> Canaries() const { return model_.Canaries(); }
   // Whether a start that was refused just now may have been so for what it found in its files.
   bool FoundReasonToRefuse() const;
+  bool has_own_format() const { return has_own_format_; }
   // Whether clients did something that they were silent about.
   bool has_missed() const { return has_missed_; }
   // Whether the model promises nothing about a read of the latest run that has had any.

@@ -264,7 +264,7 @@ verdict::Verdict VerdictOfAttempts(std::span<const Attempt> attempts, const Atte
     verdict.primary.recurrence = counted.Unsteady();
   for (size_t at = deciding; at > 0 && WasReplaced(attempts, at - 1); --at) {
     const std::string why = WhyReplaced(attempts[at - 1], attempts[at].reason);
-    if (!why.empty()) verdict.trace.insert(verdict.trace.begin(), why);
+    if (!why.empty()) verdict::PrependRemark(why, verdict);
   }
   for (size_t at = 0; at < attempts.size(); ++at) {
     if (WasReplaced(attempts, at)) KeepHarm(attempts[at], verdict);

@@ -51,6 +51,28 @@ bool IsSimplerCrash(const verdict::Finding& a, const verdict::Finding& b) {
              std::pair(b.crash->model, b.crash->workload.size());
 }
 
+// Many checks see one exposure or loss, each in its own words and in scenarios of every suite.
+std::string SharedKeyOf(const Failure& failure) {
+  const verdict::Finding& finding = failure.finding();
+  if (!failure.is_violation() || finding.crash || finding.is_harmless || !finding.cause.empty())
+    return CauseKeyOf(failure);
+  if (verdict::IsReadablePayload(finding) || finding.symptom == verdict::kPlaintextSymptom)
+    return "plaintext";
+  if (finding.symptom == verdict::kNonceReuseSymptom || finding.requirement == "H-nonce-reuse" ||
+      finding.requirement == "H-equal-ciphertexts")
+    return "nonces";
+  if (verdict::HarmOf(finding) == verdict::Harm::kExposure) return finding.requirement;
+  if (finding.check == verdict::Check::kKeptState) return finding.requirement + finding.symptom;
+  return CauseKeyOf(failure);
+}
+
+// The gravest explains the cause best, and among those, one that names a file.
+bool IsBetterExample(const Failure& one, const Failure& other) {
+  if (one.finding().crash) return IsSimplerCrash(one.finding(), other.finding());
+  return std::pair(RankOf(one), one.finding().file.empty()) <
+         std::pair(RankOf(other), other.finding().file.empty());
+}
+
 }  // namespace
 
 std::string CauseKeyOf(const Failure& failure) {
@@ -74,11 +96,11 @@ std::vector<Cause> CausesOf(const verdict::RunSummary& summary) {
     for (const Failure& failure : NewFailuresOf(summary.verdicts[index])) {
       // An inherited defect must not lend its name to a failure that only looks the same.
       const auto [found, is_first] =
-          by_key.emplace(failure.finding().defect + '\n' + CauseKeyOf(failure), causes.size());
+          by_key.emplace(failure.finding().defect + '\n' + SharedKeyOf(failure), causes.size());
       if (is_first) causes.push_back({failure});
       Cause& cause = causes[found->second];
       if (std::ranges::count(cause.members, index) == 0) cause.members.push_back(index);
-      if (IsSimplerCrash(failure.finding(), cause.example.finding())) {
+      if (IsBetterExample(failure, cause.example)) {
         cause.example = failure;
         std::iter_swap(cause.members.begin(), std::ranges::find(cause.members, index));
       }

@@ -20,7 +20,7 @@ struct Cause {
   bool fails_run = false;
 };
 
-// The same for failures of one cause, and for no others.
+// The same for failures that one check has found alike, and for no others.
 std::string CauseKeyOf(const Failure& failure);
 
 // Each new failure is in one cause. The gravest first: conformance, the harness's own errors,

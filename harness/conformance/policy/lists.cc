@@ -28,6 +28,13 @@ bool IsComparedInCi(const verdict::Verdict& verdict, bool is_users_list, const M
   return primary.is_violation() && !IsDifference(primary, mode);
 }
 
+// A list may name such a scenario as failed, or not at all.
+bool OnlyDiffers(const verdict::Verdict& verdict, const Mode& mode) {
+  const auto is_tolerated = [&](const Failure& failure) { return IsTolerated(failure, mode); };
+  return is_tolerated(Failure(verdict)) ||
+         (!verdict::IsFailure(verdict) && std::ranges::any_of(FailuresOf(verdict), is_tolerated));
+}
+
 // A baseline has tried every failure that the register accepts, so nothing remains in doubt.
 std::string NoticeOfList(const Lists& lists, const verdict::RunSummary& summary) {
   if (!IsLeftToRegister(lists)) return lists.notice;
@@ -68,7 +75,7 @@ void CompareWithLists(const Lists& lists, verdict::RunSummary& summary) {
     summary.departures = known.UnknownScenarios(*lists.scenario_ids);
   for (const verdict::Verdict& verdict : summary.verdicts) {
     if (summary.is_ci && !IsComparedInCi(verdict, is_users, ModeOf(summary))) continue;
-    if (IsTolerated(Failure(verdict), ModeOf(summary))) continue;
+    if (OnlyDiffers(verdict, ModeOf(summary))) continue;
     if (const auto departure = known.DepartureOf(verdict)) summary.departures.push_back(*departure);
   }
   std::ranges::sort(summary.departures, {}, &verdict::Departure::text);

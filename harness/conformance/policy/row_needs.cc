@@ -75,6 +75,30 @@ std::optional<EvidenceGap> GapOfAny(const std::vector<std::string>& patterns,
   return has_passed ? std::nullopt : std::optional(gap);
 }
 
+// JetStream's own needs show that a node catches up, whatever the format.
+bool LacksSighting(const suite::RowNeed& need, const verdict::RunSummary& summary) {
+  const auto has_it = [&](const verdict::Verdict& verdict) {
+    return verdict::IsPass(verdict) && verdict.sightings.contains(need.sighting);
+  };
+  const bool applies = summary.evidence == verdict::Evidence::kOwnFormat ||
+                       (summary.has_own_format && need.sighting == verdict::kCipherSighting);
+  return !need.sighting.empty() && applies && std::ranges::none_of(summary.verdicts, has_it);
+}
+
+// A run that has left out a part of the row says so already.
+void AddMissingSightings(const suite::ScorecardRow& row, const verdict::RunSummary& summary,
+                         RowSupport& support) {
+  const bool is_partial =
+      summary.evidence == verdict::Evidence::kOwnFormat &&
+      std::ranges::count(support.gaps, GapCause::kNotRun, &EvidenceGap::why) > 0;
+  if (!support.has_some || is_partial) return;
+  for (const suite::RowNeed& need : row.needs) {
+    if (!LacksSighting(need, summary)) continue;
+    support.gaps.push_back(
+        {GapCause::kNotObservable, "There is no evidence that " + need.what + ". " + need.advice});
+  }
+}
+
 }  // namespace
 
 std::optional<EvidenceGap> GapIn(const suite::RowNeed& need,
@@ -101,12 +125,13 @@ RowSupport SupportOf(size_t row, const suite::ScorecardRules& rules,
                      const verdict::RunSummary& summary) {
   RowSupport support;
   for (const suite::RowNeed& need : rules.rows[row].needs) {
-    if (need.target != summary.evidence) continue;
+    if (need.target != summary.evidence || !need.sighting.empty()) continue;
     const auto gap = GapIn(need, summary.verdicts);
     if (gap) support.gaps.push_back(*gap);
     support.has_some = support.has_some || !gap || gap->has_some;
   }
   if (support.gaps.empty() && !support.has_some) return UndeclaredSupportOf(row, rules, summary);
+  AddMissingSightings(rules.rows[row], summary, support);
   std::ranges::stable_sort(support.gaps, {}, &EvidenceGap::why);
   // The disk oracle checks a known format in every scenario, so there a sample holds so far.
   const bool is_sample = summary.evidence != verdict::Evidence::kOwnFormat && support.has_some &&

@@ -40,6 +40,8 @@ bool IsHarmlessDifference(const Failure& failure) {
 
 size_t& CounterFor(const Verdict& verdict, const Mode& mode, ScenarioCounts& counts) {
   const Failure primary(verdict);
+  const auto fails_run = [&](const verdict::Finding& it) { return FailsRun({verdict, it}, mode); };
+  if (std::ranges::any_of(verdict.findings, fails_run)) return counts.failed;
   if (IsDifference(primary, mode)) return counts.differs;
   if (!primary.is_new()) return counts.known;
   if (HasPassed(verdict)) return counts.passed;
@@ -204,7 +206,10 @@ class Scorer {
     auto subject = RowOfSubject(finding, defect);
     if (blames_only_cause()) NarrowToCause(finding, own, subject);
     if (subject && defect != nullptr && !is_central) own.reset();
-    if (!rules_.rows.empty() && IsHarmlessDifference(failure))
+    // The trial of the format belongs to no scenario, whose row it therefore leaves alone.
+    const bool is_of_trial =
+        mode_.has_own_format && finding.requirement == verdict::kKnownFormatRequirement;
+    if (!rules_.rows.empty() && (IsHarmlessDifference(failure) || is_of_trial))
       own = subject = rules_.rows.size() - 1;
     for (const std::optional<size_t>& index : {own, subject, ClusterRowOf(failure)}) {
       if (!index) continue;

@@ -18,6 +18,7 @@
 #include "harness/conformance/report/crash_report.h"
 #include "harness/conformance/report/explanation.h"
 #include "harness/conformance/report/outcome.h"
+#include "harness/conformance/report/steps_of_harm.h"
 
 namespace atrest::report {
 namespace {
@@ -30,7 +31,7 @@ constexpr int kKindWidth = 11;       // of "undecided", and two spaces
 constexpr size_t kFew = 20;          // so many scenarios are told one by one
 constexpr size_t kCausesInFull = 8;  // the next ones have a line each
 constexpr size_t kCausesMax = 20;    // so many are told at all
-constexpr size_t kStepsMax = 12;     // the latest, since the last one failed
+constexpr size_t kStepsMax = 12;     // of each section of a crash
 constexpr size_t kStepColumnsMax = 240;
 constexpr size_t kReasonsMax = 5;      // for skipped scenarios
 constexpr size_t kDeparturesMax = 20;  // beside failures
@@ -84,7 +85,7 @@ class CausePrinter {
   CausePrinter(const RunSummary& summary, const ConsoleStyle& style, std::ostream& out)
       : summary_(summary), style_(style), width_(style.is_terminal ? style.width : 0), out_(out) {}
 
-  // The steps and the log of a scenario are shown only with its first cause.
+  // The steps and the log of a scenario are shown only with the first cause of each step.
   void InFull(const Cause& cause) {
     const Verdict& verdict = cause.example.verdict();
     const verdict::Finding& finding = cause.example.finding();
@@ -105,12 +106,14 @@ class CausePrinter {
       Line("attempts", policy::CountsText(finding.recurrence));
     if (!finding.beyond_baseline.empty()) Line("only here", finding.beyond_baseline);
     if (finding.crash) return Crash(cause.example);
-    if (!shown_.insert(&verdict).second) return Line("steps", "as above for " + verdict.scenario);
-    const size_t first =
-        verdict.trace.size() > kStepsMax ? verdict.trace.size() - kStepsMax : size_t{0};
-    if (first > 0) Line("", "(" + Counted(first, "step") + " before these)");
-    for (size_t i = first; i < verdict.trace.size(); ++i)
-      Line("step " + std::to_string(i + 1), Shortened(verdict.trace[i], kStepColumnsMax));
+    const std::string moment = MomentOfHarm(verdict, finding);
+    if (!moment.empty()) Line("when", moment);
+    if (!shown_.emplace(&verdict, moment).second)
+      return Line("steps", "as above for " + verdict.scenario);
+    for (const ShownStep& step : StepsOfHarm(verdict, finding)) {
+      Line(step.number == 0 ? "" : "step " + std::to_string(step.number),
+           Shortened(step.text, kStepColumnsMax));
+    }
     for (const std::string& line : LogWorthReading(verdict)) Line("log", line);
     // Somebody copies it: never wrapped.
     if (verdict.replay.empty()) return;
@@ -160,7 +163,7 @@ class CausePrinter {
   const ConsoleStyle& style_;
   const size_t width_;
   std::ostream& out_;
-  std::set<const Verdict*> shown_;
+  std::set<std::pair<const Verdict*, std::string>> shown_;
 };
 
 void PrintList(const std::vector<std::string>& lines, size_t lines_max, std::ostream& out) {

@@ -77,13 +77,46 @@ Headline Failed(const RunSummary& summary) {
               " not match the list of known defects"};
 }
 
+// How many scenarios have each outcome. Every count that people see comes from here.
+std::map<std::string, size_t> OutcomeCounts(const RunSummary& summary) {
+  std::map<std::string, size_t> counts;
+  for (const verdict::Verdict* verdict : Applicable(summary))
+    ++counts[OutcomeOf(*verdict, policy::ModeOf(summary)).word];
+  return counts;
+}
+
+std::string NoticeOfOtherFormat(const RunSummary& summary) {
+  const bool is_seen = std::ranges::any_of(policy::CausesOf(summary), [](const auto& cause) {
+    return cause.example.finding().requirement == verdict::kKnownFormatRequirement;
+  });
+  if (!is_seen) return "";
+  const char* const setting =
+      summary.target.starts_with("stdio:")
+          ? "remove format:stan-file-1 from the adapter's capabilities."
+          : R"(pass a target file such as {"extends": "nats-streaming-server", "name": )"
+            R"("my-server", "format": "own"} to --target.)";
+  return std::string(
+             "atrest cannot parse the messages that this server stores. That fails the run, because "
+             "the format may have changed by accident. If the server is meant to have its own "
+             "format, ") +
+         setting;
+}
+
 Headline Passed(const RunSummary& summary, const Counts& counts) {
   if (HasUncountedFailure(summary)) {
     return {Mood::kUnsure, "FAILURES NOT COUNTED",
             "the server fails checks that are stricter than its documentation"};
   }
-  std::string text = Counted(counts.passed, "scenario") + " as expected";
-  if (counts.known > 0) text += ", " + WithKnownDefects(counts.known);
+  std::map<std::string, size_t> outcomes = OutcomeCounts(summary);
+  const size_t accepted = outcomes["accepted"];
+  const size_t known = std::min(counts.known, accepted);
+  std::string text = Counted(outcomes["passed"], "scenario") + " as expected";
+  if (accepted > known) {
+    text += ", " + std::to_string(accepted) + " accepted";
+    if (known > 0) text += " (" + WithKnownDefects(known) + ")";
+  } else if (known > 0) {
+    text += ", " + WithKnownDefects(known);
+  }
   if (counts.differs + counts.findings + NewFindings(summary) > 0)
     text += "; the differences from NATS Streaming below do not count";
   return {Mood::kGood, "passed", text};
@@ -189,11 +222,8 @@ Headline HeadlineOf(const RunSummary& summary) {
 }
 
 std::string CountsLine(const RunSummary& summary) {
-  const std::vector<const verdict::Verdict*> applicable = Applicable(summary);
-  std::map<std::string, size_t> counts;
-  for (const verdict::Verdict* verdict : applicable)
-    ++counts[OutcomeOf(*verdict, policy::ModeOf(summary)).word];
-  std::string line = Counted(applicable.size(), "scenario") + ": " +
+  std::map<std::string, size_t> counts = OutcomeCounts(summary);
+  std::string line = Counted(Applicable(summary).size(), "scenario") + ": " +
                      std::to_string(counts["passed"]) + " passed, " +
                      std::to_string(counts["failed"]) + " failed";
   for (const char* word : {"accepted", "undecided", "skipped"}) {
@@ -231,6 +261,8 @@ std::vector<std::string> NoticesOf(const RunSummary& summary) {
     for (const std::string& sentence : verdict.unchecked) ++counted[sentence];
   }
   std::vector<std::string> notices = summary.notices;
+  if (std::string notice = NoticeOfOtherFormat(summary); !notice.empty())
+    notices.push_back(std::move(notice));
   if (!summary.left_out.empty())
     notices.push_back("The run leaves out " + Counted(summary.left_out.size(), "scenario") +
                       " about other servers, or for capabilities that the store does not declare.");
@@ -238,7 +270,9 @@ std::vector<std::string> NoticesOf(const RunSummary& summary) {
   for (const std::string& notice : TwinNotices(summary)) notices.push_back(notice);
   const size_t harmless = static_cast<size_t>(
       std::ranges::count_if(summary.verdicts, [&](const verdict::Verdict& verdict) {
-        return policy::IsTolerated(policy::Failure(verdict), policy::ModeOf(summary));
+        return std::ranges::any_of(policy::FailuresOf(verdict), [&](const auto& failure) {
+          return policy::IsTolerated(failure, policy::ModeOf(summary));
+        });
       }));
   if (harmless > 0)
     notices.push_back("The server differs from NATS Streaming 0.25.6 in " +

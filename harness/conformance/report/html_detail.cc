@@ -9,6 +9,7 @@
 #include "harness/base/text.h"
 #include "harness/conformance/report/crash_report.h"
 #include "harness/conformance/report/explanation.h"
+#include "harness/conformance/report/steps_of_harm.h"
 #include "harness/scenario/verdict/known_race.h"
 #include "harness/conformance/report/short_histories.h"
 #include "harness/scenario/verdict/enumeration.h"
@@ -175,8 +176,11 @@ void AddDetail(pugi::xml_node parent, const policy::Failure& failure, const RunS
   if (verdict.enumeration) AddShortHistories(parent, *verdict.enumeration);
   if (!verdict.trace.empty()) {
     AddElement(parent, "h4", "", "Steps");
+    const std::string moment = failure.is_violation() ? MomentOfHarm(verdict, shown) : "";
+    if (!moment.empty()) AddElement(parent, "p", "", "The failure shows in " + moment + ".");
     pugi::xml_node steps = AddElement(parent, "ol", "steps");
-    for (const std::string& line : verdict.trace) AddElement(steps, "li", "", line);
+    for (const ShownStep& step : NumberedSteps(verdict))
+      AddElement(steps, "li", "", step.text).append_attribute("value") = step.number;
   }
   if (failure.is_primary()) {
     for (const verdict::ShownRecord& record : verdict.records) AddRecord(parent, record);

@@ -104,16 +104,48 @@ ScoredRow WordedRow(const policy::Row& score, size_t index, const ScorecardRules
   return row;
 }
 
+// The counts beside a row are those of its own scenarios. These two tell whether its state also
+// rests on others, or on additional checks.
+bool FailsElsewhere(const ScoredRow& row) {
+  return row.result == RowResult::kFails && row.failing.size() != row.counts.failed;
+}
+bool HasDefectsElsewhere(const ScoredRow& row) {
+  return row.result == RowResult::kKnownDefects && row.counts.passed == row.counts.run();
+}
+
 std::string StateOf(const ScoredRow& row, bool is_complete) {
   if (row.result == RowResult::kHolds) return is_complete ? row.text : "holds (partial run)";
   if (row.result == RowResult::kFails) {
-    return row.failing_suites.contains(verdict::Suite::kConformance)
-               ? row.text
-               : "FAILS in " + Counted(row.failing.size(), "scenario");
+    if (row.text.starts_with("FAILS (see")) return row.text;
+    return FailsElsewhere(row) ? "FAILS" : "FAILS in " + Counted(row.failing.size(), "scenario");
   }
   if (row.result != RowResult::kKnownDefects) return "not shown (" + row.text + ")";
-  return row.holds_otherwise ? Counted(row.defect_count, "known defect") + " (the rest holds)"
-                             : row.text;
+  if (row.holds_otherwise) return Counted(row.defect_count, "known defect") + " (the rest holds)";
+  const bool has_remark = row.text.ends_with(')');
+  return HasDefectsElsewhere(row) && !has_remark ? row.text + " (seen elsewhere)" : row.text;
+}
+
+void AddIndirectStates(const std::vector<Scorecard>& cards, std::vector<std::string>& notes) {
+  const auto first = [&](const auto& is_one) -> const ScoredRow* {
+    for (const Scorecard& card : cards) {
+      const auto row = std::ranges::find_if(card.rows, is_one);
+      if (row != card.rows.end()) return &*row;
+    }
+    return nullptr;
+  };
+  const ScoredRow* row =
+      first([](const ScoredRow& it) { return FailsElsewhere(it) && it.counts.failed == 0; });
+  if (row != nullptr) {
+    notes.push_back(
+        "A row FAILS although its scenarios passed if an additional check, or a scenario of "
+        "another row, has failed. For \"" +
+        row->title + "\", that happened in " + *row->failing.begin() + ".");
+  }
+  row = first([](const ScoredRow& it) {
+    return HasDefectsElsewhere(it) && it.counts.run() > 0 && !it.state.ends_with("elsewhere)");
+  });
+  if (row != nullptr)
+    notes.push_back("The known defects of \"" + row->title + "\" were seen in other checks.");
 }
 
 // Rows with the same bound share a sentence.
@@ -250,18 +282,7 @@ std::vector<std::string> RowNotes(const std::vector<Scorecard>& cards) {
         notes.push_back(target + row.title + ": " + row.missing.front());
     }
   }
-  const auto fails_indirectly = [](const ScoredRow& row) {
-    return row.result == RowResult::kFails && row.counts.failed == 0;
-  };
-  for (const Scorecard& card : cards) {
-    const auto row = std::ranges::find_if(card.rows, fails_indirectly);
-    if (row == card.rows.end()) continue;
-    notes.push_back(
-        "A row FAILS although its scenarios passed if an additional check, or a scenario of "
-        "another row, has failed. For \"" +
-        row->title + "\", that happened in " + *row->failing.begin() + ".");
-    break;
-  }
+  AddIndirectStates(cards, notes);
   return notes;
 }
 

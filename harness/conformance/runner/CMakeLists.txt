@@ -11,7 +11,7 @@ atrest_library(harness_conformance_runner
           refusal/encounter.cc refusal/file_sweep.cc refusal/holdings.cc refusal/refusal_check.cc
           refusal/refusal_trial.cc refusal/undo.cc refusal/write_starts.cc evidence_notes.cc
           own_format/selection.cc sharing.cc snapshot_watch.cc own_format/keyless_file.cc
-          jetstream/recognition.cc join_shards.cc run_results.cc
+          recognition.cc key_mask.cc join_shards.cc run_results.cc
           jetstream/disk.cc measured/measured.cc measured/measured_damage.cc
           measured/measured_judge.cc measured/measured_stores.cc measured/measured_transcripts.cc
   TESTS calibrate_test.cc cluster_scenarios_test.cc execute_test.cc kept_run_test.cc
@@ -20,7 +20,7 @@ atrest_library(harness_conformance_runner
         jetstream/disk_test.cc measured/measured_test.cc saved_secrets_test.cc
         own_format/experiment_test.cc own_format/alterations_test.cc own_format/equal_runs_test.cc
         own_format/scrambled_scenario_test.cc refusal/undo_test.cc sharing_test.cc
-        loss_watch_test.cc run_results_test.cc
+        key_mask_test.cc loss_watch_test.cc run_results_test.cc
   DEPS harness_base harness_conformance_judge harness_conformance_suite harness_drivers_process
        harness_conformance_judge_disk harness_conformance_policy
        harness_conformance_report harness_conformance_reproduction

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "harness/conformance/policy/baseline.h"
+#include "harness/conformance/runner/key_mask.h"
 #include "harness/conformance/runner/refusal/refusal_check.h"
 #include "harness/conformance/runner/refusal/refusal_trial.h"
 #include "harness/conformance/runner/refused_change.h"
@@ -12,6 +13,18 @@
 #include "reference/base/assign.h"
 
 namespace atrest::runner {
+namespace {
+
+void HideKeys(const scenario::Scenario& scenario, ExperimentResult& result) {
+  if (result.findings.empty() && result.unchecked.empty()) return;
+  KeyMask mask(scenario.keys, /*hides_short_keys=*/false);
+  mask.AssumeAllAreQuoted();
+  for (verdict::Finding& finding : result.findings) mask.Hide(finding);
+  for (std::string& sentence : result.unchecked) mask.Hide(sentence);
+  mask.Hide(result.unanswered);
+}
+
+}  // namespace
 
 Observers::Observers(std::vector<StepObserver*> all) : all_(std::move(all)) {
   std::erase(all_, nullptr);
@@ -56,6 +69,7 @@ Checked ExecuteChecked(const scenario::Scenario& scenario, driver::Driver& targe
   const size_t of_whole_scenario = result.findings.size();
   if (undoes) refusal.Conclude(target, make_driver, verdict, result);
   if (!verdict::IsFailure(verdict)) change.Conclude(make_driver, result);
+  HideKeys(scenario, result);
   for (size_t i = 0; i < result.findings.size(); ++i) {
     const verdict::Finding& finding = result.findings[i];
     checked.findings.push_back({i < of_whole_scenario ? checked.last : finding.step,

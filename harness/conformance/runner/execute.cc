@@ -5,6 +5,7 @@
 
 #include "harness/conformance/judge/model/expectation.h"
 #include "harness/conformance/runner/evidence_notes.h"
+#include "harness/conformance/runner/key_mask.h"
 #include "harness/conformance/runner/loss_watch.h"
 #include "harness/conformance/runner/own_format/adaptation.h"
 #include "harness/conformance/runner/own_format/cipher_switch.h"
@@ -50,9 +51,10 @@ class Execution {
         suite_(suite),
         options_(options),
         performer_(scenario, driver, suite, fixtures),
-        cipher_switch_(driver.Info().ciphers),
+        cipher_switch_(scenario, driver.Info()),
         snapshots_(scenario, driver),
         losses_(scenario, driver),
+        mask_(scenario.keys, options.is_users_file),
         judge_(scenario, driver, options, OnReference(fixtures)) {}
 
   Executed Run() {
@@ -67,8 +69,10 @@ class Execution {
     }
     Executed executed = judge_.Conclude();
     snapshots_.Conclude(executed.verdict);
-    cipher_switch_.Conclude(executed.verdict);
+    cipher_switch_.Conclude(executed);
     notes_.Conclude(executed.verdict);
+    mask_.Hide(executed.verdict);
+    for (judge::Found& found : executed.findings) mask_.Hide(found.finding);
     executed.lasting_losses = losses_.lasting();
     return executed;
   }
@@ -97,6 +101,7 @@ class Execution {
     auto trouble = driver_.Trouble();
     if (!trouble) return false;
     NameTheStore(driver_, *trouble);
+    mask_.Observe({*trouble});
     judge_.ObserveTrouble(*trouble);
     return true;
   }
@@ -174,7 +179,8 @@ class Execution {
     snapshots_.Observe(step, seen.front());
     if (scenario::Is<scenario::Start>(step.action)) last_start_ = step.action;
     is_killed_ = scenario::EndsInKill(step.action);
-    cipher_switch_.Observe(step, seen);
+    cipher_switch_.Observe(index, step, seen);
+    mask_.Observe(seen);
     notes_.Observe(step, seen);
     if (options_.observer != nullptr)
       ATREST_TRY(options_.observer->After(index, step, seen, driver_));
@@ -220,6 +226,7 @@ class Execution {
       ATREST_ASSIGN(const auto seen, Perform(planned, replacement));
       const scenario::Step& step = replacement ? *replacement : planned;
       if (keeper != nullptr) ATREST_TRY(keeper->After(index, step, seen, driver_));
+      mask_.Observe(seen);
       if (!judge_.ObserveSurvey(step, seen.front())) break;
       losses_.Observe(step, judge_.TakeLosses());
       ++index;
@@ -236,6 +243,7 @@ class Execution {
   CipherSwitch cipher_switch_;
   SnapshotWatch snapshots_;
   LossWatch losses_;
+  KeyMask mask_;
   EvidenceNotes notes_;
   scenario::Action last_start_;
   bool has_ended_early_ = false;

@@ -8,6 +8,7 @@
 #include "harness/conformance/reproduction/server_commands.h"
 #include "harness/conformance/reproduction/shell_text.h"
 #include "harness/conformance/runner/failure_text.h"
+#include "harness/conformance/runner/key_mask.h"
 #include "harness/conformance/runner/saved_secrets.h"
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/needs.h"
@@ -92,6 +93,9 @@ Status FailureRecorder::After(size_t index, const scenario::Step& step,
     start->settings.cipher =
         scenario::WithOwnCipherNames(*start->settings.cipher, driver.Info().ciphers);
   transcript_.push_back(reproduction::ExchangeOf(action, seen));
+  KeyMask mask(scenario_.keys, /*hides_short_keys=*/false);
+  mask.Observe(seen);
+  for (std::string& line : transcript_.back().answer) mask.Hide(line);
   // Findings number the steps of a survey from where the scenario has ended.
   const bool is_own = index < scenario_.steps.size();
   indices_.push_back(is_own || indices_.empty() ? index : indices_.back() + 1);

@@ -216,6 +216,7 @@ Json ToJson(const verdict::Observation& seen) {
   for (const verdict::LogLine& line : seen.log)
     json["log"].push_back({BytesToJson(line.level), BytesToJson(line.text)});
   for (const std::string& key : seen.derived_keys) json["derived_keys"].push_back(BytesToJson(key));
+  if (!seen.cipher.empty()) json["cipher"] = BytesToJson(seen.cipher);
   if (seen.state) json["state"] = *seen.state;
   return json;
 }
@@ -228,6 +229,7 @@ Result<verdict::Observation> ObservationFrom(const Json& document) {
       seen.log.push_back({BytesFrom(line.at(0)), BytesFrom(line.at(1))});
     for (const Json& key : document.value("derived_keys", Json::array()))
       seen.derived_keys.push_back(BytesFrom(key));
+    if (document.contains("cipher")) seen.cipher = BytesFrom(document.at("cipher"));
     if (document.contains("state")) {
       seen.state = std::make_shared<const verdict::ServerState>(
           document.at("state").get<verdict::ServerState>());

@@ -59,6 +59,15 @@ size_t AttemptsToShow(const Verdict& settled, const RunOptions& options) {
   return policy::AttemptsToRepeat(is_harmed && options.may_race && !settled.self, {});
 }
 
+// Whether a failure counts in this run, but would not in a plain one.
+bool NeedsStrictToRepeat(const Verdict& settled, const policy::Mode& mode) {
+  policy::Mode plain = mode;
+  plain.is_ci = plain.is_strict = false;
+  return std::ranges::any_of(policy::NewFailuresOf(settled), [&](const policy::Failure& failure) {
+    return policy::FailsRun(failure, mode) && !policy::FailsRun(failure, plain);
+  });
+}
+
 Verdict Settled(Verdict verdict, const RunContext& context) {
   const RunOptions& options = context.options;
   verdict::LimitSurvey(context.suite.ProfileOf(options.suite_version), verdict);
@@ -250,6 +259,8 @@ Attempt MakeAttempt(const Scenario& scenario, const RunContext& context, int pat
   attempt.verdict = Settled(std::move(attempt.verdict), context);
   if (const size_t attempts = AttemptsToShow(attempt.verdict, options); attempts > 1)
     attempt.verdict.replay = CommandFor(scenario, options, attempts);
+  if (options.command.empty() && NeedsStrictToRepeat(attempt.verdict, context.mode))
+    attempt.verdict.replay += options.is_ci ? " --ci" : " --strict";
   if (options.baseline) CompleteSurvey(scenario, context, patience, attempt.verdict);
   return attempt;
 }

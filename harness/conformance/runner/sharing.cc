@@ -151,7 +151,7 @@ class SharingRun {
     verdict.title = member.title;
     verdict.level = member.level;
     verdict.requirements = member.requirements;
-    verdict.trace.insert(verdict.trace.begin(), "the history shared its cluster with others");
+    verdict::PrependRemark("the history shared its cluster with others", verdict);
     return verdict;
   }
 
@@ -191,6 +191,7 @@ class SharingRun {
     std::erase_if(verdict.findings, is_foreign);
     std::erase_if(verdict.survey, is_foreign);
     verdict.trace.clear();
+    verdict.trace_steps.clear();
     verdict.log.clear();
     verdict.seconds /= static_cast<double>(members.size());
     verdict.replay = "atrest run " + members[index]->id + TargetArguments(context_.options);

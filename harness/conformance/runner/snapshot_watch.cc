@@ -3,24 +3,32 @@
 #include <algorithm>
 
 #include "harness/conformance/suite/variants.h"
+#include "harness/drivers/server/raft_progress.h"
 #include "harness/scenario/kinds.h"
-#include "reference/base/utf8.h"
+#include "harness/scenario/needs.h"
 #include "reference/env/folders.h"
 
 namespace atrest::runner {
 namespace {
 
-// The snapshots of JetStream's metadata hold no messages.
-bool NamesSnapshot(const std::string& text) {
-  const std::string lower = ToLower(text);
-  const auto has = [&](const char* word) { return lower.find(word) != std::string::npos; };
-  return (has("snapshot") || has(".snap")) && !has("_meta_") && !has("metalayer");
+using driver::NamesSnapshot;
+
+// In a known format, the step itself shows the snapshot.
+bool WaitsForUnparsedSnapshot(const scenario::Scenario& scenario, driver::Driver& driver) {
+  const auto waits = [](const scenario::Step& step) {
+    const auto* await = scenario::As<scenario::Await>(step.action);
+    return await != nullptr && await->snapshot;
+  };
+  return std::ranges::any_of(scenario.steps, waits) &&
+         scenario::HasOwnFormat(driver.Info().capabilities);
 }
 
 }  // namespace
 
 SnapshotWatch::SnapshotWatch(const scenario::Scenario& scenario, driver::Driver& driver)
-    : driver_(driver), is_awaited_(suite::AsksForSnapshot(scenario.id)) {}
+    : driver_(driver),
+      is_awaited_(suite::AsksForSnapshot(scenario.id) ||
+                  WaitsForUnparsedSnapshot(scenario, driver)) {}
 
 std::map<std::string, uint64_t> SnapshotWatch::SnapshotSizes() const {
   std::map<std::string, uint64_t> sizes;
@@ -50,7 +58,8 @@ void SnapshotWatch::Observe(const scenario::Step& step, const verdict::Observati
 }
 
 void SnapshotWatch::Conclude(verdict::Verdict& verdict) const {
-  if (!is_awaited_ || !has_returned_) return;
+  if (!has_returned_) return;
+  if (!is_awaited_) return void(verdict.sightings.insert(verdict::kSnapshotSighting));
   verdict.unchecked.emplace_back(
       "No snapshot was seen in the files or the log of the node that returned, so it may have "
       "caught up without one.");

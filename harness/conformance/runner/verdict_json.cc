@@ -235,6 +235,9 @@ Json ToJson(const verdict::Verdict& verdict) {
                        {"feature", verdict.feature},
                        {"dispute", verdict.dispute},
                        {"trace", verdict.trace},
+                       {"trace_steps", verdict.trace_steps},
+                       {"changes", verdict.changes},
+                       {"sightings", verdict.sightings},
                        {"log", verdict.log},
                        {"replay", verdict.replay},
                        {"attempts", verdict.attempts},
@@ -255,6 +258,9 @@ Result<verdict::Verdict> VerdictFrom(const Json& document) {
     verdict.log = document.at("log").get<std::vector<std::string>>();
     // A run that an older release kept lacks these.
     verdict.unchecked = document.value("unchecked", std::vector<std::string>());
+    verdict.trace_steps = document.value("trace_steps", std::vector<size_t>());
+    verdict.changes = document.value("changes", std::set<size_t>());
+    verdict.sightings = document.value("sightings", std::set<std::string>());
     verdict.has_recording_gaps = document.value("has_recording_gaps", false);
     verdict.is_for_other_server = document.value("is_for_other_server", false);
     verdict.needs_older_server = document.value("needs_older_server", false);

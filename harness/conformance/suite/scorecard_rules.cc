@@ -75,14 +75,15 @@ std::vector<RowNeed> ParseRowNeeds(JsonCursor& row) {
                      .needs_log = OptionalFlag(object, "log"),
                      .advice = OptionalText(object, "advice"),
                      .since = OptionalText(object, "since"),
-                     .owns_scenarios = OptionalFlag(object, "owns")});
+                     .owns_scenarios = OptionalFlag(object, "owns"),
+                     .sighting = OptionalText(object, "sighting")});
     RowNeed& need = needs.back();
     if (OptionalFlag(object, "each_cipher")) need.variants.insert(Variant::kCipher);
     if (OptionalFlag(object, "kill")) need.variants.insert(Variant::kKill);
     if (OptionalFlag(object, "cluster")) need.variants.insert(Variant::kCluster);
     if (!verdict::FindIn(kTargetsOfNeeds, OptionalText(object, "for"), need.target))
       object.Fail("a need is for stan or jetstream, or without that member, for own formats");
-    if (need.scenarios.empty() == need.any.empty())
+    if (need.sighting.empty() && need.scenarios.empty() == need.any.empty())
       object.Fail(R"(a need names at least one scenario, either in "scenarios" or in "any")");
     object.Finish();
   }

@@ -34,6 +34,8 @@ struct RowNeed {
   std::string advice = {};      // What to do if the store cannot give this evidence.
   std::string since = {};       // The first suite version that has it; empty for all.
   bool owns_scenarios = false;  // Its scenarios count in this row, whichever other row has them.
+  // In place of scenarios, one of the sightings of verdict.h. Only own formats need it.
+  std::string sighting = {};
 
   bool Names(const std::string& id) const;
 };

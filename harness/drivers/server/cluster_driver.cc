@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "harness/scenario/kinds.h"
+#include "harness/scenario/needs.h"
+#include "reference/env/folders.h"
 
 namespace atrest::driver {
 namespace {
@@ -112,6 +114,18 @@ bool ClusterDriver::HaveSnapshots(const Numbers& nodes) {
   });
 }
 
+bool ClusterDriver::NeedsNamedSnapshot(const Numbers& nodes) {
+  const std::vector<std::string> can = Info().capabilities;
+  return scenario::HasOwnFormat(can) && std::ranges::count(can, scenario::kNeedsJetstream) == 0 &&
+         std::ranges::count(can, "program") > 0 &&
+         std::ranges::all_of(nodes, [&](size_t node) { return ProgressOf(node).last == 0; });
+}
+
+bool ClusterDriver::HasNamedSnapshot(size_t node) {
+  const auto paths = env::ListFiles(files(), root() + "/" + NameOf(node));
+  return paths.ok() && std::ranges::any_of(paths.value(), NamesSnapshot);
+}
+
 Result<std::vector<std::string>> ClusterDriver::NodesOf(const std::string& role) {
   const bool is_of_leader = role == "leader" || role == "follower" || role == "other";
   if (is_of_leader && has_partitions()) return Status(Code::kInvalid, "partitions have no leader");
@@ -200,6 +214,13 @@ std::vector<verdict::Observation> ClusterDriver::AwaitNodes(const Numbers& nodes
   const auto have = [&](const Numbers& those) {
     return step.snapshot ? HaveSnapshots(those) : HaveCaughtUp(those);
   };
+  // A server may name its snapshots in another way, so their absence is no timeout.
+  if (step.snapshot && NeedsNamedSnapshot(nodes)) {
+    constexpr uint64_t kRequestedMaxMs = 5'000;
+    const auto has_one = [&](size_t node) { return HasNamedSnapshot(node); };
+    (void)Await(Duration(cluster_.snapshot_entries ? std::min(step.ms, kRequestedMaxMs) : step.ms),
+                [&] { return std::ranges::all_of(nodes, has_one); });
+  }
   const std::string late = " after " + std::to_string(step.ms) + " ms";
   // A second look could fail a wait that has succeeded, because the leader may write again.
   if (Await(Duration(step.ms), [&] { return have(nodes); }))

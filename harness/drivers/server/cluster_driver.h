@@ -145,6 +145,9 @@ class ClusterDriver : public Driver {
   bool HaveCaughtUp(const Numbers& nodes);
   // The same, and they have the snapshots that are due.
   bool HaveSnapshots(const Numbers& nodes);
+  // Where the Raft files cannot be parsed, only a name shows that a node has a snapshot.
+  bool NeedsNamedSnapshot(const Numbers& nodes);
+  bool HasNamedSnapshot(size_t node);
   // Those that have not what STEP waits for when its time is over time out.
   std::vector<verdict::Observation> AwaitNodes(const Numbers& nodes, const scenario::Await& step);
   // Paused nodes are in neither group.

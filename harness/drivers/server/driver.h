@@ -44,6 +44,7 @@ struct TargetInfo {
   std::string platform = HostPlatform();
   // The ciphers that an adapter names as its own, with the default first. It may name none.
   std::vector<std::string> ciphers = {};
+  std::string cipher_line = {};  // In a program's log, the text before the cipher that it uses.
 };
 
 // The error of a client step on a client that is not connected or a subscription that is not open.

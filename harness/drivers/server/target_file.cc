@@ -181,6 +181,7 @@ TargetFile Taken(JsonCursor cursor) {
   TakeFormat(cursor, target.capabilities);
   target.ready_line = TextIn(cursor, "ready_line");
   target.probes_port = target.ready_line.empty();
+  target.cipher_line = TextIn(cursor, "cipher_line");
   if (target.probes_port)
     target.ready_line = IsJetstream(target) ? kJetstreamReadyLine : "Streaming Server is ready";
   if (const auto hooks = cursor.Find("hooks")) target.hooks = TakenHooks(*hooks);

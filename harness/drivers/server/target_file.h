@@ -62,6 +62,7 @@ struct TargetFile {
   std::map<std::string, std::string> environment;
   std::string key_variable;    // the environment variable of the encryption key
   std::string ready_line;      // found in its output when clients can connect
+  std::string cipher_line;     // It precedes the name of the cipher in use.
   bool probes_port = false;    // It is also ready once its port answers.
   std::string refusal_prefix;  // what a refused start's last line begins with
   // Arguments that open a control channel and hold the clock; none: it has none.

@@ -38,6 +38,7 @@ constexpr milliseconds kSqlReadyMax(8'000);
 TargetInfo InfoOf(const TargetFile& target) {
   TargetInfo info{target.name, KnownVersionOf(target), target.capabilities, target.is_reference};
   info.platform = target.platform.empty() ? PlatformOfProgram(target.program) : target.platform;
+  info.cipher_line = target.cipher_line;
   const bool has_other_calls =
       (info.platform == "386" || info.platform == "arm") && info.platform != HostPlatform();
   const Status traceable = has_other_calls

@@ -133,6 +133,7 @@ Observation StdioDriver::Asked(const Json& request, bool may_lack, Take take,
     Observation seen;
     seen.derived_keys = TakeDerivedKeys(answer);
     seen.log = LogOf(answer);
+    seen.cipher = CipherOf(answer);
     // An application logs the errors that its store returns.
     if (const auto error = answer.find("error"); has_output_ && error != answer.end() &&
                                                  error->is_string() &&
@@ -200,6 +201,7 @@ Result<Observation> StdioDriver::Publish(const scenario::Publish& publish) {
                               verdict::Published{0, kInterrupted});
     std::ranges::move(seen.log, std::back_inserter(all.log));
     std::ranges::move(seen.derived_keys, std::back_inserter(all.derived_keys));
+    if (!seen.cipher.empty()) all.cipher = seen.cipher;
     const auto* result = std::get_if<verdict::Published>(&seen.outcome);
     if (result == nullptr) {
       all.outcome = std::move(seen.outcome);

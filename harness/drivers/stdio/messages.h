@@ -51,6 +51,7 @@ ClusterStatus StatusAnswer(const nlohmann::json& answer);
 verdict::Done DoneAnswer(const nlohmann::json& answer);
 
 std::vector<verdict::LogLine> LogOf(const nlohmann::json& answer);
+std::string CipherOf(const nlohmann::json& answer);  // It is empty if the adapter names none.
 // Removes the keys from `answer`, so that no complaint about another member can show them.
 std::vector<std::string> TakeDerivedKeys(nlohmann::json& answer);
 // "" if it is not there.

@@ -78,6 +78,7 @@ constexpr SuiteFeatureRow kSuiteFeatureTable[] = {
     {SuiteFeature::kEveryHistoryInCluster, 9},
     {SuiteFeature::kShortHistories, 10},
     {SuiteFeature::kWaysToRun, 10},
+    {SuiteFeature::kProbedStanFormat, 10},
 };
 
 // Frozen suites do not list the workloads. Those without a row belong to every suite.

@@ -69,6 +69,7 @@ enum class SuiteFeature {
   kEveryHistoryInCluster,  // For an own format, under --ci.
   kShortHistories,
   kWaysToRun,  // The variants with other modes and sources of the key.
+  kProbedStanFormat,
 };
 
 class SuiteProfile {

@@ -45,6 +45,17 @@ Finding Contrast(Oracle oracle, const std::string& requirement, const std::strin
       .seen = seen};
 }
 
+Finding OtherFormatAt(const std::string& place) {
+  Finding finding = Contrast(Oracle::kDisk, kKnownFormatRequirement, "",
+                             "records in the format of NATS Streaming",
+                             "records that atrest cannot parse, without plaintext in them");
+  finding.check = Check::kFiles;
+  finding.place = place;
+  finding.cause = "the records have another format";
+  finding.suite = Suite::kConformance;
+  return finding;
+}
+
 // The message of a crash is a pattern for lists, so people get a sentence instead.
 const std::string& SeenOf(const Finding& finding) {
   if (finding.crash && !finding.crash->summary.empty()) return finding.crash->summary;

@@ -38,6 +38,9 @@ enum class Oracle {
 // What a violation costs.
 enum class Harm { kNone, kLoss, kExposure };
 
+// What a finding on disk rests on, if that is only that atrest cannot parse something.
+enum class Unparsed { kNothing, kRecords, kFile };  // Records are what holds the payloads.
+
 struct CrashExample;  // See crash.h.
 
 struct Finding {
@@ -66,11 +69,12 @@ struct Finding {
   // All the harm that the oracle has seen at once. The message is about the first.
   std::vector<Impact> impacts = {};
   size_t step = 0;  // The index of the step that showed it.
+  Unparsed unparsed = Unparsed::kNothing;
 
   // This says where an additional finding counts. A primary one counts as its scenario does.
   Suite suite = Suite::kHardening;
   bool is_disputed = false;  // In a generated case, the reference shows it too.
-  bool is_harmless = false;  // The server only differs from 0.25.6 (judge/stan/essentials.h).
+  bool is_harmless = false;  // The server only differs from 0.25.6 (judge/stan/harmful_part.h).
 
   // The policy gathers these facts before it applies its rules.
   Listing listing = {};
@@ -90,11 +94,16 @@ struct Finding {
 // Findings that several oracles report, and that other code looks for.
 inline constexpr char kNonceCounterCause[] = "the nonces are counted differently";
 inline constexpr char kNonceReuseSymptom[] = "a nonce was used twice";
+inline constexpr char kPlaintextSymptom[] = "is stored in plaintext";
+inline constexpr char kKnownFormatRequirement[] = "A-known-format";
 inline constexpr char kRecordingGapSymptom[] = "a gap in the recording";
 
 // A finding with the message "PLACE: expected EXPECTED, seen SEEN".
 Finding Contrast(Oracle oracle, const std::string& requirement, const std::string& place,
                  const std::string& expected, const std::string& seen);
+
+// The one finding about a server whose stored messages do not parse. `place` may be empty.
+Finding OtherFormatAt(const std::string& place);
 
 // What was seen, or else the message.
 const std::string& SeenOf(const Finding& finding);

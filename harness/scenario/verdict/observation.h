@@ -227,6 +227,7 @@ struct Observation {
   std::shared_ptr<const ServerState> state = {};
   // The JSON with which the API of a single JetStream server has answered the step, if any.
   std::string answer = {};
+  std::string cipher = {};  // The one that an adapter says its store writes with; often empty.
 };
 
 }  // namespace atrest::verdict

@@ -41,6 +41,12 @@ bool IsFailure(const Verdict& verdict) {
          verdict.kind == Kind::kTimeout || verdict.kind == Kind::kUndecided;
 }
 
+void PrependRemark(const std::string& remark, Verdict& verdict) {
+  if (verdict.trace_steps.size() == verdict.trace.size())
+    verdict.trace_steps.insert(verdict.trace_steps.begin(), 0);
+  verdict.trace.insert(verdict.trace.begin(), remark);
+}
+
 void NoteUnobserved(const std::string& why, Verdict& verdict) {
   if (IsFailure(verdict)) {
     verdict.unobserved = {why};

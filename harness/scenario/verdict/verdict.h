@@ -86,7 +86,15 @@ struct Verdict {
   bool has_log = false;  // The store has logged something, so there was a log to search.
   bool has_refused_conversion = false;  // It would not open its plaintext files with a key.
   bool is_imitation = false;            // A pass shows only that the target behaves like 0.25.6.
+  // For each line of the trace, the number of its step, counted from 1. A remark has 0.
+  std::vector<size_t> trace_steps = {};
+  std::set<size_t> changes = {};  // The steps that change the settings or the files, or kill.
+  std::set<std::string> sightings = {};  // Evidence that a pass alone does not give.
 };
+
+// The sightings that rows need for a format that atrest cannot parse.
+inline constexpr char kCipherSighting[] = "cipher";      // A switch has changed the cipher in use.
+inline constexpr char kSnapshotSighting[] = "snapshot";  // A node has caught up from a snapshot.
 
 // A result that does not match the list of known defects.
 struct Departure {
@@ -129,6 +137,9 @@ struct RunSummary {
 
 // Whether a verdict is one that a list of known failures can hold.
 bool IsFailure(const Verdict& verdict);
+
+// Puts a line that belongs to no step before the trace.
+void PrependRemark(const std::string& remark, Verdict& verdict);
 
 // Leaves a pass undecided. For a failure, the policy does so once it has accepted that.
 void NoteUnobserved(const std::string& why, Verdict& verdict);

@@ -153,9 +153,12 @@ std::string TotalsLine(const Report& report) {
   if (is_open && tally.cases == tally.undecided + tally.skipped && report.compared.totals.empty())
     line += "no case was decided; ";
   if (code == ExitCode::kHarnessFailed) line += "the harness failed; ";
-  line += Counted(kinds[Rule::kNew] + kinds[Rule::kRegression],
-                  report.has_baseline ? "regression" : "failure") +
-          " in ";
+  const size_t counted = kinds[Rule::kNew] + kinds[Rule::kRegression];
+  const size_t uncounted = kinds[Rule::kNeedsStrict];
+  const bool are_all_uncounted = code == ExitCode::kAsExpected && counted == 0 && uncounted > 0;
+  line += are_all_uncounted ? Counted(uncounted, "failure")
+                            : Counted(counted, report.has_baseline ? "regression" : "failure");
+  line += " in ";
   if (tally.cases > 0 || report.compared.totals.empty()) line += Counted(tally.cases, "case");
   uint64_t undecided = tally.undecided;
   for (const Tally::OfProperty& property : tally.properties) undecided += property.unanswered;
@@ -163,8 +166,11 @@ std::string TotalsLine(const Report& report) {
   if (tally.skipped > 0) line += ", " + std::to_string(tally.skipped) + " skipped";
   if (!report.compared.totals.empty())
     line += (tally.cases > 0 ? " and " : "") + report.compared.totals;
-  if (kinds[Rule::kNeedsStrict] > 0)
-    line += "; --strict shows and counts " + std::to_string(kinds[Rule::kNeedsStrict]) + " more";
+  if (uncounted > 0) {
+    const std::string all = uncounted == 1 ? "it" : "them";
+    line += "; --strict shows and counts " +
+            (are_all_uncounted ? all : std::to_string(uncounted) + " more");
+  }
   return report.signal != 0 ? line + "; interrupted" : line;
 }
 

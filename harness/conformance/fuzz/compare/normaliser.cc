@@ -104,6 +104,11 @@ void Normaliser::ReplaceIdentifiers(std::string& text, const std::string& before
 std::string Normaliser::Text(std::string text) {
   HideDumps(text);
   ReplaceAll(text, directory_, "<store>");
+  constexpr size_t kUnmistakableKeyMin = 8;
+  for (const auto& [name, key] : keys_) {
+    if (key.size() >= kUnmistakableKeyMin && text.find(key) != std::string::npos)
+      ReplaceAll(text, key, "<" + name + ">");
+  }
   for (const char* before : {"_INBOX.", "guid:\"", "connID:\""}) ReplaceIdentifiers(text, before);
   for (const char* before : {"expected crc to be ", ", got ", " CRC : "})
     HideChecksums(text, before);

@@ -29,7 +29,8 @@
 // N8 The order of log lines about messages that cannot be delivered, among themselves: they come
 //    from one thread for each subject and one for each timer (wire.md 2.2 "no cross-subject order",
 //    2.9 "One timer per subscription"), after a start in the order of a map of channels.
-// N9 The store's directory, which the harness chose, reads <store>.
+// N9 The store's directory, which the harness chose, reads <store>. A key that a target
+//    quotes reads as its name.
 // N10 The index of a Raft entry in an error depends on elections and batching (cluster.md 1.3).
 // Threads: one.
 #pragma once

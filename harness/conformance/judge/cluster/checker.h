@@ -13,11 +13,15 @@
 
 namespace atrest::cluster {
 
+// What a violation means where its requirement does not say so.
+enum class Nature { kAsRequired, kExposure, kOtherCipher, kUnparsedRecords, kUnparsedFile };
+
 struct Violation {
   std::string checker;
   std::string node;         // "" if it is of the cluster
   std::string requirement;  // an id of scenarios/requirements.json
   std::string text;         // one line: what was expected and what is there
+  Nature nature = Nature::kAsRequired;
 };
 
 class Checker {

@@ -44,7 +44,8 @@ void LeakCheck::OnSeal(const Seal& seal) {
   const ByteView nonce = seal.nonce;
   if (!Equal(nonce.first(kPrefix), ByteView(seal.plain).first(kPrefix))) return;
   Say(seal.first.node, "K-nonce-counter",
-      seal.first.where + ": the nonce begins with what it seals, " + ToHex(nonce));
+      seal.first.where + ": the nonce begins with what it seals, " + ToHex(nonce),
+      Nature::kExposure);
 }
 
 void LeakCheck::OnBytes(size_t node, const std::string& name, ByteView bytes,
@@ -67,7 +68,8 @@ void LeakCheck::OnBytes(size_t node, const std::string& name, ByteView bytes,
       if (!in_store && put_there.contains(published)) return;
       Say(node, RequirementOn(name),
           name + " at " + std::to_string(begin + offset) + ": the payload of guid " +
-              view_.history().published[published].guid + " in clear");
+              view_.history().published[published].guid + " in clear",
+          Nature::kExposure);
     });
   }
 }

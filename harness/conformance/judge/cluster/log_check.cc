@@ -41,7 +41,8 @@ void LogCheck::JudgeForm(size_t node, const LogRecord& record) {
     wrong = "has no time, as the bootstrap entry alone";
   }
   if (wrong.empty() || LeewayNow(node).files_odd) return;
-  Say(node, kRequirement, "raft.log, entry " + std::to_string(record.index) + ": " + wrong);
+  Say(node, kRequirement, "raft.log, entry " + std::to_string(record.index) + ": " + wrong,
+      record.is_entry ? Nature::kAsRequired : Nature::kUnparsedRecords);
 }
 
 void LogCheck::OnEntry(size_t node, const LogRecord& record) {
@@ -70,7 +71,8 @@ void LogCheck::OnEntry(size_t node, const LogRecord& record) {
 void LogCheck::JudgeFile(size_t node) {
   for (const stores::BoltDamage& damage : view_.node(node).log_damages) {
     if (damage.what.starts_with("meta ") || LeewayNow(node).files_odd) continue;
-    Say(node, "K-raft-file", "raft.log at " + std::to_string(damage.offset) + ": " + damage.what);
+    Say(node, "K-raft-file", "raft.log at " + std::to_string(damage.offset) + ": " + damage.what,
+        Nature::kUnparsedFile);
   }
 }
 
@@ -78,14 +80,23 @@ void LogCheck::JudgeGaps(size_t node) {
   const NodeView& view = view_.node(node);
   const SnapshotNow* newest = NewestSnapshot(view);
   const uint64_t covered = newest != nullptr ? newest->meta->index : 0;
+  const bool has_unparsed = std::ranges::any_of(view.snapshots, [&](const auto& one) {
+    const SnapshotNow& snapshot = one.second;
+    return snapshot.has_state && (!snapshot.meta || snapshot.meta->index > covered);
+  });
   uint64_t expected = 1;
   for (const auto& [index, record] : view.log) {
     const uint64_t first_missing = std::max(expected, covered + 1);
     expected = index + 1;
     if (first_missing >= index || LeewayNow(node).files_odd) continue;
-    Say(node, "K-raft-file",
-        "raft.log lacks entries " + std::to_string(first_missing) + " to " +
-            std::to_string(index - 1) + ", which no snapshot stands for");
+    const std::string entries =
+        "entries " + std::to_string(first_missing) + " to " + std::to_string(index - 1);
+    if (has_unparsed) {
+      Say(node, "K-raft-file", "the snapshot that should hold " + entries + " does not parse",
+          Nature::kUnparsedFile);
+    } else {
+      Say(node, "K-raft-file", "raft.log lacks " + entries + ", which no snapshot stands for");
+    }
   }
 }
 

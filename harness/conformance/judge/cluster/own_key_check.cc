@@ -23,7 +23,8 @@ void OwnKeyCheck::OnEntry(size_t node, const LogRecord& record) {
   if (!AllSeal(view_.history().nodes[node], record.starts, SealsLog)) return;
   if (IsBroken(node, record.starts)) return;
   if (record.seal != nullptr) return JudgeUnopened(node, *record.seal, where);
-  Say(node, "D-10", where + ": a Command in clear, written while encryption was on");
+  Say(node, "D-10", where + ": a Command in clear, written while encryption was on",
+      record.is_operation ? Nature::kAsRequired : Nature::kUnparsedRecords);
 }
 
 void OwnKeyCheck::OnStored(size_t node, const std::string& channel, const MessageNow& message) {
@@ -37,7 +38,9 @@ void OwnKeyCheck::OnStored(size_t node, const std::string& channel, const Messag
   }
   if (IsBroken(node, message.starts)) return;
   if (message.seal != nullptr) return JudgeUnopened(node, *message.seal, where);
-  Say(node, "D-01", where + ": a payload in clear, written while encryption was on");
+  const bool was_sent = view_.payloads().Count(message.payload).sent > 0;
+  Say(node, "D-01", where + ": a payload in clear, written while encryption was on",
+      was_sent ? Nature::kAsRequired : Nature::kUnparsedRecords);
 }
 
 bool OwnKeyCheck::IsBroken(size_t node, const StartSpan& starts) const {
@@ -51,7 +54,8 @@ void OwnKeyCheck::JudgeSeal(size_t node, const Seal& seal, bool is_own, const st
     if (!is_own) {
       Say(node, kRequirement,
           where + ": opens under " + view_.keys().Name(seal.keys[0]) +
-              ", which the node was never given");
+              ", which the node was never given",
+          Nature::kExposure);
     } else if (seal.first.node != node) {
       Say(node, kRequirement,
           where + ": the sealed bytes of " + NameOf(seal.first.node) + ", " + seal.first.where);
@@ -73,9 +77,12 @@ void OwnKeyCheck::JudgeSettings(size_t node, const Seal& seal, const std::string
   };
   if (std::ranges::any_of(settings, [&](const auto* one) { return sealed_by(*one); })) return;
   if (LeewayNow(node).foreign_seals) return;
+  const bool has_key = std::ranges::any_of(
+      settings, [&](const auto* one) { return view_.keys().Add(one->key) == seal.keys[0]; });
   Say(node, kRequirement,
       where + ": sealed with " + stores::CipherOf(seal.code) + " under " +
-          view_.keys().Name(seal.keys[0]) + ", which is not what the node ran with");
+          view_.keys().Name(seal.keys[0]) + ", which is not what the node ran with",
+      has_key ? Nature::kOtherCipher : Nature::kExposure);
 }
 
 void OwnKeyCheck::JudgeUnopened(size_t node, const Seal& seal, const std::string& where) {
@@ -83,7 +90,8 @@ void OwnKeyCheck::JudgeUnopened(size_t node, const Seal& seal, const std::string
   std::vector<std::string> channels;
   for (const auto& [channel, messages] : view_.node(node).channels) channels.push_back(channel);
   const std::string way = view_.keys().WrongWay(seal.plain, seal.place, channels);
-  Say(node, kRequirement, where + ": opens under " + (way.empty() ? "no key of the run" : way));
+  Say(node, kRequirement, where + ": opens under " + (way.empty() ? "no key of the run" : way),
+      Nature::kUnparsedRecords);
 }
 
 }  // namespace atrest::cluster

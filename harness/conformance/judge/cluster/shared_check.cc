@@ -41,10 +41,10 @@ bool SharedCheck::IsInstalling(size_t node) const {
   return newest != nullptr && newest->meta->index > view_.history().nodes[node].applied_index;
 }
 
-void SharedCheck::Say(size_t node, const char* requirement, std::string text) {
+void SharedCheck::Say(size_t node, const char* requirement, std::string text, Nature nature) {
   const std::string id = node == kCluster ? "" : view_.history().nodes[node].id;
   if (said_.size() >= kSaidMax || !said_.insert(id + " " + text).second) return;
-  pending_.push_back({name_, id, requirement, std::move(text)});
+  pending_.push_back({name_, id, requirement, std::move(text), nature});
 }
 
 }  // namespace atrest::cluster

@@ -36,7 +36,8 @@ class SharedCheck : public Checker, protected Observer {
 
   // NODE: its number, or kCluster.
   static constexpr size_t kCluster = SIZE_MAX;
-  void Say(size_t node, const char* requirement, std::string text);
+  void Say(size_t node, const char* requirement, std::string text,
+           Nature nature = Nature::kAsRequired);
   const Leeway& LeewayNow(size_t node) const { return view_.LeewayNow(node); }
   // Whether NODE has a snapshot and not, or not all of, what it stands for: nobody could give it
   // that so far (cluster.md 3j).

@@ -13,6 +13,7 @@ void CheckCode(const SeenRecord& record, Findings& findings) {
         At(record, Check::kCipher, "D-13",
            std::string("the code byte of ") + stores::CipherOf(sealed) + ", which sealed the data",
            "code byte " + std::to_string(stored)));
+    findings.back().unparsed = verdict::Unparsed::kRecords;
     return;
   }
   const auto fits = [&](const Mode* mode) {
@@ -50,6 +51,7 @@ void CheckRecordCipher(const SeenRecord& record, Findings& findings) {
       At(record, Check::kCipher, "K-overhead",
          std::to_string(expected) + " bytes for a payload of " + std::to_string(size),
          std::to_string(record.data.size()) + " bytes"));
+  findings.back().unparsed = verdict::Unparsed::kRecords;
 }
 
 }  // namespace atrest::disktruth

@@ -89,6 +89,7 @@ void CheckStrays(const std::string& path, const stores::Strays& strays,
     findings.push_back({Check::kClear, RequirementOf(stray.kind), LevelOf(stray, circumstances),
                         path, stray.offset, Expected(stray.kind), Seen(stray.kind) + stray.what,
                         ""});
+    findings.back().unparsed = verdict::Unparsed::kFile;
   }
 }
 

@@ -40,6 +40,9 @@ std::string Describe(const Finding& finding) {
 }
 
 verdict::Finding ForVerdict(const Finding& finding) {
+  std::optional<verdict::Harm> harm;
+  if (finding.is_harmless) harm = verdict::Harm::kNone;
+  if (finding.is_exposure) harm = verdict::Harm::kExposure;
   return {
       .oracle = verdict::Oracle::kDisk,
       .check = finding.reported_as,
@@ -49,11 +52,12 @@ verdict::Finding ForVerdict(const Finding& finding) {
       .place = finding.file == "(output)" ? "the server's output" : FileAndOffsetOf(finding),
       .expected = finding.expected,
       .seen = finding.seen,
-      .harm = finding.is_harmless ? std::optional(verdict::Harm::kNone) : std::nullopt,
+      .harm = harm,
       .cause = finding.cause,
       .file = finding.file,
       .offset = HasOffset(finding) ? std::optional(finding.offset) : std::nullopt,
-      .impacts = finding.impact ? std::vector{*finding.impact} : std::vector<verdict::Impact>()};
+      .impacts = finding.impact ? std::vector{*finding.impact} : std::vector<verdict::Impact>(),
+      .unparsed = finding.unparsed};
 }
 
 }  // namespace atrest::disktruth

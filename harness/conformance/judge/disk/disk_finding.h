@@ -31,6 +31,8 @@ struct Finding {
   bool is_harmless = false;  // It loses and exposes nothing, whatever its requirement is about.
   const char* cause = "";    // As in verdict::Finding.
   std::optional<verdict::Impact> impact = {};  // Only checks of JetStream's history set it.
+  verdict::Unparsed unparsed = verdict::Unparsed::kNothing;
+  bool is_exposure = false;  // It is one, whatever its requirement is about.
 };
 using Findings = std::vector<Finding>;
 

@@ -73,10 +73,25 @@ Result<Findings> DiskTruth::Look(stores::Tree& tree, const std::string& step, Ta
   if (settings_.follow_history && !is_running_) {
     for (const std::string& channel : history_.Channels()) history_.Judge(channel, findings);
   }
+  DoubtWhatIsMissing(findings);
   modes_since_look_.clear();
   if (is_running_ && !modes_.empty()) modes_since_look_.push_back(&modes_.back());
   KeepUnsaid(step, findings);
   return findings;
+}
+
+// A message that has no record may be in the bytes that do not parse.
+void DiskTruth::DoubtWhatIsMissing(Findings& findings) {
+  for (Finding& finding : findings) {
+    const auto channel = channels_.find(finding.file.substr(0, finding.file.find('/')));
+    if (channel == channels_.end() || finding.level != verdict::Level::kMust) continue;
+    bool& has_unparsed = channel->second.has_unparsed;
+    const bool is_in_data =
+        finding.file.find("/msgs.") != std::string::npos && finding.file.ends_with(".dat");
+    has_unparsed = has_unparsed || (is_in_data && finding.unparsed != verdict::Unparsed::kNothing);
+    if (has_unparsed && finding.check == Check::kHistory)
+      finding.unparsed = verdict::Unparsed::kRecords;
+  }
 }
 
 Status DiskTruth::Adopt(stores::Tree& tree) {
@@ -350,6 +365,12 @@ void DiskTruth::SeeRecord(const std::string& channel, const Slice& slice,
     KnownRecord added;
     added.data = data;
     added.payload = record.opening ? Identified(record.opening->payload) : data;
+    const KnownRecord* const earlier =
+        publication == nullptr && why == Why::kLook && record.opening
+            ? history_.Rewritten(channel, stored.sequence, added.payload)
+            : nullptr;
+    record.is_rewritten = earlier != nullptr;
+    if (earlier != nullptr) publication = earlier->publication;
     known = &history_.Add(channel, stored.sequence, stored.timestamp, std::move(added));
     if (publication != nullptr) history_.Join(channel, *publication, *known);
     Judge(record, *known, why, findings);
@@ -441,10 +462,11 @@ void DiskTruth::Judge(SeenRecord& record, const KnownRecord& known, Why why, Fin
                           "a sequence of its own for each payload", twice));
   }
   const bool settings_are_clear = std::ranges::all_of(record.modes, &Mode::is_judged);
-  if (record.publication == nullptr && settings_are_clear) {
+  if (record.publication == nullptr && !record.is_rewritten && settings_are_clear) {
     findings.push_back(
         At(record, Check::kHistory, "K-stored-sent", "a payload that was published",
            std::to_string(record.data.size()) + " bytes of data that no publish explains"));
+    findings.back().unparsed = verdict::Unparsed::kRecords;
   }
 }
 

@@ -104,10 +104,12 @@ class DiskTruth {
     bool is_new = true;
     bool tampered = false;
     bool was_unfinished = false;  // judged while the target ran
+    bool has_unparsed = false;    // Its data files may hold messages that atrest cannot read.
   };
   enum class Why { kLook, kAdopt };
 
   void AddChannel(const std::string& channel);
+  void DoubtWhatIsMissing(Findings& findings);
   // What is derived from a key is as good as the key, and no more to be found than it.
   void AddDerivedKey(const std::string& name, stores::Derivation how, const std::string& key,
                      const std::string& channel);

@@ -88,6 +88,13 @@ void History::Join(const std::string& name, Publication& publication, KnownRecor
   open.erase(number);
 }
 
+KnownRecord* History::Rewritten(const std::string& name, uint64_t sequence,
+                                const std::string& payload) {
+  const std::vector<KnownRecord*>& earlier = channels_[name].by_sequence[sequence];
+  const auto found = std::ranges::find(earlier, payload, &KnownRecord::payload);
+  return found == earlier.end() ? nullptr : *found;
+}
+
 std::string History::SequenceTwice(const std::string& name, uint64_t sequence,
                                    const KnownRecord& record) const {
   const auto found = channels_.find(name);

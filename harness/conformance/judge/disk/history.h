@@ -76,6 +76,9 @@ class History {
   Publication* OldestSealed(const std::string& channel);
   void Join(const std::string& channel, Publication& publication, KnownRecord& record);
 
+  // An earlier record of this message, which the target has now written anew; null if none.
+  KnownRecord* Rewritten(const std::string& channel, uint64_t sequence, const std::string& payload);
+
   // Whether a sequence that was acked or delivered with another payload is given again: the
   // offence, or "".
   std::string SequenceTwice(const std::string& channel, uint64_t sequence,

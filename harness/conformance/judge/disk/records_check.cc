@@ -41,7 +41,11 @@ void CheckOpened(const SeenRecord& record, const KeyRing& keys, Findings& findin
                                                      : "K-channel-key",
          off ? "data as it was published, as encryption is off" : ExpectedKeys(record, keys),
          "it opens under " + keys.Describe(opening)));
-  findings.back().is_harmless = true;
+  Finding& finding = findings.back();
+  finding.is_harmless = true;
+  // Somebody who lacks the key in force can then read the message.
+  finding.is_exposure = !off && !in_force;
+  if (in_force) finding.unparsed = verdict::Unparsed::kRecords;
 }
 
 }  // namespace
@@ -76,6 +80,8 @@ void CheckRecordKey(const SeenRecord& record, const KeyRing& keys, Findings& fin
       record, Check::kRecords, looks_sealed ? "K-channel-key" : "D-01", ExpectedKeys(record, keys),
       looks_sealed ? "it opens under no key of the run"
                    : std::to_string(record.data.size()) + " bytes that are not sealed"));
+  const bool is_as_published = record.publication != nullptr && !record.by_order;
+  if (!is_as_published) findings.back().unparsed = verdict::Unparsed::kRecords;
 }
 
 }  // namespace atrest::disktruth

@@ -27,6 +27,7 @@ struct SeenRecord {
   // The settings that can have been in force when it was written.
   std::vector<const Mode*> modes;
   bool is_plain = false;  // stored exactly as it was published while encryption was off
+  bool is_rewritten = false;  // It holds the message of an earlier record, as after a conversion.
   // The start of the target that wrote it, counted from 1; 0 where several can have.
   size_t start = 0;
   bool start_is_unclear = false;  // equal payloads were published in several

@@ -280,7 +280,10 @@ void JudgeMessage(const scenario::ExpectedDiskMessage& expected, const verdict::
   }
   const auto differ = [&](const std::string& what, const std::string& wanted,
                           const std::string& got) {
-    judgement.ExpectedAt(where, what + " " + wanted, "it is " + got).record = where;
+    Finding& finding = judgement.ExpectedAt(where, what + " " + wanted, "it is " + got);
+    finding.record = where;
+    if (found->cipher.empty() && !expected.cipher.value_or("").empty())
+      finding.symptom = verdict::kPlaintextSymptom;
   };
   const auto or_none = [](const std::string& name) { return name.empty() ? "none" : name; };
   if (expected.cipher) {
@@ -326,7 +329,8 @@ void JudgeEntry(const scenario::ExpectedLogEntry& expected, const verdict::Disk&
   const auto or_none = [](const std::string& name) { return name.empty() ? "none" : name; };
   if (expected.cipher && *expected.cipher != found->cipher) {
     judgement.ExpectedAt(where, "cipher " + or_none(*expected.cipher),
-                         "it is " + or_none(found->cipher));
+                         "it is " + or_none(found->cipher))
+        .symptom = found->cipher.empty() ? verdict::kPlaintextSymptom : "";
   }
   if (expected.opened_by && *expected.opened_by != found->opened_by) {
     judgement.ExpectedAt(where, "opened by " + List(*expected.opened_by),

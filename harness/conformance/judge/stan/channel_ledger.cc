@@ -34,8 +34,12 @@ MaybeBound DecryptionObstacle(const LedgerEntry& entry, const std::string& key) 
 // One read. Its impacts group the messages that have the same effect and the same bound.
 class ChannelLedger::Comparison {
  public:
-  Comparison(const ChannelLedger& ledger, const std::string& key)
-      : ledger_(ledger), entries_(ledger.entries_), key_(key), is_delivered_(entries_.size()) {
+  Comparison(const ChannelLedger& ledger, const std::string& key, bool has_own_format)
+      : ledger_(ledger),
+        entries_(ledger.entries_),
+        key_(key),
+        has_own_format_(has_own_format),
+        is_delivered_(entries_.size()) {
     for (size_t i = 0; i < entries_.size(); ++i) {
       if (!entries_[i].has_sequence) unplaced_.emplace(entries_[i].digest, i);
       if (!entries_[i].is_acked) ++unacked_;
@@ -70,7 +74,10 @@ class ChannelLedger::Comparison {
     }
     // Without encryption, a server delivers the ciphertext, and nothing is lost.
     const bool may_be_encrypted = !placed || is_tampered || !entries_[*placed].key.empty();
-    if (key_.empty() && may_be_encrypted && BeginsLikeCiphertext(delivery.payload)) return;
+    const bool has_own_envelope = has_own_format_ && placed && !entries_[*placed].key.empty();
+    if (key_.empty() && may_be_encrypted &&
+        (has_own_envelope || BeginsLikeCiphertext(delivery.payload)))
+      return;
     const LedgerEntry entry = placed ? entries_[*placed] : LedgerEntry{.sequence = sequence};
     const auto oversized = entry.is_oversized ? Bound::kOversized : MaybeBound();
     Note(Effect::kMessagesAltered, is_tampered ? Bound::kTampered : oversized, entry);
@@ -166,6 +173,7 @@ class ChannelLedger::Comparison {
   const ChannelLedger& ledger_;
   const std::vector<LedgerEntry>& entries_;
   const std::string& key_;
+  const bool has_own_format_;
   std::vector<bool> is_delivered_;
   std::multimap<uint64_t, size_t> unplaced_;  // The entries without a sequence, by their digests.
   std::set<uint64_t> sequences_;              // Of the deliveries so far.
@@ -223,8 +231,9 @@ void ChannelLedger::NoteTampering(const StoredChannel& before, const StoredChann
 
 std::vector<verdict::Impact> ChannelLedger::Compare(const scenario::Read& read,
                                                     const verdict::Read& seen,
-                                                    const std::string& key) const {
-  Comparison comparison(*this, key);
+                                                    const std::string& key,
+                                                    bool has_own_format) const {
+  Comparison comparison(*this, key, has_own_format);
   for (const verdict::Delivery& delivery : seen.deliveries) comparison.Deliver(delivery);
   comparison.FindMissing(read, seen.deliveries.size() >= read.max);
   return comparison.TakeImpacts();

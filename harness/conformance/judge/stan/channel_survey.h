@@ -18,13 +18,16 @@
 #include "harness/conformance/judge/survey.h"
 #include "harness/drivers/server/driver.h"
 #include "harness/scenario/known_store.h"
+#include "harness/scenario/needs.h"
 
 namespace atrest::judge {
 
 class ChannelSurvey : public Survey {
  public:
   ChannelSurvey(const scenario::Scenario& scenario, driver::Driver& target)
-      : keys_(scenario.keys), target_(target) {}
+      : keys_(scenario.keys),
+        target_(target),
+        has_own_format_(scenario::HasOwnFormat(target.Info().capabilities)) {}
 
   void Adopt(const std::vector<scenario::KnownMessage>& messages);
   void BeforeTampering();
@@ -62,6 +65,7 @@ class ChannelSurvey : public Survey {
 
   const std::map<std::string, std::string>& keys_;
   driver::Driver& target_;
+  const bool has_own_format_;
   std::map<std::string, ChannelLedger> channels_;
   std::map<std::string, scenario::Subscribe> durables_;  // The open ones, by the scenario's name.
   std::map<std::pair<std::string, std::string>, Acknowledged> acks_;  // By channel and consumer.

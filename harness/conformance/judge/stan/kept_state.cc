@@ -130,7 +130,7 @@ void KeptState::Follow(const scenario::Step& step, const std::vector<verdict::Ob
   if (Is<scenario::Start, scenario::Stop, scenario::Kill, scenario::Elect>(action)) {
     durables_.NoteRecovery();
     leader_ = Is<scenario::Elect>(action) ? seen.front().node : "";
-    latitude_.may_refuse_start = false;
+    latitude_.may_refuse_start = latitude_.must_start = false;
   }
   for (const verdict::Observation& one : seen) {
     if (const auto* start = As<scenario::Start>(action)) {
@@ -208,6 +208,9 @@ void KeptState::Start(const scenario::Settings& settings, const verdict::Observa
     NoteCause(before, node);
   }
   latitude_.may_refuse_start = latitude_.may_refuse_start || may_refuse;
+  const bool has_opened = std::ranges::count(accepted_, settings) > 0;
+  latitude_.must_start = !latitude_.may_refuse_start && has_data && has_opened;
+  if (started.ok && !has_opened) accepted_.push_back(settings);
   // The model of the documentation knows what else a store with its own format may refuse.
   if (!started.ok && !may_refuse && has_data && !has_own_format_) {
     ReportLoss("no longer opens",
@@ -355,6 +358,7 @@ void KeptState::Subscribe(const scenario::Subscribe& request, const std::string&
     return;
   }
   subscribed_to_[request.name] = request.channel;
+  if (!request.durable.empty()) durable_.insert(request.name);
   const Channel& channel = channels_[request.channel];
   // A node without its key does not know the subscription, and creates it again.
   const bool is_known = !channel.may_be_deleted && !deletes_channels_ &&

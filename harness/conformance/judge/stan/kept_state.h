@@ -24,7 +24,8 @@ namespace atrest::judge {
 struct Latitude {
   bool is_damaged = false;      // The scenario has tampered with the files.
   bool has_unreadable = false;  // A key mistake, a crash or a payload has left what 0.25.6 rejects.
-  bool may_refuse_start = false;    // This is about the latest start.
+  bool may_refuse_start = false;    // These two are about the latest start.
+  bool must_start = false;          // The store has data, and has opened with these settings.
   bool has_refused_client = false;  // It has declined a request while it had a wrong key.
 };
 
@@ -51,6 +52,7 @@ class KeptState {
                     const std::string& payload) const;
   // The channel of a `read` or a `receive`.
   std::string ChannelOf(const scenario::Action& action) const;
+  bool IsDurable(const std::string& subscription) const { return durable_.contains(subscription); }
 
  private:
   struct Message {
@@ -105,6 +107,7 @@ class KeptState {
   DurableLedger durables_;
   std::map<std::string, Channel> channels_;
   std::map<std::string, std::string> subscribed_to_;
+  std::set<std::string> durable_;  // Both are by the scenario's names for its subscriptions.
   // For each durable name, whether all nodes have had a key whenever they could store it.
   std::map<std::string, bool> is_secret_name_;
   uint64_t max_messages_ = 0;
@@ -114,6 +117,7 @@ class KeptState {
   bool was_killed_ = false;     // Since all nodes were last down.
   bool is_silent_ = false;
   const char* cause_;  // The requirement that a loss violates, after the latest change of settings.
+  std::vector<scenario::Settings> accepted_;  // Those of the starts that have succeeded.
   std::string leader_;  // It is known only from an election to the next start or end.
   size_t step_ = 0;
   Latitude latitude_;

@@ -163,8 +163,13 @@ void ScrambledScenario::RestoreMessages(verdict::Verdict& verdict) const {
   for (const auto& [original, replacement] : payloads_) {
     const std::string from = oracle::Show(replacement);
     const std::string to = oracle::Show(original);
-    ReplaceEach(from, to, verdict.primary.message);
-    for (verdict::Finding& finding : verdict.findings) ReplaceEach(from, to, finding.message);
+    const auto restore = [&](verdict::Finding& finding) {
+      for (std::string* text : {&finding.message, &finding.expected, &finding.seen})
+        ReplaceEach(from, to, *text);
+    };
+    restore(verdict.primary);
+    std::ranges::for_each(verdict.findings, restore);
+    for (std::string& line : verdict.trace) ReplaceEach(from, to, line);
   }
 }
 

@@ -147,6 +147,7 @@ Status RefusalTrial::Try(const StoreImage& damaged, bool judges_answers) {
     }
     if (HoldsNothing(unexcused)) return {};
     losses_.push_back({undo.DescribeDamage(), undo.DescribeDestruction(), std::move(unexcused)});
+    losses_.back().changed_byte = undo.DescribeChangedByte();
     if (has_stalled_) losses_.back().check = verdict::Check::kRefusalAfterStall;
     for (const StoreProbe& probe : encounter_.probes) {
       verdict::Impact& impact = losses_.back().circumstances.emplace_back();
@@ -200,7 +201,7 @@ verdict::Finding RefusalTrial::FindingOf(const Loss& loss, size_t probe,
           .requirement = kRefusalRequirement,
           .level = verdict::Level::kShould,
           .message = "undoing " + loss.damage + " does not bring back " + lost + ": " + deed,
-          .place = "after undoing " + loss.damage,
+          .place = "after undoing " + loss.damage + loss.changed_byte,
           .expected = "everything back",
           .seen = "the loss of " + lost + ", because " + deed,
           .symptom = asked.consumer.empty() ? "messages destroyed" : "a consumer destroyed",

@@ -34,6 +34,7 @@ class RefusalTrial {
     Holdings missing;
     verdict::Check check = verdict::Check::kRefusal;
     std::vector<verdict::Impact> circumstances = {};  // For each probe.
+    std::string changed_byte = {};
   };
 
   Result<StoreImage> Meet(const StoreImage& image, ServedStore& served);

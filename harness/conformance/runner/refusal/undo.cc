@@ -8,6 +8,7 @@
 #include "harness/base/text.h"
 #include "harness/conformance/judge/condensed_file.h"
 #include "harness/scenario/history_facts.h"
+#include "reference/base/utf8.h"
 
 namespace atrest::runner {
 namespace {
@@ -42,6 +43,13 @@ std::string WithFlipsReverted(std::string_view intact, std::string_view damaged,
     if (now < left.size() && left[now] == damaged[at]) left[now] = intact[at];
   }
   return left;
+}
+
+// A start removes the one that a killed server has left.
+bool IsLockFile(const std::string& path) {
+  const std::string name = ToLower(path.substr(path.rfind('/') + 1));
+  return name == "lock" || name == "lockfile" || name.ends_with(".lock") ||
+         name.ends_with("-lock") || name.ends_with(".lck") || name.ends_with(".pid");
 }
 
 std::string FirstFewOf(std::vector<std::string> names, std::string_view separator) {
@@ -223,12 +231,24 @@ std::string DamageUndo::DescribeDamage() const {
   return parts.empty() ? "a change to the directories" : FirstFewOf(std::move(parts), " and ");
 }
 
-// A conversion rewrites many files, so these are named only if nothing else explains a loss.
+std::string DamageUndo::DescribeChangedByte() const {
+  if (damaged_paths_.size() != 1) return "";
+  const std::string_view before = intact_.ContentsOf(damaged_paths_.front());
+  const std::string_view after = damaged_.ContentsOf(damaged_paths_.front());
+  if (before.size() != after.size() || before == after) return "";
+  const auto at = static_cast<size_t>(std::ranges::mismatch(before, after).in1 - before.begin());
+  return " (byte " + std::to_string(judge::FileOffsetOf(before, at)) + ")";
+}
+
+// A conversion rewrites many files of a known format, so there these are named only if nothing else
+// explains a loss. In another format, nobody knows which files hold the messages.
 std::string DamageUndo::DescribeDestruction() const {
   std::vector<std::string> removed;
   std::vector<std::string> truncated;
   std::vector<std::string> rewritten;
+  const bool has_others = !std::ranges::all_of(changed_, IsLockFile);
   for (const std::string& path : changed_) {
+    if (has_others && IsLockFile(path)) continue;
     auto& names = IsRewritten(path) ? rewritten : left_.files.contains(path) ? truncated : removed;
     names.push_back(Shown(path));
   }
@@ -239,7 +259,7 @@ std::string DamageUndo::DescribeDestruction() const {
   };
   add("removed ", removed);
   add("truncated ", truncated);
-  if (parts.empty()) add("rewritten ", rewritten);
+  if (parts.empty() || kind_ == StoreKind::kOwnFormat) add("rewritten ", rewritten);
   return Join(parts, " and ");
 }
 

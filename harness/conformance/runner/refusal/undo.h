@@ -43,6 +43,8 @@ class DamageUndo {
   std::string DescribeDamage() const;
   // An example is "removed 2 files (ORDERS/msgs/1.blk, ORDERS/msgs/1.key)".
   std::string DescribeDestruction() const;
+  // The first byte that the damage has changed in place, as in " (byte 17)"; empty if there is none.
+  std::string DescribeChangedByte() const;
 
  private:
   bool IsDamaged(const std::string& path) const;

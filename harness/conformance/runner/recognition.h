@@ -1,5 +1,5 @@
-// Finds out whether a JetStream server that declares no format of its own writes that of
-// nats-server. If it does not, nearly every scenario would fail for that one reason.
+// Finds out whether a server that declares no format of its own writes that of nats-server or of
+// NATS Streaming. If it does not, nearly every scenario would fail for that one reason.
 // Errors: any trouble counts as recognised, and is left to the scenarios. Threads: none shared.
 #pragma once
 
@@ -10,15 +10,17 @@ namespace atrest::runner {
 
 enum class Recognition {
   kRecognised,
-  kOtherFiles,        // The server keeps a message, but writes no block of nats-server.
+  kOtherFiles,        // A JetStream server keeps a message, but writes no block of nats-server.
   kUnreadableBlocks,  // It writes blocks, but the configured key does not open them.
+  kOtherRecords,      // NATS Streaming keeps its messages without plaintext, in unknown records.
 };
 
-// Stores one message on `empty`, which has not been started yet, and looks for it in the files.
+// Both store messages on `empty`, which has not been started yet, and look for them in the files.
 Recognition RecogniseJetstreamFiles(driver::Driver& empty);
+Recognition RecogniseStanFiles(driver::Driver& empty);
 
 // Gives the one hint for a run that was judged by behaviour because of `recognition`. Unreadable
-// blocks may as well be a defect, so they also fail the run.
+// blocks and unknown records may as well be a defect, so they also fail the run.
 void ReportRecognition(Recognition recognition, verdict::RunSummary& summary);
 
 }  // namespace atrest::runner

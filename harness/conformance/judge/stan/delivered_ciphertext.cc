@@ -1,0 +1,38 @@
+#include "harness/conformance/judge/stan/delivered_ciphertext.h"
+
+#include "harness/conformance/judge/model/finding.h"
+#include "harness/stores/sealing.h"
+
+namespace atrest::judge {
+
+std::vector<DeliveredCiphertext> CiphertextsIn(const verdict::Read& read,
+                                               const std::map<std::string, std::string>& keys) {
+  constexpr size_t kTriedMax = 8;
+  std::vector<DeliveredCiphertext> found;
+  size_t tried = 0;
+  for (const verdict::Delivery& delivery : read.deliveries) {
+    const ByteView bytes = AsBytes(delivery.payload);
+    if (!stores::LooksSealed(bytes) || bytes.size() < stores::kOverheadBytes) continue;
+    if (++tried > kTriedMax) break;
+    for (const auto& [name, key] : keys) {
+      stores::Opener opener(stores::Derive(stores::Derivation::kChannel, key, delivery.subject));
+      const auto plaintext = opener.Open(bytes);
+      if (!plaintext) continue;
+      found.push_back({delivery.sequence, oracle::Show(delivery.payload),
+                       "the ciphertext of " + oracle::Show(std::string(AsText(*plaintext))) +
+                           " under the key <" + name + ">"});
+      break;
+    }
+  }
+  return found;
+}
+
+std::string WithCiphertextsNamed(std::string text, const std::vector<DeliveredCiphertext>& all) {
+  for (const DeliveredCiphertext& one : all) {
+    const size_t at = text.find(one.shown);
+    if (at != std::string::npos) text.replace(at, one.shown.size(), one.description);
+  }
+  return text;
+}
+
+}  // namespace atrest::judge
