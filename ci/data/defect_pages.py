@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Writes docs/server-defects.md, docs/reference/defects.md and the README's count of defects.
+"""Writes docs/server-defects.md and docs/reference/defects.md.
 
 To add a defect, add an entry to scenarios/defects.json and run this script. A list of known defects
 refers to the entry by citing its anchor in a reason, as in docs/server-defects.md#js-1.
@@ -53,8 +53,7 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 REGISTER = ROOT / "scenarios/defects.json"
 GUIDE = ROOT / "docs/server-defects.md"
 REFERENCE = ROOT / "docs/reference/defects.md"
-README = ROOT / "README.md"
-README_MARKS = re.compile(r"(?s)(?<=<!-- defects -->\n).*?(?=<!-- end of defects -->\n)")
+HEADLINE_MARKS = re.compile(r"(?s)(?<=<!-- defects -->\n).*?(?=<!-- end of defects -->\n)")
 MARK = "<!-- ci/data/defect_pages.py writes the text below from scenarios/defects.json. -->\n"
 
 # Earlier releases link to these headings.
@@ -71,7 +70,7 @@ KINDS = {"independent": "independent", "consequence": "a consequence of",
          "documented": "documented behaviour", "damage": "needs damaged files"}
 UPSTREAM = re.compile(r"https://github\.com/nats-io/[\w.-]+/"
                       r"(?:(?:issues|pull)/(?P<number>\d+)|commit/(?P<commit>[0-9a-f]{40}))")
-# The README names these, because routine work on an encrypted store is enough to meet them.
+# The headline names these, because routine work on an encrypted store is enough to meet them.
 LIKELY = ("js-18", "js-19", "js-21", "js-39")
 FACTS = {"affects": "Affects", "log": "The log has", "avoid": "To avoid it",
          "recover": "To recover", "no_reproducer": "It has no reproducer",
@@ -152,17 +151,17 @@ def entry(defect: Defect) -> str:
 
 
 def headline(defects: list[Defect]) -> str:
-    """The README's figures. A range without an end includes the newest measured release."""
+    """The figures that open the guide's page. A range without an end includes the newest measured release."""
     losses = [defect for defect in defects if defect["id"].startswith("js-")
               and defect["kind"] == "independent" and defect["cost"] == "data-lost"]
     unfixed = [defect for defect in losses
                if any(text.endswith("..") for text in defect.get("releases", ()))]
     linked = [defect for defect in losses if defect.get("upstream")]
     both = sum(defect in unfixed for defect in linked)
-    details = REFERENCE.relative_to(ROOT)
+    details = REFERENCE.relative_to(GUIDE.parent)
     likely = "".join(f"- [{one['id']}]({details}#{one['id']}), in {one['affects']}: "
                      f"{one['summary']}\n" for one in losses if one["id"] in LIKELY)
-    return (f"**atrest has [on record](docs/server-defects.md) {len(losses)} independent defects "
+    return (f"**atrest has on record {len(losses)} independent defects "
             "of JetStream that lose data without any damage to its files.**\n"
             f"The newest nats-server that it has tested has {len(unfixed)} of them. An upstream "
             f"issue or fix is linked for {len(linked)} of the {len(losses)}, and for "
@@ -171,15 +170,15 @@ def headline(defects: list[Defect]) -> str:
             f"An operator who encrypts is most likely to meet these:\n\n{likely}\n")
 
 
-def with_headline(readme: str, defects: list[Defect]) -> str:
-    text, count = README_MARKS.subn(headline(defects), readme)
+def with_headline(page: str, defects: list[Defect]) -> str:
+    text, count = HEADLINE_MARKS.subn(headline(defects), page)
     if count != 1:
-        raise ValueError("README.md needs the marks around its count of defects once")
+        raise ValueError(f"{GUIDE.name} needs the marks around its count of defects once")
     return text
 
 
 def pages(defects: list[Defect]) -> dict[pathlib.Path, str]:
-    """The text that each page should have. What stands above the mark is kept."""
+    """The text that each page should have. Above the mark, only the headline is rewritten."""
     check_kinds(defects)
     sections: dict[str, list[Defect]] = {heading: [] for heading in SECTIONS.values()}
     for defect in defects:
@@ -193,7 +192,7 @@ def pages(defects: list[Defect]) -> dict[pathlib.Path, str]:
     for heading, members in sections.items():
         texts[GUIDE] += f"\n## {heading}\n" + table(members)
         texts[REFERENCE] += f"\n## {heading}\n" + "".join(map(entry, members))
-    return texts | {README: with_headline(README.read_text(encoding="utf-8"), defects)}
+    return texts | {GUIDE: with_headline(texts[GUIDE], defects)}
 
 
 def main() -> None:

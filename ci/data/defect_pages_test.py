@@ -29,7 +29,7 @@ class DefectPagesTest(unittest.TestCase):
         for page, text in defect_pages.pages(DEFECTS).items():
             self.assertEqual(page.read_text(encoding="utf-8"), text, "run ci/data/defect_pages.py")
 
-    def test_the_readme_counts_only_independent_losses_of_jetstream(self) -> None:
+    def test_the_headline_counts_only_independent_losses_of_jetstream(self) -> None:
         defects = [loss("js-1", releases=["2.9.10", "2.14.5.."]),
                    loss("js-2", releases=["2.9.10..2.10.29"], upstream=[FIX]),
                    loss("js-3", releases=["2.9.10"], upstream=[FIX]),
@@ -42,7 +42,7 @@ class DefectPagesTest(unittest.TestCase):
         self.assertNotIn("stale", text)
         self.assertRaises(ValueError, defect_pages.with_headline, "No marks.\n", defects)
 
-    def test_the_readme_names_each_likely_defect(self) -> None:
+    def test_the_headline_names_each_likely_defect(self) -> None:
         named = re.findall(r"(?m)^- \[(.*?)\]", defect_pages.headline(DEFECTS))
         self.assertCountEqual(named, defect_pages.LIKELY)
 

@@ -23,7 +23,7 @@ FAILURE = r"^failed: .*\n|^  (?:step \d+|expected|seen|repeat) .*\n"
 ENDING = """
 The demo succeeded: neither server has a new failure, and the bug was found.
 The reports are build/reports/nats-server.html and build/reports/reference.html.
-Next, test your own server, or try the examples of README.md:
+Next, test your own server, or choose another task in README.md:
     export PATH="$PWD/build/release/bin:$PATH"
     atrest run --server PROGRAM --ci --html report.html"""
 
