@@ -26,7 +26,6 @@ atrest_python_test(sanitizer_reports_test SCRIPT ci/jobs/sanitizer_reports_test.
   ARGS "${CMAKE_CXX_COMPILER} ${CMAKE_EXE_LINKER_FLAGS}")
 atrest_python_test(install_test SCRIPT ci/jobs/install_test.py)
 atrest_python_test(lint_cpp_test SCRIPT ci/lint/lint_cpp_test.py)
-atrest_python_test(jetstream_page_test SCRIPT ci/data/jetstream_page_test.py)
 atrest_python_test(defect_pages_test SCRIPT ci/data/defect_pages_test.py)
 atrest_python_test(supplied_ranges SCRIPT ci/data/supplied_lists_test.py)
 atrest_python_test(register_job SCRIPT ci/servers/register_test.py

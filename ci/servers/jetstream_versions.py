@@ -9,8 +9,7 @@ preceding series; upgrades between Debian's releases are run as well, and only r
 known failures stand in scenarios/known_failures/jetstream-VERSION.txt: a departure from them fails
 the run. ci/servers/register.py writes these lists.
 
-Besides atrest's own reports it writes jetstream-versions.json, from which ci/data/jetstream_page.py
-makes docs/reference/results-by-release.md. Exit code: 0, or 1 if a run failed.
+It keeps atrest's JSON report of each run. Exit code: 0, or 1 if a run failed.
 
 Only Python's standard library is used.
 """
@@ -129,9 +128,7 @@ class Judge:
         has_list = is_listed and (LISTS / f"jetstream-{version}.txt").exists()
         self.failed |= code != 0 and has_list
         scenarios = json.loads(report.read_text(encoding="utf-8"))["scenarios"]
-        kept = ("id", "title", "verdict", "message", "known", "findings")
-        return {"version": version, "older": older,
-                "scenarios": [{member: one[member] for member in kept} for one in scenarios]}
+        return {"version": version, "scenarios": scenarios}
 
 
 def table(runs: list[dict]) -> str:
@@ -169,13 +166,11 @@ def main(arguments: list[str]) -> int:
         judge = Judge(options, servers)
         runs = [judge.run(options.patterns, version, predecessor(version, versions))
                 for version in versions]
-        upgrades = [judge.run([UPGRADES], version, older, is_listed=False)
-                    for i, version in enumerate(debian) for older in debian[:i]
-                    if older != predecessor(version, versions)]
-    results = {"runs": runs, "upgrades": upgrades}
-    summary = options.reports / "jetstream-versions.json"
-    summary.write_text(json.dumps(results, indent=1) + "\n", encoding="utf-8")
-    say(f"\n{table(runs)}\n\nresults: {summary}")
+        for i, version in enumerate(debian):
+            for older in debian[:i]:
+                if older != predecessor(version, versions):
+                    judge.run([UPGRADES], version, older, is_listed=False)
+    say(f"\n{table(runs)}\n\nreports: {options.reports}")
     return int(judge.failed)
 
 
