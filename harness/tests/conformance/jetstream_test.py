@@ -4,18 +4,12 @@
 Only the quick part: `ci/run.py jetstream` runs all scenarios on all versions.
 """
 import json
-import re
 import shlex
 import unittest
 
 from support import manual_examples
 from support.jetstream_client import server_version
 from support.program import ROOT, ProgramTest, atrest
-
-
-def without_defect_counts(scorecard):
-    """Some known defects depend on timing, and so does the number of scenarios that show none."""
-    return re.sub(r"\d+ known defects?(.*?) +\d+/", r"known defects\1 /", scorecard)
 
 
 class JetstreamTest(ProgramTest):
@@ -32,8 +26,7 @@ class JetstreamTest(ProgramTest):
         if version == manual_examples.SHOWN_RELEASE:
             commands = manual_examples.commands_in((ROOT / "docs/reference/runs.md").read_text())
             shown, = (one for one in commands if one.text == manual_examples.DEMO)
-            shown.output = list(map(without_defect_counts, shown.output))
-            self.assertTrue(shown.shows(without_defect_counts(done.stdout)),
+            self.assertTrue(shown.shows(done.stdout),
                             f"The scorecard in the manual is out of date:\n{done.stdout}")
 
     def test_generated_histories_are_decided(self):

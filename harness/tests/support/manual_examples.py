@@ -3,6 +3,10 @@
 A session is an indented block that begins with `$ `. A line with `> ` continues a command, and the
 other lines are its output. There, `...` stands for any text within a line, or by itself for any
 number of lines. A command must exit with 0, unless `$ echo $?` follows and shows another code.
+
+The word `N` stands for any count. Use it where a count depends on timing, as that of known defects
+does, or on the sample of `--quick`. In such an example, the widths of columns are not compared, a
+plural may be a singular, and the last cell of a row may be empty.
 """
 import dataclasses
 import re
@@ -16,6 +20,18 @@ DEMO = "atrest run --target nats-server --quick 'jetstream/*'"
 SESSION = re.compile(r"^    \$ .*\n(?:\n*    .*\n)*", re.MULTILINE)
 CALL = re.compile(r"^    (?:\$ )?atrest +([a-z](?:.*\\\n)*.*)|`atrest\s+([a-z][^`]*)`",
                   re.MULTILINE)
+COUNT = re.compile(r"\bN\b")
+
+
+def pattern_of(line: str, has_counts: bool) -> str:
+    """The regular expression for a line of an example's output."""
+    pattern = ".*".join(map(re.escape, line.split("...")))
+    if not has_counts:
+        return pattern
+    pattern = re.sub(r"(?:\\ )+", " +", pattern)
+    pattern = re.sub(r"(\bN(?: \+[a-z]+){1,2})s\b", r"\1s?", pattern)
+    pattern = re.sub(r" \+(N|\.\*)$", r"(?: +\1)?", pattern)
+    return COUNT.sub(r"[0-9][0-9,]*", pattern)
 
 
 @dataclasses.dataclass
@@ -32,7 +48,7 @@ class Command:
             if shown.strip() == "...":
                 positions = set(range(min(positions), len(lines) + 1))
                 continue
-            pattern = ".*".join(map(re.escape, shown.split("...")))
+            pattern = pattern_of(shown, has_counts=any(map(COUNT.search, self.output)))
             positions = {at + 1 for at in positions
                          if at < len(lines) and re.fullmatch(pattern, lines[at])}
             if not positions:

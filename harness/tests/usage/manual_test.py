@@ -38,6 +38,15 @@ class NotationTest(unittest.TestCase):
         for output in ("", "NOT SAFE\nin 1 s\n", "SAFE\nmore\nin 1 s\n", "SAFE\nin 1 s\nmore\n"):
             self.assertFalse(command.shows(output), output)
 
+    def test_a_count_may_change_but_not_the_result_beside_it(self):
+        command = manual_examples.Command("", ["Row  N known defects (data loss)   N/N   N"])
+        for output in ("Row  1 known defect (data loss)   9/11", "Row 12 known defects (data loss) "
+                       "10/1,200  3"):
+            self.assertTrue(command.shows(output), output)
+        for output in ("Row  holds  9/9", "Row  1 known defect  9/11",
+                       "Row  1 known defect (data loss)  -  3"):
+            self.assertFalse(command.shows(output), output)
+
 
 class CallsTest(unittest.TestCase):
     def setUp(self):
