@@ -78,8 +78,10 @@ FACTS = {"affects": "Affects", "log": "The log has", "avoid": "To avoid it",
 
 Defect = dict[str, Any]
 
+
 def load() -> list[Defect]:
     return list(json.loads(REGISTER.read_text(encoding="utf-8")))
+
 
 def with_affects(register: str) -> str:
     """The text of the register, with each `affects` derived from `releases` and `condition`."""
@@ -94,6 +96,7 @@ def with_affects(register: str) -> str:
         entries[index] = rest[:before.end()] + line + rest[before.end():]
     return "".join(entries)
 
+
 def check_kinds(defects: list[Defect]) -> None:
     """Raises ValueError unless each entry has a kind, and each consequence leads to a cause."""
     for defect in defects:
@@ -106,12 +109,14 @@ def check_kinds(defects: list[Defect]) -> None:
         if name not in causes:
             raise ValueError(f"an entry follows {name}, which is not in the register")
 
+
 def upstream_link(url: str) -> str:
     match = UPSTREAM.fullmatch(url)
     if not match:
         raise ValueError(f"{url} is no issue, pull request or commit of the NATS project")
     label = f"#{match['number']}" if match["number"] else match["commit"][:9]
     return f"[{label}]({url})"
+
 
 def table(defects: list[Defect]) -> str:
     details = REFERENCE.relative_to(GUIDE.parent)
@@ -123,9 +128,11 @@ def table(defects: list[Defect]) -> str:
         text += "| " + " | ".join(cell.replace("|", r"\|") for cell in cells) + " |\n"
     return text
 
+
 def reproducer(defect: Defect, name: str) -> str:
     ranges = defect.get("scenario_releases", {}).get(name)
     return f"`{name}` (on {release_ranges.in_words(ranges)})" if ranges else f"`{name}`"
+
 
 def entry(defect: Defect) -> str:
     facts = [f"{label}: {defect[name]}" for name, label in FACTS.items() if name in defect]
@@ -141,6 +148,7 @@ def entry(defect: Defect) -> str:
         facts.append(f"See <{link}>." if "://" in link else f"See [the manual](../../{link}).")
     text = f"**{defect['summary']}** {defect.get('details', '')}".rstrip()
     return f"\n### {defect['id']}\n\n{text}\n\n" + "".join(f"- {fact}\n" for fact in facts)
+
 
 def headline(defects: list[Defect]) -> str:
     """The guide's figures. A range without an end includes the newest measured release."""
@@ -161,11 +169,13 @@ def headline(defects: list[Defect]) -> str:
             f"The [classification]({details}#kinds) is model-labelled. "
             f"An operator who encrypts is most likely to meet these:\n\n{likely}\n")
 
+
 def with_headline(page: str, defects: list[Defect]) -> str:
     text, count = HEADLINE_MARKS.subn(headline(defects), page)
     if count != 1:
         raise ValueError(f"{GUIDE.name} needs the marks around its count of defects once")
     return text
+
 
 def pages(defects: list[Defect]) -> dict[pathlib.Path, str]:
     """The text that each page should have. Above the mark, only the headline is rewritten."""
@@ -184,11 +194,13 @@ def pages(defects: list[Defect]) -> dict[pathlib.Path, str]:
         texts[REFERENCE] += f"\n## {heading}\n" + "".join(map(entry, members))
     return texts | {GUIDE: with_headline(texts[GUIDE], defects)}
 
+
 def main() -> None:
     REGISTER.write_text(with_affects(REGISTER.read_text(encoding="utf-8")), encoding="utf-8")
     for page, text in pages(load()).items():
         page.write_text(text, encoding="utf-8")
         print(f"written: {page.relative_to(ROOT)}")
+
 
 if __name__ == "__main__":
     main()
