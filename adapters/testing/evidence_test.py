@@ -26,6 +26,7 @@ FAULTS: tuple[tuple[str, list[str], list[str], str, str], ...] = (
     ("discards-on-plaintext", ["fixed"], ["crypto/plaintext_store/own_refused"],
      "plaintext-store", "A-kept-after-kill"),
     ("discards-on-cipher", ["two-ciphers", "fixed"], [NEXT + "@TWO+kill"], "cipher-switch", "D-13"),
+    ("keeps-cipher", ["two-ciphers", "no-kill"], [NEXT], "cipher-switch", "D-08"),
     ("discards-on-key", [], [WRONG], "wrong-key", "A-kept-after-wrong-key"),
     ("discards-on-no-key", [], ["crypto/wrong_key/own_none_then_right"], "wrong-key",
      "A-kept-after-wrong-key"),
@@ -84,6 +85,18 @@ class Rows(unittest.TestCase):
             self.assertEqual(rows[name]["text"], text, done.output)
             self.assertIn(advice, rows[name]["missing"][0])
             self.assertIn(rows[name]["missing"][0], done.output)
+
+    def test_a_cipher_switch_holds_only_on_a_report_of_the_cipher(self) -> None:
+        for how, result in (([], "partly-tested"), (["--suite-version", "0.9"], "holds")):
+            done = run("two-ciphers hides-cipher keeps-cipher no-kill", NEXT, *how)
+            self.assertEqual((done.code, done.rows["cipher-switch"]), (0, result), done.output)
+            self.assertEqual("get the selected cipher" in done.output, not how)
+
+    def test_a_key_that_the_store_quotes_is_in_no_report(self) -> None:
+        done = run("error-has-key", "crypto/tampering/detect_tag", "--ci")
+        [scenario] = done.scenarios.values()
+        self.assertRegex(scenario["trace"][-1], r"refused: .*<\w+>")
+        self.assertRegex(done.output, r"repeat .* --ci\n")
 
     def test_a_harmless_refusal_is_not_supported_and_no_failure(self) -> None:
         done = run("fixed two-ciphers no-kill", *runs.evidence_of("plaintext-store"), NEXT)

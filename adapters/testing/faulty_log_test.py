@@ -69,12 +69,14 @@ class OwnCiphers(Case):
 
 
 class WrongKeyOnNodes(Case):
-    def test_a_refusal_or_a_report_holds_without_an_exit_code(self):
+    def test_a_refusal_or_a_report_passes_without_an_exit_code(self):
         for store in ("Correct", "NodeIsReadOnly"):
             with self.subTest(store):
                 done = self.run_and_judge(store, WRONG_KEY + "*", *runs.evidence_of("cluster"))
                 self.assertEqual((done.code, done.rows["cluster"], done.broken),
-                                 (0, "holds", set()), done.output)
+                                 (0, "partly-tested", set()), done.output)
+                [row] = [one for one in done.report["scorecard"]["rows"] if one["id"] == "cluster"]
+                self.assertRegex("".join(row["missing"]), "^[^.]* from a snapshot[^:]*$")
                 self.assertNotIn("skipped", {one["verdict"] for one in done.scenarios.values()})
 
     def test_each_fault_fails_the_row_of_its_requirement(self):

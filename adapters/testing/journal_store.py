@@ -7,6 +7,7 @@ These traits keep the store correct:
   three-ciphers  It lists three ciphers, and `two-ciphers` lists two.
   fixed          It refuses to encrypt a plaintext store, to switch ciphers and to rotate its key.
   silent         It logs nothing.
+  hides-cipher   It does not report the cipher in use.
   no-kill        It does not declare the capability `kill`.
   keyed-only     It cannot be opened without a key.
   needs-key      It refuses every start without a key, and `declares-key` says so.
@@ -16,6 +17,7 @@ These traits keep the store correct:
 These traits are faults:
 
   discards-on-X  A refusal removes the journal. X is key, no-key, cipher or plaintext.
+  keeps-cipher   It ignores a change of cipher.
   remembers-key  A start without a key uses the previous one.
   plain-third    The third cipher does not encrypt.
   prints-key     The key is printed to standard error.
@@ -91,8 +93,12 @@ class JournalStore(atrest_adapter.Store):
         if "drops-a-pair" in TRAITS and self.key and self.cipher != settings.cipher:
             self.messages = [one for index, one in enumerate(self.messages)
                              if not self.large_before(index)]
+        if "keeps-cipher" in TRAITS and self.cipher and settings.key:
+            wanted = (settings.key, self.cipher)
         self.key, self.cipher = wanted
         self.checkpoint()
+        if "hides-cipher" not in TRAITS:
+            self.declare_cipher(self.cipher)
         if "sparse" in TRAITS:
             self.map_and_churn()
 

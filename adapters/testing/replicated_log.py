@@ -101,6 +101,7 @@ class Node(Store):
     def append(self, channel: str, payload: bytes) -> None:
         for node in (self, *self.peers()):
             node.write(channel, payload, node.cipher)
+        self.declare_cipher(self.cipher)
 
     def scan(self, channel: str) -> Iterable[tuple[int, bytes]]:
         return enumerate((payload for name, payload in self.entries if name == channel), 1)

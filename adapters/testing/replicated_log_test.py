@@ -25,13 +25,15 @@ def run(fault, *arguments):
 
 
 class ReplicatedLog(unittest.TestCase):
-    def test_the_four_families_hold(self):
+    def test_the_four_families_hold_but_for_a_snapshot(self):
         done = run("", *(scenario for _, scenario in FAULTS.values()), "cluster/nodes/keys",
                    "cluster/nodes/kill/leader", "cluster/nodes/kill/all",
                    "cluster/nodes/wrong_key/two_of_three", "crypto/nonce/behind_a_read",
                    *runs.evidence_of(*(row for row, _ in FAULTS.values())))
         self.assertEqual((done.code, done.broken), (0, set()), done.output)
-        self.assertEqual({done.rows[row] for row, _ in FAULTS.values()}, {"holds"})
+        self.assertEqual({row for row, _ in FAULTS.values() if done.rows[row] != "holds"},
+                         {"cluster"})
+        self.assertRegex(done.output, "Cluster Raft logs: There is no evidence .* from a snapshot")
         self.assertEqual(done.scenarios["cluster/nodes/keys/raft_log_sealed"]["verdict"], "pass")
 
     def test_it_survives_crashes(self):

@@ -2,6 +2,7 @@
 // reference. What atrest cannot parse there is not checked, and says nothing about a loss. If it
 // holds payloads, the scenario still fails, because nothing then shows that they are encrypted.
 #include <algorithm>
+#include <charconv>
 #include <utility>
 
 #include "harness/conformance/judge/judge.h"
@@ -27,6 +28,23 @@ bool ShowsOnlyLayout(const verdict::Finding& finding) {
          verdict::HarmOf(finding) == verdict::Harm::kNone;
 }
 
+// The model of the documentation compares each record with the start that has first written it.
+bool IsAboutRecord(const verdict::Finding& finding) {
+  return finding.oracle == verdict::Oracle::kDisk && finding.check == verdict::Check::kChannels &&
+         !finding.record.empty() && verdict::HarmOf(finding) != verdict::Harm::kExposure;
+}
+
+bool ShowsConversion(const verdict::Finding& finding, const KeptState& state) {
+  if (!IsAboutRecord(finding) || verdict::HarmOf(finding) != verdict::Harm::kNone ||
+      finding.requirement == "D-01")
+    return false;
+  const std::string& record = finding.record;
+  const size_t colon = record.rfind(':');
+  uint64_t sequence = 0;
+  std::from_chars(record.data() + colon + 1, record.data() + record.size(), sequence);
+  return state.MayBeConverted(record.substr(0, colon), sequence);
+}
+
 }  // namespace
 
 bool Judge::IsOtherBuild() const {
@@ -41,6 +59,8 @@ bool Judge::SetsAside(Found& found) {
     NoteUnparsedRecords(finding.place);
     return true;
   }
+  if (unparsed_records_ && IsAboutRecord(finding)) return true;
+  finding.is_harmless = finding.is_harmless || ShowsConversion(finding, *oracles_.kept());
   if (finding.unparsed == verdict::Unparsed::kFile) NoteUnchecked(kFileNotParsed);
   // Such a scenario asks another question, which the difference must not keep from being answered.
   if (!finding.is_harmless || scenario_.suite == verdict::Suite::kCompatibility ||

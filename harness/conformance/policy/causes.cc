@@ -15,6 +15,7 @@ using verdict::Kind;
 
 int RankOf(const Failure& failure) {
   if (!failure.is_violation()) return failure.kind() == Kind::kHarnessError ? 1 : 2;
+  if (failure.finding().is_harmless && !failure.verdict().self) return 5;
   if (failure.suite() == verdict::Suite::kConformance) return 0;
   return failure.suite() == verdict::Suite::kCompatibility ? 3 : 4;
 }
@@ -54,8 +55,11 @@ bool IsSimplerCrash(const verdict::Finding& a, const verdict::Finding& b) {
 // Many checks see one exposure or loss, each in its own words and in scenarios of every suite.
 std::string SharedKeyOf(const Failure& failure) {
   const verdict::Finding& finding = failure.finding();
-  if (!failure.is_violation() || finding.crash || finding.is_harmless || !finding.cause.empty())
-    return CauseKeyOf(failure);
+  if (!failure.is_violation() || finding.crash || !finding.cause.empty()) return CauseKeyOf(failure);
+  if (finding.is_harmless) {
+    const bool is_on_disk = finding.oracle == verdict::Oracle::kDisk && !failure.verdict().self;
+    return is_on_disk ? "layout " + finding.requirement : CauseKeyOf(failure);
+  }
   if (verdict::IsReadablePayload(finding) || finding.symptom == verdict::kPlaintextSymptom)
     return "plaintext";
   if (finding.symptom == verdict::kNonceReuseSymptom || finding.requirement == "H-nonce-reuse" ||

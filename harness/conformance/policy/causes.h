@@ -24,7 +24,8 @@ struct Cause {
 std::string CauseKeyOf(const Failure& failure);
 
 // Each new failure is in one cause. The gravest first: conformance, the harness's own errors,
-// undecided ones, compatibility, hardening; among these the one with most members.
+// undecided ones, compatibility, hardening, harmless differences; among these the one with most
+// members.
 std::vector<Cause> CausesOf(const verdict::RunSummary& summary);
 
 // Whether the primary finding is a new failure, and so is in one of those causes.

@@ -43,6 +43,7 @@ constexpr size_t kEstimateAfterScenarios = 10;
 // What is behind the id of a scenario in its line.
 std::string Aside(const Verdict& verdict, const policy::Mode& mode) {
   std::string reason = OutcomeOf(policy::Failure(verdict), mode).reason;
+  if (verdict.primary.is_harmless) reason = OutcomeOf(verdict, mode).reason;
   if (verdict.kind == verdict::Kind::kSkipped) reason = verdict.primary.message;
   if (verdict.kind == verdict::Kind::kDisputed) reason += ": " + verdict.primary.message;
   if (reason.starts_with("known")) reason += ": " + verdict.primary.known;
@@ -53,7 +54,7 @@ std::string Aside(const Verdict& verdict, const policy::Mode& mode) {
 std::string FurtherAside(const Verdict& verdict) {
   std::set<std::string> requirements;
   for (const verdict::Finding& finding : verdict.findings) {
-    if (finding.known.empty()) requirements.insert(finding.requirement);
+    if (finding.known.empty() && (!finding.is_harmless || verdict.self)) requirements.insert(finding.requirement);
   }
   std::string text;
   for (const std::string& id : requirements) text += (text.empty() ? "" : ", ") + Printable(id);

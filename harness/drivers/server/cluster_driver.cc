@@ -216,7 +216,7 @@ std::vector<verdict::Observation> ClusterDriver::AwaitNodes(const Numbers& nodes
   };
   // A server may name its snapshots in another way, so their absence is no timeout.
   if (step.snapshot && NeedsNamedSnapshot(nodes)) {
-    constexpr uint64_t kRequestedMaxMs = 5'000;
+    constexpr int64_t kRequestedMaxMs = 5'000;
     const auto has_one = [&](size_t node) { return HasNamedSnapshot(node); };
     (void)Await(Duration(cluster_.snapshot_entries ? std::min(step.ms, kRequestedMaxMs) : step.ms),
                 [&] { return std::ranges::all_of(nodes, has_one); });

@@ -23,7 +23,22 @@ bool AsksForImitation(const Course& course) {
 bool LimitsBytes(const scenario::Scenario& scenario) {
   return std::ranges::any_of(scenario.steps, [](const scenario::Step& step) {
     const auto* start = scenario::As<scenario::Start>(step.action);
-    return start != nullptr && start->settings.max_bytes.value_or(0) > 0;
+    return start != nullptr &&
+           (start->settings.max_bytes.value_or(0) > 0 || !start->settings.channels.empty());
+  });
+}
+
+// Whether any step has sent these bytes, even in a request that the model does not read.
+bool WasSent(const std::string& payload, const scenario::Scenario& scenario) {
+  return std::ranges::any_of(scenario.steps, [&](const scenario::Step& step) {
+    const auto* request = scenario::As<scenario::Request>(step.action);
+    const auto* raw = scenario::As<scenario::Raw>(step.action);
+    const auto has_it = [&](const auto& it) {
+      return std::ranges::count(it.payloads, payload) > 0;
+    };
+    return (request != nullptr && request->payload.find(payload) != std::string::npos) ||
+           (raw != nullptr && raw->bytes.find(payload) != std::string::npos) ||
+           std::ranges::any_of(scenario::PublishesOf(step.action), has_it);
   });
 }
 
@@ -51,24 +66,39 @@ class DeliveryHarm {
            !state_.is_following();
   }
 
+  bool WasPublished(uint64_t sequence, const std::string& payload) const {
+    const auto is_raw = [](const scenario::Step& step) { return scenario::IsRaw(step.action); };
+    return state_.WasPublished(channel_, sequence, payload) ||
+           (std::ranges::any_of(course_.scenario.steps, is_raw) &&
+            WasSent(payload, course_.scenario));
+  }
+
+  // A message that is not marked as redelivered comes from before the subscription's position.
+  bool IsRewound(const verdict::Delivery& got) const {
+    const auto is_later = [&](const auto& one) { return one.sequence > got.sequence; };
+    return receive_ != nullptr && state_.IsDurable(receive_->subscription) && !got.redelivered &&
+           !SharesMessages() && !expected_.empty() && std::ranges::all_of(expected_, is_later);
+  }
+
   bool IsWrong(const verdict::Delivery& got) const {
     const auto is_same = [&](const scenario::ExpectedDelivery& one) {
       const auto* bytes = std::get_if<std::string>(&one.payload);
       return one.sequence == got.sequence && (bytes == nullptr || *bytes == got.payload);
     };
     if (std::ranges::any_of(expected_, is_same)) return false;
-    if (got.subject != channel_ || !state_.WasPublished(channel_, got.sequence, got.payload))
-      return true;
-    if (state_.is_following() || state_.latitude().is_damaged) return false;
-    // Such a subscription has lost its position, and such a server does not need the right key.
-    return state_.nodes().RunsWithWrongKey()
-               ? !got.payload.empty() && !course_.scenario.cluster
-               : IsUnfollowedDurable() && !state_.latitude().has_unreadable;
+    if (got.subject != channel_) return true;
+    // After damage, the sequences may have begun again.
+    if (state_.latitude().is_damaged) return !WasSent(got.payload, course_.scenario);
+    if (!WasPublished(got.sequence, got.payload)) return true;
+    // Such a server does not need the right key.
+    if (state_.nodes().RunsWithWrongKey())
+      return !state_.is_following() && !got.payload.empty() && !course_.scenario.cluster;
+    return IsRewound(got) || (IsUnfollowedDurable() && !state_.latitude().has_unreadable);
   }
 
   bool IsLost(const scenario::ExpectedDelivery& one) const {
     const auto* bytes = std::get_if<std::string>(&one.payload);
-    if (bytes == nullptr || !state_.WasPublished(channel_, one.sequence, *bytes) ||
+    if (bytes == nullptr || !WasPublished(one.sequence, *bytes) ||
         std::ranges::count(seen_.deliveries, one.sequence, &verdict::Delivery::sequence) > 0)
       return false;
     const bool is_reported = course_.has_warned || !seen_.error.empty();
@@ -116,41 +146,34 @@ bool IsEncrypted(const Expected& item) {
   return !item.cipher.value_or("").empty() || (item.opened_by && !item.opened_by->empty());
 }
 
-// Only the documentation's own claims ask for a particular cipher.
-template <typename Expected>
-Expected WithoutCipherName(Expected expected, const std::string& seen, const Course& course) {
-  if (AsksForImitation(course) && !seen.empty()) expected.cipher.reset();
-  return expected;
-}
-
-// What 0.25.6 encrypts must be stored, and encrypted under the same key.
+// What 0.25.6 encrypts must be stored, and encrypted under the same key. Only the documentation's
+// own claims ask for a particular cipher or for none, and only until a conversion.
 void AddMessages(const Expectation& exact, const verdict::Disk& disk, const Course& course,
                  HarmfulPart& part) {
+  if (course.has_unparsed_records) return;
   for (scenario::ExpectedDiskMessage message : exact.messages) {
-    if (!IsEncrypted(message)) continue;
+    const bool is_cipher_free =
+        AsksForImitation(course) || course.state.MayBeConverted(message.channel, message.sequence);
+    if (is_cipher_free && !IsEncrypted(message)) continue;
     message.data_size = message.nonce_counter = message.nonce_random_as = std::nullopt;
     const auto stored = std::ranges::find_if(disk.messages, [&](const verdict::DiskMessage& one) {
       return one.channel == message.channel && one.sequence == message.sequence;
     });
-    if (stored == disk.messages.end()) {
-      if (!course.has_unparsed_records) part.expectation.messages.push_back(message);
-      continue;
+    const bool is_stored = stored != disk.messages.end();
+    if (is_stored && !stored->cipher.empty() && is_cipher_free) message.cipher.reset();
+    if (is_stored && stored->cipher.empty() && IsEncrypted(message) &&
+        !WasSent(stored->payload.value_or(""), course.scenario)) {
+      part.has_unparsed_records = true;
+    } else {
+      part.expectation.messages.push_back(message);
     }
-    const bool must_open = message.opened_by && !message.opened_by->empty();
-    const bool is_unparsed = stored->cipher.empty()
-                                 ? !course.state.WasPublished(message.channel, message.sequence,
-                                                              stored->payload.value_or(""))
-                                 : must_open && stored->opened_by.empty();
-    part.has_unparsed_records = part.has_unparsed_records || is_unparsed;
-    if (!is_unparsed)
-      part.expectation.messages.push_back(WithoutCipherName(message, stored->cipher, course));
   }
 }
 
 // A node need not keep an entry whose message is in its store.
 void AddEntries(const Expectation& exact, const verdict::Disk& disk, const Course& course,
                 HarmfulPart& part) {
-  for (const scenario::ExpectedLogEntry& expected : exact.entries) {
+  for (scenario::ExpectedLogEntry expected : exact.entries) {
     if (!expected.is_there || expected.is_freed || !IsEncrypted(expected)) continue;
     const auto entry = std::ranges::find_if(disk.entries, [&](const verdict::DiskLogEntry& one) {
       return !one.is_freed && one.channel == expected.channel &&
@@ -160,7 +183,8 @@ void AddEntries(const Expectation& exact, const verdict::Disk& disk, const Cours
       return !one.is_freed && !one.cipher.empty() && one.opened_by.empty();
     };
     if (entry != disk.entries.end()) {
-      part.expectation.entries.push_back(WithoutCipherName(expected, entry->cipher, course));
+      if (AsksForImitation(course) && !entry->cipher.empty()) expected.cipher.reset();
+      part.expectation.entries.push_back(expected);
     } else if (std::ranges::any_of(disk.entries, is_closed)) {
       part.has_unparsed_records = true;
     }

@@ -175,6 +175,8 @@ bool KeptState::MayRefuse(const NodeKey& node) const {
 
 void KeptState::NoteCause(const NodeKey& before, const NodeKey& after) {
   if (!before.has_data) return;
+  if (after.key != kWithoutKey && (before.key != after.key || before.cipher != after.cipher))
+    ++changes_;
   if (after.has_wrong_key() || before.has_wrong_key()) {
     cause_ = "A-kept-after-wrong-key";
     latitude_.has_unreadable = true;
@@ -319,7 +321,8 @@ void KeptState::Publish(const scenario::Publish& publish, const verdict::Publish
   const bool is_plaintext = std::ranges::count(keys, std::optional(kWithoutKey)) > 0;
   for (size_t i = 0; i < std::min<size_t>(published.acked, publish.payloads.size()); ++i) {
     const std::string& payload = publish.payloads[i];
-    if (!channel.has_unknown_end) channel.messages[channel.last() + 1] = {payload, keys};
+    if (!channel.has_unknown_end)
+      channel.messages[channel.last() + 1] = {payload, keys, true, changes_};
     has_lookalike_ = has_lookalike_ || (is_plaintext && LooksEncrypted(payload));
   }
   is_silent_ = is_silent_ || publish.explicit_empty;

@@ -50,6 +50,8 @@ class KeptState {
   const NodeKeys& nodes() const { return nodes_; }
   bool WasPublished(const std::string& channel, uint64_t sequence,
                     const std::string& payload) const;
+  // Whether a later start has had a new key or cipher, to which a server may convert its store.
+  bool MayBeConverted(const std::string& channel, uint64_t sequence) const;
   // The channel of a `read` or a `receive`.
   std::string ChannelOf(const scenario::Action& action) const;
   bool IsDurable(const std::string& subscription) const { return durable_.contains(subscription); }
@@ -59,6 +61,7 @@ class KeptState {
     std::string payload;
     std::vector<std::optional<KeyId>> keys;  // For each node that has stored it.
     bool is_owed = true;
+    size_t changes = 0;  // The value of `changes_` when it was stored.
   };
   struct Channel {
     std::map<uint64_t, Message> messages;
@@ -110,6 +113,7 @@ class KeptState {
   std::set<std::string> durable_;  // Both are by the scenario's names for its subscriptions.
   // For each durable name, whether all nodes have had a key whenever they could store it.
   std::map<std::string, bool> is_secret_name_;
+  size_t changes_ = 0;  // The starts with a key, and with another key or cipher than before.
   uint64_t max_messages_ = 0;
   bool deletes_channels_ = false;
   bool owes_plaintext_ = false;

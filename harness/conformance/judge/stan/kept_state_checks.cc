@@ -26,6 +26,13 @@ bool KeptState::WasPublished(const std::string& channel, uint64_t sequence,
   return message != found->second.messages.end() && message->second.payload == payload;
 }
 
+bool KeptState::MayBeConverted(const std::string& channel, uint64_t sequence) const {
+  const auto found = channels_.find(channel);
+  if (found == channels_.end()) return false;
+  const auto message = found->second.messages.find(sequence);
+  return message != found->second.messages.end() && message->second.changes < changes_;
+}
+
 bool KeptState::CanRead(const NodeKey& node, const Message& message) const {
   const KeyId stored = message.keys[nodes_.IndexOf(node)].value_or(node.key);
   if (stored != kWithoutKey) return stored == node.key || !node.is_mixed;
