@@ -207,6 +207,8 @@ atrest_python_test(stan_bounds SCRIPT harness/tests/conformance/stan_bounds_test
 set(harm_test SCRIPT harness/tests/conformance/harm_test.py ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(harm ${harm_test} HarmTest)
 atrest_python_test(harm_in_whole_rows ${harm_test} LongTest LABELS long)
+atrest_python_test(other_builds SCRIPT harness/tests/conformance/other_builds_test.py
+  ARGS "$<TARGET_FILE:atrest>")
 set(ways_to_run_test SCRIPT harness/tests/conformance/ways_to_run_test.py
   ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(ways_to_run ${ways_to_run_test} StreamingTest)

@@ -46,9 +46,9 @@ std::vector<verdict::Finding> Judge::CheckExpectation(const scenario::Expectatio
         IsOtherBuild() && !options_.is_users_file && scenario::Is<scenario::Inspect>(action);
     if (findings.empty() || !is_of_layout) return findings;
   }
-  const HarmfulPart part =
-      HarmfulPartOf(expectation, action, seen,
-                    {scenario_, *kept, has_diverged_, reported_, unparsed_records_.has_value()});
+  const HarmfulPart part = HarmfulPartOf(
+      expectation, action, seen,
+      {scenario_, now_, *kept, has_diverged_, reported_, unparsed_records_.has_value()});
   auto harm = check(part.expectation);
   if (!harm.empty()) return difference_ || !ToleratesDifferences() ? harm : findings;
   if (AsksForOwnAnswer(expectation, action, seen) || (part.has_unparsed_records && !IsOtherBuild()))

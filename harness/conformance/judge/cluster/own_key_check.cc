@@ -38,7 +38,9 @@ void OwnKeyCheck::OnStored(size_t node, const std::string& channel, const Messag
   }
   if (IsBroken(node, message.starts)) return;
   if (message.seal != nullptr) return JudgeUnopened(node, *message.seal, where);
-  const bool was_sent = view_.payloads().Count(message.payload).sent > 0;
+  // The history lacks the few bytes that a driver publishes for itself.
+  const bool was_sent = view_.payloads().Count(message.payload).sent > 0 ||
+                        message.size < stores::kOverheadBytes;
   Say(node, "D-01", where + ": a payload in clear, written while encryption was on",
       was_sent ? Nature::kAsRequired : Nature::kUnparsedRecords);
 }

@@ -73,11 +73,21 @@ class DeliveryHarm {
             WasSent(payload, course_.scenario));
   }
 
-  // A message that is not marked as redelivered comes from before the subscription's position.
+  bool WasAcknowledged(uint64_t sequence) const {
+    const auto steps = course_.scenario.steps.begin();
+    return std::any_of(steps, steps + static_cast<std::ptrdiff_t>(course_.step),
+                       [&](const auto& it) {
+                         const auto* ack = scenario::As<scenario::Ack>(it.action);
+                         return ack != nullptr && std::ranges::count(ack->sequences, sequence) > 0;
+                       });
+  }
+
+  // A message that is still pending may come again at any time.
   bool IsRewound(const verdict::Delivery& got) const {
     const auto is_later = [&](const auto& one) { return one.sequence > got.sequence; };
-    return receive_ != nullptr && state_.IsDurable(receive_->subscription) && !got.redelivered &&
-           !SharesMessages() && !expected_.empty() && std::ranges::all_of(expected_, is_later);
+    return receive_ != nullptr && state_.IsDurable(receive_->subscription) &&
+           (!got.redelivered || WasAcknowledged(got.sequence)) && !SharesMessages() &&
+           !expected_.empty() && std::ranges::all_of(expected_, is_later);
   }
 
   bool IsWrong(const verdict::Delivery& got) const {

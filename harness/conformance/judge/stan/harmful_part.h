@@ -12,6 +12,7 @@ namespace atrest::judge {
 // What the judge knows of a scenario up to the present step.
 struct Course {
   const scenario::Scenario& scenario;
+  size_t step;             // It is an index.
   const KeptState& state;  // It has followed the step.
   // The server has answered an earlier step in another way, so the expected messages may not exist.
   bool has_diverged = false;

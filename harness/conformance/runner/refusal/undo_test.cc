@@ -152,5 +152,15 @@ TEST_F(DamageUndoTest, ASweepSkipsPaddingAndMostFilesOfOneKind) {
   EXPECT_TRUE(WithSweptFile(image, sweep.front()).ContentsOf("1.log").starts_with("abbd"));
 }
 
+TEST_F(DamageUndoTest, NamesTheRewrittenFilesOfAnOwnFormatAndNoLockFile) {
+  const StoreImage intact{{{"1.msg", "the first message"}, {"2.msg", "the second"}, {"lock", "7"}}};
+  StoreImage damaged = intact;
+  damaged.files["1.msg"][4] = 'F';
+  const StoreImage left{{{"1.msg", damaged.files["1.msg"]}, {"2.msg", "something else"}}};
+  const DamageUndo undo(intact, damaged, left, StoreKind::kOwnFormat);
+  EXPECT_EQ(undo.DescribeDestruction(), "rewritten 1 file (2.msg)");
+  EXPECT_EQ(undo.DescribeChangedByte(), " (byte 4)");
+}
+
 }  // namespace
 }  // namespace atrest::runner
