@@ -63,7 +63,8 @@ bool Judge::SetsAside(Found& found) {
   finding.is_harmless = finding.is_harmless || ShowsConversion(finding, *oracles_.kept());
   if (finding.unparsed == verdict::Unparsed::kFile) NoteUnchecked(kFileNotParsed);
   // Such a scenario asks another question, which the difference must not keep from being answered.
-  if (!finding.is_harmless || scenario_.suite == verdict::Suite::kCompatibility ||
+  // After damage, the layout is a part of that question.
+  if (!finding.is_harmless || is_damaged_ || scenario_.suite == verdict::Suite::kCompatibility ||
       options_.oracles != Options::Oracles::kOfSuite || options_.is_users_file)
     return false;
   NoteFurther(found);

@@ -57,8 +57,10 @@ std::string SharedKeyOf(const Failure& failure) {
   const verdict::Finding& finding = failure.finding();
   if (!failure.is_violation() || finding.crash || !finding.cause.empty()) return CauseKeyOf(failure);
   if (finding.is_harmless) {
-    const bool is_on_disk = finding.oracle == verdict::Oracle::kDisk && !failure.verdict().self;
-    return is_on_disk ? "layout " + finding.requirement : CauseKeyOf(failure);
+    if (failure.verdict().self) return CauseKeyOf(failure);
+    return finding.oracle == verdict::Oracle::kDisk
+               ? "layout " + finding.requirement
+               : "difference " + Masked(finding.expected + '\n' + verdict::SeenOf(finding));
   }
   if (verdict::IsReadablePayload(finding) || finding.symptom == verdict::kPlaintextSymptom)
     return "plaintext";

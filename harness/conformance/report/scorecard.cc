@@ -190,7 +190,7 @@ Scorecard ScorecardOf(const RunSummary& summary, const ScorecardRules& rules) {
                     .suite = cause.example.suite(),
                     .fails_run = cause.fails_run,
                     .defect = finding.defect,
-                    .needs_strict = !cause.fails_run && !summary.strict});
+                    .needs_strict = !cause.fails_run && !summary.strict && !is_difference});
     for (const size_t member : cause.members)
       list.back().scenarios.push_back(summary.verdicts[member].scenario);
   }
