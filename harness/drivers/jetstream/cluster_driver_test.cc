@@ -4,7 +4,10 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <chrono>
+#include <filesystem>
 #include <string>
+#include <thread>
 #include <vector>
 
 #include "harness/conformance/targets/registry.h"
@@ -55,6 +58,17 @@ class JetstreamClusterTest : public testing::Test {
     for (const verdict::Delivery& each : read->deliveries) payloads.push_back(each.payload);
     return payloads;
   }
+  // Of the stream "s". A node that catches up from a snapshot may first discard its empty block.
+  uint64_t BytesInBlocksOf(const std::string& node) const {
+    uint64_t bytes = 0;
+    for (const char* block : {"1.blk", "2.blk"}) {
+      std::error_code error;
+      const uint64_t size = std::filesystem::file_size(
+          driver_->DirectoryOf(node) + "/jetstream/$G/streams/s/msgs/" + block, error);
+      if (!error) bytes += size;
+    }
+    return bytes;
+  }
 
   std::unique_ptr<Driver> driver_;
 };
@@ -101,10 +115,16 @@ TEST_F(JetstreamClusterTest, AnEmptiedNodeGetsItsReplicaAgainFromTheOthers) {
   ASSERT_TRUE(std::holds_alternative<verdict::Started>(started));
   EXPECT_TRUE(std::get<verdict::Started>(started).ok);
   EXPECT_TRUE(std::holds_alternative<verdict::Done>(DoTo(node, scenario::Await{})));
-  // A node that catches up from a snapshot may first discard its empty block.
-  const std::string blocks = store + "/$G/streams/s/msgs/";
-  EXPECT_TRUE(driver_->files().Exists(blocks + "1.blk") ||
-              driver_->files().Exists(blocks + "2.blk"));
+  // The node counts as current while it still copies the messages. If it were stopped then, it
+  // could be elected with an empty replica.
+  const auto has_replica = [&] {
+    const uint64_t bytes = BytesInBlocksOf(node);
+    return bytes > 0 && bytes >= BytesInBlocksOf(leader.value().front());
+  };
+  const auto until = std::chrono::steady_clock::now() + std::chrono::minutes(1);
+  while (!has_replica() && std::chrono::steady_clock::now() < until)
+    std::this_thread::sleep_for(std::chrono::milliseconds(20));
+  ASSERT_TRUE(has_replica());
 
   Do(scenario::Stop{});
   Start();
