@@ -76,7 +76,8 @@ function(atrest_precompile_all)
   atrest_precompile(options HEADER options.h AFTER base
     FOR harness_base_options harness_cli_program atrest-load atrest-crosscheck)
   atrest_precompile(harness HEADER harness.h AFTER base
-    FOR harness_running harness_exploring harness_cli_conformance harness_conformance_crosscheck)
+    FOR harness_running harness_exploring harness_cli_conformance
+        harness_conformance_testing_crosscheck)
   if(ATREST_TESTS)
     atrest_precompile(test HEADER test.h AFTER base
       FOR reference_test reference_transport_test tools_test harness_embedded_test)

@@ -56,8 +56,8 @@ atrest_end_union()
 set(cold harness_running harness_exploring harness_tools harness_conformance_bench_load
          harness_stores_keys)
 if(ATREST_TESTS)
-  add_subdirectory(conformance/crosscheck)
-  list(APPEND cold harness_conformance_crosscheck)
+  add_subdirectory(conformance/testing/crosscheck)
+  list(APPEND cold harness_conformance_testing_crosscheck)
 endif()
 
 # The store tools.

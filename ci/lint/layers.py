@@ -100,8 +100,8 @@ EXCEPTIONS = [
     (rf"harness/drivers/{TEST}", harness("conformance/targets")),
     (rf"harness/conformance/fuzz/generate/{TEST}",
      INFRASTRUCTURE | SHARED | harness("conformance")),
-    (r"reference/stan/(\w+_test|\w+_fuzz)\.cc|reference/stan/(stan|cluster)_fixture\.h",
-     reference("env crypto")),
+    (rf"reference/stan/({TEST}|\w+_fuzz\.cc)", reference("env crypto")),
+    (rf"reference/raftlog/({TEST}|\w+_fuzz\.cc)", reference("raft")),
 ]
 
 # Dependencies that end at one header, the interface of a library. Tests may go past it.

@@ -21,7 +21,7 @@ ROOT_CMAKE_LINES_MAX = 120
 SCRIPT_TESTS = "cmake/script_tests.cmake"
 
 TEST = r".*_test\.cc"
-HELPED = rf"{TEST}|reference/wire/any_message\.h"  # which is for tests alone
+HELPED = rf"{TEST}|reference/wire/testing/.*"
 LAUNCHER = r"harness/drivers/process/launcher\.cc"
 SERVER_THREAD = r"harness/embedded/server_thread\.(h|cc)"
 PROPERTIES = r"harness/properties/include/.*"
@@ -119,8 +119,8 @@ def is_ours(name):
 
 
 def is_test(name):
-    """Folders named testing and headers named golden_ hold what only tests use."""
-    return re.search(r"_test\.(cc|py)$|/testing/|/golden_\w+\.h$", name) is not None
+    """Folders named testing hold what only tests and fuzz targets use."""
+    return re.search(r"_test\.(cc|py)$|/testing/", name) is not None
 
 
 def library_of(name, tree):
@@ -166,7 +166,7 @@ def check_layers(tree):
             yield name, number, f"{library} must not include {target}"
         elif is_test(name):
             continue
-        elif "/testing/" in included:
+        elif "/testing/" in included and not name.endswith("_fuzz.cc"):
             yield name, number, f"{included} is for tests only"
         elif layers.INTERFACES.get((library, target), included) != included:
             yield (name, number,

@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "reference/broker/broker_fixture.h"
+#include "reference/broker/testing/broker_fixture.h"
 
 namespace atrest::broker {
 namespace {

@@ -6,7 +6,7 @@
 #include <set>
 #include <utility>
 
-#include "reference/broker/broker_fixture.h"
+#include "reference/broker/testing/broker_fixture.h"
 
 namespace atrest::broker {
 namespace {

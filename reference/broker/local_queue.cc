@@ -61,10 +61,4 @@ bool LocalQueue::HasRequest() const {
          std::ranges::any_of(filling_.items, is_request);
 }
 
-void LocalQueue::Clear() {
-  filling_.Clear();
-  draining_.Clear();
-  next_ = at_ = 0;
-}
-
 }  // namespace atrest::broker

@@ -23,7 +23,6 @@ class LocalQueue {
   // Hands at most MAX messages to HANDLER, but for those whose handle is not WANTED. True if some
   // are left.
   bool Deliver(LinkHandler& handler, size_t max, const std::function<bool(uint64_t)>& wanted);
-  void Clear();
   size_t size() const { return draining_.items.size() - next_ + filling_.items.size(); }
   bool empty() const { return size() == 0; }
   // Whether one of the messages has a reply subject.

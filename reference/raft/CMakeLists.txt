@@ -22,4 +22,4 @@ atrest_library(reference_raft
     raft_replication_test.cc
     raft_compaction_test.cc
     raft_trace_test.cc
-    script_network.cc)
+    testing/script_network.cc)

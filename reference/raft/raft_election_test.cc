@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "reference/raft/script_network.h"
+#include "reference/raft/testing/script_network.h"
 
 namespace atrest::raft {
 namespace {

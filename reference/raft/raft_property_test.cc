@@ -6,7 +6,7 @@
 #include <rapidcheck/gtest.h>
 
 #include "reference/base/random.h"
-#include "reference/raft/script_network.h"
+#include "reference/raft/testing/script_network.h"
 
 namespace atrest::raft {
 namespace {

@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "reference/raft/script_network.h"
+#include "reference/raft/testing/script_network.h"
 
 namespace atrest::raft {
 namespace {

@@ -34,11 +34,11 @@ atrest_library(reference_raftlog
     raft_operation_test.cc
     raftlog_ladder_test.cc
     snapshot_store_test.cc
-  TEST_DEPS nlohmann_json::nlohmann_json
+  TEST_DEPS reference_raft nlohmann_json::nlohmann_json
   LABELS codec)
 atrest_fuzzer(reference_raftlog_fuzz
   SOURCES raftlog_fuzz.cc
-  DEPS reference_raftlog
+  DEPS reference_raft reference_raftlog
   LABELS codec)
 atrest_fuzzer(reference_raftlog_bolt_fuzz
   SOURCES bolt_fuzz.cc

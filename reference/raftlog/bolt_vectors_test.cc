@@ -7,8 +7,8 @@
 #include "reference/env/mem_file_system.h"
 #include "reference/raftlog/bolt_db.h"
 #include "reference/raftlog/crc64.h"
-#include "reference/raftlog/golden_cluster.h"
 #include "reference/raftlog/raft_log.h"
+#include "reference/raftlog/testing/golden_cluster.h"
 
 namespace atrest::raftlog {
 namespace {

@@ -6,9 +6,11 @@
 
 #include "reference/env/fixed_env.h"
 #include "reference/env/mem_file_system.h"
-#include "reference/raftlog/golden_cluster.h"
+#include "reference/raft/membership_codec.h"
 #include "reference/raftlog/raft_log.h"
 #include "reference/raftlog/raft_operation.h"
+#include "reference/raftlog/testing/golden_cluster.h"
+#include "reference/raftlog/testing/log_type_name.h"
 
 namespace atrest::raftlog {
 namespace {
@@ -136,8 +138,8 @@ TEST_P(GoldenRaftLogTest, EntriesAreWrittenAsTheyWere) {
                             EncodeEntry(entry, encoded);
                             EXPECT_EQ(ToHex(encoded), ToHex(value));
                             if (entry.type == LogType::kConfiguration) {
-                              const auto servers = DecodeConfiguration(entry.data);
-                              EXPECT_EQ(EncodeConfiguration(servers.value()), entry.data);
+                              const auto servers = raft::DecodeConfiguration(entry.data);
+                              EXPECT_EQ(raft::EncodeConfiguration(servers.value()), entry.data);
                             }
                             ++entries;
                             return true;

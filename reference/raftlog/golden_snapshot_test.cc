@@ -7,9 +7,9 @@
 #include "reference/env/fixed_env.h"
 #include "reference/env/mem_file_system.h"
 #include "reference/raftlog/crc64.h"
-#include "reference/raftlog/golden_cluster.h"
 #include "reference/raftlog/raft_snapshot.h"
 #include "reference/raftlog/snapshot_store.h"
+#include "reference/raftlog/testing/golden_cluster.h"
 
 namespace atrest::raftlog {
 namespace {

@@ -83,22 +83,6 @@ void ReadEntryField(MsgpackReader& reader, std::string_view name, LogEntry& entr
   }
 }
 
-RaftServer ReadServer(MsgpackReader& reader) {
-  RaftServer server;
-  ReadStruct<3>(reader, {"Suffrage", "ID", "Address"}, [&](std::string_view name) {
-    if (name == "Suffrage") {
-      server.suffrage = reader.Unsigned(63);
-    } else if (name == "ID") {
-      server.id = reader.String();
-    } else if (name == "Address") {
-      server.address = reader.String();
-    } else {
-      reader.Skip();
-    }
-  });
-  return server;
-}
-
 void PutBlob(ByteView bytes, MsgpackWriter& writer) {
   if (bytes.empty()) {
     writer.Nil();
@@ -108,20 +92,6 @@ void PutBlob(ByteView bytes, MsgpackWriter& writer) {
 }
 
 }  // namespace
-
-std::string LogTypeName(LogType type) {
-  switch (type) {
-    case LogType::kCommand:
-      return "Command";
-    case LogType::kNoop:
-      return "Noop";
-    case LogType::kBarrier:
-      return "Barrier";
-    case LogType::kConfiguration:
-      return "Configuration";
-  }
-  return std::to_string(static_cast<int>(type));
-}
 
 LogTime LogTimeOfNs(int64_t nanoseconds) {
   int64_t seconds = nanoseconds / kNsPerSecond;
@@ -166,38 +136,6 @@ Result<LogEntry> DecodeEntry(ByteView encoded) {
 std::string RaftAddress(std::string_view cluster, std::string_view node) {
   std::string address(cluster);
   return address.append(".").append(node).append(".").append(cluster);
-}
-
-Bytes EncodeConfiguration(const std::vector<RaftServer>& servers) {
-  Bytes encoded;
-  MsgpackWriter writer(encoded);
-  writer.Map(1);
-  writer.String("Servers");
-  writer.Array(static_cast<uint32_t>(servers.size()));
-  for (const RaftServer& server : servers) {
-    writer.Map(3);
-    writer.String("Address");
-    writer.String(server.address);
-    writer.String("ID");
-    writer.String(server.id);
-    writer.String("Suffrage");
-    writer.Unsigned(server.suffrage);
-  }
-  return encoded;
-}
-
-Result<std::vector<RaftServer>> DecodeConfiguration(ByteView encoded) {
-  MsgpackReader reader(encoded);
-  std::vector<RaftServer> servers;
-  ReadStruct<1>(reader, {"Servers"}, [&](std::string_view name) {
-    if (name != "Servers") return reader.Skip();
-    const MsgpackReader::Container list = reader.List();
-    for (uint64_t i = 0; i < list.count && reader.status().ok(); ++i) {
-      servers.push_back(ReadServer(reader));
-    }
-  });
-  ATREST_TRY(reader.status());
-  return servers;
 }
 
 Bytes EncodePeers(const std::vector<RaftServer>& servers) {

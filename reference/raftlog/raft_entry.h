@@ -19,8 +19,6 @@ namespace atrest::raftlog {
 
 // Persisted; others may be read, and are kept.
 enum class LogType : uint8_t { kCommand = 0, kNoop = 1, kBarrier = 4, kConfiguration = 5 };
-// "Command", "Noop", "Barrier", "Configuration", or the number.
-std::string LogTypeName(LogType type);
 
 struct LogTime {
   int64_t seconds = 0;  // since 1970-01-01 UTC
@@ -52,11 +50,7 @@ struct RaftServer {
 // "CLUSTER.NODE.CLUSTER", as the real server composes it.
 std::string RaftAddress(std::string_view cluster, std::string_view node);
 
-// The data of a configuration entry.
-Bytes EncodeConfiguration(const std::vector<RaftServer>& servers);
-Result<std::vector<RaftServer>> DecodeConfiguration(ByteView encoded);
-
-// The older form of the same in a snapshot's meta.json: the addresses alone.
+// The older form of a configuration in a snapshot's meta.json: the addresses alone.
 Bytes EncodePeers(const std::vector<RaftServer>& servers);
 
 }  // namespace atrest::raftlog

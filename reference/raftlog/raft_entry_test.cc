@@ -4,6 +4,7 @@
 #include <rapidcheck/gtest.h>
 
 #include "reference/raftlog/msgpack.h"
+#include "reference/raftlog/testing/log_type_name.h"
 
 namespace atrest::raftlog {
 namespace {
@@ -135,14 +136,8 @@ TEST(RaftEntryTest, FalseCountsEnd) {
 }
 
 // cluster.md 1.4
-TEST(RaftEntryTest, ConfigurationOfTheSpecification) {
+TEST(RaftEntryTest, PeersOfTheSpecification) {
   const std::vector<RaftServer> servers = {{0, "a", RaftAddress("tc", "a")}};
-  const Bytes encoded = EncodeConfiguration(servers);
-  EXPECT_EQ(ToHex(encoded),
-            "81a7536572766572739183a741646472657373a774632e612e7463a24944a161a8537566667261676500");
-  EXPECT_EQ(DecodeConfiguration(encoded).value(), servers);
-  EXPECT_EQ(DecodeConfiguration(*FromHex("12")).status().message(),
-            "msgpack decode error [pos 1]: only encoded map or array can be decoded into a struct");
   EXPECT_EQ(ToHex(EncodePeers(servers)), "91a774632e612e7463");
 }
 

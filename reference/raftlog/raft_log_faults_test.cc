@@ -7,6 +7,7 @@
 #include "reference/base/fault.h"
 #include "reference/env/fixed_env.h"
 #include "reference/env/mem_file_system.h"
+#include "reference/raft/membership_codec.h"
 #include "reference/raftlog/raft_log.h"
 
 namespace atrest::raftlog {
@@ -133,7 +134,8 @@ TEST_F(RaftLogFaultsTest, ReadingGoesByOtherRules) {
 }
 
 TEST_F(RaftLogFaultsTest, MoreIsSealedAndDeleted) {
-  const Bytes configuration = EncodeConfiguration({{0, "a", "tc.a.tc"}});
+  const Bytes configuration =
+      raft::EncodeConfiguration({{{raft::Suffrage::kVoter, "a", "tc.a.tc"}}});
   {
     const fault::Scope fault(Fault::kRaftlogConfigurationToo);
     Store({Entry(1, configuration, LogType::kConfiguration)});

@@ -6,6 +6,7 @@
 #include "reference/env/fault_file_system.h"
 #include "reference/env/fixed_env.h"
 #include "reference/env/mem_file_system.h"
+#include "reference/raft/membership_codec.h"
 #include "reference/raftlog/raft_operation.h"
 
 namespace atrest::raftlog {
@@ -121,7 +122,7 @@ TEST_F(RaftLogTest, OnlyCommandsAreSealed) {
   Encrypt("k");
   options_.cached_entries = 0;
   auto raft = Open();
-  const Bytes members = EncodeConfiguration({{0, "a", "c.a.c"}});
+  const Bytes members = raft::EncodeConfiguration({{{raft::Suffrage::kVoter, "a", "c.a.c"}}});
   Store(*raft, {{1, 1, LogType::kConfiguration, members, {}, {}}, Command(2, ToBytes("secret"))});
   EXPECT_EQ(Stored(*raft, 1), members);
   EXPECT_EQ(Stored(*raft, 2).size(), 6 + crypto::kOverhead);

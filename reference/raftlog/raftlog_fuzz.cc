@@ -5,6 +5,7 @@
 #include <cstdint>
 
 #include "reference/base/check.h"
+#include "reference/raft/membership_codec.h"
 #include "reference/raftlog/bolt_page.h"
 #include "reference/raftlog/raft_entry.h"
 #include "reference/raftlog/raft_operation.h"
@@ -42,7 +43,7 @@ void Run(uint8_t choice, ByteView bytes) {
     case 1:
       return RoundTrip(bytes, DecodeOperation, EncodeOperation);
     case 2:
-      return RoundTrip(bytes, DecodeConfiguration, EncodeConfiguration);
+      return RoundTrip(bytes, raft::DecodeConfiguration, raft::EncodeConfiguration);
     case 3:
       return RoundTrip(bytes, DecodeSnapshot, EncodeSnapshot);
     case 4:

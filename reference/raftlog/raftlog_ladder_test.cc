@@ -13,9 +13,10 @@
 
 #include "reference/env/fixed_env.h"
 #include "reference/env/mem_file_system.h"
-#include "reference/raftlog/golden_cluster.h"
+#include "reference/raft/membership_codec.h"
 #include "reference/raftlog/raft_log.h"
 #include "reference/raftlog/raft_operation.h"
+#include "reference/raftlog/testing/golden_cluster.h"
 
 namespace atrest::raftlog {
 namespace {
@@ -91,7 +92,7 @@ class RaftlogDamageLadder : public ::testing::TestWithParam<std::tuple<std::stri
     Look(entry.status());
     if (!entry.ok()) return;
     if (entry.value().type == LogType::kConfiguration) {
-      Look(DecodeConfiguration(entry.value().data).status());
+      Look(raft::DecodeConfiguration(entry.value().data).status());
     }
     const auto opened = envelope_.Open(entry.value().data);
     Look(opened.status());

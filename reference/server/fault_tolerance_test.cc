@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "reference/env/mem_file_system.h"
-#include "reference/stan/fake_bus.h"
+#include "reference/stan/testing/fake_bus.h"
 #include "reference/wire/stan_protocol.h"
 
 namespace atrest::server {

@@ -4,7 +4,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "reference/stan/stan_fixture.h"
+#include "reference/stan/testing/stan_fixture.h"
 
 namespace atrest::stan {
 namespace {

@@ -6,8 +6,8 @@
 #include <filesystem>
 #include <nlohmann/json.hpp>
 
-#include "reference/raftlog/golden_cluster.h"
-#include "reference/stan/cluster_fixture.h"
+#include "reference/raftlog/testing/golden_cluster.h"
+#include "reference/stan/testing/cluster_fixture.h"
 
 namespace atrest::stan {
 namespace {

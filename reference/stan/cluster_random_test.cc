@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "reference/base/random.h"
-#include "reference/stan/cluster_fixture.h"
+#include "reference/stan/testing/cluster_fixture.h"
 
 namespace atrest::stan {
 namespace {

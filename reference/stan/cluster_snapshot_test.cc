@@ -6,7 +6,7 @@
 #include <gtest/gtest.h>
 
 #include "reference/raftlog/raft_operation.h"
-#include "reference/stan/cluster_fixture.h"
+#include "reference/stan/testing/cluster_fixture.h"
 
 namespace atrest::stan {
 namespace {

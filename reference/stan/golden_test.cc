@@ -5,8 +5,8 @@
 #include <nlohmann/json.hpp>
 #include <set>
 
-#include "reference/stan/stan_fixture.h"
-#include "reference/store/golden_stores.h"
+#include "reference/stan/testing/stan_fixture.h"
+#include "reference/store/testing/golden_stores.h"
 
 namespace atrest::stan {
 namespace {

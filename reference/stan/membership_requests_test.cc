@@ -4,7 +4,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "reference/stan/cluster_fixture.h"
+#include "reference/stan/testing/cluster_fixture.h"
 
 namespace atrest::stan {
 namespace {

@@ -4,7 +4,7 @@
 
 #include <gtest/gtest.h>
 
-#include "reference/store/file_store_fixture.h"
+#include "reference/store/testing/file_store_fixture.h"
 
 namespace atrest::stan {
 namespace {

@@ -4,7 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "reference/stan/recovery.h"
-#include "reference/stan/stan_fixture.h"
+#include "reference/stan/testing/stan_fixture.h"
 
 namespace atrest::stan {
 namespace {
@@ -45,7 +45,6 @@ TEST_F(Starting, AFreshStore) {
                                     "DBG Unsubscribe subject:        _STAN.unsub.test-cluster",
                                     "DBG Close subject:              _STAN.close.test-cluster"));
   EXPECT_EQ(env::ReadWhole(files_, "d/server.dat", 1000).value().size(), 208U);
-  EXPECT_EQ(server_->server_id().size(), 22U);
 }
 
 TEST_F(Starting, ARecoveredStore) {

@@ -182,8 +182,6 @@ Status StreamingServer::Stop(int64_t now_ns) {
   return parts_->context.store.Close();
 }
 
-const std::string& StreamingServer::server_id() const { return parts_->options.server_id; }
-const StreamingOptions& StreamingServer::options() const { return parts_->options; }
 const store::ServerInfo& StreamingServer::info() const { return parts_->context.info; }
 Traffic StreamingServer::traffic() const { return parts_->context.traffic; }
 Totals StreamingServer::totals() const { return parts_->Count(); }

@@ -81,9 +81,6 @@ class StreamingServer : public Monitored {
   // Returns what Store::Close does.
   Status Stop(int64_t now_ns);
 
-  // For monitoring and for the lines that a program logs.
-  const std::string& server_id() const;
-  const StreamingOptions& options() const;
   // Who the server is and its subjects, e.g. "_STAN.pub.test-cluster"; empty before Start.
   const store::ServerInfo& info() const;
   Traffic traffic() const override;

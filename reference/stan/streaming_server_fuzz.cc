@@ -5,7 +5,7 @@
 #include <cstddef>
 
 #include "reference/base/check.h"
-#include "reference/stan/stan_fixture.h"
+#include "reference/stan/testing/stan_fixture.h"
 
 namespace {
 

@@ -5,7 +5,7 @@
 #include <memory>
 #include <string>
 
-#include "reference/env/refuse.h"
+#include "reference/env/testing/refuse.h"
 
 namespace atrest::store {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <gmock/gmock.h>
 
-#include "reference/store/file_store_fixture.h"
+#include "reference/store/testing/file_store_fixture.h"
 
 namespace atrest::store {
 namespace {

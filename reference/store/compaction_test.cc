@@ -5,7 +5,7 @@
 #include <set>
 
 #include "reference/base/random.h"
-#include "reference/store/file_store_fixture.h"
+#include "reference/store/testing/file_store_fixture.h"
 
 namespace atrest::store {
 namespace {

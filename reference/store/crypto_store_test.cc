@@ -2,8 +2,8 @@
 
 #include <gtest/gtest.h>
 
-#include "reference/store/file_store_fixture.h"
 #include "reference/store/fresh_messages.h"
+#include "reference/store/testing/file_store_fixture.h"
 
 namespace atrest::store {
 namespace {

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "reference/env/asking_file_system.h"
-#include "reference/store/file_store_fixture.h"
+#include "reference/store/testing/file_store_fixture.h"
 
 namespace atrest::store {
 namespace {

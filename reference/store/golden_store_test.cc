@@ -2,11 +2,11 @@
 // What it reads is in reference/stan/golden_test.cc.
 #include <gtest/gtest.h>
 
-#include "reference/store/file_store_fixture.h"
-#include "reference/store/golden_stores.h"
 #include "reference/store/journal.h"
 #include "reference/store/record.h"
 #include "reference/store/record_format.h"
+#include "reference/store/testing/file_store_fixture.h"
+#include "reference/store/testing/golden_stores.h"
 
 namespace atrest::store {
 namespace {

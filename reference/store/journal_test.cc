@@ -6,8 +6,8 @@
 #include <rapidcheck/gtest.h>
 
 #include "reference/base/crc32.h"
-#include "reference/wire/any_message.h"
 #include "reference/wire/store_records.pb.h"
+#include "reference/wire/testing/any_message.h"
 
 namespace atrest::store {
 namespace {

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "reference/env/fixed_env.h"
-#include "reference/store/golden_stores.h"
+#include "reference/store/testing/golden_stores.h"
 
 namespace atrest::store {
 namespace {

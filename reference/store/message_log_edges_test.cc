@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
-#include "reference/store/file_store_fixture.h"
 #include "reference/store/record.h"
+#include "reference/store/testing/file_store_fixture.h"
 
 namespace atrest::store {
 namespace {

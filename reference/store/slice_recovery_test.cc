@@ -5,7 +5,7 @@
 
 #include <functional>
 
-#include "reference/store/file_store_fixture.h"
+#include "reference/store/testing/file_store_fixture.h"
 
 namespace atrest::store {
 namespace {

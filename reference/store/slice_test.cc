@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "reference/env/asking_file_system.h"
-#include "reference/store/file_store_fixture.h"
+#include "reference/store/testing/file_store_fixture.h"
 
 namespace atrest::store {
 namespace {

@@ -5,8 +5,8 @@
 #include <utility>
 
 #include "reference/store/crypto_store.h"
-#include "reference/store/file_store_fixture.h"
 #include "reference/store/record.h"
+#include "reference/store/testing/file_store_fixture.h"
 
 namespace atrest::store {
 namespace {

@@ -2,7 +2,7 @@
 // message that was flushed is there after a restart, and the store opens again or says why not.
 #include <gmock/gmock.h>
 
-#include "reference/store/file_store_fixture.h"
+#include "reference/store/testing/file_store_fixture.h"
 
 namespace atrest::store {
 namespace {

@@ -132,8 +132,6 @@ bool ProtoReader::Bool(std::string_view name) { return Uint64(name) != 0; }
   return blob;
 }
 
-std::string ProtoReader::String(std::string_view name) { return std::string(AsText(Blob(name))); }
-
 void ProtoReader::Packed(std::string_view name, std::vector<uint64_t>& to) {
   const ByteView packed = Blob(name);
   for (size_t at = 0; at < packed.size();) {

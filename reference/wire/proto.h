@@ -63,7 +63,6 @@ class ProtoReader {
     at_ += 1 + length;
     return {encoded_.data() + at_ - length, length};
   }
-  std::string String(std::string_view name);
   // Appends a list of numbers, varints one behind the other, to TO.
   void Packed(std::string_view name, std::vector<uint64_t>& to);
   void Skip();

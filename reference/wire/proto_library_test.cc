@@ -9,9 +9,9 @@
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
-#include "reference/wire/any_message.h"
 #include "reference/wire/msg_proto.h"
 #include "reference/wire/store_records.pb.h"
+#include "reference/wire/testing/any_message.h"
 
 namespace atrest::wire {
 namespace {

@@ -3,9 +3,9 @@
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
-#include "reference/wire/any_message.h"
 #include "reference/wire/stan_messages.pb.h"
 #include "reference/wire/stan_protocol.h"
+#include "reference/wire/testing/any_message.h"
 
 namespace atrest::wire {
 namespace {

@@ -23,8 +23,8 @@ atrest_commands(harness_cli_conformance
 if(ATREST_TESTS)
   # Real servers judge the store tools. This program is not installed.
   atrest_executable(atrest-crosscheck
-    SOURCES crosscheck_main.cc
-    DEPS harness_base harness_conformance_crosscheck harness_drivers_process harness_drivers_server
-         reference_base reference_env CLI11::CLI11)
+    SOURCES testing/crosscheck_main.cc
+    DEPS harness_base harness_conformance_testing_crosscheck harness_drivers_process
+         harness_drivers_server reference_base reference_env CLI11::CLI11)
   atrest_unoptimised(atrest-crosscheck)
 endif()

@@ -16,11 +16,6 @@ void EventQueue::At(int64_t at_ns, Action action) {
   std::push_heap(heap_.begin(), heap_.end(), IsLater);
 }
 
-std::optional<int64_t> EventQueue::NextNs() const {
-  if (heap_.empty()) return std::nullopt;
-  return heap_.front().at_ns;
-}
-
 void EventQueue::RunNext() {
   ATREST_CHECK(!heap_.empty());
   std::pop_heap(heap_.begin(), heap_.end(), IsLater);

@@ -29,7 +29,6 @@ class EventQueue : public env::Clock {
   void After(int64_t delay_ns, Action action) { At(now_ns_ + delay_ns, std::move(action)); }
 
   bool empty() const { return heap_.empty(); }
-  std::optional<int64_t> NextNs() const;
   // REQUIRES: !empty().
   void RunNext();
   // All events up to END_NS; then it is END_NS.

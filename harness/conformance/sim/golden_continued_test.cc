@@ -14,7 +14,7 @@
 
 #include "harness/conformance/sim/sim_client.h"
 #include "harness/conformance/sim/sim_node.h"
-#include "reference/raftlog/golden_cluster.h"
+#include "reference/raftlog/testing/golden_cluster.h"
 
 namespace atrest::sim {
 namespace {

@@ -28,8 +28,8 @@ TEST(EventQueue, RunsInOrderOfTimeAndThenOfRequest) {
   queue.RunUntil(kBeginNs + 15);
   EXPECT_EQ(seen, "abnow");
   EXPECT_EQ(queue.now_ns(), kBeginNs + 15);
-  EXPECT_EQ(queue.NextNs(), kBeginNs + 20);
   queue.RunNext();
+  EXPECT_EQ(queue.now_ns(), kBeginNs + 20);
   EXPECT_EQ(seen, "abnowc");
   EXPECT_TRUE(queue.empty());
   EXPECT_EQ(queue.count(), 4u);

@@ -260,12 +260,6 @@ uint64_t QuickDigest(const FoundMessage& message) {
   return digest;
 }
 
-uint64_t StreamScan::MissingCount() const {
-  uint64_t count = 0;
-  for (const MissingMessages& messages : missing) count += messages.sequences.size();
-  return count;
-}
-
 uint64_t StreamScan::OutOfOrderCount() const {
   uint64_t count = 0;
   for (const BlockScan& block : blocks) count += block.out_of_order;

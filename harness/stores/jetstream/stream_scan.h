@@ -158,7 +158,6 @@ struct StreamScan {
   std::vector<uint64_t> rewritten_blocks = {};
   LogScan log = {};
 
-  uint64_t MissingCount() const;
   uint64_t OutOfOrderCount() const;
   // The sequences of the records that follow a higher or equal sequence.
   Sequences Repeated() const;

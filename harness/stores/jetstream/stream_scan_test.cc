@@ -16,11 +16,13 @@ MadeStream ThreeBlocks(const std::string& settings = "") {
   return stream;
 }
 
-std::string MissingOf(const StreamScan& scan) {
+Sequences MissingIn(const StreamScan& scan) {
   std::vector<const Sequences*> all;
   for (const MissingMessages& missing : scan.missing) all.push_back(&missing.sequences);
-  return Shown(Sequences::UnionOf(all));
+  return Sequences::UnionOf(all);
 }
+
+std::string MissingOf(const StreamScan& scan) { return Shown(MissingIn(scan)); }
 
 TEST(StreamScanTest, WhatACurrentIndexListsMustBeThere) {
   for (uint64_t block = 1; block <= 3; ++block) {
@@ -29,9 +31,9 @@ TEST(StreamScanTest, WhatACurrentIndexListsMustBeThere) {
     stream.Block(block).resize(2 * MadeStream::kRecordBytes);
     EXPECT_EQ(MissingOf(stream.Scan()), std::to_string(3 * block));
     stream.Block(block).clear();
-    EXPECT_EQ(stream.Scan().MissingCount(), 3U);
+    EXPECT_EQ(MissingIn(stream.Scan()).size(), 3U);
     stream.files.erase(MadeStream::BlockName(block));
-    EXPECT_EQ(stream.Scan().MissingCount(), 3U);
+    EXPECT_EQ(MissingIn(stream.Scan()).size(), 3U);
   }
 }
 

@@ -348,12 +348,6 @@ std::optional<std::vector<BoltPair>> LeafPairs(ByteView file, const BoltFile& bo
   return pairs;
 }
 
-std::vector<BoltLeaf> FreeLeaves(ByteView file, const BoltFile& bolt) {
-  std::vector<BoltLeaf> leaves;
-  ForEachFreeLeaf(file, bolt, [&](const BoltLeaf& leaf) { leaves.push_back(leaf); });
-  return leaves;
-}
-
 void ForEachFreeLeaf(ByteView file, const BoltFile& bolt,
                      const std::function<void(const BoltLeaf&)>& visit) {
   uint64_t room = RoomIn(file);

@@ -94,12 +94,9 @@ void ReadBoltOutline(ByteView file, BoltFile& into);
 // Returns the pairs of one of BOLT.leaves, or nullopt if the page has been overwritten since.
 std::optional<std::vector<BoltPair>> LeafPairs(ByteView file, const BoltFile& bolt, uint64_t page);
 
-// Passes each of FreeLeaves to VISIT.
+// Visits the good leaf pages, whatever became of their overflow, among those that nothing reaches.
+// FILE is as it was read into BOLT.
 void ForEachFreeLeaf(ByteView file, const BoltFile& bolt,
                      const std::function<void(const BoltLeaf&)>& visit);
-
-// The good leaf pages, whatever became of their overflow, among those that nothing reaches. FILE:
-// as it was read into BOLT.
-std::vector<BoltLeaf> FreeLeaves(ByteView file, const BoltFile& bolt);
 
 }  // namespace atrest::stores

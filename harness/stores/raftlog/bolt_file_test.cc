@@ -12,6 +12,12 @@ namespace {
 using testing::ElementsAre;
 using testing::IsEmpty;
 
+std::vector<BoltLeaf> FreeLeaves(ByteView file, const BoltFile& bolt) {
+  std::vector<BoltLeaf> leaves;
+  ForEachFreeLeaf(file, bolt, [&](const BoltLeaf& leaf) { leaves.push_back(leaf); });
+  return leaves;
+}
+
 std::vector<std::string> KeysOf(const BoltFile& file, const std::string& bucket) {
   std::vector<std::string> keys;
   const auto found = file.buckets.find(bucket);

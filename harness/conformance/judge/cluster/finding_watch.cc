@@ -31,19 +31,6 @@ const MessageNow* StoredOf(const NodeView& view, const std::string& channel, uin
 
 }  // namespace
 
-const std::vector<std::string>& FindingNames() {
-  static const std::vector<std::string> kNames = {"N1",
-                                                  "N15",
-                                                  "forged-operation",
-                                                  "plaintext-residue",
-                                                  "double-encryption",
-                                                  "mixed-keys",
-                                                  "forgotten-channel",
-                                                  "quorum-lost",
-                                                  "restore-blocked"};
-  return kNames;
-}
-
 void FindingWatch::Find(const char* name, size_t node, std::string evidence) {
   if (!found_.insert({name, node}).second) return;
   const History& history = view_.history();

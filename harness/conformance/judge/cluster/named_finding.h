@@ -32,7 +32,4 @@ struct NamedFinding {
   uint64_t event = 0;    // of the look that found it
 };
 
-// All names, in the order above.
-const std::vector<std::string>& FindingNames();
-
 }  // namespace atrest::cluster

@@ -384,10 +384,5 @@ TEST(FindingTest, MixedKeysBehindASnapshot) {
                         "a)"));
 }
 
-TEST(FindingTest, NamesAreKnown) {
-  EXPECT_THAT(FindingNames(), Contains("N1"));
-  EXPECT_EQ(FindingNames().size(), 9U);
-}
-
 }  // namespace
 }  // namespace atrest::cluster

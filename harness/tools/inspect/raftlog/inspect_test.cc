@@ -9,8 +9,8 @@
 #include "harness/tools/inspect/raftlog/text.h"
 #include "reference/env/fixed_env.h"
 #include "reference/env/mem_file_system.h"
-#include "reference/raftlog/golden_cluster.h"
 #include "reference/raftlog/raft_log.h"
+#include "reference/raftlog/testing/golden_cluster.h"
 
 namespace atrest::inspect {
 namespace {

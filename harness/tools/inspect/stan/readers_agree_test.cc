@@ -14,7 +14,7 @@
 
 #include "harness/stores/file_source.h"
 #include "harness/stores/stan/inspect.h"
-#include "reference/store/file_store_fixture.h"
+#include "reference/store/testing/file_store_fixture.h"
 
 namespace atrest::inspect {
 namespace {

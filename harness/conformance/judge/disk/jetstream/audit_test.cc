@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/conformance/judge/disk/jetstream/stores.h"
+#include "harness/conformance/judge/disk/jetstream/testing/stores.h"
 #include "harness/stores/base64.h"
 #include "harness/stores/jetstream/named_hash.h"
 

@@ -5,7 +5,7 @@
 
 #include <set>
 
-#include "harness/conformance/judge/disk/jetstream/stores.h"
+#include "harness/conformance/judge/disk/jetstream/testing/stores.h"
 
 namespace atrest::disktruth {
 namespace {

@@ -8,7 +8,7 @@
 #include <map>
 #include <string>
 
-#include "harness/conformance/judge/disk/jetstream/stores.h"
+#include "harness/conformance/judge/disk/jetstream/testing/stores.h"
 
 namespace atrest::disktruth {
 namespace {
