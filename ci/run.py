@@ -12,7 +12,7 @@ The jobs are in ci/jobs, and use only Python's standard library.
 import os
 import sys
 
-from jobs import campaigns, demo, platforms, regular, release, sanitizers, servers, speed
+from jobs import campaigns, check, demo, platforms, regular, release, sanitizers, servers, speed
 from jobs.options import parse
 from jobs.runner import Failed, Run, say
 
@@ -20,7 +20,8 @@ from jobs.runner import Failed, Run, say
 RAPIDCHECK_PARAMS = "seed=20220601"
 # Each function job_NAME is a job. The first line of its docstring is what --list prints.
 JOBS = {name.removeprefix("job_").replace("_", "-"): function
-        for module in (demo, regular, sanitizers, campaigns, servers, speed, platforms, release)
+        for module in (demo, regular, check, sanitizers, campaigns, servers, speed, platforms,
+                       release)
         for name, function in vars(module).items() if name.startswith("job_")}
 
 

@@ -20,6 +20,7 @@ atrest_python_test(demo_test SCRIPT ci/jobs/demo_test.py
   ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
 atrest_python_test(quick_build_test SCRIPT ci/jobs/quick_build_test.py)
 atrest_python_test(affected_test SCRIPT ci/jobs/affected_test.py)
+atrest_python_test(check_test SCRIPT ci/jobs/check_test.py)
 atrest_python_test(gates_test SCRIPT ci/jobs/gates_test.py)
 atrest_python_test(jobs_test SCRIPT ci/jobs/jobs_test.py ARGS "$<TARGET_FILE_DIR:atrest>")
 atrest_python_test(sanitizer_reports_test SCRIPT ci/jobs/sanitizer_reports_test.py
@@ -60,8 +61,10 @@ atrest_python_test(own_stores_of_server ${own_stores_test} reference
 atrest_python_test(all_stores_of_server ${own_stores_test} reference LABELS long)
 atrest_python_test(jetstream_readers_agree SCRIPT harness/stores/jetstream/readers_agree_test.py
   ARGS "$<TARGET_FILE:atrest>")
-atrest_python_test(finding_samples SCRIPT harness/tools/analysis/samples_test.py
-  ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-server>" LABELS nats-server)
+set(samples_test SCRIPT harness/tools/analysis/samples_test.py
+  ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-server>")
+atrest_python_test(finding_samples ${samples_test} without-server)
+atrest_python_test(finding_samples_nats_server ${samples_test} with-server LABELS nats-server)
 atrest_python_test(export_served SCRIPT harness/tools/export/jetstream/served_test.py
   ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(archives SCRIPT harness/tools/export/jetstream/archives_test.py
@@ -127,9 +130,10 @@ atrest_python_test(restore_origins SCRIPT harness/tests/tools/origins_test.py
   ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
 atrest_python_test(login_program SCRIPT harness/tests/tools/login_test.py
   ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
-atrest_python_test(sql_tools SCRIPT harness/tests/tools/sql_tools_test.py
-  ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-server>" "$<TARGET_FILE:atrest-database>"
-  LABELS nats-server)
+set(sql_tools_test SCRIPT harness/tests/tools/sql_tools_test.py
+  ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-server>" "$<TARGET_FILE:atrest-database>")
+atrest_python_test(sql_tools ${sql_tools_test} DumpTest LiveTest)
+atrest_python_test(sql_move ${sql_tools_test} MoveTest LABELS nats-server)
 atrest_python_test(audit_stan SCRIPT harness/tests/tools/audit_stan_test.py
   ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-database>")
 atrest_python_test(stan_releases SCRIPT harness/tests/tools/stan_releases_test.py
@@ -191,8 +195,13 @@ atrest_python_test(baseline ${baseline_test} AdapterTest)
 atrest_python_test(baseline_jetstream ${baseline_test} JetstreamTest LABELS nats-server)
 atrest_python_test(every_command SCRIPT harness/tests/conformance/every_command_test.py
   ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
-atrest_python_test(two_builds SCRIPT harness/tests/conformance/two_builds_test.py
-  ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
+set(two_builds_test SCRIPT harness/tests/conformance/two_builds_test.py
+  ARGS "$<TARGET_FILE:atrest>")
+atrest_python_test(two_builds ${two_builds_test} AnswersTest LABELS nats-server)
+atrest_python_test(two_builds_steady_harm ${two_builds_test} SteadyHarmTest LABELS nats-server)
+atrest_python_test(two_builds_rare_harm ${two_builds_test} RareHarmTest LABELS nats-server)
+atrest_python_test(two_builds_faulty_baseline ${two_builds_test} FaultyBaselineTest
+  LABELS nats-server)
 atrest_python_test(recovered_state SCRIPT harness/tests/conformance/recovered_state_test.py
   ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
 set(short_histories_test SCRIPT harness/tests/conformance/short_histories_test.py
@@ -338,5 +347,13 @@ atrest_python_test(hostile_clients SCRIPT harness/conformance/bench/load/hostile
   ARGS "$<TARGET_FILE:atrest-server>" "$<TARGET_FILE:atrest-load>")
 # The longest begin first, also where no earlier run has told which they are.
 math(EXPR timeout_s "${ATREST_TEST_TIMEOUT_S} * 5 / 2")
-set_tests_properties(reference_over_the_wire run_program rehearse_program promises_suites properties
-  two_builds every_command foreign_server recovered_state PROPERTIES COST 200 TIMEOUT ${timeout_s})
+set_tests_properties(every_command properties crosscheck PROPERTIES COST 300 TIMEOUT ${timeout_s})
+set_tests_properties(two_builds two_builds_steady_harm two_builds_rare_harm
+  two_builds_faulty_baseline reference_over_the_wire run_program rehearse_program promises
+  promises_suites foreign_server recovered_state baseline_jetstream jetstream_over_the_wire
+  shared_cluster known_defects short_histories short_histories_jetstream replicated_log evidence
+  PROPERTIES COST 200 TIMEOUT ${timeout_s})
+set_tests_properties(sqlcipher planted_store baseline adapters faulty_log atrest_program stale_node
+  finding_samples file_harm harm older_lists cluster_target cluster_faults node_faults ci_job
+  key_setups sql_tools manual packaging fuzz_program crash_program rows_by_name demo_test
+  replay_defect PROPERTIES COST 100 TIMEOUT ${timeout_s})

@@ -48,7 +48,7 @@ def rows_with(result: str, done: runs.Run) -> set[str]:
 
 class Rows(unittest.TestCase):
     def test_a_correct_store_holds_and_its_output_is_about_itself(self) -> None:
-        done = run("two-ciphers", "--ci")
+        done = run("two-ciphers", "--ci", "--depth", "1")
         self.assertEqual((done.code, set(done.rows) - rows_with("holds", done)), (0, {"cluster"}),
                          done.output)
         self.assertTrue(done.report["scorecard"]["complete"])

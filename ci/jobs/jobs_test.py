@@ -31,8 +31,8 @@ PRESETS = json.loads(FILES["CMakePresets.json"])
 LABELS = {label for listed in re.findall(r"LABELS ([a-z -]+)", CMAKE) for label in listed.split()}
 TARGETS = {"all", *(f"tests_{label}" for label in ("plain", *LABELS)),
            *re.findall(r"(?:_executable|add_custom_target)\(([\w-]+)", CMAKE)}
-# These two have tests of their own.
-NOT_RECORDED = {"demo", "release"}
+# These have tests of their own.
+NOT_RECORDED = {"check", "demo", "release"}
 # The packaged server must refuse this option.
 UNKNOWN_ON_PURPOSE = {("atrest-server", "--fault")}
 

@@ -31,7 +31,7 @@ def parse(arguments: list[str], jobs: Collection[str], description: str) -> argp
     parser.add_argument("--server", type=pathlib.Path, metavar="PROGRAM",
                         help="stress: the server to load (default: atrest-server); speed, "
                              "tools-speed, transfer-speed, corpus: the nats-server; "
-                             "other-server: the nats-server (default: Debian 13's)")
+                             "check, other-server: the nats-server (default: Debian 13's)")
     parser.add_argument("--against", type=pathlib.Path, metavar="PROGRAM",
                         help="speed, tools-speed, crosscheck, jetstream, register: "
                              "nats-streaming-server")

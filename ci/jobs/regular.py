@@ -88,12 +88,16 @@ def job_long(run: Run) -> None:
     run.test("release", *LONG)
 
 
+def count_instructions(run: Run) -> None:
+    run.step(sys.executable, "-B", "ci/lint/instructions.py", "build/release/bin")
+
+
 def job_lint(run: Run) -> None:
     """Run the linters, and check the instruction counts of fixed workloads."""
     run.install("checks")
     run.step(sys.executable, "ci/lint/lint.py")
     run.build("release", "atrest", "atrest-workloads")
-    run.step(sys.executable, "-B", "ci/lint/instructions.py", "build/release/bin")
+    count_instructions(run)
 
 
 def job_analyze(run: Run) -> None:

@@ -1,12 +1,11 @@
 """The job `release` and its gates. Each gate is another job."""
 import os
 import platform
-import signal
 import sys
 
 from jobs import gates
 from jobs.platforms import ARCHIVE, DEB
-from jobs.runner import ROOT, Run
+from jobs.runner import ROOT, Run, interrupt_on_signals
 
 # The files to publish and the cheap gates come first. No two gates build the same preset with
 # different flags, or run a test on the same build and server.
@@ -36,10 +35,7 @@ def obstacle(gate: str) -> str:
 
 def job_release(run: Run) -> None:
     """Run the release gates that this commit has not passed, and make the files to publish."""
-    # These signals must also stop the running gate, as Ctrl-C does. nohup still works.
-    for number in (signal.SIGTERM, signal.SIGHUP):
-        if signal.getsignal(number) != signal.SIG_IGN:
-            signal.signal(number, signal.default_int_handler)
+    interrupt_on_signals()
     shared = ["--no-install"] if run.options.no_install else []
     chosen = [gates.Gate(name, [sys.executable, "ci/run.py", name, *arguments, *shared],
                          MAKES.get(name, ""), obstacle(name)) for name, arguments in GATES.items()]

@@ -1,11 +1,13 @@
 """What all jobs use: running a command, building a preset and running its tests."""
 import argparse
+import contextlib
 import pathlib
 import re
 import shlex
+import signal
 import subprocess
 import time
-from collections.abc import Callable, Container
+from collections.abc import Callable, Container, Iterator
 
 from jobs.machine import compilers, cores
 
@@ -32,6 +34,13 @@ class Failed(Exception):
 
 def say(text: str = "") -> None:
     print(text, flush=True)
+
+
+def interrupt_on_signals() -> None:
+    """Lets SIGTERM and SIGHUP end what a job has started, as Ctrl-C does. nohup still works."""
+    for number in (signal.SIGTERM, signal.SIGHUP):
+        if signal.getsignal(number) != signal.SIG_IGN:
+            signal.signal(number, signal.default_int_handler)
 
 
 def execute(command: list[str], watch: Watch | None) -> int:
@@ -77,6 +86,30 @@ class Run:
             raise Failed(f"{text} (exit {code}, after {seconds:.1f} s)", code if code > 0 else 1)
         return code
 
+    @contextlib.contextmanager
+    def behind(self, niceness: int, *command: str) -> Iterator[Callable[[], bool]]:
+        """Runs a command silently and at a low priority, at most until the block ends.
+
+        The function that it yields waits for the command, and returns whether it has succeeded.
+        """
+        text = shlex.join(command)
+        say(f"\n$ {text} &")
+
+        def has_succeeded() -> bool:
+            began = time.monotonic()
+            say(f"\nWaiting for {text}")
+            code = process.wait()
+            self.steps.append((time.monotonic() - began, f"waiting for {text}"))
+            return code == 0
+        # `timeout` passes a signal on to all processes of the command.
+        with subprocess.Popen(["timeout", "2h", "nice", "-n", str(niceness), *command], cwd=ROOT,
+                              stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL,
+                              stderr=subprocess.DEVNULL) as process:
+            try:
+                yield has_succeeded
+            finally:
+                process.terminate()
+
     def install(self, *groups: str, base: str = "build") -> None:
         if not self.options.no_install:
             self.step(ROOT / "ci/install.sh", "--or-name", base, *groups)
@@ -92,14 +125,18 @@ class Run:
         `server` is a program named nats-server, which the tests use instead of the installed one.
         """
         using = f", with {server.relative_to(ROOT)}" if server else ""
-
-        def watch(line: str) -> None:
-            if CTEST_CLOSING.match(line):
-                self.closings.append((f"tests of the preset {preset}{using}:", line.strip()))
         path = ["cmake", "-E", "env", "--modify", f"PATH=path_list_prepend:{server.parent}"] \
             if server else []
         # Tests of servers and adapters wait more than they compute.
-        self.step(*path, "ctest", "--preset", preset, "-j", cores() + 2, *selection, watch=watch)
+        self.ctest(f"tests of the preset {preset}{using}", *path, "ctest", "--preset", preset, "-j",
+                   cores() + 2, *selection)
+
+    def ctest(self, title: str, *command: object) -> None:
+        """Runs a call of ctest, and keeps its totals for the summary."""
+        def watch(line: str) -> None:
+            if CTEST_CLOSING.match(line):
+                self.closings.append((f"{title}:", line.strip()))
+        self.step(*command, watch=watch)
 
     def summary(self, name: str, outcome: str) -> None:
         if self.shows_times:

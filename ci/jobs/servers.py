@@ -13,28 +13,39 @@ sys.path.append(str(ROOT / "ci/servers"))
 import jetstream_versions  # noqa: E402
 
 SERVERS = ROOT / "build" / "servers"
+# Options of ctest.
+WITH_SERVER = ("-L", "^nats-server$")
+
+
+def kept(program: pathlib.Path) -> pathlib.Path:
+    """A copy named nats-server. It remains, so that a printed command can be repeated."""
+    copy = SERVERS / jetstream_versions.version_of(program) / "nats-server"
+    copy.parent.mkdir(parents=True, exist_ok=True)
+    if not (copy.exists() and copy.samefile(program)):
+        shutil.copy(program, copy)
+    return copy
+
+
+def other_server(run: Run) -> pathlib.Path:
+    """Debian 13's release, or --server."""
+    with tempfile.TemporaryDirectory() as folder:
+        program = run.options.server or jetstream_versions.fetch(
+            "trixie", jetstream_versions.archive(), pathlib.Path(folder))
+        return kept(program.resolve())
 
 
 def test_with_servers(run: Run, programs: Iterable[pathlib.Path]) -> None:
     """Runs the regular tests that start nats-server with each of these programs."""
     presets = build_unit_tests_and_optimised_programs(run)
-    for program in programs:
-        # The copy remains, so that the printed command can be repeated.
-        copy = SERVERS / jetstream_versions.version_of(program) / "nats-server"
-        copy.parent.mkdir(parents=True, exist_ok=True)
-        if not (copy.exists() and copy.samefile(program)):
-            shutil.copy(program, copy)
+    for program in map(kept, programs):
         for kind, preset in presets.items():
-            run.test(preset, "-L", "^nats-server$", *kind, server=copy)
+            run.test(preset, *WITH_SERVER, *kind, server=program)
 
 
 def job_other_server(run: Run) -> None:
     """Run the tests that start nats-server with Debian 13's release, or with --server."""
     run.install()
-    with tempfile.TemporaryDirectory() as folder:
-        program = run.options.server or jetstream_versions.fetch(
-            "trixie", jetstream_versions.archive(), pathlib.Path(folder))
-        test_with_servers(run, [program.resolve()])
+    test_with_servers(run, [other_server(run)])
 
 
 def check_lists_with_less_seen(run: Run, programs: Iterable[pathlib.Path]) -> None:

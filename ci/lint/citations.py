@@ -56,6 +56,7 @@ def missing_sections(page: str, text: str, position: int) -> list[str]:
     return [number for number in re.findall(NUMBER, cited[1]) if number not in present]
 
 
+@functools.cache
 def anchors_of(page: str) -> set[str]:
     """The anchors that GitHub makes of the page's headings, and those that the page sets itself."""
     headings = re.findall(r"^#+ (.*)", page, re.MULTILINE)

@@ -7,6 +7,7 @@ groups are made of the remaining sources.
 import concurrent.futures
 import hashlib
 import json
+import os
 import pathlib
 import re
 import subprocess
@@ -25,6 +26,8 @@ FLAGS = ["-std=c++20", f"-I{ROOT}", "-DATREST_FAULTS", "-DNATS_HAS_STREAMING",
          '-DATREST_PROPERTIES_PROGRAM="atrest"', '-DATREST_PROPERTIES_ROOT="."']
 # clang-tidy generates no code, so it has memory for larger groups than the compiler.
 GROUP_BYTES = 3 * unity_groups.SMALL_GROUP_BYTES
+# Huge pages spare clang-tidy most of its page faults.
+ALLOCATOR = {"GLIBC_TUNABLES": "glibc.malloc.hugetlb=1:glibc.malloc.top_pad=67108864"}
 INCLUDE = re.compile(r'^\s*#\s*include\s*"([^"]+)"', re.MULTILINE)
 INSTALLED_INCLUDE = re.compile(r"^#include <(atrest/(\w+)[^>]*)>", re.MULTILINE)
 
@@ -77,7 +80,7 @@ def check(program: str, group: list[str], headers: list[str]) -> subprocess.Comp
     checked = json.dumps([{"name": name} for name in (*group, *headers)])
     return subprocess.run([program, "--quiet", "--checks=-clang-analyzer-*",
                            f"--line-filter={checked}", source, "--", *FLAGS],
-                          check=False, capture_output=True, text=True)
+                          env=os.environ | ALLOCATOR, check=False, capture_output=True, text=True)
 
 
 def all_pass(program: str, sources: list[str], headers: list[str]) -> bool:

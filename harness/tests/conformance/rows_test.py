@@ -35,7 +35,7 @@ class RowsTest(program.ProgramTest):
         self.assertEqual(text_of("cipher-switch", report), "holds so far")
 
     def test_the_row_of_an_adapter_has_its_variants(self):
-        code, report = self.report("run", "key-rotation", "--target", JOURNAL)
+        code, report = self.report("run", "key-rotation", "--target", JOURNAL, "--depth", 1)
         self.assertEqual((code, text_of("key-rotation", report)), (0, "holds"))
         self.assertIn("crypto/key_rotation/new_key_alone+kill",
                       [one["id"] for one in report["scenarios"]])

@@ -1,4 +1,7 @@
-"""Two builds of nats-server are compared answer for answer: two_builds_test.py ATREST."""
+"""Two builds of nats-server are compared answer for answer: two_builds_test.py ATREST [CLASS].
+
+The rounds wait for timers, so CTest runs the classes side by side.
+"""
 import json
 import re
 import socket
@@ -16,7 +19,7 @@ UNREAD = [{"start": {}}, {"make_stream": {"stream": "ORDERS"}},
 
 
 @unittest.skipUnless(SERVER, "there is no nats-server")
-class TwoBuildsTest(ProgramTest):
+class AnswersTest(ProgramTest):
     def compare(self, code, build, *more):
         case = self.write("case.json", json.dumps({
             "title": "A restart", "requirement": ["J-kept"], "suite": "conformance",
@@ -39,45 +42,6 @@ class TwoBuildsTest(ProgramTest):
         self.compare(1, build, "--accept-difference", "*config.max_bytes")
         self.assertIn("100% of", self.compare(0, build, "--accept-difference", "config.max_age"))
 
-    def regression_of(self, fault):
-        """The saved case, which has been repeated with the printed command."""
-        log = self.ended(1, *ROUND, "--server", damaging(self, "build", fault), "--baseline",
-                         SERVER, "--keep", self.folder).stdout
-        command = re.search(r"(?m)^  repeat +(.*)", log)[1]
-        self.assertEqual(shell(command).returncode, 1)
-        with open(command.split()[-1]) as case:
-            return json.load(case)
-
-    def test_a_loss_and_a_crash_are_traced_to_their_stream(self):
-        for fault, streams in (("[ -d S2 ] && rm -rf S1", {"S1", "S2"}),
-                               ("[ -d S1 ] && kill -SEGV $$", {"S1"})):
-            with self.subTest(fault):
-                steps = self.regression_of(fault)["steps"]
-                self.assertEqual(set(re.findall(r'"stream": "(S\d)', json.dumps(steps))), streams)
-
-    def test_a_single_crash_and_a_single_lost_stream_are_regressions(self):
-        for name, fault in (("panic", "kill -SEGV $$"), ("loss", "rm -rf S1")):
-            with self.subTest(name):
-                build = damaging(self, name, f'[ -d S1 ] && mkdir "$0.seen" 2>&- && {fault}')
-                log = self.ended(1, *ROUND, "--server", build, "--baseline", SERVER, "--keep",
-                                 self.folder / f"{name}s").stdout
-                self.assertIn(f"Found a regression: {name} on the build", log)
-                self.assertRegex(log, r"seen in 1 of \d attempts, and in 0 of 20 on the baseline")
-                self.assertTrue((self.folder / f"{name}s/new/round-2.json").exists())
-
-    def test_a_loss_that_the_baseline_has_too_is_accepted_and_its_round_repeated(self):
-        build = damaging(self, "build", '[ -d S1 ] && mkdir "$0.seen" 2>&- && rm -rf S1')
-        baseline = damaging(self, "baseline", "[ -d S1 -a ! -d S2 ] && rm -r S1")  # Only alone.
-        log = self.ended(0, *ROUND, "--server", build, "--baseline", baseline).stdout
-        self.assertIn("races of both servers", log)
-        self.assertRegex(log, NEARLY_ALL)
-
-    def test_harm_that_the_baseline_cannot_be_asked_about_is_undecided(self):
-        build = damaging(self, "build", '[ -d S1 ] && mkdir "$0.seen" 2>&- && kill -SEGV $$')
-        baseline = damaging(self, "baseline", f"[ -d {build}.seen ] && kill -KILL $$")
-        log = self.ended(2, *ROUND, "--server", build, "--baseline", baseline).stdout
-        self.assertIn("it could not be examined", log)
-
     def test_a_changed_answer_is_a_failure_in_json_and_replays_on_one_server(self):
         build = editing(self, "build", 's/^ *store_dir: /limits { duplicate_window: "100s" }\\n&/')
         path = self.folder / "report.json"
@@ -97,6 +61,54 @@ class TwoBuildsTest(ProgramTest):
         log = self.ended(0, "fuzz", "--server", server, "--property", "property/jetstream/restarts",
                          "--cases", 4, "--steps", 8).stdout
         self.assertIn("only one job", log)
+
+
+@unittest.skipUnless(SERVER, "there is no nats-server")
+class SteadyHarmTest(ProgramTest):
+    def regression_of(self, fault):
+        """The saved case, which has been repeated with the printed command."""
+        log = self.ended(1, *ROUND, "--server", damaging(self, "build", fault), "--baseline",
+                         SERVER, "--keep", self.folder).stdout
+        command = re.search(r"(?m)^  repeat +(.*)", log)[1]
+        self.assertEqual(shell(command).returncode, 1)
+        with open(command.split()[-1]) as case:
+            return json.load(case)
+
+    def test_a_loss_and_a_crash_are_traced_to_their_stream(self):
+        for fault, streams in (("[ -d S2 ] && rm -rf S1", {"S1", "S2"}),
+                               ("[ -d S1 ] && kill -SEGV $$", {"S1"})):
+            with self.subTest(fault):
+                steps = self.regression_of(fault)["steps"]
+                self.assertEqual(set(re.findall(r'"stream": "(S\d)', json.dumps(steps))), streams)
+
+
+@unittest.skipUnless(SERVER, "there is no nats-server")
+class RareHarmTest(ProgramTest):
+    def test_a_single_crash_and_a_single_lost_stream_are_regressions(self):
+        for name, fault in (("panic", "kill -SEGV $$"), ("loss", "rm -rf S1")):
+            with self.subTest(name):
+                build = damaging(self, name, f'[ -d S1 ] && mkdir "$0.seen" 2>&- && {fault}')
+                log = self.ended(1, *ROUND, "--server", build, "--baseline", SERVER, "--keep",
+                                 self.folder / f"{name}s").stdout
+                self.assertIn(f"Found a regression: {name} on the build", log)
+                self.assertRegex(log, r"seen in 1 of \d attempts, and in 0 of 20 on the baseline")
+                self.assertTrue((self.folder / f"{name}s/new/round-2.json").exists())
+
+
+@unittest.skipUnless(SERVER, "there is no nats-server")
+class FaultyBaselineTest(ProgramTest):
+    def test_a_loss_that_the_baseline_has_too_is_accepted_and_its_round_repeated(self):
+        build = damaging(self, "build", '[ -d S1 ] && mkdir "$0.seen" 2>&- && rm -rf S1')
+        baseline = damaging(self, "baseline", "[ -d S1 -a ! -d S2 ] && rm -r S1")  # Only alone.
+        log = self.ended(0, *ROUND, "--server", build, "--baseline", baseline).stdout
+        self.assertIn("races of both servers", log)
+        self.assertRegex(log, NEARLY_ALL)
+
+    def test_harm_that_the_baseline_cannot_be_asked_about_is_undecided(self):
+        build = damaging(self, "build", '[ -d S1 ] && mkdir "$0.seen" 2>&- && kill -SEGV $$')
+        baseline = damaging(self, "baseline", f"[ -d {build}.seen ] && kill -KILL $$")
+        log = self.ended(2, *ROUND, "--server", build, "--baseline", baseline).stdout
+        self.assertIn("it could not be examined", log)
 
     def test_a_round_that_both_end_early_is_undecided(self):
         both = damaging(self, "both", "[ -d S1 ] && kill -SEGV $$")

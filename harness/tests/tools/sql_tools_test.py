@@ -256,23 +256,6 @@ class DumpTest(SqlTest):
             piped = self.exported(0, "-", *KEY, before=lambda: os.dup2(dump.fileno(), 0))
         self.assertEqual(piped, self.exported(0, golden("pg-aes-inserts"), *KEY))
 
-    def test_a_cluster_node_is_compared_with_raft_logs(self) -> None:
-        node = program.ROOT / "fixtures/sql-node"
-        store, own = (node / "c.sql", "--key", "k"), ("--raft-log", node / "c")
-        both = (*own, "--raft-log", node / "a")
-        self.assertEqual(self.findings(1, *store), {"cluster-node"})
-        self.assertEqual(self.findings(0, *store, *own), {"other-nodes-not-checked"})
-        self.assertIn("node-behind", self.findings(1, *store, *both))
-        self.assertIn("raft-log-empty", self.findings(2, *store, "--raft-log", self.folder))
-        server = jetstream_client.Server(self.folder)
-        self.addCleanup(server.stop)
-        done = self.ended(1, "move", *store, *both, "--to", f"nats://127.0.0.1:{server.port}")
-        self.assertIn("is behind", " ".join(done.stdout.split()))
-        done = self.ended(64, "rescue", *store, *own, "--out", self.folder / "new.sql")
-        self.assertIn("--format files", done.stderr)
-        done = self.ended(1, "reseal", *store, "--decrypt", "--out", self.folder / "new.sql")
-        self.assertIn("Raft directory is not part", " ".join(done.stdout.split()))
-
     def test_a_misplaced_data_source_is_not_printed(self) -> None:
         store = golden("pg-clear-copy")
         source = f"stan:{PASSWORD}@tcp(127.0.0.1:1)/d"
@@ -335,13 +318,6 @@ class DumpTest(SqlTest):
         done = self.ended(1, "rescue", store, *KEY, "--out", f"{self.folder}/files/")
         self.assertIn("raise max_bytes", " ".join(done.stdout.split()))
 
-    def test_move_takes_the_true_positions(self) -> None:
-        server = jetstream_client.Server(self.folder)
-        self.addCleanup(server.stop)
-        done = self.ended(0, "move", golden("pg-subscriptions-inserts"), *KEY, "--to",
-                          f"nats://127.0.0.1:{server.port}")
-        self.assertRegex(done.stdout, r"partly of client alice .* 3 +7\n")
-
     def test_rehearse_runs_nothing_of_a_dump_and_contacts_no_planned_database(self) -> None:
         mark = self.folder / "mark"
         self.folder.chmod(0o777)
@@ -357,6 +333,32 @@ class DumpTest(SqlTest):
         done = self.ended(1, "rehearse", golden("mariadb-aes-hex"), *KEY, "--server", SERVER,
                           "--json", "--", "-encrypt", "-encryption_key", "another")
         self.assertEqual(json.loads(done.stdout)["cause"]["setting"], "the key")
+
+
+class MoveTest(SqlTest):
+    def test_a_cluster_node_is_compared_with_raft_logs(self) -> None:
+        node = program.ROOT / "fixtures/sql-node"
+        store, own = (node / "c.sql", "--key", "k"), ("--raft-log", node / "c")
+        both = (*own, "--raft-log", node / "a")
+        self.assertEqual(self.findings(1, *store), {"cluster-node"})
+        self.assertEqual(self.findings(0, *store, *own), {"other-nodes-not-checked"})
+        self.assertIn("node-behind", self.findings(1, *store, *both))
+        self.assertIn("raft-log-empty", self.findings(2, *store, "--raft-log", self.folder))
+        server = jetstream_client.Server(self.folder)
+        self.addCleanup(server.stop)
+        done = self.ended(1, "move", *store, *both, "--to", f"nats://127.0.0.1:{server.port}")
+        self.assertIn("is behind", " ".join(done.stdout.split()))
+        done = self.ended(64, "rescue", *store, *own, "--out", self.folder / "new.sql")
+        self.assertIn("--format files", done.stderr)
+        done = self.ended(1, "reseal", *store, "--decrypt", "--out", self.folder / "new.sql")
+        self.assertIn("Raft directory is not part", " ".join(done.stdout.split()))
+
+    def test_move_takes_the_true_positions(self) -> None:
+        server = jetstream_client.Server(self.folder)
+        self.addCleanup(server.stop)
+        done = self.ended(0, "move", golden("pg-subscriptions-inserts"), *KEY, "--to",
+                          f"nats://127.0.0.1:{server.port}")
+        self.assertRegex(done.stdout, r"partly of client alice .* 3 +7\n")
 
 
 class LiveTest(SqlTest):

@@ -43,7 +43,7 @@ class ReferenceTest(ProgramTest):
             for name in ("client", "raw", "program", "cluster", "nodes", "jetstream", "sql",
                          "postgres", "mysql", "key_rotation", "cipher_switch",
                          "format:own")}, set())
-        code, other = self.report("run", "--target", "inproc", "--seed", 2)
+        code, other = self.report("run", "--target", "inproc", "--seed", 2, "--depth", 1)
         self.assertEqual(code, 0)
         self.assertEqual(*({name: each["verdict"] for name, each in by_id(run).items()}
                            for run in (document, other)))

@@ -3,7 +3,8 @@
 the table of findings in finding_kinds.cc.
 
 Usage: samples_test.py ATREST SERVER [PATTERN]. With PATTERN, only the samples whose MODULE.FUNCTION
-matches it are run.
+matches it are run. The patterns "with-server" and "without-server" choose the modules by whether
+they use nats-server.
 """
 import concurrent.futures
 import contextlib
@@ -31,6 +32,12 @@ for module in sorted((HERE / "testing").glob("*_samples.py")):
 
 def name_of(prepare):
     return f"{prepare.__module__}.{prepare.__name__}"
+
+
+def is_chosen(prepare):
+    uses_server = hasattr(sys.modules[prepare.__module__], "SERVER")
+    return (PATTERN == ("with-server" if uses_server else "without-server")
+            or fnmatch.fnmatch(name_of(prepare), PATTERN))
 
 
 def findings_in(document):
@@ -89,7 +96,7 @@ class TableTest(unittest.TestCase):
 
 class SamplesTest(unittest.TestCase):
     def test_each_sample_gives_its_findings(self):
-        chosen = [one for one in samples.SAMPLES if fnmatch.fnmatch(name_of(one[0]), PATTERN)]
+        chosen = [one for one in samples.SAMPLES if is_chosen(one[0])]
         self.assertTrue(chosen)
         with concurrent.futures.ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
             futures = [pool.submit(findings_of, prepare) for prepare, _ in chosen]
