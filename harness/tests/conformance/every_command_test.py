@@ -17,15 +17,19 @@ LOSE = "rm -f */msgs/*"
 
 @unittest.skipUnless(SERVER, "there is no nats-server")
 class EveryCommandTest(ProgramTest):
+    def setUp(self):
+        super().setUp()
+        self.first_build_of_case = {}
+
     def fails(self, build, *arguments):
         """The log of a command that meets the fault. A rare one strikes at the next restart."""
         pathlib.Path(f"{build}.starts").unlink(missing_ok=True)
         return self.ended(1, *arguments).stdout
 
-    def assert_repeats(self, build, command):
+    def assert_repeats(self, build, command, correct=(SERVER,)):
         """A rare fault has just struck, so the first attempts of the command miss it."""
         self.assertIn(str(build), command)
-        for server, code in ((build, 1), (SERVER, 0)):
+        for server, code in ((build, 1), *((each, 0) for each in correct)):
             if server == build:
                 pathlib.Path(f"{build}.starts").write_text("\n")
             done = shell(command.replace(str(build), str(server)))
@@ -45,7 +49,12 @@ class EveryCommandTest(ProgramTest):
     def through_fuzz(self, build, kept):
         log = self.fails(build, "fuzz", *CASES, "--server", build, "--keep", kept,
                          "--shrink-time", 0)
-        self.assert_printed_repeats(build, log)
+        command, file = re.search(r"(?m)^ +repeat +(atrest replay (\S+).*)", log).groups()
+        # Several faults give the same case, which takes long on the correct server.
+        case = json.loads(pathlib.Path(file).read_text())
+        steps = json.dumps([case["steps"], case.get("accept_known_defects")])
+        is_new = self.first_build_of_case.setdefault(steps, build) == build
+        self.assert_repeats(build, command, correct=[SERVER] if is_new else [])
 
     def through_rounds(self, build, kept):
         report = kept.with_suffix(".json")
