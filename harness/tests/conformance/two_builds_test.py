@@ -129,8 +129,13 @@ class FaultyBaselineTest(ProgramTest):
     def test_a_regression_behind_an_improvement_is_examined_after_the_time_is_over(self):
         baseline = damaging(self, "baseline", "rm -rf S1")
         build = damaging(self, "build", "rm -f S2/msgs/*")
-        done = atrest(*ROUND, "--time", 2, "--server", build, "--baseline", baseline)
-        self.assertIn(done.returncode, (1, 2))  # A slow machine cannot finish the examination.
+        # On a slow machine, the time ends the round before it has met either fault.
+        for seconds in (2, 20, 200):
+            done = atrest(*ROUND, "--time", seconds, "--server", build, "--baseline", baseline)
+            if done.returncode != 0 or "improvement" in done.stdout:
+                break
+        # Such a machine may not finish the examination either.
+        self.assertIn(done.returncode, (1, 2), done.stdout)
         self.assertIn("wrong     the build: ", done.stdout)
 
 
