@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "harness/conformance/judge/judge.h"
+#include "harness/conformance/judge/stan/kept_state.h"
 #include "harness/conformance/judge/trace.h"
 #include "harness/scenario/kinds.h"
 
@@ -48,6 +49,9 @@ void Judge::NoteCiphertexts(const verdict::Observation& seen) {
   const auto* read = std::get_if<verdict::Read>(&seen.outcome);
   if (read == nullptr || oracles_.streams() != nullptr) return;
   auto found = CiphertextsIn(*read, scenario_.keys);
+  const KeptState* const kept = oracles_.kept();
+  if (found.empty() && kept != nullptr && oracles_.has_own_format())
+    found = UndecryptedIn(*read, *kept);
   if (!found.empty()) ciphertexts_[now_] = std::move(found);
 }
 

@@ -16,7 +16,9 @@ std::optional<size_t> WrongStepOf(const verdict::Verdict& verdict,
                          std::ranges::count(verdict.trace_steps, finding.step + 1) > 0;
   const bool is_of_step = finding.oracle != verdict::Oracle::kExperiment &&
                           finding.oracle != verdict::Oracle::kMeasured &&
-                          finding.oracle != verdict::Oracle::kTwin;
+                          finding.oracle != verdict::Oracle::kTwin &&
+                          finding.check != verdict::Check::kCiphertexts &&
+                          finding.check != verdict::Check::kPlaintextCopy;
   return is_traced && is_of_step ? std::optional(finding.step + 1) : std::nullopt;
 }
 

@@ -84,9 +84,10 @@ class FormatTest(BuildTest):
         known = self.write("known.txt", "".join(
             line for line in (ROOT / "scenarios/known_failures/reference.txt").open()
             if line.startswith("#") or line.startswith(WITHOUT_KEY + " ")))
-        _, text = self.run_on("sealing/encoded", "--ci", WITHOUT_KEY, "--known-failures", known,
+        _, text = self.run_on("sealing/encoded", "--ci", WITHOUT_KEY,
+                              "crypto/wrong_key/own_none_is_noticed", "--known-failures", known,
                               format="own")
-        self.assertNotIn("beyond the known defect", text)
+        self.assertNotRegex(text, "beyond the known defect|H-off-noticed")
         self.assertEqual(self.rows["wrong-key"]["defects"], ["stan-13"], text)
 
     def test_a_program_can_name_its_cipher_in_its_log(self):

@@ -1,13 +1,18 @@
 #include "harness/conformance/judge/stan/delivered_ciphertext.h"
 
 #include "harness/conformance/judge/model/finding.h"
+#include "harness/conformance/judge/stan/kept_state.h"
 #include "harness/stores/sealing.h"
 
 namespace atrest::judge {
+namespace {
+
+constexpr size_t kTriedMax = 8;
+
+}  // namespace
 
 std::vector<DeliveredCiphertext> CiphertextsIn(const verdict::Read& read,
                                                const std::map<std::string, std::string>& keys) {
-  constexpr size_t kTriedMax = 8;
   std::vector<DeliveredCiphertext> found;
   size_t tried = 0;
   for (const verdict::Delivery& delivery : read.deliveries) {
@@ -23,6 +28,24 @@ std::vector<DeliveredCiphertext> CiphertextsIn(const verdict::Read& read,
                            " under the key <" + name + ">"});
       break;
     }
+  }
+  return found;
+}
+
+std::vector<DeliveredCiphertext> UndecryptedIn(const verdict::Read& read, const KeptState& state) {
+  std::vector<DeliveredCiphertext> found;
+  const auto lacks_key = [](const NodeKey& it) {
+    return it.key == kWithoutKey && it.has_wrong_key();
+  };
+  if (!state.nodes().AllRunning(lacks_key)) return found;
+  for (const verdict::Delivery& delivery : read.deliveries) {
+    const std::string shown = oracle::Show(delivery.payload);
+    if (found.size() == kTriedMax || !shown.starts_with("hex ") ||
+        state.WasPublished(delivery.subject, delivery.sequence, delivery.payload))
+      continue;
+    found.push_back({delivery.sequence, shown,
+                     "what seems to be its ciphertext (" + std::to_string(delivery.payload.size()) +
+                         " bytes)"});
   }
   return found;
 }

@@ -10,6 +10,8 @@
 
 namespace atrest::judge {
 
+class KeptState;
+
 struct DeliveredCiphertext {
   uint64_t sequence = 0;
   std::string shown;        // How traces and findings show its bytes.
@@ -19,6 +21,10 @@ struct DeliveredCiphertext {
 // Looks only at the first few deliveries that begin like a ciphertext. `keys` are by name.
 std::vector<DeliveredCiphertext> CiphertextsIn(const verdict::Read& read,
                                                const std::map<std::string, std::string>& keys);
+
+// Nobody can open the envelope of an own format. These deliveries come from a server without its
+// key, and are binary and not what was published.
+std::vector<DeliveredCiphertext> UndecryptedIn(const verdict::Read& read, const KeptState& state);
 
 // Puts the descriptions in place of the bytes.
 std::string WithCiphertextsNamed(std::string text, const std::vector<DeliveredCiphertext>& all);

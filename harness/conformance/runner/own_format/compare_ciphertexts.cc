@@ -73,15 +73,19 @@ Result<std::vector<verdict::Finding>> FindEqualCiphertexts(const ExperimentSetup
   return Status(Code::kUnsupported, "stored bytes repeat, but they may be copies");
 }
 
-// The control runs between the others, so it shares with them whatever depends on the time.
+// The control runs between the others, so it shares with them whatever depends on the time. Two
+// clusters may still have the same elections by chance, so every comparison must show the bytes.
 Result<std::vector<verdict::Finding>> FindBytesSharedAcrossKeys(const ExperimentSetup& setup) {
-  ATREST_ASSIGN(const RecordedRun first, RecordRun(setup, {}));
-  ATREST_ASSIGN(const RecordedRun control, RecordRun(setup, {.has_other_payloads = true}));
-  ATREST_ASSIGN(const RecordedRun second, RecordRun(setup, {.has_other_keys = true}));
-  const RunComparison comparison =
-      CompareAcrossKeys(first.windows, second.windows, control.windows, control.payload_bytes);
-  ATREST_TRY(CheckComparable(comparison));
-  if (comparison == RunComparison::kUnrelated) return std::vector<verdict::Finding>();
+  for (int attempt = 0; attempt < kComparisonsMax; ++attempt) {
+    ATREST_ASSIGN(const RecordedRun first, RecordRun(setup, {}));
+    ATREST_ASSIGN(const RecordedRun control, RecordRun(setup, {.has_other_payloads = true}));
+    ATREST_ASSIGN(const RecordedRun second, RecordRun(setup, {.has_other_keys = true}));
+    const RunComparison comparison =
+        CompareAcrossKeys(first.windows, second.windows, control.windows, control.payload_bytes);
+    ATREST_TRY(CheckComparable(comparison));
+    if (comparison == RunComparison::kUnrelated) return std::vector<verdict::Finding>();
+    if (!setup.scenario.cluster) break;
+  }
   return std::vector{EqualBytesFinding(kKeyDependent, verdict::Level::kMust,
                                        "payloads encrypted with the key",
                                        "the same bytes for a payload under two keys")};
