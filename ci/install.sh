@@ -30,7 +30,7 @@ describe() {
     clang) echo "clang 14 or later (optional; the quick build needs it)" ;;
     mold) echo "mold (optional; the quick build needs it)" ;;
     python3) echo "Python 3.11 or later" ;;
-    libboost*) echo "Boost 1.81 or later" ;;
+    libboost*) echo "Boost 1.81 or later (from 1.86 on, with its compiled library process)" ;;
     libbotan*) echo "Botan 2.19 or 3" ;;
     nlohmann-json3-dev) echo "nlohmann-json 3" ;;
     libcli11-dev) echo "CLI11" ;;

@@ -6,6 +6,7 @@
 # ./ci/test runs only these, so that it stays short. They use every command at least once.
 set(ATREST_FIRST_SCRIPTS
   tidy citations scenarios_tree fixtures_manifest quick_build_test each_command demo_test
+  properties_example
   rows_by_name replay_defect adapter_guide adapter_kit simulated_hashes server_process
   server_cluster fuzz_program compare_program crash_program inspect_program audit_program
   rescue_program reseal_program restore_program move_program)
@@ -315,6 +316,8 @@ atrest_python_test(packaging SCRIPT packaging/packaging_test.py
   ARGS ${CMAKE_COMMAND} ${CMAKE_BINARY_DIR} LABELS nats-server)
 atrest_python_test(properties SCRIPT harness/properties/properties_test.py
   ARGS ${CMAKE_COMMAND} ${CMAKE_BINARY_DIR} ${CMAKE_CXX_COMPILER} LABELS nats-server)
+atrest_python_test(properties_example SCRIPT harness/properties/example_test.py
+  ARGS ${CMAKE_COMMAND} ${CMAKE_BINARY_DIR} ${CMAKE_CXX_COMPILER})
 if(TARGET portable_launcher)
   atrest_python_test(portable SCRIPT packaging/portable/portable_test.py
     ARGS ${CMAKE_BINARY_DIR} ${CMAKE_COMMAND} LABELS nats-server)

@@ -44,8 +44,7 @@ LIBRARIES = [
     (r"archive(_entry)?\.h", r"harness/stores/archive/tar\.cc", "libarchive reads tar headers"),
     (r"libpq|mysql\.h|errmsg\.h|dlfcn", r"reference/database/.*",
      "libpq and libmariadb stay in reference/database, which loads them on first use"),
-    (r"boost/process", rf"{LAUNCHER}|{PROPERTIES_PROCESS}",
-     "Boost.Process stays in harness/drivers/process/launcher.cc and atrest::properties"),
+    (r"boost/process", LAUNCHER, "Boost.Process stays in harness/drivers/process/launcher.cc"),
     (r"boost/asio|boost/beast", rf"reference/(broker|monitor|server)/.*|{LAUNCHER}|{SERVER_THREAD}",
      "Boost.Asio stays in the reference's broker, monitor and server, and in their launchers"),
     (r"nlohmann/", r"harness/(?!scenario/verdict/|conformance/judge/model/).*"
@@ -80,7 +79,7 @@ BANNED_IN_CODE = [
      r"|\b(static_)?thread_(pool|group)\b|\bsystem_(executor|context)\b|\bgetaddrinfo_a\b",
      rf"harness/.*|{TEST}", "the one thread of the reference"),
     (r"\bgetenv\b", r"reference/server/.*|harness/.*", "an option that the program passes in"),
-    (r"\b(vfork|f?exec[lv]p?e?|posix_spawnp?|popen)\(|::system\(", TEST,
+    (r"\b(vfork|f?exec[lv]p?e?|posix_spawnp?|popen)\(|::system\(", rf"{TEST}|{PROPERTIES_PROCESS}",
      "ChildProcess, which starts programs with Boost.Process"),
     (r"\busing namespace std\b", r"$^", "qualified names"),
     (r"\bstd::(ranges::)?views::|\bstd::ranges::(subrange|unique|remove|remove_if|rotate|partition"

@@ -145,8 +145,7 @@ class LibraryTest(TidyTest):
     def test_boost_process(self):
         self.check("boost/process.hpp", "harness/drivers/process/launcher.cc",
                    "harness/drivers/process/wire_driver.cc",
-                   "Boost.Process stays in harness/drivers/process/launcher.cc "
-                   "and atrest::properties")
+                   "Boost.Process stays in harness/drivers/process/launcher.cc")
 
     def test_boost_asio(self):
         self.check("boost/asio.hpp", "reference/broker/listener.cc", "reference/stan/server.cc",

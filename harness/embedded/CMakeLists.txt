@@ -7,6 +7,11 @@ target_include_directories(atrest_embedded INTERFACE include)
 target_link_libraries(atrest_embedded PRIVATE reference_server Threads::Threads)
 set(exports ${CMAKE_CURRENT_SOURCE_DIR}/exports.map)
 target_link_options(atrest_embedded PRIVATE "LINKER:--version-script=${exports}")
+# The code of the precompiled headers has unused functions that call private members of libstdc++.
+# mold removes these functions but keeps their references, with which no program could be linked.
+if(ATREST_QUICK)
+  target_link_options(atrest_embedded PRIVATE -fuse-ld=bfd LINKER:--no-undefined)
+endif()
 # Installed programs are linked against this SOVERSION, so it does not follow the release.
 set_target_properties(atrest_embedded PROPERTIES
   LINK_DEPENDS ${exports}

@@ -83,7 +83,9 @@ Cluster ParseCluster(JsonCursor cursor, const Scenario& scenario) {
 }
 
 // A previous key needs JetStream, unless the scenario asks for key rotation itself.
+// A scenario for a store with its own format may tamper with the files of that store.
 std::vector<std::string> NeedsOfStep(const Action& action, const Scenario& scenario) {
+  if (Is<Tamper>(action) && HasNeeded(scenario, kOwnFormat)) return {};
   const auto* start = std::get_if<Start>(&action);
   if (start == nullptr || !HasNeeded(scenario, kNeedsKeyRotation)) return NeedsOf(action);
   Start without = *start;

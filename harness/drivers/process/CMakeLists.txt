@@ -6,5 +6,5 @@ atrest_library(harness_drivers_process
           setup_error.cc listener.cc
   TESTS call_recorder_test.cc child_process_test.cc jobs_test.cc platform_test.cc
         reserved_port_test.cc syscall_tracer_test.cc temporary_folder_test.cc
-  DEPS harness_scenario reference_base Boost::headers Threads::Threads
+  DEPS harness_scenario reference_base atrest::boost_process Threads::Threads
   TEST_DEPS harness_conformance_targets reference_env)

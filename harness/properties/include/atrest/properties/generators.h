@@ -5,6 +5,7 @@
 #include <atrest/properties/run.h>
 #include <rapidcheck.h>
 
+#include <cstdint>
 #include <string>
 #include <vector>
 
@@ -19,7 +20,7 @@ rc::Gen<T> Choice(const std::vector<T>& choices) {
       [choices](size_t index) { return choices[index]; });
 }
 
-// The first byte is a letter or digit, because NATS Streaming takes 01 and 02 for ciphertext.
+// The first byte is a letter or digit.
 inline rc::Gen<std::string> Bytes(const std::vector<size_t>& sizes, const rc::Gen<bool>& binary) {
   const auto make = [](size_t size, bool is_binary, const std::string& random) {
     const std::string text = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789";
@@ -65,22 +66,56 @@ inline rc::Gen<std::string> AnotherCipher(const std::string& cipher, const Targe
   return rc::gen::just(cipher);
 }
 
+// It begins with a letter or digit, and so avoids the defect stan-3, which AnyBytes can find.
 // It shrinks towards 16 letters and digits, because atrest does not search files for short texts.
 inline rc::Gen<std::string> AnyPayload() {
   return internal::Bytes({16, 1, 17, 29, 64, 300}, internal::Choice<bool>({false, true}));
 }
 
-inline rc::Gen<Payloads> SomePayloads() {
-  return rc::gen::resize(3, rc::gen::nonEmpty(rc::gen::container<Payloads>(AnyPayload())));
+// Like AnyPayload, but the first byte may be any, and is often one that a format could reserve.
+inline rc::Gen<std::string> AnyBytes() {
+  const auto edge = rc::gen::element(0, 1, 2, 3, 0x7f, 0xff);
+  const auto any = rc::gen::resize(rc::kNominalSize, rc::gen::inRange(0, 256));
+  const auto make = [](int first, std::string bytes) {
+    bytes[0] = static_cast<char>(first);
+    return bytes;
+  };
+  return rc::gen::apply(make, rc::gen::noShrink(rc::gen::oneOf(edge, any)), AnyPayload());
 }
 
-// Generates up to eight steps at RapidCheck's default size. A kStart switches encryption off.
-inline rc::Gen<std::vector<Step>> SomeSteps(const std::vector<Step::Kind>& kinds) {
-  const auto step = rc::gen::mapcat(rc::gen::elementOf(kinds), [](Step::Kind kind) {
-    return rc::gen::map(kind == Step::kPublish ? SomePayloads() : rc::gen::just(Payloads()),
-                        [kind](const Payloads& payloads) {
-                          return Step{kind, {}, payloads};
-                        });
+inline rc::Gen<Payloads> SomePayloads(const rc::Gen<std::string>& payload = AnyPayload()) {
+  return rc::gen::resize(3, rc::gen::nonEmpty(rc::gen::container<Payloads>(payload)));
+}
+
+// Generates a change of one bit or of a whole byte, in the files whose paths match the pattern.
+// Without one, it hits the stored messages.
+inline rc::Gen<Damage> AnyDamage(const std::string& file = {}) {
+  const auto make = [file](int position, int mask) {
+    return Damage{static_cast<uint32_t>(position), static_cast<uint8_t>(mask), file};
+  };
+  const auto position = rc::gen::inRange(0, static_cast<int>(Damage::kPositions));
+  const auto mask = rc::gen::element(1, 2, 4, 8, 16, 32, 64, 128, 255);
+  return rc::gen::noShrink(rc::gen::resize(rc::kNominalSize, rc::gen::apply(make, position, mask)));
+}
+
+inline rc::Gen<std::string> AnyNode(int nodes = 3) {
+  return internal::Choice(Scenario::OnCluster(nodes).NodesOf(""));
+}
+
+// Generates up to eight steps at RapidCheck's default size. A kStart switches encryption off. With
+// several nodes, each step that can apply to a single node does so.
+inline rc::Gen<std::vector<Step>> SomeSteps(const std::vector<Step::Kind>& kinds, int nodes = 1) {
+  const rc::Gen<Step> step = rc::gen::exec([kinds, nodes] {
+    Step drawn{*rc::gen::elementOf(kinds)};
+    const Step::Kind kind = drawn.kind;
+    if (kind == Step::kJson) throw std::invalid_argument("SomeSteps cannot generate JSON");
+    if (kind == Step::kPublish) drawn.payloads = *SomePayloads();
+    if (kind == Step::kRotate) drawn.settings.key = *AnyKey();
+    if (kind == Step::kTamper) drawn.damage = *AnyDamage();
+    if (kind == Step::kConsume) drawn.count = *internal::Choice<size_t>({1, 2, kAllMessages});
+    const bool is_of_client = kind == Step::kPublish || kind == Step::kRead || kind == Step::kConsume;
+    if (nodes > 1 && !is_of_client) drawn.node = *AnyNode(nodes);
+    return drawn;
   });
   return rc::gen::scale(0.08, rc::gen::container<std::vector<Step>>(step));
 }

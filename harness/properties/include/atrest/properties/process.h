@@ -1,19 +1,19 @@
 // Runs a program within a time limit, and leaves no process or temporary file behind.
+// It uses POSIX directly, so that users need no particular version of any process library.
+// Errors: std::system_error.
 #pragma once
 
-// With std::filesystem, Boost.Process needs no compiled library.
-#ifndef BOOST_PROCESS_USE_STD_FS
-#define BOOST_PROCESS_USE_STD_FS
-#endif
-
+#include <fcntl.h>
 #include <sys/prctl.h>
+#include <sys/wait.h>
+#include <unistd.h>
 
-#include <boost/process.hpp>
-#include <boost/process/extend.hpp>
+#include <cerrno>
 #include <chrono>
 #include <csignal>
 #include <filesystem>
 #include <string>
+#include <system_error>
 #include <vector>
 
 namespace atrest::properties::internal {
@@ -45,26 +45,47 @@ class Workspace {
 
   // Returns false if the program had to be ended. Its standard error goes to the file "errors".
   bool Execute(const std::vector<std::string>& command, std::chrono::milliseconds limit) {
-    namespace bp = boost::process;
-    const auto prepare = [this](auto& /*executor*/) {
-      ::prctl(PR_SET_PDEATHSIG, SIGTERM);
-      ::pthread_sigmask(SIG_UNBLOCK, &deferred_, nullptr);
-    };
-    bp::child child(command, (bp::std_in < bp::null), (bp::std_out > bp::null),
-                    (bp::std_err > *this / "errors"), bp::extend::on_exec_setup = prepare);
+    const pid_t child = Launch(command);
     if (Await(child, limit)) return true;
-    // On SIGTERM, atrest ends its servers. If it does not exit, the child's destructor kills it.
-    ::kill(child.id(), SIGTERM);
-    Await(child, std::chrono::seconds(30));
+    ::kill(child, SIGTERM);  // atrest then ends its servers.
+    if (Await(child, std::chrono::seconds(30))) return false;
+    ::kill(child, SIGKILL);
+    ::waitpid(child, nullptr, 0);
     return false;
   }
 
  private:
-  // Boost's own wait_for is deprecated as unreliable, and replaces the handler of SIGCHLD.
-  bool Await(boost::process::child& child, std::chrono::milliseconds limit) {
+  pid_t Launch(std::vector<std::string> command) const {
+    if (::access(command.front().c_str(), X_OK) != 0)
+      throw std::system_error(errno, std::generic_category(), command.front());
+    std::vector<char*> arguments;
+    arguments.reserve(command.size() + 1);
+    for (std::string& word : command) arguments.push_back(word.data());
+    arguments.push_back(nullptr);
+    const std::string errors = *this / "errors";
+    const pid_t parent = ::getpid();
+    const pid_t child = ::fork();
+    if (child < 0) throw std::system_error(errno, std::generic_category(), "fork");
+    if (child > 0) return child;
+    // The test may have other threads, so the child makes only system calls.
+    ::prctl(PR_SET_PDEATHSIG, SIGTERM);
+    ::sigprocmask(SIG_UNBLOCK, &deferred_, nullptr);
+    const bool is_ready = ::getppid() == parent && Redirect(STDIN_FILENO, "/dev/null", O_RDONLY) &&
+                          Redirect(STDOUT_FILENO, "/dev/null", O_WRONLY) &&
+                          Redirect(STDERR_FILENO, errors.c_str(), O_WRONLY | O_CREAT | O_TRUNC);
+    if (is_ready) ::execv(arguments.front(), arguments.data());
+    ::_exit(127);
+  }
+
+  static bool Redirect(int fd, const char* path, int flags) {
+    const int opened = ::open(path, flags, 0600);
+    return opened == fd || (opened >= 0 && ::dup2(opened, fd) == fd && ::close(opened) == 0);
+  }
+
+  bool Await(pid_t child, std::chrono::milliseconds limit) {
     const auto deadline = std::chrono::steady_clock::now() + limit;
     const timespec pause = {0, 5'000'000};
-    while (child.running()) {
+    while (::waitpid(child, nullptr, WNOHANG) == 0) {
       const int signal = ::sigtimedwait(&deferred_, nullptr, &pause);
       if (signal > 0) signal_ = signal;
       if (signal > 0 || std::chrono::steady_clock::now() > deadline) return false;

@@ -1,87 +1,17 @@
-// Runs a Scenario with `atrest replay`, and reads the result from its report and its saved run.
+// Runs a Scenario, and makes a Result of what atrest has seen. It reports errors as verdicts.
 #pragma once
 
-#include <atrest/properties/process.h>
-#include <atrest/properties/scenario_json.h>
+#include <atrest/properties/damage.h>
+#include <atrest/properties/replay.h>
 
-#include <boost/algorithm/string/replace.hpp>
-#include <fstream>
+#include <algorithm>
 #include <map>
 #include <set>
 #include <string>
 #include <vector>
 
 namespace atrest::properties {
-
-struct Target {
-  std::string name = std::getenv("ATREST_TARGET") ? std::getenv("ATREST_TARGET") : "reference";
-  std::vector<std::string> options = {};  // Further arguments of `atrest replay`.
-  std::chrono::milliseconds time_limit = std::chrono::minutes(5);  // It applies to each scenario.
-};
-
-enum class Verdict { kPassed, kFailed, kUndecided, kSkipped };
-
-struct Answer {
-  std::string error = "the step was not run";  // It is empty if the step succeeded.
-  Payloads delivered = {};
-};
-
-struct Result {
-  Verdict verdict = Verdict::kUndecided;
-  std::string reason;                   // It is empty for a pass.
-  std::vector<Answer> answers;          // There is one for each of Scenario::steps().
-  std::vector<Payloads> reads;          // What each read step delivered.
-  std::set<std::string> known_defects;  // The ids of all that showed, counted or not.
-  std::vector<std::string> trace;       // The steps and their answers in words.
-  std::string file;                     // The text of the scenario file, which includes the keys.
-
-  bool passed() const { return verdict == Verdict::kPassed; }
-};
-
 namespace internal {
-
-// The CMake target defines the two macros.
-inline std::vector<std::string> ReplayCommand(const std::string& file, const Target& target) {
-  std::vector<std::string> command = {ATREST_PROPERTIES_PROGRAM, "replay", file, "--exit-code"};
-  command.insert(command.end(), {"--target", target.name, "--root", ATREST_PROPERTIES_ROOT});
-  command.insert(command.end(), target.options.begin(), target.options.end());
-  return command;
-}
-
-// Returns the documents "report", "run" and "kept". Throws if there is no report.
-inline Json Replay(const Json& file, const Target& target) {
-  Workspace work;
-  std::ofstream(work / "case.json") << file;
-  auto command = ReplayCommand(work / "case.json", target);
-  command.insert(command.end(),
-                 {"--quiet", "--json-file", work / "report", "--keep", work / "run"});
-  if (!work.Execute(command, target.time_limit))
-    throw std::runtime_error("the time limit has passed");
-  const auto read = [&](const char* name) {
-    const Json document = Json::parse(std::ifstream(work / name), nullptr, false);
-    return document.is_object() ? document : Json::object();
-  };
-  const Json report = read("report");
-  if (report.value("scenarios", Json()).empty()) {
-    std::string errors;
-    std::getline(std::ifstream(work / "errors"), errors, '\0');
-    throw std::runtime_error("atrest gave no verdict. " + errors);
-  }
-  return {{"report", report}, {"run", read("run/run.json")}, {"kept", read("run/case/kept.json")}};
-}
-
-// Returns the member "capabilities" or "ciphers" of a saved run. Each target is asked once.
-inline std::vector<std::string> Ask(const Target& target, const char* member) {
-  thread_local std::map<std::vector<std::string>, Json> runs;
-  Json& run = runs[ReplayCommand("", target)];
-  try {
-    if (run.empty()) run = Replay(ToJson(Scenario().Start({}), false), target).at("run");
-  } catch (const std::exception& error) {
-    run["error"] = error.what();
-  }
-  if (!run.contains(member)) throw std::runtime_error(run.value("error", "atrest saved no run"));
-  return run.at(member).get<std::vector<std::string>>();
-}
 
 inline void ReadVerdict(const Json& report, Result& result) {
   const Json& entry = report.at("scenarios").at(0);
@@ -102,52 +32,160 @@ inline void ReadVerdict(const Json& report, Result& result) {
   }
 }
 
-inline std::vector<Answer> AnswersOf(const Json& kept, const Json& steps) {
-  std::map<size_t, Answer> by_step;
-  for (const Json& step : kept.value("steps", Json::array())) {
-    const Json& outcome = step.at("observation").at("outcome");
-    Answer answer{.error = ""};
-    for (const char* member : {"error", "refusal", "refused_switch", "why"})
-      answer.error += BytesOf(outcome.value(member, Json("")));
-    if (answer.error.empty() && !outcome.value("ok", true)) answer.error = "the start was refused";
-    for (const Json& delivery : outcome.value("deliveries", Json::array()))
-      answer.delivered.push_back(BytesOf(delivery.at("payload")));
-    by_step.emplace(step.at("step").get<size_t>(), answer);
+inline void ReadOutcome(const Json& outcome, Answer& answer) {
+  std::string error;
+  for (const char* member : {"error", "refusal", "refused_switch", "why"})
+    error += BytesOf(outcome.value(member, Json("")));
+  if (error.empty() && !outcome.value("ok", true)) error = "the start was refused";
+  if (answer.error.empty()) answer.error = error;
+  for (const Json& delivery : outcome.value("deliveries", Json::array()))
+    answer.delivered.push_back(BytesOf(delivery.at("payload")));
+}
+
+// The trace has a line for each outcome, and for each step that was left out for lack of a server.
+// The saved run may have further steps, with which atrest has examined a failure.
+inline void ReadAnswers(const Scenario& scenario, const Translation& translation, const Json& kept,
+                        Result& result) {
+  std::map<size_t, Json> outcomes;
+  for (const Json& step : kept.value("steps", Json::array()))
+    outcomes[step.at("step")].push_back(step.at("observation").at("outcome"));
+  const Json steps = translation.File().at("steps");
+  std::set<size_t> begun;
+  for (size_t i = 0, line = 0; i < steps.size() && line < result.trace.size(); ++i) {
+    const size_t origin = translation.origins()[i];
+    const Step& step = scenario.steps()[origin];
+    Answer& answer = result.answers[origin];
+    const size_t end = std::min(line + std::max<size_t>(outcomes[i].size(), 1), result.trace.size());
+    while (line < end) answer.trace.push_back(result.trace[line++]);
+    const bool only_prepares = steps[i].contains("make_stream") || steps[i].contains("wait") ||
+                               steps[i].contains("await");
+    if (outcomes[i].empty() || (only_prepares && step.kind != Step::kJson)) continue;
+    if (begun.insert(origin).second) answer.error.clear();
+    for (const Json& outcome : outcomes[i]) ReadOutcome(outcome, answer);
+    // NATS Streaming sends further messages, which stay unacknowledged.
+    if (answer.delivered.size() > step.count) answer.delivered.resize(step.count);
   }
-  std::vector<Answer> answers;
+}
+
+// Where no model judges the deliveries, a message may be missing but must not be altered.
+inline void RejectAlteredMessages(const Scenario& scenario, Translation& translation,
+                                  Result& result) {
+  const std::vector<Step>& steps = scenario.steps();
+  const bool has_other_messages = std::ranges::any_of(steps, [](const Step& step) {
+    return step.IsJson({"golden", "publish", "overlap", "request", "raw", "mqtt_publish",
+                        "put_object", "make_stream", "update_stream"});
+  });
+  if (has_other_messages) return;
+  for (size_t i = translation.first_disturbance().value_or(steps.size()); i < steps.size(); ++i) {
+    const Payloads published = scenario.published(steps[i].channel);
+    const auto is_intact = [&](const auto& one) { return std::ranges::count(published, one) > 0; };
+    if (steps[i].kind == Step::kJson || std::ranges::all_of(result.answers[i].delivered, is_intact))
+      continue;
+    result.verdict = Verdict::kFailed;
+    result.reason = "step " + std::to_string(i + 1) + " delivered a message that was not published";
+    const std::vector<size_t>& origins = translation.origins();
+    if (steps[i].kind == Step::kRead && scenario.nodes() == 1) {
+      const auto after = static_cast<size_t>(std::ranges::upper_bound(origins, i) - origins.begin());
+      translation.Expect(after - 1, {{"tampering", "detected"}});
+    } else {
+      result.reason += ". The saved file does not ask about this, so a replay may pass";
+    }
+    return;
+  }
+}
+
+// A file with expectations ends at a start that is refused, although a later one might succeed.
+inline void DoubtEarlyEnd(const Scenario& scenario, const Translation& translation,
+                          Result& result) {
+  for (const size_t i : translation.origins()) {
+    const Step& step = scenario.steps()[i];
+    const bool matters = step.kind == Step::kStart || step.IsJson({"start"});
+    if (!matters || !result.answers[i].trace.empty()) continue;
+    result.verdict = Verdict::kUndecided;
+    result.reason = "a refused start has ended the scenario before step " + std::to_string(i + 1);
+    return;
+  }
+}
+
+inline Result RunTranslation(const Scenario& scenario, Translation& translation,
+                             const Target& target) {
+  Result result;
+  result.answers.resize(scenario.steps().size());
+  try {
+    Replayed replayed = Replay(translation, target);
+    ReadVerdict(replayed.report, result);
+    ReadAnswers(scenario, translation, replayed.kept, result);
+    result.store = std::move(replayed.store);
+    if (result.passed()) RejectAlteredMessages(scenario, translation, result);
+    if (result.passed() && translation.File().at("expect").is_array())
+      DoubtEarlyEnd(scenario, translation, result);
+  } catch (const std::exception& error) {
+    result.verdict = Verdict::kUndecided;
+    result.reason = error.what();
+  }
+  result.file = translation.File().dump(2) + "\n";
+  return result;
+}
+
+// A target may quote a key, or write control characters.
+inline void CleanTexts(const std::map<std::string, std::string>& key_names, Result& result) {
+  const auto hide_keys = [&](std::string text) {
+    // A key that extends another one comes first.
+    for (auto key = key_names.rbegin(); key != key_names.rend(); ++key)
+      text = Replaced(text, key->first, "<key>");
+    return text;
+  };
+  result.reason = Printable(hide_keys(result.reason));
+  for (std::string& line : result.trace) line = Printable(hide_keys(line));
+  for (Answer& answer : result.answers) {
+    answer.error = hide_keys(answer.error);
+    for (std::string& line : answer.trace) line = Printable(hide_keys(line));
+  }
+}
+
+// If `cited` is not empty, the scenario asks about these requirements.
+inline Result Run(const Scenario& scenario, const Target& target,
+                  const std::vector<std::string>& cited = {}) {
+  const std::vector<Step>& steps = scenario.steps();
+  std::map<std::string, std::string> key_names;
+  Result result;
+  result.answers.resize(steps.size());
+  try {
+    const std::set<std::string> capabilities = CapabilitiesOf(target);
+    Translation translation(scenario, capabilities);
+    translation.Cite(cited);
+    auto step = steps.begin();
+    for (; step != steps.end(); ++step) {
+      Json damage;
+      if (step->kind == Step::kTamper) {
+        result = RunTranslation(scenario, translation, target);
+        if (!result.passed()) break;
+        damage = ChooseDamage(*step, {steps.begin(), step}, result, capabilities);
+      }
+      translation.Add(*step, damage);
+      key_names = translation.key_names();
+    }
+    if (step == steps.end()) result = RunTranslation(scenario, translation, target);
+  } catch (const std::exception& error) {
+    result.verdict = Verdict::kUndecided;
+    result.reason = error.what();
+  }
+  CleanTexts(key_names, result);
   for (size_t i = 0; i < steps.size(); ++i) {
-    if (!steps[i].contains("make_stream")) answers.push_back(by_step[i]);
+    const Payloads& delivered = result.answers[i].delivered;
+    if (steps[i].kind == Step::kRead) result.reads.push_back(delivered);
+    if (steps[i].kind != Step::kConsume) continue;
+    Payloads& consumed = result.consumers[steps[i].consumer];
+    consumed.insert(consumed.end(), delivered.begin(), delivered.end());
   }
-  return answers;
+  return result;
 }
 
 }  // namespace internal
 
 // Runs the scenario on an empty store. Whatever keeps atrest from judging it gives kUndecided.
 [[nodiscard]] inline Result RunScenario(const Scenario& scenario, const Target& target = {}) {
-  Result result;
-  result.answers.resize(scenario.steps().size());
-  try {
-    const auto can = internal::Ask(target, "capabilities");
-    const auto file = internal::ToJson(scenario, std::ranges::count(can, "jetstream") > 0);
-    result.file = file.dump(2) + "\n";
-    const auto documents = internal::Replay(file, target);
-    result.answers = internal::AnswersOf(documents.at("kept"), file.at("steps"));
-    internal::ReadVerdict(documents.at("report"), result);
-  } catch (const std::exception& error) {
-    result.verdict = Verdict::kUndecided;
-    result.reason = error.what();
-  }
-  for (size_t i = 0; i < result.answers.size(); ++i) {
-    const Step& step = scenario.steps()[i];
-    if (step.kind == Step::kRead) result.reads.push_back(result.answers[i].delivered);
-    // A target may quote a key in its errors.
-    const std::string key = step.settings.key.value_or(Key()).bytes;
-    boost::replace_all(result.reason, key, "<key>");
-    for (std::string& line : result.trace) boost::replace_all(line, key, "<key>");
-    for (Answer& answer : result.answers) boost::replace_all(answer.error, key, "<key>");
-  }
-  return result;
+  return internal::Run(scenario, target);
 }
 
 }  // namespace atrest::properties
