@@ -116,7 +116,8 @@ RC_GTEST_PROP(Encryption, OneNodeWithAnotherKeyDoesNoHarm, ()) {
   const std::string node = *AnyNode(3);
   Scenario scenario = Scenario::OnCluster(3);
   scenario.Start({.key = key}).Publish(*SomePayloads());
-  scenario.Start({.key = *AnotherKey(key)}, node).Start({.key = key}, node).Elect(node).Read();
+  scenario.Start({.key = *AnotherKey(key)}, node).Publish(*SomePayloads());
+  scenario.Start({.key = key}, node).Elect(node).Read();
   CheckIfSupported(scenario, [&](const Result& result) {
     const Payloads& from_that_node = result.reads.back();
     RC_ASSERT(from_that_node == scenario.published());

@@ -1,4 +1,4 @@
-# The project that properties_test.py builds against an installed atrest. EXAMPLES is its folder of
+# The project that installed_project.py builds against an installed atrest. EXAMPLES is its folder of
 # examples, and SOURCES are further tests.
 cmake_minimum_required(VERSION 3.25)
 project(library_test LANGUAGES CXX)

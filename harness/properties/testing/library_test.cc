@@ -29,7 +29,8 @@ TEST(Steps, ConsumersHaveTheirOwnPositions) {
 
 TEST(Steps, JsonTakesKeysBytesAndExpectations) {
   const std::string bytes = "order \xff\xfe of any bytes";
-  Scenario scenario = WithOrders().Do({{"publish", {{"channel", kChannel}, {"payloads", {bytes}}}}});
+  Scenario scenario =
+      WithOrders().Do({{"publish", {{"channel", kChannel}, {"payloads", {bytes}}}}});
   scenario.Do({{"inspect", {{"keys", {kSecret}}}}}).Stop();
   const auto with_last = [&](const std::string& payload) {
     const nlohmann::json expected = {{"receives", nlohmann::json::array({{4, payload}})}};
@@ -49,7 +50,8 @@ TEST(Steps, DamageChangesOneByteOfTheChosenFiles) {
   ASSERT_TRUE(result.passed()) << result.reason;
   EXPECT_LT(result.reads.back().size(), kOrders.size());
   EXPECT_FALSE(result.files().empty());
-  EXPECT_EQ(RunScenario(WithOrders().Tamper({.file = "no such file"})).verdict, Verdict::kUndecided);
+  EXPECT_EQ(RunScenario(WithOrders().Tamper({.file = "no such file"})).verdict,
+            Verdict::kUndecided);
 }
 
 TEST(Sequences, ClientsGetAMajorityOfNodes) {
@@ -74,14 +76,17 @@ TEST(Sequences, ATargetsTextIsOneHarmlessLine) {
 
 RC_GTEST_PROP(Nodes, SingleNodesMayStopAndLead, ()) {
   Scenario scenario = WithOrders(3);
-  const std::vector kinds = {Step::kPublish, Step::kConsume, Step::kStop, Step::kKill, Step::kElect};
+  const std::vector kinds = {Step::kPublish, Step::kConsume, Step::kStop, Step::kKill,
+                             Step::kElect};
   scenario.Then(*rc::gen::resize(100, SomeSteps(kinds, 3))).Read();
-  const auto has_all = [&](const Result& one) { RC_ASSERT(one.reads.back() == scenario.published()); };
+  const auto has_all = [&](const Result& one) {
+    RC_ASSERT(one.reads.back() == scenario.published());
+  };
   Check(scenario, has_all, {.experiments = false});
 }
 
 RC_GTEST_PROP(Nodes, ADamagedNodeAltersNothing, ()) {
-  Check(WithOrders(3).Tamper(*AnyDamage(), *AnyNode()).Start({.key = kSecret}).Read(), {},
+  Check(WithOrders(3).Tamper(*AnyDamage(), *AnyNode()).Read().Stop().Read(), {},
         {.experiments = false});
 }
 

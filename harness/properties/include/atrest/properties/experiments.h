@@ -49,7 +49,9 @@ inline bool EnablesEncryption(const Scenario& scenario) {
 
 inline std::vector<Experiment> ExperimentsFor(const Scenario& scenario, const Target& target) {
   const std::vector<Step>& steps = scenario.steps();
-  const auto has = [&](Step::Kind kind) { return std::ranges::count(steps, kind, &Step::kind) > 0; };
+  const auto has = [&](Step::Kind kind) {
+    return std::ranges::count(steps, kind, &Step::kind) > 0;
+  };
   const auto rotates = [](const Step& step) { return step.settings.previous_key.has_value(); };
   // In an experiment, each word stands for a long block of random bytes.
   const Payloads equal = {"Kx7w Pz2Q vT9m", "Kx7w Pz2Q vT9m", "Rb4LsJ Rb4LsJ Rb4LsJ Rb4LsJ"};
@@ -78,7 +80,8 @@ inline std::vector<Experiment> ExperimentsFor(const Scenario& scenario, const Ta
     all.push_back({{"A-key-dependent", "A-key-required"}, store});
     if (has(Step::kTamper)) all.push_back({{"H-damaged-file"}, store});
     if (std::ranges::any_of(steps, rotates))
-      all.push_back({{"H-old-key"}, store.Rotate({"Fj4uTg7XeR2aMn8QzB6wDk3P"}).Publish(equal).Stop()});
+      all.push_back(
+          {{"H-old-key"}, store.Rotate({"Fj4uTg7XeR2aMn8QzB6wDk3P"}).Publish(equal).Stop()});
   }
   return all;
 }
@@ -88,7 +91,8 @@ inline std::string Spelled(const Json& value) {
   if (value.is_string()) return "'" + Hex(value.get<std::string>()) + "'";
   if (!value.is_structured()) return value.dump();
   std::string text = "(";
-  for (const auto& item : value.items()) text += Hex(item.key()) + ":" + Spelled(item.value()) + ",";
+  for (const auto& item : value.items())
+    text += Hex(item.key()) + ":" + Spelled(item.value()) + ",";
   return text + ")";
 }
 

@@ -113,7 +113,8 @@ inline rc::Gen<std::vector<Step>> SomeSteps(const std::vector<Step::Kind>& kinds
     if (kind == Step::kRotate) drawn.settings.key = *AnyKey();
     if (kind == Step::kTamper) drawn.damage = *AnyDamage();
     if (kind == Step::kConsume) drawn.count = *internal::Choice<size_t>({1, 2, kAllMessages});
-    const bool is_of_client = kind == Step::kPublish || kind == Step::kRead || kind == Step::kConsume;
+    const bool is_of_client =
+        kind == Step::kPublish || kind == Step::kRead || kind == Step::kConsume;
     if (nodes > 1 && !is_of_client) drawn.node = *AnyNode(nodes);
     return drawn;
   });

@@ -100,7 +100,7 @@ inline std::vector<std::string> Ask(const Target& target, const char* member) {
   try {
     if (run.empty()) {
       const Scenario scenario = Scenario().Start({});
-      Translation translation(scenario, {});
+      Translation translation(scenario, {}, {});
       translation.Add(scenario.steps().front());
       run = Replay(translation, target).run;
     }

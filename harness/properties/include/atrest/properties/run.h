@@ -50,15 +50,18 @@ inline void ReadAnswers(const Scenario& scenario, const Translation& translation
   for (const Json& step : kept.value("steps", Json::array()))
     outcomes[step.at("step")].push_back(step.at("observation").at("outcome"));
   const Json steps = translation.File().at("steps");
+  // Unlike the report's trace, this one has no notes about earlier attempts.
+  const std::vector<std::string> trace =
+      kept.value("verdict", Json::object()).value("trace", result.trace);
   std::set<size_t> begun;
-  for (size_t i = 0, line = 0; i < steps.size() && line < result.trace.size(); ++i) {
+  for (size_t i = 0, line = 0; i < steps.size() && line < trace.size(); ++i) {
     const size_t origin = translation.origins()[i];
     const Step& step = scenario.steps()[origin];
     Answer& answer = result.answers[origin];
-    const size_t end = std::min(line + std::max<size_t>(outcomes[i].size(), 1), result.trace.size());
-    while (line < end) answer.trace.push_back(result.trace[line++]);
-    const bool only_prepares = steps[i].contains("make_stream") || steps[i].contains("wait") ||
-                               steps[i].contains("await");
+    const size_t end = std::min(line + std::max<size_t>(outcomes[i].size(), 1), trace.size());
+    while (line < end) answer.trace.push_back(trace[line++]);
+    const bool only_prepares =
+        steps[i].contains("make_stream") || steps[i].contains("wait") || steps[i].contains("await");
     if (outcomes[i].empty() || (only_prepares && step.kind != Step::kJson)) continue;
     if (begun.insert(origin).second) answer.error.clear();
     for (const Json& outcome : outcomes[i]) ReadOutcome(outcome, answer);
@@ -85,7 +88,8 @@ inline void RejectAlteredMessages(const Scenario& scenario, Translation& transla
     result.reason = "step " + std::to_string(i + 1) + " delivered a message that was not published";
     const std::vector<size_t>& origins = translation.origins();
     if (steps[i].kind == Step::kRead && scenario.nodes() == 1) {
-      const auto after = static_cast<size_t>(std::ranges::upper_bound(origins, i) - origins.begin());
+      const auto after =
+          static_cast<size_t>(std::ranges::upper_bound(origins, i) - origins.begin());
       translation.Expect(after - 1, {{"tampering", "detected"}});
     } else {
       result.reason += ". The saved file does not ask about this, so a replay may pass";
@@ -152,7 +156,7 @@ inline Result Run(const Scenario& scenario, const Target& target,
   result.answers.resize(steps.size());
   try {
     const std::set<std::string> capabilities = CapabilitiesOf(target);
-    Translation translation(scenario, capabilities);
+    Translation translation(scenario, capabilities, Ask(target, "ciphers"));
     translation.Cite(cited);
     auto step = steps.begin();
     for (; step != steps.end(); ++step) {

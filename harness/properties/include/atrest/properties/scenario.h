@@ -182,6 +182,7 @@ class Scenario {
         if (step.damage.file.empty() && !MayHaveMessages()) break;
         if (nodes_ != 1) step.node = nodes.front();
         Stop(step.node).steps_.push_back(step);
+        just_damaged_.insert(nodes.front());
         break;
       case Step::kElect:
         if (nodes_ == 1) break;
@@ -205,6 +206,7 @@ class Scenario {
     for (const std::string& node : NodesOf(start.node)) {
       starts_.insert_or_assign(node, start);
       running_.insert(node);
+      just_damaged_.erase(node);
     }
   }
 
@@ -215,7 +217,7 @@ class Scenario {
   }
 
   void AddOfClient(const Step& step) {
-    if (running_.size() * 2 <= NodesOf("").size()) StartStopped();
+    if (running_.size() * 2 <= NodesOf("").size() || !just_damaged_.empty()) StartStopped();
     steps_.push_back(step);
   }
 
@@ -266,6 +268,7 @@ class Scenario {
   std::vector<Step> steps_;
   std::map<std::string, Step> starts_;  // The last start of each node.
   std::set<std::string> running_;
+  std::set<std::string> just_damaged_;  // The damage shows only when they start.
 };
 
 }  // namespace atrest::properties

@@ -16,8 +16,10 @@ namespace atrest::properties::internal {
 // It refers to the scenario, and must be given all of its steps in order.
 class Translation {
  public:
-  Translation(const Scenario& scenario, const std::set<std::string>& capabilities)
+  Translation(const Scenario& scenario, const std::set<std::string>& capabilities,
+              std::vector<std::string> own_ciphers)
       : scenario_(scenario),
+        own_ciphers_(std::move(own_ciphers)),
         is_jetstream_(capabilities.contains("jetstream")),
         has_own_format_(capabilities.contains("format:own")) {
     if (is_jetstream_) needs_.insert("jetstream");
@@ -92,6 +94,15 @@ class Translation {
     return key_names_.emplace(key, "key" + std::to_string(key_names_.size() + 1)).first->second;
   }
 
+  // The model judges an adapter's own cipher only if it is the default or is named by its position.
+  std::string CipherFor(const std::string& name) {
+    const auto own = std::ranges::find(own_ciphers_, name);
+    if (own == own_ciphers_.end() || name == "AES" || name == "CHACHA") return name;
+    if (own_ciphers_.size() == 1) return "";
+    needs_.insert("cipher_switch");
+    return "own:" + std::to_string(own - own_ciphers_.begin() + 1);
+  }
+
   bool HasWrongKey() const {
     return std::ranges::any_of(nodes_, [](const auto& node) { return node.second.has_wrong_key; });
   }
@@ -108,10 +119,13 @@ class Translation {
     Json members = Json::object();
     if (settings.key) members[is_jetstream_ ? "key_option" : "key"] = NameOf(settings.key->bytes);
     if (settings.key && !is_jetstream_) members["encrypt"] = true;
-    if (!settings.cipher.empty()) members["cipher"] = settings.cipher;
+    if (const std::string cipher = CipherFor(settings.cipher); !cipher.empty())
+      members["cipher"] = cipher;
     if (settings.previous_key) members["previous_key"] = NameOf(settings.previous_key->bytes);
     if (settings.previous_key && !is_jetstream_) needs_.insert("key_rotation");
-    Emit("start", members, step.node);
+    // A damaged node may refuse, which must not count as a refusal of the whole cluster.
+    const bool is_each = step.node.empty() && is_damaged_ && scenario_.nodes() != 1;
+    Emit("start", members, is_each ? "all" : step.node);
     bool may_refuse = is_damaged_;
     for (const std::string& name : scenario_.NodesOf(step.node)) {
       Node& node = nodes_[name];
@@ -121,7 +135,7 @@ class Translation {
       node.has_wrong_key = node.key != settings.key;
       may_refuse = may_refuse || gets_first_key || node.has_wrong_key;
     }
-    if (step.node.empty()) return;
+    if (step.node.empty() && !is_each) return;
     Expect(steps_.size() - 1, {{may_refuse ? "may_refuse" : "started", true}});
     if (may_refuse && !first_disturbance_) first_disturbance_ = added_;
   }
@@ -227,6 +241,7 @@ class Translation {
   }
 
   const Scenario& scenario_;
+  const std::vector<std::string> own_ciphers_;
   const bool is_jetstream_;
   const bool has_own_format_;
   Json steps_ = Json::array();

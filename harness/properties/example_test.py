@@ -1,0 +1,75 @@
+"""The installed examples build outside the checkout, and their properties find planted faults.
+
+Usage: example_test.py CMAKE BUILD_DIRECTORY COMPILER [TEST...]
+"""
+import pathlib
+import re
+import sys
+import unittest
+
+from testing.installed_project import BUILD, InstalledProject, run
+
+# A library that was built with a sanitizer links only with programs that have it too.
+IS_SANITIZED = re.search(r"^ATREST_SANITIZE:\w+=.", pathlib.Path(BUILD, "CMakeCache.txt").read_text(),
+                         re.MULTILINE) is not None
+
+
+class ExampleTest(InstalledProject):
+    @classmethod
+    def setUpClass(cls):
+        cls.build(f"-DEMBEDDED={not IS_SANITIZED}")
+
+    def tells_apart(self, name, correct, faulty, reason, replay_code=1, cases=2):
+        """`faulty` is called for the second target, whose files may replace those of the first."""
+        text = (self.example / "encryption_test.cc").read_text()
+        code = re.search(rf"^RC_GTEST_PROP\(Encryption, {name},.*?^}}", text, re.DOTALL | re.MULTILINE)
+        self.assertLessEqual(len(code[0].splitlines()), 15)
+        self.passes(correct, f"*.{name}", 1, cases=1)
+        output = self.check(faulty(), f"*.{name}", code=1, cases=cases)
+        self.assertIn(reason, output)
+        self.saved_steps(output, replay_code)
+
+    def test_two_servers_agree(self):
+        self.tells_apart("TwoServersAgree", "reference",
+                         lambda: self.faulty("key/raft-key-after-recovery"), "Failed: ")
+
+    def test_the_bytes_on_disk_reveal_nothing(self):
+        self.tells_apart("TheBytesOnDiskRevealNothing", "inproc",
+                         lambda: self.faulty("sealing/preview-behind"), "RC_ASSERT", replay_code=0)
+
+    def test_a_rotation_keeps_all_messages(self):
+        forgets = ("self.lock(key, data_key)", "self.lock(key, os.urandom(KEY_BYTES))")
+        self.tells_apart("ARotationKeepsAllMessages", self.planted("envelope"),
+                         lambda: self.planted("envelope", change=forgets), "Failed: ")
+
+    def test_a_changed_byte_is_never_delivered(self):
+        self.tells_apart("AChangedByteIsNeverDelivered", "inproc",
+                         lambda: self.faulty("cipher/tag-unchecked"), "was not published")
+
+    def test_one_node_with_another_key_does_no_harm(self):
+        self.tells_apart("OneNodeWithAnotherKeyDoesNoHarm", "reference",
+                         lambda: self.faulty("nodes/wrong-key-accepted"), "Failed: ")
+
+    def test_a_durable_consumer_keeps_its_position(self):
+        self.tells_apart("ADurableConsumerKeepsItsPosition", "reference",
+                         lambda: self.faulty("recovery/acks-lost-at-stop"), "lost its position")
+
+    def test_a_constant_nonce_fails(self):
+        output = self.check(self.planted("fixed-iv"), "*BytesOnDisk*", code=1, cases=1)
+        self.assertIn("equal ciphertexts for equal plaintext", output)
+        self.saved_steps(output, replay_code=1)
+
+    def test_without_the_filter_rapidcheck_finds_stan_3(self):
+        output = self.check("inproc", "*.DISABLED_AnyPlaintext*", code=1, cases=100)
+        self.assertIn("(known defect stan-3)", output)
+        payload, = self.saved_steps(output, replay_code=1)[1]["publish"]["payloads"]
+        self.assertIn(payload["hex"][:2], ("01", "02"))
+
+    @unittest.skipIf(IS_SANITIZED, "the test `packaging` builds this example with the sanitizer")
+    def test_the_example_of_the_embedded_server_links_and_passes(self):
+        output = run(self.programs / "embedded/wrong_key_test", cwd=self.folder)
+        self.assertIn("[  PASSED  ] 1 test", output)
+
+
+if __name__ == "__main__":
+    unittest.main(argv=sys.argv[:1] + sys.argv[4:])
