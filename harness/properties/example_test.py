@@ -10,8 +10,8 @@ import unittest
 from testing.installed_project import BUILD, InstalledProject, run
 
 # A library that was built with a sanitizer links only with programs that have it too.
-IS_SANITIZED = re.search(r"^ATREST_SANITIZE:\w+=.", pathlib.Path(BUILD, "CMakeCache.txt").read_text(),
-                         re.MULTILINE) is not None
+CACHE = pathlib.Path(BUILD, "CMakeCache.txt").read_text()
+IS_SANITIZED = re.search(r"\nATREST_SANITIZE:\w+=.", CACHE) is not None
 
 
 class ExampleTest(InstalledProject):
@@ -22,7 +22,7 @@ class ExampleTest(InstalledProject):
     def tells_apart(self, name, correct, faulty, reason, replay_code=1, cases=2):
         """`faulty` is called for the second target, whose files may replace those of the first."""
         text = (self.example / "encryption_test.cc").read_text()
-        code = re.search(rf"^RC_GTEST_PROP\(Encryption, {name},.*?^}}", text, re.DOTALL | re.MULTILINE)
+        code = re.search(rf"RC_GTEST_PROP\(Encryption, {name},.*?\n}}", text, re.DOTALL)
         self.assertLessEqual(len(code[0].splitlines()), 15)
         self.passes(correct, f"*.{name}", 1, cases=1)
         output = self.check(faulty(), f"*.{name}", code=1, cases=cases)

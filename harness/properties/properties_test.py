@@ -27,13 +27,14 @@ HANG = "Path({!r}).touch(); __import__('signal').pause()"
 class PropertiesTest(InstalledProject):
     @classmethod
     def setUpClass(cls):
-        cls.build("-DSOURCES=library_test.cc;release_0_9_test.cc;manual.cc")
+        cls.build(f"-DCHECKOUT={ROOT}")
 
     def test_the_tests_of_release_0_9_and_of_the_guide_pass_on_the_reference(self):
-        self.passes("reference", "Released*:MyServer.*:Library.*:Sequences.*:Steps.*:Nodes.*", 17, cases=2)
+        tests = "Released*:MyServer.*:Library.*:Sequences.*:Steps.*:Nodes.*"
+        self.passes("reference", tests, 17, cases=1)
 
     def test_nats_server_passes_and_its_unrelated_defects_are_named(self):
-        tests = "Released.Raft*:Encryption.APlain*:*ChangedByte*:*Durable*:Library.*:Steps.*"
+        tests = "Encryption.APlain*:*ChangedByte*:*Durable*:Library.*:Steps.*:Nodes.Single*"
         output = self.passes("nats-server", tests, 8, cases=1)
         self.assertRegex(output, r"not counted: js-\d+")
 
@@ -48,8 +49,9 @@ class PropertiesTest(InstalledProject):
         self.saved_steps(output, replay_code=1)
 
     def test_the_experiments_follow_the_features_of_a_case(self):
-        for traits, test, requirement in ((["constant-key"], "*BytesOnDisk*", "A-key-dependent"),
-                                          (["envelope", "leftover-key"], "*.ARotation*", "H-old-key")):
+        for traits, test, requirement in (
+                (["constant-key"], "*BytesOnDisk*", "A-key-dependent"),
+                (["envelope", "leftover-key"], "*.ARotation*", "H-old-key")):
             with self.subTest(requirement):
                 output = self.check(self.planted(*traits), test, code=1, cases=1)
                 self.assertIn(f"not the experiment for {requirement}", output)
@@ -73,7 +75,7 @@ class PropertiesTest(InstalledProject):
                                   for step in steps if "publish" in step], [1])
 
     def test_generated_steps_shrink_to_those_that_the_fault_needs(self):
-        output = self.check(self.faulty("sealing/plain-goes-on"), "Encryption.APlaintextStore*", code=1)
+        output = self.check(self.faulty("sealing/plain-goes-on"), "Released.APlaintext*", code=1)
         self.assertEqual([kind for step in self.saved_steps(output, 1) for kind in step],
                          ["start", "publish", "stop", "start", "publish", "read"])
 

@@ -1,14 +1,17 @@
-# The project that installed_project.py builds against an installed atrest. EXAMPLES is its folder of
-# examples, and SOURCES are further tests.
+# The project that installed_project.py builds against an installed atrest. EXAMPLES is its folder
+# of examples. With CHECKOUT, the library's own tests are added.
 cmake_minimum_required(VERSION 3.25)
 project(library_test LANGUAGES CXX)
 
 add_subdirectory(${EXAMPLES}/properties example)
-target_sources(encryption_test PRIVATE ${SOURCES})
 # One translation unit halves the compile time. Warnings in the library's headers must show.
 set_target_properties(encryption_test PROPERTIES UNITY_BUILD ON NO_SYSTEM_FROM_IMPORTED ON)
 target_compile_options(encryption_test PRIVATE -Wall -Wextra -Werror)
 
+if(CHECKOUT)
+  target_sources(encryption_test PRIVATE library_test.cc manual.cc release_0_9_test.cc)
+  target_include_directories(encryption_test PRIVATE ${CHECKOUT})
+endif()
 if(EMBEDDED)
   add_subdirectory(${EXAMPLES}/embedded embedded)
 endif()

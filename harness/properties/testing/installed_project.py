@@ -48,7 +48,8 @@ class InstalledProject(unittest.TestCase):
         cls.example = cls.prefix / "share/doc/atrest/examples/properties"
         project = shutil.copytree(ROOT / "harness/properties/testing", top / "project")
         guide = (ROOT / "docs/properties.md").read_text()
-        (project / "manual.cc").write_text("".join(re.findall(r"```cpp\n(.*?)```", guide, re.DOTALL)))
+        blocks = re.findall(r"```cpp\n(.*?)```", guide, re.DOTALL)
+        (project / "manual.cc").write_text("".join(blocks))
         cls.configure(project, f"-DEXAMPLES={cls.example.parent}", *options)
         run(CMAKE, "--build", project / "build")
         cls.programs = project / "build"

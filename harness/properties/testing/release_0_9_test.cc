@@ -6,10 +6,10 @@
 #define Encryption Released
 #define MyServer ReleasedManual
 namespace release_0_9 {
-#include "release_0_9/example.inc"
-#include "release_0_9/manual.inc"
+#include "harness/properties/testing/release_0_9/example.inc"
+#include "harness/properties/testing/release_0_9/manual.inc"
 }  // namespace release_0_9
 #undef Encryption
 #undef MyServer
 
-#include "release_0_9/library.inc"
+#include "harness/properties/testing/release_0_9/library.inc"

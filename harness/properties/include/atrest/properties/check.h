@@ -107,6 +107,7 @@ inline std::string WhyExperimentsFail(const Scenario& scenario, const Target& ta
   return "";
 }
 
+// The macro returns from its function, so it needs one of its own.
 inline void SkipTest(const std::string& why) { GTEST_SKIP() << why; }
 
 inline void CheckCase(const Scenario& scenario,

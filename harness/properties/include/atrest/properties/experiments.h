@@ -1,6 +1,6 @@
 // The experiments of `atrest run` (docs/reference/own-formats.md), for the features that a case
-// uses. They compare several stores with chosen payloads, so they have short scenarios of their own.
-// Each is made once for a target. Errors are reported as verdicts.
+// uses. They compare several stores with chosen payloads, so they have short scenarios of their
+// own. Each is made once for a target. Errors are reported as verdicts.
 #pragma once
 
 #include <atrest/properties/run.h>
