@@ -315,7 +315,9 @@ endif()
 atrest_python_test(packaging SCRIPT packaging/packaging_test.py
   ARGS ${CMAKE_COMMAND} ${CMAKE_BINARY_DIR} LABELS nats-server)
 atrest_python_test(properties SCRIPT harness/properties/properties_test.py
-  ARGS ${CMAKE_COMMAND} ${CMAKE_BINARY_DIR} ${CMAKE_CXX_COMPILER} LABELS nats-server)
+  ARGS ${CMAKE_COMMAND} ${CMAKE_BINARY_DIR} ${CMAKE_CXX_COMPILER} PropertiesTest)
+atrest_python_test(properties_jetstream SCRIPT harness/properties/properties_test.py
+  ARGS ${CMAKE_COMMAND} ${CMAKE_BINARY_DIR} ${CMAKE_CXX_COMPILER} JetstreamTest LABELS nats-server)
 atrest_python_test(properties_example SCRIPT harness/properties/example_test.py
   ARGS ${CMAKE_COMMAND} ${CMAKE_BINARY_DIR} ${CMAKE_CXX_COMPILER})
 if(TARGET portable_launcher)

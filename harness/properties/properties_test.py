@@ -33,11 +33,6 @@ class PropertiesTest(InstalledProject):
         tests = "Released*:MyServer.*:Library.*:Sequences.*:Steps.*:Nodes.*"
         self.passes("reference", tests, 17, cases=1)
 
-    def test_nats_server_passes_and_its_unrelated_defects_are_named(self):
-        tests = "Encryption.APlain*:*ChangedByte*:*Durable*:Library.*:Steps.*:Nodes.Single*"
-        output = self.passes("nats-server", tests, 8, cases=1)
-        self.assertRegex(output, r"not counted: js-\d+")
-
     def test_the_adapter_of_the_guide_passes_and_skips_what_it_lacks(self):
         tests = "Released.*:Library.*:*ChangedByte*:*Durable*-*Raft*"
         output = self.passes(self.adapter(), tests, 5, cases=1)
@@ -75,7 +70,8 @@ class PropertiesTest(InstalledProject):
                                   for step in steps if "publish" in step], [1])
 
     def test_generated_steps_shrink_to_those_that_the_fault_needs(self):
-        output = self.check(self.faulty("sealing/plain-goes-on"), "Released.APlaintext*", code=1)
+        target = self.faulty("sealing/plain-goes-on")
+        output = self.check(target, "Released.APlaintext*", code=1, cases=30)
         self.assertEqual([kind for step in self.saved_steps(output, 1) for kind in step],
                          ["start", "publish", "stop", "start", "publish", "read"])
 
@@ -143,6 +139,18 @@ class PropertiesTest(InstalledProject):
             self.assertEqual("--target atrest atrest-server" in commands, not prebuilt)
             self.assertIn(f"{prebuilt or 'programs'}/bin/atrest", commands)
             self.assertIn(f"{prebuilt or ROOT / 'harness/properties'}/include", commands)
+
+
+class JetstreamTest(InstalledProject):
+    @classmethod
+    def setUpClass(cls):
+        cls.build()
+
+    def test_nats_server_passes_and_its_unrelated_defects_are_named(self):
+        tests = "*.APlaintext*:*.RaftLogs*:*.ARotation*:*.AChangedByte*:*.ADurable*"
+        output = self.check("nats-server", tests, cases=1)
+        self.assertRegex(output, r"\[  PASSED  \] [45] tests")  # Release 2.9 cannot rotate keys.
+        self.assertRegex(output, r"not counted: js-\d+")
 
 
 if __name__ == "__main__":

@@ -109,7 +109,7 @@ inline std::string IdOf(const Scenario& scenario, const Target& target) {
   return id;
 }
 
-inline const Result& ResultOf(const Experiment& experiment, Target target) {
+inline const Result& RunOnce(const Experiment& experiment, Target target) {
   thread_local std::map<std::string, Result> results;
   const std::string id = experiment.requirements.front() + IdOf(experiment.scenario, target);
   if (results.contains(id)) return results.at(id);
@@ -118,6 +118,16 @@ inline const Result& ResultOf(const Experiment& experiment, Target target) {
   Result& result = results[id] = Run(experiment.scenario, target, experiment.requirements);
   result.store.clear();
   return result;
+}
+
+// A case runs with the default in place of a cipher that the target lacks, so its experiments do.
+inline const Result& ResultOf(const Experiment& experiment, const Target& target) {
+  const Result& result = RunOnce(experiment, target);
+  if (result.verdict != Verdict::kSkipped) return result;
+  std::vector<Step> steps = experiment.scenario.steps();
+  for (Step& step : steps) step.settings.cipher.clear();
+  const Scenario with_default = Scenario::OnCluster(experiment.scenario.nodes()).Then(steps);
+  return RunOnce({experiment.requirements, with_default}, target);
 }
 
 }  // namespace atrest::properties::internal
