@@ -19,40 +19,42 @@ class ExampleTest(InstalledProject):
     def setUpClass(cls):
         cls.build(f"-DEMBEDDED={not IS_SANITIZED}")
 
-    def tells_apart(self, name, correct, faulty, reason, replay_code=1, cases=2):
-        """`faulty` is called for the second target, whose files may replace those of the first."""
+    def finds(self, name, faulty, reason, replay_code=1):
         text = (self.example / "encryption_test.cc").read_text()
         code = re.search(rf"RC_GTEST_PROP\(Encryption, {name},.*?\n}}", text, re.DOTALL)
         self.assertLessEqual(len(code[0].splitlines()), 15)
-        self.passes(correct, f"*.{name}", 1, cases=1)
-        output = self.check(faulty(), f"*.{name}", code=1, cases=cases)
+        output = self.check(faulty, f"*.{name}", code=1, cases=2)
         self.assertIn(reason, output)
         self.saved_steps(output, replay_code)
 
+    def test_the_six_properties_pass_on_correct_servers(self):
+        tests = "*.TwoServers*:*.TheBytes*:*.AChangedByte*:*.OneNode*:*.ADurable*"
+        self.passes("reference", tests, 5, cases=1)
+        self.passes(self.planted("envelope"), "*.ARotation*", 1, cases=1)
+
     def test_two_servers_agree(self):
-        self.tells_apart("TwoServersAgree", "reference",
-                         lambda: self.faulty("key/raft-key-after-recovery"), "Failed: ")
+        self.finds("TwoServersAgree", self.faulty("key/raft-key-after-recovery"), "Failed: ")
 
     def test_the_bytes_on_disk_reveal_nothing(self):
-        self.tells_apart("TheBytesOnDiskRevealNothing", "inproc",
-                         lambda: self.faulty("sealing/preview-behind"), "RC_ASSERT", replay_code=0)
+        self.finds("TheBytesOnDiskRevealNothing", self.faulty("sealing/preview-behind"),
+                   "RC_ASSERT", replay_code=0)
 
     def test_a_rotation_keeps_all_messages(self):
         forgets = ("self.lock(key, data_key)", "self.lock(key, os.urandom(KEY_BYTES))")
-        self.tells_apart("ARotationKeepsAllMessages", self.planted("envelope"),
-                         lambda: self.planted("envelope", change=forgets), "Failed: ")
+        self.finds("ARotationKeepsAllMessages", self.planted("envelope", change=forgets),
+                   "Failed: ")
 
     def test_a_changed_byte_is_never_delivered(self):
-        self.tells_apart("AChangedByteIsNeverDelivered", "inproc",
-                         lambda: self.faulty("cipher/tag-unchecked"), "was not published")
+        self.finds("AChangedByteIsNeverDelivered", self.faulty("cipher/tag-unchecked"),
+                   "was not published")
 
     def test_one_node_with_another_key_does_no_harm(self):
-        self.tells_apart("OneNodeWithAnotherKeyDoesNoHarm", "reference",
-                         lambda: self.faulty("nodes/wrong-key-accepted"), "Failed: ")
+        self.finds("OneNodeWithAnotherKeyDoesNoHarm", self.faulty("nodes/wrong-key-accepted"),
+                   "Failed: ")
 
     def test_a_durable_consumer_keeps_its_position(self):
-        self.tells_apart("ADurableConsumerKeepsItsPosition", "reference",
-                         lambda: self.faulty("recovery/acks-lost-at-stop"), "lost its position")
+        self.finds("ADurableConsumerKeepsItsPosition", self.faulty("recovery/acks-lost-at-stop"),
+                   "lost its position")
 
     def test_a_constant_nonce_fails(self):
         output = self.check(self.planted("fixed-iv"), "*BytesOnDisk*", code=1, cases=1)
