@@ -10,7 +10,7 @@ from collections.abc import Iterator
 
 from jobs import quick_build, regular, servers, shared_queue
 from jobs.machine import compilers, cores
-from jobs.regular import EXTENDED, FIRST, SCRIPTS, UNIT_TESTS
+from jobs.regular import EXTENDED, SCRIPTS, UNIT_TESTS
 from jobs.runner import ROOT, Failed, Run, interrupt_on_signals
 
 QUEUE = ROOT / "build" / "queue"
@@ -44,11 +44,12 @@ def run_side_by_side(run: Run, failures: list[Failed]) -> None:
         regular.install_node_client(run)
         # The tests start thousands of adapters, each of which would compile the kit.
         run.step(sys.executable, "-m", "compileall", "-q", "adapters/kit/atrest_adapter.py")
-        run.build("quick")  # Links to its programs would disturb the optimised build.
-        for selection, server in ((FIRST, None), ((*EXTENDED, *UNIT_TESTS), None),
-                                  ((*servers.WITH_SERVER, *UNIT_TESTS), other_server)):
+        run.build("quick")  # If this fails, the job ends.
+        with noted_in(failures):
+            run.ctest("./ci/test", "./ci/test", "--no-install", "--no-links")
+        for selection, server in ((EXTENDED, None), (servers.WITH_SERVER, other_server)):
             with noted_in(failures):
-                run.test("quick", *selection, server=server)
+                run.test("quick", *selection, *UNIT_TESTS, server=server)
         with run.behind(LINT_NICENESS, sys.executable, "ci/lint/lint.py") as has_no_lint:
             # What has failed in the background is repeated, to show why.
             if not has_built():

@@ -8,6 +8,7 @@ import io
 import json
 import os
 import pathlib
+import shlex
 import signal
 import sys
 import tempfile
@@ -37,6 +38,9 @@ case $1 in build|lint|instructions) note=$1 ;; *) note="$1 $2 $(nats-server)" ;;
 echo "$note" >>notes
 ! grep -qxF "$note" failing
 """
+FIRST_TESTS = f"""#!/bin/sh
+[ "$*" = "--no-install --no-links" ] && exec ctest --preset quick {shlex.join(regular.FIRST)}
+"""
 EVERYTHING = ["build", "lint", "instructions", "unit quick 1", "sweep quick 1", "driver quick 1",
               "driver quick 2", "first quick 1", "first release 2", "tool release 1",
               "real release 1", "real release 2"]
@@ -52,6 +56,7 @@ class CheckTest(unittest.TestCase):
                                   "binaryDir": "build/${presetName}"} for each in presets]}))
         self.write("CMakeLists.txt", PROJECT)
         self.write("note", NOTE)
+        self.write("ci/test", FIRST_TESTS)
         self.write("adapters/kit/atrest_adapter.py", "")
         for name in ("lint", "instructions"):
             self.write(f"ci/lint/{name}.py", f"import os\nos.execl('note', './note', '{name}')\n")

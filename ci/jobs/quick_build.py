@@ -58,5 +58,5 @@ def link_programs() -> None:
 
 def build(run: Run, *targets: str) -> None:
     run.build(preset(), *targets)
-    if preset() == "quick":
+    if preset() == "quick" and not run.options.no_links:
         link_programs()

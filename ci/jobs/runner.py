@@ -134,8 +134,9 @@ class Run:
     def ctest(self, title: str, *command: object) -> None:
         """Runs a call of ctest, and keeps its totals for the summary."""
         def watch(line: str) -> None:
-            if CTEST_CLOSING.match(line):
-                self.closings.append((f"{title}:", line.strip()))
+            closing = (f"{title}:", line.strip())
+            if CTEST_CLOSING.match(line) and closing not in self.closings:
+                self.closings.append(closing)
         self.step(*command, watch=watch)
 
     def summary(self, name: str, outcome: str) -> None:

@@ -324,8 +324,9 @@ void Judge::NoteFurther(const Found& found) {
       verdict::SuiteOfFurtherFinding(further.requirement, finding.level, scenario_.suite);
   // Harmless differences may be many, and must leave room for harm.
   const auto is_same = [&](const verdict::Finding& other) {
-    return IsSameDefect(other, further) || (IsOtherBuild() && further.is_harmless &&
-                                            other.is_harmless && other.requirement == further.requirement);
+    const bool are_harmless = IsOtherBuild() && further.is_harmless && other.is_harmless;
+    return IsSameDefect(other, further) ||
+           (are_harmless && other.requirement == further.requirement);
   };
   if (std::ranges::none_of(verdict_.findings, is_same))
     verdict_.findings.push_back(std::move(further));

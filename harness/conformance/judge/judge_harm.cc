@@ -61,7 +61,7 @@ std::vector<verdict::Finding> Judge::CheckExpectation(const scenario::Expectatio
   return findings;
 }
 
-// Whoever replays a file asks for the answers that it lists, if the store gives no reason for others.
+// Whoever replays a file asks for the answers that it lists, unless the store explains others.
 bool Judge::AsksForOwnAnswer(scenario::Expectation expectation, const scenario::Action& action,
                              const verdict::Observation& seen) const {
   const Latitude& latitude = oracles_.kept()->latitude();

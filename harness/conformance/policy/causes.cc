@@ -55,7 +55,8 @@ bool IsSimplerCrash(const verdict::Finding& a, const verdict::Finding& b) {
 // Many checks see one exposure or loss, each in its own words and in scenarios of every suite.
 std::string SharedKeyOf(const Failure& failure) {
   const verdict::Finding& finding = failure.finding();
-  if (!failure.is_violation() || finding.crash || !finding.cause.empty()) return CauseKeyOf(failure);
+  if (!failure.is_violation() || finding.crash || !finding.cause.empty())
+    return CauseKeyOf(failure);
   if (finding.is_harmless) {
     if (failure.verdict().self) return CauseKeyOf(failure);
     return finding.oracle == verdict::Oracle::kDisk

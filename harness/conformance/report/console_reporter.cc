@@ -54,7 +54,8 @@ std::string Aside(const Verdict& verdict, const policy::Mode& mode) {
 std::string FurtherAside(const Verdict& verdict) {
   std::set<std::string> requirements;
   for (const verdict::Finding& finding : verdict.findings) {
-    if (finding.known.empty() && (!finding.is_harmless || verdict.self)) requirements.insert(finding.requirement);
+    if (finding.known.empty() && (!finding.is_harmless || verdict.self))
+      requirements.insert(finding.requirement);
   }
   std::string text;
   for (const std::string& id : requirements) text += (text.empty() ? "" : ", ") + Printable(id);

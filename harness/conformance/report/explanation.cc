@@ -96,9 +96,9 @@ std::string NoticeOfOtherFormat(const RunSummary& summary) {
           : R"(pass a target file such as {"extends": "nats-streaming-server", "name": )"
             R"("my-server", "format": "own"} to --target.)";
   return std::string(
-             "atrest cannot parse the messages that this server stores. That fails the run, because "
-             "the format may have changed by accident. If the server is meant to have its own "
-             "format, ") +
+             "atrest cannot parse the messages that this server stores. That fails the run, "
+             "because the format may have changed by accident. If the server is meant to have its "
+             "own format, ") +
          setting;
 }
 

@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "harness/conformance/suite/variants.h"
-#include "harness/drivers/server/raft_progress.h"
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/needs.h"
 #include "reference/env/folders.h"

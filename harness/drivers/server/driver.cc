@@ -1,8 +1,16 @@
 #include "harness/drivers/server/driver.h"
 
 #include "harness/scenario/kinds.h"
+#include "reference/base/utf8.h"
 
 namespace atrest::driver {
+
+// The snapshots of JetStream's metadata hold no messages.
+bool NamesSnapshot(const std::string& text) {
+  const std::string lower = ToLower(text);
+  const auto has = [&](const char* word) { return lower.find(word) != std::string::npos; };
+  return (has("snapshot") || has(".snap")) && !has("_meta_") && !has("metalayer");
+}
 
 verdict::Outcome OutcomeOfNobody(const scenario::ClientStep& step) {
   if (std::holds_alternative<scenario::Receive>(step)) return verdict::Read{{}, kInterrupted};

@@ -237,6 +237,9 @@ Result<verdict::Observation> Do(Driver& driver, const scenario::Action& action,
 // Wraps a target that is known not to get ready, so that no scenario waits for it.
 std::unique_ptr<Driver> WithTrouble(std::unique_ptr<Driver> target, verdict::Observation trouble);
 
+// Whether a path or a line of a log speaks of a snapshot. This holds in any format.
+bool NamesSnapshot(const std::string& text);
+
 // Makes a fresh target with an empty store.
 using DriverFactory = std::function<Result<std::unique_ptr<Driver>>(const DriverOptions&)>;
 

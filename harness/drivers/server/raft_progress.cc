@@ -5,7 +5,6 @@
 #include <string_view>
 
 #include "harness/stores/raftlog/bolt_file.h"
-#include "reference/base/utf8.h"
 
 namespace atrest::driver {
 namespace {
@@ -29,13 +28,6 @@ uint64_t IndexOf(std::string_view name) {
 }
 
 }  // namespace
-
-// The snapshots of JetStream's metadata hold no messages.
-bool NamesSnapshot(const std::string& text) {
-  const std::string lower = ToLower(text);
-  const auto has = [&](const char* word) { return lower.find(word) != std::string::npos; };
-  return (has("snapshot") || has(".snap")) && !has("_meta_") && !has("metalayer");
-}
 
 RaftProgress ReadRaftProgress(env::FileSystem& files, const std::string& directory) {
   RaftProgress progress;

@@ -23,7 +23,4 @@ struct RaftProgress {
 // DIRECTORY: raft/CLUSTER-ID of the node.
 RaftProgress ReadRaftProgress(env::FileSystem& files, const std::string& directory);
 
-// Whether a path or a line of a log speaks of a snapshot. This holds in any format.
-bool NamesSnapshot(const std::string& text);
-
 }  // namespace atrest::driver

@@ -73,7 +73,8 @@ class FormatTest(BuildTest):
         # The trial before the run sees the first format, and only a scenario sees the second.
         for fault in ("sealing/length-inside", "key/reversed-for-chacha"):
             with self.subTest(fault):
-                code, text = self.run_on(fault, "--strict", "crypto/round_trip/chacha_restart", SWITCH)
+                code, text = self.run_on(fault, "--strict", "crypto/round_trip/chacha_restart",
+                                         SWITCH)
                 self.assertEqual((code, [one["requirement"] for one in self.card["failures"]]),
                                  (1, ["A-known-format"]), text)
                 self.assertIn('"format": "own"', text)
@@ -91,7 +92,8 @@ class FormatTest(BuildTest):
         self.assertEqual(self.rows["wrong-key"]["defects"], ["stan-13"], text)
 
     def test_a_program_can_name_its_cipher_in_its_log(self):
-        both = [SWITCH, "crypto/cipher_switch/chacha_to_aes", "crypto/cipher_switch/own_next_cipher"]
+        both = [SWITCH, "crypto/cipher_switch/chacha_to_aes",
+                "crypto/cipher_switch/own_next_cipher"]
         for members, has_evidence in (({}, False), ({"cipher_line": "encrypted with"}, True)):
             self.run_on("variant/names-cipher-at-start", *both, format="own", **members)
             missing = " ".join(self.rows["cipher-switch"].get("missing", []))

@@ -43,7 +43,7 @@ class DamageUndo {
   std::string DescribeDamage() const;
   // An example is "removed 2 files (ORDERS/msgs/1.blk, ORDERS/msgs/1.key)".
   std::string DescribeDestruction() const;
-  // The first byte that the damage has changed in place, as in " (byte 17)"; empty if there is none.
+  // The first byte that the damage has changed in place, as in " (byte 17)", or nothing.
   std::string DescribeChangedByte() const;
 
  private:
