@@ -45,7 +45,7 @@ def simulated(root):
     """The requirements that checkers of simulated clusters judge."""
     files = [each for pattern in CHECKERS for each in root.glob(pattern)]
     texts = [each.read_text() for each in files if not each.name.endswith("_test.cc")]
-    return {found for text in texts for found in re.findall(r'"((?:[DHK]|P\d)-[\w-]+)"', text)}
+    return {found for text in texts for found in re.findall(r'"((?:[ADHK]|P\d)-[\w-]+)"', text)}
 
 
 def errors_in(root, awaited=frozenset()):
