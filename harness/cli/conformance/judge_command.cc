@@ -7,8 +7,8 @@
 #include "harness/cli/conformance/run_lists.h"
 #include "harness/cli/conformance/run_reporters.h"
 #include "harness/cli/conformance/run_scorecard.h"
-#include "harness/conformance/policy/causes.h"
 #include "harness/conformance/policy/exit_code.h"
+#include "harness/conformance/policy/failure.h"
 #include "harness/conformance/report/explanation.h"
 #include "harness/conformance/report/outcome.h"
 #include "harness/conformance/runner/kept_judge.h"
@@ -100,7 +100,7 @@ verdict::RunSummary Judge(const JudgeArguments& arguments, const runner::KeptHea
         CommandToRepeat(id, directory, suite) + runner::TargetArguments(options);
     lists.Settle(verdict);
     events.ended(verdict);
-    if (policy::NeedsExplanation(verdict)) ++failed;
+    if (policy::CountsAsFailed(verdict, policy::ModeOf(summary))) ++failed;
     summary.verdicts.push_back(std::move(verdict));
     if (!scenario::IsForKindOfServer(kept.scenario(), head.info.capabilities)) continue;
     events.progress({++done, summary.planned, runner::SecondsOf(clock.NowNs() - began), failed});

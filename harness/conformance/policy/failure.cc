@@ -1,5 +1,7 @@
 #include "harness/conformance/policy/failure.h"
 
+#include <algorithm>
+
 #include "harness/conformance/policy/decision.h"
 #include "harness/scenario/verdict/crash.h"
 #include "harness/scenario/verdict/weight.h"
@@ -66,6 +68,13 @@ std::string AcceptedDefectOf(const verdict::Finding& finding) {
 }
 
 bool FailsRun(const Failure& failure, const Mode& mode) { return FailsRun(RuleOf(failure, mode)); }
+
+bool CountsAsFailed(const verdict::Verdict& verdict, const Mode& mode) {
+  const Failure primary(verdict);
+  const auto fails_run = [&](const verdict::Finding& it) { return FailsRun({verdict, it}, mode); };
+  return (primary.is_violation() && primary.is_new() && !IsDifference(primary, mode)) ||
+         std::ranges::any_of(verdict.findings, fails_run);
+}
 
 std::vector<const verdict::Verdict*> Applicable(const verdict::RunSummary& summary) {
   std::vector<const verdict::Verdict*> all;

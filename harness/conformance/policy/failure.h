@@ -63,6 +63,8 @@ bool CountsOnlyIfStrict(const verdict::Finding& additional);
 std::string AcceptedDefectOf(const verdict::Finding& finding);
 // Whether it keeps the exit code from being 0.
 bool FailsRun(const Failure& failure, const Mode& mode);
+// Whether the scenario is among those that the progress and the reports count as failed.
+bool CountsAsFailed(const verdict::Verdict& verdict, const Mode& mode);
 
 // The verdicts that reports show. Scenarios for the other kind of server are left out, unless
 // nothing else was selected.

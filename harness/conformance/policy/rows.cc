@@ -40,12 +40,10 @@ bool IsHarmlessDifference(const Failure& failure) {
 
 size_t& CounterFor(const Verdict& verdict, const Mode& mode, ScenarioCounts& counts) {
   const Failure primary(verdict);
-  const auto fails_run = [&](const verdict::Finding& it) { return FailsRun({verdict, it}, mode); };
-  if (std::ranges::any_of(verdict.findings, fails_run)) return counts.failed;
+  if (CountsAsFailed(verdict, mode)) return counts.failed;
   if (IsDifference(primary, mode)) return counts.differs;
   if (!primary.is_new()) return counts.known;
   if (HasPassed(verdict)) return counts.passed;
-  if (primary.is_violation()) return counts.failed;
   if (verdict.kind == Kind::kSkipped) return counts.skipped;
   return verdict.kind == Kind::kDisputed ? counts.disputed : counts.undecided;
 }

@@ -269,8 +269,9 @@ Result<verdict::RunSummary> Run(const Suite& suite, const std::vector<Scenario>&
     return scenario::IsForKindOfServer(each, info.capabilities);
   });
   summary.planned = static_cast<size_t>(applicable);
-  VerdictOrder verdicts(scenarios.size(), summary.planned, events, clock);
-  RunContext context{suite, options, files, clock, *lessons.get(), policy::ModeOf(summary)};
+  const policy::Mode mode = policy::ModeOf(summary);
+  VerdictOrder verdicts(scenarios.size(), summary.planned, mode, events, clock);
+  RunContext context{suite, options, files, clock, *lessons.get(), mode};
   // Whoever examines scenarios in another way has its own patience, and may need no tracer.
   const bool are_all_examined =
       options.examine && std::ranges::all_of(scenarios, [&](const Scenario& each) {

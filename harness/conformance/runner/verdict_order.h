@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "harness/conformance/policy/causes.h"
+#include "harness/conformance/policy/failure.h"
 #include "harness/conformance/runner/run.h"
 #include "harness/conformance/runner/summary.h"
 
@@ -19,14 +19,15 @@ namespace atrest::runner {
 class VerdictOrder {
  public:
   // Progress counts only the `applicable` scenarios, which are for the target's kind of server.
-  VerdictOrder(size_t count, size_t applicable, const RunEvents& events, env::Clock& clock)
-      : came_(count), events_(events), clock_(clock), began_(clock.NowNs()) {
+  VerdictOrder(size_t count, size_t applicable, policy::Mode mode, const RunEvents& events,
+               env::Clock& clock)
+      : came_(count), mode_(mode), events_(events), clock_(clock), began_(clock.NowNs()) {
     progress_.planned = applicable;
   }
 
   void Add(size_t index, verdict::Verdict verdict) {
     if (!verdict.is_for_other_server) ++progress_.done;
-    if (policy::NeedsExplanation(verdict)) ++progress_.failed;
+    if (policy::CountsAsFailed(verdict, mode_)) ++progress_.failed;
     came_[index] = std::move(verdict);
     for (; next_ < came_.size() && came_[next_]; ++next_) Tell(*came_[next_]);
     Announce("");
@@ -56,6 +57,7 @@ class VerdictOrder {
   }
 
   std::vector<std::optional<verdict::Verdict>> came_;
+  const policy::Mode mode_;
   const RunEvents& events_;
   env::Clock& clock_;
   const int64_t began_;

@@ -199,6 +199,9 @@ verdict::Observation Node::Seen(verdict::Outcome outcome, const Status& status) 
     Forget();
   } else if (end) {
     seen.outcome = verdict::Crashed{Describe(*end)};
+    // A panic is not in the format of the log, although it is the line that explains the end.
+    const std::string complaint = server_->RefusalText();
+    if (complaint.starts_with("panic: ")) seen.log.push_back({"FTL", complaint});
     CheckControl(seen);
     Forget();
   } else if (server_ && !server_->WhyUncontrolled().empty()) {

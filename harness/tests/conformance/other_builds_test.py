@@ -13,7 +13,10 @@ from support.program import ATREST, ROOT, ProgramTest, atrest
 REFERENCE = pathlib.Path(ATREST).with_name("atrest-server")
 SWITCH = "crypto/cipher_switch/aes_to_chacha"
 WITHOUT_KEY = "crypto/tampering/detect_off"
+LARGE = "crypto/round_trip/large_payload"
 ON_REQUEST = "cluster/snapshot/made_on_request"
+KNOWN = ROOT / "scenarios/known_failures/reference.txt"
+SINGLE_SERVER = ["file", "memory", "kill", "client", "program"]
 # Each change has scenarios in which the build differs from 0.25.6.
 HARMLESS = {
     "sealing/empty-too": ["crypto/empty_payload/not_sealed", "crypto/explicit_empty/memory_store"],
@@ -38,7 +41,7 @@ HARMFUL = {
 class BuildTest(ProgramTest):
     def run_on(self, fault, *arguments, **members):
         target = json.loads((ROOT / "harness/targets/reference.json").read_text())
-        target.update(name="fork", program=str(REFERENCE), is_reference=False, **members)
+        target |= {"name": "fork", "program": str(REFERENCE), "is_reference": False, **members}
         target["arguments"] += ["--fault", fault] if fault else []
         done = atrest("run", "--target", self.write("fork.json", json.dumps(target)), *arguments,
                       "--json-file", self.folder / "run.json", timeout=900)
@@ -80,22 +83,18 @@ class FormatTest(BuildTest):
                 self.assertIn('"format": "own"', text)
                 self.assertNotRegex(text, "no record of it|not stored sealed")
 
-    def test_an_own_envelope_is_within_the_defect_of_a_missing_key(self):
-        # The seal of this fault begins with another byte than those of NATS Streaming.
-        known = self.write("known.txt", "".join(
-            line for line in (ROOT / "scenarios/known_failures/reference.txt").open()
-            if line.startswith("#") or line.startswith(WITHOUT_KEY + " ")))
-        _, text = self.run_on("sealing/encoded", "--ci", WITHOUT_KEY,
-                              "crypto/wrong_key/own_none_is_noticed", "--known-failures", known,
-                              format="own")
-        self.assertNotRegex(text, "beyond the known defect|H-off-noticed")
-        self.assertEqual(self.rows["wrong-key"]["defects"], ["stan-13"], text)
+    def test_an_own_format_inherits_the_defect_of_a_missing_key(self):
+        code, text = self.run_on("sealing/twice", "--ci", "crypto/wrong_key/own_none_is_noticed",
+                                 "--known-failures", KNOWN, format="own",
+                                 capabilities=SINGLE_SERVER)
+        self.assertEqual((code, self.rows["wrong-key"]["defects"]), (0, ["stan-13"]), text)
 
     def test_a_program_can_name_its_cipher_in_its_log(self):
         both = [SWITCH, "crypto/cipher_switch/chacha_to_aes",
                 "crypto/cipher_switch/own_next_cipher"]
         for members, has_evidence in (({}, False), ({"cipher_line": "encrypted with"}, True)):
-            self.run_on("variant/names-cipher-at-start", *both, format="own", **members)
+            self.run_on("variant/names-cipher-at-start", *both, format="own",
+                        capabilities=SINGLE_SERVER, **members)
             missing = " ".join(self.rows["cipher-switch"].get("missing", []))
             self.assertEqual("cipher_line" in missing, not has_evidence, missing)
 
@@ -119,11 +118,23 @@ class ReportTest(BuildTest):
         _, text = self.run_on("", WITHOUT_KEY)
         self.assertRegex(text, r'(why|seen) .*the ciphertext of "[^"]+" under the key <\w+>')
 
+    def test_a_crash_shows_its_panic(self):
+        # The limit on the size of files ends the server at its first large message.
+        program = self.write("server", f"""#!/bin/bash
+ulimit -f 64
+{{ "{REFERENCE}" "$@" 2>&3; }} 3>&2 2>/dev/null && exit
+echo "panic: the buffer is too short" >&2
+exit 2
+""", True)
+        _, text = self.run_on("", "--no-recording", LARGE, program=str(program))
+        self.assertRegex(text, r"ended by itself: exit 2\n(.*\n)+ +log +.*panic: the buffer")
+
     def test_one_fault_is_one_failure_and_the_counts_agree(self):
         for fault, folder in (("sealing/first-after-start-clear", "crypto/round_trip"),
                               ("nonce/no-random-part", "crypto/nonce")):
             with self.subTest(fault):
-                _, text = self.run_on(fault, "--strict", "--no-recording", folder)
+                _, text = self.run_on(fault, "--ci", "--no-recording", folder,
+                                      capabilities=[*SINGLE_SERVER, "format:stan-file-1"])
                 self.assertEqual(len(self.card["failures"]), 1, text)
                 failed = self.card["counts"]["failed"]
                 self.assertEqual(len(self.card["failures"][0]["scenarios"]), failed)

@@ -40,6 +40,15 @@ TEST_F(ChannelLedgerTest, APartialReadOwesOnlyItsPart) {
   EXPECT_EQ(Read({{3, "c"}}, part), "messages_lost 2;");
 }
 
+TEST_F(ChannelLedgerTest, AnOwnEnvelopeIsNoAlteredMessageWhileTheKeyIsMissing) {
+  Publish({"a"});
+  verdict::Read seen;
+  seen.deliveries.push_back({1, "an envelope with any first byte", "foo"});
+  EXPECT_TRUE(ledger_.Compare({"foo"}, seen, "", /*has_own_format=*/true).empty());
+  EXPECT_FALSE(ledger_.Compare({"foo"}, seen, "K", /*has_own_format=*/true).empty());
+  EXPECT_FALSE(ledger_.Compare({"foo"}, seen, "", /*has_own_format=*/false).empty());
+}
+
 TEST_F(ChannelLedgerTest, TamperingBoundsOnlyTheRecordsThatItTouched) {
   Publish({"a", "b", "c"});
   ledger_.NoteTampering({{{1, 1}, {2, 2}, {3, 3}}}, {{{1, 1}, {3, 3}}, {1, 3}});
