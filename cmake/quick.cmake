@@ -11,10 +11,8 @@ set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS cmake/quick/hot.t
 # A precompiled header fits only one kind of code, and the shared library needs this kind.
 add_compile_options(-fPIC -fno-semantic-interposition)
 string(APPEND CMAKE_EXE_LINKER_FLAGS " -no-pie")
-# Huge pages save a tenth of the time. ccache is not used, because a precompiled header holds the
-# paths of its checkout.
-set(CMAKE_CXX_COMPILER_LAUNCHER
-    env GLIBC_TUNABLES=glibc.malloc.hugetlb=1:glibc.malloc.top_pad=67108864)
+# ccache is not used, because a precompiled header holds the paths of its checkout.
+set(CMAKE_CXX_COMPILER_LAUNCHER env ${ATREST_HUGE_PAGES})
 
 # Precompiles HEADER on top of the precompiled header AFTER, and lets the targets FOR use it.
 function(atrest_precompile name)

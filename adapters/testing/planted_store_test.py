@@ -80,6 +80,7 @@ PLANTED_ELSEWHERE = {
     "A wrong key destroys the store": ("sqlcipher_test.py", "ResetsOnWrongKey"),
     "A rotation that keeps the old key": ("sqlcipher_test.py", "NeverRotates"),
     "A cipher switch that loses messages": ("replicated_log_test.py", "forgets-chacha"),
+    "A cipher switch that the store ignores, and reports so": ("evidence_test.py", "keeps-cipher"),
     "A kill that loses acknowledged messages": ("sqlcipher_test.py", "CommitsAtStop"),
     "A damaged length makes a start discard intact records": ("evidence_test.py", "trusts-length"),
 }

@@ -46,5 +46,5 @@ def evidence_of(*rows: str) -> list[str]:
     """The scenarios that these rows need. The crash workloads run only with --ci."""
     table = json.loads((ROOT / "scenarios/scorecard.json").read_text(encoding="utf-8"))
     return [name for row in table if row["id"] in rows for need in row.get("needs", ())
-            if "for" not in need for name in need["scenarios"] + need.get("otherwise", [])
+            if "for" not in need for name in need.get("scenarios", []) + need.get("otherwise", [])
             if not name.startswith("crash/")]

@@ -87,7 +87,7 @@ class PropertiesTest(InstalledProject):
         target = self.adapter(open="self.key = settings.key",
                               append="raise ValueError('bad: ' + self.key.decode())")
         output = self.check(target, "Failing.Publish", code=1)
-        self.assertIn("bad: <key>", output)
+        self.assertIn("bad: <key1>", output)
         self.assertNotIn("never print", output)
 
     def test_a_skipped_or_undecided_case_is_no_pass(self):

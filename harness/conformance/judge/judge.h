@@ -42,6 +42,8 @@ struct Options {
   // The scenario asks a user's question, as in `replay`. An answer that it lists then outranks the
   // models, and a missing message counts even where the documentation allows that.
   bool is_users_file = false;
+  // The target is the reference with a planted fault, so each departure from its files is named.
+  bool has_planted_fault = false;
 };
 
 struct Judged {

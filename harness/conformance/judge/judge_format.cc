@@ -48,7 +48,8 @@ bool ShowsConversion(const verdict::Finding& finding, const KeptState& state) {
 }  // namespace
 
 bool Judge::IsOtherBuild() const {
-  return oracles_.kept() != nullptr && !verdict_.self && !oracles_.has_own_format();
+  return oracles_.kept() != nullptr && !verdict_.self && !options_.has_planted_fault &&
+         !oracles_.has_own_format();
 }
 
 bool Judge::SetsAside(Found& found) {

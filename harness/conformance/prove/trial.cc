@@ -70,6 +70,7 @@ Result<runner::Executed> Trial::Execute(const scenario::Scenario& scenario,
   runner::ExecuteOptions how;
   how.oracles = oracles;
   how.trace = false;
+  how.has_planted_fault = true;
   how.reference = reference.get();
   return runner::ExecuteWith(scenario, *driver, suite_, fixtures_, how);
 }

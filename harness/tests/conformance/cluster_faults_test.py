@@ -12,7 +12,6 @@ NONCES = "cluster/nodes/keys/nonces"
 FAULTS = {
     "raftlog/only-own-entries-sealed": (CATCHES_UP, "D-01", "/raft/tc/raft.log"),
     "raftlog/first-of-a-write-sealed": (CATCHES_UP, "D-01", "/raft/tc/raft.log"),
-    "raftlog/key-is-channel-key": (CATCHES_UP, "K-own-key", "opens under "),
     "raftlog/nonce-one-for-a-write": (NONCES, "H-nonce-reuse", "the nonce "),
     "raftlog/nonce-without-random": (NONCES, "H-nonce-reuse", "as before on "),
     "raftlog/clear-without-encrypt": ("cluster/nodes/keys/by_option", "D-10", "the Raft log"),
@@ -35,6 +34,10 @@ class ClusterFaultsTest(ProgramTest):
                 verdict = self.verdict(scenario, "--fault", fault)
                 self.assertEqual(verdict["requirement"], requirement, verdict["message"])
                 self.assertIn(text, verdict["message"])
+
+    def test_a_log_under_another_derived_key_is_another_format(self):
+        verdict = self.verdict(CATCHES_UP, "--fault", "raftlog/key-is-channel-key")
+        self.assertEqual([one["requirement"] for one in verdict["findings"]], ["A-known-format"])
 
     def test_a_fault_that_depends_on_the_time_is_noticed_on_the_simulated_clock(self):
         # It shows only if two nodes start in the same second, which processes need not do.

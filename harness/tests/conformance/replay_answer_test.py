@@ -33,9 +33,10 @@ class AnyServerTest(ProgramTest):
         self.assertIn("\nUNDECIDED ", self.ended(2, *arguments, "--exit-code").stdout)
 
     def test_the_steps_are_shown_once_for_several_failures(self):
-        for option in ((), ("--exit-code",)):
-            output = self.ended(1, "replay", ROOT / "scenarios/crypto/round_trip/aes_restart.json",
-                                "--target", "canary:plain", *option).stdout
+        file = ROOT / "scenarios/crypto/round_trip/aes_restart.json"
+        for code, option in ((4, ()), (1, ("--exit-code",))):
+            output = self.ended(code, "replay", file, "--target", "inproc", "--strict", "--fault",
+                                "nonce/begins-again", *option).stdout
             self.assertGreater(output.count("\n  required "), 1, output)
             self.assertEqual(output.count("\n  step 1 "), 1, output)
 

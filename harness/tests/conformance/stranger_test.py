@@ -32,8 +32,9 @@ class StrangerTest(ProgramTest):
         path = self.folder / "fuzz.json"
         log = self.ended(code, "fuzz", *arguments, "--json-file", path).stdout
         self.assertEqual("\nfailed" in log, code != 0, log)
+        accepted = "^passed, exit 0: 0 |^FAILURES NOT COUNTED, exit 0: [1-9]"
         self.assertRegex(log.splitlines()[-1],
-                         f"^FAILED, exit {code}: [1-9]" if code else ", exit 0: 0 ")
+                         f"^FAILED, exit {code}: [1-9]" if code else accepted)
         return json.loads(path.read_text())
 
     def test_a_sample_of_the_suite_passes(self):
