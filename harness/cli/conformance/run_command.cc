@@ -116,7 +116,8 @@ bool ProbesStanFormat(const Scenarios& scenarios, const driver::TargetInfo& targ
 
 // Decides in which format the target's files are judged. Older suite versions keep their
 // verdicts, so they neither adapt the scenarios for NATS Streaming nor probe a JetStream server.
-runner::Recognition SettleFormat(const Scenarios& scenarios, runner::RunOptions& options) {
+runner::Recognition SettleFormat(const Scenarios& scenarios, const TargetArguments& given,
+                                 runner::RunOptions& options) {
   constexpr char kJetstreamFiles[] = "format:jetstream";
   const bool is_older =
       !verdict::SuiteProfile::Of(options.suite_version).Has(verdict::SuiteFeature::kOwnFormats);
@@ -130,7 +131,9 @@ runner::Recognition SettleFormat(const Scenarios& scenarios, runner::RunOptions&
         driver::WithCapabilityReplaced(options.make_driver, scenario::kOwnFormat, "");
     options.configuration["format"] = "own";
   }
-  const bool is_stan = ProbesStanFormat(scenarios, target->Info(), options);
+  // The commands that `prove` prints must run their scenario, whatever the fault does to the files.
+  const bool shows_fault = !given.fault.empty() && !options.is_ci;
+  const bool is_stan = !shows_fault && ProbesStanFormat(scenarios, target->Info(), options);
   if (!is_stan && (is_older || std::ranges::count(can, kJetstreamFiles) == 0 ||
                    std::ranges::none_of(scenarios, scenario::IsOfJetstream)))
     return runner::Recognition::kRecognised;
@@ -369,7 +372,7 @@ TargetArguments AddBaseline(const RunArguments& arguments, const TargetArguments
   const Baseline baseline = BaselineFor(arguments.baseline, target, arguments.root);
   runner::RunOptions other = OptionsFor(arguments, baseline.target, suite.root());
   other.keep.clear();
-  SettleFormat(scenarios, other);
+  SettleFormat(scenarios, baseline.target, other);
   if (other.is_ci) AddCiWorkloads(arguments, baseline.target, suite, files, other, scenarios);
   ExamineTrials(DepthOf(arguments), suite, files, other);
   options.baseline = std::make_shared<const runner::RunOptions>(std::move(other));
@@ -450,7 +453,7 @@ ExitCode RunScenarios(RunArguments arguments) {
   runner::Shared<runner::Profile> profile;
   const auto run = [&](const TargetArguments& target, const runner::RunEvents& events) {
     runner::RunOptions options = OptionsFor(arguments, target, root);
-    const runner::Recognition recognition = SettleFormat(chosen, options);
+    const runner::Recognition recognition = SettleFormat(chosen, target, options);
     driver::TargetInfo info;
     Scenarios scenarios = FittedToTarget(arguments, suite, rules, chosen, options, info);
     if (options.is_ci) AddCiWorkloads(arguments, target, suite, files, options, scenarios);

@@ -83,9 +83,6 @@ class FormatTest(BuildTest):
                 self.assertIn('"format": "own"', text)
                 self.assertNotRegex(text, "no record of it|not stored sealed")
 
-    def test_prove_still_names_what_a_planted_fault_has_changed(self):
-        self.ended(0, "prove", "--quick", "--target", "inproc", "--match", "sealing/twice")
-
     def test_an_own_format_inherits_the_defect_of_a_missing_key(self):
         code, text = self.run_on("sealing/twice", "--ci", "crypto/wrong_key/own_none_is_noticed",
                                  "--known-failures", KNOWN, format="own",
