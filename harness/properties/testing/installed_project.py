@@ -14,6 +14,8 @@ import sys
 import tempfile
 import time
 import unittest
+from collections.abc import Callable
+from typing import Any
 
 CMAKE, BUILD, COMPILER = sys.argv[1:4]
 ROOT = pathlib.Path(__file__).resolve().parents[3]
@@ -21,7 +23,7 @@ ADAPTER = re.findall(r"```python\n(.*?)```", (ROOT / "docs/adapters.md").read_te
 TIMEOUT_S = 500
 
 
-def run(*command, code=0, **options):
+def run(*command: str | pathlib.Path, code: int = 0, **options: Any) -> str:
     done = subprocess.run(command, text=True, errors="replace", stdout=subprocess.PIPE,
                           stderr=subprocess.STDOUT, timeout=TIMEOUT_S, check=False, **options)
     if done.returncode != code:
@@ -29,7 +31,7 @@ def run(*command, code=0, **options):
     return done.stdout
 
 
-def is_in_use(folder):
+def is_in_use(folder: pathlib.Path) -> bool:
     """Whether the folder is the working directory of any process."""
     for process in pathlib.Path("/proc").iterdir():
         with contextlib.suppress(OSError):
@@ -39,8 +41,13 @@ def is_in_use(folder):
 
 
 class InstalledProject(unittest.TestCase):
+    prefix: pathlib.Path
+    example: pathlib.Path
+    programs: pathlib.Path
+    program: pathlib.Path
+
     @classmethod
-    def build(cls, *options):
+    def build(cls, *options: str) -> None:
         """The project also has the file manual.cc, which holds the properties of the guide."""
         top = pathlib.Path(cls.enterClassContext(tempfile.TemporaryDirectory()))
         run(CMAKE, "--install", BUILD, "--prefix", top / "first")
@@ -56,34 +63,34 @@ class InstalledProject(unittest.TestCase):
         cls.program = project / "build/example/encryption_test"
 
     @classmethod
-    def configure(cls, project, *options, code=0):
+    def configure(cls, project: pathlib.Path, *options: str, code: int = 0) -> str:
         return run(CMAKE, "-GNinja", "-S", project, "-B", project / "build", *options,
                    f"-DCMAKE_PREFIX_PATH={cls.prefix}", f"-DCMAKE_CXX_COMPILER={COMPILER}",
                    code=code)
 
-    def setUp(self):
+    def setUp(self) -> None:
         self.folder, self.temporary = (
             pathlib.Path(self.enterContext(tempfile.TemporaryDirectory())) for _ in range(2))
 
-    def setting(self, target, cases=3):
+    def setting(self, target: str, cases: int = 3) -> dict[str, Any]:
         return {"cwd": self.folder,
                 "env": os.environ | {"ATREST_TARGET": target, "TMPDIR": str(self.temporary),
                                      "RC_PARAMS": f"seed=1 max_success={cases}"}}
 
-    def check(self, target, tests, code=0, cases=3):
+    def check(self, target: str, tests: str, code: int = 0, cases: int = 3) -> str:
         output = run(self.program, f"--gtest_filter={tests}", "--gtest_also_run_disabled_tests",
                      code=code, **self.setting(target, cases))
         self.wait_until(lambda: not is_in_use(self.folder))
         self.assertEqual(list(self.temporary.iterdir()), [])
         return output
 
-    def passes(self, target, tests, count, cases=3):
+    def passes(self, target: str, tests: str, count: int, cases: int = 3) -> str:
         output = self.check(target, tests, cases=cases)
         self.assertIn(f"[  PASSED  ] {count} test", output)
         self.assertEqual(list(self.folder.glob("*.json")), [])
         return output
 
-    def adapter(self, **statements):
+    def adapter(self, **statements: str) -> str:
         """The guide's adapter, in which each named method begins with one more statement."""
         text = ADAPTER
         for method, statement in statements.items():
@@ -92,22 +99,22 @@ class InstalledProject(unittest.TestCase):
         (self.folder / "adapter.py").write_text(text)
         return f"stdio:{sys.executable} -B {self.folder}/adapter.py"
 
-    def planted(self, *traits, change=("", "")):
+    def planted(self, *traits: str, change: tuple[str, str] = ("", "")) -> str:
         """The store of planted_store.py, in whose code a text may be replaced."""
         text = (ROOT / "adapters/testing/planted_store.py").read_text()
         self.assertIn(change[0], text)
         (self.folder / "planted.py").write_text(text.replace(*change))
         return f"stdio:{sys.executable} -SB {self.folder}/planted.py {' '.join(traits)}"
 
-    def faulty(self, fault):
+    def faulty(self, fault: str) -> str:
         target = json.loads((ROOT / "harness/targets/reference.json").read_text())
         target["arguments"] += ["--fault", fault]
         (self.folder / "faulty.json").write_text(json.dumps(target))
         return "faulty.json"
 
-    def saved_steps(self, output, replay_code):
+    def saved_steps(self, output: str, replay_code: int) -> list[dict[str, Any]]:
         """Runs the printed command, and returns the steps of its file. At most ten are printed."""
-        command = shlex.split(re.search(r"To repeat these steps: (.*)", output)[1])
+        command = shlex.split(re.findall(r"To repeat these steps: (.*)", output)[0])
         run(*command, cwd=self.folder, code=replay_code)
         saved = json.loads(pathlib.Path(command[2]).read_text())
         for key in saved["keys"].values():
@@ -116,7 +123,7 @@ class InstalledProject(unittest.TestCase):
         self.assertNotRegex(output, r"\n  11\. ")
         return saved["steps"]
 
-    def wait_until(self, condition):
+    def wait_until(self, condition: Callable[[], bool]) -> None:
         deadline = time.monotonic() + 120
         while not condition():
             self.assertLess(time.monotonic(), deadline)

@@ -79,7 +79,9 @@ class ProveTest(unittest.TestCase):
         self.assertGreater(len(report["toothless"]), 10)
 
     def test_a_kill_names_the_command_that_shows_it_again(self):
-        _, report = one_proof()
+        # This fault leaves the format alone. A run would give another format as its only cause.
+        _, report = prove("--faults", "cipher/opens-as-selected", "--target", "inproc", "--cases",
+                          "40", "--seed", "7")
         [fault] = report["faults"]
         kills = [kill for kill in fault["kills"] if kill["suite"] == "conformance"]
         for is_property in (False, True):
