@@ -5,11 +5,12 @@ Usage: adapters_test.py ATREST CPP_ADAPTER SERVER [TEST...]
 import json
 import pathlib
 import re
-import socket
 import subprocess
 import sys
 import tempfile
 import unittest
+
+from support.launcher import free_port
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 ATREST, CPP_ADAPTER, SERVER = sys.argv[1:4]
@@ -151,10 +152,8 @@ class Interrupted(unittest.TestCase):
 
 class Attached(unittest.TestCase):
     def test_a_server_that_hooks_start_and_stop_is_well(self):
-        with socket.socket() as free, tempfile.TemporaryDirectory() as directory:
-            free.bind(("127.0.0.1", 0))
-            port = free.getsockname()[1]
-            free.close()
+        with tempfile.TemporaryDirectory() as directory:
+            port = free_port()
             hook = f"{sys.executable} adapters/hooks/hook.py {SERVER} "
             code, lines = smoke(f"attach:127.0.0.1:{port}", "--dir", directory, "--start-hook",
                                 hook + "start", "--stop-hook", hook + "stop", "--kill-hook",

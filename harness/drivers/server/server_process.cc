@@ -4,7 +4,9 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <deque>
 #include <filesystem>
+#include <mutex>
 #include <thread>
 #include <utility>
 
@@ -98,8 +100,14 @@ Status CheckOptionsOfModes(const TargetFile& target, const scenario::Settings& s
 }  // namespace
 
 uint16_t FreePort() {
-  const auto port = ReservedPort::Reserve();
-  return port.ok() ? port.value().number() : 0;
+  constexpr size_t kKeptMax = 64;
+  static std::mutex mutex;
+  static std::deque<ReservedPort> kept;
+  auto port = ReservedPort::Reserve();
+  if (!port.ok()) return 0;
+  const std::lock_guard lock(mutex);
+  if (kept.size() == kKeptMax) kept.pop_front();
+  return kept.emplace_back(std::move(port).value()).number();
 }
 
 Result<std::unique_ptr<Server>> ServerProcess::Start(const TargetFile& target, const Place& place,

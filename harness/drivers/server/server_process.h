@@ -33,8 +33,8 @@ inline constexpr char kLogFile[] = "server.log";
 // The cluster that a server serves where nobody chooses one.
 inline constexpr char kClusterId[] = "test-cluster";
 
-// A port that is neither used nor reserved at this moment; 0 if there is none. Unlike a
-// ReservedPort, it is not kept for the caller.
+// A port that is neither used nor reserved; 0 if there is none. The latest 64 of these ports stay
+// reserved until the process ends, so that no other atrest takes one while its server is down.
 uint16_t FreePort();
 
 // Where one start takes place.

@@ -2,12 +2,12 @@
 """A failure of a hook or a wrapper decides nothing: failing_hooks_test.py ATREST SERVER."""
 import json
 import os
-import socket
 import sys
 import unittest
 
 from support import program
 from support.jetstream_client import SERVER
+from support.launcher import free_port
 
 REFERENCE = os.path.abspath(sys.argv.pop(1)) if len(sys.argv) > 1 else ""
 RESTART = "jetstream/restart/empty_then_written"
@@ -144,9 +144,7 @@ class StreamingTest(HookTest):
                               *self.behind(kill=of_nodes + "1"))
 
     def test_an_attached_server(self):
-        with socket.socket() as free:
-            free.bind(("127.0.0.1", 0))
-            address = f"attach:127.0.0.1:{free.getsockname()[1]}"
+        address = f"attach:127.0.0.1:{free_port()}"
         hook = f"{sys.executable} adapters/hooks/hook.py {REFERENCE} "
         for failing in ("start", "stop"):
             with self.subTest(failing):

@@ -1,5 +1,6 @@
 """Starts a server as a child process, and reads its state and its ports from its log."""
 import contextlib
+import os
 import pathlib
 import random
 import re
@@ -12,6 +13,9 @@ from support.waiting import LIMIT_S, wait_until
 
 NATS_READY = "Server is ready"
 STAN_READY = "Streaming Server is ready"
+RESERVED_PORTS_MAX = 64
+
+_port_locks: list[int] = []
 
 
 class ServerFailed(AssertionError):
@@ -19,10 +23,19 @@ class ServerFailed(AssertionError):
 
 
 def free_port() -> int:
-    """Returns a port above the range from which the system gives ports to clients."""
+    """Returns a port above the range from which the system gives ports to clients.
+
+    It takes the lock of harness/drivers/process/reserved_port.cc, so that neither atrest nor
+    another test takes the port while its server is down.
+    """
     for port in random.sample(range(61001, 65536), 100):
-        with contextlib.suppress(OSError), socket.socket() as tried:
+        with contextlib.suppress(OSError), socket.socket(socket.AF_UNIX) as lock, \
+                socket.socket() as tried:
+            lock.bind(f"\0atrest-port-{port}")
             tried.bind(("127.0.0.1", port))
+            _port_locks.append(lock.detach())
+            if len(_port_locks) > RESERVED_PORTS_MAX:
+                os.close(_port_locks.pop(0))
             return port
     raise ServerFailed("no port is free")
 

@@ -148,13 +148,9 @@ std::vector<std::string> UnknownNames(const std::vector<std::string>& names,
 }
 
 std::vector<uint16_t> FreePorts(size_t count) {
-  constexpr size_t kTriesEach = 10;
-  std::set<uint16_t> ports;
-  for (size_t i = 0; i < count * kTriesEach && ports.size() < count; ++i)
-    ports.insert(driver::FreePort());
-  std::vector<uint16_t> found(ports.begin(), ports.end());
-  found.resize(count);
-  return found;
+  std::vector<uint16_t> ports(count);
+  for (uint16_t& port : ports) port = driver::FreePort();
+  return ports;
 }
 
 std::string RoutesText(const Routes& routes, size_t node, const std::string& name) {

@@ -67,8 +67,13 @@ inline std::vector<Experiment> ExperimentsFor(const Scenario& scenario, const Ta
     const Settings settings = {.key = key, .cipher = cipher};
     Scenario repeats = Scenario::OnCluster(scenario.nodes());
     repeats.Start(settings).Publish(equal).Publish(equal, "others");
+    const Scenario first_run = Scenario(repeats).Stop();
     repeats.Then({Step{has(Step::kKill) ? Step::kKill : Step::kStop}}).Publish(equal).Stop();
-    all.push_back({{"H-equal-ciphertexts"}, repeats});
+    // After a restart, nats-server may reuse the keystream of a Raft log (js-31). A comparison of
+    // bytes cannot tell that from a new fault, so H-js-keystream, which names the file, judges it.
+    const bool has_known_raft_logs =
+        scenario.nodes() != 1 && capabilities.contains("format:jetstream");
+    all.push_back({{"H-equal-ciphertexts"}, has_known_raft_logs ? first_run : repeats});
     if (capabilities.contains("jetstream")) {
       all.push_back({{"H-js-keystream", "H-js-unique-nonces"}, repeats});
     } else {
