@@ -27,7 +27,7 @@ import sys
 from typing import Iterator
 
 # A compiler takes up to three gigabytes for a group of this size (ci/jobs/machine.py).
-GROUP_BYTES = 900_000
+GROUP_BYTES = 1_100_000
 # With --small, for code that a sanitizer instruments.
 SMALL_GROUP_BYTES = 500_000
 # A byte of a test costs more: its assertions are macros and templates.
@@ -173,8 +173,7 @@ def header(name: str) -> File:
 @functools.cache
 def read_together(texts: tuple[tuple[str, str], ...], renames: bool) -> dict[str, File]:
     """The files that can join a group, each with the names that it must give up."""
-    files = {name: File(name, text) for name, text in texts
-             if not HAS_MAIN.search(text) and (renames or FUZZ_ENTRY not in text)}
+    files = {name: File(name, text) for name, text in texts if not HAS_MAIN.search(text)}
     for file in files.values():
         file.add_uses_of_headers()
     for owner, _, name in clashes(files) if renames else ():

@@ -150,7 +150,7 @@ class EditedFilesTest(unittest.TestCase):
     def test_small_groups_are_more(self):
         for base in (self.base, None):
             dealt = unity_groups.deal_unedited(self.base, base, unity_groups.SMALL_GROUP_BYTES)
-            self.assertEqual(set(dealt.values()), set(range(5)))
+            self.assertEqual(set(dealt.values()), set(range(6)))
 
     def test_many_edited_files_stay_in_groups(self):
         edited = {name: text + "\n" for name, text in self.base.items()}

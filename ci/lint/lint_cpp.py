@@ -76,7 +76,10 @@ def groups_of(sources: list[str]) -> list[list[str]]:
 
 def check(program: str, group: list[str], headers: list[str]) -> subprocess.CompletedProcess[str]:
     source = WORK / f"group_of_{group[0].replace('/', '_')}"
-    source.write_text("".join(f'#include "{name}"  // NOLINT\n' for name in group))
+    entry = unity_groups.FUZZ_ENTRY  # Every fuzz target defines this function.
+    source.write_text("".join(
+        f'#define {entry} {entry}{number}\n#include "{name}"  // NOLINT\n#undef {entry}\n'
+        for number, name in enumerate(group)))
     checked = json.dumps([{"name": name} for name in (*group, *headers)])
     return subprocess.run([program, "--quiet", "--checks=-clang-analyzer-*",
                            f"--line-filter={checked}", source, "--", *FLAGS],
