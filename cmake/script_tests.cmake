@@ -322,8 +322,9 @@ if(NODE)
     TIMEOUT ${ATREST_TEST_TIMEOUT_S} SKIP_RETURN_CODE 77 LABELS "extended;script"
     ENVIRONMENT NODE_PATH=${PROJECT_SOURCE_DIR}/build/npm/node_modules)
 endif()
-atrest_python_test(packaging SCRIPT packaging/packaging_test.py
-  ARGS ${CMAKE_COMMAND} ${CMAKE_BINARY_DIR} LABELS nats-server)
+set(packaging_test SCRIPT packaging/packaging_test.py ARGS ${CMAKE_COMMAND} ${CMAKE_BINARY_DIR})
+atrest_python_test(packaging ${packaging_test} Installed)
+atrest_python_test(packaging_nats_server ${packaging_test} WithNatsServer LABELS nats-server)
 atrest_python_test(properties SCRIPT harness/properties/properties_test.py
   ARGS ${CMAKE_COMMAND} ${CMAKE_BINARY_DIR} ${CMAKE_CXX_COMPILER} PropertiesTest)
 atrest_python_test(properties_jetstream SCRIPT harness/properties/properties_test.py

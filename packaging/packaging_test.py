@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """The installed tree does its work away from the checkout, and so does a project that uses it:
-packaging_test.py CMAKE BUILD_DIRECTORY, where all is built."""
+packaging_test.py CMAKE BUILD_DIRECTORY [CLASS...], where all is built."""
 import gzip
 import json
 import os
@@ -47,7 +47,7 @@ def run(*command, cwd, ok=0):
     return done.stdout
 
 
-class Installed(unittest.TestCase):
+class Installation(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
         cls.folder = pathlib.Path(tempfile.mkdtemp(prefix="atrest-install-"))
@@ -63,6 +63,8 @@ class Installed(unittest.TestCase):
         (folder / "CMakeLists.txt").write_text(PROJECT.format(atrest=atrest, arguments=arguments))
         return folder
 
+
+class Installed(Installation):
     def test_programs_find_what_came_with_them(self):
         text = run(self.atrest, "run", "--target", "inproc", "--quick", cwd=self.folder)
         self.assertRegex(text, r"\d+ scenarios: [1-9]\d* passed, 0 failed")
@@ -149,22 +151,6 @@ class Installed(unittest.TestCase):
         self.assertEqual(tests_of(folder), ["own", "conformance"])
         run(CTEST, "--test-dir", folder / "build", "--output-on-failure", cwd=folder)
         self.assertTrue((folder / "build/conformance/conformance.xml").exists())
-
-    @unittest.skipUnless(jetstream_client.SERVER, "there is no nats-server")
-    def test_the_kind_of_a_server_is_detected_without_ci(self):
-        silent = self.folder / "silent"
-        silent.write_text(f'#!/bin/sh\n[ $# = 1 ] || exec "{self.atrest}-server" "$@"\n')
-        silent.chmod(0o755)
-        for name, server in (("named", jetstream_client.SERVER), ("unnamed", silent)):
-            folder = self.project(name, "find_package(atrest REQUIRED)",
-                                  f"SERVER {server} QUICK SCENARIOS jetstream/disk/encrypted "
-                                  "crypto/round_trip/aes_restart")
-            run(CMAKE, "-S", folder, "-B", folder / "build", f"-DCMAKE_PREFIX_PATH={self.prefix}",
-                cwd=folder)
-            run(CTEST, "--test-dir", folder / "build", "--output-on-failure", cwd=folder)
-        self.assertIn("says that it is nats-server",
-                      run(self.atrest, "run", "--target", "nats-streaming-server", "--server",
-                          jetstream_client.SERVER, cwd=self.folder, ok=64))
 
     def test_the_package_has_the_version_of_the_program_and_satisfies_older_ones(self):
         version = run(self.atrest, "--version", cwd=self.folder).split()[-1]
@@ -275,7 +261,25 @@ def tests_of(folder):
     return re.findall(r"Test +#\d+: (\S+)", listed)
 
 
+class WithNatsServer(Installation):
+    @unittest.skipUnless(jetstream_client.SERVER, "there is no nats-server")
+    def test_the_kind_of_a_server_is_detected_without_ci(self):
+        silent = self.folder / "silent"
+        silent.write_text(f'#!/bin/sh\n[ $# = 1 ] || exec "{self.atrest}-server" "$@"\n')
+        silent.chmod(0o755)
+        for name, server in (("named", jetstream_client.SERVER), ("unnamed", silent)):
+            folder = self.project(name, "find_package(atrest REQUIRED)",
+                                  f"SERVER {server} QUICK SCENARIOS jetstream/disk/encrypted "
+                                  "crypto/round_trip/aes_restart")
+            run(CMAKE, "-S", folder, "-B", folder / "build", f"-DCMAKE_PREFIX_PATH={self.prefix}",
+                cwd=folder)
+            run(CTEST, "--test-dir", folder / "build", "--output-on-failure", cwd=folder)
+        self.assertIn("says that it is nats-server",
+                      run(self.atrest, "run", "--target", "nats-streaming-server", "--server",
+                          jetstream_client.SERVER, cwd=self.folder, ok=64))
+
+
 if __name__ == "__main__":
     os.environ.pop("CMAKE_PREFIX_PATH", None)
     os.environ.pop("ATREST_PREBUILT", None)
-    unittest.main(argv=sys.argv[:1])
+    unittest.main(argv=sys.argv[:1] + sys.argv[3:])

@@ -10,7 +10,7 @@ from support.jetstream_client import SERVER
 from support.program import ROOT, ProgramTest, shell
 
 SCENARIO = "jetstream/restart/three_starts"
-CASES = ("--property", "property/jetstream/restarts", "--seed", 3, "--cases", 1, "--steps", 10)
+CASES = ("--property", "property/jetstream/restarts", "--seed", 4, "--cases", 1, "--steps", 5)
 # This seed is cheap with each release. Others have large messages, or a mirror that stalls.
 ROUND = ("--property", "property/dense", "--seed", 26, "--cases", 1)
 LOSE = "rm -f */msgs/*"

@@ -92,7 +92,8 @@ class CompareTest(ForeignServerTest):
                           editing(self, "broker", edit), *options).stdout
 
     def test_a_release_is_equal_to_itself(self):
-        self.assertIn("2 of 2 cases equal", self.compare(0, "", "--cases", 2))
+        log = self.compare(0, "", "--cases", 2, "--seed", 2, "--steps", 8)
+        self.assertIn("2 of 2 cases equal", log)
 
     def test_an_ignored_key_is_found_and_shrunk(self):
         edit, kept = "/key: /d", self.folder / "kept"
