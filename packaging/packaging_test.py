@@ -47,7 +47,7 @@ def run(*command, cwd, ok=0):
     return done.stdout
 
 
-class Installation(unittest.TestCase):
+class InstallationFixture(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
         cls.folder = pathlib.Path(tempfile.mkdtemp(prefix="atrest-install-"))
@@ -64,7 +64,7 @@ class Installation(unittest.TestCase):
         return folder
 
 
-class Installed(Installation):
+class Installed(InstallationFixture):
     def test_programs_find_what_came_with_them(self):
         text = run(self.atrest, "run", "--target", "inproc", "--quick", cwd=self.folder)
         self.assertRegex(text, r"\d+ scenarios: [1-9]\d* passed, 0 failed")
@@ -261,7 +261,7 @@ def tests_of(folder):
     return re.findall(r"Test +#\d+: (\S+)", listed)
 
 
-class WithNatsServer(Installation):
+class WithNatsServer(InstallationFixture):
     @unittest.skipUnless(jetstream_client.SERVER, "there is no nats-server")
     def test_the_kind_of_a_server_is_detected_without_ci(self):
         silent = self.folder / "silent"
