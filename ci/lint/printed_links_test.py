@@ -36,6 +36,8 @@ PRINTED = {
     "0.9": "docs/reference/comparison.md docs/reference/harm.md docs/reference/properties.md "
            + " ".join(f"docs/server-defects.md#js-{number}" for number in range(135, 149)) + " "
            + " ".join(f"docs/server-defects.md#stan-{number}" for number in range(18, 22)),
+    "0.10": "docs/properties.md docs/reference/short-histories.md docs/reference/ways-to-run.md "
+            + " ".join(f"docs/server-defects.md#js-{number}" for number in (149, 160, 161)),
 }
 # Release 0.1 also prints these, which no later release has had.
 PRINTED_AND_MOVED = """LANGUAGE.md RAFT.md bug-catalogue.md documentation.md
