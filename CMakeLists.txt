@@ -1,6 +1,6 @@
 cmake_minimum_required(VERSION 3.25)
 # The only source of the version. It names the release that this tree will become.
-project(atrest VERSION 0.10.0 LANGUAGES NONE)
+project(atrest VERSION 0.11.0 LANGUAGES NONE)
 
 # A project that includes this one gets atrest_add_conformance_test, atrest_find_properties and
 # atrest::embedded, but none of our options or tests. The binaries are prebuilt or built separately.

@@ -152,6 +152,17 @@ def first_loss(path: str, pairs: Iterable[tuple[Any, Any, Any]]) -> str | None:
     return next((one for one in losses if one), None)
 
 
+def pieces_of(atrest: str, release: pathlib.Path, words: str, nats_server: str) -> list[str]:
+    """What `atrest run WORDS` would perform with the suite of a release. The last of very many
+    shards plans all of that, and performs nothing."""
+    with tempfile.TemporaryDirectory(prefix="atrest.") as folder:
+        results = pathlib.Path(folder, "results.json")
+        subprocess.run([atrest, "run", *words.replace("{nats-server}", nats_server).split(),
+                        "--suite-version", release.name, "--shard", "99999/100000", "--results",
+                        results], cwd=ROOT, check=False, capture_output=True, timeout=TIMEOUT_S)
+        return sorted(piece["id"] for piece in json.loads(results.read_text("utf-8"))["pieces"])
+
+
 class Subject(NamedTuple):
     """A store or Raft directory that `atrest inspect` reads: one of fixtures/inspect. There is
     every STAN store and Raft directory with its keys and without, those of fixtures/damage, and

@@ -17,6 +17,7 @@ import tempfile
 import unittest
 
 import calls
+import nats_server
 import promises
 
 PROGRAMS = calls.Programs(*map(os.path.abspath, sys.argv[1:4]))
@@ -134,6 +135,15 @@ class PromisesTest(unittest.TestCase):
 class NatsServerTest(unittest.TestCase):
     def test_calls_end_as_they_did_and_their_documents_lose_nothing(self):
         check_calls(self, "calls.txt", starts_nats_server)
+
+    @unittest.skipUnless(nats_server.installed(), "there is no nats-server")
+    def test_a_pinned_suite_has_the_gate_and_the_trials_that_it_had_and_no_others(self):
+        paths = list(promises.PROMISES.glob("*/pieces.json.xz"))
+        self.assertTrue(paths)
+        for path in paths:
+            for words, pieces in promises.load_packed(path).items():
+                self.assertEqual(promises.pieces_of(PROGRAMS.atrest, path.parent, words,
+                                                    nats_server.installed()), pieces, words)
 
 
 class SuitesTest(unittest.TestCase):

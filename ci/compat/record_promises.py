@@ -156,6 +156,26 @@ class Recorder:
         """atrest run --keep of atrest-server: a failure with its report and its script"""
         self.kept("kept_failures", "crypto/tampering/detect_off", "--target", "reference")
 
+    def make_results(self) -> None:
+        """atrest run --results: both shards of a run with a known failure and a trial (0.json and
+        1.json), and a whole run in which a trial fails (failed.json)"""
+        out = self.folder / "results"
+        out.mkdir()
+        for index in (0, 1):
+            self.atrest("run", "--ci", *PASSES.split(), "crypto/tampering/detect_swap",
+                        "short/aes_to_chacha/after_stop", "--depth", 1, "--target", "inproc",
+                        "--shard", f"{index}/2", "--results", out / f"{index}.json")
+        self.atrest("run", "short/encrypted/after_stop", "--depth", 1, "--target", "canary:plain",
+                    "--results", out / "failed.json", ok=(1,))
+        self.pack("results", out)
+
+    def make_pieces(self) -> None:
+        """the ids of what the gate and the short histories consist of (promises.pieces_of)"""
+        promises.save_packed(self.here / "pieces.json.xz", {
+            words: promises.pieces_of(self.programs.atrest, self.here, words, debian_server())
+            for words in ("--gate --target reference", "--gate --server {nats-server}",
+                          "short --target reference", "short --server {nats-server}")})
+
     def make_secured(self) -> None:
         """target files for servers with a login or TLS, and a store in operator mode
         (secured_files.py)"""
