@@ -474,11 +474,11 @@ ExitCode RunScenarios(RunArguments arguments) {
                    options.is_ci ? RunLists::Of::kBoth : RunLists::Of::kScenarios);
     options.settle = [&](verdict::Verdict& verdict) { lists.Settle(verdict); };
     options.known_failures = lists.name();
+    if (arguments.profile) options.profile = profile.get();
     ExamineTrials(DepthOf(arguments), suite, files, options);
     options.keeps_surveys = arguments.update;
     DescribeRun(arguments, rules, lists, saving);
     saving.TakePart(suite, info, scenarios, options);
-    if (arguments.profile) options.profile = profile.get();
     auto summary =
         ValueOr(runner::Run(suite, scenarios, options, events, files, clock), ExitCode::kUsage);
     runner::ReportRecognition(recognition, summary);
@@ -492,7 +492,10 @@ ExitCode RunScenarios(RunArguments arguments) {
   if (arguments.targets.size() > 1) PrintSideBySide(runs, arguments.reports, rules);
   const ExitCode code = ExitCodeOrSignal(runs);
 
-  if (arguments.profile && profile.get() != nullptr) std::cerr << profile.get()->Text();
+  if (arguments.profile && profile.get() != nullptr) {
+    std::cerr << profile.get()->Text();
+    for (const auto& each : runs) std::cerr << runner::ProfileOfTrials(each.verdicts);
+  }
   return code;
 }
 

@@ -10,6 +10,7 @@
 #include "harness/conformance/fuzz/compare/short/enumerate.h"
 #include "harness/conformance/runner/summary.h"
 #include "harness/conformance/suite/choose.h"
+#include "reference/env/posix_env.h"
 
 namespace atrest::cli {
 namespace {
@@ -34,7 +35,7 @@ class TrialExaminer {
       compare::EnumerationOptions options = options_;
       if (!is_first) options.keep.clear();
       if (!trials.empty()) {
-        for (verdict::Verdict& verdict : compare::Enumerate(trials, bench_, options))
+        for (verdict::Verdict& verdict : compare::Enumerate(trials, bench_, clock_, options))
           ready_[verdict.scenario] = std::move(verdict);
       }
     }
@@ -51,6 +52,7 @@ class TrialExaminer {
 
   const shrink::Bench bench_;
   const compare::EnumerationOptions options_;
+  env::SystemClock clock_;
   std::set<std::string> expected_;
   std::map<std::string, verdict::Verdict> ready_;
 };
@@ -83,7 +85,8 @@ void ExamineTrials(size_t depth, const suite::Suite& suite, env::FileSystem& fil
   };
   const auto examiner = std::make_shared<TrialExaminer>(
       shrink::Bench{suite, files, options.make_driver, {}, options.seed},
-      compare::EnumerationOptions{depth, settle, options.keep, runner::TargetArguments(options)});
+      compare::EnumerationOptions{depth, settle, options.keep, runner::TargetArguments(options),
+                                  options.profile});
   options.expect_group = [examiner](const auto& group) { examiner->Expect(group); };
   options.is_examined = [other = options.is_examined](const scenario::Scenario& one) {
     return suite::IsEnumeration(one.id) || (other && other(one));

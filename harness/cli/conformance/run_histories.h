@@ -16,7 +16,7 @@ std::vector<scenario::Scenario> TrialScenarios(const std::vector<std::string>& p
                                                const runner::RunOptions& options);
 
 // Makes `options` examine the trials too. `suite` and `files` must outlive the run.
-// REQUIRES: `options` has its `settle`, if it is to have one.
+// REQUIRES: `options` has its `settle` and its `profile`, if it is to have them.
 void ExamineTrials(size_t depth, const suite::Suite& suite, env::FileSystem& files,
                    runner::RunOptions& options);
 

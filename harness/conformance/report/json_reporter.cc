@@ -98,7 +98,8 @@ Json ToJson(const verdict::Enumeration& enumeration) {
   return {{"depth", enumeration.depth},
           {"histories", enumeration.histories},
           {"tried", enumeration.tried},
-          {"differences", groups}};
+          {"differences", groups},
+          {"seconds", enumeration.seconds}};
 }
 
 Json ToJson(const Scorecard& card, const ScorecardRules& rules) {

@@ -4,12 +4,19 @@
 #include <utility>
 
 #include "harness/base/table.h"
+#include "harness/conformance/runner/summary.h"
 #include "harness/scenario/kinds.h"
+#include "harness/scenario/verdict/enumeration.h"
 
 namespace atrest::runner {
 namespace {
 
-Profile::Phase PhaseOf(const scenario::Action& action) {
+constexpr std::array<const char*, Profile::kPhases> kPhaseMembers = {
+    "setup", "starts", "stops", "clients", "waits", "files", "judging"};
+
+}  // namespace
+
+Profile::Phase Profile::PhaseOf(const scenario::Action& action) {
   using scenario::Is;
   if (Is<scenario::Start>(action)) return Profile::kStarts;
   if (Is<scenario::Stop, scenario::Kill>(action)) return Profile::kEnds;
@@ -18,7 +25,15 @@ Profile::Phase PhaseOf(const scenario::Action& action) {
   return Profile::kClients;
 }
 
-}  // namespace
+void Profile::Add(const Profile& other, size_t shares) {
+  for (size_t i = 0; i < kPhases; ++i) ns[i] += other.ns[i] / static_cast<int64_t>(shares);
+}
+
+std::map<std::string, double> Profile::Seconds() const {
+  std::map<std::string, double> seconds;
+  for (size_t i = 0; i < kPhases; ++i) seconds[kPhaseMembers[i]] = SecondsOf(ns[i]);
+  return seconds;
+}
 
 std::string Profile::Text() const {
   constexpr std::array<const char*, kPhases> kNames = {
@@ -35,6 +50,21 @@ std::string Profile::Text() const {
   return table.Print(0);
 }
 
+std::string ProfileOfTrials(const std::vector<verdict::Verdict>& verdicts) {
+  std::vector<inspect::Column> columns = {{"trial (ms)"}};
+  for (const char* phase : kPhaseMembers) columns.push_back({phase, inspect::Align::kRight});
+  inspect::Table table(std::move(columns));
+  for (const verdict::Verdict& verdict : verdicts) {
+    if (!verdict.enumeration) continue;
+    std::map<std::string, double> seconds = verdict.enumeration->seconds;
+    std::vector<std::string> row = {verdict.scenario.substr(verdict.scenario.find('/') + 1)};
+    for (const char* phase : kPhaseMembers)
+      row.push_back(std::to_string(static_cast<int64_t>(seconds[phase] * 1'000)));
+    table.Add(std::move(row));
+  }
+  return table.empty() ? "" : "\n" + table.Print(0);
+}
+
 Status Stopwatch::Before(size_t index, driver::Driver&) {
   Book(index == 0 ? Profile::kSetUp : Profile::kJudging);
   return {};
@@ -42,7 +72,7 @@ Status Stopwatch::Before(size_t index, driver::Driver&) {
 
 Status Stopwatch::After(size_t, const scenario::Step& step,
                         const std::vector<verdict::Observation>&, driver::Driver&) {
-  Book(PhaseOf(step.action));
+  Book(Profile::PhaseOf(step.action));
   return {};
 }
 

@@ -5,6 +5,7 @@
 #include <array>
 #include <atomic>
 #include <cstdint>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -14,11 +15,19 @@ namespace atrest::runner {
 
 struct Profile {
   enum Phase : size_t { kSetUp, kStarts, kEnds, kClients, kWaits, kFiles, kJudging, kPhases };
+  static Phase PhaseOf(const scenario::Action& action);
   std::array<std::atomic<int64_t>, kPhases> ns{};
 
+  // Adds one of `shares` equal parts of `other`.
+  void Add(const Profile& other, size_t shares = 1);
+  // By the names that the phases have in JSON.
+  std::map<std::string, double> Seconds() const;
   // A line for each phase.
   std::string Text() const;
 };
+
+// A line for each trial of short histories, with its phases. It is empty if there is no trial.
+std::string ProfileOfTrials(const std::vector<verdict::Verdict>& verdicts);
 
 // Books the time of its own life, that of one scenario, to PROFILE. It borrows both.
 class Stopwatch : public StepObserver {
@@ -32,6 +41,8 @@ class Stopwatch : public StepObserver {
                driver::Driver&) override;
   // The time since the last booking was of PHASE.
   void Book(Profile::Phase phase);
+  // The time since the last booking was booked elsewhere.
+  void Skip() { last_ns_ = clock_.NowNs(); }
 
  private:
   Profile& profile_;

@@ -13,6 +13,7 @@
 #include "harness/conformance/runner/own_format/scrambled_scenario.h"
 #include "harness/conformance/runner/record_evidence.h"
 #include "harness/conformance/runner/summary.h"
+#include "harness/conformance/suite/choose.h"
 #include "harness/conformance/suite/variants.h"
 #include "harness/drivers/process/interruption.h"
 #include "harness/scenario/needs.h"
@@ -317,15 +318,24 @@ Verdict RunScenario(const Scenario& scenario, const RunContext& context) {
     return reason == Retry::kAlone ? RepeatUnsaved(scenario, context, patience)
                                    : MakeAttempt(scenario, context, patience);
   };
+  // Trials are performed together, so each says how much of that time was its own.
+  double own_seconds = 0;
+  const auto make_timed = [&](Retry reason) {
+    Attempt attempt = make(reason);
+    own_seconds += attempt.verdict.seconds;
+    return attempt;
+  };
   const auto rules = [&](const Verdict& latest) {
     has_failed = has_failed || !policy::NewFailuresOf(latest).empty();
     return RulesFor(scenario, context);
   };
-  Verdict verdict = std::move(
-      AttemptUntilSettled({make, rules, context.options.baseline != nullptr}).value().front());
+  const bool has_baseline = context.options.baseline != nullptr;
+  Verdict verdict =
+      std::move(AttemptUntilSettled({make_timed, rules, has_baseline}).value().front());
   if (verdict.kind == verdict::Kind::kTimeout && patience != context.patience)
     context.lessons.has_blamed = true;
-  verdict.seconds = SecondsOf(context.clock.NowNs() - began);
+  verdict.seconds =
+      suite::IsEnumeration(scenario.id) ? own_seconds : SecondsOf(context.clock.NowNs() - began);
   return verdict;
 }
 

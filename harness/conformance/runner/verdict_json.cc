@@ -30,7 +30,8 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Impact, stream, consumer, sequences, first_st
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Event, facts, streams, warnings)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(History, events)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(HistoryGroup, summary, history, count, is_harm, defect, file)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Enumeration, depth, histories, tried, groups)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Enumeration, depth, histories, tried, groups,
+                                                seconds)
 
 }  // namespace atrest::verdict
 

@@ -3,7 +3,7 @@
 // Errors: kNotFound if nobody listens on a subject; kTimeout; kInvalid if the address, a file or a
 // request cannot be used; kRefused as in access.h; kIo for everything else. The messages of
 // OpenLocal's connections are those of libnats, and lists of known failures match them.
-// Threads: one.
+// Threads: an open connection may be used by several at once, and each Answers by one.
 #pragma once
 
 #include <chrono>

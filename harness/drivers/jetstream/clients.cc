@@ -23,6 +23,16 @@ void JetstreamClients::Meet(const client::Endpoint& server, uint16_t mqtt_port) 
 
 void JetstreamClients::Forget() { connection_.reset(); }
 
+Status JetstreamClients::LendConnection(JetstreamClients& other) {
+  ATREST_TRY(Connection().status());
+  other.answer_max_ = answer_max_;
+  other.traits_ = traits_;
+  other.server_ = server_;
+  other.account_ = account_;
+  other.connection_ = connection_;
+  return {};
+}
+
 void JetstreamClients::SetAnswerMax(client::Duration answer_max) {
   if (std::exchange(answer_max_, answer_max) != answer_max) connection_.reset();
 }

@@ -48,6 +48,8 @@ class JetstreamClients {
   void Meet(const client::Endpoint& server, uint16_t mqtt_port = 0);
   // Closes the connection. The account, the backups and the fetched messages are kept.
   void Forget();
+  // Lets `other` use this connection until it forgets it. Each may then work on its own thread.
+  Status LendConnection(JetstreamClients& other);
   void SetAnswerMax(client::Duration answer_max);
   const std::string& account() const { return account_; }
   bool is_connected() const { return connection_ != nullptr; }
@@ -185,7 +187,7 @@ class JetstreamClients {
   client::Endpoint server_;
   uint16_t mqtt_port_ = 0;
   std::string account_ = scenario::kGlobalAccount;
-  std::unique_ptr<client::Connection> connection_;
+  std::shared_ptr<client::Connection> connection_;
   std::string first_answer_;
   uint64_t batches_ = 0;
   std::map<std::string, Backup> backups_;

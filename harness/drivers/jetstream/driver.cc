@@ -1,10 +1,12 @@
 #include "harness/drivers/jetstream/driver.h"
 
 #include <algorithm>
+#include <atomic>
 #include <chrono>
 #include <thread>
 #include <utility>
 
+#include "harness/base/threads.h"
 #include "harness/drivers/jetstream/configuration.h"
 #include "harness/drivers/jetstream/start.h"
 #include "harness/drivers/jetstream/version.h"
@@ -36,6 +38,12 @@ verdict::Outcome UnansweredOutcomeOf(const scenario::JetstreamStep& step) {
   if (kind == verdict::Outcome(verdict::Read{}).index()) return verdict::Read{};
   if (kind == verdict::Outcome(verdict::Published{}).index()) return verdict::Published{};
   return verdict::Answered{};
+}
+
+JetstreamClients::Answer AnswerTo(const scenario::Action& action, JetstreamClients& client) {
+  if (const auto* publish = std::get_if<scenario::Publish>(&action)) return client.Do(*publish);
+  if (const auto* read = std::get_if<scenario::Read>(&action)) return client.Do(*read);
+  return client.Do(std::get<scenario::JetstreamStep>(action));
 }
 
 }  // namespace
@@ -164,6 +172,34 @@ Result<verdict::Observation> JetstreamDriver::ActOnStream(const scenario::Jetstr
   auto seen = reload != nullptr ? ReloadServer(node_, *reload) : MonitorServer(node_);
   if (!seen.ok()) return seen;
   return Heard(std::move(seen).value());
+}
+
+// The clients share one connection, so that the server can send several answers at once.
+Result<std::vector<verdict::Observation>> JetstreamDriver::ActSideBySide(
+    std::span<const ClientAction> steps) {
+  constexpr size_t kStepsUnderWayMax = 16;
+  std::vector<JetstreamClients*> clients;
+  for (const ClientAction& step : steps) {
+    clients.push_back(&side_clients_.try_emplace(step.client, target_.answer_max).first->second);
+    if (const Status lent = clients_.LendConnection(*clients.back()); !lent.ok())
+      return std::vector{Seen({verdict::Answered{}, lent})};
+  }
+  std::vector<JetstreamClients::Answer> answers(steps.size());
+  std::atomic<size_t> troubled = steps.size();  // No later step begins.
+  ParallelFor(steps.size(), kStepsUnderWayMax, [&](size_t index) {
+    if (index > troubled) return;
+    answers[index] = AnswerTo(*steps[index].action, *clients[index]);
+    if (!answers[index].trouble.ok()) troubled = index;
+  });
+  for (JetstreamClients* client : clients) client->Forget();
+  std::vector<verdict::Observation> all;
+  for (size_t index = 0; index < steps.size(); ++index) {
+    const bool is_last = !answers[index].trouble.ok();
+    all.push_back(Seen(std::move(answers[index])));
+    all.back().answer = clients[index]->TakeAnswer();
+    if (is_last || !node_.runs()) break;
+  }
+  return all;
 }
 
 Result<verdict::Observation> JetstreamDriver::Interrupt(const scenario::Interrupt& interrupt) {

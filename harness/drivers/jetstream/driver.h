@@ -34,6 +34,9 @@ class JetstreamDriver : public LoneServer {
   Result<verdict::Observation> Kill() override;
   Result<verdict::Observation> Wait(const scenario::Wait& wait) override;
   Result<verdict::Observation> ActOnStream(const scenario::JetstreamStep& step) override;
+  bool CanActSideBySide() const override { return true; }
+  Result<std::vector<verdict::Observation>> ActSideBySide(
+      std::span<const ClientAction> steps) override;
   Result<verdict::Observation> Interrupt(const scenario::Interrupt& interrupt) override;
   bool InterruptCame() const override { return node_.InterruptCame(); }
   std::string TakeOutput() override;
@@ -54,6 +57,7 @@ class JetstreamDriver : public LoneServer {
 
   const std::string older_;
   JetstreamClients clients_;
+  std::map<size_t, JetstreamClients> side_clients_;  // Those of ActSideBySide, by their numbers.
   std::string output_;  // since it was taken
   std::string disturbance_;
   bool is_watching_ = false;

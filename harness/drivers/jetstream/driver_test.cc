@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include <chrono>
+#include <csignal>
 #include <string>
 #include <thread>
 #include <vector>
@@ -90,6 +91,45 @@ class JetstreamDriverTest : public testing::Test {
 
   std::unique_ptr<Driver> driver_;
 };
+
+// Forty clients, each with the stream of its number.
+template <typename MakeAction>
+std::vector<Observation> SideBySide(Driver& driver, const MakeAction& action_on) {
+  std::vector<scenario::Action> actions;
+  for (size_t i = 0; i < 40; ++i) actions.emplace_back(action_on("s" + std::to_string(i)));
+  std::vector<ClientAction> steps;
+  for (size_t i = 0; i < actions.size(); ++i) steps.push_back({i, &actions[i]});
+  return driver.ActSideBySide(steps).value();
+}
+
+TEST_F(JetstreamDriverTest, ClientsSideBySideGetTheirOwnAnswersAndKeepWhatTheyFetched) {
+  using Name = const std::string&;
+  Start(Sealed("old"));
+  const auto made = SideBySide(*driver_, [](Name s) { return scenario::MakeStream{s, {s}}; });
+  SideBySide(*driver_, [](Name s) { return scenario::Publish{s, {"of " + s}}; });
+  SideBySide(*driver_, [](Name s) { return scenario::MakeConsumer{s, "c"}; });
+  EXPECT_EQ(Answer(scenario::RemoveStream{"s7"}), "");
+  const auto fetched = SideBySide(*driver_, [](Name s) { return scenario::Fetch{s, "c", 1}; });
+  const auto acked = SideBySide(*driver_, [](Name s) { return scenario::AckFetched{s, "c", {1}}; });
+  ASSERT_EQ(acked.size(), 40U);
+  for (size_t i = 0; i < acked.size(); ++i) {
+    const std::string name = "s" + std::to_string(i);
+    const std::string message = std::string("1 ").append(name).append(" of ").append(name);
+    EXPECT_NE(made.at(i).answer.find('"' + name + '"'), std::string::npos);
+    EXPECT_EQ(Shown(fetched.at(i)), i == 7 ? "stream not found (10059)" : message);
+    EXPECT_EQ(std::get<verdict::Answered>(acked[i].outcome).error.empty(), i != 7);
+  }
+}
+
+TEST_F(JetstreamDriverTest, StepsSideBySideEndWhereTheServerIsGone) {
+  const auto read = [](const std::string& stream) { return scenario::Read{stream}; };
+  Start(Sealed("old"));
+  EXPECT_EQ(SideBySide(*driver_, read).size(), 40U);
+  ASSERT_EQ(::kill(driver_->process().value_or(INT32_MAX), SIGKILL), 0);
+  const std::vector<Observation> seen = SideBySide(*driver_, read);
+  ASSERT_FALSE(seen.empty());
+  EXPECT_TRUE(std::holds_alternative<verdict::Crashed>(seen.back().outcome));
+}
 
 TEST_F(JetstreamDriverTest, WhatIsPublishedIsReadAgainWithTheKeyAndOnlyWithIt) {
   Start(Sealed("old"));

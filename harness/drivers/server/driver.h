@@ -13,6 +13,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -61,6 +62,12 @@ inline constexpr char kNoCluster[] = "no cluster forms: the nodes start, but ele
 
 // What STEP comes to on such a target.
 verdict::Outcome OutcomeOfNobody(const scenario::ClientStep& step);
+
+// A step of one among many clients, which keeps what it has fetched until its next step.
+struct ClientAction {
+  size_t client;
+  const scenario::Action* action;
+};
 
 class Driver {
  public:
@@ -137,6 +144,15 @@ class Driver {
   // REQUIRES: the capability "jetstream".
   virtual Result<verdict::Observation> ActOnStream(const scenario::JetstreamStep&) {
     return Status(Code::kInvalid, "the target has no streams");
+  }
+
+  virtual bool CanActSideBySide() const { return false; }
+  // Performs publishes, reads and requests of JetStream at the same time. There is one observation
+  // for each, up to the first that has no answer or has found the server gone. A line of the log
+  // may be in any of them.
+  // REQUIRES: CanActSideBySide(), different clients and streams, and no interrupt or watched state.
+  virtual Result<std::vector<verdict::Observation>> ActSideBySide(std::span<const ClientAction>) {
+    return Status(Code::kInvalid, "the target takes one step at a time");
   }
 
   // The outcome is Overlapped. If the step kills the target, the Kill after it has nothing to do.

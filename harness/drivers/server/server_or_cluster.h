@@ -52,6 +52,11 @@ class ServerOrCluster : public Driver {
   bool InterruptCame() const override { return now_->InterruptCame(); }
   Seen Act(const scenario::ClientStep& step) override { return now_->Act(step); }
   Seen ActOnStream(const scenario::JetstreamStep& step) override { return now_->ActOnStream(step); }
+  bool CanActSideBySide() const override { return now_->CanActSideBySide(); }
+  Result<std::vector<verdict::Observation>> ActSideBySide(
+      std::span<const ClientAction> steps) override {
+    return now_->ActSideBySide(steps);
+  }
   Result<std::vector<std::string>> NodesOf(const std::string& role) override {
     return now_->NodesOf(role);
   }

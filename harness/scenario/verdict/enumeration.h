@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstddef>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -24,6 +25,8 @@ struct Enumeration {
   size_t histories = 0;  // Those that the target can perform.
   size_t tried = 0;      // Those that were compared with their twins.
   std::vector<HistoryGroup> groups = {};
+  // By phase (conformance/runner/profile.h). Work that trials share is divided among them.
+  std::map<std::string, double> seconds = {};
 };
 
 }  // namespace atrest::verdict

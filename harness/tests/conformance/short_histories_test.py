@@ -1,12 +1,19 @@
 #!/usr/bin/env python3
 """The rows try every short history: short_histories_test.py PATH-TO-ATREST."""
+import json
 import sys
 import unittest
 
-from support.jetstream_client import SERVER
+from support.jetstream_client import SERVER, server_series
 from support.program import ProgramTest
 
 SWITCH = "short/aes_to_chacha/after_stop"
+HAS_KEY = 'grep -q "^ *key:" "$conf"'
+HAS_WRONG_KEY = 'grep -q pG6kXe9uNa1Q "$conf"'
+
+
+def kinds_of_stream():
+    return 4 if server_series() < (2, 10) else 6
 
 
 def store(*traits):
@@ -80,19 +87,70 @@ class ReportTest(ProgramTest):
                                 "--suite-version", "0.9")
         self.assertNotIn("bound", row_of(report, "wrong-key"))
 
+    def test_a_pinned_suite_keeps_its_kinds_of_channel(self):
+        _, report = self.report("run", SWITCH, "--target", "inproc", "--depth", 0,
+                                "--suite-version", "0.10")
+        self.assertEqual(row_of(report, "cipher-switch")["bound"]["histories"], 2)
+
+    def test_each_trial_of_a_group_shows_where_its_own_time_went(self):
+        path = self.folder / "run.json"
+        profile = self.ended(0, "run", "short/*/after_stop", "--target", "reference", "--depth", 1,
+                             "--profile", "--json-file", path).stderr
+        trials = json.loads(path.read_text())["scenarios"]
+        self.assertEqual(len(trials), 6)
+        for trial in trials:
+            seconds = trial["enumeration"]["seconds"]
+            self.assertEqual({phase for phase in seconds if seconds[phase] > 0}, {
+                "setup", "starts", "stops", "clients", "waits", "files", "judging"}, trial["id"])
+            self.assertAlmostEqual(sum(seconds.values()), trial["seconds"], places=2)
+            self.assertRegex(profile, rf"(?m)^{trial['id'].removeprefix('short/')}( +\d+){{7}}$")
+        self.assertRegex(profile, r"(?m)^steps of clients +[1-9]")
+
 
 @unittest.skipUnless(SERVER, "there is no nats-server")
 class JetstreamTest(ProgramTest):
-    def build(self, fault):
-        """A build that runs `fault` in the folder of its streams before a start with ChaCha."""
+    def build(self, script, when='grep -qi chacha "$conf"'):
+        """A build that runs `script` in the folder of its streams before certain starts."""
         return self.write("build", f"""#!/bin/bash
 for a; do [ "$before" = -c ] && conf=$a; before=$a; done
-if [ -n "$conf" ] && grep -qi chacha "$conf"; then
-  cd "$(dirname "$conf")/store/jetstream/\\$G/streams" || exit 1
-  {fault}
+streams=$(dirname "$conf")/store/jetstream/\\$G/streams
+if [ -n "$conf" ] && {when}; then
+  [ ! -d "$streams" ] || cd "$streams"
+  [ ! -d "$streams" ] || {{ {script}; }}
 fi
 exec "{SERVER}" "$@"
 """, is_program=True)
+
+    def test_compact_rewrites_its_block_and_trim_leaves_the_purged_records(self):
+        seen = self.folder / "seen"
+        build = self.build(f"mkdir {seen} 2>/dev/null && cp -r . {seen}", when=HAS_KEY)
+        self.ended(0, "run", "short/first_key/after_stop", "--depth", 1, "--server", build)
+        # These are "plain: compact" and "plain: trim".
+        compacted, trimmed = ((seen / name / "msgs/1.blk").read_bytes()
+                              for name in (f"S{7 * kinds_of_stream() + 1}", "T1"))
+        self.assertEqual((compacted.count(b"#000001"), compacted.count(b"#000004")), (0, 1))
+        self.assertEqual((trimmed.count(b"#000001"), trimmed.count(b"#000004")),
+                         (int(server_series() >= (2, 10)), 1))
+
+    def test_no_store_is_made_or_visited_twice(self):
+        starts = self.folder / "starts"
+        build = self.build(f"[ ! -d S1 ] || echo >> {starts}", when="true")
+        _, report = self.report("run", "short/*/after_stop", "--depth", 0, "--server", build,
+                                "--suite-version", "0.10")
+        self.assertEqual(row_of(report, "wrong-key")["bound"]["tried"], kinds_of_stream())
+        # Three twins and three conversions take two starts each. So does a rotation, which 2.9
+        # refuses at its first. A wrong and a missing key change nothing, so each takes one.
+        rotation = 1 if server_series() < (2, 10) else 2
+        self.assertEqual(len(starts.read_text()), 2 * (3 + 3) + rotation + 2)
+
+    def test_a_wrong_key_that_changes_anything_is_followed_up(self):
+        for damage in ("rm -rf */obs/*",
+                       "printf %64s | dd of=S1/meta.inf conv=notrunc status=none"):
+            code, report = self.report("run", "short/wrong_key/after_stop", "--depth", 1,
+                                       "--server", self.build(damage, when=HAS_WRONG_KEY))
+            self.assertEqual(code, 1, damage)
+            self.assertEqual({found[0] for found in harm_in(report) if not found[2]},
+                             {"plain: consumer" if "obs" in damage else "plain: no step"})
 
     def new_harm(self, fault):
         code, report = self.report("run", SWITCH, "--depth", 1, "--server", self.build(fault))

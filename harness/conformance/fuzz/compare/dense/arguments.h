@@ -19,6 +19,8 @@ namespace atrest::compare {
 
 // Position 1 is the first message or file that exists, and this is the last.
 inline constexpr uint64_t kPositions = 1000;
+// Where a step takes one sequence, kPositions is the one after the last message.
+inline constexpr uint64_t kPositionOfLast = kPositions - 1;
 // `folder` is that of a stream.
 std::string FilePosition(const std::string& folder, uint64_t position);
 

@@ -7,7 +7,8 @@
 namespace atrest::compare {
 namespace {
 
-// A server compacts only a block of more than 2 MiB, and a block has a quarter of the limit.
+// A server compacts only a block of more than 2 MiB. It chooses among three sizes of blocks by the
+// stream's limit, and this limit gets the middle one.
 constexpr uint64_t kLimitForLargeBlocks = 10'000'000;
 constexpr uint64_t kThirdOfLargeBlock = 710'000;
 constexpr uint64_t kSmallPayload = 40;
@@ -51,7 +52,10 @@ const std::vector<StreamScript::StepKind>& StreamScript::StepKinds() {
       {&S::Seal, 1},
       {&S::Overlap, 1},
       {&S::UseMqtt, 1},
-      {&S::Compact, 1, {{"compact", kWrites, &S::Compact, kLimitForLargeBlocks}}},
+      {&S::Compact,
+       1,
+       {{"compact", kWrites, &S::Compact, kLimitForLargeBlocks},
+        {"trim", kWrites, &S::Trim, kLimitForLargeBlocks, 'T'}}},
       // The timers of a round run out together, so they are no move of a single stream.
       {nullptr, 0, {{"expire", kNeeds, &S::Expire}, {"lapse", kEndsRun, &S::Lapse}}}};
   return kKinds;
@@ -109,10 +113,21 @@ void StreamScript::LimitCount() {
   Update();
 }
 
+void StreamScript::PublishThreeAndOne(uint64_t size) {
+  for (const char* subject : {".a.2", ".a.3", ".a.4"}) PublishTo(subject, 1, size);
+  PublishOne();
+}
+
+// From 2.10 on, only a purge up to a sequence rewrites the block.
 void StreamScript::Compact() {
   if (bytes_limit_ == kLimitForTinyBlocks) return;
-  for (const char* subject : {".a.2", ".a.3", ".a.4"}) PublishTo(subject, 1, kThirdOfLargeBlock);
-  PublishOne();
+  PublishThreeAndOne(kThirdOfLargeBlock);
+  Add(scenario::Purge{.stream = config_.stream, .before = kPositionOfLast});
+}
+
+// From 2.10 on, the purged records stay in their block, from which they may return.
+void StreamScript::Trim() {
+  PublishThreeAndOne(kSmallPayload);
   KeepOne();
 }
 

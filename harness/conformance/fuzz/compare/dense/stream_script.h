@@ -46,6 +46,7 @@ class StreamScript {
     StepRole role;
     Move write;
     uint64_t max_bytes = kLimitForTinyBlocks;  // Its stream needs this from the beginning.
+    char series = 'S';                         // See ShortStep.
   };
   struct StepKind {
     Move draw;
@@ -149,7 +150,9 @@ class StreamScript {
   void AddConsumer();
   void FetchOne();
   void LimitCount();
+  void PublishThreeAndOne(uint64_t size);
   void Compact();
+  void Trim();
   void Expire();
   void Lapse();
 

@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/conformance/fuzz/compare/short/store_runs.h"
+#include "harness/conformance/fuzz/compare/short/course_recorder.h"
 #include "harness/scenario/verdict/verdict.h"
 
 namespace atrest::compare {

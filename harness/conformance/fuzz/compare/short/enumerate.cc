@@ -1,11 +1,13 @@
 #include "harness/conformance/fuzz/compare/short/enumerate.h"
 
 #include <algorithm>
+#include <deque>
 #include <map>
 #include <set>
 #include <utility>
 
 #include "harness/conformance/fuzz/compare/result_facts.h"
+#include "harness/conformance/fuzz/compare/short/store_runs.h"
 #include "harness/conformance/fuzz/compare/short/tally.h"
 #include "harness/conformance/policy/attempts.h"
 #include "harness/conformance/runner/scenario_attempts.h"
@@ -50,10 +52,11 @@ bool HasReadBack(const CourseRecord& record, size_t depth) {
 // Takes the stores of one trial, one after another.
 class TrialRun {
  public:
-  TrialRun(const Trial& trial, const shrink::Bench& bench, const Vocabulary& words,
-           const EnumerationOptions& options)
-      : trial_(trial), bench_(bench), words_(words), options_(options) {}
+  TrialRun(const Trial& trial, const shrink::Bench& bench, env::Clock& clock,
+           const Vocabulary& words, const EnumerationOptions& options)
+      : trial_(trial), bench_(bench), clock_(clock), words_(words), options_(options) {}
 
+  // The caller charges the work of `runs`, which other trials may share.
   void Take(const Histories& histories, StoreRuns& runs) {
     tally_.histories += histories.size();
     if (tally_.ending) return;
@@ -61,11 +64,15 @@ class TrialRun {
     while (status.ok() && !waiting_.empty() && !tally_.ending) {
       const Histories next = std::move(waiting_.back());
       waiting_.pop_back();
-      StoreRuns own(bench_, words_, next, patience_);
+      StoreRuns own = OwnStore(next);
       if (!next.empty()) status = Try(next, own);
+      Charge(own);
     }
     if (!status.ok()) tally_.End(verdict::Kind::kHarnessError, status.message());
   }
+
+  void Charge(const StoreRuns& runs) { runs.Charge(trial_, time_); }
+  const runner::Profile& time() const { return time_; }
 
   // Chance can make a correct server differ, so new harm is tried again with its history alone.
   const TrialTally& Confirmed() {
@@ -88,13 +95,20 @@ class TrialRun {
   }
 
  private:
-  bool RecursAlone(DeviationGroup& group) const {
+  // It takes one step at a time, so that a crash shows which history has caused it.
+  StoreRuns OwnStore(const Histories& histories) const {
+    return StoreRuns({bench_, clock_, words_, histories, patience_});
+  }
+
+  bool RecursAlone(DeviationGroup& group) {
     constexpr int kAttempts = 2;
     const Histories alone = {group.shortest};
     for (int attempt = 0; attempt < kAttempts; ++attempt) {
-      TrialRun again(trial_, bench_, words_, options_);
-      StoreRuns runs(bench_, words_, alone, patience_);
+      TrialRun again(trial_, bench_, clock_, words_, options_);
+      StoreRuns runs = OwnStore(alone);
       again.Take(alone, runs);
+      Charge(runs);
+      time_.Add(again.time_);
       for (DeviationGroup& other : again.tally_.groups) {
         if (other.deviation.kind != group.deviation.kind) continue;
         group.deviation = std::move(other.deviation);
@@ -106,7 +120,7 @@ class TrialRun {
   }
 
   Status Try(const Histories& histories, StoreRuns& runs) {
-    ATREST_ASSIGN(const CourseRecord* const twin, runs.Through(trial_.twin, trial_));
+    ATREST_ASSIGN(const CourseRecord* const twin, runs.Twin(trial_));
     if (twin->is_broken) {
       if (!DealsWithEnd(histories, *twin) && tally_.why_untried.empty()) {
         tally_.why_untried = "\"" + Describe(histories.front(), words_) +
@@ -115,8 +129,9 @@ class TrialRun {
       }
       return {};
     }
-    ATREST_ASSIGN(const CourseRecord* const changed, runs.Through(trial_.changed, trial_));
+    ATREST_ASSIGN(const CourseRecord* const changed, runs.Changed(trial_));
     if (changed->is_broken && (IsRefused(*changed) || DealsWithEnd(histories, *changed))) return {};
+    runner::Stopwatch stopwatch(time_, clock_);
     tally_.has_read_back = tally_.has_read_back || HasReadBack(*twin, options_.depth) ||
                            HasReadBack(*changed, options_.depth);
     ATREST_ASSIGN(const auto server, bench_.make_driver({}));
@@ -126,6 +141,7 @@ class TrialRun {
         tally_.Add(histories[index], *assessment, twin->is_disturbed || changed->is_disturbed);
       ++tally_.tried;
     }
+    stopwatch.Book(runner::Profile::kJudging);
     return {};
   }
 
@@ -170,7 +186,7 @@ class TrialRun {
       if (tally_.why_untried.empty())
         tally_.why_untried = "their store fails at " + TextOfEnd(last);
     } else {
-      Split(histories, last.owner.history);
+      Split(histories, record.suspect);
     }
     return true;
   }
@@ -208,19 +224,22 @@ class TrialRun {
 
   const Trial& trial_;
   const shrink::Bench& bench_;
+  env::Clock& clock_;
   const Vocabulary& words_;
   const EnumerationOptions& options_;
   TrialTally tally_;
+  runner::Profile time_;
   std::vector<Histories> waiting_;  // The last is next.
   size_t searching_stores_ = 0;
   int patience_ = 1;
 };
 
 void TryAllStores(const Vocabulary& words, size_t depth, const shrink::Bench& bench,
-                  std::vector<TrialRun>& trials) {
+                  env::Clock& clock, std::deque<TrialRun>& trials) {
   const auto try_store = [&](const Histories& histories) {
-    StoreRuns runs(bench, words, histories);
+    StoreRuns runs({bench, clock, words, histories, /*patience=*/1, /*is_side_by_side=*/true});
     for (TrialRun& trial : trials) trial.Take(histories, runs);
+    for (TrialRun& trial : trials) trial.Charge(runs);
   };
   std::map<std::string, Histories> stores;
   ForEachHistory(words, depth, [&](ShortHistory history) {
@@ -237,7 +256,7 @@ void TryAllStores(const Vocabulary& words, size_t depth, const shrink::Bench& be
 }  // namespace
 
 std::vector<verdict::Verdict> Enumerate(const std::vector<Trial>& trials,
-                                        const shrink::Bench& bench,
+                                        const shrink::Bench& bench, env::Clock& clock,
                                         const EnumerationOptions& options) {
   const std::optional<scenario::Cluster>& cluster = trials.front().head.cluster;
   const size_t depth = cluster ? std::min<size_t>(options.depth, 1) : options.depth;
@@ -247,17 +266,19 @@ std::vector<verdict::Verdict> Enumerate(const std::vector<Trial>& trials,
   const Vocabulary words = scenario::IsOfJetstream(trials.front().head)
                                ? StreamVocabulary(target, cluster ? cluster->nodes : 1)
                                : ChannelVocabulary(target, cluster.has_value());
-  std::vector<TrialRun> runs;
-  runs.reserve(trials.size());
-  for (const Trial& trial : trials) runs.emplace_back(trial, bench, words, options);
-  TryAllStores(words, depth, bench, runs);
+  std::deque<TrialRun> runs;
+  for (const Trial& trial : trials) runs.emplace_back(trial, bench, clock, words, options);
+  TryAllStores(words, depth, bench, clock, runs);
   std::vector<verdict::Verdict> verdicts;
   for (size_t i = 0; i < trials.size(); ++i) {
     std::string command = "atrest run " + trials[i].head.id;
     if (options.depth != kDefaultDepth) command += " --depth " + std::to_string(options.depth);
-    verdicts.push_back(VerdictOfTally(trials[i], runs[i].Confirmed(), words,
-                                      {depth, options.keep, command, options.target_arguments},
-                                      bench.fixtures));
+    const TrialTally& tally = runs[i].Confirmed();
+    verdicts.push_back(VerdictOfTally(
+        trials[i], tally, words,
+        {depth, options.keep, command, options.target_arguments, runs[i].time().Seconds()},
+        bench.fixtures));
+    if (options.profile != nullptr) options.profile->Add(runs[i].time());
     verdicts.back().self = target.is_reference;
   }
   return verdicts;

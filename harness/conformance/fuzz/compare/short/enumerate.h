@@ -21,13 +21,14 @@ inline constexpr size_t kDepthMax = 6;
 struct EnumerationOptions {
   size_t depth = kDefaultDepth;  // A cluster takes at most one step.
   SettleVerdict settle = {};
-  std::string keep = {};              // The directory of the saved run; empty for none.
-  std::string target_arguments = {};  // For the commands that repeat a failure.
+  std::string keep = {};               // The directory of the saved run; empty for none.
+  std::string target_arguments = {};   // For the commands that repeat a failure.
+  runner::Profile* profile = nullptr;  // If it is set, the time of the trials is added to it.
 };
 
 // Returns a verdict for each trial. REQUIRES: the trials can share their stores.
 std::vector<verdict::Verdict> Enumerate(const std::vector<Trial>& trials,
-                                        const shrink::Bench& bench,
+                                        const shrink::Bench& bench, env::Clock& clock,
                                         const EnumerationOptions& options);
 
 }  // namespace atrest::compare

@@ -1,6 +1,7 @@
 #include "harness/conformance/fuzz/compare/short/histories.h"
 
 #include <algorithm>
+#include <map>
 
 #include "harness/base/text.h"
 
@@ -33,11 +34,13 @@ bool Extend(const Vocabulary& words, size_t length, std::vector<size_t>& steps,
 
 void ForEachHistory(const Vocabulary& words, size_t depth,
                     const std::function<bool(ShortHistory)>& visit) {
-  size_t count = 0;
+  std::map<char, size_t> counts;
   std::vector<size_t> steps;
   const auto on_each_kind = [&] {
+    char series = ShortStep().series;
+    for (const size_t step : steps) series = std::max(series, words.steps[step].series);
     for (size_t kind = 0; kind < words.kinds.size(); ++kind) {
-      if (!visit({"S" + std::to_string(++count), kind, steps})) return false;
+      if (!visit({series + std::to_string(++counts[series]), kind, steps})) return false;
     }
     return true;
   };

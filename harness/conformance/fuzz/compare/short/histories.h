@@ -22,6 +22,9 @@ struct ShortStep {
   std::string name;
   StepRole role = StepRole::kAny;
   Restart restart = Restart::kNone;
+  // Users' lists quote the names of streams, so a new step must not renumber the other histories.
+  // It gets a later letter, and each history is numbered under the latest letter of its steps.
+  char series = 'S';
 };
 
 struct ShortKind {

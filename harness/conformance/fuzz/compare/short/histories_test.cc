@@ -37,7 +37,7 @@ TEST(ShortHistoriesTest, EveryStepFollowsEveryStepThatWrites) {
   ASSERT_EQ(words.kinds.size(), 6U);
   for (const ShortKind& kind : words.kinds) {
     EXPECT_TRUE(texts.contains(kind.name + ": no step"));
-    for (const char* first : {"one", "many", "rollup", "compact"}) {
+    for (const char* first : {"one", "many", "rollup", "compact", "trim"}) {
       for (const ShortStep& next : words.steps)
         EXPECT_TRUE(texts.contains(kind.name + ": " + first + ", " + next.name)) << next.name;
     }
@@ -45,6 +45,17 @@ TEST(ShortHistoriesTest, EveryStepFollowsEveryStepThatWrites) {
   EXPECT_TRUE(texts.contains("queue: lapse, restart"));
   EXPECT_FALSE(texts.contains("queue: lapse, one"));
   EXPECT_FALSE(texts.contains("plain: consumer, erase"));
+}
+
+TEST(ShortHistoriesTest, StreamsKeepTheNamesThatListsQuote) {
+  const Vocabulary words = StreamVocabulary(kStreamsOf15, 1);
+  std::map<std::string, std::string> named;
+  for (const ShortHistory& history : AllHistories(words, 2))
+    EXPECT_TRUE(named.emplace(history.name, Describe(history, words)).second);
+  EXPECT_EQ(named["S7"], "plain: one");
+  EXPECT_EQ(named["S60"], "first: restart");
+  EXPECT_EQ(named["S690"], "first: restart, restart");
+  EXPECT_EQ(named["T1"], "plain: trim");
 }
 
 TEST(ShortHistoriesTest, ALargerBoundOnlyAddsLongerHistories) {

@@ -38,7 +38,7 @@ struct Visits {
   scenario::Settings limits;
   std::array<OwnedSteps, 2> steps;
 
-  // With the starts and the stops of the course.
+  // With the starts and the stops of the course. Each start that is not read takes two steps.
   OwnedSteps Through(const Course& course) const;
 };
 

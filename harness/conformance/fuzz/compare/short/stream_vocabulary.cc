@@ -61,7 +61,7 @@ Vocabulary StreamVocabulary(const driver::TargetInfo& target, uint64_t replicas)
   for (const StreamScript::StepKind& kind : StreamScript::StepKinds()) {
     for (const StreamScript::Form& form : kind.forms) {
       forms->push_back(form);
-      words.steps.push_back({form.name, form.role});
+      words.steps.push_back({form.name, form.role, Restart::kNone, form.series});
     }
   }
   words.steps.push_back({"restart", StepRole::kAny, Restart::kPlain});

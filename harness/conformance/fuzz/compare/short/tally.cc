@@ -115,7 +115,8 @@ verdict::Verdict VerdictOfTally(const Trial& trial, const TrialTally& tally,
   verdict.requirements = trial.head.requirements;
   verdict.replay = report.command + report.target_arguments;
   verdict.survey = tally.all_harm;
-  verdict::Enumeration enumeration{report.depth, tally.histories, tally.tried};
+  verdict::Enumeration enumeration{report.depth, tally.histories, tally.tried, {}, report.seconds};
+  for (const auto& [phase, seconds] : report.seconds) verdict.seconds += seconds;
   std::vector<const DeviationGroup*> groups;
   groups.reserve(tally.groups.size());
   for (const DeviationGroup& group : tally.groups) groups.push_back(&group);

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstddef>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -40,9 +41,10 @@ struct TrialTally {
 
 struct TallyReport {
   size_t depth;
-  std::string keep;              // The directory of the saved run; empty for none.
-  std::string command;           // It repeats the trial.
-  std::string target_arguments;  // As a shell takes them, each after a space.
+  std::string keep;                       // The directory of the saved run; empty for none.
+  std::string command;                    // It repeats the trial.
+  std::string target_arguments;           // As a shell takes them, each after a space.
+  std::map<std::string, double> seconds;  // By phase.
 };
 
 // Saves the shortest history of each kind of harm.

@@ -95,7 +95,9 @@ class TrialMaker {
     if (change.is_in_cluster) {
       head.cluster = scenario::Cluster{};
     } else {
-      head.steps = {{"", scenario::Start{twin}}};
+      // The plaintext store is the twin of the encrypted one, so their trials belong together.
+      const Keying shared = change.twin == K::kNone ? K::kAes : change.twin;
+      head.steps = {{"", scenario::Start{settings(shared)}}};
       head.steps.push_back({"", is_after_kill ? scenario::Action(scenario::Kill{})
                                               : scenario::Action(scenario::Stop{})});
     }

@@ -22,7 +22,7 @@ struct Course {
 };
 
 struct Trial {
-  // It has all but the steps of each history. Trials with equal steps can share their stores.
+  // It has all but the steps of each history. Trials that can share a store have equal steps.
   scenario::Scenario head;
   bool is_after_kill = false;
   bool may_be_refused = false;  // An own format need not convert a store.

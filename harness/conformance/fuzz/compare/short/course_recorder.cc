@@ -1,0 +1,184 @@
+#include "harness/conformance/fuzz/compare/short/course_recorder.h"
+
+#include <algorithm>
+#include <cctype>
+#include <iterator>
+#include <set>
+#include <string_view>
+#include <utility>
+
+#include "harness/conformance/judge/condensed_file.h"
+#include "harness/drivers/process/interruption.h"
+#include "harness/drivers/process/setup_error.h"
+#include "harness/scenario/kinds.h"
+#include "reference/base/assign.h"
+#include "reference/env/folders.h"
+
+namespace atrest::compare {
+namespace {
+
+constexpr uint64_t kSearchedFileMax = uint64_t{1} << 30;
+
+// Each file has at most one leak of each history from before the change, and one from after it.
+Result<std::vector<Leak>> LeaksIn(driver::Driver& server) {
+  ATREST_ASSIGN(const auto paths, env::ListFiles(server.files(), server.directory()));
+  std::vector<Leak> leaks;
+  for (const std::string& path : paths) {
+    const auto read =
+        judge::ReadCondensed(server.files(), server.directory() + "/" + path, kSearchedFileMax);
+    if (read.status().code() == Code::kNotFound) continue;
+    ATREST_TRY(read.status());
+    const std::string_view bytes = read.value();
+    std::set<std::string_view> marks;
+    for (size_t at = 0; (at = bytes.find(kSecretText, at)) != std::string_view::npos; ++at) {
+      std::string_view mark = bytes.substr(at + sizeof kSecretText - 1, 24);
+      const size_t end = mark.find('#');
+      if (end == std::string_view::npos || end < 2) continue;
+      mark = mark.substr(0, end);
+      if (!marks.insert(mark).second) continue;
+      leaks.push_back({std::string(mark.substr(1)), mark[0] == kBeforeChange, path,
+                       judge::FileOffsetOf(read.value(), at)});
+    }
+  }
+  return leaks;
+}
+
+bool EndsEveryHistory(const verdict::Outcome& outcome) {
+  return std::holds_alternative<verdict::Crashed>(outcome) ||
+         std::holds_alternative<verdict::TimedOut>(outcome) ||
+         std::holds_alternative<verdict::Undecided>(outcome) ||
+         std::holds_alternative<verdict::Violated>(outcome) ||
+         std::holds_alternative<verdict::Unimplemented>(outcome);
+}
+
+std::set<std::string_view> WordsOfLine(std::string_view line) {
+  std::set<std::string_view> words;
+  for (size_t begin = 0, at = 0; at <= line.size(); ++at) {
+    if (at < line.size() && std::isalnum(static_cast<unsigned char>(line[at])) != 0) continue;
+    words.insert(line.substr(begin, at - begin));
+    begin = at + 1;
+  }
+  return words;
+}
+
+}  // namespace
+
+Performance::Performance(const Trial& trial, OwnedSteps planned, size_t of_history)
+    : scenario(trial.head) {
+  scenario.steps = std::move(planned.steps);
+  for (size_t i = 0; i < planned.owners.size(); ++i)
+    steps.push_back({&scenario.steps[i], planned.owners[i], i < of_history});
+}
+
+CourseRecorder::CourseRecorder(const StoreBench& store, const Course& course,
+                               Performance& performance, driver::Driver& server,
+                               runner::Stopwatch& stopwatch)
+    : store_(store),
+      course_(course),
+      steps_(performance.steps),
+      server_(server),
+      stopwatch_(stopwatch),
+      performer_(performance.scenario, server, store.bench.suite, store.bench.fixtures),
+      arguments_(performance.scenario) {}
+
+Status CourseRecorder::RecordUntil(size_t end, CourseRecord& record) {
+  const bool is_side_by_side = store_.is_side_by_side && server_.CanActSideBySide();
+  stopwatch_.Book(runner::Profile::kSetUp);
+  while (next_ < end && !record.is_broken) {
+    if (runner::Interruption::Signal() != 0) return {Code::kInvalid, "the run was ended early"};
+    const bool is_of_one = steps_[next_].owner.history != StepOwner::kAll;
+    ATREST_TRY(is_side_by_side && is_of_one ? RecordSideBySide(end, record) : RecordOne(record));
+  }
+  record.is_disturbed =
+      record.is_disturbed || server_.LostLeaderUnasked() || !server_.Disturbance().empty();
+  return {};
+}
+
+bool CourseRecorder::Prepare(size_t index) {
+  const scenario::Action& action = steps_[index].step->action;
+  if (is_refused_ && scenario::Is<scenario::Stop>(action)) return false;
+  // If nothing was fetched, no other step may replace the acknowledgement, as the twin lacks it.
+  const bool acknowledges = scenario::Is<scenario::AckFetched>(action);
+  arguments_.Resolve(index, server_);
+  return !acknowledges || scenario::Is<scenario::AckFetched>(action);
+}
+
+Status CourseRecorder::RecordOne(CourseRecord& record) {
+  const size_t index = next_++;
+  const RecordedStep& now = steps_[index];
+  record.steps.push_back(&now);
+  if (!Prepare(index)) return {};
+  ATREST_ASSIGN(auto seen, performer_.Perform(*now.step, {}));
+  stopwatch_.Book(runner::Profile::PhaseOf(now.step->action));
+  record.suspect = now.owner.history;
+  return Follow(index, std::move(seen), record);
+}
+
+// Takes the next steps as long as each is of another history.
+Status CourseRecorder::RecordSideBySide(size_t end, CourseRecord& record) {
+  const size_t first = next_;
+  std::set<size_t> owners = {StepOwner::kAll};
+  std::vector<size_t> indices;
+  std::vector<driver::ClientAction> actions;
+  for (; next_ < end && owners.insert(steps_[next_].owner.history).second; ++next_) {
+    if (!Prepare(next_)) continue;
+    indices.push_back(next_);
+    actions.push_back({steps_[next_].owner.history, &steps_[next_].step->action});
+  }
+  ATREST_ASSIGN(std::vector<verdict::Observation> seen, server_.ActSideBySide(actions));
+  (void)server_.TakeOutput();
+  stopwatch_.Book(runner::Profile::kClients);
+  for (verdict::Observation& one : seen) runner::NameTheStore(server_, one);
+  ShareLog(indices, seen);
+  record.suspect = actions.size() == 1 ? actions.front().client : StepOwner::kAll;
+  for (size_t index = first, at = 0; index < next_ && !record.is_broken; ++index) {
+    record.steps.push_back(&steps_[index]);
+    if (at == indices.size() || indices[at] != index) continue;
+    ATREST_TRY(Follow(index, {std::move(seen.at(at++))}, record));
+  }
+  return {};
+}
+
+// The signature of a known defect may ask for a line of the log. A line that names some histories
+// is not for the others.
+void CourseRecorder::ShareLog(std::span<const size_t> indices,
+                              std::vector<verdict::Observation>& seen) const {
+  std::vector<verdict::LogLine> lines;
+  for (verdict::Observation& one : seen)
+    std::ranges::move(std::exchange(one.log, {}), std::back_inserter(lines));
+  for (const verdict::LogLine& line : lines) {
+    const std::set<std::string_view> words = WordsOfLine(line.text);
+    const auto is_named = [&](const ShortHistory& it) { return words.contains(it.name); };
+    const bool is_for_all = std::ranges::none_of(store_.histories, is_named);
+    for (size_t at = 0; at < seen.size(); ++at) {
+      if (is_for_all || is_named(store_.histories[steps_[indices[at]].owner.history]))
+        seen[at].log.push_back(line);
+    }
+  }
+}
+
+Status CourseRecorder::Follow(size_t index, std::vector<verdict::Observation> seen,
+                              CourseRecord& record) {
+  ATREST_TRY(driver::SetupError());
+  RecordedStep& now = steps_[index];
+  now.seen = std::move(seen);
+  const verdict::Outcome& outcome = now.seen.front().outcome;
+  arguments_.Learn(index, now.seen.front());
+  const auto* const answered = std::get_if<verdict::Answered>(&outcome);
+  record.is_broken =
+      EndsEveryHistory(outcome) ||
+      (answered != nullptr && !answered->error.empty() && now.owner.history == StepOwner::kAll);
+  if (const auto* started = std::get_if<verdict::Started>(&outcome)) {
+    const bool is_read = now.is_of_history || ++later_starts_ > course_.unread.size();
+    is_refused_ = !started->ok;
+    record.is_broken = is_read && (is_refused_ || started->refused_switch);
+  }
+  const bool has_secrets = HasKey(now.is_of_history ? course_.before : course_.read[0]);
+  if (has_secrets && scenario::Is<scenario::Stop, scenario::Kill>(now.step->action)) {
+    ATREST_ASSIGN(now.leaks, LeaksIn(server_));
+    stopwatch_.Book(runner::Profile::kFiles);
+  }
+  return {};
+}
+
+}  // namespace atrest::compare
