@@ -29,9 +29,7 @@ import os
 import re
 import select
 import signal
-import subprocess
 import sys
-import threading
 import time
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 
@@ -280,7 +278,10 @@ class Server:
 
     def __init__(self, command: Sequence[str], environment: Mapping[str, str], timeout_s: float,
                  stop_signal: int) -> None:
-        import ctypes  # It is slow to load, and most adapters start no server.
+        # These modules are slow to load, and most adapters start no server.
+        import ctypes
+        import subprocess
+        import threading
         prctl = ctypes.CDLL(None).prctl
         try:
             self.process = subprocess.Popen(
@@ -344,9 +345,10 @@ class Server:
         self.is_end_known = True
         if self.process.poll() is not None:
             return True
+        from subprocess import TimeoutExpired
         others = descendants_of(self.process.pid)
         self.process.send_signal(first_signal)
-        with contextlib.suppress(subprocess.TimeoutExpired):
+        with contextlib.suppress(TimeoutExpired):
             self.process.wait(self.timeout_s)
         has_ended = self.process.poll() is not None
         self.process.kill()

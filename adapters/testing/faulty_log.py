@@ -7,7 +7,6 @@ import base64
 import hashlib
 import os
 import sys
-import tempfile
 from collections.abc import Iterable
 
 from replicated_log import Node, Refused, Settings, Store, serve
@@ -149,6 +148,7 @@ class KeyInName(LeaksKey):
 
 class KeyInTemporaryFile(LeaksKey):
     def leak(self, key: bytes) -> None:
+        import tempfile  # It is slow to load, and the tests start this file often.
         with tempfile.NamedTemporaryFile() as file:
             file.write(key)
 

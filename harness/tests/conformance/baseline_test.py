@@ -46,7 +46,7 @@ class AdapterTest(BaselineTest):
         text = ADAPTER.replace("FOLDER", repr(str(ROOT / "adapters/testing")))
         name = f"adapter{len(list(self.folder.glob('*.py')))}.py"
         path = self.write(name, text.replace("FAULT", fault))
-        return "stdio:" + shlex.join([sys.executable, "-B", str(path)])
+        return "stdio:" + shlex.join([sys.executable, "-BS", str(path)])
 
     def pair(self, fault, baseline_fault="pass"):
         return "--target", self.adapter(fault), "--baseline", self.adapter(baseline_fault)

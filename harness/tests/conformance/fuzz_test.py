@@ -104,7 +104,7 @@ class FuzzTest(ProgramTest):
             self.assertEqual(log.count(label), 1, log)
 
     def test_an_adapters_ciphertexts_are_checked(self):
-        store = f"stdio:{sys.executable} -B {ROOT}/adapters/testing/planted_store.py"
+        store = f"stdio:{sys.executable} -BS {ROOT}/adapters/testing/planted_store.py"
         job = ("payloads", "--strict", "--cases", 8, "--shrink-time", 0, "--target")
         self.assertNotIn("equal ciphertexts", fuzz(*job, store).stdout)
         self.assertRegex(fuzz(*job, store + " fixed-iv").stdout, "(?s)equal ciphertexts.*FAILED")

@@ -27,7 +27,7 @@ class RowsTest(program.ProgramTest):
         return {one["id"] for one in json.loads(self.ended(0, "list", "--json", *words).stdout)}
 
     def test_a_row_holds_only_if_it_ran_whole(self):
-        code, report = self.report("run", "cipher-switch", "--target", "inproc")
+        code, report = self.report("run", "cipher-switch", "--target", "inproc", "--depth", 1)
         self.assertEqual((code, text_of("cipher-switch", report)), (0, "holds"))
         self.assertEqual({one["row"] for one in report["scenarios"]}, {"cipher-switch"})
         self.assertFalse(report["scorecard"]["complete"])

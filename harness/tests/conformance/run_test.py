@@ -336,7 +336,7 @@ class VersionTest(RunTest):
         frozen = json.loads(self.version.read_text())
         frozen["requirements"] = [each for each in frozen["requirements"] if each == "D-13"]
         self.version.write_text(json.dumps(frozen))
-        document = self.run_version("--target", "canary:plain")[1]
+        document = self.run_version("--target", "canary:plain", "--depth", 1)[1]
         # Like an expectation, an experiment is the question of the scenario that cites it.
         experiments = ("H-equal-ciphertexts", "A-key-dependent")
         oracles = {each["oracle"] for each in document["scenarios"]

@@ -74,7 +74,7 @@ class CanaryTest(ProgramTest):
                    "must not be delivered")
 
     def test_a_target_that_keeps_nothing_passes_nothing(self):
-        code, document = self.report("run", "--target", "canary:nothing")
+        code, document = self.report("run", "--target", "canary:nothing", "--depth", 1)
         self.assertEqual(code, 1)
         verdicts = by_id(document)
         self.check(verdicts["crypto/round_trip/golden_aes"], "model", "D-01", "must be delivered")
@@ -207,7 +207,7 @@ class ReportTest(ProgramTest):
         self.assertGreater(len(keys), 3)
         junit, other, page = (self.folder / name for name in "jop")
         done = atrest("run", "--target", "canary:plain", "--junit", junit, "--json", other,
-                      "--html", page)
+                      "--html", page, "--depth", 1)
         printed = "".join((done.stdout, done.stderr, junit.read_text(), other.read_text(),
                            page.read_text()))
         # The page shows bytes of records as hex.
