@@ -106,7 +106,7 @@ OWN_INCLUDES = [
 CODE_SUFFIXES = (".h", ".cc")
 TEXT_SUFFIXES = CODE_SUFFIXES + (".py", ".cmake", ".sh", "CMakeLists.txt", "ci/demo", "ci/test")
 UNFINISHED = re.compile(r"\b(FIX" r"ME|TO" r"DO)\b")
-MACHINE_PATH = re.compile(r"(?<![\w.])/(work|root|farm)/")
+MACHINE_PATH = re.compile(r"/(?<![\w.]/)(work|root|farm)/")
 
 
 def folder_of(name):
@@ -212,8 +212,11 @@ def check_own_includes(tree):
     direct = {}
     for name, _, _, included in includes(tree):
         direct.setdefault(name, set()).add(included)
-    for name, number, line in code_lines(tree):
-        for word, header in OWN_INCLUDES if name.endswith(".h") else []:
+    available = {name: reached(name, direct) for name in tree if name.endswith(".h")}
+    for word, header in OWN_INCLUDES:
+        suspects = {name: tree[name] for name in available if header not in available[name]
+                    and re.search(word.removeprefix(r"\b"), tree[name])}
+        for name, number, line in code_lines(suspects):
             if re.search(word, without_comments(line)) and header not in reached(name, direct):
                 direct.setdefault(name, set()).add(header)  # said once a file
                 yield name, number, f"uses what <{header}> declares and does not include it"
@@ -230,12 +233,14 @@ def reached(name, direct):
 
 
 def check_banned(tree):
-    banned = [(re.compile(word), where, instead) for word, where, instead in BANNED_IN_CODE]
-    for name, number, line in code_lines(tree):
-        code = without_comments(line)
-        for word, where, instead in banned if code else []:
-            match = word.search(code)
-            if match and not re.fullmatch(where, name):
+    for word, where, instead in BANNED_IN_CODE:
+        # Word boundaries make a search slow, so a pattern without them chooses the files.
+        exact, loose = re.compile(word), re.compile(word.replace(r"\b", ""))
+        suspects = {name: text for name, text in tree.items() if name.endswith(CODE_SUFFIXES)
+                    and not re.fullmatch(where, name) and loose.search(text)}
+        for name, number, line in code_lines(suspects):
+            match = exact.search(without_comments(line))
+            if match:
                 yield name, number, f"{match[0].strip()} is banned here, use {instead}"
 
 
@@ -309,7 +314,7 @@ def check_unfinished(tree):
 
 def check_machine_paths(tree):
     for name, text in tree.items():
-        for number, line in enumerate(text.splitlines(), 1):
+        for number, line in enumerate(text.splitlines() if MACHINE_PATH.search(text) else (), 1):
             match = MACHINE_PATH.search(line)
             if match:
                 yield name, number, f"{match[0]} is a path of one machine"
