@@ -6,10 +6,15 @@
 # ./ci/test runs only these, so that it stays short. They use every command at least once.
 set(ATREST_FIRST_SCRIPTS
   tidy citations scenarios_tree fixtures_manifest quick_build_test each_command demo_test
-  properties_example
-  rows_by_name replay_defect adapter_guide adapter_kit simulated_hashes server_process
-  server_cluster fuzz_program compare_program crash_program inspect_program audit_program
-  rescue_program reseal_program restore_program move_program)
+  adapter_guide adapter_kit simulated_hashes server_process server_cluster compare_program
+  inspect_program audit_program rescue_program reseal_program restore_program move_program)
+
+# Only the scripts compile some examples and headers. They use g++, which must accept every file.
+set(gnu_compiler ${CMAKE_CXX_COMPILER})
+find_program(ATREST_GNU_COMPILER g++)
+if(ATREST_QUICK AND ATREST_GNU_COMPILER)
+  set(gnu_compiler ${ATREST_GNU_COMPILER})
+endif()
 
 atrest_python_test(tidy SCRIPT ci/lint/tidy.py)
 atrest_python_test(tidy_test SCRIPT ci/lint/tidy_test.py)
@@ -17,8 +22,9 @@ atrest_python_test(unity_groups_test SCRIPT cmake/unity_groups_test.py)
 atrest_python_test(suite_tests_test SCRIPT cmake/suite_tests_test.py
   ARGS ${CMAKE_CTEST_COMMAND} ${CMAKE_COMMAND})
 atrest_python_test(machine_test SCRIPT ci/jobs/machine_test.py)
-atrest_python_test(demo_test SCRIPT ci/jobs/demo_test.py
-  ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
+set(demo_test SCRIPT ci/jobs/demo_test.py ARGS "$<TARGET_FILE:atrest>")
+atrest_python_test(demo_test ${demo_test} StandInTest)
+atrest_python_test(demo_program ${demo_test} RealProgramTest LABELS nats-server)
 atrest_python_test(quick_build_test SCRIPT ci/jobs/quick_build_test.py)
 atrest_python_test(affected_test SCRIPT ci/jobs/affected_test.py)
 atrest_python_test(check_test SCRIPT ci/jobs/check_test.py)
@@ -28,6 +34,7 @@ atrest_python_test(sanitizer_reports_test SCRIPT ci/jobs/sanitizer_reports_test.
   ARGS "${CMAKE_CXX_COMPILER} ${CMAKE_EXE_LINKER_FLAGS}")
 atrest_python_test(install_test SCRIPT ci/jobs/install_test.py)
 atrest_python_test(lint_cpp_test SCRIPT ci/lint/lint_cpp_test.py)
+atrest_python_test(instructions_test SCRIPT ci/lint/instructions_test.py)
 atrest_python_test(defect_pages_test SCRIPT ci/data/defect_pages_test.py)
 atrest_python_test(supplied_ranges SCRIPT ci/data/supplied_lists_test.py)
 atrest_python_test(register_job SCRIPT ci/servers/register_test.py
@@ -181,8 +188,9 @@ atrest_python_test(rows_by_name ${rows_test} RowsTest)
 atrest_python_test(programs_as_targets ${rows_test} ProgramsTest LABELS nats-server)
 atrest_python_test(file_calls SCRIPT harness/tests/conformance/file_calls_test.py
   ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-server>")
-atrest_python_test(crash_program SCRIPT harness/tests/conformance/crash_test.py
-  ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
+set(crash_test SCRIPT harness/tests/conformance/crash_test.py ARGS "$<TARGET_FILE:atrest>")
+atrest_python_test(crash_program ${crash_test} CrashTest)
+atrest_python_test(crash_jetstream ${crash_test} JetstreamTest LABELS nats-server)
 atrest_python_test(saved_failures SCRIPT harness/tests/conformance/saved_failure_test.py
   ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
 set(ci_job_test SCRIPT harness/tests/conformance/ci_job_test.py ARGS "$<TARGET_FILE:atrest>")
@@ -227,12 +235,18 @@ atrest_python_test(replay_defect SCRIPT harness/tests/conformance/replay_defect_
   ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
 atrest_python_test(replay_answer SCRIPT harness/tests/conformance/replay_answer_test.py
   ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
-atrest_python_test(false_successes SCRIPT harness/tests/conformance/false_successes_test.py
-  ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-server>" LABELS nats-server)
+set(false_successes_test SCRIPT harness/tests/conformance/false_successes_test.py
+  ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-server>")
+atrest_python_test(false_successes ${false_successes_test} RefusingTargetTest BenchTest)
+atrest_python_test(false_successes_jetstream ${false_successes_test}
+  RefusedWorkloadTest PlaintextTest LABELS nats-server)
 atrest_python_test(shared_cluster SCRIPT harness/tests/conformance/shared_cluster_test.py
   ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
-atrest_python_test(older_lists SCRIPT harness/tests/conformance/older_lists_test.py
-  ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
+set(older_lists_test SCRIPT harness/tests/conformance/older_lists_test.py
+  ARGS "$<TARGET_FILE:atrest>")
+atrest_python_test(older_lists ${older_lists_test}
+  OlderListsTest StalledConsumerTest OlderRootTest VariantsTest LABELS nats-server)
+atrest_python_test(older_own_lists ${older_lists_test} OwnVersionTest AdapterListTest)
 atrest_python_test(findings_program SCRIPT harness/tests/conformance/findings_test.py
   ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
 atrest_python_test(ci_examples SCRIPT ci/examples/examples_test.py
@@ -322,11 +336,12 @@ if(NODE)
     TIMEOUT ${ATREST_TEST_TIMEOUT_S} SKIP_RETURN_CODE 77 LABELS "extended;script"
     ENVIRONMENT NODE_PATH=${PROJECT_SOURCE_DIR}/build/npm/node_modules)
 endif()
-set(packaging_test SCRIPT packaging/packaging_test.py ARGS ${CMAKE_COMMAND} ${CMAKE_BINARY_DIR})
+set(packaging_test SCRIPT packaging/packaging_test.py
+  ARGS ${CMAKE_COMMAND} ${CMAKE_BINARY_DIR} ${gnu_compiler})
 atrest_python_test(packaging ${packaging_test} Installed)
 atrest_python_test(packaging_nats_server ${packaging_test} WithNatsServer LABELS nats-server)
 atrest_python_test(properties SCRIPT harness/properties/properties_test.py
-  ARGS ${CMAKE_COMMAND} ${CMAKE_BINARY_DIR} ${CMAKE_CXX_COMPILER} PropertiesTest)
+  ARGS ${CMAKE_COMMAND} ${CMAKE_BINARY_DIR} ${gnu_compiler} PropertiesTest)
 atrest_python_test(properties_jetstream SCRIPT harness/properties/properties_test.py
   ARGS ${CMAKE_COMMAND} ${CMAKE_BINARY_DIR} ${CMAKE_CXX_COMPILER} JetstreamTest LABELS nats-server)
 atrest_python_test(properties_example SCRIPT harness/properties/example_test.py
@@ -363,5 +378,6 @@ set_tests_properties(two_builds two_builds_steady_harm two_builds_rare_harm
   PROPERTIES COST 200 TIMEOUT ${timeout_s})
 set_tests_properties(sqlcipher planted_store baseline adapters faulty_log atrest_program stale_node
   finding_samples file_harm harm older_lists cluster_target cluster_faults node_faults ci_job
-  key_setups sql_tools manual packaging fuzz_program crash_program rows_by_name demo_test
-  replay_defect other_builds PROPERTIES COST 100 TIMEOUT ${timeout_s})
+  key_setups sql_tools manual packaging fuzz_program crash_program rows_by_name demo_program
+  replay_defect other_builds properties_example properties_jetstream prove_program portable
+  PROPERTIES COST 100 TIMEOUT ${timeout_s})

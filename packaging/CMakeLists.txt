@@ -47,7 +47,7 @@ install(FILES ${CMAKE_CURRENT_BINARY_DIR}/scenarios ${CMAKE_CURRENT_BINARY_DIR}/
 install(FILES ${PROJECT_SOURCE_DIR}/LICENSE DESTINATION ${CMAKE_INSTALL_DOCDIR} RENAME copyright)
 
 # The programs say themselves what options they have; where they cannot run here there are no pages.
-if(NOT CMAKE_CROSSCOMPILING OR CMAKE_CROSSCOMPILING_EMULATOR)
+if((NOT CMAKE_CROSSCOMPILING OR CMAKE_CROSSCOMPILING_EMULATOR) AND NOT ATREST_SYNTAX_ONLY)
   set(texts ${CMAKE_CURRENT_BINARY_DIR}/texts)
   add_custom_command(OUTPUT ${texts}/made
     COMMAND ${CMAKE_COMMAND} -E rm -rf ${texts}

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """The installed tree does its work away from the checkout, and so does a project that uses it:
-packaging_test.py CMAKE BUILD_DIRECTORY [CLASS...], where all is built."""
+packaging_test.py CMAKE BUILD_DIRECTORY COMPILER [CLASS...], where all is built."""
 import gzip
 import json
 import os
@@ -15,7 +15,7 @@ import unittest
 
 from support import jetstream_client
 
-CMAKE, BUILD = sys.argv[1], pathlib.Path(sys.argv[2]).resolve()
+CMAKE, BUILD, COMPILER = sys.argv[1], pathlib.Path(sys.argv[2]).resolve(), sys.argv[3]
 CTEST = pathlib.Path(CMAKE).with_name("ctest")
 TIMEOUT_S = 500
 SOURCE = pathlib.Path(__file__).resolve().parent.parent
@@ -221,11 +221,10 @@ class Installed(InstallationFixture):
     def test_the_embedded_example_passes_with_the_installed_library(self):
         example, build = self.prefix / "share/doc/atrest/examples/embedded", self.folder / "example"
         cache = (BUILD / "CMakeCache.txt").read_text()
-        compiler, sanitizers = (re.search(rf"^{name}:\w+=(.*)", cache, re.MULTILINE)[1]
-                                for name in ("CMAKE_CXX_COMPILER", "ATREST_SANITIZE"))
+        sanitizers = re.search(r"^ATREST_SANITIZE:\w+=(.*)", cache, re.MULTILINE)[1]
         flags = "-Wall -Wextra -Werror" + (f" -fsanitize={sanitizers}" if sanitizers else "")
         run(CMAKE, "-S", example, "-B", build, f"-DCMAKE_PREFIX_PATH={self.prefix}",
-            f"-DCMAKE_CXX_COMPILER={compiler}", f"-DCMAKE_CXX_FLAGS={flags}", cwd=self.folder)
+            f"-DCMAKE_CXX_COMPILER={COMPILER}", f"-DCMAKE_CXX_FLAGS={flags}", cwd=self.folder)
         run(CMAKE, "--build", build, cwd=self.folder)
         self.assertIn("[  PASSED  ] 1 test", run(build / "wrong_key_test", cwd=self.folder))
         self.assertIn((example / "wrong_key_test.cc").read_text(),
@@ -282,4 +281,4 @@ class WithNatsServer(InstallationFixture):
 if __name__ == "__main__":
     os.environ.pop("CMAKE_PREFIX_PATH", None)
     os.environ.pop("ATREST_PREBUILT", None)
-    unittest.main(argv=sys.argv[:1] + sys.argv[3:])
+    unittest.main(argv=sys.argv[:1] + sys.argv[4:])

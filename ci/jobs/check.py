@@ -1,7 +1,7 @@
 """The job of .ci/run. It does the work of several jobs, in an order that leaves no core idle.
 
-Tests often wait, and compilers and linters never do. So the optimised build runs behind the tests
-of the quick build, and the linters run behind those of the optimised build, at a low priority.
+Tests often wait, and compilers and linters never do. So all tests run on the quick build, and
+behind them, at a low priority, g++ and the linters check the sources.
 """
 import contextlib
 import pathlib
@@ -14,17 +14,16 @@ from jobs.regular import EXTENDED, SCRIPTS, UNIT_TESTS
 from jobs.runner import ROOT, Failed, Run, interrupt_on_signals
 
 QUEUE = ROOT / "build" / "queue"
-BUILD_NICENESS = 10
-LINT_NICENESS = 19
-OPTIMISED_BUILD = "cmake --preset release && cmake --build --preset release --target tests_script"
+NICENESS = 19
+SYNTAX_CHECK = "cmake --preset syntax && cmake --build --preset syntax"
 
 
 def test_scripts(run: Run, other_server: pathlib.Path) -> None:
     """The scripts for both servers share one queue, so that only its end leaves a core idle."""
     shared_queue.write(QUEUE, [
-        *shared_queue.listed("build/release", *EXTENDED, *SCRIPTS),
+        *shared_queue.listed("build/quick", *EXTENDED, *SCRIPTS),
         *(shared_queue.with_server(test, other_server)
-          for test in shared_queue.listed("build/release", *servers.WITH_SERVER, *SCRIPTS))])
+          for test in shared_queue.listed("build/quick", *servers.WITH_SERVER, *SCRIPTS))])
     run.ctest("scripts, with both servers", "ctest", "--test-dir", QUEUE.relative_to(ROOT),
               "--output-on-failure", "--no-tests=error", "-j", cores() + 3)
 
@@ -38,32 +37,35 @@ def noted_in(failures: list[Failed]) -> Iterator[None]:
         failures.append(failure)
 
 
-def run_side_by_side(run: Run, failures: list[Failed]) -> None:
-    with run.behind(BUILD_NICENESS, "sh", "-c", f"{OPTIMISED_BUILD} -j {compilers()}") as has_built:
-        other_server = servers.other_server(run)
-        regular.install_node_client(run)
-        # The tests start thousands of adapters, each of which would compile the kit.
-        run.step(sys.executable, "-m", "compileall", "-q", "adapters/kit/atrest_adapter.py")
-        run.build("quick")  # If this fails, the job ends.
+def run_tests(run: Run, failures: list[Failed]) -> None:
+    other_server = servers.other_server(run)
+    regular.install_node_client(run)
+    with noted_in(failures):
+        run.ctest("./ci/test", "./ci/test", "--no-install")
+    for selection, server in ((EXTENDED, None), (servers.WITH_SERVER, other_server)):
         with noted_in(failures):
-            run.ctest("./ci/test", "./ci/test", "--no-install", "--no-links")
-        for selection, server in ((EXTENDED, None), (servers.WITH_SERVER, other_server)):
-            with noted_in(failures):
-                run.test("quick", *selection, *UNIT_TESTS, server=server)
-        with run.behind(LINT_NICENESS, sys.executable, "ci/lint/lint.py") as has_no_lint:
+            run.test("quick", *selection, *UNIT_TESTS, server=server)
+    with noted_in(failures):
+        test_scripts(run, other_server)
+    with noted_in(failures):
+        run.step(sys.executable, "-B", "ci/lint/instructions.py", "build/quick/bin", "--quick")
+
+
+def run_side_by_side(run: Run, failures: list[Failed]) -> None:
+    run.build("quick")  # If this fails, the job ends.
+    checks = (("sh", "-c", f"{SYNTAX_CHECK} -j {compilers()}"), (sys.executable, "ci/lint/lint.py"))
+    with contextlib.ExitStack() as stack:
+        outcomes = [stack.enter_context(run.behind(NICENESS, *command)) for command in checks]
+        run_tests(run, failures)
+        for command, has_passed in zip(checks, outcomes):
             # What has failed in the background is repeated, to show why.
-            if not has_built():
-                run.build("release", "tests_script")
-            with noted_in(failures):
-                test_scripts(run, other_server)
-            with noted_in(failures):
-                regular.count_instructions(run)
-            if not has_no_lint():
-                run.step(sys.executable, "ci/lint/lint.py")
+            if not has_passed():
+                with noted_in(failures):
+                    run.step(*command)
 
 
 def job_check(run: Run) -> None:
-    """Run `test --all`, `other-server` and `lint` side by side, as .ci/run does."""
+    """Run `test --all` and `other-server` beside g++ and the linters, as .ci/run does."""
     run.install("checks")
     if quick_build.preset() != "quick":
         for job in (regular.job_test, regular.job_extended, servers.job_other_server,

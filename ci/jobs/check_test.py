@@ -28,28 +28,28 @@ PROJECT = """cmake_minimum_required(VERSION 3.25)
 project(it NONE)
 enable_testing()
 get_filename_component(preset ${CMAKE_BINARY_DIR} NAME)
-add_custom_target(tests_script COMMAND ${CMAKE_SOURCE_DIR}/note build ${preset})
+add_custom_target(programs ALL COMMAND ${CMAKE_SOURCE_DIR}/note build ${preset})
 """ + "".join(f"""add_test(NAME {name} COMMAND ${{CMAKE_SOURCE_DIR}}/note {name} ${{preset}})
 set_tests_properties({name} PROPERTIES LABELS "{labels}")
 """ for name, labels in TESTS.items())
 NOTE = """#!/bin/sh
 cd "$(dirname "$0")"
-case $1 in build|lint|instructions) note=$1 ;; *) note="$1 $2 $(nats-server)" ;; esac
+case $1 in lint|instructions) note=$1 ;; build) note="$*" ;; *) note="$1 $2 $(nats-server)" ;; esac
 echo "$note" >>notes
 ! grep -qxF "$note" failing
 """
 FIRST_TESTS = f"""#!/bin/sh
-[ "$*" = "--no-install --no-links" ] && exec ctest --preset quick {shlex.join(regular.FIRST)}
+[ "$*" = "--no-install" ] && exec ctest --preset quick {shlex.join(regular.FIRST)}
 """
-EVERYTHING = ["build", "lint", "instructions", "unit quick 1", "sweep quick 1", "driver quick 1",
-              "driver quick 2", "first quick 1", "first release 2", "tool release 1",
-              "real release 1", "real release 2"]
+EVERYTHING = ["build quick", "build syntax", "lint", "instructions", "unit quick 1",
+              "sweep quick 1", "driver quick 1", "driver quick 2", "first quick 1", "first quick 2",
+              "tool quick 1", "real quick 1", "real quick 2"]
 
 
 class CheckTest(unittest.TestCase):
     def setUp(self):
         self.root = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
-        presets = [{"name": name, "configurePreset": name} for name in ("quick", "release")]
+        presets = [{"name": name, "configurePreset": name} for name in ("quick", "syntax")]
         self.write("CMakePresets.json", json.dumps({
             "version": 6, "buildPresets": presets, "testPresets": presets,
             "configurePresets": [{"name": each["name"], "generator": "Ninja",
@@ -57,7 +57,6 @@ class CheckTest(unittest.TestCase):
         self.write("CMakeLists.txt", PROJECT)
         self.write("note", NOTE)
         self.write("ci/test", FIRST_TESTS)
-        self.write("adapters/kit/atrest_adapter.py", "")
         for name in ("lint", "instructions"):
             self.write(f"ci/lint/{name}.py", f"import os\nos.execl('note', './note', '{name}')\n")
         other = self.write("build/servers/2/nats-server", "#!/bin/sh\necho 2\n")
@@ -92,15 +91,16 @@ class CheckTest(unittest.TestCase):
         self.assertEqual((code, sorted(notes)), (0, sorted(EVERYTHING)), self.output.getvalue())
 
     def test_every_failure_is_reported_and_hides_no_other(self):
-        code, notes = self.check("unit quick 1", "real release 2", "instructions", "lint")
+        code, notes = self.check("unit quick 1", "real quick 2", "instructions", "lint",
+                                 "build syntax")
         self.assertNotEqual(code, 0)
         self.assertEqual(set(notes), set(EVERYTHING))
-        self.assertEqual(self.output.getvalue().count("\nfailed: "), 4, self.output.getvalue())
+        self.assertEqual(self.output.getvalue().count("\nfailed: "), 5, self.output.getvalue())
 
-    def test_no_script_runs_if_the_optimised_build_fails(self):
-        code, notes = self.check("build")
+    def test_nothing_runs_if_the_quick_build_fails(self):
+        code, notes = self.check("build quick")
         self.assertNotEqual(code, 0)
-        self.assertEqual([note for note in notes if "release" in note], [])
+        self.assertEqual(notes, ["build quick"])
 
     def test_what_runs_in_the_background_ends_with_its_block(self):
         pid = self.root / "pid"

@@ -130,7 +130,7 @@ def faults(commands):
         elif program == "install.sh":
             if not output_of("ci/install.sh", "--list", *words[2:]):
                 yield f"ci/install.sh lacks one of the groups {words[2:]}"
-        elif words[0] == sys.executable:
+        elif words[0] == sys.executable and words[1] != "-m":
             script = next(word for word in words[1:] if not word.startswith("-"))
             if script in FILES:
                 yield from unknown_options(script, words, sys.executable, script)

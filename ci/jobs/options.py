@@ -26,8 +26,8 @@ def parse(arguments: list[str], jobs: Collection[str], description: str) -> argp
     parser.add_argument("--list", action="store_true", help="list the jobs and what they do")
     parser.add_argument("--no-install", action="store_true", help="do not install missing packages")
     parser.add_argument("--no-links", action="store_true",
-                        help="test: do not link build/release/bin to the quick build, because an "
-                             "optimised build is running there")
+                        help="test: do not link build/release/bin to the quick build, for example "
+                             "while an optimised build is running there")
     parser.add_argument("--seconds", type=int, default=60,
                         help="fuzz, stress, campaign: how long to run; corpus: the CPU time that "
                              "the added histories may take (default: 60)")

@@ -45,11 +45,13 @@ def test_affected(run: Run, preset: str, *selection: str) -> None:
     run.test(preset, *selection)
 
 
-def build_unit_tests_and_optimised_programs(run: Run) -> dict[tuple[str, ...], str]:
-    """Returns the preset for each kind of test."""
-    run.build("release", "tests_script")
+def build_tests(run: Run) -> str:
+    """Builds what ./ci/test needs, and returns the preset."""
     quick_build.build(run)
-    return {UNIT_TESTS: quick_build.preset(), SCRIPTS: "release"}
+    # The tests start thousands of Python processes, each of which would compile these modules.
+    run.step(sys.executable, "-m", "compileall", "-q", "-x", "_test.py$", "adapters",
+             "harness/tests/support", ok=range(256))
+    return quick_build.preset()
 
 
 def job_test(run: Run) -> None:
@@ -57,8 +59,7 @@ def job_test(run: Run) -> None:
     if run.options.since is not None:
         affected.changed_since(run.options.since)  # A wrong revision fails before the build.
     run.install()
-    quick_build.build(run)
-    preset = quick_build.preset()
+    preset = build_tests(run)
     test_affected(run, preset, *FIRST)
     if run.options.all:
         job_extended(run)
@@ -70,11 +71,18 @@ def job_test(run: Run) -> None:
 
 
 def job_extended(run: Run) -> None:
-    """Run the tests that ./ci/test --all adds. The scripts among them test optimised programs."""
+    """Run the tests that ./ci/test --all adds."""
     run.install()
     install_node_client(run)
-    for kind, preset in build_unit_tests_and_optimised_programs(run).items():
-        test_affected(run, preset, *EXTENDED, *kind)
+    test_affected(run, build_tests(run), *EXTENDED)
+
+
+def job_optimised(run: Run) -> None:
+    """Run the scripts of ./ci/test --all on the optimised programs."""
+    run.install()
+    install_node_client(run)
+    run.build("release", "tests_script")
+    run.test("release", *SCRIPTS)
 
 
 def job_long(run: Run) -> None:
@@ -88,16 +96,12 @@ def job_long(run: Run) -> None:
     run.test("release", *LONG)
 
 
-def count_instructions(run: Run) -> None:
-    run.step(sys.executable, "-B", "ci/lint/instructions.py", "build/release/bin")
-
-
 def job_lint(run: Run) -> None:
     """Run the linters, and check the instruction counts of fixed workloads."""
     run.install("checks")
     run.step(sys.executable, "ci/lint/lint.py")
     run.build("release", "atrest", "atrest-workloads")
-    count_instructions(run)
+    run.step(sys.executable, "-B", "ci/lint/instructions.py", "build/release/bin")
 
 
 def job_analyze(run: Run) -> None:

@@ -17,6 +17,7 @@ GATES: dict[str, list[str]] = {
     "other-server": [],
     "arm64": [],
     "fuzz": ["--seconds", "20"],
+    "optimised": [],
     "long": [],
     "asan": ["--tests", "selection"],
     "clean-root": ["--suite", "trixie"],

@@ -6,8 +6,8 @@ import sys
 import tempfile
 from collections.abc import Iterable
 
-from jobs.regular import build_unit_tests_and_optimised_programs
-from jobs.runner import ATREST, NATS, REPORTS, ROOT, Failed, Run
+from jobs.regular import build_tests
+from jobs.runner import ATREST, NATS, NOT_LONG, REPORTS, ROOT, Failed, Run
 
 sys.path.append(str(ROOT / "ci/servers"))
 import jetstream_versions  # noqa: E402
@@ -36,10 +36,9 @@ def other_server(run: Run) -> pathlib.Path:
 
 def test_with_servers(run: Run, programs: Iterable[pathlib.Path]) -> None:
     """Runs the regular tests that start nats-server with each of these programs."""
-    presets = build_unit_tests_and_optimised_programs(run)
+    preset = build_tests(run)
     for program in map(kept, programs):
-        for kind, preset in presets.items():
-            run.test(preset, *WITH_SERVER, *kind, server=program)
+        run.test(preset, *WITH_SERVER, *NOT_LONG, server=program)
 
 
 def job_other_server(run: Run) -> None:

@@ -1,11 +1,15 @@
 #!/usr/bin/env python3
 """Counts the instructions of fixed workloads, and fails where one has grown.
 
-    ci/lint/instructions.py BIN [--approve]
+    ci/lint/instructions.py BIN [--quick] [--approve]
 
 BIN has the programs of the release build. Unlike times, callgrind's counts do not depend on what
 else the machine does. They do depend on compiler and libraries, so instructions.json has them by
 system; on another one they are only printed. --approve writes those of this system there.
+
+With --quick, BIN has the programs of the quick build. Its counts are several times as high, so 15%
+of them would hide a regression. It may grow only by as many instructions as the release build may,
+because added work costs at least as much without optimisation as with it.
 """
 import argparse
 import concurrent.futures
@@ -23,7 +27,7 @@ from jobs.machine import cores  # noqa: E402
 from support import stan_store  # noqa: E402
 
 APPROVED = ROOT / "ci/lint/instructions.json"
-RATIO_MAX = 1.15
+GROWTH_MAX = 0.15
 PARTS = ("envelope", "record", "crc", "raft-log", "subjects", "messages")
 MESSAGES = 20_000
 WORKLOAD_MAX_S = 600
@@ -54,9 +58,19 @@ def count_all(programs: pathlib.Path, folder: pathlib.Path) -> dict[str, int]:
         return dict(zip(commands, pool.map(lambda words: count(*words), commands.values())))
 
 
+def grown(counts: dict[str, int], approved: dict[str, int], optimised: dict[str, int]) -> list[str]:
+    """Prints each count, and returns the workloads that have grown by more than their margin."""
+    limits = {name: approved[name] + int(GROWTH_MAX * optimised[name]) for name in counts}
+    for name, counted in counts.items():
+        print(f"{name:10}{counted:14,} instructions, {counted / approved[name]:.2f} of the approved"
+              + (f": more than {limits[name]:,}" if counted > limits[name] else ""))
+    return [name for name in counts if counts[name] > limits[name]]
+
+
 def main() -> int:
     parser = argparse.ArgumentParser(description=(__doc__ or "").split("\n", maxsplit=1)[0])
     parser.add_argument("programs", type=pathlib.Path, metavar="BIN")
+    parser.add_argument("--quick", action="store_true")
     parser.add_argument("--approve", action="store_true")
     options = parser.parse_args()
     release = platform.freedesktop_os_release()
@@ -64,17 +78,17 @@ def main() -> int:
     with tempfile.TemporaryDirectory() as folder:
         counts = count_all(options.programs.resolve(), pathlib.Path(folder))
     approved = json.loads(APPROVED.read_text())
+    build = f"{system} quick" if options.quick else system
     if options.approve:
-        approved[system] = counts
+        approved[build] = counts
         APPROVED.write_text(json.dumps(approved, indent=2) + "\n")
-    if system not in approved:
-        print(f"no counts are approved for {system}: {json.dumps(counts)}")
+    if not {system, build} <= approved.keys():
+        print(f"no counts are approved for {build}: {json.dumps(counts)}")
         return 0
-    ratios = {name: counted / approved[system][name] for name, counted in counts.items()}
-    for name, ratio in ratios.items():
-        print(f"{name:10}{counts[name]:14,} instructions, {ratio:.2f} of the approved"
-              + (f": more than {RATIO_MAX}" if ratio > RATIO_MAX else ""))
-    return int(max(ratios.values()) > RATIO_MAX)
+    if grown(counts, approved[build], approved[system]):
+        print("If this growth is intended, repeat the command with --approve.")
+        return 1
+    return 0
 
 
 if __name__ == "__main__":

@@ -18,10 +18,12 @@ def findings_of(document):
             if one["requirement"]]
 
 
-class CrashTest(ProgramTest):
+class Case(ProgramTest):
     def crash(self, *arguments):
         return self.report("crash", *arguments, "--keep", self.folder / "states")
 
+
+class CrashTest(Case):
     def test_the_reference_and_the_tools_survive_every_kill(self):
         code, document = self.crash("crash/stan/publish", "crash/stan/compaction", "--target",
                                     "reference", "--model", "kill", "--strict",
@@ -86,14 +88,6 @@ class CrashTest(ProgramTest):
         self.assertEqual(timeline["states"], 2)
         self.assertIn(f"left out {timeline['left_out']} states", " ".join(document["notices"]))
 
-    def test_an_interrupted_conversion_of_nats_server_is_found(self):
-        code, document = self.crash("crash/jetstream/change_cipher", "--target", "jetstream",
-                                    "--model", "kill", "--no-tools", "--max-states", 8,
-                                    "--known-failures", "none")
-        self.assertEqual(code, 1)
-        requirements = {one["requirement"] for one in findings_of(document)}
-        self.assertLessEqual({"P2-safe", "P3-like-unencrypted"}, requirements)
-
     def test_a_writable_mapping_leaves_the_result_undecided(self):
         adapter = self.write("mapping.py", f"""\
 import mmap, runpy, sys, tempfile
@@ -107,6 +101,16 @@ runpy.run_path({str(PYTHON_ADAPTER)!r}, run_name="__main__")
                                     f"stdio:{sys.executable} -B {adapter}")
         self.assertEqual(code, 2)
         self.assertIn("maps a file for writing", document["scenarios"][0]["message"])
+
+
+class JetstreamTest(Case):
+    def test_an_interrupted_conversion_of_nats_server_is_found(self):
+        code, document = self.crash("crash/jetstream/change_cipher", "--target", "jetstream",
+                                    "--model", "kill", "--no-tools", "--max-states", 8,
+                                    "--known-failures", "none")
+        self.assertEqual(code, 1)
+        requirements = {one["requirement"] for one in findings_of(document)}
+        self.assertLessEqual({"P2-safe", "P3-like-unencrypted"}, requirements)
 
     def test_what_cannot_be_tested_is_refused(self):
         foreign = self.write("state.json", json.dumps({"format": "other"})).parent

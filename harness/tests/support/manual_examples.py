@@ -16,7 +16,10 @@ from typing import Any
 
 # The examples show Debian 12's nats-server. The output of another release is not compared.
 SHOWN_RELEASE = "2.9.10"
+# Other tests make these long runs anyway, and compare their output with the manual.
 DEMO = "atrest run --target nats-server --quick 'jetstream/*'"
+MAIN_ROWS = ("atrest run plaintext-store cipher-switch wrong-key raft-logs --quick "
+             "--target nats-server")
 SESSION = re.compile(r"^    \$ .*\n(?:\n*    .*\n)*", re.MULTILINE)
 CALL = re.compile(r"^    (?:\$ )?atrest +([a-z](?:.*\\\n)*.*)|`atrest\s+([a-z][^`]*)`",
                   re.MULTILINE)

@@ -34,6 +34,20 @@ class CommandsTest(program.ProgramTest):
         code, report = self.report("judge", self.folder / "kept")
         self.assertEqual((code, report["scenarios"][0]["verdict"]), (0, "pass"))
 
+    def test_a_row_is_listed(self):
+        listed = json.loads(self.ended(0, "list", "--json", "cipher-switch").stdout)
+        self.assertIn("crypto/cipher_switch/aes_to_chacha", [one["id"] for one in listed])
+
+    def test_a_property_finds_a_planted_bug(self):
+        for target, code in (("inproc", 0), ("canary:cipher-switch", 1)):
+            self.ended(code, "fuzz", "cipher-switch", "--target", target, "--cases", 3,
+                       "--shrink-time", 0)
+
+    def test_the_reference_survives_a_kill(self):
+        code, report = self.report("crash", "crash/stan/publish", "--target", "reference",
+                                   "--model", "kill", "--no-tools", "--max-states", 2)
+        self.assertEqual((code, report["scenarios"][0]["timeline"]["states"]), (0, 2))
+
     def test_a_failure_is_minimised(self):
         small = self.folder / "small.json"
         self.ended(0, "minimise", SCENARIO, "--target", "canary:plain", "--out", small)

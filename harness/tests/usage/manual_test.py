@@ -100,8 +100,8 @@ class SessionsTest(program.ProgramTest):
             self.addCleanup(server.stop)
             address = f"127.0.0.1:{server.port}"
         for command in commands:
-            if command.text == manual_examples.DEMO:
-                continue  # jetstream_test.py makes this long run anyway, and compares its output.
+            if command.text in (manual_examples.DEMO, manual_examples.MAIN_ROWS):
+                continue  # jetstream_test.py and demo_test.py check these.
             with self.subTest(command.text):
                 done = self.shell(command.text.replace(SHOWN_ADDRESS, address), folder)
                 output = done.stdout.replace(address, SHOWN_ADDRESS)
