@@ -27,10 +27,17 @@ class EveryCommandTest(ProgramTest):
         pathlib.Path(f"{build}.starts").unlink(missing_ok=True)
         return self.ended(1, *arguments).stdout
 
-    def assert_repeats(self, build, command, correct=(SERVER,)):
-        """A rare fault has just struck, so the first attempts of the command miss it."""
+    def assert_repeats(self, build, command, case=None):
+        """A rare fault has just struck, so the first attempts of the command miss it.
+
+        Several faults give the same case, which takes long on the correct server. That server gets
+        each case once. By default, a case is a command together with the contents of its file.
+        """
         self.assertIn(str(build), command)
-        for server, code in ((build, 1), *((each, 0) for each in correct)):
+        case = case or re.sub(r"\S+\.json", lambda file: pathlib.Path(file[0]).read_text(),
+                              command.replace(f" {build}", " BUILD"))
+        is_new = self.first_build_of_case.setdefault(case, build) == build
+        for server, code in ((build, 1), (SERVER, 0)) if is_new else ((build, 1),):
             if server == build:
                 pathlib.Path(f"{build}.starts").write_text("\n")
             done = shell(command.replace(str(build), str(server)))
@@ -51,11 +58,9 @@ class EveryCommandTest(ProgramTest):
         log = self.fails(build, "fuzz", *CASES, "--server", build, "--keep", kept,
                          "--shrink-time", 0)
         command, file = re.search(r"(?m)^ +repeat +(atrest replay (\S+).*)", log).groups()
-        # Several faults give the same case, which takes long on the correct server.
         case = json.loads(pathlib.Path(file).read_text())
         steps = json.dumps([case["steps"], case.get("accept_known_defects")])
-        is_new = self.first_build_of_case.setdefault(steps, build) == build
-        self.assert_repeats(build, command, correct=[SERVER] if is_new else [])
+        self.assert_repeats(build, command, case=steps)
 
     def through_rounds(self, build, kept):
         report = kept.with_suffix(".json")
