@@ -225,8 +225,12 @@ atrest_python_test(stan_bounds SCRIPT harness/tests/conformance/stan_bounds_test
 set(harm_test SCRIPT harness/tests/conformance/harm_test.py ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(harm ${harm_test} HarmTest)
 atrest_python_test(harm_in_whole_rows ${harm_test} LongTest LABELS long)
-atrest_python_test(other_builds SCRIPT harness/tests/conformance/other_builds_test.py
+set(other_builds_test SCRIPT harness/tests/conformance/other_builds_test.py
   ARGS "$<TARGET_FILE:atrest>")
+atrest_python_test(other_builds ${other_builds_test} DifferenceTest FormatTest ReportTest)
+atrest_python_test(own_snapshot ${other_builds_test} SnapshotTest)
+# On a busy machine, the cluster of this test can stop answering if it is not optimised.
+set_tests_properties(own_snapshot PROPERTIES RUN_SERIAL ON COST 400)
 set(ways_to_run_test SCRIPT harness/tests/conformance/ways_to_run_test.py
   ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(ways_to_run ${ways_to_run_test} StreamingTest)

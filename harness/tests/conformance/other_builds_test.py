@@ -98,6 +98,8 @@ class FormatTest(BuildTest):
             missing = " ".join(self.rows["cipher-switch"].get("missing", []))
             self.assertEqual("cipher_line" in missing, not has_evidence, missing)
 
+
+class SnapshotTest(BuildTest):
     def test_an_own_format_makes_its_own_snapshot(self):
         for fault, expected in (("", 0), ("nodes/pending-not-restored", 1),
                                 ("catchup/stored-in-clear", 1)):
