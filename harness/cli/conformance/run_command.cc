@@ -478,7 +478,7 @@ ExitCode RunScenarios(RunArguments arguments) {
     ExamineTrials(DepthOf(arguments), suite, files, options);
     options.keeps_surveys = arguments.update;
     DescribeRun(arguments, rules, lists, saving);
-    saving.TakePart(suite, info, scenarios, options);
+    saving.TakePart(suite, info, DepthOf(arguments), scenarios, options);
     auto summary =
         ValueOr(runner::Run(suite, scenarios, options, events, files, clock), ExitCode::kUsage);
     runner::ReportRecognition(recognition, summary);

@@ -95,7 +95,7 @@ RunSaving::RunSaving(const SavingArguments& arguments)
       file_(arguments.results),
       location_(arguments.results) {}
 
-void RunSaving::TakePart(const suite::Suite& suite, const driver::TargetInfo& target,
+void RunSaving::TakePart(const suite::Suite& suite, const driver::TargetInfo& target, size_t depth,
                          std::vector<scenario::Scenario>& scenarios, runner::RunOptions& options) {
   keep_ = options.keep;
   if (location_.empty()) location_ = keep_;
@@ -104,7 +104,7 @@ void RunSaving::TakePart(const suite::Suite& suite, const driver::TargetInfo& ta
   results_.head.suite_version = options.suite_version;
   const suite::Shard& shard = results_.shard;
   const std::vector<uint64_t> shards =
-      is_shard_ ? suite::DivideAmongShards(scenarios, target.capabilities, shard.count)
+      is_shard_ ? suite::DivideAmongShards(scenarios, target.capabilities, depth, shard.count)
                 : std::vector<uint64_t>(scenarios.size());
   if (is_shard_) {
     results_.identity["suite"] = FingerprintOfSuite(suite, scenarios);

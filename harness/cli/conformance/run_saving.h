@@ -36,7 +36,7 @@ class RunSaving {
   const std::string& location() const { return location_; }
 
   // Notes `scenarios` as the pieces of the whole run, and removes those of the other shards.
-  void TakePart(const suite::Suite& suite, const driver::TargetInfo& target,
+  void TakePart(const suite::Suite& suite, const driver::TargetInfo& target, size_t depth,
                 std::vector<scenario::Scenario>& scenarios, runner::RunOptions& options);
   // The first `own_notices` of the summary's notices do not depend on the lists. A failure to save
   // becomes the summary's late error.

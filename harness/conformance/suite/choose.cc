@@ -175,11 +175,6 @@ std::vector<size_t> StartingOrder(const std::vector<Scenario>& scenarios, uint64
   return order;
 }
 
-uint64_t EstimatedCostOf(const Scenario& scenario) {
-  const bool is_own = std::ranges::count(scenario.needs, scenario::kOwnFormat) > 0;
-  return CostOnServersOf(scenario) - (is_own ? kOwnFormatCost : 0);
-}
-
 void Shuffle(uint64_t seed, std::vector<Scenario>& scenarios) {
   Random random(seed);
   for (size_t left = scenarios.size(); left > 1; --left)

@@ -42,9 +42,6 @@ std::vector<scenario::Scenario> QuickOnServers(const std::vector<scenario::Scena
 // that no job is left waiting for one of them at the end. The rest keep their order.
 std::vector<size_t> StartingOrder(const std::vector<scenario::Scenario>& scenarios, uint64_t jobs);
 
-// Roughly the milliseconds that the scenario takes on a server program, guessed from its steps.
-uint64_t EstimatedCostOf(const scenario::Scenario& scenario);
-
 // In an order that only SEED decides.
 void Shuffle(uint64_t seed, std::vector<scenario::Scenario>& scenarios);
 

@@ -21,11 +21,12 @@ struct Shard {
 };
 
 // The index of the shard of each scenario, whatever their order. Each shard gets about the same
-// work of each kind, and the scenarios that share a cluster or stores stay together. `capabilities`
-// are those of the target.
+// CPU time. The scenarios that share a cluster stay together, and so do trials that share stores,
+// unless they are far more than one shard's part. `capabilities` are those of the target, and
+// `depth` is that of the short histories.
 // REQUIRES: `count` is not 0.
 std::vector<uint64_t> DivideAmongShards(const std::vector<scenario::Scenario>& scenarios,
-                                        const std::vector<std::string>& capabilities,
+                                        const std::vector<std::string>& capabilities, size_t depth,
                                         uint64_t count);
 
 }  // namespace atrest::suite

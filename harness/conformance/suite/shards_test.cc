@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -17,14 +18,14 @@ std::vector<scenario::Scenario> MixedScenarios() {
   std::vector<scenario::Scenario> scenarios(60);
   for (size_t i = 0; i < scenarios.size(); ++i) {
     scenarios[i].id = (i % 5 == 0 ? "crash/" : "crypto/") + std::to_string(i);
-    scenarios[i].steps.push_back({"", scenario::Wait{static_cast<int64_t>(100 + i * 7 % 50)}});
+    scenarios[i].steps.assign(100 + i * 7 % 5, {"", scenario::Wait{1}});
   }
   return scenarios;
 }
 
 std::map<std::string, uint64_t> ShardsById(const std::vector<scenario::Scenario>& scenarios,
                                            uint64_t count) {
-  const std::vector<uint64_t> shards = DivideAmongShards(scenarios, {}, count);
+  const std::vector<uint64_t> shards = DivideAmongShards(scenarios, {}, 2, count);
   std::map<std::string, uint64_t> by_id;
   for (size_t i = 0; i < scenarios.size(); ++i) by_id[scenarios[i].id] = shards.at(i);
   return by_id;
@@ -44,6 +45,35 @@ TEST(ShardsTest, EachShardGetsItsShareOfEachKind) {
   for (const auto& [key, count] : counts) EXPECT_EQ(count, key.second ? 3u : 12u);
 }
 
+// Six trials that share their stores, and the work of about three times as many.
+std::vector<scenario::Scenario> TrialsAmongOthers() {
+  std::vector<scenario::Scenario> scenarios(406);
+  for (size_t i = 0; i < scenarios.size(); ++i) {
+    scenarios[i].id = (i < 6 ? "short/" : "crypto/") + std::to_string(i);
+    scenarios[i].steps.assign(100, {"", scenario::Stop{}});
+  }
+  return scenarios;
+}
+
+std::set<uint64_t> ShardsOfTrials(const std::vector<uint64_t>& shards) {
+  return {shards.begin(), shards.begin() + 6};
+}
+
+TEST(ShardsTest, AShardWithTrialsGetsSoMuchLessOfTheRestAsTheirDepthCosts) {
+  const auto others_beside_trials = [](size_t depth) {
+    const std::vector<uint64_t> shards = DivideAmongShards(TrialsAmongOthers(), {}, depth, 4);
+    EXPECT_EQ(ShardsOfTrials(shards).size(), 1U);
+    return std::ranges::count(shards, shards.front()) - 6;
+  };
+  EXPECT_GT(others_beside_trials(0), 95);
+  EXPECT_LT(others_beside_trials(2), 5);
+}
+
+TEST(ShardsTest, TrialsThatAreFarMoreThanOneShareAreDivided) {
+  EXPECT_GT(ShardsOfTrials(DivideAmongShards(TrialsAmongOthers(), {}, 3, 4)).size(), 1U);
+  EXPECT_EQ(ShardsOfTrials(DivideAmongShards(TrialsAmongOthers(), {}, 3, 1)).size(), 1U);
+}
+
 TEST(ShardsTest, TheOrderOfTheRunChangesNothing) {
   std::vector<scenario::Scenario> shuffled = MixedScenarios();
   Shuffle(7, shuffled);
@@ -51,7 +81,7 @@ TEST(ShardsTest, TheOrderOfTheRunChangesNothing) {
 }
 
 TEST(ShardsTest, WithMoreShardsThanScenariosEachHasAtMostOne) {
-  std::vector<uint64_t> shards = DivideAmongShards(MixedScenarios(), {}, ~uint64_t{0});
+  std::vector<uint64_t> shards = DivideAmongShards(MixedScenarios(), {}, 2, ~uint64_t{0});
   std::ranges::sort(shards);
   EXPECT_EQ(std::ranges::adjacent_find(shards), shards.end());
 }
