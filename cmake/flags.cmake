@@ -8,7 +8,7 @@ if(ATREST_FAULTS)
   add_compile_definitions(ATREST_FAULTS)
 endif()
 if(ATREST_TESTS)
-  add_compile_options(-Wall -Wextra -Wconversion)
+  add_compile_options(-Wall -Wextra -Wconversion -Wimplicit-fallthrough)
 endif()
 # A user's compiler may warn of more than ours, so only those of Debian 12 stop at a warning.
 set(compiler "${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION} ${CMAKE_LIBRARY_ARCHITECTURE}")

@@ -24,6 +24,8 @@ Status Walk(FileSystem& files, const std::string& directory, const std::string& 
       ATREST_TRY(Walk(files, directory, path, depth + 1, found));
     } else if (entry.is_regular) {
       found.files.push_back(path);
+    } else {
+      found.has_others = true;
     }
   }
   return Status();

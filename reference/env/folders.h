@@ -16,6 +16,7 @@ namespace atrest::env {
 struct FolderContents {
   std::vector<std::string> files;
   std::vector<std::string> directories;
+  bool has_others = false;  // It also has a link, a pipe, a socket or a device.
 };
 Result<FolderContents> ContentsOf(FileSystem& files, const std::string& directory);
 

@@ -152,6 +152,11 @@ exec "{SERVER}" "$@"
             self.assertEqual({found[0] for found in harm_in(report) if not found[2]},
                              {"plain: consumer" if "obs" in damage else "plain: no step"})
 
+    def test_a_wrong_key_that_only_leaves_a_link_is_followed_up(self):
+        lock = f"if {HAS_WRONG_KEY}; then ln -s S1 ../lock; elif [ -L ../lock ]; then exit 1; fi"
+        self.ended(1, "run", "short/wrong_key/after_stop", "--depth", 0,
+                   "--server", self.build(lock, when="true"))
+
     def new_harm(self, fault):
         code, report = self.report("run", SWITCH, "--depth", 1, "--server", self.build(fault))
         self.assertEqual(code, 1)

@@ -122,7 +122,7 @@ class TrialRun {
   Status Try(const Histories& histories, StoreRuns& runs) {
     ATREST_ASSIGN(const CourseRecord* const twin, runs.Twin(trial_));
     if (twin->is_broken) {
-      if (!DealsWithEnd(histories, *twin) && tally_.why_untried.empty()) {
+      if (!DealsWithEnd(histories, *twin, runs) && tally_.why_untried.empty()) {
         tally_.why_untried = "\"" + Describe(histories.front(), words_) +
                              "\" fails without the change too, at " +
                              TextOfEnd(*twin->steps.back());
@@ -130,7 +130,8 @@ class TrialRun {
       return {};
     }
     ATREST_ASSIGN(const CourseRecord* const changed, runs.Changed(trial_));
-    if (changed->is_broken && (IsRefused(*changed) || DealsWithEnd(histories, *changed))) return {};
+    if (changed->is_broken && (IsRefused(*changed) || DealsWithEnd(histories, *changed, runs)))
+      return {};
     runner::Stopwatch stopwatch(time_, clock_);
     tally_.has_read_back = tally_.has_read_back || HasReadBack(*twin, options_.depth) ||
                            HasReadBack(*changed, options_.depth);
@@ -163,11 +164,11 @@ class TrialRun {
   }
 
   // Returns false if it is a single history that has crashed the server or made it refuse.
-  bool DealsWithEnd(const Histories& histories, const CourseRecord& record) {
+  bool DealsWithEnd(const Histories& histories, const CourseRecord& record, const StoreRuns& runs) {
     const RecordedStep& last = *record.steps.back();
     if (const auto* const lacking = EndOf<verdict::Unimplemented>(record)) {
       LeaveOut(histories, last, lacking->why);
-    } else if (EndOf<verdict::TimedOut>(record) != nullptr && patience_ == 1) {
+    } else if (EndOf<verdict::TimedOut>(record) != nullptr && runs.store().patience == 1) {
       patience_ = runner::kConfirmingPatience;
       waiting_.push_back(histories);
     } else if (EndOf<verdict::Crashed>(record) == nullptr &&
@@ -182,7 +183,7 @@ class TrialRun {
               TextOfEnd(last));
     } else if (histories.size() == 1) {
       return false;
-    } else if ((searching_stores_ += 2) > kSearchingStoresMax) {
+    } else if (!runs.store().is_side_by_side && (searching_stores_ += 2) > kSearchingStoresMax) {
       if (tally_.why_untried.empty())
         tally_.why_untried = "their store fails at " + TextOfEnd(last);
     } else {

@@ -20,13 +20,13 @@ bool CanCopyStore(const driver::TargetInfo& target) {
          std::ranges::count(target.capabilities, "clock") == 0;
 }
 
-// What cannot be read counts as changed.
+// What cannot be read counts as changed, and so does a link or a socket, which may be a lock.
 bool HasSameBytes(driver::Driver& server, env::FileSystem& copy) {
   constexpr uint64_t kComparedFileMax = uint64_t{1} << 30;
   const auto now = env::ContentsOf(server.files(), server.directory());
   const auto before = env::ContentsOf(copy, kCopiedStore);
   if (!now.ok() || !before.ok() || now.value().files != before.value().files ||
-      now.value().directories != before.value().directories)
+      now.value().directories != before.value().directories || now.value().has_others)
     return false;
   return std::ranges::all_of(now.value().files, [&](const std::string& path) {
     const auto one =

@@ -25,6 +25,8 @@ class StoreRuns {
   Result<const CourseRecord*> Twin(const Trial& trial);
   Result<const CourseRecord*> Changed(const Trial& trial);
 
+  const StoreBench& store() const { return store_; }
+
   // Adds the trial's share of the work so far.
   void Charge(const Trial& trial, runner::Profile& time) const;
 
