@@ -136,7 +136,7 @@ class NatsServerTest(unittest.TestCase):
     def test_calls_end_as_they_did_and_their_documents_lose_nothing(self):
         check_calls(self, "calls.txt", starts_nats_server)
 
-    @unittest.skipUnless(nats_server.installed(), "there is no nats-server")
+    @unittest.skipUnless(nats_server.SERVER, "there is no nats-server")
     def test_a_pinned_suite_has_the_gate_and_the_trials_that_it_had_and_no_others(self):
         paths = list(promises.PROMISES.glob("*/pieces.json.xz"))
         self.assertTrue(paths)
