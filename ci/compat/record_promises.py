@@ -296,7 +296,10 @@ class Recorder:
     def make_root(self) -> None:
         """what --root needs to run scenarios, without the golden stores, and of the corpus only
         what variants.txt names"""
-        left_out = shutil.ignore_patterns("corpus", "kill_matrix.json")
+        # A release is frozen after it was made, so its own root does not have its frozen suite.
+        series = self.here.name.rpartition(".")[0]
+        left_out = shutil.ignore_patterns("corpus", "kill_matrix.json", f"{series}.json",
+                                          f"{series}.variants.txt")
         for name in ("scenarios", "harness/targets", "harness/workloads"):
             shutil.copytree(ROOT / name, self.folder / "root" / name, ignore=left_out)
         variants = (ROOT / "scenarios/variants.txt").read_text(encoding="utf-8")
