@@ -197,6 +197,16 @@ TEST(DeliveryTapTest, GivesEachSubscriptionItsSubjects) {
   EXPECT_EQ(deliveries[1].subject, "forged");
 }
 
+TEST(DeliveryTapTest, EqualMessagesOfTwoChannelsKeepTheirSubjects) {
+  DeliveryTap tap;
+  tap.Hear("one", Message(1, "foo", "a"));
+  tap.Hear("two", Message(1, "bar", "a"));
+  std::vector<verdict::Delivery> deliveries = {{1, "a", "bar"}};
+  std::string inbox;
+  tap.NameSubjects(inbox, deliveries);
+  EXPECT_EQ(deliveries[0].subject, "bar");
+}
+
 TEST(DeliveryTapTest, WhatWasNotHeardKeepsItsChannel) {
   DeliveryTap tap;
   tap.Hear("one", Message(1, "foo", "a"));

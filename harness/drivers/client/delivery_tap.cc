@@ -56,7 +56,11 @@ void DeliveryTap::NameSubjects(std::string& inbox, std::vector<verdict::Delivery
                         return delivery.sequence == one.sequence && delivery.payload == one.payload;
                       });
   };
-  const auto found = inbox.empty() ? std::ranges::find_if(heard_, is_it) : heard_.find(inbox);
+  const auto is_of_channel = [&](const auto& candidate) {
+    return is_it(candidate) && candidate.second.front().subject == deliveries.front().subject;
+  };
+  auto found = inbox.empty() ? std::ranges::find_if(heard_, is_of_channel) : heard_.find(inbox);
+  if (found == heard_.end() && inbox.empty()) found = std::ranges::find_if(heard_, is_it);
   if (found == heard_.end()) return;
   inbox = found->first;
   known_.insert(inbox);

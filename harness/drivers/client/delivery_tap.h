@@ -23,7 +23,8 @@ class DeliveryTap {
   void Hear(const std::string& inbox, std::string_view bytes);
   // Puts the subjects into DELIVERIES: all that came to one subscription since the last call for
   // it. INBOX is the subscription's, "" as long as it is not known: the first that heard just these
-  // messages is taken for it.
+  // messages is taken for it. Several channels may have equal messages, so one with the subject
+  // that DELIVERIES have so far is preferred.
   void NameSubjects(std::string& inbox, std::vector<verdict::Delivery>& deliveries);
   // The subscription with INBOX is gone.
   void Forget(const std::string& inbox);
