@@ -5,7 +5,7 @@ endforeach()
 configure_file(shell_functions.cc.in shell_functions.cc @ONLY)
 
 atrest_library(harness_conformance_reproduction
-  SOURCES client_commands.cc failure_folder.cc inquiry.cc report_page.cc script.cc
+  SOURCES client_commands.cc failure_folder.cc inquiry.cc payload_lines.cc report_page.cc script.cc
           server_commands.cc shell_text.cc transcript.cc
           ${CMAKE_CURRENT_BINARY_DIR}/shell_functions.cc
   DEPS harness_base harness_drivers_jetstream harness_drivers_server harness_drivers_stdio

@@ -5,6 +5,7 @@
 #include "harness/base/markdown.h"
 #include "harness/base/printable.h"
 #include "harness/base/version.h"
+#include "harness/conformance/reproduction/payload_lines.h"
 #include "harness/drivers/server/fill_in.h"
 
 namespace atrest::reproduction {
@@ -35,7 +36,8 @@ std::string SectionOf(const std::string& heading, const std::vector<Passage>& pa
 std::vector<std::string> StepLines(const Transcript& transcript) {
   std::vector<std::string> lines;
   for (const Exchange& step : transcript) {
-    std::string line = std::to_string(lines.size() + 1) + ". " + DescribeStep(step);
+    std::string line =
+        std::to_string(lines.size() + 1) + ". " + DescribeStep(step) + PayloadsOfStep(step);
     if (step.answer.front() != "ok") line += " -> " + step.answer.front();
     if (step.answer.size() > 2) line += "; " + std::to_string(step.answer.size() - 2) + " more";
     if (step.answer.size() > 1) line += "; " + step.answer.back();

@@ -96,6 +96,8 @@ Exchange ExchangeOf(const scenario::Action& action, const std::vector<verdict::O
                          (started != nullptr && !started->ok);
     exchange.answer = AnswerLines(one.outcome);
     exchange.state = one.state;
+    if (const auto* published = std::get_if<verdict::Published>(&one.outcome))
+      exchange.published = *published;
     if (const auto* read = std::get_if<verdict::Read>(&one.outcome))
       exchange.numbers = NumberLines(*read, scenario::Is<scenario::Fetch>(action));
   }

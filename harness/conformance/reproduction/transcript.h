@@ -23,6 +23,7 @@ struct Exchange {
   std::vector<std::string> numbers = {};  // Those of the deliveries, as further lines of an answer.
   bool shows_numbers = false;             // The answer ends with them.
   std::string inquiry = {};  // If it is not empty, these commands replace the action (inquiry.h).
+  verdict::Published published = {};  // The answer, if the step publishes.
 };
 using Transcript = std::vector<Exchange>;
 

@@ -1,6 +1,8 @@
 #include "harness/conformance/runner/failure_recorder.h"
 
 #include <algorithm>
+#include <filesystem>
+#include <system_error>
 
 #include "harness/conformance/judge/condensed_file.h"
 #include "harness/conformance/judge/model/jetstream/state_rules.h"
@@ -28,6 +30,12 @@ Status CopyStoreOf(driver::Driver& driver, env::FileSystem& files, const std::st
   const Status copied = judge::CopyStore(driver.files(), driver.directory(), files, to);
   // There may be no store yet, and a running server removes its temporary files.
   return copied.code() == Code::kNotFound ? Status() : copied;
+}
+
+// A driver has made its path absolute, and the user's may be relative or lead through a link.
+bool IsSameFolder(const std::string& one, const std::string& other) {
+  std::error_code error;
+  return one == other || std::filesystem::equivalent(one, other, error);
 }
 
 // The payloads that were published only under encryption, cut to what a script can search for.
@@ -213,7 +221,7 @@ Status FailureRecorder::Save(const verdict::Verdict& verdict, size_t step, drive
     if (!shows && !is_held && !failure.leak && each.finding().requirement == finding.requirement)
       failure.leak = LeakOf(each.finding(), failure.first_store.empty(), driver);
   }
-  if (const std::string store = folder + "/store"; driver.directory() != store) {
+  if (const std::string store = folder + "/store"; !IsSameFolder(driver.directory(), store)) {
     ATREST_TRY(files.RemoveAll(store));
     ATREST_TRY(CopyStoreOf(driver, files, store));
     ATREST_TRY(secrets.HideInStore(files, store));

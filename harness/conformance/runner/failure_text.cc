@@ -4,6 +4,7 @@
 
 #include "harness/base/text.h"
 #include "harness/conformance/report/explanation.h"
+#include "harness/conformance/reproduction/payload_lines.h"
 #include "harness/scenario/kinds.h"
 
 namespace atrest::runner {
@@ -108,6 +109,9 @@ void DescribeFailure(const verdict::Verdict& verdict, const scenario::Requiremen
                             : finding.place.empty() ? "During the steps below:"
                                                     : "In " + finding.place + ":";
   failure.seen = {{where, {SeenOf(finding)}}};
+  const std::vector<std::string> payloads =
+      reproduction::NamedPayloads(failure.transcript, finding);
+  if (!payloads.empty()) failure.seen.push_back({"It concerns these messages:", payloads});
   const std::vector<std::string> log = report::LogWorthReading(verdict);
   if (!log.empty()) failure.seen.push_back({"The server logged:", log});
   if (blamed.size() > 1) failure.seen.push_back({"The same run also showed:"});

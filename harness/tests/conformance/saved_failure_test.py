@@ -70,6 +70,28 @@ class SavedFailureTest(ProgramTest):
         self.assertIn("\n    atrest replay js-33 --server ", (folder / "REPORT.md").read_text())
         self.assertIn("cannot check", self.reproduce(UNKNOWN, folder, script="steps.sh"))
 
+    def test_a_reduced_report_has_its_title_its_payload_and_its_store(self):
+        self.write("bug.json", json.dumps({
+            "title": "Old orders are delivered", "requirement": ["D-12"], "suite": "conformance",
+            "level": "SHOULD", "needs": ["file"], "keys": {"K": "a key for this test"},
+            "steps": [{"start": {}},
+                      {"publish": {"channel": "orders",
+                                   "payloads": ["a", "b", "c", "\x01 is its version", "d"]}},
+                      {"stop": {}}, {"start": {"key_option": "K"}},
+                      {"read": {"channel": "orders", "from": "first"}}],
+            "expect": "model"}))
+        target = ("--target", "reference", "--root", ROOT)
+        self.ended(0, "minimise", "bug.json", *target, "--out", "small.json", cwd=self.folder)
+        reports = {}
+        for name in ("bug", "small"):
+            self.ended(1, "replay", f"{name}.json", "--exit-code", *target, "--keep", name,
+                       cwd=self.folder)
+            self.assertTrue(list((self.folder / name / name / "store").glob("*/msgs.1.dat")))
+            reports[name] = (self.folder / name / name / "REPORT.md").read_text()
+            self.assertIn("Old orders are delivered", reports[name].splitlines()[0])
+        self.assertIn(r'message 4 of orders, from step 2: "\x01 is its version"', reports["bug"])
+        self.assertRegex(reports["small"], r'publish .*: "\\x01')
+
     def test_ciphertext_with_a_new_nonce_is_the_same_failure(self):
         folder = self.saved("crypto/tampering/detect_off", "reference")
         self.reproduce(REPRODUCED, folder, REFERENCE)

@@ -25,7 +25,6 @@ void TryEach(Search& search, const std::vector<Change>& changes) {
 
 // The scenario is about its failure and nothing else.
 void NameAfter(Scenario& scenario, const Fingerprint& failure) {
-  scenario.title = "Minimal: " + Show(failure);
   scenario.suite = failure.suite;
   // A scenario cites requirements of its own suite alone.
   const bool is_foreign = failure.oracle == verdict::Oracle::kDisk &&
