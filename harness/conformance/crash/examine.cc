@@ -87,14 +87,17 @@ class Examination {
     Exploration explored = Explore(workload_, exploration, suite_, files_);
     Verdict verdict = std::move(explored.verdict);
     NameAfter(workload_, verdict);
-    if (explored.timeline.points.empty()) return verdict;
+    if (explored.timeline.points.empty()) {
+      if (!verdict.findings.empty()) verdict.history = history;
+      return verdict;
+    }
     verdict.trace.clear();
     verdict.log.clear();
     const Status gathered = Gather(explored);
     verdict.history = history;
     verdict.survey = std::move(explored.states);
-    for (verdict::Finding& sporadic : std::exchange(verdict.findings, {}))
-      findings_.push_back(std::move(sporadic));
+    for (verdict::Finding& of_control : std::exchange(verdict.findings, {}))
+      findings_.push_back(std::move(of_control));
     AddFindings(std::move(findings_), verdict);
     if (gathered.code() == Code::kUnsupported) {
       verdict.unchecked.push_back("The store tools were not crash-tested: " + gathered.message());

@@ -23,6 +23,8 @@ namespace {
 
 constexpr size_t kCallsShown = 6;
 constexpr size_t kWarningsShown = 8;
+constexpr char kEvenWithoutCrash[] =
+    "This happens even without a crash, so no crash is blamed for it: ";
 
 std::string NamePatternOf(const std::string& path) {
   return Generalised(path.substr(path.rfind('/') + 1));
@@ -138,9 +140,10 @@ class Explorer {
     for (const RecordedStep& step : run.steps) AddCandidates(step.owed, plan.candidates);
     StateJudge& judge =
         judges_.emplace_back(options_.judge, workload_, std::move(plan), StateJudge::Excused());
-    ATREST_TRY(Excuse(judge, run.trace.base, run.OwedThroughout(0, 1), run.steps.front().index));
+    ATREST_TRY(
+        TryControl(judge, run.trace.base, run.OwedThroughout(0, 1), run.steps.front().index));
     if (run.is_stopped)
-      ATREST_TRY(Excuse(judge, run.end, run.steps.back().owed, run.steps.back().index));
+      ATREST_TRY(TryControl(judge, run.end, run.steps.back().owed, run.steps.back().index));
     if (judge.excused().everything) return Status();
 
     StateLimits limits{options_.model, run.first_prefix};
@@ -163,21 +166,34 @@ class Explorer {
     return Status();
   }
 
-  Status Excuse(StateJudge& judge, const Image& store, const Owed& owed, size_t step) {
-    std::vector<Symptom> sporadic;
-    ATREST_ASSIGN(const auto failures, judge.ExcuseFailuresOf(store, owed, sporadic));
-    for (const Symptom& symptom : sporadic) {
-      verdict::Finding finding =
-          FindingOf(RequirementOf(symptom, /*rests_on_acks=*/false),
-                    "in one of two starts without a crash, " + symptom.text, std::nullopt);
-      finding.check = verdict::Check::kHiddenHarm;
-      finding.impacts = {symptom.impact};
+  Status TryControl(StateJudge& judge, const Image& store, const Owed& owed, size_t step) {
+    ATREST_ASSIGN(const auto control, judge.TryControl(store, owed));
+    const auto add = [&](const char* requirement, const std::string& text, bool is_steady,
+                         std::vector<verdict::Impact> impacts) {
+      verdict::Finding finding = FindingOf(
+          requirement, (is_steady ? "" : "in one of two starts ") + ("without a crash, " + text),
+          std::nullopt);
+      finding.check = is_steady ? verdict::Check::kWithoutCrash : verdict::Check::kHiddenHarm;
+      finding.impacts = std::move(impacts);
       finding.step = step;
-      if (verdict::IsLoss(symptom.impact) || verdict::IsPanic(finding))
-        result_.verdict.findings.push_back(std::move(finding));
+      Note(kEvenWithoutCrash + text + ".");
+      std::vector<verdict::Finding>& findings = result_.verdict.findings;
+      const bool is_loss = std::ranges::any_of(finding.impacts, verdict::IsLoss);
+      const bool counts = is_steady ? options_.judge.profile.Has(finding.check)
+                                    : is_loss || verdict::IsPanic(finding);
+      if (counts && std::ranges::count(findings, finding.message, &verdict::Finding::message) == 0)
+        findings.push_back(std::move(finding));
+    };
+    if (control.has_readable_payload) {
+      add(kNoPlaintext, "the store holds a payload in plaintext", true, {});
+    } else if (control.has_plaintext) {
+      Note(std::string(kEvenWithoutCrash) + "the store holds plaintext.");
     }
-    for (const std::string& failure : failures)
-      Note("This happens even without a crash, so no crash is blamed for it: " + failure + ".");
+    for (const bool is_steady : {true, false}) {
+      for (const Symptom& symptom : is_steady ? control.steady : control.sporadic)
+        add(RequirementOf(symptom, /*rests_on_acks=*/false), symptom.text, is_steady,
+            {symptom.impact});
+    }
     return Status();
   }
 

@@ -24,9 +24,10 @@ bool Encrypts(const scenario::Scenario& workload, const scenario::Settings& sett
 
 // NATS Streaming encrypts only payloads. JetStream also encrypts subjects, but it does not convert
 // every file that it wrote before it had a key.
-void AddSecrets(const scenario::Scenario& workload, disktruth::CanaryCheck& secrets) {
+void AddSecrets(const scenario::Scenario& workload, bool has_subjects,
+                disktruth::CanaryCheck& secrets) {
   bool encrypts = false;
-  bool hides_subjects = scenario::IsOfJetstream(workload);
+  bool hides_subjects = has_subjects && scenario::IsOfJetstream(workload);
   std::vector<std::pair<const scenario::Publish*, bool>> publishes;
   for (const scenario::Step& step : workload.steps) {
     if (const auto* start = std::get_if<scenario::Start>(&step.action)) {
@@ -41,6 +42,19 @@ void AddSecrets(const scenario::Scenario& workload, disktruth::CanaryCheck& secr
     for (const std::string& payload : publish->payloads)
       is_encrypted ? secrets.AddPayload(payload) : secrets.Allow(payload);
   }
+}
+
+// The name of a file that holds a secret, or "".
+std::string PlaintextIn(const Image& state, const disktruth::CanaryCheck& secrets) {
+  for (const auto& [path, bytes] : state.files) {
+    disktruth::Findings findings;
+    disktruth::CompressedParts parts;
+    stores::TreeEntry entry;
+    entry.path = path;
+    secrets.Search(entry, AsBytes(bytes), 0, parts, findings);
+    if (!findings.empty()) return path.substr(path.rfind('/') + 1);
+  }
+  return "";
 }
 
 // A server says why it leaves something out, but rarely why messages are missing.
@@ -116,7 +130,7 @@ StateJudge::StateJudge(const StateJudgeOptions& options, const scenario::Scenari
       plan_(std::move(plan)),
       excused_(std::move(excused)),
       tools_(options.tools) {
-  AddSecrets(workload, secrets_);
+  AddSecrets(workload, /*has_subjects=*/true, secrets_);
 }
 
 Result<StateJudge::Recovered> StateJudge::RecoverPatiently(const Image& state) const {
@@ -145,26 +159,14 @@ Owed StateJudge::Unexcused(Owed owed) const {
   return owed;
 }
 
-// The name of a file that holds a secret, or "".
-std::string StateJudge::PlaintextIn(const Image& state) const {
-  for (const auto& [path, bytes] : state.files) {
-    disktruth::Findings findings;
-    disktruth::CompressedParts parts;
-    stores::TreeEntry entry;
-    entry.path = path;
-    secrets_.Search(entry, AsBytes(bytes), 0, parts, findings);
-    if (!findings.empty()) return path.substr(path.rfind('/') + 1);
+Result<StateJudge::ControlResult> StateJudge::TryControl(const Image& store, const Owed& owed) {
+  ControlResult result{.has_plaintext = !PlaintextIn(store, secrets_).empty()};
+  if (result.has_plaintext) {
+    disktruth::CanaryCheck payloads;
+    AddSecrets(workload_, /*has_subjects=*/false, payloads);
+    result.has_readable_payload = !PlaintextIn(store, payloads).empty();
   }
-  return "";
-}
-
-Result<std::vector<std::string>> StateJudge::ExcuseFailuresOf(const Image& store, const Owed& owed,
-                                                              std::vector<Symptom>& sporadic) {
-  std::vector<std::string> failures;
-  if (!PlaintextIn(store).empty()) {
-    excused_.plaintext = true;
-    failures.emplace_back("the store holds plaintext");
-  }
+  excused_.plaintext = excused_.plaintext || result.has_plaintext;
   ATREST_ASSIGN(const Recovered recovered, RecoverPatiently(store));
   if (recovered.recovery.is_late || !recovered.recovery.undecided.empty()) {
     return Status(Code::kUnsupported, "a store that no crash has touched could not be read: " +
@@ -175,18 +177,15 @@ Result<std::vector<std::string>> StateJudge::ExcuseFailuresOf(const Image& store
   std::vector<Symptom> symptoms = SymptomsOf(recovered.recovery, owed, plan_.candidates, workload_);
   std::erase_if(symptoms,
                 [](const Symptom& one) { return one.is_of_state(); });  // They excuse no loss.
-  // `atrest run` finds what always happens, but may never see what has happened only now.
+  std::vector<Symptom> repeated = symptoms;
   if (!symptoms.empty() && options_.profile.Has(verdict::Check::kHiddenHarm)) {
     ATREST_ASSIGN(const Recovered again, RecoverPatiently(store));
-    const auto repeated = again.recovery.is_late || !again.recovery.undecided.empty()
-                              ? symptoms
-                              : SymptomsOf(again.recovery, owed, plan_.candidates);
-    for (const Symptom& one : symptoms) {
-      if (std::ranges::count(repeated, one.kind, &Symptom::kind) == 0) sporadic.push_back(one);
-    }
+    if (!again.recovery.is_late && again.recovery.undecided.empty())
+      repeated = SymptomsOf(again.recovery, owed, plan_.candidates);
   }
   for (const Symptom& symptom : symptoms) {
-    failures.push_back(symptom.text);
+    const bool is_steady = std::ranges::count(repeated, symptom.kind, &Symptom::kind) > 0;
+    (is_steady ? result.steady : result.sporadic).push_back(symptom);
     if (symptom.stream.empty()) {
       excused_.everything = true;
     } else if (symptom.consumer.empty()) {
@@ -195,7 +194,7 @@ Result<std::vector<std::string>> StateJudge::ExcuseFailuresOf(const Image& store
       excused_.consumers.emplace(symptom.stream, symptom.consumer);
     }
   }
-  return failures;
+  return result;
 }
 
 Result<StateVerdict> StateJudge::Judge(const Image& state, const std::vector<Moment>& moments,
@@ -223,7 +222,8 @@ Result<StateVerdict> StateJudge::Judge(const Image& state, const std::vector<Mom
     for (const Symptom& symptom : symptoms)
       verdict.violations.back().impacts.push_back(symptom.impact);
   }
-  if (const std::string file = excused_.plaintext ? "" : PlaintextIn(state); !file.empty())
+  if (const std::string file = excused_.plaintext ? "" : PlaintextIn(state, secrets_);
+      !file.empty())
     verdict.violations.push_back(
         {kNoPlaintext, "a payload or a subject is in plaintext in " + file});
   if (verdict.violations.empty()) verdict.recovery.undecided = verdict.recovery.unread;

@@ -78,11 +78,15 @@ class StateJudge {
   StateJudge(const StateJudgeOptions& options, const scenario::Scenario& workload,
              RecoveryPlan plan, Excused excused);
 
-  // Starts the server on a store that no crash has touched, and excuses what fails there. Returns a
-  // sentence for each such failure.
-  // Those that a second attempt does not show are also added to `sporadic`.
-  Result<std::vector<std::string>> ExcuseFailuresOf(const Image& store, const Owed& owed,
-                                                    std::vector<Symptom>& sporadic);
+  // What has failed on a store that no crash has touched.
+  struct ControlResult {
+    bool has_plaintext = false;  // It may be only a subject, which the scenarios judge by file.
+    bool has_readable_payload = false;
+    std::vector<Symptom> steady = {};
+    std::vector<Symptom> sporadic = {};  // A second start has not shown them.
+  };
+  // Starts the server on such a store. No crash state is blamed for what fails there.
+  Result<ControlResult> TryControl(const Image& store, const Owed& owed);
 
   // MOMENTS are in order, the simplest first. LIVE is what the server had when it wrote STATE,
   // whether it had promised to keep it or not. The tools must save as much of that as the files
@@ -101,7 +105,6 @@ class StateJudge {
 
   Result<Recovered> RecoverPatiently(const Image& state) const;
   Owed Unexcused(Owed owed) const;
-  std::string PlaintextIn(const Image& state) const;
   Owed HeldOf(const Image& state, const ToolBench& bench, const Owed& wanted, Owed held) const;
   Status CheckInspect(const ToolBench& bench, size_t moment, StateVerdict& verdict);
   Status CheckRescue(const ToolBench& bench, size_t moment, StateVerdict& verdict);

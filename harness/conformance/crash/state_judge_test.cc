@@ -36,8 +36,8 @@ std::vector<std::string> ToolFindingsWith(const std::string& action, const std::
   Image state = ReadImage(writer->files(), writer->directory()).value();
   const scenario::Scenario workload;
   StateJudge judge(options, workload, plan, {});
-  std::vector<Symptom> sporadic;
-  EXPECT_TRUE(judge.ExcuseFailuresOf(state, owed, sporadic).value().empty());
+  const auto control = judge.TryControl(state, owed).value();
+  EXPECT_TRUE(control.steady.empty() && control.sporadic.empty() && !control.has_plaintext);
   state.files.at(emptied).clear();
   const StateVerdict judged = judge.Judge(state, {{owed, true}}, owed).value();
   std::vector<std::string> findings;

@@ -59,6 +59,7 @@ constexpr CheckRow kCheckTable[] = {
     {Check::kRefusedChange, 9, "refused-change"},
     {Check::kNarrowDoubts, 9, "narrow-doubts", kHeldToEnd},
     {Check::kTwin, 10, "twin"},
+    {Check::kWithoutCrash, 11, "without-crash"},
 };
 
 struct SuiteFeatureRow {
@@ -79,6 +80,7 @@ constexpr SuiteFeatureRow kSuiteFeatureTable[] = {
     {SuiteFeature::kShortHistories, 10},
     {SuiteFeature::kWaysToRun, 10},
     {SuiteFeature::kProbedStanFormat, 10},
+    {SuiteFeature::kJudgedTwins, 11},
 };
 
 // Frozen suites do not list the workloads. Those without a row belong to every suite.

@@ -53,6 +53,7 @@ enum class Check {
   kRefusedChange,    // A cluster refuses a change of encryption that a single server accepts.
   kNarrowDoubts,     // The model of JetStream that forgives no release its bugs.
   kTwin,             // Harm in a short history that only the comparison with its twin shows.
+  kWithoutCrash,     // A crash workload is harmed at every start, even without a crash.
 };
 
 // What the runner and the policy do besides checks.
@@ -70,6 +71,7 @@ enum class SuiteFeature {
   kShortHistories,
   kWaysToRun,  // The variants with other modes and sources of the key.
   kProbedStanFormat,
+  kJudgedTwins,  // The model judges a twin even if its copy gives the same answers.
 };
 
 class SuiteProfile {
