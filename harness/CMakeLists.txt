@@ -32,8 +32,8 @@ endif()
 atrest_add_folders(drivers/process drivers/client drivers/database drivers/server drivers/stdio
                    drivers/stan drivers/jetstream)
 atrest_add_folders(conformance/judge/model conformance/judge/cluster conformance/judge
-                   conformance/suite conformance/policy conformance/report conformance/runner
-                   conformance/reproduction)
+                   conformance/suite conformance/policy conformance/engine conformance/report
+                   conformance/runner conformance/reproduction)
 atrest_end_union()
 
 # What both products need besides.
@@ -50,8 +50,8 @@ atrest_add_folders(conformance/bench/load)
 atrest_begin_union(harness_exploring)
 atrest_add_folders(conformance/sim conformance/targets conformance/runner/capture
                    conformance/fuzz/generate conformance/fuzz/shrink conformance/fuzz/campaign
-                   conformance/fuzz/compare conformance/crash conformance/prove conformance/bench
-                   conformance/answer)
+                   conformance/fuzz/compare conformance/enumeration conformance/crash
+                   conformance/prove conformance/bench conformance/answer)
 atrest_end_union()
 set(cold harness_running harness_exploring harness_tools harness_conformance_bench_load
          harness_stores_keys)

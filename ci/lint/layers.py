@@ -67,6 +67,9 @@ RESTRICTED: dict[str, set[str]] = {
     "harness/conformance/report":
         (reference("base env")
          | harness("base conformance/suite conformance/policy scenario/verdict")),
+    # The engine knows no kind of case, so every generator gets the same treatment.
+    "harness/conformance/engine":
+        reference("base") | harness("conformance/policy drivers/process scenario/verdict"),
     "harness/conformance/policy":
         reference("base env") | harness("base conformance/suite drivers/server scenario"),
     # The load generator is a client of any server.
@@ -104,11 +107,28 @@ EXCEPTIONS = [
     (rf"reference/raftlog/({TEST}|\w+_fuzz\.cc)", reference("raft")),
 ]
 
+# The files that may mark a finding as accepted, or remove one from a verdict. The oracles make the
+# findings, the engine counts them, and the policy decides them.
+MAY_DECIDE = "|".join([
+    r"(?!harness/(cli/)?conformance/).*", TEST,
+    r"harness/conformance/(judge|engine|policy|fuzz/generate)/.*",
+    # This reads what the policy has decided in another process.
+    r"harness/conformance/runner/verdict_json\.cc",
+    # This divides the findings of a shared cluster among its histories.
+    r"harness/conformance/runner/sharing\.cc",
+    # This leaves out the checks that the suite of a saved run did not have.
+    r"harness/conformance/runner/kept_judge\.cc",
+    # These answer the question of one file, which is narrower than that of a run.
+    r"harness/conformance/(fuzz/campaign/recognition|answer/file_question)\.cc",
+])
+
 # Dependencies that end at one header, the interface of a library. Tests may go past it.
 INTERFACES = {
     ("harness/conformance/judge", "harness/drivers/server"): "harness/drivers/server/driver.h",
     ("harness/conformance/policy", "harness/drivers/server"): "harness/drivers/server/driver.h",
     ("harness/conformance/runner", "harness/drivers/server"): "harness/drivers/server/driver.h",
+    ("harness/conformance/enumeration", "harness/drivers/server"):
+        "harness/drivers/server/driver.h",
     ("harness/conformance/fuzz/compare", "harness/drivers/server"):
         "harness/drivers/server/driver.h",
     # Snapshots name clients and subscriptions as the store's records do.

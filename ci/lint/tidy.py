@@ -81,6 +81,9 @@ BANNED_IN_CODE = [
     (r"\bgetenv\b", r"reference/server/.*|harness/.*", "an option that the program passes in"),
     (r"\b(vfork|f?exec[lv]p?e?|posix_spawnp?|popen)\(|::system\(", rf"{TEST}|{PROPERTIES_PROCESS}",
      "ChildProcess, which starts programs with Boost.Process"),
+    (r"(\.|->)(known|accepted_by|is_outvoted) = |(\.|->)findings\.(clear|erase|pop_back|resize)\b"
+     r"|erase(_if)?\(\S*(\.|->)findings\b", layers.MAY_DECIDE,
+     "a rule of conformance/policy/decision.cc: no other code may accept or drop a finding"),
     (r"\busing namespace std\b", r"$^", "qualified names"),
     (r"\bstd::(ranges::)?views::|\bstd::ranges::(subrange|unique|remove|remove_if|rotate|partition"
      r"|search|find_end|equal_range)\b", r"$^", "iterators: clang 14 rejects libstdc++ 12's views"),

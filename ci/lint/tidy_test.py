@@ -199,6 +199,16 @@ class BannedTest(TidyTest):
         self.check("std::time(&t);", "std::time(", "the Env's clock",
                    "harness/conformance/report/junit.cc")
 
+    def test_only_the_policy_and_the_engine_decide(self):
+        instead = ("a rule of conformance/policy/decision.cc: "
+                   "no other code may accept or drop a finding")
+        for line, found in (("verdict.findings.clear();", ".findings.clear"),
+                            ("std::erase_if(it->findings, is_odd);", "erase_if(it->findings"),
+                            ('finding.known = "rare";', ".known ="),
+                            ("counts.is_outvoted = true;", ".is_outvoted =")):
+            self.check(line, found, instead, "harness/conformance/enumeration/tally.cc")
+            self.assertClean(folder("harness/conformance/policy", decision__cc=line + "\n"))
+
     def test_starting_programs(self):
         instead = "ChildProcess, which starts programs with Boost.Process"
         self.check("::execve(file, arguments, environment);", "execve(", instead)

@@ -9,7 +9,8 @@ atrest_commands(harness_cli_conformance
           run_scorecard.cc judge_results.cc saved_reports.cc baseline_option.cc target_launcher.cc
           target_runs.cc
   DEPS harness_base harness_base_options harness_cli harness_conformance_answer
-       harness_conformance_bench harness_conformance_crash
+       harness_conformance_bench harness_conformance_crash harness_conformance_engine
+       harness_conformance_enumeration
        harness_conformance_fuzz_campaign harness_conformance_fuzz_compare
        harness_conformance_fuzz_shrink harness_conformance_judge harness_conformance_judge_cluster
        harness_conformance_policy harness_conformance_prove harness_conformance_report

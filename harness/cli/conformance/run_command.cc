@@ -15,7 +15,7 @@
 #include "harness/cli/conformance/saved_reports.h"
 #include "harness/cli/conformance/target_runs.h"
 #include "harness/conformance/crash/requirements.h"
-#include "harness/conformance/fuzz/compare/short/enumerate.h"
+#include "harness/conformance/enumeration/enumerate.h"
 #include "harness/conformance/runner/recognition.h"
 #include "harness/conformance/runner/own_format/selection.h"
 #include "harness/conformance/runner/run.h"
@@ -220,7 +220,8 @@ bool HasShortHistories(const RunArguments& arguments, const suite::Suite& suite,
 }
 
 size_t DepthOf(const RunArguments& arguments) {
-  return arguments.depth.value_or(arguments.quick || arguments.gate ? 1 : compare::kDefaultDepth);
+  const bool is_short = arguments.quick || arguments.gate;
+  return arguments.depth.value_or(is_short ? 1 : enumeration::kDefaultDepth);
 }
 
 void CheckPatterns(const RunArguments& arguments, const suite::Suite& suite,
@@ -230,7 +231,7 @@ void CheckPatterns(const RunArguments& arguments, const suite::Suite& suite,
     if (arguments.options.is_ci && !arguments.patterns.empty())
       std::ranges::move(WorkloadIds(suite, files), std::back_inserter(ids));
     if (HasShortHistories(arguments, suite, rules))
-      std::ranges::move(compare::TrialIds(), std::back_inserter(ids));
+      std::ranges::move(enumeration::TrialIds(), std::back_inserter(ids));
     return ids;
   };
   SayUnmatched(arguments.patterns, with_workloads(IdsOf(matching)),
@@ -270,7 +271,8 @@ void ResolveRows(const suite::Suite& suite, RunArguments& arguments, suite::Scor
   const auto of_workloads = rules.RowOfRequirement(crash::kAckedSurvives);
   if (arguments.options.is_ci && of_workloads) available["crash/*"] = *of_workloads;
   if (HasShortHistories(arguments, suite, rules)) {
-    for (const std::string& id : compare::TrialIds()) available[id] = rules.RowOfScenario(id, {});
+    for (const std::string& id : enumeration::TrialIds())
+      available[id] = rules.RowOfScenario(id, {});
   }
   const suite::RowSelection selection = suite::SelectRows(arguments.patterns, rules, available);
   arguments.names_scenarios = !arguments.patterns.empty() && !selection.has_only_rows;
@@ -524,7 +526,7 @@ void AddSelectionOptions(options::Verb verb, RunArguments& arguments) {
   verb.Take("--depth", arguments.depth,
             "Take every history of up to N steps through each change of encryption. The default is "
             "2, or 1 with --quick and --gate. Each further step takes about 15 times as long")
-      .Within(0, compare::kDepthMax);
+      .Within(0, enumeration::kDepthMax);
   verb.Flag("--slow", arguments.slow,
             "Also run the scenarios in directories named slow, which take minutes. Otherwise they "
             "run only if you name such a directory");

@@ -7,7 +7,8 @@
 #include <utility>
 
 #include "harness/cli/command.h"
-#include "harness/conformance/fuzz/compare/short/enumerate.h"
+#include "harness/conformance/enumeration/enumerate.h"
+#include "harness/conformance/enumeration/saved_store.h"
 #include "harness/conformance/runner/summary.h"
 #include "harness/conformance/suite/choose.h"
 #include "reference/env/posix_env.h"
@@ -18,8 +19,9 @@ namespace {
 // Trials that share their stores are all performed when the first of them is asked for.
 class TrialExaminer {
  public:
-  TrialExaminer(shrink::Bench bench, compare::EnumerationOptions options)
-      : bench_(std::move(bench)), options_(std::move(options)) {}
+  TrialExaminer(shrink::Bench bench, enumeration::EnumerationOptions options,
+                enumeration::SavingOptions saving)
+      : bench_(std::move(bench)), options_(std::move(options)), saving_(std::move(saving)) {}
 
   void Expect(const std::vector<const scenario::Scenario*>& group) {
     expected_.clear();
@@ -27,19 +29,32 @@ class TrialExaminer {
   }
 
   verdict::Verdict Examine(const std::string& id, bool is_first) {
+    // The files of an earlier run would pass for the evidence of this one.
+    if (is_first && options_.saves) (void)bench_.fixtures.RemoveAll(saving_.keep + "/" + id);
     if (!ready_.contains(id)) {
       expected_.insert(id);
-      std::vector<compare::Trial> trials = compare::TrialsFor(TargetOfTrials());
-      std::erase_if(trials, [&](const auto& trial) { return !expected_.contains(trial.head.id); });
-      expected_.clear();
-      compare::EnumerationOptions options = options_;
-      if (!is_first) options.keep.clear();
-      if (!trials.empty()) {
-        for (verdict::Verdict& verdict : compare::Enumerate(trials, bench_, clock_, options))
-          ready_[verdict.scenario] = std::move(verdict);
-      }
+      for (verdict::Verdict& verdict : Execute(std::exchange(expected_, {}), {}))
+        ready_[verdict.scenario] = std::move(verdict);
     }
-    if (auto ready = ready_.extract(id)) return std::move(ready.mapped());
+    auto ready = ready_.extract(id);
+    return ready ? std::move(ready.mapped()) : Skipped(id);
+  }
+
+  verdict::Verdict ExaminePart(const std::string& id, const engine::Members& members) {
+    std::vector<verdict::Verdict> verdicts = Execute({id}, members);
+    return verdicts.empty() ? Skipped(id) : std::move(verdicts.front());
+  }
+
+  void Report(verdict::Verdict& verdict) const {
+    enumeration::SavingOptions saving = saving_;
+    saving.command = "atrest run " + verdict.scenario;
+    if (options_.depth != enumeration::kDefaultDepth)
+      saving.command += " --depth " + std::to_string(options_.depth);
+    enumeration::ReportCases(saving, bench_.fixtures, verdict);
+  }
+
+ private:
+  static verdict::Verdict Skipped(const std::string& id) {
     verdict::Verdict skipped;
     skipped.scenario = id;
     skipped.kind = verdict::Kind::kSkipped;
@@ -47,11 +62,19 @@ class TrialExaminer {
     return skipped;
   }
 
- private:
-  driver::TargetInfo TargetOfTrials() const { return ValueOr(bench_.make_driver({}))->Info(); }
+  std::vector<verdict::Verdict> Execute(const std::set<std::string>& ids,
+                                        const engine::Members& members) {
+    auto trials = enumeration::TrialsFor(ValueOr(bench_.make_driver({}))->Info());
+    std::erase_if(trials, [&](const auto& trial) { return !ids.contains(trial.head.id); });
+    if (trials.empty()) return {};
+    enumeration::EnumerationOptions options = options_;
+    options.only.insert(members.begin(), members.end());
+    return enumeration::Enumerate(trials, bench_, clock_, options);
+  }
 
   const shrink::Bench bench_;
-  const compare::EnumerationOptions options_;
+  const enumeration::EnumerationOptions options_;
+  const enumeration::SavingOptions saving_;
   env::SystemClock clock_;
   std::set<std::string> expected_;
   std::map<std::string, verdict::Verdict> ready_;
@@ -65,11 +88,11 @@ std::vector<scenario::Scenario> TrialScenarios(const std::vector<std::string>& p
     const auto matches = [&](const std::string& it) { return suite::MatchesPattern(it, id); };
     return patterns.empty() || std::ranges::any_of(patterns, matches);
   };
-  if (std::ranges::none_of(compare::TrialIds(), is_wanted)) return {};
+  if (std::ranges::none_of(enumeration::TrialIds(), is_wanted)) return {};
   const auto probe = ValueOr(options.make_driver({}));
   if (probe->Trouble()) return {};  // The run reports it.
   std::vector<scenario::Scenario> heads;
-  for (compare::Trial& trial : compare::TrialsFor(probe->Info())) {
+  for (enumeration::Trial& trial : enumeration::TrialsFor(probe->Info())) {
     if (is_wanted(trial.head.id)) heads.push_back(std::move(trial.head));
   }
   return heads;
@@ -77,16 +100,18 @@ std::vector<scenario::Scenario> TrialScenarios(const std::vector<std::string>& p
 
 void ExamineTrials(size_t depth, const suite::Suite& suite, env::FileSystem& files,
                    runner::RunOptions& options) {
-  const auto settle = [asked = options.requirements, own = options.settle](verdict::Verdict& it) {
-    std::erase_if(it.findings, [&](const verdict::Finding& finding) {
-      return !asked.empty() && !asked.contains(finding.requirement);
-    });
-    if (own) own(it);
-  };
   const auto examiner = std::make_shared<TrialExaminer>(
       shrink::Bench{suite, files, options.make_driver, {}, options.seed},
-      compare::EnumerationOptions{depth, settle, options.keep, runner::TargetArguments(options),
-                                  options.profile});
+      enumeration::EnumerationOptions{depth,
+                                      {options.settle, suite.ProfileOf(options.suite_version)},
+                                      !options.keep.empty(),
+                                      options.profile},
+      enumeration::SavingOptions{options.keep, "", runner::TargetArguments(options),
+                                 options.may_race});
+  options.examine_part = [examiner](const auto& trial, const engine::Members& members) {
+    return examiner->ExaminePart(trial.id, members);
+  };
+  options.report_parts = [examiner](verdict::Verdict& verdict) { examiner->Report(verdict); };
   options.expect_group = [examiner](const auto& group) { examiner->Expect(group); };
   options.is_examined = [other = options.is_examined](const scenario::Scenario& one) {
     return suite::IsEnumeration(one.id) || (other && other(one));

@@ -1,4 +1,4 @@
-// Lets a run try every short history beside its scenarios (conformance/fuzz/compare/short).
+// Lets a run try every short history beside its scenarios (conformance/enumeration).
 // Errors: CommandError (command.h).
 // Threads: one.
 #pragma once

@@ -37,8 +37,8 @@ verdict::Finding& CopyOf(const Failure& failure, Verdict& copy) {
 bool HasReached(const Verdict& baseline, const verdict::Finding& loss) {
   if (baseline.kind != verdict::Kind::kFail) return baseline.kind == verdict::Kind::kPass;
   const verdict::Finding& end = baseline.primary;
-  return end.crash || end.oracle == verdict::Oracle::kDisk || IsHeldToEnd(end.check) ||
-         end.step >= loss.step;
+  return end.crash || end.failed_case || end.oracle == verdict::Oracle::kDisk ||
+         IsHeldToEnd(end.check) || end.step >= loss.step;
 }
 
 // The violations that fail no run only on our word. A baseline must confirm them.
@@ -100,7 +100,8 @@ void ChallengeKnown(const Verdict& own, std::span<const Attempt> attempts,
     finding.recurrence = recurrence;
     // If the size varies on both sides, one of them has the largest by chance.
     const bool is_steady = sizes.size() == 1 || recurrence.seen == recurrence.attempts;
-    if (recurrence.baseline_seen > 0 || !is_steady ||
+    const bool may_be_late = recurrence.seen < 2 && !attempts.front().disturbance.empty();
+    if (recurrence.baseline_seen > 0 || !is_steady || may_be_late ||
         recurrence.baseline_attempts < AttemptsToRefute(known, recurrence))
       continue;
     finding.known.clear();

@@ -45,6 +45,7 @@ void NoteListing(const Lists& lists, const Verdict& verdict, Finding& finding) {
 // Whether an additional finding may follow from a failure that is disputed, or listed by its name.
 bool MayBeConsequence(const Failure& additional, const Lists& lists) {
   const Verdict& verdict = additional.verdict();
+  if (suite::IsEnumeration(verdict.scenario)) return false;  // Its histories are independent.
   const KnownFailures* const workloads = WorkloadListFor(verdict, lists);
   if (verdict.kind == verdict::Kind::kDisputed ||
       (workloads != nullptr && workloads->Names(verdict)))

@@ -4,6 +4,7 @@
 
 #include "harness/conformance/policy/decision.h"
 #include "harness/scenario/verdict/crash.h"
+#include "harness/scenario/verdict/failed_case.h"
 #include "harness/scenario/verdict/weight.h"
 
 namespace atrest::policy {
@@ -24,6 +25,7 @@ verdict::Suite Failure::suite() const {
 }
 
 const std::string& Failure::replay() const {
+  if (finding_->failed_case) return finding_->failed_case->replay;
   return finding_->crash && !finding_->crash->replay.empty() ? finding_->crash->replay
                                                              : verdict_->replay;
 }
@@ -60,6 +62,11 @@ bool IsDifference(const Failure& failure, const Mode& mode) {
 bool CountsOnlyIfStrict(const verdict::Finding& additional) {
   return additional.beyond_defect.empty() &&
          (additional.is_consequence || additional.suite != verdict::Suite::kConformance);
+}
+
+bool IsDefectOfControl(const verdict::Finding& finding) {
+  return finding.failed_case && finding.failed_case->is_of_control && !finding.known.empty() &&
+         finding.accepted_by == verdict::Rule::kKnownDefect;
 }
 
 std::string AcceptedDefectOf(const verdict::Finding& finding) {

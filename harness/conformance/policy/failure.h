@@ -32,6 +32,8 @@ class Failure {
   const verdict::Finding& finding() const { return *finding_; }
   bool is_primary() const { return finding_ == &verdict_->primary; }
   bool is_new() const { return finding_->known.empty(); }
+  // Its other attempts speak against it, so reports mention it only in a notice.
+  bool is_flaky() const { return is_new() && finding_->recurrence.is_outvoted; }
   verdict::Kind kind() const { return is_primary() ? verdict_->kind : verdict::Kind::kFail; }
   // Whether it blames the target. A timeout, for example, does not.
   bool is_violation() const {
@@ -59,6 +61,8 @@ bool IsDifference(const Failure& failure, const Mode& mode);
 
 // Whether an additional finding fails a run only with --strict, unless it is a readable payload.
 bool CountsOnlyIfStrict(const verdict::Finding& additional);
+// Whether it is a known defect that has shown without the change which its scenario is about.
+bool IsDefectOfControl(const verdict::Finding& finding);
 // The id of the defect as which a finding is accepted; empty if its reason is another.
 std::string AcceptedDefectOf(const verdict::Finding& finding);
 // Whether it keeps the exit code from being 0.

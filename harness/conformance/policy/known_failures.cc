@@ -11,6 +11,7 @@
 #include "harness/conformance/suite/glob.h"
 #include "harness/conformance/suite/variants.h"
 #include "harness/scenario/library_wording.h"
+#include "harness/scenario/verdict/enumeration.h"
 #include "harness/scenario/verdict/crash.h"
 #include "harness/scenario/verdict/known_race.h"
 #include "harness/scenario/verdict/message_pattern.h"
@@ -159,9 +160,12 @@ std::string AsOnSingleServer(std::string message, const verdict::Verdict& verdic
   return message;
 }
 
-// A trial of short histories puts 'after "HISTORY": ' before the message that the history has had.
-std::string WithoutHistory(const std::string& message) {
+// A trial of short histories puts the place of the harm before the message that it has had there.
+std::string WithoutHistory(std::string message) {
   constexpr std::string_view kEnd = "\": ";
+  for (const std::string_view place : {verdict::kInTwin, verdict::kInWholeStore}) {
+    if (message.starts_with(place)) message.erase(0, place.size());
+  }
   const size_t end = message.starts_with("after \"") ? message.find(kEnd) : message.npos;
   return end == message.npos ? message : message.substr(end + kEnd.size());
 }

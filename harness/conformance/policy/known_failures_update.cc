@@ -67,7 +67,7 @@ class KnownFailures::Updater {
 
   // In the corpus, in variants and in short histories, signatures accept findings.
   static bool NeedsNoEntry(const Verdict& verdict, const verdict::Finding& finding) {
-    if (finding.known.empty()) return false;
+    if (finding.known.empty()) return Failure(verdict, finding).is_flaky();
     const std::string& id = verdict.scenario;
     const bool is_derived = suite::IsEnumeration(id) || suite::OriginalOf(id) != id;
     return suite::IsCorpus(id) ||

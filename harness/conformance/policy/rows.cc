@@ -113,7 +113,8 @@ class Scorer {
       // Lists give it one reason for all workloads, so only that other failure names the defect.
       const bool is_restated = failure.finding().crash && failure.finding().crash->is_comparison;
       const bool affects_rows = failure.is_new() ? failure.is_violation() : !is_restated;
-      if (affects_rows && !IsDifference(failure, mode_)) AddViolation(failure, own);
+      if (affects_rows && !failure.is_flaky() && !IsDifference(failure, mode_))
+        AddViolation(failure, own);
     }
   }
 
@@ -207,7 +208,8 @@ class Scorer {
     // The trial of the format belongs to no scenario, whose row it therefore leaves alone.
     const bool is_of_trial =
         mode_.has_own_format && finding.requirement == verdict::kKnownFormatRequirement;
-    if (!rules_.rows.empty() && (IsHarmlessDifference(failure) || is_of_trial))
+    if (!rules_.rows.empty() &&
+        (IsHarmlessDifference(failure) || is_of_trial || IsDefectOfControl(finding)))
       own = subject = rules_.rows.size() - 1;
     for (const std::optional<size_t>& index : {own, subject, ClusterRowOf(failure)}) {
       if (!index) continue;

@@ -54,7 +54,8 @@ std::string Aside(const Verdict& verdict, const policy::Mode& mode) {
 std::string FurtherAside(const Verdict& verdict) {
   std::set<std::string> requirements;
   for (const verdict::Finding& finding : verdict.findings) {
-    if (finding.known.empty() && (!finding.is_harmless || verdict.self))
+    if (finding.known.empty() && !finding.recurrence.is_outvoted &&
+        (!finding.is_harmless || verdict.self))
       requirements.insert(finding.requirement);
   }
   std::string text;
@@ -110,18 +111,19 @@ class CausePrinter {
     if (finding.crash) return Crash(cause.example);
     const std::string moment = MomentOfHarm(verdict, finding);
     if (!moment.empty()) Line("when", moment);
-    if (!shown_.emplace(&verdict, moment).second)
+    if (!finding.failed_case && !shown_.emplace(&verdict, moment).second)
       return Line("steps", "as above for " + verdict.scenario);
     for (const ShownStep& step : StepsOfHarm(verdict, finding)) {
       Line(step.number == 0 ? "" : "step " + std::to_string(step.number),
            Shortened(step.text, kStepColumnsMax));
     }
-    for (const std::string& line : LogWorthReading(verdict)) Line("log", line);
+    for (const std::string& line : LogWorthReading(verdict, finding)) Line("log", line);
     // Somebody copies it: never wrapped.
-    if (verdict.replay.empty()) return;
-    const bool would_be_accepted = verdict.replay.starts_with("atrest run ") &&
-                                   !finding.defect.empty() && cause.example.is_new();
-    out_ << Label("repeat") << Printable(verdict.replay)
+    const std::string& replay = cause.example.replay();
+    if (replay.empty()) return;
+    const bool would_be_accepted =
+        replay.starts_with("atrest run ") && !finding.defect.empty() && cause.example.is_new();
+    out_ << Label("repeat") << Printable(replay)
          << (would_be_accepted ? " --known-failures none\n" : "\n");
   }
 

@@ -7,13 +7,15 @@
 #include <utility>
 
 #include "harness/base/text.h"
+#include "harness/conformance/policy/baseline.h"
 #include "harness/conformance/policy/causes.h"
 #include "harness/conformance/policy/exit_code.h"
 #include "harness/conformance/report/crash_report.h"
 #include "harness/conformance/report/crash_summary.h"
 #include "harness/conformance/report/outcome.h"
-#include "harness/scenario/verdict/known_race.h"
 #include "harness/conformance/report/short_histories.h"
+#include "harness/scenario/verdict/failed_case.h"
+#include "harness/scenario/verdict/known_race.h"
 
 namespace atrest::report {
 namespace {
@@ -102,6 +104,17 @@ std::string NoticeOfOtherFormat(const RunSummary& summary) {
          setting;
 }
 
+void AddFlakyNotices(const RunSummary& summary, std::vector<std::string>& notices) {
+  for (const verdict::Verdict& verdict : summary.verdicts) {
+    for (const policy::Failure& failure : policy::FailuresOf(verdict)) {
+      if (!failure.is_flaky()) continue;
+      notices.push_back("The rule `flaky` accepts a failure of " + verdict.scenario + ", " +
+                        policy::CountsText(failure.finding().recurrence) + ": " +
+                        verdict::Summary(failure.finding()));
+    }
+  }
+}
+
 Headline Passed(const RunSummary& summary, const Counts& counts) {
   if (HasUncountedFailure(summary)) {
     return {Mood::kUnsure, "FAILURES NOT COUNTED",
@@ -124,12 +137,14 @@ Headline Passed(const RunSummary& summary, const Counts& counts) {
 
 }  // namespace
 
-std::vector<std::string> LogWorthReading(const verdict::Verdict& verdict) {
+std::vector<std::string> LogWorthReading(const verdict::Verdict& verdict,
+                                         const verdict::Finding& finding) {
+  const std::vector<std::string> log = verdict::StepsOf(verdict, finding).log;
   std::vector<std::string> lines;
-  for (const std::string& line : verdict.log) {
+  for (const std::string& line : log) {
     if (!IsOrdinary(line)) lines.push_back(line);
   }
-  if (lines.empty() && verdict.kind == verdict::Kind::kCrashed) return Latest(verdict.log);
+  if (lines.empty() && verdict.kind == verdict::Kind::kCrashed) return Latest(log);
   return Latest(std::move(lines));
 }
 
@@ -266,6 +281,7 @@ std::vector<std::string> NoticesOf(const RunSummary& summary) {
   if (!summary.left_out.empty())
     notices.push_back("The run leaves out " + Counted(summary.left_out.size(), "scenario") +
                       " about other servers, or for capabilities that the store does not declare.");
+  AddFlakyNotices(summary, notices);
   for (const std::string& notice : CrashNotices(summary)) notices.push_back(notice);
   for (const std::string& notice : TwinNotices(summary)) notices.push_back(notice);
   const size_t harmless = static_cast<size_t>(

@@ -12,7 +12,9 @@ namespace atrest::report {
 
 // Of VERDICT's log the latest lines that warn or report errors; of one that crashed, and warned of
 // nothing, the latest lines of all. What every start writes is left out.
-std::vector<std::string> LogWorthReading(const verdict::Verdict& verdict);
+// A finding may have a log of its own.
+std::vector<std::string> LogWorthReading(const verdict::Verdict& verdict,
+                                         const verdict::Finding& finding = {});
 
 // The target with its release. A name that the user chose stays, because it tells targets apart.
 std::string TargetTitle(const verdict::RunSummary& summary);

@@ -167,19 +167,19 @@ void AddDetail(pugi::xml_node parent, const policy::Failure& failure, const RunS
     AddElement(parent, "h4", "", "Also seen in this scenario");
     pugi::xml_node list = AddElement(parent, "ul");
     for (const verdict::Finding& finding : verdict.findings) {
-      const std::string state =
-          finding.known.empty() ? "failure" : "known defect: " + finding.known;
+      std::string state = finding.known.empty() ? "failure" : "known defect: " + finding.known;
+      if (policy::Failure(verdict, finding).is_flaky()) state = "flaky";
       AddElement(list, "li", "", LineOf(finding) + " (" + state + ")");
     }
   }
   AddCrashDetail(parent, verdict.timeline.get(), shown.crash.get());
   if (verdict.enumeration) AddShortHistories(parent, *verdict.enumeration);
-  if (!verdict.trace.empty()) {
+  if (const auto numbered = NumberedSteps(verdict, shown); !numbered.empty()) {
     AddElement(parent, "h4", "", "Steps");
     const std::string moment = failure.is_violation() ? MomentOfHarm(verdict, shown) : "";
     if (!moment.empty()) AddElement(parent, "p", "", "The failure shows in " + moment + ".");
     pugi::xml_node steps = AddElement(parent, "ol", "steps");
-    for (const ShownStep& step : NumberedSteps(verdict))
+    for (const ShownStep& step : numbered)
       AddElement(steps, "li", "", step.text).append_attribute("value") = step.number;
   }
   if (failure.is_primary()) {

@@ -9,6 +9,7 @@
 #include "harness/conformance/report/explanation.h"
 #include "harness/conformance/report/scorecard.h"
 #include "harness/scenario/verdict/enumeration.h"
+#include "harness/scenario/verdict/failed_case.h"
 
 namespace atrest::report {
 namespace {
@@ -38,6 +39,10 @@ Json ToJson(const verdict::Verdict& verdict, const policy::Mode& mode) {
                         {"known", finding.known},
                         {"defect", finding.defect},
                         {"rule", policy::NameOfRule(policy::RuleOf({verdict, finding}, mode))}});
+    if (finding.failed_case) {
+      findings.back()["trace"] = finding.failed_case->steps.trace;
+      findings.back()["replay"] = finding.failed_case->replay;
+    }
     if (finding.crash) findings.back()["crash"] = CrashJson(*finding.crash);
     AddOptionalMembers(finding, findings.back());
   }

@@ -9,6 +9,7 @@
 #include "harness/conformance/policy/causes.h"
 #include "harness/conformance/report/crash_report.h"
 #include "harness/conformance/report/explanation.h"
+#include "harness/scenario/verdict/failed_case.h"
 #include "harness/scenario/verdict/known_race.h"
 #include "harness/scenario/verdict/message_pattern.h"
 
@@ -83,7 +84,8 @@ std::string Reason(const policy::Failure& failure) {
     text += "requirement " + finding.requirement + ", says the oracle \"" +
             verdict::NameOf(finding.oracle) + "\"\n";
   }
-  text += Lines("step  ", verdict.trace) + Lines("log   ", LogWorthReading(verdict));
+  text += Lines("step  ", verdict::StepsOf(verdict, finding).trace) +
+          Lines("log   ", LogWorthReading(verdict, finding));
   if (finding.crash) {
     for (const CrashSection& section : SectionsOf(*finding.crash))
       text += Lines(section.label + std::string(" "), section.lines);

@@ -5,25 +5,24 @@
 #include <set>
 
 #include "harness/base/text.h"
+#include "harness/scenario/verdict/failed_case.h"
 
 namespace atrest::report {
 namespace {
 
 // Experiments have steps of their own, and the reads after a failure are not in the trace.
-std::optional<size_t> WrongStepOf(const verdict::Verdict& verdict,
-                                  const verdict::Finding& finding) {
-  const bool is_traced = verdict.trace_steps.size() == verdict.trace.size() &&
-                         std::ranges::count(verdict.trace_steps, finding.step + 1) > 0;
+std::optional<size_t> WrongStepOf(const verdict::Steps& steps, const verdict::Finding& finding) {
+  const bool is_traced = steps.trace_steps.size() == steps.trace.size() &&
+                         std::ranges::count(steps.trace_steps, finding.step + 1) > 0;
   const bool is_of_step = finding.oracle != verdict::Oracle::kExperiment &&
                           finding.oracle != verdict::Oracle::kMeasured &&
-                          finding.oracle != verdict::Oracle::kTwin &&
                           finding.check != verdict::Check::kCiphertexts &&
                           finding.check != verdict::Check::kPlaintextCopy;
   return is_traced && is_of_step ? std::optional(finding.step + 1) : std::nullopt;
 }
 
-std::vector<size_t> LatestChanges(const verdict::Verdict& verdict, size_t until, size_t count) {
-  std::vector<size_t> changes(verdict.changes.begin(), verdict.changes.upper_bound(until));
+std::vector<size_t> LatestChanges(const verdict::Steps& steps, size_t until, size_t count) {
+  std::vector<size_t> changes(steps.changes.begin(), steps.changes.upper_bound(until));
   changes.erase(changes.begin(),
                 changes.end() - static_cast<std::ptrdiff_t>(std::min(count, changes.size())));
   return changes;
@@ -31,13 +30,15 @@ std::vector<size_t> LatestChanges(const verdict::Verdict& verdict, size_t until,
 
 }  // namespace
 
-std::vector<ShownStep> NumberedSteps(const verdict::Verdict& verdict) {
-  const bool is_numbered = verdict.trace_steps.size() == verdict.trace.size();
-  std::vector<ShownStep> steps;
-  steps.reserve(verdict.trace.size());
-  for (size_t i = 0; i < verdict.trace.size(); ++i)
-    steps.push_back({is_numbered ? verdict.trace_steps[i] : i + 1, verdict.trace[i]});
-  return steps;
+std::vector<ShownStep> NumberedSteps(const verdict::Verdict& verdict,
+                                     const verdict::Finding& finding) {
+  const verdict::Steps steps = verdict::StepsOf(verdict, finding);
+  const bool is_numbered = steps.trace_steps.size() == steps.trace.size();
+  std::vector<ShownStep> shown;
+  shown.reserve(steps.trace.size());
+  for (size_t i = 0; i < steps.trace.size(); ++i)
+    shown.push_back({is_numbered ? steps.trace_steps[i] : i + 1, steps.trace[i]});
+  return shown;
 }
 
 std::vector<ShownStep> StepsOfHarm(const verdict::Verdict& verdict,
@@ -45,12 +46,13 @@ std::vector<ShownStep> StepsOfHarm(const verdict::Verdict& verdict,
   constexpr size_t kShortTraceLines = 12;
   constexpr size_t kChangesMax = 10;
   constexpr size_t kStepsBeforeWrong = 3;
-  std::vector<ShownStep> all = NumberedSteps(verdict);
+  std::vector<ShownStep> all = NumberedSteps(verdict, finding);
   if (all.size() <= kShortTraceLines) return all;
-  const std::optional<size_t> wrong = WrongStepOf(verdict, finding);
+  const verdict::Steps steps = verdict::StepsOf(verdict, finding);
+  const std::optional<size_t> wrong = WrongStepOf(steps, finding);
   const size_t last = wrong.value_or(std::ranges::max(all, {}, &ShownStep::number).number);
   const size_t first = last - std::min(last, wrong ? kStepsBeforeWrong : kShortTraceLines - 1);
-  const std::vector<size_t> changes = LatestChanges(verdict, last, kChangesMax);
+  const std::vector<size_t> changes = LatestChanges(steps, last, kChangesMax);
   std::vector<ShownStep> shown;
   std::set<size_t> left_out;
   const auto close_gap = [&] {
@@ -73,10 +75,11 @@ std::vector<ShownStep> StepsOfHarm(const verdict::Verdict& verdict,
 
 std::string MomentOfHarm(const verdict::Verdict& verdict, const verdict::Finding& finding) {
   constexpr size_t kChangesMax = 3;
-  const std::optional<size_t> wrong = WrongStepOf(verdict, finding);
+  const verdict::Steps steps = verdict::StepsOf(verdict, finding);
+  const std::optional<size_t> wrong = WrongStepOf(steps, finding);
   if (!wrong) return "";
   std::string text = "step " + std::to_string(*wrong);
-  const std::vector<size_t> changes = LatestChanges(verdict, *wrong - 1, kChangesMax);
+  const std::vector<size_t> changes = LatestChanges(steps, *wrong - 1, kChangesMax);
   for (size_t i = 0; i < changes.size(); ++i) {
     const char* const lead =
         changes.size() == 1 ? ", after the change in step " : ", after the changes in steps ";

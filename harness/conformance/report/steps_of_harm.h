@@ -15,8 +15,10 @@ struct ShownStep {
   std::string text;
 };
 
-// The whole trace. A step on several nodes has several lines with one number.
-std::vector<ShownStep> NumberedSteps(const verdict::Verdict& verdict);
+// The whole trace, which is the finding's own if it has one. A step on several nodes has several
+// lines with one number.
+std::vector<ShownStep> NumberedSteps(const verdict::Verdict& verdict,
+                                     const verdict::Finding& finding = {});
 
 // All of a short trace. Of a long one: the first step, the changes that precede the finding, and
 // the step that has shown it, with those just before it.

@@ -22,7 +22,7 @@ atrest_library(harness_conformance_runner
         own_format/scrambled_scenario_test.cc refusal/undo_test.cc sharing_test.cc
         key_mask_test.cc loss_watch_test.cc run_results_test.cc
   DEPS harness_base harness_conformance_judge harness_conformance_suite harness_drivers_process
-       harness_conformance_judge_disk harness_conformance_policy
+       harness_conformance_engine harness_conformance_judge_disk harness_conformance_policy
        harness_conformance_report harness_conformance_reproduction
        harness_drivers_server harness_drivers_tamper harness_scenario harness_scenario_verdict
        harness_stores harness_stores_jetstream harness_stores_raftlog

@@ -3,14 +3,11 @@
 #include <algorithm>
 #include <utility>
 
-#include "harness/conformance/policy/baseline.h"
 #include "harness/conformance/runner/key_mask.h"
 #include "harness/conformance/runner/refusal/refusal_check.h"
 #include "harness/conformance/runner/refusal/refusal_trial.h"
 #include "harness/conformance/runner/refused_change.h"
-#include "harness/drivers/process/interruption.h"
 #include "harness/scenario/verdict/weight.h"
-#include "reference/base/assign.h"
 
 namespace atrest::runner {
 namespace {
@@ -87,28 +84,6 @@ policy::Attempt AttemptOf(verdict::Verdict verdict, const Executed& executed,
           .lost_leader = target.LostLeaderUnasked(),
           .disturbance = target.Disturbance(),
           .lasting_losses = executed.lasting_losses};
-}
-
-Result<std::vector<verdict::Verdict>> AttemptUntilSettled(const AttemptPlan& plan) {
-  using policy::Retry;
-  std::vector<policy::Attempt> own;
-  std::vector<verdict::Verdict> baseline;
-  for (Retry next = Retry::kNone;;) {
-    ATREST_ASSIGN(policy::Attempt attempt, plan.make(next));
-    if (next == Retry::kOnBaseline) {
-      baseline.push_back(std::move(attempt.verdict));
-    } else {
-      own.emplace_back(std::move(attempt)).reason = next;
-    }
-    const policy::AttemptRules rules = plan.rules(own.back().verdict);
-    std::vector<policy::Attempt> compared;
-    if (next != Retry::kNone && (plan.has_baseline || rules.mode.is_campaign))
-      compared = policy::Compared(own, baseline, rules.mode);
-    const std::vector<policy::Attempt>& all = compared.empty() ? own : compared;
-    next = plan.has_baseline ? policy::NextWithBaseline(all, baseline, rules)
-                             : policy::NextAttempt(all, rules);
-    if (next == Retry::kNone || Interruption::Signal() != 0) return policy::AllVerdicts(all, rules);
-  }
 }
 
 }  // namespace atrest::runner

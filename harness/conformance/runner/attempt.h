@@ -1,10 +1,8 @@
-// How every command attempts a scenario: one execution with all checks that need further targets,
-// and the repetitions that the policy asks for (policy/attempts.h, policy/baseline.h).
+// One attempt at a scenario: an execution with all checks that need further targets.
 // Errors: what a target does is in the verdicts.
 // Threads: none shared.
 #pragma once
 
-#include <functional>
 #include <vector>
 
 #include "harness/conformance/policy/attempts.h"
@@ -37,15 +35,5 @@ Checked ExecuteChecked(const scenario::Scenario& scenario, driver::Driver& targe
 
 policy::Attempt AttemptOf(verdict::Verdict verdict, const Executed& executed,
                           const driver::Driver& target);
-
-struct AttemptPlan {
-  // For Retry::kOnBaseline, the attempt is one on the baseline. Any other verdict is decided.
-  std::function<Result<policy::Attempt>(policy::Retry reason)> make;
-  std::function<policy::AttemptRules(const verdict::Verdict& latest)> rules;
-  bool has_baseline = false;
-};
-
-// Returns the verdicts of the target, as policy::AllVerdicts does.
-Result<std::vector<verdict::Verdict>> AttemptUntilSettled(const AttemptPlan& plan);
 
 }  // namespace atrest::runner

@@ -64,6 +64,7 @@ Json ToJson(const KeptHead& head) {
           {"left_out", head.left_out},
           {"is_users_file", head.is_users_file},
           {"is_shard", head.is_shard},
+          {"has_trials", head.has_trials},
           {"scenarios", head.scenarios}};
 }
 
@@ -101,6 +102,7 @@ KeptHead HeadFrom(const Json& json) {
   head.left_out = json.value("left_out", std::set<std::string>());
   head.is_users_file = json.value("is_users_file", false);
   head.is_shard = json.value("is_shard", false);
+  head.has_trials = json.value("has_trials", false);
   head.scenarios = json.at("scenarios").get<std::vector<std::string>>();
   return head;
 }

@@ -36,6 +36,7 @@ struct KeptHead {
   std::set<std::string> left_out = {};  // As in verdict::RunSummary.
   bool is_users_file = false;           // As in judge::Options.
   bool is_shard = false;                // It is only a part of a run.
+  bool has_trials = false;              // Only the results have their verdicts.
   std::string release = {};             // Of the atrest that has saved it. Only reading sets it.
 };
 // DIRECTORY may hold an earlier kept run, and nothing else. kInvalid "DIRECTORY: why".

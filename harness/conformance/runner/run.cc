@@ -73,6 +73,7 @@ KeptHead HeadOf(const RunOptions& options, const driver::TargetInfo& info,
   head.is_shard = options.configuration.contains("shard");
   for (const Scenario& scenario : scenarios) {
     if (!IsExamined(scenario, options)) head.scenarios.push_back(scenario.id);
+    head.has_trials = head.has_trials || suite::IsEnumeration(scenario.id);
   }
   return head;
 }
@@ -152,8 +153,7 @@ Status RunAndConfirm(const std::vector<Scenario>& scenarios, const RunContext& c
       verdicts.Announce(kNoClusterNotice);
   }));
   summary.verdicts = verdicts.Take();
-  const bool confirms = context.options.is_ci || context.options.baseline;
-  if (!confirms || summary.verdicts.size() < scenarios.size()) return {};
+  if (!ConfirmsAlone(context.options) || summary.verdicts.size() < scenarios.size()) return {};
   const auto confirm = [&](size_t index) {
     verdicts.Announce("Trying " + scenarios[index].id + " again, alone.");
     return ConfirmAlone(scenarios[index], summary.verdicts[index], context);

@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/conformance/engine/parts.h"
 #include "harness/conformance/runner/execute.h"
 #include "harness/conformance/runner/profile.h"
 #include "harness/conformance/suite/suite.h"
@@ -66,6 +67,9 @@ struct RunOptions {
   std::function<verdict::Verdict(const scenario::Scenario&, bool is_first)> examine;
   // If it is set, `examine` is only for the scenarios that it accepts.
   std::function<bool(const scenario::Scenario&)> is_examined;
+  // For the trials, which consist of many cases. They are as in engine::Parts.
+  std::function<verdict::Verdict(const scenario::Scenario&, const engine::Members&)> examine_part;
+  std::function<void(verdict::Verdict&)> report_parts;
   // It is told of the examined scenarios that one process is about to take in a row. May be empty.
   std::function<void(const std::vector<const scenario::Scenario*>&)> expect_group;
   // New failures are tried again alone (policy/attempts.h), and the summary is marked `is_ci`.

@@ -301,7 +301,25 @@ policy::AttemptRules RulesFor(const Scenario& scenario, const RunContext& contex
           .is_alone = context.doubtful != nullptr};
 }
 
+// `seconds` grows by the time of each execution.
+engine::Parts PartsOf(const Scenario& trial, const RunContext& context, double& seconds) {
+  const RunOptions& options = context.options;
+  const auto execute = [&](const engine::Members& members, Retry reason) {
+    const RunOptions& side = reason == Retry::kOnBaseline ? *options.baseline : options;
+    Verdict verdict = side.examine_part(trial, members);
+    seconds += verdict.seconds;
+    return verdict;
+  };
+  return {.execute = execute,
+          .decide = [&](Verdict& verdict) { verdict = Settled(std::move(verdict), context); },
+          .report = options.report_parts,
+          .saves = !options.keep.empty(),
+          .confirms_later = ConfirmsAlone(options) && context.doubtful == nullptr};
+}
+
 }  // namespace
+
+bool ConfirmsAlone(const RunOptions& options) { return options.is_ci || options.baseline; }
 
 bool IsExamined(const Scenario& scenario, const RunOptions& options) {
   return options.examine && (!options.is_examined || options.is_examined(scenario));
@@ -329,13 +347,14 @@ Verdict RunScenario(const Scenario& scenario, const RunContext& context) {
     has_failed = has_failed || !policy::NewFailuresOf(latest).empty();
     return RulesFor(scenario, context);
   };
-  const bool has_baseline = context.options.baseline != nullptr;
+  const engine::Plan plan{make_timed, rules, context.options.baseline != nullptr};
+  const bool is_trial = context.options.examine_part && suite::IsEnumeration(scenario.id);
   Verdict verdict =
-      std::move(AttemptUntilSettled({make_timed, rules, has_baseline}).value().front());
+      is_trial ? engine::SettleInParts(plan, PartsOf(scenario, context, own_seconds)).value()
+               : engine::Settle(plan).value().front();
   if (verdict.kind == verdict::Kind::kTimeout && patience != context.patience)
     context.lessons.has_blamed = true;
-  verdict.seconds =
-      suite::IsEnumeration(scenario.id) ? own_seconds : SecondsOf(context.clock.NowNs() - began);
+  verdict.seconds = is_trial ? own_seconds : SecondsOf(context.clock.NowNs() - began);
   return verdict;
 }
 

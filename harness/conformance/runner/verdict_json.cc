@@ -13,6 +13,7 @@
 #include "harness/scenario/verdict/circumstances.h"
 #include "harness/scenario/verdict/crash.h"
 #include "harness/scenario/verdict/enumeration.h"
+#include "harness/scenario/verdict/failed_case.h"
 
 namespace atrest::verdict {
 
@@ -29,7 +30,11 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Impact, stream, consumer, sequences, first_st
                                    facts, facts_from)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Event, facts, streams, warnings)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(History, events)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(HistoryGroup, summary, history, count, is_harm, defect, file)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Steps, trace, trace_steps, changes, log)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(FailedCase, subject, members, is_elsewhere_too,
+                                                is_of_control, disturbance, steps, replay)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(HistoryGroup, summary, history, count, is_harm,
+                                                defect, file, cause)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Enumeration, depth, histories, tried, groups,
                                                 seconds)
 
@@ -149,6 +154,7 @@ Json CommonMembersOf(const verdict::Finding& finding) {
   if (finding.is_disputed) json["is_disputed"] = true;
   if (finding.is_harmless) json["is_harmless"] = true;
   if (finding.offset) json["offset"] = *finding.offset;
+  json = WithMember(std::move(json), "case", finding.failed_case);
   return WithMember(std::move(json), "crash", finding.crash);
 }
 
@@ -176,6 +182,7 @@ bool ReadCommonMembers(const Json& json, verdict::Finding& finding) {
   finding.file = json.value("file", "");
   finding.record = json.value("record", "");
   finding.crash = MemberOf<verdict::CrashExample>(json, "crash");
+  finding.failed_case = MemberOf<verdict::FailedCase>(json, "case");
   if (json.contains("offset")) finding.offset = json.at("offset").get<uint64_t>();
   finding.step = json.value("step", size_t{0});
   for (const Json& item : json.value("impacts", Json::array())) {
@@ -285,8 +292,10 @@ Result<verdict::Verdict> VerdictFrom(const Json& document) {
         ParseKind(document.at("kind"), verdict.kind) &&
         verdict::FindIn(kObstacleNames, document.value("obstacle", ""), verdict.obstacle) &&
         ReadCommonMembers(document, verdict.primary) && ReadFindings(document, verdict.findings) &&
-        ReadFindings(document.value("survey", Json::object()), verdict.survey))
+        ReadFindings(document.value("survey", Json::object()), verdict.survey)) {
+      if (verdict.primary.failed_case) verdict.primary.suite = verdict.suite;
       return verdict;
+    }
   } catch (const Json::exception& error) {
     return Status(Code::kInvalid, std::string("not a verdict: ") + error.what());
   }

@@ -10,14 +10,19 @@
 
 namespace atrest::verdict {
 
-// The histories that differ from their twins in the same way.
+// The message of a finding may begin with these, in this order.
+inline constexpr char kInTwin[] = "without the change, ";
+inline constexpr char kInWholeStore[] = "in a store of several histories: ";
+
+// The histories that are harmed, or differ from their twins, in the same way.
 struct HistoryGroup {
   std::string summary;
   std::string history;  // The shortest, such as "queue: many, purge".
   size_t count = 0;
   bool is_harm = false;
   std::string defect = {};  // Its id, if the harm is on record.
-  std::string file = {};    // The scenario of that history, if it was saved.
+  std::string file = {};    // The scenario that has shown it, if that was saved.
+  std::string cause = {};   // That of its finding, if it is harm.
 };
 
 struct Enumeration {

@@ -42,6 +42,7 @@ enum class Harm { kNone, kLoss, kExposure };
 enum class Unparsed { kNothing, kRecords, kFile };  // Records are what holds the payloads.
 
 struct CrashExample;  // See crash.h.
+struct FailedCase;    // See failed_case.h.
 
 struct Finding {
   // The oracle sets the members of this group.
@@ -65,7 +66,8 @@ struct Finding {
   std::string file = {};
   std::optional<uint64_t> offset = {};
   std::string record = {};
-  std::shared_ptr<const CrashExample> crash = {};  // Only crash tests set it.
+  std::shared_ptr<const CrashExample> crash = {};      // Only crash tests set it.
+  std::shared_ptr<const FailedCase> failed_case = {};  // Only short histories set it.
   // All the harm that the oracle has seen at once. The message is about the first.
   std::vector<Impact> impacts = {};
   size_t step = 0;  // The index of the step that showed it.

@@ -1,6 +1,7 @@
 #include "harness/scenario/verdict/verdict.h"
 
 #include "harness/scenario/verdict/enum_names.h"
+#include "harness/scenario/verdict/failed_case.h"
 
 namespace atrest::verdict {
 namespace {
@@ -54,6 +55,11 @@ void NoteUnobserved(const std::string& why, Verdict& verdict) {
     verdict.kind = Kind::kUndecided;
     verdict.primary = {.message = why};
   }
+}
+
+Steps StepsOf(const Verdict& verdict, const Finding& finding) {
+  if (finding.failed_case) return finding.failed_case->steps;
+  return {verdict.trace, verdict.trace_steps, verdict.changes, verdict.log};
 }
 
 void LimitSurvey(SuiteProfile profile, Verdict& verdict) {

@@ -1,6 +1,8 @@
 #!/usr/bin/env python3
 """The rows try every short history: short_histories_test.py PATH-TO-ATREST."""
 import json
+import pathlib
+import re
 import sys
 import unittest
 
@@ -165,6 +167,42 @@ exec "{SERVER}" "$@"
     def test_only_the_planted_loss_is_new(self):
         _, new = self.new_harm("rm -rf */obs/*")
         self.assertEqual(new, ["plain: consumer"])
+
+    def test_a_panic_that_no_half_of_the_store_shows_is_saved_with_the_whole_store(self):
+        build = self.build(f"[ $(ls | wc -l) -lt {kinds_of_stream()} ] || kill -SEGV $$")
+        code, report = self.report("run", SWITCH, "--ci", "--depth", 0, "--server", build,
+                                   "--keep", self.folder / "kept")
+        self.assertEqual((code, [found[0] for found in harm_in(report) if not found[2]]),
+                         (1, [f"a store of {kinds_of_stream()} histories"]))
+        saved = report["scenarios"][0]["enumeration"]["differences"][0]["file"]
+        self.ended(1, "replay", saved, "--exit-code", "--server", build)
+
+    def test_lesser_harm_that_needs_a_second_stream_is_shrunk_to_two(self):
+        build = self.build("[ $(ls | wc -l) = 1 ] || truncate -cs 0 */obs/*/o.dat")
+        code, report = self.report("run", SWITCH, "--depth", 1, "--server", build,
+                                   "--keep", self.folder / "kept")
+        saved = next(group["file"] for group in report["scenarios"][0]["enumeration"]["differences"]
+                     if group["is_harm"] and not group["defect"])
+        steps = json.loads(pathlib.Path(saved).read_text())["steps"]
+        self.assertEqual((code, sum("make_stream" in step for step in steps)), (1, 2))
+
+    def test_a_listed_failure_excuses_no_other_history(self):
+        known = ("--known-failures", self.folder / "known.txt")
+        job = ("run", "short/wrong_key/after_stop", "--depth", 1, *known, "--server")
+        self.ended(0, *job, self.build("rm -rf S1", when=HAS_WRONG_KEY), "--update")
+        worse = self.build("rm -rf S1 */msgs/2.blk", when=HAS_WRONG_KEY)
+        self.ended(1, *job, worse, "--keep", self.folder / "kept")
+        self.ended(1, "judge", self.folder / "kept", *known)
+
+    def test_each_harm_has_its_own_steps_and_command(self):
+        log = self.ended(1, "run", "short/wrong_key/after_stop", "--depth", 1, "--server",
+                         self.build("rm -rf */obs/* */msgs/2.blk", when=HAS_WRONG_KEY),
+                         "--keep", self.folder / "kept").stdout
+        harms = log.split("\nfailed  ")[-2:]
+        for harm in harms:
+            stream = re.search(r"(?m)^  (?:why|seen) .*?\b(S\d+)\b", harm)[1]
+            self.assertRegex(harm, rf"(?m)^  step .*\b{stream}\b")
+        self.assertEqual(len({re.search(r"(?m)^  repeat .*", harm)[0] for harm in harms}), 2)
 
     def test_a_history_that_brings_the_server_down_is_found_among_the_others(self):
         report, new = self.new_harm("[ ! -d S7 ] || { echo 'panic: planted' >&2; exit 2; }")

@@ -8,6 +8,7 @@
 #include <variant>
 
 #include "harness/base/packed_json.h"
+#include "harness/conformance/engine/settle.h"
 #include "harness/conformance/fuzz/campaign/recognition.h"
 #include "harness/conformance/judge/condensed_file.h"
 #include "harness/conformance/runner/attempt.h"
@@ -73,8 +74,8 @@ class CaseAttempts {
       rules.is_alone = rules.is_alone || !std::ranges::all_of(Doubtful(latest), is_confirmed);
       return rules;
     };
-    auto verdicts = runner::AttemptUntilSettled({[this](Retry reason) { return Make(reason); },
-                                                 rules_after, options_.make_baseline != nullptr});
+    auto verdicts = engine::Settle({[this](Retry reason) { return Make(reason); }, rules_after,
+                                    options_.make_baseline != nullptr});
     if (!verdicts.ok() && MsLeft() <= 0) return std::vector{VerdictWhenLate()};
     return verdicts;
   }

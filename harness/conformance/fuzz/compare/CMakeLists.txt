@@ -4,12 +4,9 @@ atrest_library(harness_conformance_fuzz_compare
           comparison.cc comparison_report.cc evidence.cc examination.cc fault.cc findings.cc
           isolation.cc saved_case.cc whole_answers.cc dense/arguments.cc dense/round.cc
           dense/damage.cc dense/feature_steps.cc dense/starts.cc
-          dense/step_kinds.cc dense/stream_script.cc short/assessment.cc
-          short/channel_vocabulary.cc short/course_recorder.cc short/enumerate.cc
-          short/histories.cc short/store_plan.cc short/store_runs.cc short/stream_vocabulary.cc
-          short/tally.cc short/trials.cc
+          dense/step_kinds.cc dense/stream_script.cc
   TESTS case_test.cc compare_test.cc disk_facts_test.cc normaliser_test.cc settling_test.cc
-        result_facts_test.cc state_facts_test.cc whole_answers_test.cc short/histories_test.cc
+        result_facts_test.cc state_facts_test.cc whole_answers_test.cc
         dense/vocabulary_test.cc
   DEPS harness_base harness_conformance_fuzz_generate harness_conformance_fuzz_shrink
        harness_conformance_judge harness_conformance_runner harness_conformance_suite

@@ -83,14 +83,13 @@ void CipherSwitch::Observe(size_t index, const scenario::Step& step,
 void CipherSwitch::Conclude(judge::Judged& judged) const {
   verdict::Verdict& verdict = judged.verdict;
   if (used_.size() > 1) verdict.sightings.insert(verdict::kCipherSighting);
-  if (ignored_) {
+  if (ignored_)
     judged.findings.push_back({ignored_->step, verdict::Suite::kConformance, *ignored_});
-    verdict.findings.push_back(*ignored_);
-  }
   if (ignored_ && verdict::IsPass(verdict) && verdict.suite == verdict::Suite::kConformance) {
     verdict.kind = verdict::Kind::kFail;
     verdict.primary = *ignored_;
-    verdict.findings.pop_back();
+  } else if (ignored_) {
+    verdict.findings.push_back(*ignored_);
   }
   ConcludeNamedCiphers(verdict);
 }

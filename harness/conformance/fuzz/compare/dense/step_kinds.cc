@@ -57,7 +57,10 @@ const std::vector<StreamScript::StepKind>& StreamScript::StepKinds() {
        {{"compact", kWrites, &S::Compact, kLimitForLargeBlocks},
         {"trim", kWrites, &S::Trim, kLimitForLargeBlocks, 'T'}}},
       // The timers of a round run out together, so they are no move of a single stream.
-      {nullptr, 0, {{"expire", kNeeds, &S::Expire}, {"lapse", kEndsRun, &S::Lapse}}}};
+      {nullptr,
+       0,
+       {{"expire", kNeeds, &S::Expire, kLimitForTinyBlocks, 'S', /*is_timed=*/true},
+        {"lapse", kEndsRun, &S::Lapse, kLimitForTinyBlocks, 'S', /*is_timed=*/true}}}};
   return kKinds;
 }
 

@@ -40,13 +40,14 @@ class StreamScript {
   using Move = void (StreamScript::*)();
 
   // The one table of steps (step_kinds.cc). Rounds draw the kinds with random arguments, and the
-  // short histories (short/histories.h) try every sequence of their forms.
+  // short histories (enumeration/histories.h) try every sequence of their forms.
   struct Form {
     const char* name;
     StepRole role;
     Move write;
     uint64_t max_bytes = kLimitForTinyBlocks;  // Its stream needs this from the beginning.
-    char series = 'S';                         // See ShortStep.
+    char series = 'S';                         // For these two, see ShortStep.
+    bool is_timed = false;
   };
   struct StepKind {
     Move draw;

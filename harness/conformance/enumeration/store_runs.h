@@ -11,10 +11,10 @@
 #include <memory>
 #include <set>
 
-#include "harness/conformance/fuzz/compare/short/course_recorder.h"
+#include "harness/conformance/enumeration/course_recorder.h"
 #include "reference/env/mem_file_system.h"
 
-namespace atrest::compare {
+namespace atrest::enumeration {
 
 class StoreRuns {
  public:
@@ -63,4 +63,4 @@ class StoreRuns {
   std::list<CourseRun> runs_;
 };
 
-}  // namespace atrest::compare
+}  // namespace atrest::enumeration

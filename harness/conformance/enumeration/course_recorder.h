@@ -10,13 +10,13 @@
 #include <string>
 #include <vector>
 
+#include "harness/conformance/enumeration/store_plan.h"
 #include "harness/conformance/fuzz/compare/dense/arguments.h"
-#include "harness/conformance/fuzz/compare/short/store_plan.h"
 #include "harness/conformance/fuzz/shrink/reproduce.h"
 #include "harness/conformance/runner/perform.h"
 #include "harness/conformance/runner/profile.h"
 
-namespace atrest::compare {
+namespace atrest::enumeration {
 
 // A payload that the files held in plaintext after a step that ended the server.
 struct Leak {
@@ -87,10 +87,10 @@ class CourseRecorder {
   driver::Driver& server_;
   runner::Stopwatch& stopwatch_;
   runner::Performer performer_;
-  Arguments arguments_;
+  compare::Arguments arguments_;
   size_t next_ = 0;
   size_t later_starts_ = 0;  // Since the histories have ended.
   bool is_refused_ = false;
 };
 
-}  // namespace atrest::compare
+}  // namespace atrest::enumeration

@@ -1,4 +1,4 @@
-#include "harness/conformance/fuzz/compare/short/store_plan.h"
+#include "harness/conformance/enumeration/store_plan.h"
 
 #include <algorithm>
 #include <functional>
@@ -6,7 +6,7 @@
 #include <memory>
 #include <utility>
 
-namespace atrest::compare {
+namespace atrest::enumeration {
 namespace {
 
 // A server writes the state of its consumers, and removes what they have acknowledged, in the
@@ -55,7 +55,7 @@ class StoreWriter {
       const bool kills = restarts_left_ == 0 && ends_with_kill;
       out_.Add(scenario::Wait{kills ? kBeforeKillMs : kBackgroundMs});
       kills ? out_.Add(scenario::Kill{}) : out_.Add(scenario::Stop{});
-      if (has_lapse) out_.Add(scenario::Wait{kLapseMs});
+      if (has_lapse) out_.Add(scenario::Wait{compare::kLapseMs});
       if (restarts_left_ > 0) ChangeLimits(restarts_[run]);
     }
     plan.histories = std::exchange(out_, {});
@@ -76,7 +76,7 @@ class StoreWriter {
 
   void MarkPayloads(char phase) {
     for (Member& member : members_)
-      member.script->BeginPayloadsWith(kSecretText + (phase + member.history.name));
+      member.script->BeginPayloadsWith(compare::kSecretText + (phase + member.history.name));
   }
 
   // The histories take turns, so that their waits overlap. Returns whether any did something.
@@ -136,8 +136,8 @@ class StoreWriter {
     if (restart == Restart::kWithLimit) limits_.max_messages = kLowerLimit;
     if (restart != Restart::kWithExpiry) return;
     scenario::Settings expiring = WithEncryption(limits_, encryption_);
-    expiring.max_age_ms = kLapseMs;
-    out_.Add(scenario::Wait{kLapseMs + kBackgroundMs});
+    expiring.max_age_ms = compare::kLapseMs;
+    out_.Add(scenario::Wait{compare::kLapseMs + kBackgroundMs});
     out_.Add(scenario::Start{std::move(expiring)});
     out_.Add(scenario::Wait{kBackgroundMs});
     out_.Add(scenario::Stop{});
@@ -206,4 +206,4 @@ StorePlan PlanStore(std::span<const ShortHistory> histories, const Vocabulary& w
   return StoreWriter(histories, words, encryption).Write(ends_with_kill);
 }
 
-}  // namespace atrest::compare
+}  // namespace atrest::enumeration

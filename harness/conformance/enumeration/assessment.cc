@@ -1,6 +1,7 @@
-#include "harness/conformance/fuzz/compare/short/assessment.h"
+#include "harness/conformance/enumeration/assessment.h"
 
 #include <algorithm>
+#include <memory>
 #include <set>
 #include <utility>
 
@@ -12,8 +13,9 @@
 #include "harness/conformance/policy/same_failure.h"
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/needs.h"
+#include "harness/scenario/verdict/failed_case.h"
 
-namespace atrest::compare {
+namespace atrest::enumeration {
 namespace {
 
 using RecordedSteps = std::vector<const RecordedStep*>;
@@ -51,18 +53,20 @@ std::string WithoutTimes(std::string answer) {
 
 struct StepMismatch {
   size_t step;
-  Mismatch mismatch;  // The twin is on the left.
+  compare::Mismatch mismatch;  // The twin is on the left.
 };
 
-std::optional<Mismatch> MismatchOfStep(const RecordedStep& twin, const RecordedStep& changed,
-                                       bool is_jetstream, bool compares_details) {
+std::optional<compare::Mismatch> MismatchOfStep(const RecordedStep& twin,
+                                                const RecordedStep& changed, bool is_jetstream,
+                                                bool compares_details) {
   const verdict::Observation& left = twin.seen.front();
   const verdict::Observation& right = changed.seen.front();
-  const ResultFacts results(is_jetstream, /*is_dense=*/true);
-  if (auto mismatch = FirstMismatch(results.Of(left), results.Of(right))) return mismatch;
+  const compare::ResultFacts results(is_jetstream, /*is_dense=*/true);
+  if (auto mismatch = compare::FirstMismatch(results.Of(left), results.Of(right))) return mismatch;
   if (!compares_details || WithoutTimes(left.answer) == WithoutTimes(right.answer))
     return std::nullopt;
-  auto [values, members] = WholeAnswers().Compare(changed.step->action, left.answer, right.answer);
+  auto [values, members] =
+      compare::WholeAnswers().Compare(changed.step->action, left.answer, right.answer);
   if (!values.empty()) return values.front();
   return members.empty() ? std::nullopt : std::optional(members.front());
 }
@@ -84,23 +88,12 @@ std::vector<StepMismatch> MismatchesOfHistory(const RecordedSteps& twin,
   return all;
 }
 
-scenario::Scenario ScenarioOfHistory(const Trial& trial, const RecordedSteps& steps) {
-  scenario::Scenario alone = trial.head;
-  alone.steps.clear();
-  for (const RecordedStep* step : steps) alone.steps.push_back(*step->step);
-  std::set<std::string> needs = scenario::NeedsOf(alone.steps);
-  needs.insert(alone.needs.begin(), alone.needs.end());
-  if (alone.cluster) needs.erase("file");
-  alone.needs.assign(needs.begin(), needs.end());
-  return alone;
-}
-
 verdict::Verdict ModelsVerdict(const scenario::Scenario& alone, const RecordedSteps& steps,
-                               driver::Driver& server) {
-  std::vector<const Transcript::Seen*> answers;
+                               driver::Driver& server, bool has_trace) {
+  std::vector<const compare::Transcript::Seen*> answers;
   answers.reserve(steps.size());
   for (const RecordedStep* step : steps) answers.push_back(&step->seen);
-  verdict::Verdict verdict = VerdictOfAnswers(alone, answers, server, /*has_trace=*/true);
+  verdict::Verdict verdict = compare::VerdictOfAnswers(alone, answers, server, has_trace);
   verdict.survey.clear();
   for (verdict::Finding& finding : verdict.findings)
     verdict::CiteByDefault(alone.requirements.front(), finding);
@@ -158,27 +151,45 @@ bool SkipsReturnedMessages(const verdict::Finding& finding, const verdict::Verdi
   });
 }
 
-// A stream that is lost fails every later step too, which is no further harm. Once the twin has
-// lost it, the copy can do no worse. After one reused sequence, all later ones are off too.
-std::vector<Deviation> HarmOfChange(const verdict::Verdict& changed, const verdict::Verdict& twin) {
-  const policy::FailureComparison comparison(changed, twin);
+// A stream that is lost fails every later step too, which is no further harm. After one reused
+// sequence, all later ones are off too.
+bool IsConsequence(const verdict::Finding& finding, const verdict::Verdict& verdict) {
+  return finding.oracle != verdict::Oracle::kDisk &&
+         (finding.step > FirstStepWith(verdict::Effect::kStreamLost, verdict) ||
+          SkipsReturnedMessages(finding, verdict) ||
+          (finding.step > FirstStepWith(verdict::Effect::kSequenceReused, verdict) &&
+           HasImpact(finding, verdict::Effect::kSequenceReused)));
+}
+
+Deviation WithEvidence(Deviation deviation, const verdict::Verdict& verdict,
+                       const RecordedSteps& steps, bool is_of_twin) {
+  verdict::Finding& harm = *deviation.harm;
+  if (is_of_twin) deviation.kind.insert(0, "twin ");
+  deviation.step = steps[harm.step];
+  harm.cause = "short histories: " + deviation.kind;
+  harm.failed_case = std::make_shared<const verdict::FailedCase>(verdict::FailedCase{
+      .is_of_control = is_of_twin, .steps = verdict::StepsOf(verdict, verdict::Finding())});
+  return deviation;
+}
+
+// `twin` is null for the twin itself. Harm that both have is reported once, as that of the twin.
+std::vector<Deviation> HarmIn(const verdict::Verdict& verdict, const RecordedSteps& steps,
+                              const verdict::Verdict* twin) {
   std::vector<Deviation> all;
-  const size_t lost_at = FirstStepWith(verdict::Effect::kStreamLost, changed);
-  const size_t twin_lost_at = FirstStepWith(verdict::Effect::kStreamLost, twin);
-  const size_t reused_at = FirstStepWith(verdict::Effect::kSequenceReused, changed);
-  for (const policy::Failure& failure : policy::FailuresOf(changed)) {
+  for (const policy::Failure& failure : policy::FailuresOf(verdict)) {
     verdict::Finding finding = failure.finding();
-    const bool is_exposure = finding.oracle == verdict::Oracle::kDisk;
-    const bool is_consequence =
-        !is_exposure && !failure.is_primary() &&
-        (finding.step > lost_at || finding.step >= twin_lost_at ||
-         SkipsReturnedMessages(finding, changed) ||
-         (finding.step > reused_at && HasImpact(finding, verdict::Effect::kSequenceReused)));
-    if (!IsHarmful(failure) || is_consequence || comparison.Recurs(failure)) continue;
-    if (failure.is_primary()) finding.suite = verdict::Suite::kConformance;
-    const std::string kind = KindOfHarm(finding);
-    if (std::ranges::count(all, kind, &Deviation::kind) == 0)
-      all.push_back({kind, verdict::Summary(finding), std::move(finding)});
+    if (!IsHarmful(failure) || (!failure.is_primary() && IsConsequence(finding, verdict)) ||
+        (twin != nullptr && policy::FailureComparison(verdict, *twin).Recurs(failure)))
+      continue;
+    if (failure.is_primary()) {
+      finding.suite = verdict::Suite::kConformance;
+      finding.step = steps.size() - 1;
+    }
+    finding.step = std::min(finding.step, steps.size() - 1);
+    Deviation deviation = WithEvidence({KindOfHarm(finding), verdict::Summary(finding), finding},
+                                       verdict, steps, /*is_of_twin=*/twin == nullptr);
+    if (std::ranges::count(all, deviation.kind, &Deviation::kind) == 0)
+      all.push_back(std::move(deviation));
   }
   return all;
 }
@@ -219,10 +230,10 @@ std::optional<scenario::Expectation> WhatTwinDidBetter(const RecordedStep& twin,
 
 Deviation DeviationAt(const StepMismatch& at, const RecordedStep& changed) {
   const std::string step = scenario::KindOf(changed.step->action).name;
-  const Mismatch& mismatch = at.mismatch;
-  return {step + ' ' + KindOf(mismatch.field), "in " + step + ", " + mismatch.field + " is " +
-                                                   mismatch.right + ", and the twin has " +
-                                                   mismatch.left};
+  const compare::Mismatch& mismatch = at.mismatch;
+  return {step + ' ' + compare::KindOf(mismatch.field), "in " + step + ", " + mismatch.field +
+                                                            " is " + mismatch.right +
+                                                            ", and the twin has " + mismatch.left};
 }
 
 // The model has nothing against either store, but it promises little after a kill, for example.
@@ -259,20 +270,38 @@ bool HasLeak(const RecordedSteps& steps, const Leak& leak) {
 
 }  // namespace
 
-TwinComparison::TwinComparison(const Trial& trial, std::span<const ShortHistory> histories,
-                               const CourseRecord& twin, const CourseRecord& changed,
-                               driver::Driver& server)
+scenario::Scenario ScenarioOf(const Trial& trial, bool is_twin, const RecordedSteps& steps) {
+  scenario::Scenario made = trial.head;
+  if (is_twin) {
+    made.title = "Every short history survives a restart";
+    made.requirements = {trial.twin_requirement};
+  }
+  made.steps.clear();
+  for (const RecordedStep* step : steps) made.steps.push_back(*step->step);
+  std::set<std::string> needs = scenario::NeedsOf(made.steps);
+  needs.insert(made.needs.begin(), made.needs.end());
+  if (made.cluster) needs.erase("file");
+  made.needs.assign(needs.begin(), needs.end());
+  return made;
+}
+
+Assessor::Assessor(const Trial& trial, const StoreBench& store, const CourseRecord& twin,
+                   const CourseRecord& changed, const JudgingRules& rules, driver::Driver& server)
     : trial_(trial),
-      histories_(histories),
+      rules_(rules),
+      store_(store),
+      twin_record_(twin),
+      changed_record_(changed),
       server_(server),
       is_jetstream_(scenario::IsOfJetstream(trial.head)),
-      twin_(StepsByHistory(twin, histories.size())),
-      changed_(StepsByHistory(changed, histories.size())) {}
+      twin_(StepsByHistory(twin, store.histories.size())),
+      changed_(StepsByHistory(changed, store.histories.size())) {}
 
 // What the twin exposes too is not due to the change. NATS Streaming never converts old messages,
 // and JetStream has had two starts and two reads for it by the last step.
-std::vector<verdict::Finding> TwinComparison::ExposuresIn(const Steps& changed, const Steps& twin,
-                                                          const std::string& name) const {
+std::vector<verdict::Finding> Assessor::ExposuresIn(const RecordedSteps& changed,
+                                                    const RecordedSteps& twin,
+                                                    const std::string& name) const {
   std::vector<verdict::Finding> findings;
   std::set<std::string> files;
   for (size_t index = 0; index < changed.size(); ++index) {
@@ -305,36 +334,47 @@ std::vector<verdict::Finding> TwinComparison::ExposuresIn(const Steps& changed, 
   return findings;
 }
 
-std::optional<HistoryAssessment> TwinComparison::Assess(size_t history,
-                                                        const SettleVerdict& settle) const {
-  const Steps& twin = twin_[history];
-  const Steps& changed = changed_[history];
+std::vector<Deviation> Assessor::Assess(size_t history, JudgedTwins& judged) const {
+  const RecordedSteps& twin = twin_[history];
+  const RecordedSteps& changed = changed_[history];
+  const auto judge = [&](bool is_twin, bool has_trace) {
+    const RecordedSteps& steps = is_twin ? twin : changed;
+    return ModelsVerdict(ScenarioOf(trial_, is_twin, steps), steps, server_, has_trace);
+  };
   const std::vector<StepMismatch> mismatches = MismatchesOfHistory(twin, changed, trial_);
-  const auto exposures = ExposuresIn(changed, twin, histories_[history].name);
-  if (mismatches.empty() && exposures.empty()) return std::nullopt;
-  HistoryAssessment result{{}, ScenarioOfHistory(trial_, changed)};
-  result.verdict = ModelsVerdict(result.scenario, changed, server_);
-  const verdict::Verdict of_twin = ModelsVerdict(ScenarioOfHistory(trial_, twin), twin, server_);
-  const bool is_faulted = HasHarm(result.verdict);
-  // If the answers are the same, so are the faults in them.
-  if (mismatches.empty()) result.verdict.findings.clear();
-  std::ranges::copy(exposures, std::back_inserter(result.verdict.findings));
-  if (settle) settle(result.verdict);
-  result.deviations = HarmOfChange(result.verdict, of_twin);
-  const bool is_explained = std::ranges::any_of(result.deviations, [](const Deviation& it) {
-    return it.harm->oracle != verdict::Oracle::kDisk;
-  });
-  if (mismatches.empty() || is_explained) return result;
-  Deviation other = DeviationAt(mismatches.front(), *changed[mismatches.front().step]);
-  if (HasHarm(of_twin)) {
-    other = {"better", is_faulted ? "the twin is harmed too, and no less"
-                                  : "the twin is harmed, and the copy is not"};
-  } else if (auto harm =
-                 HarmThatTwinShows(mismatches, twin, changed, trial_.head.requirements.front())) {
-    other = *std::move(harm);
+  const auto is_twin_harmed = [&] {
+    const auto [entry, is_first] = judged.try_emplace({&twin_record_, history});
+    if (is_first) entry->second = HasHarm(judge(/*is_twin=*/true, /*has_trace=*/false));
+    return entry->second;
+  };
+  const bool judges_twin = rules_.profile.Has(verdict::SuiteFeature::kJudgedTwins) ||
+                           !mismatches.empty() || twin_record_.is_broken;
+  verdict::Verdict of_twin;
+  std::vector<Deviation> of_both;
+  if (judges_twin && is_twin_harmed()) {
+    of_twin = judge(/*is_twin=*/true, /*has_trace=*/true);
+    if (rules_.settle) rules_.settle(of_twin);
+    of_both = HarmIn(of_twin, twin, nullptr);
   }
-  result.deviations.push_back(std::move(other));
-  return result;
+  // This copy may be the twin of another trial.
+  if (judges_twin && mismatches.empty() && !changed_record_.is_broken)
+    judged.try_emplace({&changed_record_, history}, is_twin_harmed());
+  const auto exposures = ExposuresIn(changed, twin, store_.histories[history].name);
+  if (mismatches.empty() && exposures.empty()) return of_both;
+  verdict::Verdict of_copy = judge(/*is_twin=*/false, /*has_trace=*/true);
+  // Equal answers have equal faults, which are the twin's.
+  if (!judges_twin) of_twin = of_copy;
+  std::ranges::copy(exposures, std::back_inserter(of_copy.findings));
+  if (rules_.settle) rules_.settle(of_copy);
+  const std::vector<Deviation> own = HarmIn(of_copy, changed, &of_twin);
+  of_both.insert(of_both.end(), own.begin(), own.end());
+  const bool is_explained = std::ranges::any_of(
+      of_both, [](const Deviation& it) { return it.harm->oracle != verdict::Oracle::kDisk; });
+  if (mismatches.empty() || is_explained) return of_both;
+  auto harm = HarmThatTwinShows(mismatches, twin, changed, trial_.head.requirements.front());
+  of_both.push_back(harm ? WithEvidence(*std::move(harm), of_copy, changed, /*is_of_twin=*/false)
+                         : DeviationAt(mismatches.front(), *changed[mismatches.front().step]));
+  return of_both;
 }
 
-}  // namespace atrest::compare
+}  // namespace atrest::enumeration

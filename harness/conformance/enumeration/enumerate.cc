@@ -1,4 +1,4 @@
-#include "harness/conformance/fuzz/compare/short/enumerate.h"
+#include "harness/conformance/enumeration/enumerate.h"
 
 #include <algorithm>
 #include <deque>
@@ -6,29 +6,21 @@
 #include <set>
 #include <utility>
 
-#include "harness/conformance/fuzz/compare/result_facts.h"
-#include "harness/conformance/fuzz/compare/short/store_runs.h"
-#include "harness/conformance/fuzz/compare/short/tally.h"
-#include "harness/conformance/policy/attempts.h"
+#include "harness/conformance/enumeration/store_runs.h"
+#include "harness/conformance/enumeration/tally.h"
 #include "harness/conformance/runner/scenario_attempts.h"
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/needs.h"
 #include "harness/scenario/verdict/skip_reasons.h"
 #include "reference/base/assign.h"
 
-namespace atrest::compare {
+namespace atrest::enumeration {
 namespace {
 
 using Histories = std::vector<ShortHistory>;
 
 // In one trial, so many further stores may search for the histories that bring a server down.
 constexpr size_t kSearchingStoresMax = 40;
-constexpr size_t kConfirmedKindsMax = 8;
-
-std::string TextOfEnd(const RecordedStep& last) {
-  const Facts facts = ResultFacts(/*is_jetstream=*/false).Of(last.seen.front());
-  return std::string(scenario::KindOf(last.step->action).name) + ": " + facts.front().Shown();
-}
 
 template <typename Outcome>
 const Outcome* EndOf(const CourseRecord& record) {
@@ -36,9 +28,16 @@ const Outcome* EndOf(const CourseRecord& record) {
                           : nullptr;
 }
 
+// The server has crashed, or has refused a start or a request of all histories.
+bool HasFailed(const CourseRecord& record) {
+  return EndOf<verdict::Crashed>(record) != nullptr || EndOf<verdict::Started>(record) != nullptr ||
+         EndOf<verdict::Answered>(record) != nullptr;
+}
+
 // Without a step, the only messages are those that the first visit has published.
 bool HasReadBack(const CourseRecord& record, size_t depth) {
-  const std::string mark = std::string(kSecretText) + (depth == 0 ? kAfterChange : kBeforeChange);
+  const std::string mark =
+      std::string(compare::kSecretText) + (depth == 0 ? kAfterChange : kBeforeChange);
   return std::ranges::any_of(record.steps, [&](const RecordedStep* it) {
     if (it->is_of_history || it->seen.empty() || !scenario::Is<scenario::Read>(it->step->action))
       return false;
@@ -57,15 +56,17 @@ class TrialRun {
       : trial_(trial), bench_(bench), clock_(clock), words_(words), options_(options) {}
 
   // The caller charges the work of `runs`, which other trials may share.
-  void Take(const Histories& histories, StoreRuns& runs) {
+  void Take(const Histories& histories, StoreRuns& runs, JudgedTwins& judged) {
     tally_.histories += histories.size();
     if (tally_.ending) return;
-    Status status = Try(histories, runs);
+    Status status = Try(histories, runs, judged);
     while (status.ok() && !waiting_.empty() && !tally_.ending) {
       const Histories next = std::move(waiting_.back());
       waiting_.pop_back();
-      StoreRuns own = OwnStore(next);
-      if (!next.empty()) status = Try(next, own);
+      // It takes one step at a time, so that a crash shows which history has caused it.
+      StoreRuns own({bench_, clock_, words_, next, patience_});
+      JudgedTwins own_twins;
+      if (!next.empty()) status = Try(next, own, own_twins);
       Charge(own);
     }
     if (!status.ok()) tally_.End(verdict::Kind::kHarnessError, status.message());
@@ -73,77 +74,75 @@ class TrialRun {
 
   void Charge(const StoreRuns& runs) { runs.Charge(trial_, time_); }
   const runner::Profile& time() const { return time_; }
-
-  // Chance can make a correct server differ, so new harm is tried again with its history alone.
-  const TrialTally& Confirmed() {
-    size_t confirmations = 0;
-    for (DeviationGroup& group : tally_.groups) {
-      if (!group.is_new_harm() || ++confirmations > kConfirmedKindsMax || RecursAlone(group))
-        continue;
-      const verdict::Finding& harm = *group.deviation.harm;
-      const bool is_certain = verdict::HarmOf(harm) == verdict::Harm::kExposure ||
-                              verdict::IsPanic(harm) ||
-                              (policy::CountsOnce(harm) && group.is_undisturbed);
-      if (is_certain) continue;
-      std::erase_if(tally_.all_harm, [&](const verdict::Finding& other) {
-        return other.symptom == harm.symptom && other.requirement == harm.requirement;
-      });
-      group.deviation.summary += " (it did not recur)";
-      group.deviation.harm.reset();
-    }
-    return tally_;
-  }
+  const TrialTally& tally() const { return tally_; }
 
  private:
-  // It takes one step at a time, so that a crash shows which history has caused it.
-  StoreRuns OwnStore(const Histories& histories) const {
-    return StoreRuns({bench_, clock_, words_, histories, patience_});
-  }
-
-  bool RecursAlone(DeviationGroup& group) {
-    constexpr int kAttempts = 2;
-    const Histories alone = {group.shortest};
-    for (int attempt = 0; attempt < kAttempts; ++attempt) {
-      TrialRun again(trial_, bench_, clock_, words_, options_);
-      StoreRuns runs = OwnStore(alone);
-      again.Take(alone, runs);
-      Charge(runs);
-      time_.Add(again.time_);
-      for (DeviationGroup& other : again.tally_.groups) {
-        if (other.deviation.kind != group.deviation.kind) continue;
-        group.deviation = std::move(other.deviation);
-        group.example = std::move(other.example);
-        return true;
-      }
-    }
-    return false;
-  }
-
-  Status Try(const Histories& histories, StoreRuns& runs) {
+  Status Try(const Histories& histories, StoreRuns& runs, JudgedTwins& judged) {
     ATREST_ASSIGN(const CourseRecord* const twin, runs.Twin(trial_));
-    if (twin->is_broken) {
-      if (!DealsWithEnd(histories, *twin, runs) && tally_.why_untried.empty()) {
-        tally_.why_untried = "\"" + Describe(histories.front(), words_) +
-                             "\" fails without the change too, at " +
-                             TextOfEnd(*twin->steps.back());
-      }
+    ATREST_ASSIGN(const CourseRecord* const changed,
+                  twin->is_broken ? Result<const CourseRecord*>(twin) : runs.Changed(trial_));
+    if (!twin->is_broken && changed->is_broken && IsRefused(*changed)) return {};
+    if (changed->is_broken && !HasFailed(*changed)) {
+      TakeLackOfAnswer(histories, *changed, runs.store());
       return {};
     }
-    ATREST_ASSIGN(const CourseRecord* const changed, runs.Changed(trial_));
-    if (changed->is_broken && (IsRefused(*changed) || DealsWithEnd(histories, *changed, runs)))
-      return {};
     runner::Stopwatch stopwatch(time_, clock_);
-    tally_.has_read_back = tally_.has_read_back || HasReadBack(*twin, options_.depth) ||
-                           HasReadBack(*changed, options_.depth);
     ATREST_ASSIGN(const auto server, bench_.make_driver({}));
-    const TwinComparison comparison(trial_, histories, *twin, *changed, *server);
-    for (size_t index = 0; index < histories.size(); ++index) {
-      if (const auto assessment = comparison.Assess(index, options_.settle))
-        tally_.Add(histories[index], *assessment, twin->is_disturbed || changed->is_disturbed);
-      ++tally_.tried;
+    const Assessor assessor(trial_, runs.store(), *twin, *changed, options_.rules, *server);
+    StorePrinter printer(trial_, runs.store());
+    const TrialTally::Store store{runs.store(), *twin, *changed, printer};
+    if (changed->is_broken && histories.size() > 1) {
+      TakeFailedStore(store, assessor, judged);
+      Divide(histories, *changed, runs.store());
+    } else {
+      TakeHistories(store, assessor, judged);
     }
     stopwatch.Book(runner::Profile::kJudging);
     return {};
+  }
+
+  // A server need not accept every store, so a twin that is only refused blames nobody.
+  static bool IsFinding(const TrialTally::Store& store, const Deviation& deviation) {
+    return !store.twin.is_broken || EndOf<verdict::Crashed>(store.twin) != nullptr ||
+           deviation.step != store.twin.steps.back();
+  }
+
+  void TakeHistories(const TrialTally::Store& store, const Assessor& assessor,
+                     JudgedTwins& judged) {
+    for (size_t index = 0; index < store.bench.histories.size(); ++index) {
+      for (const Deviation& deviation : assessor.Assess(index, judged)) {
+        if (IsFinding(store, deviation)) tally_.Add(store, index, deviation);
+      }
+    }
+    if (store.twin.is_broken) {
+      NoteUntried("\"" + Describe(store.bench.histories.front(), words_) +
+                  "\" fails without the change too, at " + TextOfEnd(store.twin));
+      return;
+    }
+    tally_.tried += store.bench.histories.size();
+    tally_.has_read_back = tally_.has_read_back || HasReadBack(store.twin, options_.depth) ||
+                           HasReadBack(store.changed, options_.depth);
+  }
+
+  // Its parts may not fail, so all the harm that the store has shown is recorded first.
+  void TakeFailedStore(const TrialTally::Store& store, const Assessor& assessor,
+                       JudgedTwins& judged) {
+    const RecordedStep* const last = store.changed.steps.back();
+    const size_t owner = last->owner.history == StepOwner::kAll ? 0 : last->owner.history;
+    for (size_t index = 0; index < store.bench.histories.size(); ++index) {
+      for (const Deviation& deviation : assessor.Assess(index, judged)) {
+        if (!deviation.harm || !IsFinding(store, deviation)) continue;
+        if (deviation.step != last) {
+          tally_.Add(store, index, deviation);
+        } else if (index == owner) {
+          tally_.Add(store, StepOwner::kAll, deviation);
+        }
+      }
+    }
+  }
+
+  void NoteUntried(const std::string& why) {
+    if (tally_.why_untried.empty()) tally_.why_untried = why;
   }
 
   // An own format may refuse the change altogether. The scenarios check that this destroys nothing.
@@ -163,37 +162,31 @@ class TrialRun {
     return true;
   }
 
-  // Returns false if it is a single history that has crashed the server or made it refuse.
-  bool DealsWithEnd(const Histories& histories, const CourseRecord& record, const StoreRuns& runs) {
+  void TakeLackOfAnswer(const Histories& histories, const CourseRecord& record,
+                        const StoreBench& store) {
     const RecordedStep& last = *record.steps.back();
+    const bool is_late = EndOf<verdict::TimedOut>(record) != nullptr;
     if (const auto* const lacking = EndOf<verdict::Unimplemented>(record)) {
       LeaveOut(histories, last, lacking->why);
-    } else if (EndOf<verdict::TimedOut>(record) != nullptr && runs.store().patience == 1) {
+    } else if (is_late && store.patience == 1) {
       patience_ = runner::kConfirmingPatience;
       waiting_.push_back(histories);
-    } else if (EndOf<verdict::Crashed>(record) == nullptr &&
-               EndOf<verdict::Started>(record) == nullptr &&
-               EndOf<verdict::Answered>(record) == nullptr) {
+    } else {
       const size_t owner = last.owner.history;
-      const bool is_late = EndOf<verdict::TimedOut>(record) != nullptr;
       tally_.End(
           is_late ? verdict::Kind::kTimeout : verdict::Kind::kUndecided,
           (owner == StepOwner::kAll ? ""
                                     : "after \"" + Describe(histories[owner], words_) + "\", ") +
-              TextOfEnd(last));
-    } else if (histories.size() == 1) {
-      return false;
-    } else if (!runs.store().is_side_by_side && (searching_stores_ += 2) > kSearchingStoresMax) {
-      if (tally_.why_untried.empty())
-        tally_.why_untried = "their store fails at " + TextOfEnd(last);
-    } else {
-      Split(histories, record.suspect);
+              TextOfEnd(record));
     }
-    return true;
   }
 
-  // The shorter histories are tried first.
-  void Split(const Histories& histories, size_t suspect) {
+  // The histories that do not bring the server down must still be tried, the shorter ones first.
+  void Divide(const Histories& histories, const CourseRecord& record, const StoreBench& store) {
+    if (!store.is_side_by_side) searching_stores_ += 2;
+    if (!options_.only.empty() || searching_stores_ > kSearchingStoresMax)
+      return NoteUntried("their store fails at " + TextOfEnd(record));
+    const size_t suspect = record.suspect;
     Histories first;
     Histories rest;
     for (size_t index = 0; index < histories.size(); ++index) {
@@ -228,22 +221,24 @@ class TrialRun {
   env::Clock& clock_;
   const Vocabulary& words_;
   const EnumerationOptions& options_;
-  TrialTally tally_;
+  TrialTally tally_{trial_, options_.saves};
   runner::Profile time_;
   std::vector<Histories> waiting_;  // The last is next.
   size_t searching_stores_ = 0;
   int patience_ = 1;
 };
 
-void TryAllStores(const Vocabulary& words, size_t depth, const shrink::Bench& bench,
-                  env::Clock& clock, std::deque<TrialRun>& trials) {
+void TryAllStores(const Vocabulary& words, size_t depth, const std::set<std::string>& only,
+                  const shrink::Bench& bench, env::Clock& clock, std::deque<TrialRun>& trials) {
   const auto try_store = [&](const Histories& histories) {
     StoreRuns runs({bench, clock, words, histories, /*patience=*/1, /*is_side_by_side=*/true});
-    for (TrialRun& trial : trials) trial.Take(histories, runs);
+    JudgedTwins judged;
+    for (TrialRun& trial : trials) trial.Take(histories, runs, judged);
     for (TrialRun& trial : trials) trial.Charge(runs);
   };
   std::map<std::string, Histories> stores;
   ForEachHistory(words, depth, [&](ShortHistory history) {
+    if (!only.empty() && !only.contains(history.name)) return true;
     Histories& store = stores[StoreKeyOf(history, words)];
     store.push_back(std::move(history));
     if (store.size() == words.histories_per_store) try_store(std::exchange(store, {}));
@@ -269,20 +264,15 @@ std::vector<verdict::Verdict> Enumerate(const std::vector<Trial>& trials,
                                : ChannelVocabulary(target, cluster.has_value());
   std::deque<TrialRun> runs;
   for (const Trial& trial : trials) runs.emplace_back(trial, bench, clock, words, options);
-  TryAllStores(words, depth, bench, clock, runs);
+  TryAllStores(words, depth, options.only, bench, clock, runs);
   std::vector<verdict::Verdict> verdicts;
-  for (size_t i = 0; i < trials.size(); ++i) {
-    std::string command = "atrest run " + trials[i].head.id;
-    if (options.depth != kDefaultDepth) command += " --depth " + std::to_string(options.depth);
-    const TrialTally& tally = runs[i].Confirmed();
-    verdicts.push_back(VerdictOfTally(
-        trials[i], tally, words,
-        {depth, options.keep, command, options.target_arguments, runs[i].time().Seconds()},
-        bench.fixtures));
-    if (options.profile != nullptr) options.profile->Add(runs[i].time());
+  for (const TrialRun& run : runs) {
+    verdicts.push_back(run.tally().Conclude({.depth = depth, .seconds = run.time().Seconds()},
+                                            /*is_whole=*/options.only.empty()));
     verdicts.back().self = target.is_reference;
+    if (options.profile != nullptr) options.profile->Add(run.time());
   }
   return verdicts;
 }
 
-}  // namespace atrest::compare
+}  // namespace atrest::enumeration

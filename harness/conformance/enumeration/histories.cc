@@ -1,11 +1,11 @@
-#include "harness/conformance/fuzz/compare/short/histories.h"
+#include "harness/conformance/enumeration/histories.h"
 
 #include <algorithm>
 #include <map>
 
 #include "harness/base/text.h"
 
-namespace atrest::compare {
+namespace atrest::enumeration {
 namespace {
 
 bool MayFollow(const std::vector<size_t>& earlier, const ShortStep& next, const Vocabulary& words) {
@@ -56,4 +56,4 @@ std::string Describe(const ShortHistory& history, const Vocabulary& words) {
   return words.kinds[history.kind].name + ": " + (names.empty() ? "no step" : Join(names));
 }
 
-}  // namespace atrest::compare
+}  // namespace atrest::enumeration

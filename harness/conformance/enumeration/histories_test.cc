@@ -1,15 +1,15 @@
-#include "harness/conformance/fuzz/compare/short/histories.h"
+#include "harness/conformance/enumeration/histories.h"
 
 #include <gtest/gtest.h>
 
 #include <map>
 #include <set>
 
-#include "harness/conformance/fuzz/compare/short/store_plan.h"
-#include "harness/conformance/fuzz/compare/short/trials.h"
+#include "harness/conformance/enumeration/store_plan.h"
+#include "harness/conformance/enumeration/trials.h"
 #include "harness/scenario/kinds.h"
 
-namespace atrest::compare {
+namespace atrest::enumeration {
 namespace {
 
 const driver::TargetInfo kStreamsOf15{"nats-server", "nats-server: v2.15.1", {"file", "jetstream"}};
@@ -126,4 +126,4 @@ TEST(ShortHistoriesTest, EachHistoryInASharedStoreMeetsExactlyItsOwnRestarts) {
 }
 
 }  // namespace
-}  // namespace atrest::compare
+}  // namespace atrest::enumeration

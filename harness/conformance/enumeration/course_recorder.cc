@@ -1,4 +1,4 @@
-#include "harness/conformance/fuzz/compare/short/course_recorder.h"
+#include "harness/conformance/enumeration/course_recorder.h"
 
 #include <algorithm>
 #include <cctype>
@@ -14,7 +14,7 @@
 #include "reference/base/assign.h"
 #include "reference/env/folders.h"
 
-namespace atrest::compare {
+namespace atrest::enumeration {
 namespace {
 
 constexpr uint64_t kSearchedFileMax = uint64_t{1} << 30;
@@ -30,8 +30,9 @@ Result<std::vector<Leak>> LeaksIn(driver::Driver& server) {
     ATREST_TRY(read.status());
     const std::string_view bytes = read.value();
     std::set<std::string_view> marks;
-    for (size_t at = 0; (at = bytes.find(kSecretText, at)) != std::string_view::npos; ++at) {
-      std::string_view mark = bytes.substr(at + sizeof kSecretText - 1, 24);
+    for (size_t at = 0; (at = bytes.find(compare::kSecretText, at)) != std::string_view::npos;
+         ++at) {
+      std::string_view mark = bytes.substr(at + sizeof compare::kSecretText - 1, 24);
       const size_t end = mark.find('#');
       if (end == std::string_view::npos || end < 2) continue;
       mark = mark.substr(0, end);
@@ -181,4 +182,4 @@ Status CourseRecorder::Follow(size_t index, std::vector<verdict::Observation> se
   return {};
 }
 
-}  // namespace atrest::compare
+}  // namespace atrest::enumeration

@@ -9,10 +9,10 @@
 #include <string>
 #include <vector>
 
-#include "harness/conformance/fuzz/compare/short/histories.h"
-#include "harness/conformance/fuzz/compare/short/trials.h"
+#include "harness/conformance/enumeration/histories.h"
+#include "harness/conformance/enumeration/trials.h"
 
-namespace atrest::compare {
+namespace atrest::enumeration {
 
 // Whose step it is. The indices are those of the store's histories, and of the vocabulary's steps.
 struct StepOwner {
@@ -54,4 +54,4 @@ std::string StoreKeyOf(const ShortHistory& history, const Vocabulary& words);
 StorePlan PlanStore(std::span<const ShortHistory> histories, const Vocabulary& words,
                     const scenario::Settings& encryption, bool ends_with_kill);
 
-}  // namespace atrest::compare
+}  // namespace atrest::enumeration

@@ -4,11 +4,11 @@
 #include <set>
 #include <utility>
 
-#include "harness/conformance/fuzz/compare/short/histories.h"
+#include "harness/conformance/enumeration/histories.h"
 #include "harness/scenario/needs.h"
 #include "harness/scenario/series.h"
 
-namespace atrest::compare {
+namespace atrest::enumeration {
 namespace {
 
 constexpr char kHistoryClient[] = "reader";
@@ -74,7 +74,7 @@ class ChannelScript : public HistoryScript {
     step.from = scenario::From::kFirst;
     step.durable = durable;
     step.queue = durable == kGroup ? kGroup : "";
-    step.ack_wait_s = kHourInSeconds;
+    step.ack_wait_s = compare::kHourInSeconds;
     step.manual_acks = !acks;
     Add(step);
     Add(scenario::Receive{step.name});
@@ -145,4 +145,4 @@ Vocabulary ChannelVocabulary(const driver::TargetInfo& target, bool is_cluster) 
   return words;
 }
 
-}  // namespace atrest::compare
+}  // namespace atrest::enumeration

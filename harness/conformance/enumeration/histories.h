@@ -13,7 +13,9 @@
 #include "harness/drivers/server/driver.h"
 #include "harness/scenario/scenario.h"
 
-namespace atrest::compare {
+namespace atrest::enumeration {
+
+using compare::StepRole;
 
 // A step that restarts the server is one of all histories in a store.
 enum class Restart { kNone, kPlain, kWithLimit, kWithExpiry };
@@ -25,6 +27,7 @@ struct ShortStep {
   // Users' lists quote the names of streams, so a new step must not renumber the other histories.
   // It gets a later letter, and each history is numbered under the latest letter of its steps.
   char series = 'S';
+  bool is_timed = false;  // What it leaves depends on how fast the machine is.
 };
 
 struct ShortKind {
@@ -76,4 +79,4 @@ void ForEachHistory(const Vocabulary& words, size_t depth,
 // An example is "queue: many, purge".
 std::string Describe(const ShortHistory& history, const Vocabulary& words);
 
-}  // namespace atrest::compare
+}  // namespace atrest::enumeration

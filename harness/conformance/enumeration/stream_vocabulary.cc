@@ -2,10 +2,10 @@
 #include <algorithm>
 #include <utility>
 
-#include "harness/conformance/fuzz/compare/short/histories.h"
+#include "harness/conformance/enumeration/histories.h"
 #include "harness/nats/release.h"
 
-namespace atrest::compare {
+namespace atrest::enumeration {
 namespace {
 
 using StreamConfig = scenario::MakeStream;
@@ -23,7 +23,7 @@ constexpr StreamKind kStreamKinds[] = {
     {"s2", 10, [](StreamConfig& it) { it.compressed = true; }},
     {"first", 10, [](StreamConfig& it) { it.first_sequence = 100; }}};
 
-using StreamForms = std::vector<StreamScript::Form>;
+using StreamForms = std::vector<compare::StreamScript::Form>;
 
 class StreamHistoryScript : public HistoryScript {
  public:
@@ -34,16 +34,16 @@ class StreamHistoryScript : public HistoryScript {
   Actions Begin() override { return {config_}; }
   Actions Take(size_t step) override { return script_.Take((*forms_)[step].write); }
   Actions BeforeEnd() override { return {}; }
-  Actions AfterStart() override { return script_.Take(&StreamScript::EndExpiry); }
+  Actions AfterStart() override { return script_.Take(&compare::StreamScript::EndExpiry); }
   Actions Read() override { return {scenario::Read{config_.stream}}; }
-  Actions Write() override { return script_.Take(&StreamScript::PublishOne); }
+  Actions Write() override { return script_.Take(&compare::StreamScript::PublishOne); }
   Actions Consume() override {
-    return script_.has_consumer() ? script_.Take(&StreamScript::AckOne) : Actions();
+    return script_.has_consumer() ? script_.Take(&compare::StreamScript::AckOne) : Actions();
   }
 
  private:
   const StreamConfig config_;
-  StreamScript script_;
+  compare::StreamScript script_;
   const std::shared_ptr<const StreamForms> forms_;
 };
 
@@ -58,10 +58,10 @@ Vocabulary StreamVocabulary(const driver::TargetInfo& target, uint64_t replicas)
   // The cost of a cluster grows with the square of its Raft groups.
   if (replicas > 1) words.kinds.resize(1);
   const auto forms = std::make_shared<StreamForms>();
-  for (const StreamScript::StepKind& kind : StreamScript::StepKinds()) {
-    for (const StreamScript::Form& form : kind.forms) {
+  for (const compare::StreamScript::StepKind& kind : compare::StreamScript::StepKinds()) {
+    for (const compare::StreamScript::Form& form : kind.forms) {
       forms->push_back(form);
-      words.steps.push_back({form.name, form.role, Restart::kNone, form.series});
+      words.steps.push_back({form.name, form.role, Restart::kNone, form.series, form.is_timed});
     }
   }
   words.steps.push_back({"restart", StepRole::kAny, Restart::kPlain});
@@ -69,7 +69,7 @@ Vocabulary StreamVocabulary(const driver::TargetInfo& target, uint64_t replicas)
     StreamConfig config{history.name, {history.name + ".>"}};
     config.replicas = replicas;
     config.allow_rollup = true;
-    config.max_bytes = kLimitForTinyBlocks;
+    config.max_bytes = compare::kLimitForTinyBlocks;
     for (const size_t step : history.steps) {
       if (step < forms->size())
         config.max_bytes = std::max(config.max_bytes, (*forms)[step].max_bytes);
@@ -81,4 +81,4 @@ Vocabulary StreamVocabulary(const driver::TargetInfo& target, uint64_t replicas)
   return words;
 }
 
-}  // namespace atrest::compare
+}  // namespace atrest::enumeration

@@ -1,4 +1,4 @@
-#include "harness/conformance/fuzz/compare/short/store_runs.h"
+#include "harness/conformance/enumeration/store_runs.h"
 
 #include <algorithm>
 #include <utility>
@@ -8,7 +8,7 @@
 #include "reference/base/assign.h"
 #include "reference/env/folders.h"
 
-namespace atrest::compare {
+namespace atrest::enumeration {
 namespace {
 
 constexpr char kCopiedStore[] = "/store";
@@ -146,4 +146,4 @@ Status StoreRuns::Visit(CourseRun& run, const Trial& trial, driver::Driver& serv
   return run.has_changed_nothing ? Status() : recorder.RecordUntil(visits.steps.size(), run.record);
 }
 
-}  // namespace atrest::compare
+}  // namespace atrest::enumeration

@@ -10,7 +10,7 @@
 #include "harness/drivers/server/driver.h"
 #include "harness/scenario/scenario.h"
 
-namespace atrest::compare {
+namespace atrest::enumeration {
 
 // The encryption of each start of one store.
 struct Course {
@@ -24,6 +24,7 @@ struct Course {
 struct Trial {
   // It has all but the steps of each history. Trials that can share a store have equal steps.
   scenario::Scenario head;
+  std::string twin_requirement = {};  // It says what a plain restart must keep.
   bool is_after_kill = false;
   bool may_be_refused = false;  // An own format need not convert a store.
   Course twin = {};
@@ -37,4 +38,4 @@ std::vector<std::string> TrialIds();
 
 bool HasKey(const scenario::Settings& settings);
 
-}  // namespace atrest::compare
+}  // namespace atrest::enumeration

@@ -1,4 +1,4 @@
-#include "harness/conformance/fuzz/compare/short/trials.h"
+#include "harness/conformance/enumeration/trials.h"
 
 #include <algorithm>
 #include <optional>
@@ -6,7 +6,7 @@
 
 #include "harness/scenario/needs.h"
 
-namespace atrest::compare {
+namespace atrest::enumeration {
 namespace {
 
 enum class Keying { kNone, kAes, kChacha, kNewKey, kBothKeys };
@@ -89,6 +89,8 @@ class TrialMaker {
     head.title = std::string(is_after_kill ? "After a kill, every" : "Every") +
                  " short history survives " + change.what;
     head.requirements = {is_jetstream_ ? change.of_streams : change.of_channels};
+    trial.twin_requirement = change.is_in_cluster ? "A-kept-in-cluster" : "A-kept";
+    if (is_jetstream_) trial.twin_requirement = "J-kept";
     head.needs = {change.is_in_cluster ? "nodes" : "file"};
     if (is_jetstream_) head.needs.emplace_back(scenario::kNeedsJetstream);
     head.keys = {{"K", "fT4nWq8sLc2VbY7hRd5xJm3Z"}, {"L", "pG6kXe9uNa1QwH4tCz8rMv2B"}};
@@ -155,4 +157,4 @@ bool HasKey(const scenario::Settings& settings) {
   return settings.key_option || settings.key_variable;
 }
 
-}  // namespace atrest::compare
+}  // namespace atrest::enumeration
