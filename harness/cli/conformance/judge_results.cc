@@ -75,6 +75,13 @@ bool NeedsOnlyResults(const JudgeArguments& arguments) {
   return head.value().is_shard || (has_results && arguments.update);
 }
 
+std::optional<runner::RunResults> ResultsBeside(const runner::KeptHead& head,
+                                                const std::string& directory) {
+  if (!head.has_trials && !env::PosixFileSystem().Exists(runner::ResultsIn(directory)))
+    return std::nullopt;
+  return JoinedResults({directory});
+}
+
 verdict::ExitCode JudgeResults(const JudgeArguments& arguments) {
   env::PosixFileSystem files;
   const auto suite = ValueOr(suite::Suite::Open(files, FindRoot(arguments.root)),

@@ -4,10 +4,12 @@
 // Threads: one.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "harness/cli/conformance/run_reporters.h"
+#include "harness/conformance/runner/run_results.h"
 
 namespace atrest::cli {
 
@@ -25,6 +27,10 @@ std::string CommandOf(const JudgeArguments& arguments);
 
 // It is false if one saved run is to be checked again from its observations and stores.
 bool NeedsOnlyResults(const JudgeArguments& arguments);
+
+// The results in the directory of one saved run. There are none if its command saves none.
+std::optional<runner::RunResults> ResultsBeside(const runner::KeptHead& head,
+                                                const std::string& directory);
 
 verdict::ExitCode JudgeResults(const JudgeArguments& arguments);
 
