@@ -202,8 +202,10 @@ atrest_python_test(gating_unmeasured ${gating_test} UnmeasuredTest LABELS nats-s
 set(baseline_test SCRIPT harness/tests/conformance/baseline_test.py ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(baseline ${baseline_test} AdapterTest)
 atrest_python_test(baseline_jetstream ${baseline_test} JetstreamTest LABELS nats-server)
-atrest_python_test(every_command SCRIPT harness/tests/conformance/every_command_test.py
-  ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
+set(every_command_test SCRIPT harness/tests/conformance/every_command_test.py
+  ARGS "$<TARGET_FILE:atrest>")
+atrest_python_test(every_command ${every_command_test} SampleTest LABELS nats-server)
+atrest_python_test(every_command_whole ${every_command_test} WholeTest LABELS long nats-server)
 set(two_builds_test SCRIPT harness/tests/conformance/two_builds_test.py
   ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(two_builds ${two_builds_test} AnswersTest LABELS nats-server)

@@ -1,30 +1,78 @@
-"""No command passes over harm, and every failure repeats: every_command_test.py ATREST."""
+"""No source of cases passes over harm, and every failure repeats: every_command_test.py ATREST."""
 import concurrent.futures
 import json
 import pathlib
 import re
+import shutil
 import unittest
 
 from support.faulty_builds import damaging, editing, every
 from support.jetstream_client import SERVER
-from support.program import ROOT, ProgramTest, shell
+from support.program import ProgramTest, atrest, shell
 
-SCENARIO = "jetstream/restart/three_starts"
-CASES = ("--property", "property/jetstream/restarts", "--seed", 4, "--cases", 1, "--steps", 5)
+CASES = ("--property", "property/jetstream/restarts", "--cases", 1)
+# The usual case has one stream and a key, so two shapes of harm need other cases.
+SEEDS = {"beside_others": ("--seed", 1, "--steps", 8), "twin": ("--seed", 6, "--steps", 8)}
+USUAL_SEED = ("--seed", 4, "--steps", 5)
 # This seed is cheap with each release. Others have large messages, or a mirror that stalls.
 ROUND = ("--property", "property/dense", "--seed", 26, "--cases", 1)
+COMPARED = {"twin": ("payloads", "--seed", 6, "--cases", 1)}
+USUALLY_COMPARED = ("cipher-switch", "--cases", 1)
+CRASHES = ("--model", "kill", "--max-states", 3, "--no-tools", "--no-unencrypted")
+TRIAL = ("short/encrypted/after_stop", "--depth", 0)
+
 LOSE = "rm -f */msgs/*"
+HAS_MESSAGES = "[ -n \"$(find . -name '*.blk' -size +32c)\" ]"
+SHAPES = {
+    "steady": lambda test, name: damaging(test, name, LOSE),
+    "rare": lambda test, name: damaging(test, name, f"{HAS_MESSAGES} && {{ {every(3, LOSE)}; }}"),
+    "once": lambda test, name: damaging(
+        test, name, f'{HAS_MESSAGES} && mkdir "$0.struck" 2>/dev/null && {LOSE}'),
+    "beside_others": lambda test, name: damaging(test, name, f"(($(ls | wc -l) > 1)) && {LOSE}"),
+    "twin": lambda test, name: damaging(test, name, f'! grep -q " key: " "$conf" && {LOSE}'),
+    "exposure": lambda test, name: editing(test, name, "/key: /d"),
+    "panic": lambda test, name: damaging(test, name, "kill -SEGV $$")}
+# Each source of cases, with its command and the ids that it has in a run.
+SOURCES = {"rounds": ("fuzz", ()), "trials": ("run", ("short/",)),
+           "scenarios": ("run", ("jetstream/",)), "fuzz": ("fuzz", ()), "compare": ("compare", ()),
+           "files": ("replay minimise", ()), "crash_states": ("crash", ("crash/",))}
+# They take a server, but make no cases for it.
+NO_SOURCES = {"smoke", "list", "bench", "record", "measured", "prove"}
+
+
+def scenario(has_key):
+    start = {"start": {"key_option": "K"} if has_key else {}}
+    streams = ("ORDERS", "INVOICES")
+    reads = [{"read": {"channel": name, "from": "first"}} for name in streams]
+    writes = [step for name in streams for step in (
+        {"make_stream": {"stream": name}},
+        {"publish": {"channel": name, "payloads": [f"message {n} of {name}" for n in "12"]}})]
+    return json.dumps({
+        "title": "Two streams survive two restarts", "requirement": ["J-kept"],
+        "suite": "conformance", "level": "MUST", "needs": ["file", "jetstream"],
+        "keys": {"K": "the key of today, 32 bytes long!"},
+        "steps": [start, *writes, *2 * [{"stop": {}}, start, *reads]], "expect": "model"})
+
+
+def arm(build):
+    """A fault that strikes once or rarely does so at the next restart."""
+    pathlib.Path(f"{build}.starts").unlink(missing_ok=True)
+    shutil.rmtree(f"{build}.struck", ignore_errors=True)
 
 
 @unittest.skipUnless(SERVER, "there is no nats-server")
-class EveryCommandTest(ProgramTest):
+class Table(ProgramTest):
     def setUp(self):
         super().setUp()
         self.first_build_of_case = {}
+        self.root = self.root_with()
+        (self.root / "scenarios/jetstream").mkdir()
+        self.files = {key: self.write(f"root/scenarios/jetstream/{name}.json", scenario(key))
+                      for key, name in ((True, "encrypted"), (False, "plain"))}
 
     def fails(self, build, *arguments):
-        """The log of a command that meets the fault. A rare one strikes at the next restart."""
-        pathlib.Path(f"{build}.starts").unlink(missing_ok=True)
+        """The log of a command that meets the fault."""
+        arm(build)
         return self.ended(1, *arguments).stdout
 
     def assert_repeats(self, build, command, case=None):
@@ -39,6 +87,7 @@ class EveryCommandTest(ProgramTest):
         is_new = self.first_build_of_case.setdefault(case, build) == build
         for server, code in ((build, 1), (SERVER, 0)) if is_new else ((build, 1),):
             if server == build:
+                arm(build)
                 pathlib.Path(f"{build}.starts").write_text("\n")
             done = shell(command.replace(str(build), str(server)))
             self.assertEqual(done.returncode, code, f"{command} on {server}:\n{done.stdout}")
@@ -49,65 +98,104 @@ class EveryCommandTest(ProgramTest):
     def assert_printed_repeats(self, build, log):
         self.assert_repeats(build, re.search(r"(?m)^ +repeat +(atrest .*)", log)[1])
 
-    def through_run(self, build, kept):
-        log = self.fails(build, "run", SCENARIO, "--server", build, "--keep", kept)
+    def through_scenarios(self, build, kept, shape):
+        name = f"jetstream/{self.files[shape != 'twin'].stem}"
+        log = self.fails(build, "run", name, "--root", self.root, "--server", build, "--keep", kept)
         self.assert_printed_repeats(build, log)
-        self.assert_replays(build, kept / SCENARIO / "scenario.json")
+        self.ended(1, "judge", kept, "--root", self.root)
+        self.assert_replays(build, kept / name / "scenario.json")
 
-    def through_fuzz(self, build, kept):
-        log = self.fails(build, "fuzz", *CASES, "--server", build, "--keep", kept,
-                         "--shrink-time", 0)
+    def through_trials(self, build, kept, _shape):
+        log = self.fails(build, "run", *TRIAL, "--ci", "--server", build, "--keep", kept)
+        self.ended(1, "judge", kept)
+        self.assert_printed_repeats(build, log)
+
+    def through_crash_states(self, build, kept, shape):
+        log = self.fails(build, "crash", self.files[shape != "twin"], *CRASHES, "--server", build,
+                         "--keep", kept)
+        self.assertRegex(log, "why +.*(without a crash|ended by itself)")
+
+    def through_fuzz(self, build, kept, shape):
+        log = self.fails(build, "fuzz", *CASES, *SEEDS.get(shape, USUAL_SEED), "--server", build,
+                         "--keep", kept, "--shrink-time", 0)
         command, file = re.search(r"(?m)^ +repeat +(atrest replay (\S+).*)", log).groups()
         case = json.loads(pathlib.Path(file).read_text())
         steps = json.dumps([case["steps"], case.get("accept_known_defects")])
         self.assert_repeats(build, command, case=steps)
 
-    def through_rounds(self, build, kept):
+    def through_rounds(self, build, kept, _shape):
         report = kept.with_suffix(".json")
-        log = self.fails(build, "fuzz", *ROUND, "--server", build, "--baseline", SERVER, "--keep",
-                         kept, "--shrink-time", 0, "--json-file", report)
+        log = self.fails(build, "fuzz", *ROUND, "--server", build, "--baseline", SERVER,
+                         "--keep", kept, "--shrink-time", 0, "--json-file", report)
         failure = json.loads(report.read_text())["failures"][0]
         self.assertEqual((failure["rule"], failure["fails_run"]), ("regression", True))
         self.assert_printed_repeats(build, log)
         self.assert_replays(build, failure["file"])
 
-    def through_compare(self, build, kept):
-        log = self.fails(build, "compare", SERVER, build, "cipher-switch", "--cases", 1, "--keep",
-                         kept, "--shrink-runs", 0)
+    def through_compare(self, build, kept, shape):
+        log = self.fails(build, "compare", SERVER, build, *COMPARED.get(shape, USUALLY_COMPARED),
+                         "--keep", kept, "--shrink-runs", 0)
         self.assert_printed_repeats(build, log)
         self.assert_replays(build, next(kept.glob("seed-*.json")))
 
-    def through_replay_and_minimise(self, build, kept):
-        file, small = ROOT / "scenarios" / f"{SCENARIO}.json", kept.with_suffix(".json")
+    def through_files(self, build, kept, shape):
+        file, small = self.files[shape != "twin"], kept.with_suffix(".json")
         log = self.fails(build, "replay", file, "--exit-code", "--server", build)
         self.assertIn("PRESENT", log)
-        pathlib.Path(f"{build}.starts").unlink(missing_ok=True)
-        self.ended(0, "minimise", file, "--server", build, "--out", small, "--executions", 40)
-        self.assert_replays(build, small)
+        arm(build)
+        # What never happens again cannot be reduced.
+        self.ended(2 if shape == "once" else 0, "minimise", file, "--server", build, "--out", small,
+                   "--executions", 40)
+        self.assert_replays(build, file if shape == "once" else small)
 
-    def test_each_kind_of_harm_fails_each_command_and_repeats(self):
-        builds = {"loss": lambda name: damaging(self, name, LOSE),
-                  "rare": lambda name: damaging(self, name, every(3, LOSE)),
-                  "exposure": lambda name: editing(self, name, "/key: /d"),
-                  "panic": lambda name: damaging(self, name, "kill -SEGV $$")}
-        commands = (self.through_rounds, self.through_run, self.through_fuzz, self.through_compare,
-                    self.through_replay_and_minimise)
+    def check(self, cells):
         with concurrent.futures.ThreadPoolExecutor(4) as pool:  # They mostly wait.
-            trials = {(name := f"{harm}-{through.__name__}"):
-                      pool.submit(through, make(name), self.folder / f"kept-{name}")
-                      for through in commands for harm, make in builds.items()}
+            trials = {(name := f"{shape}-{source}"):
+                      pool.submit(getattr(self, f"through_{source}"), SHAPES[shape](self, name),
+                                  self.folder / f"kept-{name}", shape)
+                      for source, shape in cells}
         for name, trial in trials.items():
             with self.subTest(name):
                 trial.result()
 
-    def test_the_correct_server_passes_each_command(self):
-        file = ROOT / "scenarios" / f"{SCENARIO}.json"
-        self.ended(0, "run", SCENARIO, "--server", SERVER)
-        self.ended(0, "fuzz", *CASES, "--server", SERVER, "--baseline", SERVER)
+
+class SampleTest(Table):
+    def test_each_kind_of_harm_fails_each_source_and_repeats(self):
+        self.check((source, shape) for source in SOURCES for shape in SHAPES
+                   if shape in ("steady", "rare", "exposure", "panic")
+                   or source in ("trials", "scenarios"))
+
+    def test_the_correct_server_passes_each_source(self):
+        file = self.files[True]
+        self.ended(0, "run", "jetstream", "--root", self.root, "--server", SERVER)
+        self.ended(0, "run", *TRIAL, "--ci", "--server", SERVER)
+        self.ended(0, "crash", file, *CRASHES, "--server", SERVER)
+        self.ended(0, "fuzz", *CASES, *USUAL_SEED, "--server", SERVER, "--baseline", SERVER)
         self.ended(0, "fuzz", *ROUND, "--server", SERVER, "--baseline", SERVER)
-        self.ended(0, "compare", SERVER, SERVER, "cipher-switch", "--cases", 1)
+        self.ended(0, "compare", SERVER, SERVER, *USUALLY_COMPARED)
         self.ended(0, "replay", file, "--exit-code", "--server", SERVER)
         self.ended(3, "minimise", file, "--server", SERVER, "--out", self.folder / "small.json")
+
+    def test_no_source_is_missing_from_the_table(self):
+        commands = re.sub(r"(?s)Commands for operators.*?\n\n", "", self.ended(0, "--help").stdout)
+        verbs = re.findall(r"(?m)^  ([a-z]+)  ", commands)
+        testing = {verb for verb in verbs
+                   if re.search(r"--server\b", self.ended(0, verb, "--help").stdout)}
+        self.assertEqual(testing - NO_SOURCES,
+                         {verb for verbs, _ in SOURCES.values() for verb in verbs.split()})
+        results = self.folder / "results.json"
+        atrest("run", "--ci", "--server", SERVER, "--shard", "999/1000", "--results", results)
+        self.assertEqual({piece["id"].split("/")[0] + "/"
+                          for piece in json.loads(results.read_text())["pieces"]
+                          if not piece["is_for_other_server"]},
+                         {folder for _, folders in SOURCES.values() for folder in folders})
+
+
+class WholeTest(Table):
+    def test_each_kind_of_harm_fails_each_source_and_repeats(self):
+        # A round has a key from its second start on, so it has no restart like that of a twin.
+        self.check((source, shape) for source in SOURCES for shape in SHAPES
+                   if (source, shape) != ("rounds", "twin"))
 
 
 if __name__ == "__main__":
