@@ -102,10 +102,11 @@ void ExamineTrials(size_t depth, const suite::Suite& suite, env::FileSystem& fil
                    runner::RunOptions& options) {
   const auto examiner = std::make_shared<TrialExaminer>(
       shrink::Bench{suite, files, options.make_driver, {}, options.seed},
-      enumeration::EnumerationOptions{depth,
-                                      {options.settle, suite.ProfileOf(options.suite_version)},
-                                      !options.keep.empty(),
-                                      options.profile},
+      enumeration::EnumerationOptions{
+          depth,
+          {options.settle, suite.ProfileOf(options.suite_version), options.requirements},
+          !options.keep.empty(),
+          options.profile},
       enumeration::SavingOptions{options.keep, "", runner::TargetArguments(options),
                                  options.may_race});
   options.examine_part = [examiner](const auto& trial, const engine::Members& members) {

@@ -174,10 +174,12 @@ Deviation WithEvidence(Deviation deviation, const verdict::Verdict& verdict,
 
 // `twin` is null for the twin itself. Harm that both have is reported once, as that of the twin.
 std::vector<Deviation> HarmIn(const verdict::Verdict& verdict, const RecordedSteps& steps,
-                              const verdict::Verdict* twin) {
+                              const verdict::Verdict* twin, const std::set<std::string>& checked) {
   std::vector<Deviation> all;
   for (const policy::Failure& failure : policy::FailuresOf(verdict)) {
     verdict::Finding finding = failure.finding();
+    if (!failure.is_primary() && !checked.empty() && !checked.contains(finding.requirement))
+      continue;
     if (!IsHarmful(failure) || (!failure.is_primary() && IsConsequence(finding, verdict)) ||
         (twin != nullptr && policy::FailureComparison(verdict, *twin).Recurs(failure)))
       continue;
@@ -354,7 +356,7 @@ std::vector<Deviation> Assessor::Assess(size_t history, JudgedTwins& judged) con
   if (judges_twin && is_twin_harmed()) {
     of_twin = judge(/*is_twin=*/true, /*has_trace=*/true);
     if (rules_.settle) rules_.settle(of_twin);
-    of_both = HarmIn(of_twin, twin, nullptr);
+    of_both = HarmIn(of_twin, twin, nullptr, rules_.requirements);
   }
   // This copy may be the twin of another trial.
   if (judges_twin && mismatches.empty() && !changed_record_.is_broken)
@@ -366,7 +368,7 @@ std::vector<Deviation> Assessor::Assess(size_t history, JudgedTwins& judged) con
   if (!judges_twin) of_twin = of_copy;
   std::ranges::copy(exposures, std::back_inserter(of_copy.findings));
   if (rules_.settle) rules_.settle(of_copy);
-  const std::vector<Deviation> own = HarmIn(of_copy, changed, &of_twin);
+  const std::vector<Deviation> own = HarmIn(of_copy, changed, &of_twin, rules_.requirements);
   of_both.insert(of_both.end(), own.begin(), own.end());
   const bool is_explained = std::ranges::any_of(
       of_both, [](const Deviation& it) { return it.harm->oracle != verdict::Oracle::kDisk; });
