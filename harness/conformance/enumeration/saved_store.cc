@@ -101,13 +101,15 @@ std::function<std::string()> StorePrinter::For(const CourseRecord& record,
   auto text = deviation.expectation ? nullptr : shared;
   if (!text) text = std::make_shared<const std::string>(TextOfStore(trial_, record, deviation));
   if (!deviation.expectation) shared = text;
-  const bool has_bystanders = store_.histories.size() > 1 && harm.defect.empty();
-  return [text, history, has_bystanders, requirement = harm.requirement] {
+  // New harm must be absent from a stock server whose known defects also show in these histories.
+  const bool accepts_defects =
+      harm.defect.empty() && (!deviation.expectation || store_.histories.size() > 1);
+  return [text, history, accepts_defects, requirement = harm.requirement] {
     nlohmann::ordered_json json = ParseOrderedJson(*text);
     json["title"] = json["title"].get<std::string>() + " (" + history + ")";
     if (!requirement.empty() && json["requirement"].front() != requirement)
       json["requirement"].push_back(requirement);
-    if (has_bystanders) json[campaign::kAcceptKnownDefects] = true;
+    if (accepts_defects) json[campaign::kAcceptKnownDefects] = true;
     return JsonText(json, 2);
   };
 }
