@@ -19,7 +19,7 @@ ROUND = ("--property", "property/dense", "--seed", 26, "--cases", 1)
 COMPARED = {"twin": ("payloads", "--seed", 6, "--cases", 1)}
 USUALLY_COMPARED = ("cipher-switch", "--cases", 1)
 CRASHES = ("--model", "kill", "--max-states", 3, "--no-tools", "--no-unencrypted")
-TRIAL = ("short/encrypted/after_stop", "--depth", 0)
+TRIAL = ("short/encrypted/after_stop", "--ci", "--depth")
 
 LOSE = "rm -f */msgs/*"
 HAS_MESSAGES = "[ -n \"$(find . -name '*.blk' -size +32c)\" ]"
@@ -105,8 +105,10 @@ class Table(ProgramTest):
         self.ended(1, "judge", kept, "--root", self.root)
         self.assert_replays(build, kept / name / "scenario.json")
 
-    def through_trials(self, build, kept, _shape):
-        log = self.fails(build, "run", *TRIAL, "--ci", "--server", build, "--keep", kept)
+    def through_trials(self, build, kept, shape):
+        # Without a step, every stream is empty at its restart, and 2.10 then writes plaintext.
+        depth = 1 if shape == "exposure" else 0
+        log = self.fails(build, "run", *TRIAL, depth, "--server", build, "--keep", kept)
         self.ended(1, "judge", kept)
         self.assert_printed_repeats(build, log)
 
@@ -168,7 +170,7 @@ class SampleTest(Table):
     def test_the_correct_server_passes_each_source(self):
         file = self.files[True]
         self.ended(0, "run", "jetstream", "--root", self.root, "--server", SERVER)
-        self.ended(0, "run", *TRIAL, "--ci", "--server", SERVER)
+        self.ended(0, "run", *TRIAL, 0, "--server", SERVER)
         self.ended(0, "crash", file, *CRASHES, "--server", SERVER)
         self.ended(0, "fuzz", *CASES, *USUAL_SEED, "--server", SERVER, "--baseline", SERVER)
         self.ended(0, "fuzz", *ROUND, "--server", SERVER, "--baseline", SERVER)
