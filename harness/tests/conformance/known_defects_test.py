@@ -104,7 +104,7 @@ class KnownDefectsTest(ProgramTest):
         code, document = self.report("judge", kept)
         [scenario] = document["scenarios"]
         self.assertEqual((code, scenario["verdict"], scenario["message"]),
-                         (1, "timeout", "after the known defect js-3, the store could not be read: "
+                         (2, "timeout", "after the known defect js-3, the store could not be read: "
                                         "no answer"))
         saved["steps"][-1]["observation"]["outcome"] = {"kind": "undecided", "why": "no hook"}
         (kept / name / "kept.json").write_text(json.dumps(saved))
