@@ -1,6 +1,9 @@
 #include "harness/conformance/enumeration/store_runs.h"
 
 #include <algorithm>
+#include <filesystem>
+#include <map>
+#include <system_error>
 #include <utility>
 
 #include "harness/scenario/needs.h"
@@ -18,6 +21,22 @@ bool CanCopyStore(const driver::TargetInfo& target) {
   return !scenario::HasOwnFormat(target.capabilities) &&
          scenario::DatabaseAmong(target.capabilities).empty() &&
          std::ranges::count(target.capabilities, "clock") == 0;
+}
+
+// Those of the directory and of all that is in it. The files of a target inside atrest have none.
+std::map<std::string, std::filesystem::perms> PermissionsIn(driver::Driver& server) {
+  std::map<std::string, std::filesystem::perms> permissions;
+  auto contents = env::ContentsOf(server.files(), server.directory());
+  if (!contents.ok()) return permissions;
+  contents.value().directories.emplace_back(".");
+  for (const auto* paths : {&contents.value().files, &contents.value().directories}) {
+    for (const std::string& path : *paths) {
+      std::error_code missing;
+      permissions[path] =
+          std::filesystem::status(server.directory() + "/" + path, missing).permissions();
+    }
+  }
+  return permissions;
 }
 
 // What cannot be read counts as changed, and so does a link or a socket, which may be a lock.
@@ -139,8 +158,10 @@ Status StoreRuns::Visit(CourseRun& run, const Trial& trial, driver::Driver& serv
   Performance& visits = performances_.emplace_back(trial, original.visits.Through(run.course), 0);
   CourseRecorder recorder(store_, run.course, visits, server, stopwatch);
   if (run.course != trial.twin && !run.course.unread.empty() && original.files) {
+    const auto permissions = PermissionsIn(server);
     ATREST_TRY(recorder.RecordUntil(2 * run.course.unread.size(), run.record));
-    run.has_changed_nothing = !run.record.is_broken && HasSameBytes(server, *original.files);
+    run.has_changed_nothing = !run.record.is_broken && HasSameBytes(server, *original.files) &&
+                              PermissionsIn(server) == permissions;
     stopwatch.Book(runner::Profile::kFiles);
   }
   return run.has_changed_nothing ? Status() : recorder.RecordUntil(visits.steps.size(), run.record);

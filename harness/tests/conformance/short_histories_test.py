@@ -159,6 +159,11 @@ exec "{SERVER}" "$@"
         self.ended(1, "run", "short/wrong_key/after_stop", "--depth", 0,
                    "--server", self.build(lock, when="true"))
 
+    def test_a_wrong_key_that_only_changes_a_permission_is_followed_up(self):
+        lock = f"if {HAS_WRONG_KEY}; then chmod +x S1/meta.inf; elif [ -x S1/meta.inf ]; then exit 1; fi"
+        self.ended(1, "run", "short/wrong_key/after_stop", "--depth", 0,
+                   "--server", self.build(lock, when="true"))
+
     def new_harm(self, fault):
         code, report = self.report("run", SWITCH, "--depth", 1, "--server", self.build(fault))
         self.assertEqual(code, 1)
