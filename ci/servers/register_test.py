@@ -8,6 +8,7 @@ import copy
 import io
 import json
 import pathlib
+import re
 import tempfile
 import unittest
 from unittest import mock
@@ -162,6 +163,12 @@ class RealServerTest(unittest.TestCase):
             code = register.main([program.ATREST, "--servers", SERVER, "--reports", reports,
                                   "--defects", "js-21", "js-26"])
         return code, output.getvalue()
+
+    def test_the_failure_of_a_scenario_is_listed_as_it_is_and_not_as_a_pattern(self):
+        lists = sorted((program.ROOT / "scenarios/known_failures").glob("*.txt"))
+        self.assertTrue(lists)
+        for path in lists:
+            self.assertEqual(re.findall(r"(?m)^[^ #\n]+ # .*(?:\*/| at \*).*", path.read_text()), [])
 
     def test_the_register_holds(self):
         code, output = self.checked()
