@@ -2,7 +2,7 @@ atrest_library(harness_conformance_judge
   SOURCES disk_follower.cc disk_tree.cc judge.cc nodes_follower.cc oracles.cc publish_tally.cc
           reference_follower.cc recording_follower.cc trace.cc jetstream/follower.cc
           jetstream/history_follower.cc jetstream/sent_texts.cc replica_ledger.cc replica_oracle.cc
-          derived_keys.cc jetstream/survey.cc jetstream/exact_rules.cc
+          derived_keys.cc jetstream/survey.cc
           jetstream/expected_impacts.cc judge_survey.cc judge_state.cc jetstream/state_findings.cc
           stan/channel_ledger.cc stan/channel_survey.cc stan/stored_channels.cc
           stan/overlap_order.cc stan/durable_ledger.cc stan/harmful_part.cc stan/kept_state.cc

@@ -11,6 +11,7 @@
 #include "harness/conformance/judge/stan/channel_survey.h"
 #include "harness/conformance/judge/stan/kept_state.h"
 #include "harness/conformance/judge/stan/missing_messages.h"
+#include "harness/nats/release.h"
 #include "harness/scenario/absence.h"
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/needs.h"
@@ -60,6 +61,21 @@ bool IsLeftToReplicaCheck(const scenario::Scenario& scenario, size_t index) {
          });
 }
 
+// A scenario that also starts another release is held only to the documentation.
+oracle::KnownServer KnownServerOf(const scenario::Scenario& scenario,
+                                  const driver::TargetInfo& target, verdict::SuiteProfile profile) {
+  const auto release = nats::ServerReleaseIn(target.version);
+  const bool has_other_release = std::ranges::any_of(scenario.steps, [](const auto& step) {
+    const auto* start = scenario::As<scenario::Start>(step.action);
+    return start != nullptr && start->settings.server;
+  });
+  oracle::KnownServer server{.is_cluster = scenario.cluster.has_value()};
+  if (release && !has_other_release && profile.Has(verdict::Check::kExactRules))
+    server.version = {release->minor, release->patch};
+  server.has_stock_records = server.is_exact() && !scenario::HasOwnFormat(target.capabilities);
+  return server;
+}
+
 }  // namespace
 
 Oracles::Oracles(const scenario::Scenario& scenario, driver::Driver& target, bool disk,
@@ -78,8 +94,9 @@ Oracles::Oracles(const scenario::Scenario& scenario, driver::Driver& target, boo
   if (disk) disk_.emplace(scenario, target);
   if (scenario::IsOfJetstream(scenario)) {
     jetstream_ = std::make_unique<oracle::JetstreamModel>(
-        scenario.keys, scenario.cluster ? scenario.cluster->nodes : 1);
-    streams_ = std::make_unique<StreamSurvey>(*jetstream_, scenario, target.Info());
+        scenario.keys, scenario.cluster ? scenario.cluster->nodes : 1,
+        KnownServerOf(scenario, target.Info(), profile));
+    streams_ = std::make_unique<StreamSurvey>(*jetstream_);
     return;
   }
   channels_ = std::make_unique<ChannelSurvey>(scenario, target);

@@ -11,9 +11,7 @@
 
 namespace atrest::judge {
 
-StreamSurvey::StreamSurvey(oracle::JetstreamModel& model, const scenario::Scenario& scenario,
-                           const driver::TargetInfo& target)
-    : model_(model), exact_(scenario, target) {}
+StreamSurvey::StreamSurvey(oracle::JetstreamModel& model) : model_(model) {}
 StreamSurvey::~StreamSurvey() = default;
 
 std::vector<verdict::Finding> StreamSurvey::Follow(size_t index, const scenario::Action& action,
@@ -26,7 +24,6 @@ std::vector<verdict::Finding> StreamSurvey::Follow(size_t index, const scenario:
     undamaged_ = std::make_unique<oracle::JetstreamModel>(model_);
   model_.set_step(index);
   std::vector<verdict::Finding> found = model_.Observe(action, seen, node, listed);
-  exact_.Observe(index, action, seen, node, listed, found);
   if (!model_.is_silent()) undamaged_.reset();
   if (is_damage) return found;
   const auto* read = std::get_if<scenario::Read>(&action);

@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/conformance/judge/jetstream/exact_rules.h"
+#include "harness/conformance/judge/model/listed_answer.h"
 #include "harness/conformance/judge/survey.h"
 
 namespace atrest::oracle {
@@ -22,8 +22,7 @@ namespace atrest::judge {
 
 class StreamSurvey : public Survey {
  public:
-  StreamSurvey(oracle::JetstreamModel& model, const scenario::Scenario& scenario,
-               const driver::TargetInfo& target);
+  explicit StreamSurvey(oracle::JetstreamModel& model);
   ~StreamSurvey() override;
 
   std::vector<verdict::Finding> Observe(size_t index, const scenario::Action& action,
@@ -62,7 +61,6 @@ class StreamSurvey : public Survey {
   std::vector<scenario::Step> Reads() const;
 
   oracle::JetstreamModel& model_;
-  ExactRules exact_;
   std::unique_ptr<oracle::JetstreamModel> undamaged_;  // Null while `model_` is not silent.
   std::vector<WholeRead> reads_;
 };

@@ -211,6 +211,12 @@ Admission Admit(const StreamMessage& message, const AdmissionState& state) {
   return admission;
 }
 
+Admission AdmitOnAnyRelease(StreamMessage message, const AdmissionState& state) {
+  message.record = RecordKind::kUnknown;
+  return Admit(message,
+               {state.config, state.log, state.last, {}, state.in_flight, state.may_be_unwanted});
+}
+
 Admission AdmitBatch(const scenario::Publish& publish, StreamMessage message,
                      const AdmissionState& state) {
   using Batch = scenario::Publish::Batch;

@@ -34,6 +34,8 @@ struct AdmissionState {
 };
 
 Admission Admit(const StreamMessage& message, const AdmissionState& state);
+// The same for a server of an unknown release. What only Admit objects to is Check::kExactRules.
+Admission AdmitOnAnyRelease(StreamMessage message, const AdmissionState& state);
 // Judges a batch as a whole, apart from what Admit says of its messages. They are like `message`.
 Admission AdmitBatch(const scenario::Publish& publish, StreamMessage message,
                      const AdmissionState& state);

@@ -6,6 +6,8 @@
 
 #include <compare>
 
+#include "harness/scenario/verdict/check.h"
+
 namespace atrest::oracle {
 
 struct KnownServer {
@@ -20,16 +22,15 @@ struct KnownServer {
   Version version = {};
   bool has_stock_records = false;  // Its records have the sizes of those of nats-server.
   bool is_cluster = false;
-  // Suites before 0.9 forgive some bugs in the releases that have them, and doubt more messages.
-  bool is_forgiven = true;
 
   bool IsAtLeast(int minor, int patch = 0) const { return version >= Version{minor, patch}; }
   // For a change that was made in one series and backported to an earlier one.
   bool HasChange(Version backport, Version first) const {
     return version >= (version.minor == backport.minor ? backport : first);
   }
-  bool MustHaveFix(Version backport, Version first) const {
-    return !is_forgiven || HasChange(backport, first);
+  // The check that objects to a bug which these releases have fixed.
+  verdict::Check CheckOfFix(Version backport, Version first) const {
+    return HasChange(backport, first) ? verdict::Check::kExactRules : verdict::Check::kNarrowDoubts;
   }
   bool is_exact() const { return IsAtLeast(9, 10); }
   // In a cluster, what a node has in memory also depends on how it has caught up.

@@ -101,20 +101,10 @@ TEST_F(KnownServerTest, ARuleIsOpenBeforeTheReleaseThatChangedIt) {
   stream_.discard = Config::Discard::kNewPerSubject;
   stream_.max_messages_per_subject = 1;
   stream_.allow_rollup = true;
-  const struct {
-    KnownServer::Version version;
-    const char* rollup;
-    bool may_purge_all;
-  } cases[] = {{{12, 9}, "either", true},
-               {{12, 10}, "either", false},
-               {{14, 1}, "accept", true},
-               {{14, 2}, "accept", false}};
-  for (const auto& each : cases) {
-    Begin(each.version);
+  for (const int minor : {12, 14}) {
+    Begin({minor, 1});
     Store({1});
-    EXPECT_EQ(Takes("s.a", "", {{"Nats-Rollup", "sub"}}), each.rollup);
-    Do(scenario::Purge{.stream = "S", .before = 1});
-    EXPECT_EQ(TryRead({}).empty(), each.may_purge_all);
+    EXPECT_EQ(Takes("s.a", "", {{"Nats-Rollup", "sub"}}), minor == 12 ? "either" : "accept");
   }
 }
 
@@ -244,14 +234,19 @@ TEST_F(KnownServerTest, AnInterestStreamHoldsExactlyWhatIsUnacknowledged) {
   EXPECT_THAT(TryRead({1, 2}), HasSubstr("removed and back: S:2"));
 }
 
-TEST_F(KnownServerTest, ABugIsWrongInTheReleasesThatHaveIt) {
-  model_ = JetstreamModel({{"K", "the key"}}, 1, {.version = {10, 29}, .is_forgiven = false});
-  Require(Start());
-  Do(stream_);
-  Store({1});
-  Do(scenario::Purge{.stream = "S", .before = 1});
-  EXPECT_EQ(TryRead({1}), "");
-  EXPECT_THAT(TryRead({}), HasSubstr("acked and lost: S:1"));
+TEST_F(KnownServerTest, ABugIsWrongInEachReleaseButTheCheckOfOneThatHasItIsNewer) {
+  for (const int patch : {9, 10}) {
+    Begin({12, patch});
+    Store({1});
+    Do(scenario::Purge{.stream = "S", .before = 1});
+    EXPECT_THAT(TryRead({}), HasSubstr("acked and lost: S:1"));
+    EXPECT_EQ(findings_.at(0).check,
+              patch == 9 ? verdict::Check::kNarrowDoubts : verdict::Check::kExactRules);
+    EXPECT_EQ(model_.Stored().at(0).messages.at(0).fate, StoredMessage::Fate::kUnknown);
+    EXPECT_EQ(Read({1}), "");
+    EXPECT_THAT(Read({}), HasSubstr("acked and lost: S:1"));
+    EXPECT_EQ(findings_.at(0).check, verdict::Check::kStreams);
+  }
 }
 
 }  // namespace

@@ -287,7 +287,9 @@ void JetstreamModel::Follow(const scenario::MakeStream& step, const std::string&
     if (IsForbiddenConfig(step, server_)) {
       const std::string name = NameOf(step.stream);
       Report(Change::kNone,
-             AboutStream(name, " is made although its options contradict each other"), name);
+             AboutStream(name, " is made although its options contradict each other",
+                         verdict::Check::kExactRules),
+             name);
     }
     Add(JetstreamStream(step, NameOf(step.stream), now_));
   } else if (must_succeed && !IsInTheWay(step)) {

@@ -142,7 +142,7 @@ TEST_F(ModelOverlapTest, FlowControlMayRefuseAMessage) {
 }
 
 TEST_F(ModelOverlapTest, AKillAmongReadersLeavesOnlyDeliveredMessagesInDoubt) {
-  model_ = JetstreamModel({{"K", "the key"}}, 1, {.version = {14, 5}, .is_forgiven = false});
+  model_ = JetstreamModel({{"K", "the key"}}, 1, {.version = {14, 5}});
   Require(Start());
   stream_.retention = scenario::MakeStream::Retention::kInterest;
   Do(stream_);
@@ -155,6 +155,7 @@ TEST_F(ModelOverlapTest, AKillAmongReadersLeavesOnlyDeliveredMessagesInDoubt) {
   EXPECT_EQ(TryRead({1, 2, 3}), "");
   EXPECT_EQ(TryRead({2, 3}), "");
   EXPECT_TRUE(TryRead({3}).starts_with("acked and lost: S:2"));
+  EXPECT_EQ(findings_.at(0).check, verdict::Check::kNarrowDoubts);
 }
 
 }  // namespace

@@ -53,7 +53,10 @@ std::vector<StoredMessage> JetstreamStream::Stored() const {
     if (message.is_removal_recorded)
       fate = message.removal == Removal::kErased ? Fate::kErased : Fate::kDeleted;
     if (message.presence == Presence::kPresent && message.is_payload_known) fate = Fate::kStored;
-    if (is_copied() && fate == Fate::kStored) fate = Fate::kUnknown;  // Only reads judge these.
+    // Only reads judge these.
+    if (fate == Fate::kStored &&
+        (is_copied() || CheckThatKeeps({sequence}) != verdict::Check::kNone))
+      fate = Fate::kUnknown;
     // The nodes of a replicated stream may have their latest changes only in their Raft logs.
     if (config_.replicas > 1 && message.changed_ms > flushed_ms_) fate = Fate::kUnknown;
     stored.push_back({sequence, message.subject, message.payload, fate, message.is_encrypted});
@@ -69,6 +72,22 @@ StoredStream JetstreamStream::StoredIn(const std::string& account) const {
   for (const auto& [name, consumer] : consumers_) stored.consumers[name] = consumer.acknowledged();
   stored.settings = &definitions_.settings();
   return stored;
+}
+
+verdict::Check JetstreamStream::CheckThatKeeps(const std::vector<uint64_t>& sequences) const {
+  verdict::Check oldest = verdict::Check::kNone;
+  for (const uint64_t sequence : sequences) {
+    const auto kept = kept_by_.find(sequence);
+    if (kept == kept_by_.end() && !IsWantedOnlyByUnplaced(sequence)) return verdict::Check::kNone;
+    const verdict::Check check =
+        kept == kept_by_.end() ? verdict::Check::kNarrowDoubts : kept->second;
+    if (oldest == verdict::Check::kNone || IsOlder(check, oldest)) oldest = check;
+  }
+  return oldest;
+}
+
+void JetstreamStream::KeepBy(verdict::Check check, const std::string& pattern) {
+  for (const uint64_t sequence : log_.Select(pattern)) kept_by_[sequence] = check;
 }
 
 void JetstreamStream::Advance(const StepClock& now, bool is_encrypting) {
@@ -212,15 +231,18 @@ Objection JetstreamStream::JudgeRefusal(const scenario::Publish& publish,
   if (!admission.may_refuse && !is_too_early && !AdmitBatch(publish, message, state).may_refuse) {
     if (admission.fits_exactly && IsApiError(error)) {
       return {.text = "a message for " + name_ + " is refused although it fits exactly: " + error,
+              .check = verdict::Check::kExactRules,
               .symptom = "fits exactly"};
     }
+    const bool is_exact = AdmitOnAnyRelease(message, state).may_refuse;
     const bool is_absent = error.starts_with("No responders");
     auto impacts = ImpactsOf(is_absent ? verdict::Effect::kStreamLost : verdict::Effect::kNone);
     // A stream without a leader has no responders either.
     for (verdict::Impact& impact : impacts) impact.may_be_late = true;
-    server_.is_forgiven || is_absent ? DoubtAll() : AllowMore();
+    is_absent ? DoubtAll() : AllowMore();
+    KeepBy(verdict::Check::kNarrowDoubts);
     return {.text = "a message for " + name_ + " is refused: " + error,
-            .check = verdict::Check::kStreams,
+            .check = is_exact ? verdict::Check::kExactRules : verdict::Check::kStreams,
             .symptom = "is refused",
             .impacts = std::move(impacts)};
   }
@@ -248,8 +270,12 @@ Objection JetstreamStream::AcceptDuplicate(const StreamMessage& message,
 
 Objection JetstreamStream::Accept(StreamMessage message, uint64_t acked_sequence) {
   Objection objection;
-  if (const std::string reason = Admit(message, StateFor(message)).must_refuse; !reason.empty())
+  const AdmissionState state = StateFor(message);
+  if (const std::string reason = Admit(message, state).must_refuse; !reason.empty()) {
     objection.text = "a message for " + name_ + " is accepted although " + reason;
+    if (AdmitOnAnyRelease(message, state).must_refuse.empty())
+      objection.check = verdict::Check::kExactRules;
+  }
   const uint64_t sequence = SequenceFor(acked_sequence);
   if (const std::string* id = FindHeader(message.headers, "Nats-Msg-Id")) {
     // After a restart, a server knows only the IDs of the messages that it still has.
@@ -364,11 +390,12 @@ Objection JetstreamStream::Remove(const scenario::RemoveMessages& step, const st
 Objection JetstreamStream::Purge(const scenario::Purge& step, const std::string& error) {
   if (config_.deny_purge && IsApiError(error)) return {};
   if (!error.empty()) {
-    server_.is_forgiven ? DoubtAll() : DoubtAll(step.subject, step.before);
+    DoubtAll(step.subject, step.before);
+    KeepBy(verdict::Check::kNarrowDoubts);
     return AboutStream(name_, " cannot be purged: " + error);
   }
-  const bool is_vague = (step.before == 1 && !server_.MustHaveFix({12, 10}, {14, 2})) ||
-                        (step.keep != 0 && !IsComplete());
+  if (step.before == 1) KeepBy(server_.CheckOfFix({12, 10}, {14, 2}), step.subject);
+  const bool is_vague = step.keep != 0 && !IsComplete();
   log_.KeepNewest(log_.Select(step.subject, step.before), step.keep, Removal::kPurged);
   if (is_vague) {
     for (const uint64_t sequence : log_.Select(step.subject)) log_.Doubt(sequence);

@@ -52,6 +52,9 @@ class JetstreamStream {
   bool HasArrivals() const { return has_had_arrivals_ || !links_.empty(); }
   std::vector<StoredMessage> Stored() const;
   StoredStream StoredIn(const std::string& account) const;
+  // The oldest check by which one of these messages must be there. It is Check::kNone if that
+  // needs no rule of a later suite. Lists of known defects depend on the check of a finding.
+  verdict::Check CheckThatKeeps(const std::vector<uint64_t>& sequences) const;
 
   void set_server(const KnownServer& server) { server_ = server; }
   // Must be called before each step that concerns the stream.
@@ -195,6 +198,7 @@ class JetstreamStream {
   void ApplyRollup(uint64_t sequence, const StreamMessage& message);
   void SetLimits();
   void LoseUnflushed();
+  void KeepBy(verdict::Check check, const std::string& pattern = "");
 
   // stream_arrivals.cc
   void LinkOrigins();
@@ -215,7 +219,7 @@ class JetstreamStream {
 
   // stream_consumers.cc
   bool IsWanted(uint64_t sequence, const std::string& subject) const;
-  bool KeepsDeadLetters(const JetstreamConsumer& consumer) const;
+  bool IsWantedOnlyByUnplaced(uint64_t sequence) const;
   void Release(uint64_t sequence, bool is_new);
   bool IsCopied(uint64_t sequence) const;
   void DoubtIfUnwanted(uint64_t sequence);
@@ -267,6 +271,7 @@ class JetstreamStream {
   Objection late_objection_;
   Definitions definitions_;
   std::set<uint64_t> fleeting_;
+  std::map<uint64_t, verdict::Check> kept_by_;  // For CheckThatKeeps.
 
   std::map<std::string, JetstreamConsumer> consumers_;
   std::map<std::string, bool> former_consumers_;  // True if it was removed, false if forgotten.

@@ -44,12 +44,14 @@ Objection JetstreamStream::MakeConsumer(const scenario::MakeConsumer& step,
   Objection objection;
   if (!is_new && server_.is_exact() && IsForbiddenUpdate(existing->second.config(), step)) {
     objection = AboutConsumer(step.consumer, name_,
-                              " is updated although its start and its ack policy cannot change");
+                              " is updated although its start and its ack policy cannot change",
+                              verdict::Check::kExactRules);
   }
   // Earlier releases notice only a filter that contains another.
   if (is_new && is_queue && server_.is_exact() &&
       (!SuitsWorkQueue(step) || (overlaps && server_.IsAtLeast(10, 27))))
-    objection = AboutConsumer(step.consumer, name_, " is made although the work queue forbids it");
+    objection = AboutConsumer(step.consumer, name_, " is made although the work queue forbids it",
+                              verdict::Check::kExactRules);
   if (!is_new) {
     const bool has_other_filters = existing->second.config().filters != step.filters;
     const bool has_other_limit = existing->second.config().max_deliver != step.max_deliver;
@@ -152,7 +154,7 @@ void JetstreamStream::ForgetConsumer(const std::string& consumer) {
 // Without acknowledgements, or with a last delivery, a message can leave unseen by any client.
 void JetstreamStream::ForgetPosition(const std::string& consumer) {
   if (auto known = consumers_.extract(consumer)) unplaced_.insert(std::move(known));
-  if (server_.is_forgiven || !unplaced_.contains(consumer)) return ForgetConsumer(consumer);
+  if (!unplaced_.contains(consumer)) return ForgetConsumer(consumer);
   const scenario::MakeConsumer& config = unplaced_.at(consumer).config();
   if (config.ack_policy == scenario::MakeConsumer::AckPolicy::kNone || config.max_deliver != 0 ||
       config.memory || config.ephemeral)
@@ -193,12 +195,6 @@ void JetstreamStream::Reply(const scenario::AckFetched& step, const std::string&
   }
 }
 
-// Whether a message stays after its last delivery.
-bool JetstreamStream::KeepsDeadLetters(const JetstreamConsumer& consumer) const {
-  return server_.MustHaveFix({12, 15}, {14, 5}) && !(server_.is_forgiven && server_.is_cluster) &&
-         consumer.config().ack_policy == scenario::MakeConsumer::AckPolicy::kExplicit;
-}
-
 // Applies the retention policy to a message that was just stored, or that a consumer is done with.
 void JetstreamStream::Release(uint64_t sequence, bool is_new) {
   using Interest = JetstreamConsumer::Interest;
@@ -208,7 +204,13 @@ void JetstreamStream::Release(uint64_t sequence, bool is_new) {
   if (is_queue ? is_new : IsWanted(sequence, log_.Find(sequence)->subject)) return;
   Interest interest = has_unknown_consumers_ && !is_queue ? Interest::kMaybe : Interest::kNo;
   for (const auto& [name, consumer] : consumers_) {
-    if (consumer.HasGivenUp(sequence) && KeepsDeadLetters(consumer)) return;
+    // A message stays after its last delivery.
+    if (consumer.HasGivenUp(sequence) &&
+        consumer.config().ack_policy == scenario::MakeConsumer::AckPolicy::kExplicit) {
+      kept_by_[sequence] = server_.is_cluster ? verdict::Check::kNarrowDoubts
+                                              : server_.CheckOfFix({12, 15}, {14, 5});
+      return;
+    }
     interest = std::max(interest, consumer.InterestIn(sequence, log_.Find(sequence)->subject));
   }
   if (interest == Interest::kMaybe) {
@@ -225,6 +227,15 @@ bool JetstreamStream::IsWanted(uint64_t sequence, const std::string& subject) co
     return entry.second.InterestIn(sequence, subject) == JetstreamConsumer::Interest::kYes;
   };
   return std::ranges::any_of(consumers_, wants_it) || std::ranges::any_of(unplaced_, wants_it);
+}
+
+bool JetstreamStream::IsWantedOnlyByUnplaced(uint64_t sequence) const {
+  const StreamMessage* const message = log_.Find(sequence);
+  return !unplaced_.empty() && config_.retention == StreamRetention::kInterest &&
+         message != nullptr && std::ranges::none_of(consumers_, [&](const auto& entry) {
+           return entry.second.InterestIn(sequence, message->subject) ==
+                  JetstreamConsumer::Interest::kYes;
+         });
 }
 
 // A message that has lost its consumers in another way stays until a periodic check or a start.

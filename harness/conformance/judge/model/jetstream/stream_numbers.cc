@@ -168,10 +168,12 @@ std::vector<Objection> JetstreamStream::JudgeNumbers(const scenario::LookUp& ste
     const verdict::DeliveryNumbers numbers = delivery.numbers.value_or(verdict::DeliveryNumbers());
     check.Equal(Bound::kLastSequence, "the previous sequence in a direct batch", numbers.previous,
                 previous);
+    const size_t earlier = found.size();
     if (IsAtRest())
-      check.Within(Bound::kPendingCount, "the number of pending messages in a direct batch",
-                   numbers.pending, left - 1,
-                   server_.MustHaveFix({12, 15}, {12, 15}) ? left - 1 : left);
+      check.Equal(Bound::kPendingCount, "the number of pending messages in a direct batch",
+                  numbers.pending, left - 1);
+    if (found.size() > earlier && numbers.pending == left)
+      found.back().check = server_.CheckOfFix({12, 15}, {12, 15});
     previous = delivery.sequence;
     --left;
   }

@@ -178,6 +178,9 @@ Objection JetstreamStream::JudgeArrivals() {
 }
 
 void JetstreamStream::Adopt(const verdict::Delivery& delivery) {
+  // A dead letter is still one after it has been read.
+  if (config_.retention == scenario::MakeStream::Retention::kLimits)
+    kept_by_.erase(delivery.sequence);
   const StreamMessage* known = log_.Find(delivery.sequence);
   const bool is_settled = known != nullptr && known->presence == Presence::kPresent &&
                           !known->has_server_headers && known->payload == delivery.payload &&
