@@ -100,14 +100,14 @@ std::string CommandFor(const compare::Divergence& divergence, const CompareArgum
   for (const std::string& kind : arguments.accepted) add(" --accept-difference ", kind);
   add(" --case-file ", divergence.file + arguments.replay);
   if (!divergence.file.empty() || !arguments.replay.empty()) return command;
-  const uint64_t seed = divergence.suspect.seed;
+  const uint64_t seed = divergence.seed;
   for (const std::string& row : arguments.rows) add(" ", row);
   add(" --seed ", std::to_string(seed));
   if (arguments.steps != CompareArguments().steps)
     add(" --steps ", std::to_string(arguments.steps));
   constexpr uint64_t kCasesPerRound = compare::kHistoriesPerRound / kHistoriesPerCase;
   const uint64_t left = arguments.cases - (seed - arguments.seed) * kCasesPerRound;
-  if (divergence.suspect.is_dense) add(" --cases ", std::to_string(std::min(left, kCasesPerRound)));
+  if (divergence.is_dense) add(" --cases ", std::to_string(std::min(left, kCasesPerRound)));
   return command + runner::AttemptsArgument(divergence.attempts);
 }
 

@@ -32,7 +32,7 @@ std::string RepeatOfRound(const compare::Divergence& divergence, const compare::
   const std::string server =
       target.server.empty() ? "" : " --server " + runner::Quoted(target.server);
   if (divergence.file.empty() || report.more_arguments != server) {
-    const uint64_t seed = divergence.suspect.seed;
+    const uint64_t seed = divergence.seed;
     const uint64_t before = (seed - plan.seed) / plan.seed_step * compare::kHistoriesPerRound;
     add("atrest fuzz --target ", report.target);
     command += report.more_arguments + report.fuzz_arguments;
@@ -82,16 +82,16 @@ compare::Plan PlanOfRounds(const FuzzArguments& arguments, const Rounds& rounds,
 }
 
 campaign::Report::Further FailureOf(const compare::Divergence& divergence, std::string again) {
-  const compare::Difference& difference = divergence.suspect.difference;
+  const compare::Difference& difference = divergence.difference;
   const bool is_open = divergence.rule == verdict::Rule::kUnanswered;
   const shrink::Fingerprint fingerprint{
       .kind = verdict::NameOf(is_open ? verdict::Kind::kUndecided : verdict::Kind::kFail),
       .oracle = verdict::Oracle::kReference,
       .requirement = "",
       .about = difference.kind};
-  auto failure = campaign::Failure::Of(fingerprint, divergence.rule,
-                                       compare::SummaryOf(divergence, /*has_baseline=*/true),
-                                       divergence.suspect.seed);
+  auto failure =
+      campaign::Failure::Of(fingerprint, divergence.rule,
+                            compare::SummaryOf(divergence, /*has_baseline=*/true), divergence.seed);
   failure.count = divergence.count;
   failure.step = difference.step;
   failure.recurrence = divergence.recurrence;

@@ -31,7 +31,9 @@ bool IsAnswered(const Verdict& verdict) {
 
 std::optional<Finding> ViolationWith(const std::string& cause, const Verdict& verdict) {
   const std::vector<Finding> all = ViolationsOf(verdict);
-  const auto found = std::ranges::find(all, cause, &Finding::cause);
+  const auto found = std::ranges::find_if(all, [&](const Finding& finding) {
+    return finding.cause == cause && !finding.recurrence.is_outvoted;
+  });
   return found == all.end() ? std::nullopt : std::optional(*found);
 }
 

@@ -8,26 +8,41 @@
 
 namespace atrest::engine {
 
+using policy::Retry;
+
+void Attempts::Take(Retry reason, policy::Attempt attempt) {
+  if (reason == Retry::kOnBaseline) return baseline_.push_back(std::move(attempt.verdict));
+  own_.emplace_back(std::move(attempt)).reason = reason;
+}
+
+bool Attempts::NeedsComparison(const policy::Mode& mode, bool has_baseline) const {
+  return own_.size() + baseline_.size() > 1 && (has_baseline || mode.is_campaign);
+}
+
+Retry Attempts::Next(const policy::AttemptRules& rules, bool has_baseline) const {
+  const auto next = [&](const std::vector<policy::Attempt>& own) {
+    return has_baseline ? policy::NextWithBaseline(own, baseline_, rules)
+                        : policy::NextAttempt(own, rules);
+  };
+  if (!NeedsComparison(rules.mode, has_baseline)) return next(own_);
+  return next(policy::Compared(own_, baseline_, rules.mode));
+}
+
+std::vector<verdict::Verdict> Attempts::Verdicts(const policy::AttemptRules& rules,
+                                                 bool has_baseline) const {
+  if (!NeedsComparison(rules.mode, has_baseline)) return policy::AllVerdicts(own_, rules);
+  return policy::AllVerdicts(policy::Compared(own_, baseline_, rules.mode), rules);
+}
+
 Result<std::vector<verdict::Verdict>> Settle(const Plan& plan) {
-  using policy::Retry;
-  std::vector<policy::Attempt> own;
-  std::vector<verdict::Verdict> baseline;
+  Attempts attempts;
   for (Retry next = Retry::kNone;;) {
     ATREST_ASSIGN(policy::Attempt attempt, plan.make(next));
-    if (next == Retry::kOnBaseline) {
-      baseline.push_back(std::move(attempt.verdict));
-    } else {
-      own.emplace_back(std::move(attempt)).reason = next;
-    }
-    const policy::AttemptRules rules = plan.rules(own.back().verdict);
-    std::vector<policy::Attempt> compared;
-    if (next != Retry::kNone && (plan.has_baseline || rules.mode.is_campaign))
-      compared = policy::Compared(own, baseline, rules.mode);
-    const std::vector<policy::Attempt>& all = compared.empty() ? own : compared;
-    next = plan.has_baseline ? policy::NextWithBaseline(all, baseline, rules)
-                             : policy::NextAttempt(all, rules);
+    attempts.Take(next, std::move(attempt));
+    const policy::AttemptRules rules = plan.rules(attempts.latest());
+    next = attempts.Next(rules, plan.has_baseline);
     if (next == Retry::kNone || runner::Interruption::Signal() != 0)
-      return policy::AllVerdicts(all, rules);
+      return attempts.Verdicts(rules, plan.has_baseline);
   }
 }
 

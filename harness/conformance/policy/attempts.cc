@@ -7,6 +7,7 @@
 
 #include "harness/base/text.h"
 #include "harness/conformance/policy/causes.h"
+#include "harness/conformance/policy/decision.h"
 #include "harness/scenario/verdict/known_race.h"
 #include "harness/scenario/verdict/message_pattern.h"
 
@@ -16,7 +17,7 @@ namespace {
 using verdict::Harm;
 using verdict::Kind;
 
-constexpr size_t kCountedAttemptsMax = 3;
+constexpr size_t kFlakyCasesMin = 3;
 constexpr size_t kConfirmationsMax = 3;
 constexpr size_t kDisturbedRepeatsMax = 2;
 // Test clusters have short Raft timeouts, so a busy machine can spoil several attempts in a row.
@@ -59,19 +60,20 @@ bool WasReplaced(std::span<const Attempt> attempts, size_t index) {
 // The attempts that no other has replaced.
 class CountedAttempts {
  public:
-  CountedAttempts(std::span<const Attempt> attempts, const Mode& mode)
-      : attempts_(attempts), mode_(mode) {
+  CountedAttempts(std::span<const Attempt> attempts, const AttemptRules& rules)
+      : attempts_(attempts), mode_(rules.mode), sightings_(rules.sightings) {
     for (size_t index = 0; index < attempts.size(); ++index) {
       if (WasReplaced(attempts, index)) continue;
       indices_.push_back(index);
-      results_.push_back(ResultOfAttempt(attempts[index].verdict, mode));
+      results_.push_back(ResultOfAttempt(attempts[index].verdict, mode_));
     }
   }
 
-  // After the second attempt, only a single failure that did no harm leaves the matter open.
+  // After the second attempt, only a failure that may yet get its sightings leaves the matter open.
   bool AreEnough() const {
-    const bool is_open = Count(AttemptResult::kFailed) == 1 && Count(AttemptResult::kHarmed) == 0;
-    return results_.size() >= kCountedAttemptsMax || (results_.size() > 1 && !is_open);
+    const size_t seen = Count(AttemptResult::kFailed);
+    const bool is_open = seen > 0 && !IsSeenEnough() && results_.size() - seen < kMissesMax;
+    return results_.size() > 1 && !is_open;
   }
 
   // The index of the attempt whose verdict is reported.
@@ -113,10 +115,11 @@ class CountedAttempts {
   }
 
  private:
-  bool Stays() const {
-    return Count(AttemptResult::kHarmed) > 0 || Count(AttemptResult::kFailed) > 1 ||
-           Count(AttemptResult::kClean) == 0;
+  bool IsSeenEnough() const {
+    return Count(AttemptResult::kHarmed) >= kSightingsOfHarm ||
+           Count(AttemptResult::kFailed) >= sightings_;
   }
+  bool Stays() const { return IsSeenEnough() || Count(AttemptResult::kClean) == 0; }
   size_t Count(AttemptResult result) const {
     return static_cast<size_t>(std::ranges::count(results_, result));
   }
@@ -127,6 +130,7 @@ class CountedAttempts {
 
   std::span<const Attempt> attempts_;
   Mode mode_;
+  size_t sightings_;
   std::vector<size_t> indices_;
   std::vector<AttemptResult> results_;
 };
@@ -176,23 +180,27 @@ std::string WhyReplaced(const Attempt& replaced, Retry reason) {
   return reason == Retry::kMorePatiently ? "a first attempt timed out: " + message : "";
 }
 
-void KeepHarm(const Attempt& replaced, verdict::Verdict& verdict) {
+// The report of a campaign shows the replaced attempt itself, with what is outvoted in it.
+void KeepHarm(const Attempt& replaced, size_t attempts, const Mode& mode,
+              verdict::Verdict& verdict) {
   const bool was_disturbed = replaced.lost_leader || !replaced.disturbance.empty();
   for (const Failure& failure : NewFailuresOf(replaced.verdict)) {
+    const bool may_be_late = was_disturbed && !IsExposure(failure) &&
+                             !verdict::IsPanic(failure.finding()) &&
+                             !IsLastingLoss(replaced, failure);
     const auto is_same = [&](const Failure& other) {
-      return verdict::IsSameDefect(other.finding(), failure.finding());
+      return verdict::IsSameDefect(other.finding(), failure.finding()) &&
+             (may_be_late || !other.is_flaky());
     };
     if (!failure.is_violation() || !CountsOnce(failure.finding()) ||
         std::ranges::any_of(FailuresOf(verdict), is_same))
       continue;
-    if (was_disturbed && !IsExposure(failure) && !verdict::IsPanic(failure.finding()) &&
-        !IsLastingLoss(replaced, failure)) {
-      if (std::ranges::count(verdict.unchecked, kUnconfirmedLoss) == 0)
-        verdict.unchecked.emplace_back(kUnconfirmedLoss);
-      continue;
-    }
+    if (may_be_late && std::ranges::count(verdict.unchecked, kUnconfirmedLoss) == 0)
+      verdict.unchecked.emplace_back(kUnconfirmedLoss);
+    if (may_be_late && mode.is_campaign) continue;
     verdict::Finding& kept = verdict.findings.emplace_back(failure.finding());
     kept.suite = failure.suite();
+    if (may_be_late) kept.recurrence = {.seen = 1, .attempts = attempts, .is_outvoted = true};
   }
 }
 
@@ -234,7 +242,7 @@ Retry NextAttempt(std::span<const Attempt> attempts, const AttemptRules& rules) 
   if (const Retry retry = RetryForDisturbance(attempts, rules.mode); retry != Retry::kNone)
     return retry;
   if (rules.is_alone)
-    return CountedAttempts(attempts, rules.mode).AreEnough() ? Retry::kNone : Retry::kAlone;
+    return CountedAttempts(attempts, rules).AreEnough() ? Retry::kNone : Retry::kAlone;
   const auto made = [&](Retry reason) {
     return static_cast<size_t>(std::ranges::count(attempts, reason, &Attempt::reason));
   };
@@ -253,7 +261,7 @@ Retry NextAttempt(std::span<const Attempt> attempts, const AttemptRules& rules) 
 }
 
 verdict::Verdict VerdictOfAttempts(std::span<const Attempt> attempts, const AttemptRules& rules) {
-  const CountedAttempts counted(attempts, rules.mode);
+  const CountedAttempts counted(attempts, rules);
   const size_t deciding = counted.Deciding();
   verdict::Verdict verdict = attempts[deciding].verdict;
   verdict.attempts = counted.Sentence();
@@ -267,7 +275,7 @@ verdict::Verdict VerdictOfAttempts(std::span<const Attempt> attempts, const Atte
     if (!why.empty()) verdict::PrependRemark(why, verdict);
   }
   for (size_t at = 0; at < attempts.size(); ++at) {
-    if (WasReplaced(attempts, at)) KeepHarm(attempts[at], verdict);
+    if (WasReplaced(attempts, at)) KeepHarm(attempts[at], attempts.size(), rules.mode, verdict);
   }
   return verdict;
 }
@@ -275,7 +283,7 @@ verdict::Verdict VerdictOfAttempts(std::span<const Attempt> attempts, const Atte
 std::vector<verdict::Verdict> AllVerdicts(std::span<const Attempt> attempts,
                                           const AttemptRules& rules) {
   std::vector<verdict::Verdict> verdicts = {VerdictOfAttempts(attempts, rules)};
-  const size_t deciding = CountedAttempts(attempts, rules.mode).Deciding();
+  const size_t deciding = CountedAttempts(attempts, rules).Deciding();
   for (size_t at = 0; at < attempts.size(); ++at) {
     if (at == deciding) continue;
     verdict::Verdict& other = verdicts.emplace_back(attempts[at].verdict);
@@ -296,6 +304,11 @@ std::vector<verdict::Verdict> AllVerdicts(std::span<const Attempt> attempts,
 bool AddsUp(const Failure& failure) {
   return failure.finding().recurrence.is_outvoted && failure.is_violation() &&
          failure.verdict().attempts.empty();
+}
+
+verdict::Rule RuleOfFlaky(verdict::Recurrence recurrence, size_t cases, bool is_in_baseline) {
+  recurrence.is_outvoted = cases < kFlakyCasesMin || is_in_baseline;
+  return RuleOfRepeated(Kind::kFail, recurrence);
 }
 
 void ConfirmFailures(const Confirm& confirm, verdict::RunSummary& summary) {

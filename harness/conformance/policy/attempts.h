@@ -39,11 +39,18 @@ struct Attempt {
   std::set<size_t> lasting_losses = {};  // The steps whose losses have outlasted that.
 };
 
+// A finding counts if it is seen so often before kMissesMax attempts have missed it.
+inline constexpr size_t kSightingsOfHarm = 1;
+inline constexpr size_t kSightingsOfViolation = 2;
+inline constexpr size_t kSightingsOfDifference = 5;  // Of two servers, if no oracle faults either.
+inline constexpr size_t kMissesMax = 2;
+
 struct AttemptRules {
   Mode mode = {};
   bool trusts_timeouts = false;  // More patience has not helped in another scenario.
   size_t race_attempts = 1;      // So many are made of a pass, if a race is sought.
   bool is_alone = false;         // It is being confirmed, which a run does after all others.
+  size_t sightings = kSightingsOfViolation;  // For the failures to which CountsOnce does not apply.
 };
 
 // Whether it is a loss, an exposure or a panic, which count even if they are seen only once.
@@ -57,9 +64,9 @@ size_t AttemptsToRepeat(bool counts_once, const verdict::Recurrence& recurrence)
 // REQUIRES: there is at least one attempt.
 Retry NextAttempt(std::span<const Attempt> attempts, const AttemptRules& rules);
 
-// Of the attempts that were not replaced, a failure stays if it occurs twice, if it is a loss, an
-// exposure or a panic, or if none is clean. Of a replaced attempt, those three stay as additional
-// findings, except for a loss that has not outlasted a disturbance, which gives a note.
+// Of the attempts that were not replaced, a failure stays if it has enough sightings, or if none is
+// clean. Of a replaced attempt, a loss, an exposure and a panic stay as additional findings. A loss
+// that has not outlasted a disturbance is outvoted there, and gives a note.
 verdict::Verdict VerdictOfAttempts(std::span<const Attempt> attempts, const AttemptRules& rules);
 
 // The same rule for a report that shows what every attempt has seen. The verdict of all attempts
@@ -69,9 +76,10 @@ std::vector<verdict::Verdict> AllVerdicts(std::span<const Attempt> attempts,
                                           const AttemptRules& rules);
 
 // Whether a failure of such a verdict is flaky, but neither a timeout nor due to a disturbance.
-// It counts once kFlakyCasesMin cases of a campaign have shown it.
 bool AddsUp(const Failure& failure);
-inline constexpr size_t kFlakyCasesMin = 3;
+// The rule for a flaky failure that adds up in so many cases of a campaign. With `is_in_baseline`,
+// another case has shown it there.
+verdict::Rule RuleOfFlaky(verdict::Recurrence recurrence, size_t cases, bool is_in_baseline);
 
 // Makes the further attempts at the scenario of the verdict with this index, alone, and returns the
 // verdict of all of them. There is no result if the run must end.

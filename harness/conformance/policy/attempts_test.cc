@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "harness/conformance/policy/decision.h"
 #include "harness/conformance/policy/exit_code.h"
 
 namespace atrest::policy {
@@ -209,7 +210,7 @@ TEST_F(AttemptsTest, ALossOutlastsATimeoutButNotADisturbance) {
                                    {Pass(), Retry::kMorePatiently}};
   EXPECT_EQ(VerdictOfAttempts(attempts, {}).findings.size(), 1U);
   attempts.front().disturbance = "an election";
-  EXPECT_TRUE(VerdictOfAttempts(attempts, {}).findings.empty());
+  EXPECT_TRUE(VerdictOfAttempts(attempts, {}).findings.at(0).recurrence.is_outvoted);
 }
 
 TEST_F(AttemptsTest, ALossThatOutlastsItsDisturbanceCounts) {
@@ -226,8 +227,10 @@ TEST_F(AttemptsTest, ALossThatOutlastsItsDisturbanceCounts) {
   attempts.push_back({Pass(), reason});
   EXPECT_EQ(VerdictOfAttempts(attempts, {}).findings.size(), 1U);
   attempts.front().lasting_losses = {4};
-  EXPECT_TRUE(VerdictOfAttempts(attempts, {}).findings.empty());
-  EXPECT_EQ(VerdictOfAttempts(attempts, {}).unchecked.size(), 1U);
+  const verdict::Verdict late = VerdictOfAttempts(attempts, {});
+  ASSERT_EQ(late.findings.size(), 1U);
+  EXPECT_EQ(RuleOf({late, late.findings.front()}, {}), verdict::Rule::kFlaky);
+  EXPECT_EQ(late.unchecked.size(), 1U);
 }
 
 }  // namespace

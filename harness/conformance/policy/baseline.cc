@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <cstddef>
-#include <iterator>
 #include <set>
 #include <utility>
 
@@ -17,10 +16,14 @@ using verdict::Verdict;
 
 // For a failure that has shown once, twice and three times. Whatever the rate of a race that both
 // servers have, it is then taken for a regression in less than 2% of the cases that can show it.
-constexpr size_t kBaselineAttempts[] = {20, 10, 5};
+constexpr size_t kBaselineAttempts[kAttemptsForRate] = {20, 10, 5};
 constexpr size_t kFlakyBaselineAttempts = 10;
 // Each of these costs a whole time limit.
 constexpr std::ptrdiff_t kBaselineTimeoutsMax = 3;
+
+size_t BaselineAttemptsFor(const verdict::Recurrence& recurrence) {
+  return kBaselineAttempts[std::clamp<size_t>(recurrence.seen, 1, kAttemptsForRate) - 1];
+}
 
 // A campaign can do without one of its cases, but a run must answer each scenario.
 bool IsForBaseline(const Failure& failure, const Mode& mode) {
@@ -168,11 +171,6 @@ Verdict WithRecurrences(const Verdict& own, std::span<const Attempt> attempts,
 
 }  // namespace
 
-size_t BaselineAttemptsFor(const verdict::Recurrence& recurrence) {
-  return kBaselineAttempts[std::clamp<size_t>(recurrence.seen, 1, std::size(kBaselineAttempts)) -
-                           1];
-}
-
 std::vector<Attempt> Compared(std::span<const Attempt> attempts, std::span<const Verdict> baseline,
                               const Mode& mode) {
   std::vector<Attempt> compared(attempts.begin(), attempts.end());
@@ -198,7 +196,7 @@ Retry NextWithBaseline(std::span<const Attempt> compared, std::span<const Verdic
   const auto timeouts = std::ranges::count(baseline, verdict::Kind::kTimeout, &Verdict::kind);
   if (baseline.size() >= wanted || timeouts >= kBaselineTimeoutsMax) return Retry::kNone;
   // Most failures are settled by the baseline's first attempt, and need no measure of their rate.
-  const bool lacks_rate = has_violation && compared.size() < std::size(kBaselineAttempts);
+  const bool lacks_rate = has_violation && compared.size() < kAttemptsForRate;
   return lacks_rate && !baseline.empty() ? Retry::kAlone : Retry::kOnBaseline;
 }
 

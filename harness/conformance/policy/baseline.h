@@ -11,8 +11,8 @@
 
 namespace atrest::policy {
 
-// How often the baseline must lack a failure that three attempts have shown so often.
-size_t BaselineAttemptsFor(const verdict::Recurrence& recurrence);
+// So many attempts measure the rate of a failure, which says how often the baseline must lack it.
+inline constexpr size_t kAttemptsForRate = 3;
 
 // Returns the attempts with the recurrence of each new failure, and decided again in its light.
 // What only a signature or a supplied list accepts becomes a regression if the baseline steadily

@@ -201,6 +201,14 @@ std::optional<Rule> RuleOf(const Verdict& verdict, const Mode& mode) {
   return has_failed || !FailsRun(rule) ? std::optional(rule) : std::nullopt;
 }
 
+Rule RuleOfRepeated(Kind kind, const verdict::Recurrence& recurrence, const Sides* sides) {
+  Verdict verdict;
+  verdict.kind = kind;
+  verdict.primary.recurrence = recurrence;
+  verdict = Decide(verdict, {}, {.kind = Question::Kind::kRepetition, .sides = sides});
+  return RuleOf(Failure(verdict), {});
+}
+
 bool FailsRun(Rule rule) { return RowOfRule(rule).fails_run; }
 
 const char* NameOfRule(Rule rule) { return RowOfRule(rule).name; }

@@ -28,6 +28,11 @@ verdict::Rule RuleOf(const Failure& failure, const Mode& mode);
 // The same for the verdict's own result. A skipped scenario and a plain pass have none.
 std::optional<verdict::Rule> RuleOf(const verdict::Verdict& verdict, const Mode& mode);
 
+// The rule for a failure that no list knows, in the light of its attempts. `sides` is null unless
+// two servers have differed.
+verdict::Rule RuleOfRepeated(verdict::Kind kind, const verdict::Recurrence& recurrence,
+                             const Sides* sides = nullptr);
+
 // Whether a failure under this rule keeps the exit code from being 0.
 bool FailsRun(verdict::Rule rule);
 const char* NameOfRule(verdict::Rule rule);

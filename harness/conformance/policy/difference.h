@@ -1,5 +1,5 @@
 // What the rules need to know about a difference between two servers: who is wrong, how alike the
-// two are meant to be, and how often each must be tried.
+// two are meant to be, and how grave it is.
 // Threads: values and pure functions.
 #pragma once
 
@@ -7,8 +7,6 @@
 #include <cstddef>
 #include <set>
 #include <string>
-
-#include "harness/scenario/verdict/verdict.h"
 
 namespace atrest::policy {
 
@@ -37,23 +35,12 @@ struct Sides {
 bool IsImprovement(const Sides& sides);
 bool IsDueToRelease(const Sides& sides);
 
-// It says how often a difference must show. Except for kAnswer, the first sighting is an attempt.
 enum class Gravity {
-  kAnswer,  // No oracle has objected to it, so it must show in four of five attempts.
-  kFault,   // The model has objected, so it must show twice.
-  kHarm,    // A loss, an exposure or a panic counts even if it is seen once.
-  kResult,  // So does the result of a case in which two correct servers cannot differ.
+  kAnswer,  // No oracle has objected to it.
+  kFault,   // The model has objected.
+  kHarm,    // It is a loss, an exposure or a panic.
+  kResult,  // It is the result of a case in which two correct servers cannot differ.
 };
-
-// The attempts that a difference needs in all, in the light of those that were made. Those of the
-// baseline are made on the server that has not shown it, alone.
-struct Wanted {
-  size_t attempts = 0;
-  size_t baseline_attempts = 0;
-};
-Wanted AttemptsWanted(Gravity gravity, const verdict::Recurrence& made);
-
-// Decides a finding that has its recurrence. With too few attempts, the verdict is undecided.
-verdict::Verdict DecideDifference(verdict::Finding finding, Gravity gravity, const Sides& sides);
+size_t SightingsNeeded(Gravity gravity);
 
 }  // namespace atrest::policy

@@ -9,10 +9,6 @@ namespace {
 
 using verdict::Rule;
 
-Rule RuleOfDifference(Gravity gravity, verdict::Recurrence made, const Sides& sides = {}) {
-  return RuleOf(Failure(DecideDifference({.recurrence = made}, gravity, sides)), {});
-}
-
 TEST(DifferenceTest, ItIsWeighedByWhoIsWrongAndHowAlikeTheServersAre) {
   using enum Rule;
   const Blame right;
@@ -23,7 +19,8 @@ TEST(DifferenceTest, ItIsWeighedByWhoIsWrongAndHowAlikeTheServersAre) {
   const Kinship other_blocks{.has_baseline = true, .has_same_blocks = false};
   const Kinship releases{.is_same_release = false};
   const auto rule = [](const Blames& blames, const Kinship& kinship) {
-    return RuleOfDifference(Gravity::kAnswer, {4, 4, 0, 5}, {blames, kinship});
+    const Sides sides{blames, kinship};
+    return RuleOfRepeated(verdict::Kind::kFail, {5, 5, 0, 5}, &sides);
   };
   EXPECT_EQ(rule({right, right}, fork), kRegression);
   EXPECT_EQ(rule({known, right}, fork), kImprovement);
@@ -42,32 +39,6 @@ TEST(DifferenceTest, ItIsWeighedByWhoIsWrongAndHowAlikeTheServersAre) {
   EXPECT_EQ(rule({right, wrong}, other_blocks), kRegression);
   EXPECT_EQ(rule({right, known}, releases), kOtherRelease);
   EXPECT_EQ(rule({wrong, right}, releases), kRegression);
-}
-
-TEST(DifferenceTest, HarmCountsOnceAFaultTwiceAndAnAnswerOnlyIfItIsSteady) {
-  using enum Gravity;
-  EXPECT_EQ(RuleOfDifference(kHarm, {1, 5, 0, 20}), Rule::kRegression);
-  EXPECT_EQ(RuleOfDifference(kFault, {1, 5, 0, 0}), Rule::kFlaky);
-  EXPECT_EQ(RuleOfDifference(kFault, {2, 5, 0, 20}), Rule::kRegression);
-  EXPECT_EQ(RuleOfDifference(kAnswer, {3, 5, 0, 5}), Rule::kFlaky);
-  EXPECT_EQ(RuleOfDifference(kAnswer, {4, 5, 0, 5}), Rule::kRegression);
-  EXPECT_EQ(RuleOfDifference(kResult, {1, 2}, {.kinship = {.is_same_release = false}}), Rule::kNew);
-}
-
-TEST(DifferenceTest, TheRarerHarmIsTheMoreOftenTheBaselineMustLackIt) {
-  using enum Gravity;
-  EXPECT_EQ(RuleOfDifference(kHarm, {1, 5, 0, 19}), Rule::kUnanswered);
-  EXPECT_EQ(RuleOfDifference(kHarm, {4, 5, 0, 9}), Rule::kUnanswered);
-  EXPECT_EQ(RuleOfDifference(kHarm, {4, 5, 0, 10}), Rule::kRegression);
-  EXPECT_EQ(RuleOfDifference(kHarm, {5, 5, 0, 5}), Rule::kRegression);
-  EXPECT_EQ(RuleOfDifference(kHarm, {5, 5, 1, 1}), Rule::kBaseline);
-}
-
-TEST(DifferenceTest, WhatHasNotBeenExaminedIsUndecided) {
-  EXPECT_EQ(RuleOfDifference(Gravity::kHarm, {1, 1}), Rule::kUnanswered);
-  EXPECT_EQ(RuleOfDifference(Gravity::kFault, {1, 1}), Rule::kUnanswered);
-  EXPECT_EQ(RuleOfDifference(Gravity::kAnswer, {}), Rule::kUnanswered);
-  EXPECT_EQ(RuleOfDifference(Gravity::kAnswer, {0, 1}), Rule::kUnanswered);
 }
 
 }  // namespace

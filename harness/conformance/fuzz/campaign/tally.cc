@@ -81,8 +81,9 @@ void Tally::AddUpFlaky() {
     const bool is_shared = std::ranges::any_of(all, [&](const Failure& other) {
       return other.rule == Rule::kBaseline && other.Is(failure.fingerprint());
     });
-    if (failure.rule == Rule::kFlaky && failure.adding_up >= policy::kFlakyCasesMin && !is_shared) {
-      failure.rule = failure.recurrence.baseline_attempts > 0 ? Rule::kRegression : Rule::kNew;
+    const bool was_flaky = failure.rule == Rule::kFlaky;
+    if (was_flaky) failure.rule = policy::RuleOfFlaky(failure.recurrence, failure.adding_up, is_shared);
+    if (was_flaky && failure.fails_run()) {
       OfProperty& counts = properties[failure.property];
       counts.failed = std::max<uint64_t>(counts.failed, 1);
       counts.broken = std::max<uint64_t>(counts.broken, 1);

@@ -82,7 +82,7 @@ class Tally {
 
   // Of the failures with one fingerprint, rule and defect, that of the lowest seed is kept.
   void Note(const Failure& failure);
-  // Lets each flaky failure count that several cases have shown, and the baseline never has.
+  // Has each flaky failure decided again, in the light of all cases.
   void AddUpFlaky();
   // So many more cases have met a known defect.
   void CountDefect(const std::string& id, uint64_t more);

@@ -39,7 +39,7 @@ class CompareTest : public testing::Test {
   }
 
   Case CaseOf(const Divergence& divergence) {
-    Case one = LoadCase("a case", divergence.suspect.case_text, suite_.requirements()).value();
+    Case one = LoadCase("a case", divergence.case_text, suite_.requirements()).value();
     one.shows = divergence.shows;
     return LoadCase("a case", PrintCase(one), suite_.requirements()).value();
   }
@@ -79,8 +79,8 @@ TEST_F(CompareTest, AShrunkCaseShowsItsDifferenceAgainOnBothTargetsAndOnOne) {
     const Case one = CaseOf(divergence);
     const PairOutcome again = RunPair(one, PairOf("inproc", "canary:plain"));
     ASSERT_TRUE(again.difference);
-    EXPECT_EQ(again.difference->step, divergence.suspect.difference.step);
-    EXPECT_EQ(again.difference->mismatch.left, divergence.suspect.difference.mismatch.left);
+    EXPECT_EQ(again.difference->step, divergence.difference.step);
+    EXPECT_EQ(again.difference->mismatch.left, divergence.difference.mismatch.left);
     EXPECT_EQ(Replayed(one, "canary:plain"), verdict::Kind::kFail);
     EXPECT_EQ(Replayed(one, "inproc"), verdict::Kind::kPass);
   }
@@ -98,7 +98,7 @@ TEST_F(CompareTest, AnUnknownTargetIsRefused) {
 }
 
 TEST(ComparisonTest, AKnownOrSharedLossMustRecur) {
-  Suspect suspect;
+  Divergence suspect{};
   suspect.is_dense = true;
   Fault& fault = suspect.difference.fault = {"loss", "S1", 3, true, "", 1};
   EXPECT_EQ(GravityOf(suspect, /*has_baseline=*/true), policy::Gravity::kHarm);

@@ -7,6 +7,7 @@
 #include <optional>
 #include <utility>
 
+#include "harness/base/text.h"
 #include "harness/conformance/fuzz/campaign/campaign_jobs.h"
 #include "harness/conformance/fuzz/compare/blame.h"
 #include "harness/conformance/fuzz/compare/dense/arguments.h"
@@ -41,7 +42,7 @@ struct Discovery {
   std::string idle;
   std::set<std::string> notices;
   std::vector<std::string> trace;
-  std::vector<Suspect> suspects;
+  std::vector<Divergence> suspects;
   std::string round;  // As PrintCase writes it, if it has several histories and a suspect.
 };
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Discovery, steps, compared, unreached, histories, inconclusive,
@@ -65,7 +66,7 @@ struct Origin {
 
 struct Waiting {
   Origin* origin;
-  Suspect suspect;
+  Divergence suspect;
   Examination::Round round;
   std::optional<Examination> examination = {};
 };
@@ -184,7 +185,7 @@ class Comparer {
     return ConcludeExamined() ? NextOfExaminations() : std::nullopt;
   }
 
-  static std::pair<size_t, std::string> MarkOf(const Suspect& suspect) {
+  static std::pair<size_t, std::string> MarkOf(const Divergence& suspect) {
     return {suspect.step_in_round, suspect.difference.mismatch.left};
   }
 
@@ -209,6 +210,8 @@ class Comparer {
         Take(it.examination->Outcome(), it);
       } else if (it.examination || !IsNeedless(it)) {
         return false;
+      } else if (!it.origin->settled.contains(KeyOf(it.suspect))) {
+        ++unexamined_;
       }
       --it.origin->busy;
       return true;
@@ -220,7 +223,6 @@ class Comparer {
 
   void Take(Divergence divergence, const Waiting& of) {
     Origin& origin = *of.origin;
-    const Suspect& suspect = divergence.suspect;
     origin.has_failed = origin.has_failed || divergence.counts();
     if (divergence.rule == Rule::kFlaky || divergence.rule == Rule::kBaseline) {
       ++all_.unsteady;
@@ -230,9 +232,10 @@ class Comparer {
       if (findings_.CountFailures() == 0 && IsIncomplete(origin)) origin.steps_to_repeat = SIZE_MAX;
     } else if (divergence.rule != Rule::kUnanswered) {
       // The next fault of this kind may be one that no known defect explains.
-      if (divergence.gravity == Gravity::kAnswer) origin.settled.insert(KeyOf(suspect));
-      if (suspect.is_end && origin.left_out.size() + suspect.histories.size() < origin.histories) {
-        origin.left_out.insert(suspect.histories.begin(), suspect.histories.end());
+      if (divergence.gravity == Gravity::kAnswer) origin.settled.insert(KeyOf(divergence));
+      if (divergence.is_end &&
+          origin.left_out.size() + divergence.histories.size() < origin.histories) {
+        origin.left_out.insert(divergence.histories.begin(), divergence.histories.end());
         origin.steps_to_repeat = SIZE_MAX;
       }
     }
@@ -240,7 +243,7 @@ class Comparer {
     if (!added.ok()) {
       failure_ = added.status();
     } else if (const Divergence* it = added.value(); it != nullptr && it->counts()) {
-      const Difference& seen = it->suspect.difference;
+      const Difference& seen = it->difference;
       if (events_.found && told_.emplace(seen.kind, seen.fault.kind).second) events_.found(*it);
     }
   }
@@ -294,11 +297,18 @@ class Comparer {
     for (Waiting& it : waiting_) {
       const Gravity gravity = GravityOf(it.suspect, plan_.has_baseline);
       if (findings_.FailureLike(it.suspect) != nullptr) continue;
-      if (findings_.CountFailures() > 0 && gravity < Gravity::kHarm) continue;
+      if (findings_.CountFailures() > 0 && gravity < Gravity::kHarm) {
+        ++unexamined_;
+        continue;
+      }
       if (!it.examination) it.examination.emplace(it.suspect, nullptr, false, pair_, kinship_);
       Take(it.examination->Outcome(), it);
     }
     waiting_.clear();
+    if (unexamined_ > 0) {
+      all_.notices.insert("The outcome was then certain, so atrest did not examine " +
+                          Counted(unexamined_, "other difference") + ".");
+    }
     for (const Origin& origin : origins_) Count(origin);
     origins_.clear();
     all_.unfinished = discovering_;
@@ -403,11 +413,11 @@ class Comparer {
     if (!origin.best || found.compared > origin.best->compared) origin.best = std::move(found);
   }
 
-  void Enqueue(std::vector<Suspect> suspects, const Examination::Round& round, Origin& origin) {
-    const auto is_harm = [&](const Suspect& it) {
+  void Enqueue(std::vector<Divergence> suspects, const Examination::Round& round, Origin& origin) {
+    const auto is_harm = [&](const Divergence& it) {
       return GravityOf(it, plan_.has_baseline) >= Gravity::kHarm;
     };
-    for (Suspect& suspect : suspects) {
+    for (Divergence& suspect : suspects) {
       const auto lesser = std::ranges::find_if_not(waiting_, is_harm, &Waiting::suspect);
       const auto place = is_harm(suspect) ? lesser : waiting_.end();
       waiting_.insert(place, {&origin, std::move(suspect), round});
@@ -429,6 +439,7 @@ class Comparer {
   uint64_t rounds_begun_ = 0;
   size_t performed_ = 0;
   size_t discovering_ = 0;
+  size_t unexamined_ = 0;
   policy::Kinship kinship_;
   enum class Blocks { kUnknown, kAsked, kKnown } blocks_ = Blocks::kKnown;
   std::list<Origin> origins_;

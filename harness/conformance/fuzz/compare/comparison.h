@@ -40,26 +40,6 @@ struct Plan {
 // Examinations mostly wait, so by default they get twice the jobs of a run, unless that has one.
 inline uint64_t JobsForExaminations(uint64_t of_run) { return of_run > 1 ? 2 * of_run : 1; }
 
-// A difference that has been examined and decided.
-struct Divergence {
-  Suspect suspect;
-  policy::Blames blames = {};
-  policy::Gravity gravity = policy::Gravity::kAnswer;
-  verdict::Rule rule = verdict::Rule::kNew;
-  verdict::Recurrence recurrence = {};
-  bool has_recurred = false;
-  std::string doubt = {};  // Why executions were in vain, if some were.
-  Symptom shows = {};
-
-  uint64_t count = 1;  // The suspects that it stands for.
-  std::vector<std::string> steps = {};
-  size_t attempts = 1;    // That a command needs to repeat it.
-  std::string file = {};  // Empty unless it is saved.
-
-  // Whether it blames a server. One that is undecided does not, but lets no run pass either.
-  bool counts() const { return rule == verdict::Rule::kRegression || rule == verdict::Rule::kNew; }
-};
-
 struct Comparison {
   uint64_t cases = 0;
   uint64_t equal = 0;

@@ -52,7 +52,7 @@ std::string WhyUnexamined(const Divergence& divergence) {
 }
 
 report::Counterexample ExampleOf(const Divergence& divergence, bool has_baseline) {
-  const Difference& difference = divergence.suspect.difference;
+  const Difference& difference = divergence.difference;
   const auto names = NamesOfSides(has_baseline);
   report::Counterexample example{
       OutcomeText(divergence, has_baseline) + ": the two servers differ",
@@ -61,7 +61,7 @@ report::Counterexample ExampleOf(const Divergence& divergence, bool has_baseline
        {names[0], difference.mismatch.left},
        {names[1], difference.mismatch.right}}};
   for (size_t side = 0; side < names.size(); ++side) {
-    const policy::Blame& blame = divergence.blames[side];
+    const policy::Blame& blame = difference.blames[side];
     if (!blame.finding.empty())
       example.lines.emplace_back("wrong", "the " + names[side] + ": " + blame.finding);
     for (const std::string& defect : blame.defects) example.lines.emplace_back("defect", defect);
@@ -70,8 +70,8 @@ report::Counterexample ExampleOf(const Divergence& divergence, bool has_baseline
   if (divergence.rule == Rule::kUnanswered)
     example.lines.emplace_back("note",
                                "This may be a failure, but " + WhyUnexamined(divergence) + ".");
-  if (divergence.counts() && divergence.blames[0].finding.empty() &&
-      divergence.blames[1].finding.empty()) {
+  if (divergence.counts() && difference.blames[0].finding.empty() &&
+      difference.blames[1].finding.empty()) {
     example.lines.emplace_back(
         "hint", "If you intend this, add --accept-difference '" + difference.kind + "'.");
   }
@@ -88,7 +88,7 @@ const char* ResultName(const Divergence& divergence) {
 
 std::string SummaryOf(const Divergence& divergence, bool has_baseline) {
   constexpr size_t kValueMax = 80;
-  const Difference& difference = divergence.suspect.difference;
+  const Difference& difference = divergence.difference;
   const auto names = NamesOfSides(has_baseline);
   std::string text = difference.mismatch.field + " differs (" + names[0] + ": " +
                      report::Shortened(difference.mismatch.left, kValueMax) + "; " + names[1] +
@@ -112,11 +112,11 @@ void PrintDifferences(const Comparison& comparison, const Plan& plan, const Repe
   std::vector<std::string> unsteady;
   for (const Divergence& divergence : comparison.divergences) {
     if (IsNotice(divergence) && !plan.is_verbose) {
-      const Difference& difference = divergence.suspect.difference;
+      const Difference& difference = divergence.difference;
       std::string& kind = (IsChance(divergence) ? unsteady : kinds).emplace_back(difference.kind);
       if (const Fault& fault = difference.fault; fault.is_harm)
         kind += " (" + fault.kind + " on the " + NamesOfSides(plan.has_baseline)[fault.side] + ")";
-      for (const policy::Blame& blame : divergence.blames) {
+      for (const policy::Blame& blame : difference.blames) {
         for (const std::string& defect : blame.defects)
           kind += " (" + defect.substr(0, defect.find(':')) + ")";
       }
@@ -164,12 +164,12 @@ std::string ShareText(const Comparison& comparison) {
 nlohmann::ordered_json JsonOf(const Comparison& comparison, const RepeatCommand& repeat) {
   auto differences = nlohmann::ordered_json::array();
   for (const Divergence& one : comparison.divergences) {
-    const Difference& difference = one.suspect.difference;
+    const Difference& difference = one.difference;
     differences.push_back({{"kind", difference.kind},
                            {"result", ResultName(one)},
                            {"rule", policy::NameOfRule(one.rule)},
                            {"fault", difference.fault.kind},
-                           {"seed", one.suspect.seed},
+                           {"seed", one.seed},
                            {"steps", one.steps.size()},
                            {"baseline", difference.mismatch.left},
                            {"build", difference.mismatch.right},

@@ -6,12 +6,13 @@
 
 #include "harness/base/threads.h"
 #include "harness/conformance/fuzz/compare/blame.h"
-#include "harness/conformance/policy/decision.h"
 
 namespace atrest::compare {
 namespace {
 
 using policy::Gravity;
+using policy::Retry;
+using verdict::Rule;
 
 constexpr size_t kInVainMax = 4;
 // The oracles read the state of every stream after each step.
@@ -28,7 +29,7 @@ bool IsReversed(Difference sought, const PairOutcome& outcome) {
 
 // What only the baseline does wrong fails nothing, so it need not be hunted. Stock servers have
 // races, so a known defect must recur, and so must a loss that differs only in its size.
-Gravity GravityOf(const Suspect& suspect, bool has_baseline) {
+Gravity GravityOf(const Divergence& suspect, bool has_baseline) {
   const Fault& fault = suspect.difference.fault;
   if (suspect.is_end && !suspect.is_dense) return Gravity::kResult;
   if (fault.kind.empty() || (has_baseline && fault.side == 0)) return Gravity::kAnswer;
@@ -41,13 +42,13 @@ Gravity GravityOf(const Suspect& suspect, bool has_baseline) {
 struct Examination::Trial {
   std::vector<Difference> recurring;  // One or none.
   bool is_reversed = false;           // The other server has had the fault.
-  std::vector<Suspect> further;
+  std::vector<Divergence> further;
   std::string doubt;
 
   NLOHMANN_DEFINE_TYPE_INTRUSIVE(Trial, recurring, is_reversed, further, doubt)
 };
 
-Examination::Examination(Suspect suspect, Round round, bool needs_others, const Pair& pair,
+Examination::Examination(Divergence suspect, Round round, bool needs_others, const Pair& pair,
                          policy::Kinship kinship)
     : suspect_(std::move(suspect)),
       round_(std::move(round)),
@@ -57,12 +58,6 @@ Examination::Examination(Suspect suspect, Round round, bool needs_others, const 
       sought_(suspect_.difference),
       must_trace_(round_ && (needs_others || sought_.history.empty())) {
   if (!must_trace_ && !suspect_.is_end && gravity_ != Gravity::kHarm) round_.reset();
-  BeginCounting();
-}
-
-void Examination::BeginCounting() {
-  const size_t sightings = gravity_ == Gravity::kAnswer ? 0 : 1;
-  made_ = {.seen = sightings, .attempts = sightings};
 }
 
 Case Examination::Loaded(const std::string& text) const {
@@ -92,26 +87,18 @@ Symptom Examination::SymptomOfCase() const {
           .has_records = difference.has_records};
 }
 
-// What no server can show alone is not tried on the baseline.
-policy::Wanted Examination::WantedNow() const {
-  policy::Wanted wanted = policy::AttemptsWanted(gravity_, made_);
-  if (!SymptomOfCase().is_known()) wanted.baseline_attempts = 0;
-  return wanted;
+bool Examination::HasBaseline() const {
+  return gravity_ != Gravity::kResult && SymptomOfCase().is_known();
 }
 
-verdict::Verdict Examination::Decided() const {
-  const Fault& fault = suspect_.difference.fault;
-  verdict::Finding finding{.oracle = verdict::Oracle::kReference,
-                           .message = fault.message,
-                           .symptom = suspect_.difference.kind,
-                           .step = suspect_.difference.step,
-                           .recurrence = made_};
-  if (!SymptomOfCase().is_known())
-    finding.recurrence.baseline_attempts =
-        policy::AttemptsWanted(gravity_, made_).baseline_attempts;
-  // Until the oracles have been asked, nothing is put down to the release or to the baseline.
-  return policy::DecideDifference(std::move(finding), gravity_,
-                                  NeedsBlame() ? policy::Sides() : sides_);
+bool Examination::MayNeedOthers() const {
+  return round_ && !has_recurred_ && sightings_.counts().baseline_seen == 0;
+}
+
+// Until the oracles have been asked, nothing is put down to the release or to the baseline.
+Rule Examination::Decided() const {
+  const bool has_sides = gravity_ != Gravity::kResult && !NeedsBlame();
+  return sightings_.Decide(HasBaseline(), has_sides ? &sides_ : nullptr);
 }
 
 // The model has judged a fault already, but the signature of an exposure needs the disk oracle, and
@@ -129,22 +116,21 @@ bool Examination::NeedsBlame() const {
 // asked first. Otherwise most are chance, and the oracles are asked once one has recurred.
 Examination::Need Examination::NextNeed() const {
   if (in_vain_ >= kInVainMax || running_other_ > 0) return Need::kNothing;
-  if (suspect_.histories.size() > kNarrowHistoriesMax && running_ + running_alone_ > Processors())
+  if (suspect_.histories.size() > kNarrowHistoriesMax &&
+      pending_.own + pending_.baseline > Processors())
     return Need::kNothing;
   if (must_trace_) return Need::kTrace;
   if (NeedsBlame() && !sides_.kinship.is_close()) return Need::kBlame;
-  const verdict::Rule rule = policy::RuleOf(policy::Failure(Decided()), {});
-  if (rule == verdict::Rule::kOtherRelease) return Need::kNothing;
-  const policy::Wanted wanted = WantedNow();
-  if (made_.attempts + running_ < wanted.attempts) return Need::kAttempt;
-  if (round_ && !has_recurred_ && made_.baseline_seen == 0)
-    return running_ > 0 ? Need::kNothing : Need::kTrace;
-  if (wanted.attempts == 0) return Need::kNothing;
+  const Rule rule = Decided();
+  if (rule == Rule::kOtherRelease) return Need::kNothing;
+  const Retry next = sightings_.Next(HasBaseline(), pending_);
+  if (next == Retry::kAlone) return Need::kAttempt;
+  if (MayNeedOthers()) return pending_.own > 0 ? Need::kNothing : Need::kTrace;
+  if (rule == Rule::kFlaky || rule == Rule::kBaseline) return Need::kNothing;
   if (NeedsBlame())
     return has_recurred_ || gravity_ == Gravity::kResult ? Need::kBlame : Need::kNothing;
-  const bool has_enough = made_.baseline_attempts + running_alone_ >= wanted.baseline_attempts;
-  return has_enough || rule == verdict::Rule::kImprovement ? Need::kNothing
-                                                           : Need::kBaselineAttempt;
+  return next == Retry::kOnBaseline && rule != Rule::kImprovement ? Need::kBaselineAttempt
+                                                                  : Need::kNothing;
 }
 
 bool Examination::IsOver() const { return !is_busy() && NextNeed() == Need::kNothing; }
@@ -170,17 +156,17 @@ Task Examination::Trace() {
   ++running_other_;
   const auto trace = [this] {
     const Case round = Loaded(*round_);
-    std::optional<Suspect> traced = Traced(suspect_, round, pair_);
+    std::optional<Divergence> traced = Traced(suspect_, round, pair_);
     return std::pair(traced.has_value(), traced ? *std::move(traced) : Untraced(suspect_, round));
   };
-  return TaskOf(trace, [this](std::pair<bool, Suspect> traced) {
+  return TaskOf(trace, [this](std::pair<bool, Divergence> traced) {
     --running_other_;
     round_.reset();
     must_trace_ = false;
-    if (traced.first) is_blamed_ = false;
     if (traced.first || gravity_ == Gravity::kHarm) suspect_ = std::move(traced.second);
-    if (traced.first) return BeginCounting();
-    ++made_.attempts;
+    if (!traced.first) return sightings_.Take(Retry::kAlone, /*is_seen=*/false);
+    is_blamed_ = false;
+    sightings_ = engine::Sightings(gravity_);
   });
 }
 
@@ -199,7 +185,7 @@ Task Examination::Blame() {
 
 // The servers take turns at going first, because the second has more time for background work.
 Task Examination::Attempt() {
-  ++running_;
+  ++pending_.own;
   const auto attempt = [this, is_turned = begun_++ % 2 == 1] {
     const Case one = Loaded(suspect_.case_text);
     const PairOutcome outcome = RunPair(one, pair_, {.is_turned = is_turned});
@@ -207,7 +193,7 @@ Task Examination::Attempt() {
     if (const auto seen = Recurring(sought_, outcome)) trial.recurring = {*seen};
     trial.is_reversed = IsReversed(sought_, outcome);
     if (gravity_ < Gravity::kHarm) trial.further = SuspectsOf(one, outcome);
-    std::erase_if(trial.further, [&](const Suspect& it) {
+    std::erase_if(trial.further, [&](const Divergence& it) {
       return GravityOf(it, sides_.kinship.has_baseline) != Gravity::kHarm ||
              it.difference.fault.kind == sought_.fault.kind;
     });
@@ -218,19 +204,16 @@ Task Examination::Attempt() {
 }
 
 void Examination::TakeAttempt(const Trial& trial) {
-  --running_;
+  --pending_.own;
   further_.insert(further_.end(), trial.further.begin(), trial.further.end());
   if (trial.recurring.empty() && !trial.doubt.empty()) {
     ++in_vain_;
     doubt_ = trial.doubt;
     return;
   }
-  ++made_.attempts;
-  if (trial.is_reversed && gravity_ != Gravity::kResult) {
-    ++made_.baseline_attempts;
-    ++made_.baseline_seen;
-  }
-  if (trial.recurring.empty()) return;
+  if (trial.is_reversed && gravity_ != Gravity::kResult)
+    sightings_.Take(Retry::kOnBaseline, /*is_seen=*/true);
+  if (trial.recurring.empty()) return sightings_.Take(Retry::kAlone, /*is_seen=*/false);
   const Difference& seen = trial.recurring.front();
   Difference& first = suspect_.difference;
   // Alone, a history may have other answers than in its round.
@@ -239,12 +222,12 @@ void Examination::TakeAttempt(const Trial& trial) {
     if (!is_blamed_) sides_.blames = seen.blames;
   }
   const bool is_same = seen.step == first.step && seen.mismatch.left == first.mismatch.left;
-  if (is_same || !sought_.fault.kind.empty()) ++made_.seen;
+  sightings_.Take(Retry::kAlone, is_same || !sought_.fault.kind.empty());
 }
 
 // A smaller fault is not the same one. The saved case must tolerate it, or it would blame both.
 Task Examination::BaselineAttempt() {
-  ++running_alone_;
+  ++pending_.baseline;
   const auto attempt = [this, is_turned = begun_++ % 2 == 1] {
     Case one = Loaded(suspect_.case_text);
     // No model vouches for this fault, so its control must have the timing of the other attempts.
@@ -256,34 +239,29 @@ Task Examination::BaselineAttempt() {
     return RunAlone(one, pair_, WrongSide() == 0 ? pair_.right : pair_.left);
   };
   return TaskOf(attempt, [this](const Shown& shown) {
-    --running_alone_;
+    --pending_.baseline;
     if (!shown.doubt.empty()) {
       ++in_vain_;
       doubt_ = shown.doubt;
       return;
     }
     Fault& fault = suspect_.difference.fault;
-    ++made_.baseline_attempts;
-    if (shown.size >= (SymptomOfCase().fault.empty() ? 1 : fault.size)) {
-      ++made_.baseline_seen;
-    } else {
-      fault.tolerated = std::max(fault.tolerated, shown.size);
-    }
+    const bool is_seen = shown.size >= (SymptomOfCase().fault.empty() ? 1 : fault.size);
+    sightings_.Take(Retry::kOnBaseline, is_seen);
+    if (!is_seen) fault.tolerated = std::max(fault.tolerated, shown.size);
   });
 }
 
 Divergence Examination::Outcome() const {
-  const verdict::Verdict verdict = Decided();
-  Divergence divergence{.suspect = suspect_,
-                        .blames = sides_.blames,
-                        .gravity = gravity_,
-                        .rule = policy::RuleOf(policy::Failure(verdict), {}),
-                        .recurrence = made_,
-                        .has_recurred = has_recurred_,
-                        .doubt = doubt_};
+  Divergence divergence = suspect_;
+  divergence.difference.blames = sides_.blames;
+  divergence.gravity = gravity_;
+  divergence.rule = Decided();
   // A difference that may need other histories is not chance before they have been tried.
-  if (round_ && !has_recurred_ && divergence.rule == verdict::Rule::kFlaky)
-    divergence.rule = verdict::Rule::kUnanswered;
+  if (MayNeedOthers() && divergence.rule == Rule::kFlaky) divergence.rule = Rule::kUnanswered;
+  divergence.recurrence = sightings_.counts();
+  divergence.has_recurred = has_recurred_;
+  divergence.doubt = doubt_;
   divergence.shows = SymptomOfCase();
   return divergence;
 }

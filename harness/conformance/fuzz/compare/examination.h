@@ -1,5 +1,5 @@
-// Repeats one suspect as often as the policy asks (policy/difference.h), and has it decided. This
-// is the same for an ordinary case, for a part of a round, and for a case that has been shrunk.
+// Makes the executions that the engine asks for to settle one suspect (engine/sightings.h). This is
+// the same for an ordinary case, for a part of a round, and for a case that has been shrunk.
 // Ownership: the pair is borrowed. Its tasks refer to it, so it must outlive those that are taken.
 // Threads: one. Several of its tasks may be under way at once.
 #pragma once
@@ -11,12 +11,13 @@
 #include <utility>
 #include <vector>
 
+#include "harness/conformance/engine/sightings.h"
 #include "harness/conformance/fuzz/compare/comparison.h"
 #include "harness/conformance/fuzz/compare/tasks.h"
 
 namespace atrest::compare {
 
-policy::Gravity GravityOf(const Suspect& suspect, bool has_baseline);
+policy::Gravity GravityOf(const Divergence& suspect, bool has_baseline);
 
 class Examination {
  public:
@@ -24,15 +25,15 @@ class Examination {
   using Round = std::shared_ptr<const std::string>;
 
   // With `needs_others`, the suspect has recurred in its round, but not alone.
-  Examination(Suspect suspect, Round round, bool needs_others, const Pair& pair,
+  Examination(Divergence suspect, Round round, bool needs_others, const Pair& pair,
               policy::Kinship kinship);
 
   // There is none if it must wait for those that are under way, or if it is over.
   std::optional<Task> Next();
-  bool is_busy() const { return running_ + running_alone_ + running_other_ > 0; }
+  bool is_busy() const { return pending_.own + pending_.baseline + running_other_ > 0; }
   bool IsOver() const;
   // The harm that its attempts have met in passing since the last call.
-  std::vector<Suspect> TakeFurther() { return std::exchange(further_, {}); }
+  std::vector<Divergence> TakeFurther() { return std::exchange(further_, {}); }
   // Before it is over, this is undecided.
   Divergence Outcome() const;
 
@@ -42,12 +43,12 @@ class Examination {
 
   bool NeedsBlame() const;
   Need NextNeed() const;
-  policy::Wanted WantedNow() const;
-  verdict::Verdict Decided() const;
+  bool HasBaseline() const;
+  bool MayNeedOthers() const;
+  verdict::Rule Decided() const;
   size_t WrongSide() const;
   Symptom SymptomOfCase() const;
   Case Loaded(const std::string& text) const;
-  void BeginCounting();
 
   Task Trace();
   Task Blame();
@@ -55,22 +56,21 @@ class Examination {
   Task BaselineAttempt();
   void TakeAttempt(const Trial& trial);
 
-  Suspect suspect_;
+  Divergence suspect_;
   Round round_;  // It is null once the suspect may no longer be given other histories.
   const Pair& pair_;
   const policy::Gravity gravity_;
   policy::Sides sides_;
   Difference sought_;
-  verdict::Recurrence made_;
-  std::vector<Suspect> further_;
+  engine::Sightings sightings_{gravity_};
+  std::vector<Divergence> further_;
   bool must_trace_;
   bool has_recurred_ = false;
   bool is_blamed_ = false;
   size_t in_vain_ = 0;  // Executions that have shown nothing either way.
   std::string doubt_;   // Why the last of those did.
   size_t begun_ = 0;
-  size_t running_ = 0;
-  size_t running_alone_ = 0;
+  engine::Pending pending_;
   size_t running_other_ = 0;
 };
 

@@ -16,7 +16,7 @@ namespace {
 using policy::Gravity;
 using verdict::Rule;
 
-std::string KindOfSuspect(const Suspect& suspect) {
+std::string KindOfDivergence(const Divergence& suspect) {
   const Fault& fault = suspect.difference.fault;
   return fault.kind.empty() ? suspect.difference.kind
                             : fault.kind + " of side " + std::to_string(fault.side);
@@ -24,15 +24,15 @@ std::string KindOfSuspect(const Suspect& suspect) {
 
 }  // namespace
 
-std::string KeyOf(const Suspect& suspect) {
+std::string KeyOf(const Divergence& suspect) {
   const bool is_result = suspect.is_end && !suspect.is_dense;
-  return is_result ? "seed " + std::to_string(suspect.seed) : KindOfSuspect(suspect);
+  return is_result ? "seed " + std::to_string(suspect.seed) : KindOfDivergence(suspect);
 }
 
 Result<const Divergence*> Findings::Add(Divergence divergence) {
   const auto same = std::ranges::find_if(all_, [&](const Divergence& it) {
     return (it.counts() ? divergence.counts() : it.rule == divergence.rule) &&
-           KeyOf(it.suspect) == KeyOf(divergence.suspect);
+           KeyOf(it) == KeyOf(divergence);
   });
   if (same != all_.end()) {
     ++same->count;
@@ -42,10 +42,10 @@ Result<const Divergence*> Findings::Add(Divergence divergence) {
   return &all_.back();
 }
 
-Divergence* Findings::FailureLike(const Suspect& suspect) {
+Divergence* Findings::FailureLike(const Divergence& suspect) {
   const std::string key = KeyOf(suspect);
   const auto same = std::ranges::find_if(
-      all_, [&](const Divergence& it) { return it.counts() && KeyOf(it.suspect) == key; });
+      all_, [&](const Divergence& it) { return it.counts() && KeyOf(it) == key; });
   return same == all_.end() ? nullptr : &*same;
 }
 
@@ -54,8 +54,8 @@ size_t Findings::CountFailures() const {
 }
 
 Status Findings::Save(Divergence& divergence) {
-  const Suspect& suspect = divergence.suspect;
-  ATREST_ASSIGN(Case one, LoadCase("a difference", suspect.case_text, pair_.suite.requirements()));
+  ATREST_ASSIGN(Case one,
+                LoadCase("a difference", divergence.case_text, pair_.suite.requirements()));
   divergence.steps = campaign::StepLines(one.scenario);
   const bool may_be_rare = divergence.gravity != Gravity::kAnswer;
   divergence.attempts =
@@ -71,7 +71,7 @@ Status Findings::Save(Divergence& divergence) {
   }
   if (divergence.file.empty()) {
     const std::string stem =
-        folder + (suspect.is_dense ? "/round-" : "/seed-") + std::to_string(suspect.seed);
+        folder + (divergence.is_dense ? "/round-" : "/seed-") + std::to_string(divergence.seed);
     const int number = ++saved_[stem];
     divergence.file = stem + (number > 1 ? "-" + std::to_string(number) : "") + ".json";
   }
@@ -99,16 +99,15 @@ Task Findings::Search(Reduction& reduction) {
     const int64_t until_ns = clock.NowNs() + search_ms_ * 1'000'000;
     Pair pair = pair_;
     if (search_ms_ > 0) pair.is_over = [&] { return clock.NowNs() >= until_ns; };
-    const auto one = LoadCase("a difference", found->suspect.case_text, pair.suite.requirements());
+    const auto one = LoadCase("a difference", found->case_text, pair.suite.requirements());
     const shrink::Limits limits{
         .executions_max = plan_.shrink_runs,
         .time_ms = search_ms_,
         .clock = search_ms_ > 0 ? &clock : nullptr,
         .confirm_of = found->recurrence.is_race() ? campaign::kTriesOfRace : 1};
-    return one.ok() ? ShrunkCases(found->suspect, one.value(), pair, limits)
-                    : std::vector<Suspect>();
+    return one.ok() ? ShrunkCases(*found, one.value(), pair, limits) : std::vector<Divergence>();
   };
-  return TaskOf(search, [this, &reduction](std::vector<Suspect> cases) {
+  return TaskOf(search, [this, &reduction](std::vector<Divergence> cases) {
     reduction.cases = std::move(cases);
     Advance(reduction);
   });
@@ -155,12 +154,12 @@ Result<std::vector<Divergence>> Findings::Conclude() {
   // The order does not depend on which job was the first.
   std::ranges::stable_sort(kept, {}, [](const Divergence& it) {
     return std::tuple(!it.counts(), it.rule != Rule::kUnanswered, it.rule,
-                      !it.suspect.difference.fault.is_harm, it.recurrence.is_race(),
-                      it.steps.size(), it.suspect.seed);
+                      !it.difference.fault.is_harm, it.recurrence.is_race(), it.steps.size(),
+                      it.seed);
   });
   std::set<std::pair<Rule, std::string>> seen;
   std::erase_if(kept, [&](const Divergence& it) {
-    return !seen.emplace(it.counts() ? Rule::kNew : it.rule, KindOfSuspect(it.suspect)).second;
+    return !seen.emplace(it.counts() ? Rule::kNew : it.rule, KindOfDivergence(it)).second;
   });
   return kept;
 }

@@ -17,7 +17,7 @@
 namespace atrest::compare {
 
 // Suspects with the same key are taken for one difference. Each result of a case has its own.
-std::string KeyOf(const Suspect& suspect);
+std::string KeyOf(const Divergence& suspect);
 
 class Findings {
  public:
@@ -26,7 +26,7 @@ class Findings {
   // Returns it if it is the first of its key and rule, and otherwise null.
   Result<const Divergence*> Add(Divergence divergence);
   // The failure of which the suspect is another example, or null.
-  Divergence* FailureLike(const Suspect& suspect);
+  Divergence* FailureLike(const Divergence& suspect);
   size_t CountFailures() const;
 
   // Both searching and confirming must end within `limit_ms`, unless that is 0.
@@ -42,7 +42,7 @@ class Findings {
   struct Reduction {
     Divergence* divergence;
     bool is_begun = false;
-    std::vector<Suspect> cases = {};  // Those that are still to be examined.
+    std::vector<Divergence> cases = {};  // Those that are still to be examined.
     std::optional<Examination> examination = {};
   };
 

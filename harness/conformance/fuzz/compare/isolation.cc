@@ -23,8 +23,8 @@ Case PartUpTo(const Case& whole, const std::set<std::string>& histories, Differe
   return part;
 }
 
-Suspect SuspectIn(const Case& whole, const std::set<std::string>& histories, Difference difference,
-                  bool is_end) {
+Divergence SuspectIn(const Case& whole, const std::set<std::string>& histories,
+                     Difference difference, bool is_end) {
   const size_t step = difference.step;
   const Case part = PartUpTo(whole, histories, difference);
   return {PrintCase(part),
@@ -36,7 +36,7 @@ Suspect SuspectIn(const Case& whole, const std::set<std::string>& histories, Dif
           step};
 }
 
-Difference InRound(const Suspect& suspect) {
+Difference InRound(const Divergence& suspect) {
   Difference difference = suspect.difference;
   difference.step = suspect.step_in_round;
   return difference;
@@ -44,9 +44,9 @@ Difference InRound(const Suspect& suspect) {
 
 }  // namespace
 
-std::vector<Suspect> SuspectsOf(const Case& performed, const PairOutcome& outcome) {
+std::vector<Divergence> SuspectsOf(const Case& performed, const PairOutcome& outcome) {
   const std::set<std::string> all = HistoriesOf(performed);
-  std::vector<Suspect> suspects;
+  std::vector<Divergence> suspects;
   const auto add = [&](const Difference& difference, bool is_end) {
     const std::string& history = difference.history;
     suspects.push_back(
@@ -80,7 +80,7 @@ std::optional<Difference> Recurring(const Difference& sought, const PairOutcome&
   return outcome.difference && repeats(*outcome.difference) ? outcome.difference : std::nullopt;
 }
 
-std::optional<Suspect> Traced(const Suspect& suspect, const Case& round, const Pair& pair) {
+std::optional<Divergence> Traced(const Divergence& suspect, const Case& round, const Pair& pair) {
   const std::string& own = suspect.difference.history;
   const auto shows = [&](std::set<std::string> histories) {
     histories.insert(own);
@@ -102,12 +102,12 @@ std::optional<Suspect> Traced(const Suspect& suspect, const Case& round, const P
   return SuspectIn(round, others, InRound(suspect), suspect.is_end);
 }
 
-Suspect Untraced(const Suspect& suspect, const Case& round) {
+Divergence Untraced(const Divergence& suspect, const Case& round) {
   return SuspectIn(round, HistoriesOf(round), InRound(suspect), suspect.is_end);
 }
 
-std::vector<Suspect> ShrunkCases(const Suspect& suspect, const Case& one, const Pair& pair,
-                                 const shrink::Limits& limits) {
+std::vector<Divergence> ShrunkCases(const Divergence& suspect, const Case& one, const Pair& pair,
+                                    const shrink::Limits& limits) {
   // What is dropped moves the later starts, so stores are exchanged before all of them or none.
   bool exchanges = false;
   const auto case_of = [&](const scenario::Scenario& scenario) {
@@ -134,7 +134,7 @@ std::vector<Suspect> ShrunkCases(const Suspect& suspect, const Case& one, const 
   std::vector<std::pair<scenario::Scenario, Difference>> stages;
   shrink::Minimise(first, {first.suite, "difference", {}, "", ""}, differs, limits,
                    [&](const auto& better) { stages.emplace_back(better.scenario, latest); });
-  std::vector<Suspect> cases;
+  std::vector<Divergence> cases;
   for (size_t count = stages.size(); count > 0; count /= 2) {
     const auto& [scenario, difference] = stages[count - 1];
     const Case smaller = case_of(scenario);

@@ -21,7 +21,7 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Fault, kind, stream, size, is_harm, message, 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Difference, step, mismatch, kind, history, fault, blames,
                                    needs_read, values, part, has_records)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Shown, doubt, size, seen)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Suspect, case_text, difference, seed, is_dense, is_end,
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Divergence, case_text, difference, seed, is_dense, is_end,
                                    histories, step_in_round)
 
 struct Task {
