@@ -1,16 +1,21 @@
 #include "harness/conformance/engine/sightings.h"
 
-#include <algorithm>
 #include <utility>
 
-#include "harness/conformance/policy/baseline.h"
 #include "harness/conformance/policy/decision.h"
 #include "harness/scenario/verdict/known_race.h"
 
 namespace atrest::engine {
+namespace {
 
 using policy::Retry;
 using verdict::Kind;
+
+// A round meets far more races than a scenario. Each of these attempts also lets the other server
+// show the fault, and makes it less likely that a race looks steady.
+constexpr size_t kAttemptsBeforeBaseline = 5;
+
+}  // namespace
 
 Sightings::Sightings(policy::Gravity gravity)
     : rules_{.is_alone = true, .sightings = policy::SightingsNeeded(gravity)} {
@@ -28,8 +33,8 @@ void Sightings::Take(Retry reason, bool is_seen) {
   attempts_.Take(reason, std::move(attempt));
 }
 
-// The pending attempts are taken to confirm the difference. Most differences are chance, so no more
-// are begun than would be needed to refute it, and the baseline waits for a second sighting.
+// The pending attempts are taken to confirm the difference. Most differences are chance, so until
+// it has enough sightings, no more are begun than would be needed to refute it.
 Retry Sightings::Next(bool has_baseline, Pending pending) const {
   if (counts_.baseline_seen > 0) return Retry::kNone;
   Sightings ahead = *this;
@@ -37,10 +42,11 @@ Retry Sightings::Next(bool has_baseline, Pending pending) const {
   for (size_t i = 0; i < pending.baseline; ++i) ahead.Take(Retry::kOnBaseline, /*is_seen=*/false);
   const Retry next = ahead.attempts_.Next(rules_, has_baseline);
   if (next == Retry::kNone) return next;
-  if (next != Retry::kOnBaseline || ahead.counts_.attempts < policy::kAttemptsForRate)
-    return pending.own < policy::kMissesMax ? Retry::kAlone : Retry::kNone;
-  const bool is_likely = counts_.seen >= std::min(rules_.sightings, policy::kSightingsOfViolation);
-  return is_likely ? next : Retry::kNone;
+  const size_t misses = counts_.attempts - counts_.seen;
+  if (counts_.seen < rules_.sightings && misses + pending.own >= policy::kMissesMax)
+    return Retry::kNone;
+  if (ahead.counts_.attempts < kAttemptsBeforeBaseline) return Retry::kAlone;
+  return next;
 }
 
 verdict::Rule Sightings::Decide(bool has_baseline, const policy::Sides* sides) const {

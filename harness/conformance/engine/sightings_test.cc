@@ -28,24 +28,26 @@ std::string Settled(Gravity gravity, const std::string& own, const std::string& 
 }
 
 TEST(SightingsTest, TheRarerHarmIsTheMoreOftenTheBaselineMustLackIt) {
-  EXPECT_EQ(Settled(Gravity::kHarm, "--"),
-            "regression, seen in 1 of 3 attempts, and in 0 of 20 on the baseline");
-  EXPECT_EQ(Settled(Gravity::kHarm, "-x"),
-            "regression, seen in 2 of 3 attempts, and in 0 of 10 on the baseline");
-  EXPECT_EQ(Settled(Gravity::kHarm, "xx"),
-            "regression, seen in 3 of 3 attempts, and in 0 of 5 on the baseline");
-  EXPECT_EQ(Settled(Gravity::kHarm, "xx", "--x"),
-            "baseline, seen in 3 of 3 attempts, and in 1 of 3 on the baseline");
+  EXPECT_EQ(Settled(Gravity::kHarm, "----"),
+            "regression, seen in 1 of 5 attempts, and in 0 of 20 on the baseline");
+  EXPECT_EQ(Settled(Gravity::kHarm, "xx--"),
+            "regression, seen in 3 of 5 attempts, and in 0 of 20 on the baseline");
+  EXPECT_EQ(Settled(Gravity::kHarm, "-xxx"),
+            "regression, seen in 4 of 5 attempts, and in 0 of 10 on the baseline");
+  EXPECT_EQ(Settled(Gravity::kHarm, "xxxx"),
+            "regression, seen in 5 of 5 attempts, and in 0 of 5 on the baseline");
+  EXPECT_EQ(Settled(Gravity::kHarm, "xxxx", "--x"),
+            "baseline, seen in 5 of 5 attempts, and in 1 of 3 on the baseline");
 }
 
 TEST(SightingsTest, AFaultNeedsTwoSightingsAndAnAnswerFiveBeforeTheSecondMiss) {
   EXPECT_EQ(Settled(Gravity::kFault, "--x"), "flaky, seen in 1 of 3 attempts");
   EXPECT_EQ(Settled(Gravity::kFault, "-x"),
-            "regression, seen in 2 of 3 attempts, and in 0 of 10 on the baseline");
+            "regression, seen in 2 of 5 attempts, and in 0 of 20 on the baseline");
   EXPECT_EQ(Settled(Gravity::kAnswer, "--"), "flaky, seen in 1 of 3 attempts");
   EXPECT_EQ(Settled(Gravity::kAnswer, "x-xx-x"), "flaky, seen in 4 of 6 attempts");
   EXPECT_EQ(Settled(Gravity::kAnswer, "x-xxx"),
-            "regression, seen in 5 of 6 attempts, and in 0 of 5 on the baseline");
+            "regression, seen in 5 of 6 attempts, and in 0 of 10 on the baseline");
 }
 
 TEST(SightingsTest, WithoutABaselineOnlyWhatCountsOnceIsCertainAtOnce) {
@@ -59,10 +61,10 @@ TEST(SightingsTest, AttemptsAreBegunSideBySideButNoneThatIsUnlikelyToBeNeeded) {
   EXPECT_EQ(answer.Next(true, {.own = 2}), Retry::kNone);
   EXPECT_EQ(Sightings(Gravity::kFault).Next(true, {.own = 2}), Retry::kNone);
   Sightings harm(Gravity::kHarm);
-  EXPECT_EQ(harm.Next(true, {.own = 2, .baseline = 4}), Retry::kOnBaseline);
-  EXPECT_EQ(harm.Next(true, {.own = 2, .baseline = 5}), Retry::kNone);
-  harm.Take(Retry::kAlone, false);
-  harm.Take(Retry::kAlone, false);
+  EXPECT_EQ(harm.Next(true, {.own = 3}), Retry::kAlone);
+  EXPECT_EQ(harm.Next(true, {.own = 4, .baseline = 4}), Retry::kOnBaseline);
+  EXPECT_EQ(harm.Next(true, {.own = 4, .baseline = 5}), Retry::kNone);
+  for (int i = 0; i < 4; ++i) harm.Take(Retry::kAlone, false);
   EXPECT_EQ(harm.Next(true, {.baseline = 19}), Retry::kOnBaseline);
   EXPECT_EQ(harm.Next(true, {.baseline = 20}), Retry::kNone);
 }

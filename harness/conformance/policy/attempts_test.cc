@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "harness/conformance/policy/baseline.h"
 #include "harness/conformance/policy/decision.h"
 #include "harness/conformance/policy/exit_code.h"
 
@@ -231,6 +232,9 @@ TEST_F(AttemptsTest, ALossThatOutlastsItsDisturbanceCounts) {
   ASSERT_EQ(late.findings.size(), 1U);
   EXPECT_EQ(RuleOf({late, late.findings.front()}, {}), verdict::Rule::kFlaky);
   EXPECT_EQ(late.unchecked.size(), 1U);
+  // A settled verdict may be the first attempt of a comparison with the baseline.
+  const Attempt compared = Compared(std::vector{Attempt{late}}, std::vector{Pass()}, {}).front();
+  EXPECT_TRUE(compared.verdict.findings.front().recurrence.is_outvoted);
 }
 
 }  // namespace

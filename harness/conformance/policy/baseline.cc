@@ -14,15 +14,19 @@ namespace {
 
 using verdict::Verdict;
 
-// For a failure that has shown once, twice and three times. Whatever the rate of a race that both
+// So many attempts measure the rate of a failure.
+constexpr size_t kAttemptsForRate = 3;
+// For a failure that has shown once, twice and three times in them. Whatever the rate of a race that both
 // servers have, it is then taken for a regression in less than 2% of the cases that can show it.
 constexpr size_t kBaselineAttempts[kAttemptsForRate] = {20, 10, 5};
 constexpr size_t kFlakyBaselineAttempts = 10;
 // Each of these costs a whole time limit.
 constexpr std::ptrdiff_t kBaselineTimeoutsMax = 3;
 
+// Of more attempts, the misses count first.
 size_t BaselineAttemptsFor(const verdict::Recurrence& recurrence) {
-  return kBaselineAttempts[std::clamp<size_t>(recurrence.seen, 1, kAttemptsForRate) - 1];
+  const size_t misses = std::min(recurrence.attempts - recurrence.seen, kAttemptsForRate - 1);
+  return kBaselineAttempts[std::clamp<size_t>(recurrence.seen, 1, kAttemptsForRate - misses) - 1];
 }
 
 // A campaign can do without one of its cases, but a run must answer each scenario.
@@ -135,7 +139,7 @@ bool HasUnconfirmed(std::span<const Attempt> compared, size_t baseline_attempts,
 bool HasFlakyViolation(std::span<const Attempt> compared, const AttemptRules& rules) {
   return rules.mode.is_campaign && rules.is_alone &&
          std::ranges::any_of(AllVerdicts(compared, rules), [](const Verdict& verdict) {
-           return std::ranges::any_of(NewFailuresOf(verdict), AddsUp);
+           return std::ranges::any_of(FailuresOf(verdict), AddsUp);
          });
 }
 

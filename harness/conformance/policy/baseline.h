@@ -11,9 +11,6 @@
 
 namespace atrest::policy {
 
-// So many attempts measure the rate of a failure, which says how often the baseline must lack it.
-inline constexpr size_t kAttemptsForRate = 3;
-
 // Returns the attempts with the recurrence of each new failure, and decided again in its light.
 // What only a signature or a supplied list accepts becomes a regression if the baseline steadily
 // lacks it, or loses less.

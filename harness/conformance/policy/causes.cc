@@ -101,7 +101,6 @@ std::vector<Cause> CausesOf(const verdict::RunSummary& summary) {
   std::map<std::string, size_t> by_key;
   for (size_t index = 0; index < summary.verdicts.size(); ++index) {
     for (const Failure& failure : NewFailuresOf(summary.verdicts[index])) {
-      if (failure.is_flaky()) continue;
       // An inherited defect must not lend its name to a failure that only looks the same.
       const auto [found, is_first] =
           by_key.emplace(failure.finding().defect + '\n' + SharedKeyOf(failure), causes.size());

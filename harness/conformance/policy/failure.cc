@@ -41,7 +41,8 @@ std::vector<Failure> FailuresOf(const verdict::Verdict& verdict) {
 
 std::vector<Failure> NewFailuresOf(const verdict::Verdict& verdict) {
   std::vector<Failure> failures = FailuresOf(verdict);
-  std::erase_if(failures, [](const Failure& failure) { return !failure.is_new(); });
+  std::erase_if(failures,
+                [](const Failure& failure) { return !failure.is_new() || failure.is_flaky(); });
   return failures;
 }
 

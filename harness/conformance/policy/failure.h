@@ -52,6 +52,7 @@ class Failure {
 // The primary finding comes first, unless the scenario has passed, was skipped or is disputed.
 // A scenario that has passed despite a known race counts as its defect.
 std::vector<Failure> FailuresOf(const verdict::Verdict& verdict);
+// Those that no list, signature or baseline accepts, and that are not flaky.
 std::vector<Failure> NewFailuresOf(const verdict::Verdict& verdict);
 
 // Whether it is a harmless difference from NATS Streaming, in a run that asks for no imitation.

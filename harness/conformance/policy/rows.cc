@@ -98,8 +98,9 @@ class Scorer {
       if (rules.rows.empty() || !blames_only_cause() ||
           rules.rows[rules.RowOfScenario(verdict.scenario, verdict.requirements)].is_feature)
         continue;
-      for (const Failure& failure : FailuresOf(verdict))
-        broken_without_features_.insert(failure.finding().requirement);
+      for (const Failure& failure : FailuresOf(verdict)) {
+        if (!failure.is_flaky()) broken_without_features_.insert(failure.finding().requirement);
+      }
     }
   }
 

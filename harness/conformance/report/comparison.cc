@@ -27,7 +27,7 @@ constexpr char kNotRun[] = "not-run";
 std::string NewFindingsText(const verdict::Verdict& verdict) {
   std::set<std::string> names;
   for (const verdict::Finding& finding : verdict.findings) {
-    if (finding.known.empty())
+    if (finding.known.empty() && !finding.recurrence.is_outvoted)
       names.insert(finding.defect.empty() ? finding.requirement : finding.defect);
   }
   return names.empty() ? "" : " + " + Join(names);

@@ -141,7 +141,7 @@ std::map<std::string, Tally> TalliesOf(const RunSummary& summary, Suite suite) {
     std::map<std::string, bool> is_new;  // by requirement, so that a scenario counts once
     for (const verdict::Finding& finding : verdict.findings) {
       if (finding.suite == suite && finding.requirement != verdict.primary.requirement)
-        is_new[finding.requirement] |= finding.known.empty();
+        is_new[finding.requirement] |= finding.known.empty() && !finding.recurrence.is_outvoted;
     }
     for (const auto& [id, broken] : is_new) ++(broken ? tallies[id].broken : tallies[id].known);
     if (verdict.suite != suite) continue;

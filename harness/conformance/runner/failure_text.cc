@@ -74,8 +74,9 @@ std::vector<policy::Failure> BlamedFailures(const verdict::Verdict& verdict) {
   std::erase_if(failures, [](const policy::Failure& failure) {
     return !failure.is_violation() && failure.kind() != verdict::Kind::kTimeout;
   });
-  std::stable_partition(failures.begin(), failures.end(),
-                        [](const policy::Failure& failure) { return failure.is_new(); });
+  std::stable_partition(failures.begin(), failures.end(), [](const policy::Failure& failure) {
+    return failure.is_new() && !failure.is_flaky();
+  });
   return failures;
 }
 

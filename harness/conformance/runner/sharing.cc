@@ -207,7 +207,7 @@ class SharingRun {
 bool ReproducesAlone(const Verdict& alone, const verdict::Finding& shared, bool is_of_bystander) {
   const bool may_be_known = is_of_bystander && LosesAsMuch(alone, shared);
   return std::ranges::any_of(policy::FailuresOf(alone), [&](const policy::Failure& failure) {
-    return failure.is_violation() && (failure.is_new() || may_be_known) &&
+    return failure.is_violation() && !failure.is_flaky() && (failure.is_new() || may_be_known) &&
            failure.finding().requirement == shared.requirement &&
            verdict::HarmOf(failure.finding()) == verdict::HarmOf(shared);
   });

@@ -51,7 +51,7 @@ enum class Check {
   kKeptState,     // Harm to messages, subscriptions and channels of NATS Streaming, in any suite.
   kAfterDifference,  // A compatibility scenario fails in a step after its first difference.
   kRefusedChange,    // A cluster refuses a change of encryption that a single server accepts.
-  kNarrowDoubts,     // The model of JetStream that forgives no release its bugs.
+  kNarrowDoubts,     // The rules of JetStream's model that a bug of some releases breaks.
   kTwin,             // Harm in a short history that only the comparison with its twin shows.
   kWithoutCrash,     // A crash workload is harmed at every start, even without a crash.
 };

@@ -249,5 +249,22 @@ TEST_F(KnownServerTest, ABugIsWrongInEachReleaseButTheCheckOfOneThatHasItIsNewer
   }
 }
 
+TEST_F(KnownServerTest, ALossThatOnlyANewerCheckFindsChangesNoOtherFinding) {
+  stream_.max_messages = 2;
+  stream_.discard = Config::Discard::kNew;
+  Begin({10, 29});
+  Store({1});
+  Store({2}, "s.b");
+  Do(scenario::Purge{.stream = "S", .subject = "s.a", .before = 1});
+  EXPECT_EQ(TryRead({}), R"(acked and lost: S:2, "m2" on s.b)");
+  EXPECT_EQ(findings_.at(0).check, verdict::Check::kStreams);
+  EXPECT_EQ(findings_.at(0).impacts.size(), 2U);
+  EXPECT_THAT(Try([&] { return ReadOf("S", {Numbered(2, "s.b", 7)}); }),
+              HasSubstr("not as published"));
+  EXPECT_EQ(findings_.at(0).check, verdict::Check::kStreams);
+  EXPECT_THAT(Publish({3}), HasSubstr("the stream is full"));
+  EXPECT_EQ(findings_.at(0).check, verdict::Check::kNarrowDoubts);
+}
+
 }  // namespace
 }  // namespace atrest::oracle

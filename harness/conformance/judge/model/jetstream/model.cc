@@ -83,12 +83,6 @@ int64_t AllowanceMs(const scenario::Action& action, size_t nodes) {
   return ms * static_cast<int64_t>(nodes);
 }
 
-bool MissesMessages(const verdict::Impact& impact) {
-  return impact.effect == verdict::Effect::kMessagesLost ||
-         impact.effect == verdict::Effect::kMessagesNotFound ||
-         impact.effect == verdict::Effect::kMessagesUndelivered;
-}
-
 }  // namespace
 
 JetstreamModel::JetstreamModel(std::map<std::string, std::string> keys, uint64_t nodes,
@@ -445,12 +439,8 @@ void JetstreamModel::Report(Change change, const Objection& objection, const std
   std::vector<verdict::Impact> impacts = objection.impacts;
   if (impacts.empty()) impacts.emplace_back();
   for (verdict::Impact& impact : impacts) impact.stream = stream;
-  const JetstreamStream* const held = StreamNamed(stream);
-  const verdict::Check keeping = held != nullptr && MissesMessages(impacts.front())
-                                     ? held->CheckThatKeeps(impacts.front().sequences)
-                                     : verdict::Check::kNone;
   findings_.push_back({.oracle = Oracle::kModel,
-                       .check = std::max(objection.check, keeping, verdict::IsOlder),
+                       .check = objection.check,
                        .requirement = kRequirements[static_cast<size_t>(change)],
                        .message = objection.text,
                        .symptom = objection.symptom,
@@ -471,8 +461,12 @@ void JetstreamModel::Report(const Held& held, Change change, Objection objection
   for (verdict::Impact& impact : objection.impacts) {
     if (impact.effect != verdict::Effect::kStreamLost) impact.consumer = consumer;
   }
-  if (held.stream.is_copied() && MissesMessages(objection.impacts.front()))
-    objection.check = verdict::Check::kCopiedQueue;
+  const verdict::Effect effect = objection.impacts.front().effect;
+  const bool is_missing = effect == verdict::Effect::kMessagesLost ||
+                          effect == verdict::Effect::kMessagesNotFound ||
+                          effect == verdict::Effect::kMessagesUndelivered;
+  if (held.stream.is_copied() && is_missing)
+    objection.check = std::max(objection.check, verdict::Check::kCopiedQueue, verdict::IsOlder);
   Report(static_cast<const Protection&>(held), change, objection, held.stream.name());
 }
 

@@ -311,9 +311,11 @@ void JetstreamModel::Follow(const scenario::UpdateStream& step, const std::strin
   } else if (error.empty()) {
     const std::string reason = WhyUpdateIsForbidden(held->stream.config(), step, server_);
     if (!reason.empty()) {
-      Report(*held, held->change,
-             AboutStream(held->stream.name(), " is updated although " + reason,
-                         verdict::Check::kForbiddenUpdate));
+      const bool is_exact = WhyUpdateIsForbidden(held->stream.config(), step, {}).empty();
+      Report(
+          *held, held->change,
+          AboutStream(held->stream.name(), " is updated although " + reason,
+                      is_exact ? verdict::Check::kExactRules : verdict::Check::kForbiddenUpdate));
     }
     held->stream.Update(step);
     NoteCopier(held->stream);
@@ -321,7 +323,10 @@ void JetstreamModel::Follow(const scenario::UpdateStream& step, const std::strin
     Forget(*held);  // The cluster may yet apply it.
   } else if (IsValidConfig(step, nodes_.size()) && !IsInTheWay(step) &&
              IsValidUpdate(held->stream.config(), EffectiveConfig(step), server_)) {
-    Judge(*held, error, {"the stream " + held->stream.name() + " cannot be updated: " + error});
+    Objection refusal{"the stream " + held->stream.name() + " cannot be updated: " + error};
+    if (!IsValidUpdate(held->stream.config(), EffectiveConfig(step), {}))
+      refusal.check = verdict::Check::kExactRules;
+    Judge(*held, error, refusal);
   }
 }
 

@@ -54,8 +54,7 @@ std::vector<StoredMessage> JetstreamStream::Stored() const {
       fate = message.removal == Removal::kErased ? Fate::kErased : Fate::kDeleted;
     if (message.presence == Presence::kPresent && message.is_payload_known) fate = Fate::kStored;
     // Only reads judge these.
-    if (fate == Fate::kStored &&
-        (is_copied() || CheckThatKeeps({sequence}) != verdict::Check::kNone))
+    if (fate == Fate::kStored && (is_copied() || CheckThatKeeps(sequence) != verdict::Check::kNone))
       fate = Fate::kUnknown;
     // The nodes of a replicated stream may have their latest changes only in their Raft logs.
     if (config_.replicas > 1 && message.changed_ms > flushed_ms_) fate = Fate::kUnknown;
@@ -74,16 +73,9 @@ StoredStream JetstreamStream::StoredIn(const std::string& account) const {
   return stored;
 }
 
-verdict::Check JetstreamStream::CheckThatKeeps(const std::vector<uint64_t>& sequences) const {
-  verdict::Check oldest = verdict::Check::kNone;
-  for (const uint64_t sequence : sequences) {
-    const auto kept = kept_by_.find(sequence);
-    if (kept == kept_by_.end() && !IsWantedOnlyByUnplaced(sequence)) return verdict::Check::kNone;
-    const verdict::Check check =
-        kept == kept_by_.end() ? verdict::Check::kNarrowDoubts : kept->second;
-    if (oldest == verdict::Check::kNone || IsOlder(check, oldest)) oldest = check;
-  }
-  return oldest;
+verdict::Check JetstreamStream::CheckThatKeeps(uint64_t sequence) const {
+  if (const auto kept = kept_by_.find(sequence); kept != kept_by_.end()) return kept->second;
+  return IsWantedOnlyByUnplaced(sequence) ? verdict::Check::kNarrowDoubts : verdict::Check::kNone;
 }
 
 void JetstreamStream::KeepBy(verdict::Check check, const std::string& pattern) {
@@ -262,7 +254,8 @@ Objection JetstreamStream::AcceptDuplicate(const StreamMessage& message,
   const uint64_t original = earlier == message_ids_.end() ? 0 : earlier->second.sequence;
   if (server_.is_exact_and_alone() && IsComplete() && !HasArrivals() && log_.IsPresent(original) &&
       acked_sequence != original)
-    return {"a duplicate of " + NameOf(original) + " is acknowledged as " + NameOf(acked_sequence)};
+    return {"a duplicate of " + NameOf(original) + " is acknowledged as " + NameOf(acked_sequence),
+            verdict::Check::kExactRules};
   if (id != nullptr && (message_ids_.contains(*id) || may_have_more_)) return {};
   return {"a message for " + name_ +
           " is dropped as a duplicate, but none had its ID: " + Show(message.payload)};
@@ -275,6 +268,9 @@ Objection JetstreamStream::Accept(StreamMessage message, uint64_t acked_sequence
     objection.text = "a message for " + name_ + " is accepted although " + reason;
     if (AdmitOnAnyRelease(message, state).must_refuse.empty())
       objection.check = verdict::Check::kExactRules;
+    // The server has room, or another last message, if it has lost one of these.
+    for (const uint64_t sequence : log_.live())
+      objection.check = std::max(objection.check, CheckThatKeeps(sequence), verdict::IsOlder);
   }
   const uint64_t sequence = SequenceFor(acked_sequence);
   if (const std::string* id = FindHeader(message.headers, "Nats-Msg-Id")) {
@@ -286,6 +282,8 @@ Objection JetstreamStream::Accept(StreamMessage message, uint64_t acked_sequence
         !now_.MayHavePassed(duplicate_window_ms_, earlier.stored)) {
       objection.text = "a duplicate of " + NameOf(earlier.sequence) +
                        " is stored within the duplicate window, as " + NameOf(sequence);
+      objection.check = log_.IsPresent(earlier.sequence) ? verdict::Check::kStreamRules
+                                                         : verdict::Check::kExactRules;
     }
     earlier = {sequence, now_};
   }
@@ -340,6 +338,7 @@ void JetstreamStream::Increment(StreamMessage& message) const {
 void JetstreamStream::Store(uint64_t sequence, StreamMessage message) {
   last_ = std::max(last_, sequence);
   if (fleeting_.contains(sequence)) message.presence = Presence::kDoubtful;
+  kept_by_.erase(sequence);
   log_.Put(sequence, std::move(message));
   const StreamMessage& stored = *log_.Find(sequence);
   Release(sequence, /*is_new=*/true);

@@ -52,9 +52,6 @@ class JetstreamStream {
   bool HasArrivals() const { return has_had_arrivals_ || !links_.empty(); }
   std::vector<StoredMessage> Stored() const;
   StoredStream StoredIn(const std::string& account) const;
-  // The oldest check by which one of these messages must be there. It is Check::kNone if that
-  // needs no rule of a later suite. Lists of known defects depend on the check of a finding.
-  verdict::Check CheckThatKeeps(const std::vector<uint64_t>& sequences) const;
 
   void set_server(const KnownServer& server) { server_ = server; }
   // Must be called before each step that concerns the stream.
@@ -198,6 +195,9 @@ class JetstreamStream {
   void ApplyRollup(uint64_t sequence, const StreamMessage& message);
   void SetLimits();
   void LoseUnflushed();
+  // Some messages must be there only by a rule that a later suite has added. Their loss belongs to
+  // that rule's check, on which lists of known defects depend. The others have Check::kNone.
+  verdict::Check CheckThatKeeps(uint64_t sequence) const;
   void KeepBy(verdict::Check check, const std::string& pattern = "");
 
   // stream_arrivals.cc
@@ -220,6 +220,7 @@ class JetstreamStream {
   // stream_consumers.cc
   bool IsWanted(uint64_t sequence, const std::string& subject) const;
   bool IsWantedOnlyByUnplaced(uint64_t sequence) const;
+  bool IsDeadLetter(uint64_t sequence) const;
   void Release(uint64_t sequence, bool is_new);
   bool IsCopied(uint64_t sequence) const;
   void DoubtIfUnwanted(uint64_t sequence);
@@ -248,6 +249,8 @@ class JetstreamStream {
   Objection AboutLoss(const std::vector<uint64_t>& lost, verdict::Effect effect) const;
   Objection About(const char* symptom, const char* what, verdict::Effect effect,
                   const std::vector<uint64_t>& sequences) const;
+  Objection AboutMissing(const char* symptom, verdict::Effect effect,
+                         const std::vector<uint64_t>& sequences) const;
   std::vector<uint64_t> MissedBy(const scenario::LookUp& step, const verdict::Read& seen) const;
 
   std::string name_;

@@ -31,12 +31,14 @@ Objection JetstreamStream::MakeConsumer(const scenario::MakeConsumer& step,
     return other.first != step.consumer && FiltersOverlap(step, other.second.config());
   });
   if (!error.empty()) {
-    if (is_unknown || (is_queue && (has_unknown_consumers_ || overlaps)) ||
-        !IsValidConsumer(step, config_, server_) ||
-        (!is_new && !IsValidUpdate(existing->second.config(), step, server_)))
+    const auto is_valid = [&](const KnownServer& server) {
+      return IsValidConsumer(step, config_, server) &&
+             (is_new || IsValidUpdate(existing->second.config(), step, server));
+    };
+    if (is_unknown || (is_queue && (has_unknown_consumers_ || overlaps)) || !is_valid(server_))
       return {};
     return AboutConsumer(step.consumer, name_, " cannot be made: " + error,
-                         verdict::Check::kStreams);
+                         is_valid({}) ? verdict::Check::kStreams : verdict::Check::kExactRules);
   }
   if (unplaced_.contains(step.consumer) && unplaced_.at(step.consumer).config() != step)
     ForgetConsumer(step.consumer);
@@ -227,6 +229,12 @@ bool JetstreamStream::IsWanted(uint64_t sequence, const std::string& subject) co
     return entry.second.InterestIn(sequence, subject) == JetstreamConsumer::Interest::kYes;
   };
   return std::ranges::any_of(consumers_, wants_it) || std::ranges::any_of(unplaced_, wants_it);
+}
+
+bool JetstreamStream::IsDeadLetter(uint64_t sequence) const {
+  return config_.retention != StreamRetention::kLimits &&
+         std::ranges::any_of(consumers_,
+                             [&](const auto& it) { return it.second.HasGivenUp(sequence); });
 }
 
 bool JetstreamStream::IsWantedOnlyByUnplaced(uint64_t sequence) const {

@@ -66,6 +66,19 @@ Objection JetstreamStream::About(const char* symptom, const char* what, Effect e
   return objection;
 }
 
+Objection JetstreamStream::AboutMissing(const char* symptom, Effect effect,
+                                        const std::vector<uint64_t>& sequences) const {
+  std::map<verdict::Check, std::vector<uint64_t>> by_check;
+  for (const uint64_t sequence : sequences) by_check[CheckThatKeeps(sequence)].push_back(sequence);
+  Objection all;
+  for (const auto& [check, missing] : by_check) {
+    Objection part = About(symptom, symptom, effect, missing);
+    if (check != verdict::Check::kNone) part.check = check;
+    all = FirstOf({all, part});
+  }
+  return all;
+}
+
 // Gives each delivery with an unknown sequence to an arrival that has its contents, if any.
 void JetstreamStream::PlaceArrivals(const std::vector<verdict::Delivery>& deliveries) {
   if (arrivals_.empty()) return;
@@ -178,9 +191,7 @@ Objection JetstreamStream::JudgeArrivals() {
 }
 
 void JetstreamStream::Adopt(const verdict::Delivery& delivery) {
-  // A dead letter is still one after it has been read.
-  if (config_.retention == scenario::MakeStream::Retention::kLimits)
-    kept_by_.erase(delivery.sequence);
+  if (!IsDeadLetter(delivery.sequence)) kept_by_.erase(delivery.sequence);
   const StreamMessage* known = log_.Find(delivery.sequence);
   const bool is_settled = known != nullptr && known->presence == Presence::kPresent &&
                           !known->has_server_headers && known->payload == delivery.payload &&
@@ -216,7 +227,7 @@ void JetstreamStream::Adopt(const verdict::Delivery& delivery) {
 Objection JetstreamStream::AboutLoss(const std::vector<uint64_t>& lost, Effect effect) const {
   const bool is_copy = !lost.empty() && log_.Find(lost.front())->link != StreamMessage::kNoLink;
   const char* const symptom = is_copy ? "copied and lost" : "acked and lost";
-  return About(symptom, symptom, effect, lost);
+  return AboutMissing(symptom, effect, lost);
 }
 
 Objection JetstreamStream::JudgeRead(const scenario::Read& read, const verdict::Read& seen) {
@@ -368,8 +379,7 @@ Objection JetstreamStream::JudgeFetch(const scenario::Fetch& fetch, const verdic
                   .symptom = faults.other.what};
   if (!faults.skipped.empty())
     other.impacts = ImpactsOf(Effect::kMessagesUndelivered, faults.skipped);
-  Objection missing =
-      About("not handed out", "not handed out", Effect::kMessagesUndelivered, faults.missing);
+  Objection missing = AboutMissing("not handed out", Effect::kMessagesUndelivered, faults.missing);
   for (verdict::Impact& impact : missing.impacts) {
     if (faults.were_delivered) impact.bounds.insert(Bound::kUnacknowledged);
   }
