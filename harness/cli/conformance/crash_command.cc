@@ -5,6 +5,7 @@
 #include <functional>
 #include <iostream>
 #include <iterator>
+#include <map>
 #include <memory>
 #include <optional>
 #include <set>
@@ -109,6 +110,7 @@ class CrashCommand {
         const char* const wipe = ::isatty(STDERR_FILENO) == 1 ? "\r\x1b[K" : "";
         crash::ProgressLog progress(wipe + workload.id, clock, std::cerr);
         crash::ExamineOptions how = examine;
+        how.name = CommandNameOf(workload.id);
         if (!arguments_.reports.quiet) how.exploration.progress = std::ref(progress);
         return crash::Examine(workload, how, suite_, files_);
       };
@@ -234,15 +236,23 @@ class CrashCommand {
   scenario::Scenario LoadFile(const std::string& path) {
     const Bytes text = ValueOr(env::ReadWhole(files_, path, kWorkloadFileMax));
     const std::string name = path.substr(path.rfind('/') + 1);
-    return ValueOr(scenario::LoadScenario(path, "crash/file/" + name.substr(0, name.rfind('.')),
-                                          AsText(text), suite_.requirements()));
+    const std::string id = "crash/file/" + name.substr(0, name.rfind('.'));
+    command_names_.emplace(id, path);
+    return ValueOr(scenario::LoadScenario(path, id, AsText(text), suite_.requirements()));
   }
 
-  Workloads Repeated(const Workloads& workloads) const {
+  std::string CommandNameOf(const std::string& id) const {
+    const auto found = command_names_.find(id);
+    return found == command_names_.end() ? id : found->second;
+  }
+
+  Workloads Repeated(const Workloads& workloads) {
     Workloads repeated = workloads;
     for (uint64_t round = 2; round <= arguments_.repeat; ++round) {
       for (scenario::Scenario workload : workloads) {
+        const std::string name = CommandNameOf(workload.id);
         workload.id += "/recording-" + std::to_string(round);
+        command_names_[workload.id] = name;
         repeated.push_back(std::move(workload));
       }
     }
@@ -278,6 +288,7 @@ class CrashCommand {
   const suite::Suite suite_;
   const driver::DriverFactory make_driver_;
   const driver::TargetInfo target_;
+  std::map<std::string, std::string> command_names_;  // For the ids that are no valid arguments.
 };
 
 void AddWorkloadOptions(options::Verb verb, CrashArguments& arguments) {

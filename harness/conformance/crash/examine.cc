@@ -218,10 +218,14 @@ class Examination {
 Verdict Examine(const scenario::Scenario& scenario, const ExamineOptions& options,
                 const suite::Suite& suite, env::FileSystem& files) {
   Verdict verdict = Examination(scenario, options, suite, files).Run();
-  verdict.replay = "atrest crash " + report::ShellWord(scenario.id) + " --model " +
-                   NameOf(options.exploration.model) + " --known-failures none" +
+  verdict.replay = "atrest crash " +
+                   report::ShellWord(options.name.empty() ? scenario.id : options.name) +
+                   " --model " + NameOf(options.exploration.model) + " --known-failures none" +
                    options.target_arguments;
-  if (verdict.primary.crash && !verdict.primary.crash->replay.empty())
+  // A finding without a state of its own needs the whole workload.
+  const auto has_state = [](const verdict::Finding& finding) { return finding.crash != nullptr; };
+  if (has_state(verdict.primary) && !verdict.primary.crash->replay.empty() &&
+      std::ranges::all_of(verdict.findings, has_state))
     verdict.replay = verdict.primary.crash->replay;
   return verdict;
 }

@@ -18,7 +18,8 @@ USUAL_SEED = ("--seed", 4, "--steps", 5)
 ROUND = ("--property", "property/dense", "--seed", 26, "--cases", 1)
 COMPARED = {"twin": ("payloads", "--seed", 6, "--cases", 1)}
 USUALLY_COMPARED = ("cipher-switch", "--cases", 1)
-CRASHES = ("--model", "kill", "--max-states", 3, "--no-tools", "--no-unencrypted")
+FEW_STATES = "--max-states 3 --no-tools --no-unencrypted"
+CRASHES = ("--model", "kill", *FEW_STATES.split())
 TRIAL = ("short/encrypted/after_stop", "--ci", "--depth")
 
 LOSE = "rm -f */msgs/*"
@@ -115,7 +116,8 @@ class Table(ProgramTest):
     def through_crash_states(self, build, kept, shape):
         log = self.fails(build, "crash", self.files[shape != "twin"], *CRASHES, "--server", build,
                          "--keep", kept)
-        self.assertRegex(log, "why +.*(without a crash|ended by itself)")
+        command = re.search(r"(?s)why [^\n]*(?:without a crash|ended by).*?repeat +([^\n]*)", log)[1]
+        self.assert_repeats(build, f"{command} {FEW_STATES} --keep none", case=command.split()[2])
 
     def through_fuzz(self, build, kept, shape):
         log = self.fails(build, "fuzz", *CASES, *SEEDS.get(shape, USUAL_SEED), "--server", build,
