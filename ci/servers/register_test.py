@@ -168,7 +168,8 @@ class RealServerTest(unittest.TestCase):
         lists = sorted((program.ROOT / "scenarios/known_failures").glob("*.txt"))
         self.assertTrue(lists)
         for path in lists:
-            self.assertEqual(re.findall(r"(?m)^[^ #\n]+ # .*(?:\*/| at \*).*", path.read_text()), [])
+            patterns = re.findall(r"(?m)^[^ #\n]+ # .*(?:\*/| at \*).*", path.read_text())
+            self.assertEqual(patterns, [], path.name)
 
     def test_the_register_holds(self):
         code, output = self.checked()

@@ -116,7 +116,8 @@ class Table(ProgramTest):
     def through_crash_states(self, build, kept, shape):
         log = self.fails(build, "crash", self.files[shape != "twin"], *CRASHES, "--server", build,
                          "--keep", kept)
-        command = re.search(r"(?s)why [^\n]*(?:without a crash|ended by).*?repeat +([^\n]*)", log)[1]
+        found = re.search(r"(?s)why [^\n]*(?:without a crash|ended by).*?repeat +([^\n]*)", log)
+        command = found[1]
         self.assert_repeats(build, f"{command} {FEW_STATES} --keep none", case=command.split()[2])
 
     def through_fuzz(self, build, kept, shape):
