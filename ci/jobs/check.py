@@ -15,7 +15,8 @@ from jobs.runner import ROOT, Failed, Run, interrupt_on_signals
 
 QUEUE = ROOT / "build" / "queue"
 NICENESS = 19
-SYNTAX_CHECK = "cmake --preset syntax && cmake --build --preset syntax"
+# A sanitized build has other targets and tests, so it must at least be configured.
+SYNTAX_CHECK = "cmake --preset asan && cmake --preset syntax && cmake --build --preset syntax"
 
 
 def test_scripts(run: Run, other_server: pathlib.Path) -> None:
