@@ -1,8 +1,10 @@
 #include "harness/drivers/stdio/driver.h"
 
 #include <algorithm>
+#include <chrono>
 #include <iterator>
 #include <system_error>
+#include <thread>
 
 #include "harness/drivers/process/absolute_path.h"
 #include "harness/drivers/process/call_log.h"
@@ -235,8 +237,14 @@ Result<Observation> StdioDriver::Kill() {
 
 Result<Observation> StdioDriver::Wait(const scenario::Wait& wait) {
   if (auto instead = Wake()) return *std::move(instead);
-  return Unless(Asked(WaitRequest(wait), true, DoneAnswer, StdioAdapter::Duration(wait.ms)),
-                verdict::Done{});
+  Observation seen = Asked(WaitRequest(wait), true, DoneAnswer, StdioAdapter::Duration(wait.ms));
+  // Only the adapter can advance a clock of its own.
+  if (std::holds_alternative<verdict::Unimplemented>(seen.outcome) &&
+      std::ranges::count(info_.capabilities, "clock") == 0) {
+    std::this_thread::sleep_for(std::chrono::milliseconds(wait.ms));
+    seen.outcome = verdict::Done{};
+  }
+  return Unless(std::move(seen), verdict::Done{});
 }
 
 Result<Observation> StdioDriver::Interrupt(const scenario::Interrupt& interrupt) {

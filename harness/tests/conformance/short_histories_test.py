@@ -12,6 +12,15 @@ from support.program import ProgramTest
 SWITCH = "short/aes_to_chacha/after_stop"
 HAS_KEY = 'grep -q "^ *key:" "$conf"'
 HAS_WRONG_KEY = 'grep -q pG6kXe9uNa1Q "$conf"'
+# It runs the adapter that its arguments name, and refuses each wait.
+WAITLESS = """import runpy, sys, atrest_adapter
+def refuse(adapter, request):
+    open(__file__ + ".asked", "w").close()
+    return {"unimplemented": "no such request"}
+atrest_adapter.Adapter.wait = refuse
+del sys.argv[0]
+runpy.run_path(sys.argv[0], run_name="__main__")
+"""
 
 
 def kinds_of_stream():
@@ -48,6 +57,14 @@ class AdapterTest(ProgramTest):
         code, report = self.report("run", "short/encrypted/after_kill", *store("copies-a-pair"))
         self.assertEqual((code, row_of(report, "payloads")["result"]), (1, "fails"))
         self.assertEqual(harm_in(report), [("plain: large, empty", 1, "")])
+
+    def test_an_adapter_without_wait_gets_all_histories(self):
+        adapter = self.write("waitless.py", WAITLESS)
+        code, report = self.report("run", SWITCH, "--depth", 1, "--target",
+                                   store()[1].replace("-BS ", f"-BS {adapter} "))
+        bound = row_of(report, "cipher-switch")["bound"]
+        self.assertEqual((code, bound["tried"]), (0, bound["histories"]))
+        self.assertTrue(pathlib.Path(f"{adapter}.asked").exists())
 
     def test_a_refusal_is_no_failure_unless_it_destroys_something(self):
         code, report = self.report("run", "short", *store("fixed"), "--depth", 1)
@@ -160,7 +177,8 @@ exec "{SERVER}" "$@"
                    "--server", self.build(lock, when="true"))
 
     def test_a_wrong_key_that_only_changes_a_permission_is_followed_up(self):
-        lock = f"if {HAS_WRONG_KEY}; then chmod +x S1/meta.inf; elif [ -x S1/meta.inf ]; then exit 1; fi"
+        lock = (f"if {HAS_WRONG_KEY}; then chmod +x S1/meta.inf; "
+                "elif [ -x S1/meta.inf ]; then exit 1; fi")
         self.ended(1, "run", "short/wrong_key/after_stop", "--depth", 0,
                    "--server", self.build(lock, when="true"))
 
