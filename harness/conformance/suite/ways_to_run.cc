@@ -50,8 +50,9 @@ void WithFile(StartInHistory& start) {
   start.settings.encryption_in = "file";
 }
 
+// A key in the file or on the command line would enable encryption by itself.
 void FromOptionOverFile(StartInHistory& start) {
-  FromOption(start);
+  FromVariable(start);
   start.settings.encryption_in = "both";
 }
 

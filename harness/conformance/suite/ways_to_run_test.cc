@@ -44,9 +44,18 @@ class WaysToRunTest : public testing::Test {
   const Suite suite_ = Suite::Open(files_, ".").value();
 };
 
-TEST_F(WaysToRunTest, EachWayOfASingleServerMeetsEachChangeInCi) {
+// The mark of this kind in an id, or "" for the usual way.
+std::string WayIn(const std::string& id, std::string_view kind) {
+  const size_t at = id.find(kind);
+  return at == std::string::npos ? "" : id.substr(at, id.find('+', at + 1) - at);
+}
+
+TEST_F(WaysToRunTest, InCiEachModeMeetsEachSourceAndEachOfThemMeetsEachChange) {
   const ScorecardRules rules = ScorecardRules::Load(files_, ".").value();
-  std::map<std::string, std::set<std::string>> rows;  // By the kind of server and the marks.
+  using Sets = std::map<std::string, std::set<std::string>>;  // By the kind of server and a way.
+  Sets rows;
+  Sets sources = {
+      {"stan", {""}}, {"jetstream", {""}}, {"stan+cluster", {""}}, {"jetstream+cluster", {""}}};
   std::set<std::string> unused;
   for (const std::string& mark : MarksOfWays()) unused.insert(mark);
   const auto lines = suite_.LoadCiVariants("", "").value();
@@ -58,16 +67,29 @@ TEST_F(WaysToRunTest, EachWayOfASingleServerMeetsEachChangeInCi) {
       const auto loaded = scenario::LoadScenario(
           variant.id, variant.id, scenario::PrintScenario(variant), suite_.requirements());
       EXPECT_TRUE(loaded.ok()) << loaded.status().message();
-      unused.erase(MarksOf(variant.id));
-      if (variant.cluster || VariantsIn(variant.id).size() > 1) continue;
-      const std::string server = scenario::IsOfJetstream(variant) ? "jetstream" : "stan";
-      rows[server + MarksOf(variant.id)].insert(
-          rules.rows[rules.RowOfScenario(variant.id, variant.requirements)].name);
+      const bool is_jetstream = scenario::IsOfJetstream(variant);
+      const std::string server = is_jetstream ? "jetstream" : "stan";
+      const std::string mode = WayIn(variant.id, kModeMark);
+      const std::string source = WayIn(variant.id, kKeyMark);
+      const bool is_plain_cluster = variant.cluster && (is_jetstream || mode.empty());
+      sources[server + (is_plain_cluster ? "+cluster" : mode)].insert(source);
+      for (const std::string& way : {mode, source}) {
+        unused.erase(way);
+        if (variant.cluster || way.empty()) continue;
+        rows[server + way].insert(
+            rules.rows[rules.RowOfScenario(variant.id, variant.requirements)].name);
+      }
     }
   }
-  // It is the source that the scenarios of NATS Streaming use by themselves.
-  rows.erase("stan+key.variable");
   EXPECT_THAT(unused, testing::IsEmpty());
+  for (const auto& [mode, met] : sources) {
+    const bool is_jetstream = mode.starts_with("jetstream");
+    std::set<std::string> all = {""};
+    for (const auto& variant : Derived(is_jetstream ? "jetstream/keys/rotation+key.*"
+                                                    : "crypto/wrong_key/nothing_is_deleted+key.*"))
+      all.insert(MarksOf(variant.id));
+    EXPECT_THAT(met, testing::IsSupersetOf(all)) << mode;
+  }
   for (const auto& [way, met] : rows) {
     std::set<std::string> changes = {"payloads", "plaintext-store", "wrong-key"};
     if (!way.ends_with(".fips")) changes.insert("cipher-switch");

@@ -48,11 +48,13 @@ class StreamingTest(WaysTest):
         ignores_file = '[ -f "$config" ] && sed -i "/encrypt/d" "$config"'
         prefers_option = '[[ $* = *-encryption_key* ]] && unset NATS_STREAMING_ENCRYPTION_KEY'
         prefers_file = '[ -f "$config" ] && grep -q CHACHA "$config" && set -- "${@/#AES/CHACHA}"'
+        file_disables = f'[ -f "$config" ] && grep -q "encrypt: false" "$config" && {PLAINTEXT}'
         for fault, failing in (
                 ("", set()),
                 (ignores_file, {"file", "variable_and_file", "variable_over_file", "changing"}),
                 (prefers_option, {"variable_over_option"}),
-                (prefers_file, {"option_over_file"})):
+                (prefers_file, {"option_over_file"}),
+                (file_disables, {"option_over_file"})):
             code, verdicts = self.run_with(fault, f"{HISTORY}+key.*")
             failed = {mark[len("key."):] for mark, verdict in verdicts.items() if verdict != "pass"}
             self.assertEqual((code, failed), (int(bool(failing)), failing))
@@ -85,7 +87,7 @@ class StreamingTest(WaysTest):
         for pin, has_ways in (([], True), (["--suite-version", "0.9"], False)):
             _, report = self.report("run", "--ci", f"{HISTORY}*", "--target", "inproc", *pin)
             ids = {each["id"] for each in report["scenarios"]}
-            self.assertEqual(f"{HISTORY}+key.option" in ids, has_ways)
+            self.assertEqual(any("+key." in each for each in ids), has_ways)
 
 
 @unittest.skipUnless(SERVER, "there is no nats-server")
