@@ -37,7 +37,8 @@ struct Plan {
   bool has_baseline = false;
 };
 
-// Makes one attempt after the other, and returns the verdicts of the target, as policy::AllVerdicts does.
+// Makes one attempt after the other, and returns the verdicts of the target, as
+// policy::AllVerdicts does.
 Result<std::vector<verdict::Verdict>> Settle(const Plan& plan);
 
 }  // namespace atrest::engine

@@ -82,7 +82,9 @@ void Tally::AddUpFlaky() {
       return other.rule == Rule::kBaseline && other.Is(failure.fingerprint());
     });
     const bool was_flaky = failure.rule == Rule::kFlaky;
-    if (was_flaky) failure.rule = policy::RuleOfFlaky(failure.recurrence, failure.adding_up, is_shared);
+    if (was_flaky) {
+      failure.rule = policy::RuleOfFlaky(failure.recurrence, failure.adding_up, is_shared);
+    }
     if (was_flaky && failure.fails_run()) {
       OfProperty& counts = properties[failure.property];
       counts.failed = std::max<uint64_t>(counts.failed, 1);
