@@ -16,9 +16,9 @@ using verdict::Verdict;
 
 // So many attempts measure the rate of a failure.
 constexpr size_t kAttemptsForRate = 3;
-// For a failure that has shown once, twice and three times in them. Whatever the rate of a race that
-// both servers have, it is then taken for a regression in less than 2% of the cases that can show
-// it.
+// For a failure that has shown once, twice and three times in them. Whatever the rate of a race
+// that both servers have, it is then taken for a regression in less than 2% of the cases that can
+// show it.
 constexpr size_t kBaselineAttempts[kAttemptsForRate] = {20, 10, 5};
 constexpr size_t kFlakyBaselineAttempts = 10;
 // Each of these costs a whole time limit.
