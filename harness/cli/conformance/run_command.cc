@@ -295,9 +295,9 @@ void AddCiWorkloads(const RunArguments& arguments, const TargetArguments& target
 }
 
 // A cluster is too dear for --quick.
-void AddShortHistories(const RunArguments& arguments, const runner::RunOptions& options,
-                       Scenarios& scenarios) {
-  for (scenario::Scenario& trial : TrialScenarios(arguments.given_patterns, options)) {
+void AddShortHistories(const RunArguments& arguments, const suite::Suite& suite,
+                       const runner::RunOptions& options, Scenarios& scenarios) {
+  for (scenario::Scenario& trial : TrialScenarios(arguments.given_patterns, suite, options)) {
     if (!arguments.quick || !trial.cluster) scenarios.push_back(std::move(trial));
   }
 }
@@ -460,7 +460,7 @@ ExitCode RunScenarios(RunArguments arguments) {
     Scenarios scenarios = FittedToTarget(arguments, suite, rules, chosen, options, info);
     if (options.is_ci) AddCiWorkloads(arguments, target, suite, files, options, scenarios);
     if (HasShortHistories(arguments, suite, rules))
-      AddShortHistories(arguments, options, scenarios);
+      AddShortHistories(arguments, suite, options, scenarios);
     if (arguments.gate)
       std::erase_if(scenarios, [&](const auto& each) { return !suite::IsInGate(each, rules); });
     RunSaving saving(arguments.saving);

@@ -83,6 +83,7 @@ class TrialExaminer {
 }  // namespace
 
 std::vector<scenario::Scenario> TrialScenarios(const std::vector<std::string>& patterns,
+                                               const suite::Suite& suite,
                                                const runner::RunOptions& options) {
   const auto is_wanted = [&](const std::string& id) {
     const auto matches = [&](const std::string& it) { return suite::MatchesPattern(it, id); };
@@ -92,7 +93,8 @@ std::vector<scenario::Scenario> TrialScenarios(const std::vector<std::string>& p
   const auto probe = ValueOr(options.make_driver({}));
   if (probe->Trouble()) return {};  // The run reports it.
   std::vector<scenario::Scenario> heads;
-  for (enumeration::Trial& trial : enumeration::TrialsFor(probe->Info())) {
+  const verdict::SuiteProfile profile = suite.ProfileOf(options.suite_version);
+  for (enumeration::Trial& trial : enumeration::TrialsFor(probe->Info(), profile)) {
     if (is_wanted(trial.head.id)) heads.push_back(std::move(trial.head));
   }
   return heads;

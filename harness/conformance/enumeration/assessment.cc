@@ -9,7 +9,6 @@
 #include "harness/conformance/fuzz/compare/fault.h"
 #include "harness/conformance/fuzz/compare/result_facts.h"
 #include "harness/conformance/fuzz/compare/whole_answers.h"
-#include "harness/conformance/judge/disk/disk_finding.h"
 #include "harness/conformance/policy/same_failure.h"
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/needs.h"
@@ -295,42 +294,22 @@ Assessor::Assessor(const Trial& trial, const StoreBench& store, const CourseReco
       twin_record_(twin),
       changed_record_(changed),
       server_(server),
-      is_jetstream_(scenario::IsOfJetstream(trial.head)),
       twin_(StepsByHistory(twin, store.histories.size())),
       changed_(StepsByHistory(changed, store.histories.size())) {}
 
-// What the twin exposes too is not due to the change. NATS Streaming never converts old messages,
-// and JetStream has had two starts and two reads for it by the last step.
+// What the twin exposes too is not due to the change.
 std::vector<verdict::Finding> Assessor::ExposuresIn(const RecordedSteps& changed,
                                                     const RecordedSteps& twin,
                                                     const std::string& name) const {
   std::vector<verdict::Finding> findings;
-  std::set<std::string> files;
   for (size_t index = 0; index < changed.size(); ++index) {
     for (const Leak& leak : changed[index]->leaks) {
-      const bool is_old = leak.is_from_before && !HasKey(trial_.changed.before);
-      if (leak.history != name || (is_old && (!is_jetstream_ || index + 1 < changed.size())) ||
-          HasLeak(twin, leak) || !files.insert(leak.file).second)
-        continue;
-      disktruth::Finding found{
-          disktruth::Check::kCanary,
-          is_jetstream_ ? "J-encrypted" : (trial_.head.cluster ? "D-10" : "D-01"),
-          verdict::Level::kMust,
-          leak.file,
-          leak.offset,
-          "no plaintext",
-          "a payload that was published under a key",
-          ""};
-      if (is_old) {
-        found.check = disktruth::Check::kCipher;
-        found.requirement = "H-js-converted";
-        found.level = verdict::Level::kShould;
-        found.seen = leak.file.ends_with(".blk") ? "a block of a stream is still in plaintext"
-                                                 : "a payload from before the first key";
-      }
-      verdict::Finding& finding = findings.emplace_back(disktruth::ForVerdict(found));
+      if (leak.history != name || HasLeak(twin, leak)) continue;
+      verdict::Finding finding = FindingOf(leak, trial_, /*is_at_end=*/index + 1 == changed.size());
       finding.step = index;
-      finding.suite = is_old ? verdict::Suite::kHardening : verdict::Suite::kConformance;
+      if (rules_.profile.Has(finding.check) &&
+          std::ranges::count(findings, finding.file, &verdict::Finding::file) == 0)
+        findings.push_back(std::move(finding));
     }
   }
   return findings;

@@ -59,7 +59,6 @@ class Assessor {
   const CourseRecord& twin_record_;
   const CourseRecord& changed_record_;
   driver::Driver& server_;
-  const bool is_jetstream_;
   // By history: its own steps and those of all, from the run in which it begins.
   std::vector<RecordedSteps> twin_;
   std::vector<RecordedSteps> changed_;

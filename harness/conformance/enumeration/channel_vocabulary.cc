@@ -23,6 +23,7 @@ class ChannelScript : public HistoryScript {
   void BeginPayloadsWith(const std::string& text) override { text_ = text; }
   Actions Begin() override { return {}; }
   Actions Take(size_t step) override { return After(moves_[step]); }
+  Actions Gauge() override { return {}; }
   Actions BeforeEnd() override {
     if (listener_.empty()) return {};
     return {scenario::ClientStep(scenario::Receive{std::exchange(listener_, "")})};
@@ -99,28 +100,30 @@ class ChannelScript : public HistoryScript {
 struct ChannelStep {
   const char* name;
   StepRole role;
+  StepEffect effect;
   ChannelScript::Move move;
   const char* need = nullptr;
   Restart restart = Restart::kNone;
 };
 constexpr ChannelStep kChannelSteps[] = {
-    {"one", StepRole::kWrites, &ChannelScript::One},
-    {"many", StepRole::kWrites, &ChannelScript::Many},
-    {"large", StepRole::kWrites, &ChannelScript::Large},
-    {"empty", StepRole::kWrites, &ChannelScript::Empty},
-    {"read", StepRole::kAny, &ChannelScript::ReadAll},
-    {"acked", StepRole::kAny, &ChannelScript::Acknowledge, "client"},
-    {"unacked", StepRole::kNeeds, &ChannelScript::Withhold, "client"},
-    {"queue", StepRole::kAny, &ChannelScript::JoinGroup, "client"},
-    {"listen", StepRole::kAny, &ChannelScript::Listen, "client"},
-    {"unsubscribe", StepRole::kAny, &ChannelScript::Unsubscribe, "client"},
-    {"restart", StepRole::kAny, nullptr, nullptr, Restart::kPlain},
-    {"limit", StepRole::kNeeds, nullptr, nullptr, Restart::kWithLimit},
-    {"expire", StepRole::kNeeds, nullptr, nullptr, Restart::kWithExpiry}};
+    {"one", StepRole::kWrites, StepEffect::kStores, &ChannelScript::One},
+    {"many", StepRole::kWrites, StepEffect::kStores, &ChannelScript::Many},
+    {"large", StepRole::kWrites, StepEffect::kStores, &ChannelScript::Large},
+    {"empty", StepRole::kWrites, StepEffect::kStores, &ChannelScript::Empty},
+    {"read", StepRole::kAny, StepEffect::kIsAccepted, &ChannelScript::ReadAll},
+    {"acked", StepRole::kAny, StepEffect::kDelivers, &ChannelScript::Acknowledge, "client"},
+    {"unacked", StepRole::kNeeds, StepEffect::kDelivers, &ChannelScript::Withhold, "client"},
+    {"queue", StepRole::kAny, StepEffect::kDelivers, &ChannelScript::JoinGroup, "client"},
+    {"listen", StepRole::kAny, StepEffect::kDelivers, &ChannelScript::Listen, "client"},
+    {"unsubscribe", StepRole::kAny, StepEffect::kIsAccepted, &ChannelScript::Unsubscribe, "client"},
+    {"restart", StepRole::kAny, StepEffect::kRestarts, nullptr, nullptr, Restart::kPlain},
+    {"limit", StepRole::kNeeds, StepEffect::kEvicts, nullptr, nullptr, Restart::kWithLimit},
+    {"expire", StepRole::kNeeds, StepEffect::kEvicts, nullptr, nullptr, Restart::kWithExpiry}};
 
 }  // namespace
 
-Vocabulary ChannelVocabulary(const driver::TargetInfo& target, bool is_cluster) {
+Vocabulary ChannelVocabulary(const driver::TargetInfo& target, bool is_cluster,
+                             verdict::SuiteProfile profile) {
   const auto can = [&](const char* need) {
     return need == nullptr || std::ranges::count(target.capabilities, need) > 0;
   };
@@ -132,8 +135,13 @@ Vocabulary ChannelVocabulary(const driver::TargetInfo& target, bool is_cluster) 
   std::vector<ChannelScript::Move> moves;
   for (const ChannelStep& step : kChannelSteps) {
     if (!can(step.need)) continue;
-    words.steps.push_back({step.name, step.role, step.restart});
+    words.steps.push_back({step.name, step.role, step.effect, step.restart});
     moves.push_back(step.move);
+  }
+  if (profile.Has(verdict::SuiteFeature::kStoresInUse)) {
+    const std::vector<size_t> prelude = words.StepsNamed({"many", "acked", "one", "unacked"});
+    words.kinds.push_back({"used", {}, prelude, is_cluster ? 0 : SIZE_MAX});
+    words.kinds.push_back({"unread", {}, prelude, /*steps_max=*/0, /*is_unread=*/true});
   }
   if (can("client")) words.after_start = {scenario::ClientStep(scenario::Connect{kHistoryClient})};
   // A restarted cluster may refuse the id of a client that has not said goodbye.

@@ -7,42 +7,14 @@
 #include <string_view>
 #include <utility>
 
-#include "harness/conformance/judge/condensed_file.h"
 #include "harness/drivers/process/interruption.h"
 #include "harness/drivers/process/setup_error.h"
 #include "harness/scenario/kinds.h"
+#include "harness/scenario/needs.h"
 #include "reference/base/assign.h"
-#include "reference/env/folders.h"
 
 namespace atrest::enumeration {
 namespace {
-
-constexpr uint64_t kSearchedFileMax = uint64_t{1} << 30;
-
-// Each file has at most one leak of each history from before the change, and one from after it.
-Result<std::vector<Leak>> LeaksIn(driver::Driver& server) {
-  ATREST_ASSIGN(const auto paths, env::ListFiles(server.files(), server.directory()));
-  std::vector<Leak> leaks;
-  for (const std::string& path : paths) {
-    const auto read =
-        judge::ReadCondensed(server.files(), server.directory() + "/" + path, kSearchedFileMax);
-    if (read.status().code() == Code::kNotFound) continue;
-    ATREST_TRY(read.status());
-    const std::string_view bytes = read.value();
-    std::set<std::string_view> marks;
-    for (size_t at = 0; (at = bytes.find(compare::kSecretText, at)) != std::string_view::npos;
-         ++at) {
-      std::string_view mark = bytes.substr(at + sizeof compare::kSecretText - 1, 24);
-      const size_t end = mark.find('#');
-      if (end == std::string_view::npos || end < 2) continue;
-      mark = mark.substr(0, end);
-      if (!marks.insert(mark).second) continue;
-      leaks.push_back({std::string(mark.substr(1)), mark[0] == kBeforeChange, path,
-                       judge::FileOffsetOf(read.value(), at)});
-    }
-  }
-  return leaks;
-}
 
 bool EndsEveryHistory(const verdict::Outcome& outcome) {
   return std::holds_alternative<verdict::Crashed>(outcome) ||
@@ -80,7 +52,9 @@ CourseRecorder::CourseRecorder(const StoreBench& store, const Course& course,
       server_(server),
       stopwatch_(stopwatch),
       performer_(performance.scenario, server, store.bench.suite, store.bench.fixtures),
-      arguments_(performance.scenario) {}
+      arguments_(performance.scenario),
+      gauges_(server),
+      leaks_(store.histories, course, scenario::IsOfJetstream(performance.scenario), server) {}
 
 Status CourseRecorder::RecordUntil(size_t end, CourseRecord& record) {
   const bool is_side_by_side = store_.is_side_by_side && server_.CanActSideBySide();
@@ -164,6 +138,13 @@ Status CourseRecorder::Follow(size_t index, std::vector<verdict::Observation> se
   RecordedStep& now = steps_[index];
   now.seen = std::move(seen);
   const verdict::Outcome& outcome = now.seen.front().outcome;
+  if (now.owner.is_gauge && !EndsEveryHistory(outcome)) {
+    now.gauge = gauges_.Read(store_.histories[now.owner.history].name, now.seen.front());
+    record.steps.pop_back();
+    record.gauges.push_back(&now);
+    return {};
+  }
+  gauges_.Forget();
   arguments_.Learn(index, now.seen.front());
   const auto* const answered = std::get_if<verdict::Answered>(&outcome);
   record.is_broken =
@@ -174,11 +155,14 @@ Status CourseRecorder::Follow(size_t index, std::vector<verdict::Observation> se
     is_refused_ = !started->ok;
     record.is_broken = is_read && (is_refused_ || started->refused_switch);
   }
-  const bool has_secrets = HasKey(now.is_of_history ? course_.before : course_.read[0]);
-  if (has_secrets && scenario::Is<scenario::Stop, scenario::Kill>(now.step->action)) {
-    ATREST_ASSIGN(now.leaks, LeaksIn(server_));
-    stopwatch_.Book(runner::Profile::kFiles);
+  if (!scenario::Is<scenario::Stop, scenario::Kill>(now.step->action)) return {};
+  if (HasKey(now.is_of_history ? course_.before : course_.read[0])) {
+    ATREST_ASSIGN(now.leaks, leaks_.Look());
+  } else if (!now.is_of_history && index + 1 == steps_.size()) {
+    ATREST_ASSIGN(const std::vector<Leak> control, leaks_.Look());
+    record.shows_payloads = !control.empty();
   }
+  stopwatch_.Book(runner::Profile::kFiles);
   return {};
 }
 

@@ -6,10 +6,13 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <string>
 #include <vector>
 
+#include "harness/conformance/enumeration/gauge.h"
+#include "harness/conformance/enumeration/leak_watch.h"
 #include "harness/conformance/enumeration/store_plan.h"
 #include "harness/conformance/fuzz/compare/dense/arguments.h"
 #include "harness/conformance/fuzz/shrink/reproduce.h"
@@ -18,24 +21,19 @@
 
 namespace atrest::enumeration {
 
-// A payload that the files held in plaintext after a step that ended the server.
-struct Leak {
-  std::string history;  // Its name.
-  bool is_from_before;  // It was published before the change.
-  std::string file;
-  uint64_t offset;
-};
-
 struct RecordedStep {
   const scenario::Step* step;
   StepOwner owner;
   bool is_of_history;                           // It comes before the change.
   std::vector<verdict::Observation> seen = {};  // Empty if it was not performed.
-  std::vector<Leak> leaks = {};
+  std::vector<Leak> leaks = {};  // The files held them after this step had ended the server.
+  std::optional<Gauge> gauge = {};
 };
 
 struct CourseRecord {
   std::vector<const RecordedStep*> steps = {};
+  std::vector<const RecordedStep*> gauges = {};  // One is among the steps only if it has no answer.
+  bool shows_payloads = false;  // It has never had a key, and the search has found its payloads.
   // The last step has crashed the server, was not answered, or was one of all histories and
   // was refused.
   bool is_broken = false;
@@ -88,6 +86,8 @@ class CourseRecorder {
   runner::Stopwatch& stopwatch_;
   runner::Performer performer_;
   compare::Arguments arguments_;
+  GaugeReader gauges_;
+  LeakWatch leaks_;
   size_t next_ = 0;
   size_t later_starts_ = 0;  // Since the histories have ended.
   bool is_refused_ = false;

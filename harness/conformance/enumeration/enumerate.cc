@@ -6,6 +6,7 @@
 #include <set>
 #include <utility>
 
+#include "harness/conformance/enumeration/effects.h"
 #include "harness/conformance/enumeration/store_runs.h"
 #include "harness/conformance/enumeration/tally.h"
 #include "harness/conformance/runner/scenario_attempts.h"
@@ -120,6 +121,8 @@ class TrialRun {
       return;
     }
     tally_.tried += store.bench.histories.size();
+    CountEffects(store.bench, store.changed, tally_.effects);
+    tally_.has_control = tally_.has_control || store.twin.shows_payloads;
     tally_.has_read_back = tally_.has_read_back || HasReadBack(store.twin, options_.depth) ||
                            HasReadBack(store.changed, options_.depth);
   }
@@ -209,10 +212,12 @@ class TrialRun {
       return;
     }
     if (tally_.why_unsupported.empty()) tally_.why_unsupported = why;
-    tally_.histories -= std::erase_if(histories, [&](const ShortHistory& history) {
+    const size_t left_out = std::erase_if(histories, [&](const ShortHistory& history) {
       return last.owner.step == StepOwner::kAll ||
              std::ranges::count(history.steps, last.owner.step) > 0;
     });
+    tally_.histories -= left_out;
+    tally_.effects.left_out += left_out;
     waiting_.push_back(std::move(histories));
   }
 
@@ -259,9 +264,10 @@ std::vector<verdict::Verdict> Enumerate(const std::vector<Trial>& trials,
   auto probe = bench.make_driver({});
   const driver::TargetInfo target = probe.ok() ? probe.value()->Info() : driver::TargetInfo();
   if (probe.ok()) probe.value().reset();
+  const verdict::SuiteProfile profile = options.rules.profile;
   const Vocabulary words = scenario::IsOfJetstream(trials.front().head)
-                               ? StreamVocabulary(target, cluster ? cluster->nodes : 1)
-                               : ChannelVocabulary(target, cluster.has_value());
+                               ? StreamVocabulary(target, cluster ? cluster->nodes : 1, profile)
+                               : ChannelVocabulary(target, cluster.has_value(), profile);
   std::deque<TrialRun> runs;
   for (const Trial& trial : trials) runs.emplace_back(trial, bench, clock, words, options);
   TryAllStores(words, depth, options.only, bench, clock, runs);

@@ -9,6 +9,7 @@ namespace atrest::enumeration {
 namespace {
 
 bool MayFollow(const std::vector<size_t>& earlier, const ShortStep& next, const Vocabulary& words) {
+  if (next.role == StepRole::kPrepares) return false;
   if (!earlier.empty() && words.steps[earlier.back()].role == StepRole::kEndsRun)
     return next.restart == Restart::kPlain;
   return next.role != StepRole::kNeeds || std::ranges::any_of(earlier, [&](size_t step) {
@@ -30,30 +31,54 @@ bool Extend(const Vocabulary& words, size_t length, std::vector<size_t>& steps,
   return true;
 }
 
+bool HasLength(const ShortKind& kind, size_t length, size_t depth) {
+  return length <= kind.steps_max && (length <= 1 || length < depth);
+}
+
 }  // namespace
+
+std::vector<size_t> Vocabulary::StepsNamed(const std::vector<std::string>& names) const {
+  std::vector<size_t> indices;
+  for (const std::string& name : names) {
+    const auto step = std::ranges::find(steps, name, &ShortStep::name);
+    if (step != steps.end()) indices.push_back(static_cast<size_t>(step - steps.begin()));
+  }
+  return indices;
+}
 
 void ForEachHistory(const Vocabulary& words, size_t depth,
                     const std::function<bool(ShortHistory)>& visit) {
   std::map<char, size_t> counts;
   std::vector<size_t> steps;
-  const auto on_each_kind = [&] {
-    char series = ShortStep().series;
+  const auto on_kind = [&](size_t kind) {
+    char series = words.kinds[kind].prelude.empty() ? ShortStep().series : kSeriesInUse;
     for (const size_t step : steps) series = std::max(series, words.steps[step].series);
+    return visit({series + std::to_string(++counts[series]), kind, steps});
+  };
+  const auto on_each_empty_kind = [&] {
     for (size_t kind = 0; kind < words.kinds.size(); ++kind) {
-      if (!visit({series + std::to_string(++counts[series]), kind, steps})) return false;
+      if (words.kinds[kind].prelude.empty() && !on_kind(kind)) return false;
     }
     return true;
   };
   for (size_t length = 0; length <= depth; ++length) {
-    if (!Extend(words, length, steps, on_each_kind)) return;
+    steps.clear();
+    if (!Extend(words, length, steps, on_each_empty_kind)) return;
+    for (size_t kind = 0; kind < words.kinds.size(); ++kind) {
+      steps = words.kinds[kind].prelude;
+      if (!steps.empty() && HasLength(words.kinds[kind], length, depth) &&
+          !Extend(words, steps.size() + length, steps, [&] { return on_kind(kind); }))
+        return;
+    }
   }
 }
 
 std::string Describe(const ShortHistory& history, const Vocabulary& words) {
+  const ShortKind& kind = words.kinds[history.kind];
   std::vector<std::string> names;
-  names.reserve(history.steps.size());
-  for (const size_t step : history.steps) names.push_back(words.steps[step].name);
-  return words.kinds[history.kind].name + ": " + (names.empty() ? "no step" : Join(names));
+  for (size_t at = kind.prelude.size(); at < history.steps.size(); ++at)
+    names.push_back(words.steps[history.steps[at]].name);
+  return kind.name + ": " + (names.empty() ? "no step" : Join(names));
 }
 
 }  // namespace atrest::enumeration

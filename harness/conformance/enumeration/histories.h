@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <string>
@@ -12,9 +13,11 @@
 #include "harness/conformance/fuzz/compare/dense/stream_script.h"
 #include "harness/drivers/server/driver.h"
 #include "harness/scenario/scenario.h"
+#include "harness/scenario/verdict/check.h"
 
 namespace atrest::enumeration {
 
+using compare::StepEffect;
 using compare::StepRole;
 
 // A step that restarts the server is one of all histories in a store.
@@ -23,6 +26,7 @@ enum class Restart { kNone, kPlain, kWithLimit, kWithExpiry };
 struct ShortStep {
   std::string name;
   StepRole role = StepRole::kAny;
+  StepEffect effect = StepEffect::kIsAccepted;
   Restart restart = Restart::kNone;
   // Users' lists quote the names of streams, so a new step must not renumber the other histories.
   // It gets a later letter, and each history is numbered under the latest letter of its steps.
@@ -33,12 +37,19 @@ struct ShortStep {
 struct ShortKind {
   std::string name;
   scenario::Settings settings = {};  // What the server needs for it, besides its encryption.
+  // A kind that is in use begins with these steps. Beyond a bound of one, they count as one step.
+  std::vector<size_t> prelude = {};
+  size_t steps_max = SIZE_MAX;  // Of those that follow the prelude.
+  bool is_unread = false;       // No client touches it until the start after the change.
 };
 
+// The series of the kinds that are in use.
+inline constexpr char kSeriesInUse = 'U';
+
 struct ShortHistory {
-  std::string name;  // Of its stream or channel. It does not depend on the bound.
-  size_t kind = 0;   // The indices are those of a Vocabulary.
-  std::vector<size_t> steps = {};
+  std::string name;                // Of its stream or channel. It does not depend on the bound.
+  size_t kind = 0;                 // The indices are those of a Vocabulary.
+  std::vector<size_t> steps = {};  // They begin with the prelude of its kind.
 };
 
 // Writes what one history does, in the order in which it is asked.
@@ -50,6 +61,8 @@ class HistoryScript {
   virtual void BeginPayloadsWith(const std::string& text) = 0;
   virtual Actions Begin() = 0;
   virtual Actions Take(size_t step) = 0;
+  // It only observes what the steps so far have left, and is no part of the history.
+  virtual Actions Gauge() = 0;
   virtual Actions BeforeEnd() = 0;
   virtual Actions AfterStart() = 0;
   // These follow each start that is compared.
@@ -67,9 +80,14 @@ struct Vocabulary {
   // These two are done once for all histories.
   std::vector<scenario::Action> after_start = {};
   std::vector<scenario::Action> before_end = {};
+
+  // The indices of those of the steps that the target has.
+  std::vector<size_t> StepsNamed(const std::vector<std::string>& names) const;
 };
-Vocabulary StreamVocabulary(const driver::TargetInfo& target, uint64_t replicas);
-Vocabulary ChannelVocabulary(const driver::TargetInfo& target, bool is_cluster = false);
+Vocabulary StreamVocabulary(const driver::TargetInfo& target, uint64_t replicas,
+                            verdict::SuiteProfile profile = {});
+Vocabulary ChannelVocabulary(const driver::TargetInfo& target, bool is_cluster = false,
+                             verdict::SuiteProfile profile = {});
 
 // Visits the shortest first, until `visit` returns false. A history is left out if one of its steps
 // can do nothing, since a shorter one then stands for it.

@@ -54,6 +54,7 @@ class StoreWriter {
       const bool has_lapse = WriteRun();
       const bool kills = restarts_left_ == 0 && ends_with_kill;
       out_.Add(scenario::Wait{kills ? kBeforeKillMs : kBackgroundMs});
+      AddGauges();
       kills ? out_.Add(scenario::Kill{}) : out_.Add(scenario::Stop{});
       if (has_lapse) out_.Add(scenario::Wait{compare::kLapseMs});
       if (restarts_left_ > 0) ChangeLimits(restarts_[run]);
@@ -61,7 +62,10 @@ class StoreWriter {
     plan.histories = std::exchange(out_, {});
     plan.visits.limits = limits_;
     MarkPayloads(kAfterChange);
-    for (OwnedSteps& visit : plan.visits.steps) visit = WriteVisit();
+    for (OwnedSteps& visit : plan.visits.steps) {
+      is_first_visit_ = &visit == plan.visits.steps.data();
+      visit = WriteVisit();
+    }
     return plan;
   }
 
@@ -72,6 +76,7 @@ class StoreWriter {
     std::unique_ptr<HistoryScript> script;
     size_t restarts;
     size_t next = 0;  // Of its steps.
+    bool is_gauged = false;
   };
 
   void MarkPayloads(char phase) {
@@ -84,9 +89,14 @@ class StoreWriter {
     std::vector<std::pair<Actions, StepOwner>> all;
     size_t turns = 0;
     for (size_t index = 0; index < members_.size(); ++index) {
-      if (members_[index].restarts < restarts_left_) continue;
+      Member& member = members_[index];
+      if (member.restarts < restarts_left_ ||
+          (is_first_visit_ && words_.kinds[member.history.kind].is_unread))
+        continue;
       StepOwner owner{index};
-      Actions actions = actions_of(members_[index], owner);
+      Actions actions = actions_of(member, owner);
+      owner.taken = member.next;
+      if (!actions.empty()) member.is_gauged = owner.is_gauge;
       turns = std::max(turns, actions.size());
       all.emplace_back(std::move(actions), owner);
     }
@@ -102,7 +112,15 @@ class StoreWriter {
     return AddEach([&](Member& member, StepOwner&) { return (*member.script.*part)(); });
   }
 
+  void AddGauges() {
+    AddEach([](Member& member, StepOwner& owner) {
+      owner.is_gauge = true;
+      return member.is_gauged || member.history.steps.empty() ? Actions() : member.script->Gauge();
+    });
+  }
+
   bool AddNextSteps(bool ends_run) {
+    AddGauges();
     bool has_taken = false;
     AddEach([&](Member& member, StepOwner& owner) {
       if (member.next == member.history.steps.size()) return Actions();
@@ -123,6 +141,7 @@ class StoreWriter {
     AddEach([&](Member& member, StepOwner&) {
       if (member.restarts == restarts_left_) return member.script->Begin();
       ++member.next;  // That step was the restart.
+      member.is_gauged = false;
       return member.script->AfterStart();
     });
     while (AddNextSteps(/*ends_run=*/false)) out_.Add(scenario::Wait{kBackgroundMs});
@@ -160,6 +179,7 @@ class StoreWriter {
   std::vector<Member> members_;
   std::vector<Restart> restarts_;
   size_t restarts_left_ = 0;
+  bool is_first_visit_ = false;
   OwnedSteps out_;
 };
 

@@ -19,6 +19,8 @@ struct StepOwner {
   static constexpr size_t kAll = SIZE_MAX;
   size_t history = kAll;
   size_t step = kAll;
+  size_t taken = 0;       // So many steps of its history have begun, including this one.
+  bool is_gauge = false;  // See HistoryScript::Gauge.
 };
 
 struct OwnedSteps {

@@ -4,6 +4,7 @@
 
 #include "harness/conformance/enumeration/histories.h"
 #include "harness/nats/release.h"
+#include "harness/scenario/jetstream/old_stores.h"
 
 namespace atrest::enumeration {
 namespace {
@@ -14,14 +15,27 @@ struct StreamKind {
   const char* name;
   int minor;  // The first series that has it.
   void (*configure)(StreamConfig&);
+  bool is_in_use = false;
+  bool is_unread = false;
 };
+
+void AsPlain(StreamConfig& /*config*/) {}
+void AsQueue(StreamConfig& config) { config.retention = StreamConfig::Retention::kWorkQueue; }
+void AsInterest(StreamConfig& config) { config.retention = StreamConfig::Retention::kInterest; }
+// A start loads the blocks within the duplicate window, which would convert them.
+void AsOld(StreamConfig& config) { config.duplicate_window_ms = scenario::kShortestWindowMs; }
+
 constexpr StreamKind kStreamKinds[] = {
-    {"plain", 9, [](StreamConfig&) {}},
-    {"queue", 9, [](StreamConfig& it) { it.retention = StreamConfig::Retention::kWorkQueue; }},
-    {"interest", 9, [](StreamConfig& it) { it.retention = StreamConfig::Retention::kInterest; }},
+    {"plain", 9, AsPlain},
+    {"queue", 9, AsQueue},
+    {"interest", 9, AsInterest},
     {"bucket", 9, [](StreamConfig& it) { it.max_messages_per_subject = 1; }},
     {"s2", 10, [](StreamConfig& it) { it.compressed = true; }},
-    {"first", 10, [](StreamConfig& it) { it.first_sequence = 100; }}};
+    {"first", 10, [](StreamConfig& it) { it.first_sequence = 100; }},
+    {"used", 9, AsPlain, true},
+    {"used_queue", 9, AsQueue, true},
+    {"used_interest", 9, AsInterest, true},
+    {"unread", 9, AsOld, true, true}};
 
 using StreamForms = std::vector<compare::StreamScript::Form>;
 
@@ -33,6 +47,7 @@ class StreamHistoryScript : public HistoryScript {
   void BeginPayloadsWith(const std::string& text) override { script_.BeginPayloadsWith(text); }
   Actions Begin() override { return {config_}; }
   Actions Take(size_t step) override { return script_.Take((*forms_)[step].write); }
+  Actions Gauge() override { return {scenario::ListStream{config_.stream}}; }
   Actions BeforeEnd() override { return {}; }
   Actions AfterStart() override { return script_.Take(&compare::StreamScript::EndExpiry); }
   Actions Read() override { return {scenario::Read{config_.stream}}; }
@@ -49,22 +64,31 @@ class StreamHistoryScript : public HistoryScript {
 
 }  // namespace
 
-Vocabulary StreamVocabulary(const driver::TargetInfo& target, uint64_t replicas) {
+Vocabulary StreamVocabulary(const driver::TargetInfo& target, uint64_t replicas,
+                            verdict::SuiteProfile profile) {
   Vocabulary words;
-  const auto release = nats::ServerReleaseIn(target.version);
-  for (const StreamKind& kind : kStreamKinds) {
-    if (!release || release->minor >= kind.minor) words.kinds.push_back({kind.name});
-  }
-  // The cost of a cluster grows with the square of its Raft groups.
-  if (replicas > 1) words.kinds.resize(1);
   const auto forms = std::make_shared<StreamForms>();
   for (const compare::StreamScript::StepKind& kind : compare::StreamScript::StepKinds()) {
     for (const compare::StreamScript::Form& form : kind.forms) {
       forms->push_back(form);
-      words.steps.push_back({form.name, form.role, Restart::kNone, form.series, form.is_timed});
+      words.steps.push_back(
+          {form.name, form.role, form.effect, Restart::kNone, form.series, form.is_timed});
     }
   }
-  words.steps.push_back({"restart", StepRole::kAny, Restart::kPlain});
+  words.steps.push_back({"restart", StepRole::kAny, StepEffect::kRestarts, Restart::kPlain});
+  const auto release = nats::ServerReleaseIn(target.version);
+  for (const StreamKind& kind : kStreamKinds) {
+    // The cost of a cluster grows with the square of its Raft groups.
+    if ((release && release->minor < kind.minor) ||
+        (replicas > 1 && kind.configure != AsPlain && !kind.is_unread) ||
+        (kind.is_in_use && !profile.Has(verdict::SuiteFeature::kStoresInUse)))
+      continue;
+    ShortKind& added =
+        words.kinds.emplace_back(ShortKind{.name = kind.name, .is_unread = kind.is_unread});
+    if (kind.is_in_use)
+      added.prelude = words.StepsNamed({"consumer", "many", "del_middle", "ack", "fetch"});
+    if (replicas > 1) added.steps_max = 0;
+  }
   words.script_of = [forms, replicas, kinds = words.kinds](const ShortHistory& history) {
     StreamConfig config{history.name, {history.name + ".>"}};
     config.replicas = replicas;

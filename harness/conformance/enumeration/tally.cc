@@ -8,6 +8,7 @@
 #include "harness/conformance/engine/parts.h"
 #include "harness/conformance/fuzz/compare/result_facts.h"
 #include "harness/scenario/kinds.h"
+#include "harness/scenario/verdict/missing_controls.h"
 #include "harness/scenario/verdict/stable_text.h"
 
 namespace atrest::enumeration {
@@ -141,6 +142,12 @@ verdict::Verdict TrialTally::Conclude(verdict::Enumeration enumeration, bool is_
   verdict.survey = survey_;
   enumeration.histories = histories;
   enumeration.tried = tried;
+  enumeration.effects = effects;
+  enumeration.effects.why_left_out = why_unsupported;
+  if (has_read_back && !has_control && !HasKey(trial_.twin.before)) {
+    verdict.unchecked.emplace_back(HasKey(trial_.changed.before) ? verdict::kSearchIsBlind
+                                                                 : verdict::kCopiesAreHidden);
+  }
   for (const auto& [phase, seconds] : enumeration.seconds) verdict.seconds += seconds;
   std::vector<Group> groups = groups_;
   std::ranges::stable_sort(groups, {}, [](const Group& it) { return RankOf(it.harm); });

@@ -39,6 +39,8 @@ class TrialTally {
   size_t histories = 0;
   size_t tried = 0;
   bool has_read_back = false;  // Two stores that keep nothing would agree in every history.
+  bool has_control = false;    // The search has found the payloads of a twin without a key.
+  verdict::Effects effects = {};
   std::optional<verdict::Verdict> ending = {};  // Why the trial has ended early.
   std::string why_untried = {};                 // Of the first history that was not tried.
   std::string why_unsupported = {};             // Of the first that the target cannot perform.

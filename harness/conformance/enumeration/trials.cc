@@ -4,6 +4,7 @@
 #include <optional>
 #include <utility>
 
+#include "harness/nats/release.h"
 #include "harness/scenario/needs.h"
 
 namespace atrest::enumeration {
@@ -14,16 +15,20 @@ enum class Keying { kNone, kAes, kChacha, kNewKey, kBothKeys };
 struct Change {
   const char* name;
   const char* what;
-  const char* of_streams;  // The requirements.
-  const char* of_channels;
+  const char* of_streams;   // The requirements.
+  const char* of_channels;  // Null if only JetStream has the trial.
   Keying twin;
   Keying before;
   std::optional<Keying> unread;
   std::array<Keying, 2> read;
   bool is_in_cluster = false;
+  verdict::SuiteFeature since = verdict::SuiteFeature::kShortHistories;
+  // In this series, js-20 destroys the whole cluster, and each step would only wait in vain.
+  int spared_minor = 0;
 };
 
 using K = Keying;
+constexpr auto kInUse = verdict::SuiteFeature::kStoresInUse;
 // clang-format off
 constexpr Change kChanges[] = {
     {"encrypted", "a restart as it does without a key", "J-kept", "A-kept",
@@ -43,7 +48,13 @@ constexpr Change kChanges[] = {
     {"cluster/encrypted", "a restart of a cluster as it does without a key", "J-kept",
      "A-kept-in-cluster", K::kNone, K::kAes, {}, {K::kAes, K::kAes}, true},
     {"cluster/aes_to_chacha", "a cipher switch in a cluster", "J-change-cipher",
-     "A-kept-in-cluster", K::kAes, K::kAes, {}, {K::kChacha, K::kChacha}, true}};
+     "A-kept-in-cluster", K::kAes, K::kAes, {}, {K::kChacha, K::kChacha}, true},
+    {"cluster/first_key", "the first key of a cluster", "J-encrypt-later", nullptr,
+     K::kNone, K::kNone, {}, {K::kAes, K::kAes}, true, kInUse, 9},
+    {"cluster/wrong_key", "a start of a cluster with a wrong key", "J-wrong-key", nullptr,
+     K::kAes, K::kAes, K::kNewKey, {K::kAes, K::kAes}, true, kInUse, 10},
+    {"cluster/no_key", "a start of a cluster without its key", "J-wrong-key", nullptr,
+     K::kAes, K::kAes, K::kNone, {K::kAes, K::kAes}, true, kInUse, 9}};
 // clang-format on
 
 std::string IdOfTrial(const Change& change, bool is_after_kill) {
@@ -63,7 +74,10 @@ class TrialMaker {
         has_own_format_(scenario::HasOwnFormat(target.capabilities)) {}
 
   bool IsPossible(const Change& change, bool is_after_kill) const {
+    const auto release = nats::ServerReleaseIn(target_.version);
+    if (change.spared_minor != 0 && release && release->minor == change.spared_minor) return false;
     return Can(change.is_in_cluster ? "nodes" : "file") &&
+           (is_jetstream_ || change.of_channels != nullptr) &&
            (!is_after_kill || (Can("kill") && !change.is_in_cluster)) &&
            !(Uses(change, K::kNone) && Can(scenario::kAlwaysEncrypts)) &&
            !(Uses(change, K::kChacha) && target_.ciphers.size() == 1) &&
@@ -132,12 +146,12 @@ class TrialMaker {
 
 }  // namespace
 
-std::vector<Trial> TrialsFor(const driver::TargetInfo& target) {
+std::vector<Trial> TrialsFor(const driver::TargetInfo& target, verdict::SuiteProfile profile) {
   const TrialMaker maker(target);
   std::vector<Trial> trials;
   for (const Change& change : kChanges) {
     for (const bool is_after_kill : {false, true}) {
-      if (maker.IsPossible(change, is_after_kill))
+      if (profile.Has(change.since) && maker.IsPossible(change, is_after_kill))
         trials.push_back(maker.Make(change, is_after_kill));
     }
   }

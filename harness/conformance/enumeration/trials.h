@@ -9,6 +9,7 @@
 
 #include "harness/drivers/server/driver.h"
 #include "harness/scenario/scenario.h"
+#include "harness/scenario/verdict/check.h"
 
 namespace atrest::enumeration {
 
@@ -32,7 +33,7 @@ struct Trial {
 };
 
 // Those that the target can perform.
-std::vector<Trial> TrialsFor(const driver::TargetInfo& target);
+std::vector<Trial> TrialsFor(const driver::TargetInfo& target, verdict::SuiteProfile profile = {});
 // Those of all targets.
 std::vector<std::string> TrialIds();
 

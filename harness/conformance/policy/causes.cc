@@ -66,7 +66,7 @@ std::string SharedKeyOf(const Failure& failure) {
   if (verdict::IsReadablePayload(finding) || finding.symptom == verdict::kPlaintextSymptom)
     return "plaintext";
   if (finding.symptom == verdict::kNonceReuseSymptom || finding.requirement == "H-nonce-reuse" ||
-      finding.requirement == "H-equal-ciphertexts")
+      finding.requirement == "H-equal-ciphertexts" || finding.requirement == "H-keystream")
     return "nonces";
   if (verdict::HarmOf(finding) == verdict::Harm::kExposure) return finding.requirement;
   if (finding.check == verdict::Check::kKeptState) return finding.requirement + finding.symptom;

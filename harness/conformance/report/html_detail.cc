@@ -94,8 +94,17 @@ void AddLog(pugi::xml_node parent, const Verdict& verdict) {
 }
 
 void AddShortHistories(pugi::xml_node parent, const verdict::Enumeration& all) {
-  AddElement(parent, "h4", "",
-             "Short histories: " + RowBound{all.depth, all.histories, all.tried}.Text());
+  AddElement(
+      parent, "h4", "",
+      "Short histories: " + RowBound{all.depth, all.histories, all.tried, all.effects}.Text());
+  for (const auto& [title, histories] :
+       {std::pair("A step had no effect in these histories", &all.effects.idle_histories),
+        std::pair("An effect was not confirmed in these", &all.effects.unconfirmed_histories)}) {
+    if (histories->empty()) continue;
+    pugi::xml_node names = AddElement(parent, "details");
+    AddElement(names, "summary", "", title);
+    AddElement(names, "pre", "", Join(*histories, "\n"));
+  }
   if (all.groups.empty()) return;
   pugi::xml_node list = AddElement(parent, "ul");
   for (const verdict::HistoryGroup& group : all.groups) {

@@ -90,6 +90,28 @@ Json ToJson(const std::vector<ScoredFailure>& failures) {
   return json;
 }
 
+Json ToJson(const RowBound& bound) {
+  const verdict::Effects& effects = bound.effects;
+  Json steps = Json::object();
+  for (const auto& [name, step] : effects.steps) {
+    steps[name] = {{"effect", step.effect},
+                   {"taken", step.taken},
+                   {"effective", step.effective},
+                   {"unconfirmed", step.unconfirmed}};
+  }
+  return {{"depth", bound.depth},
+          {"histories", bound.histories},
+          {"tried", bound.tried},
+          {"text", bound.Text()},
+          {"effective", effects.effective},
+          {"unconfirmed", effects.unconfirmed},
+          {"left_out", effects.left_out},
+          {"steps", steps},
+          {"idle_histories", effects.idle_histories},
+          {"unconfirmed_histories", effects.unconfirmed_histories},
+          {"skipped_trials", bound.skipped}};
+}
+
 Json ToJson(const verdict::Enumeration& enumeration) {
   Json groups = Json::array();
   for (const verdict::HistoryGroup& group : enumeration.groups) {
@@ -100,11 +122,9 @@ Json ToJson(const verdict::Enumeration& enumeration) {
                       {"defect", group.defect},
                       {"file", group.file}});
   }
-  return {{"depth", enumeration.depth},
-          {"histories", enumeration.histories},
-          {"tried", enumeration.tried},
-          {"differences", groups},
-          {"seconds", enumeration.seconds}};
+  return {{"depth", enumeration.depth}, {"histories", enumeration.histories},
+          {"tried", enumeration.tried}, {"effective", enumeration.effects.effective},
+          {"differences", groups},      {"seconds", enumeration.seconds}};
 }
 
 Json ToJson(const Scorecard& card, const ScorecardRules& rules) {
@@ -123,11 +143,7 @@ Json ToJson(const Scorecard& card, const ScorecardRules& rules) {
                             {"counts", ToJson(row.counts)},
                             {"defects", row.defects}});
     if (!row.missing.empty()) json["rows"].back()["missing"] = row.missing;
-    if (!row.bound) continue;
-    json["rows"].back()["bound"] = {{"depth", row.bound->depth},
-                                    {"histories", row.bound->histories},
-                                    {"tried", row.bound->tried},
-                                    {"text", row.bound->Text()}};
+    if (row.bound) json["rows"].back()["bound"] = ToJson(*row.bound);
   }
   const std::string page = rules.page_url.empty() ? ScorecardRules().page : rules.page;
   for (const ScoredDefect& scored : card.defects) {

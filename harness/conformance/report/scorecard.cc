@@ -12,6 +12,7 @@
 #include "harness/conformance/report/explanation.h"
 #include "harness/conformance/suite/choose.h"
 #include "harness/scenario/verdict/enum_names.h"
+#include "harness/scenario/verdict/missing_controls.h"
 
 namespace atrest::report {
 namespace {
@@ -104,6 +105,25 @@ ScoredRow WordedRow(const policy::Row& score, size_t index, const ScorecardRules
   return row;
 }
 
+// What a row that holds has not shown.
+std::vector<std::string> RemarksOn(size_t index, const RunSummary& summary,
+                                   const ScorecardRules& rules, ScoredRow& row) {
+  std::vector<std::string> remarks;
+  // Blind damage repairs no checksum, so a CRC passes as well as a MAC.
+  if (row.id == "tampering" && summary.has_own_format) remarks.emplace_back("damage only");
+  if (row.bound && !row.bound->skipped.empty()) remarks.emplace_back("trials skipped");
+  for (const verdict::MissingControl& missing : verdict::kMissingControls) {
+    const auto lacks_it = [&](const Verdict& verdict) {
+      return std::ranges::count(verdict.unchecked, missing.sentence) > 0 &&
+             rules.RowOfScenario(verdict.scenario, verdict.requirements) == index;
+    };
+    if (std::ranges::none_of(summary.verdicts, lacks_it)) continue;
+    remarks.emplace_back(missing.remark);
+    row.missing_controls.insert(missing.sentence);
+  }
+  return remarks;
+}
+
 // The counts beside a row are those of its own scenarios. These two tell whether its state also
 // rests on others, or on additional checks.
 bool FailsElsewhere(const ScoredRow& row) {
@@ -153,7 +173,8 @@ void AddBounds(const Scorecard& card, const std::string& of_target,
                std::vector<std::string>& notes) {
   std::map<std::string, std::vector<std::string>, std::greater<>> rows;
   for (const ScoredRow& row : card.rows) {
-    if (row.bound) rows[row.bound->Text()].push_back(row.name);
+    if (row.bound && !(row.is_unsupported && row.bound->histories == 0))
+      rows[row.bound->Text()].push_back(row.name);
   }
   for (const auto& [text, names] : rows)
     notes.push_back("For " + Join(names).append(of_target).append(", ").append(text) + ".");
@@ -173,12 +194,11 @@ Scorecard ScorecardOf(const RunSummary& summary, const ScorecardRules& rules) {
   for (size_t index = 0; index < score.rows.size(); ++index) {
     ScoredRow& row = card.rows.emplace_back(
         WordedRow(score.rows[index], index, rules, !incomplete.contains(index)));
-    // Blind damage repairs no checksum, so a CRC passes as well as a MAC.
-    if (row.result == RowResult::kHolds && row.id == "tampering" && summary.has_own_format)
-      row.text += " (damage only)";
+    row.bound = BoundOfRow(index, summary, rules);
+    const std::vector<std::string> remarks = RemarksOn(index, summary, rules, row);
+    if (row.result == RowResult::kHolds && !remarks.empty()) row.text += " (" + Join(remarks) + ")";
     row.state = StateOf(row, !incomplete.contains(index));
     row.name = rules.rows[index].name;
-    row.bound = BoundOfRow(index, summary, rules);
   }
   for (const policy::Cause& cause : policy::CausesOf(summary)) {
     if (!cause.example.is_violation()) continue;
@@ -280,6 +300,8 @@ std::vector<std::string> RowNotes(const std::vector<Scorecard>& cards) {
       // A NATS server can do nothing about a feature that its release lacks.
       if (is_open && !row.missing.empty() && (card.has_own_format || !row.is_unsupported))
         notes.push_back(target + row.title + ": " + row.missing.front());
+      for (const std::string& sentence : row.missing_controls)
+        notes.push_back((target + row.title + ": ").append(sentence));
     }
   }
   AddIndirectStates(cards, notes);

@@ -5,6 +5,7 @@
 
 #include <cstddef>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -28,6 +29,7 @@ struct ScoredRow : policy::Row {
   std::string state = {};
   std::string name = {};  // By which a user asks for it.
   std::optional<RowBound> bound = {};
+  std::set<std::string> missing_controls = {};  // Sentences on its searches that could not fail.
 };
 
 struct ScoredFailure {

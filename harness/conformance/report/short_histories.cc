@@ -1,28 +1,84 @@
 #include "harness/conformance/report/short_histories.h"
 
 #include <set>
+#include <utility>
 
 #include "harness/base/text.h"
 #include "harness/conformance/report/console_text.h"
-#include "harness/scenario/verdict/enumeration.h"
+#include "harness/conformance/suite/choose.h"
+#include "harness/scenario/verdict/skip_reasons.h"
 
 namespace atrest::report {
+namespace {
+
+std::string TextOfEffects(const verdict::Effects& effects) {
+  std::string text;
+  if (!effects.steps.empty()) text = ", and " + std::to_string(effects.effective) + " took effect";
+  for (const auto& [name, step] : effects.steps) {
+    if (step.effective > 0) continue;
+    const bool is_hidden = step.unconfirmed > 0;
+    text.append(is_hidden ? "; it is not confirmed that the step " : "; the step ").append(name);
+    text.append(is_hidden ? " " : " never ").append(step.effect);
+  }
+  if (effects.left_out == 0) return text;
+  return text + "; the target cannot perform " + std::to_string(effects.left_out) + " more (" +
+         effects.why_left_out + ")";
+}
+
+std::string ReasonToSkip(const verdict::Verdict& verdict) {
+  const std::string& message = verdict.primary.message;
+  return message.starts_with(verdict::kUnimplemented)
+             ? message.substr(sizeof verdict::kUnimplemented - 1)
+             : message;
+}
+
+}  // namespace
 
 std::string RowBound::Text() const {
   const std::string count = std::to_string(histories);
-  return (tried == histories ? "all " + count : "only " + std::to_string(tried) + " of " + count) +
-         " histories of up to " + Counted(depth, "step") + " were tried";
+  std::string text = "no history was tried";
+  if (histories > 0) {
+    text =
+        (tried == histories ? "all " + count : "only " + std::to_string(tried) + " of " + count) +
+        " histories of up to " + Counted(depth, "step") + " were tried" + TextOfEffects(effects);
+  }
+  std::map<std::string, std::vector<std::string>> by_reason;
+  for (const auto& [trial, reason] : skipped) by_reason[reason].push_back(trial);
+  for (const auto& [reason, trials] : by_reason) {
+    text.append("; " + Join(trials)).append(trials.size() == 1 ? " was" : " were");
+    text.append(" skipped (" + reason + ")");
+  }
+  return text;
 }
 
 std::optional<RowBound> BoundOfRow(size_t row, const verdict::RunSummary& summary,
                                    const suite::ScorecardRules& rules) {
-  std::optional<RowBound> bound;
+  const verdict::Enumeration* least = nullptr;
+  std::map<std::string, verdict::StepCounts> steps;
+  std::map<std::string, std::string> skipped;
   for (const verdict::Verdict& verdict : summary.verdicts) {
-    if (!verdict.enumeration || rules.RowOfScenario(verdict.scenario, verdict.requirements) != row)
+    if (!suite::IsEnumeration(verdict.scenario) ||
+        rules.RowOfScenario(verdict.scenario, verdict.requirements) != row)
       continue;
+    if (verdict.kind == verdict::Kind::kSkipped &&
+        verdict.obstacle != verdict::Obstacle::kMissingFeature)
+      skipped[verdict.scenario] = ReasonToSkip(verdict);
+    if (!verdict.enumeration) continue;
     const verdict::Enumeration& trial = *verdict.enumeration;
-    if (!bound || trial.tried < bound->tried) bound = {trial.depth, trial.histories, trial.tried};
+    if (least == nullptr || std::pair(trial.tried, trial.effects.effective) <
+                                std::pair(least->tried, least->effects.effective))
+      least = &trial;
+    for (const auto& [name, own] : trial.effects.steps) {
+      verdict::StepCounts& sum = steps[name];
+      sum = {own.effect, sum.taken + own.taken, sum.effective + own.effective,
+             sum.unconfirmed + own.unconfirmed};
+    }
   }
+  if (least == nullptr && skipped.empty()) return std::nullopt;
+  RowBound bound;
+  if (least != nullptr) bound = {least->depth, least->histories, least->tried, least->effects};
+  bound.effects.steps = std::move(steps);
+  bound.skipped = std::move(skipped);
   return bound;
 }
 

@@ -4,26 +4,32 @@
 #pragma once
 
 #include <cstddef>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "harness/conformance/suite/scorecard_rules.h"
+#include "harness/scenario/verdict/enumeration.h"
 #include "harness/scenario/verdict/verdict.h"
 
 namespace atrest::report {
 
-// Of the trial in a row that has come least far.
+// The counts of histories are those of the row's trial that has come least far. Those of the steps
+// are sums over all its trials.
 struct RowBound {
   size_t depth = 0;
   size_t histories = 0;
   size_t tried = 0;
+  verdict::Effects effects = {};
+  std::map<std::string, std::string> skipped = {};  // The reason for each trial.
 
-  // An example is "all 690 histories of up to 2 steps were tried".
+  // An example is "all 690 histories of up to 2 steps were tried, and 512 took effect". It goes on
+  // to name the steps that never took effect, and the trials that were skipped.
   std::string Text() const;
 };
 
-// There is none if no trial of the row has run.
+// There is none if the run has no trial of the row, or if the target lacks their feature.
 std::optional<RowBound> BoundOfRow(size_t row, const verdict::RunSummary& summary,
                                    const suite::ScorecardRules& rules);
 

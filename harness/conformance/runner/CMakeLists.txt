@@ -6,7 +6,7 @@ atrest_library(harness_conformance_runner
           own_format/adaptation.cc own_format/blind_damage.cc own_format/experiment.cc
           own_format/cipher_switch.cc refused_change.cc attempt.cc loss_watch.cc
           own_format/plaintext_copy.cc own_format/alterations.cc own_format/altered_stores.cc
-          own_format/compare_ciphertexts.cc own_format/equal_runs.cc
+          own_format/compare_ciphertexts.cc own_format/equal_runs.cc own_format/reused_keystream.cc
           own_format/scrambled_scenario.cc own_format/store_image.cc own_format/trial_target.cc
           refusal/encounter.cc refusal/file_sweep.cc refusal/holdings.cc refusal/refusal_check.cc
           refusal/refusal_trial.cc refusal/undo.cc refusal/write_starts.cc evidence_notes.cc

@@ -35,8 +35,11 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(FailedCase, subject, members, is
                                                 is_of_control, disturbance, steps, replay)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(HistoryGroup, summary, history, count, is_harm,
                                                 defect, file, cause)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(StepCounts, effect, taken, effective, unconfirmed)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Effects, effective, unconfirmed, idle_histories,
+                                   unconfirmed_histories, steps, left_out, why_left_out)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Enumeration, depth, histories, tried, groups,
-                                                seconds)
+                                                seconds, effects)
 
 }  // namespace atrest::verdict
 

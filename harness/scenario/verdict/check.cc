@@ -60,6 +60,7 @@ constexpr CheckRow kCheckTable[] = {
     {Check::kNarrowDoubts, 9, "narrow-doubts", kHeldToEnd},
     {Check::kTwin, 10, "twin"},
     {Check::kWithoutCrash, 11, "without-crash"},
+    {Check::kWiderSearch, 11, "wider-search"},
 };
 
 struct SuiteFeatureRow {
@@ -81,6 +82,7 @@ constexpr SuiteFeatureRow kSuiteFeatureTable[] = {
     {SuiteFeature::kWaysToRun, 10},
     {SuiteFeature::kProbedStanFormat, 10},
     {SuiteFeature::kJudgedTwins, 11},
+    {SuiteFeature::kStoresInUse, 11},
 };
 
 // Frozen suites do not list the workloads. Those without a row belong to every suite.

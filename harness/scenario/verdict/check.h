@@ -54,6 +54,7 @@ enum class Check {
   kNarrowDoubts,     // The rules of JetStream's model that a bug of some releases breaks.
   kTwin,             // Harm in a short history that only the comparison with its twin shows.
   kWithoutCrash,     // A crash workload is harmed at every start, even without a crash.
+  kWiderSearch,      // Plaintext from before the key at any stop, and encoded plaintext in a trial.
 };
 
 // What the runner and the policy do besides checks.
@@ -72,6 +73,7 @@ enum class SuiteFeature {
   kWaysToRun,  // The variants with other modes and sources of the key.
   kProbedStanFormat,
   kJudgedTwins,  // The model judges a twin even if its copy gives the same answers.
+  kStoresInUse,  // Histories that begin in use or stay unread, and a cluster for each change.
 };
 
 class SuiteProfile {

@@ -25,6 +25,28 @@ struct HistoryGroup {
   std::string cause = {};   // That of its finding, if it is harm.
 };
 
+// How often one step has done what it is for. It counts only where it could have.
+struct StepCounts {
+  std::string effect;  // Such as "shrinks a block".
+  size_t taken = 0;
+  size_t effective = 0;
+  size_t unconfirmed = 0;  // The target hides the fact.
+};
+
+// What the histories that were tried have done.
+struct Effects {
+  static constexpr size_t kNamedMax = 500;
+
+  size_t effective = 0;    // Each step of these histories has taken effect.
+  size_t unconfirmed = 0;  // For these that is unknown, and no step is known to have done nothing.
+  // The shortest of both other kinds, such as "interest: one".
+  std::vector<std::string> idle_histories = {};
+  std::vector<std::string> unconfirmed_histories = {};
+  std::map<std::string, StepCounts> steps = {};
+  size_t left_out = 0;  // The target cannot perform them, so they are not among the histories.
+  std::string why_left_out = {};
+};
+
 struct Enumeration {
   size_t depth = 0;      // The longest history has so many steps.
   size_t histories = 0;  // Those that the target can perform.
@@ -32,6 +54,7 @@ struct Enumeration {
   std::vector<HistoryGroup> groups = {};
   // By phase (conformance/runner/profile.h). Work that trials share is divided among them.
   std::map<std::string, double> seconds = {};
+  Effects effects = {};  // It has no steps if an earlier release has saved the run.
 };
 
 }  // namespace atrest::verdict

@@ -9,7 +9,7 @@ atrest_library(harness_conformance_fuzz_generate
           jetstream/mqtt_actions.cc jetstream/server_actions.cc jetstream/stream_actions.cc
           jetstream/stream_state.cc node_faults.cc jetstream/lookup_actions.cc
           jetstream/refusal_actions.cc jetstream/record_damage.cc jetstream/threshold_actions.cc
-          focus_overlap.cc
+          focus_overlap.cc jetstream/feature_stream.cc
   TESTS coverage_test.cc generate_scenarios_test.cc jetstream/history_test.cc
         jetstream/known_defects_test.cc jetstream/vocabulary_test.cc jetstream/thresholds_test.cc
         focus_overlap_test.cc

@@ -360,6 +360,7 @@ void CanaryCheck::Report(const Secret& secret, const std::string& how, size_t of
        entry.path, offset,
        secret.is_key ? "no key in any file" : "no payload published under encryption in any file",
        secret.what + ", " + how + where, ""});
+  pass.findings.back().secret = secret.what;
 }
 
 }  // namespace atrest::disktruth

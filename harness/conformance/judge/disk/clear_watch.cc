@@ -47,6 +47,27 @@ Result<Findings> ClearWatch::Look(stores::Tree& tree, const std::string& step) {
   return findings;
 }
 
+Result<Findings> ClearWatch::LookForUnconverted(stores::Tree& tree, const std::string& step) {
+  for (const auto& [payload, what] : std::exchange(unconverted_, {})) {
+    if (!of_unconverted_)
+      of_unconverted_ = std::make_unique<ClearWatch>(std::map<std::string, std::string>());
+    of_unconverted_->canaries_.AddPayload(payload, what);
+    of_unconverted_->files_.clear();
+  }
+  if (!of_unconverted_) return Findings();
+  ATREST_ASSIGN(Findings found, of_unconverted_->Look(tree, step));
+  Findings findings;
+  for (Finding& finding : found) {
+    if (finding.requirement != "D-01" || finding.level != verdict::Level::kMust) continue;
+    finding.requirement = "H-js-converted";
+    finding.level = verdict::Level::kShould;
+    finding.expected = "no plaintext copy after encryption was enabled";
+    finding.reported_as = verdict::Check::kWiderSearch;
+    findings.push_back(std::move(finding));
+  }
+  return findings;
+}
+
 Status ClearWatch::SearchFile(stores::Tree& tree, const stores::TreeEntry& entry, uint64_t& left,
                               Findings& findings) {
   FileState& file = files_[entry.path];

@@ -15,8 +15,10 @@
 
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "harness/conformance/judge/disk/canary_check.h"
@@ -55,6 +57,13 @@ class ClearWatch {
   // What is found now and was not said before. STEP labels the findings.
   Result<Findings> Look(stores::Tree& tree, const std::string& step);
 
+  // The target has got this payload without a key, and converts its store once it has one.
+  void AddUnconverted(const std::string& payload, const std::string& what = "") {
+    unconverted_.emplace_back(payload, what);
+  }
+  // The same search for those payloads, in a store that should have been converted by now.
+  Result<Findings> LookForUnconverted(stores::Tree& tree, const std::string& step);
+
   // The secrets so far, for a search of other bytes than those of the tree.
   const CanaryCheck& canaries() const { return canaries_; }
   bool IsSealing() const { return mode_.is_judged && mode_.encrypt; }
@@ -83,6 +92,9 @@ class ClearWatch {
   CanaryCheck canaries_;
   std::map<std::string, FileState> files_;
   std::set<std::string> said_;
+  // They are only prepared for the search if the store ever gets a key.
+  std::vector<std::pair<std::string, std::string>> unconverted_;
+  std::unique_ptr<ClearWatch> of_unconverted_;
 };
 
 }  // namespace atrest::disktruth

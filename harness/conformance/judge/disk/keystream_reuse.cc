@@ -57,13 +57,14 @@ Bytes DecodeDigits(ByteView digits) {
 }
 
 // The digest of the window at the start of `bytes`, if it is sampled and looks random.
-std::optional<uint64_t> WindowDigest(ByteView bytes) {
+std::optional<uint64_t> WindowDigest(ByteView bytes, size_t period) {
+  const uint8_t first = bytes[0] ^ bytes[period];
+  if (first == 0 || first % kWindowSampling != 0) return std::nullopt;
   std::array<uint8_t, kWindowBytes> window = {};
   std::bitset<256> values;
   for (size_t i = 0; i < window.size(); ++i) {
-    window[i] = bytes[i] ^ bytes[i + kMaskPeriod];
+    window[i] = bytes[i] ^ bytes[i + period];
     values.set(window[i]);
-    if (window[0] == 0 || window[0] % kWindowSampling != 0) return std::nullopt;
   }
   if (values.count() < kWindowDistinctMin) return std::nullopt;
   return ContentDigest(window);
@@ -79,12 +80,27 @@ std::string KnownPlaintext(size_t number) {
 }
 
 // Payloads that are stored in plaintext are the subject of another check.
-KeystreamReuse::KeystreamReuse(std::string requirement) : requirement_(std::move(requirement)) {
-  const std::string known = KnownPlaintext(0);
-  for (size_t at = 0; at + kWindowBytes + kMaskPeriod <= known.size(); ++at) {
-    if (const auto digest = WindowDigest(AsBytes(known).subspan(at))) plaintext_.insert(*digest);
+MaskSearch::MaskSearch(size_t period, const std::string& known) : period_(period) {
+  for (size_t at = 0; at + kWindowBytes + period_ <= known.size(); ++at) {
+    if (const auto digest = WindowDigest(AsBytes(known).subspan(at), period_))
+      plaintext_.insert(*digest);
   }
 }
+
+Finding KeystreamFinding(const std::string& requirement, const std::string& file, uint64_t offset) {
+  return {Check::kNonces,
+          requirement,
+          verdict::Level::kShould,
+          file,
+          offset,
+          "nothing encrypted twice with one key and nonce",
+          "two ciphertexts that differ only as their plaintexts do",
+          "",
+          verdict::Check::kKeystreamReuse};
+}
+
+KeystreamReuse::KeystreamReuse(std::string requirement)
+    : requirement_(std::move(requirement)), search_(kMaskPeriod, KnownPlaintext(0)) {}
 
 Status KeystreamReuse::Look(stores::Tree& tree, Findings& findings) {
   ATREST_ASSIGN(const auto entries, tree.List());
@@ -94,24 +110,28 @@ Status KeystreamReuse::Look(stores::Tree& tree, Findings& findings) {
     if (std::exchange(versions_[entry.path], version) == version && entry.stamp != 0) continue;
     entry.size = std::min(entry.size, kReuseFileBytesMax);
     ATREST_ASSIGN(const Bytes bytes, tree.Read(entry, 0));
-    auto offset = SearchBytes(bytes);
-    if (!offset) offset = SearchEncoded(bytes);
+    const auto offset = search_.Search(bytes);
     if (!offset) continue;
     has_reported_ = true;
-    findings.push_back({Check::kNonces, requirement_, verdict::Level::kShould, entry.path, *offset,
-                        "nothing encrypted twice with one key and nonce",
-                        "two ciphertexts that differ only as their plaintexts do", "",
-                        verdict::Check::kKeystreamReuse});
+    findings.push_back(KeystreamFinding(requirement_, entry.path, *offset));
   }
   return {};
 }
 
-std::optional<size_t> KeystreamReuse::SearchBytes(ByteView bytes) {
-  for (size_t at = 0; at + kWindowBytes + kMaskPeriod <= bytes.size(); ++at) {
-    const auto digest = WindowDigest(bytes.subspan(at));
-    if (!digest || plaintext_.contains(*digest)) continue;
-    uint32_t head = 0;
-    for (const uint8_t byte : bytes.subspan(at, kMaskPeriod)) head = head << 8 | byte;
+std::optional<size_t> MaskSearch::Search(ByteView bytes) {
+  const auto offset = SearchBytes(bytes);
+  return offset ? offset : SearchEncoded(bytes);
+}
+
+std::optional<size_t> MaskSearch::SearchBytes(ByteView bytes) {
+  for (size_t at = 0; at + kWindowBytes + period_ <= bytes.size(); ++at) {
+    const auto digest = WindowDigest(bytes.subspan(at), period_);
+    if (!digest) continue;
+    if (plaintext_.contains(*digest)) {
+      has_seen_plaintext_ = true;
+      continue;
+    }
+    const uint64_t head = ContentDigest(bytes.subspan(at, period_));
     const auto earlier = windows_.find(*digest);
     if (earlier != windows_.end() && earlier->second != head) return at;
     if (windows_.size() < kWindowsMax) windows_.emplace(*digest, head);
@@ -119,7 +139,7 @@ std::optional<size_t> KeystreamReuse::SearchBytes(ByteView bytes) {
   return std::nullopt;
 }
 
-std::optional<size_t> KeystreamReuse::SearchEncoded(ByteView bytes) {
+std::optional<size_t> MaskSearch::SearchEncoded(ByteView bytes) {
   for (size_t begin = 0, end = 0; begin < bytes.size(); begin = ++end) {
     while (end < bytes.size() && Base64DigitValue(bytes[end]) != std::string_view::npos) ++end;
     if (end - begin >= kEncodedRunMin &&

@@ -27,6 +27,29 @@ namespace atrest::disktruth {
 // for stores that compress before they encrypt. The result repeats after 255 numbers.
 std::string KnownPlaintext(size_t number);
 
+// The search in bytes.
+class MaskSearch {
+ public:
+  // It finds masks whose period divides `period`. `known` is one of the payloads, which is no
+  // ciphertext wherever it occurs.
+  MaskSearch(size_t period, const std::string& known);
+
+  // Returns the offset of the first place that shares a keystream with an earlier one.
+  std::optional<size_t> Search(ByteView bytes);
+  // Whether the bytes so far have had a part of such a payload as it is.
+  bool has_seen_plaintext() const { return has_seen_plaintext_; }
+
+ private:
+  std::optional<size_t> SearchBytes(ByteView bytes);
+  std::optional<size_t> SearchEncoded(ByteView bytes);
+
+  size_t period_;
+  std::map<uint64_t, uint64_t> windows_;  // The digest of the first stored bytes, by the window's.
+  std::set<uint64_t> plaintext_;          // The windows of `known`.
+  bool has_seen_plaintext_ = false;
+};
+
+// The search in all versions of the files of one scenario.
 class KeystreamReuse {
  public:
   // Findings cite `requirement`.
@@ -36,15 +59,12 @@ class KeystreamReuse {
   Status Look(stores::Tree& tree, Findings& findings);
 
  private:
-  // Each returns the offset of the first place that shares a keystream with an earlier one.
-  std::optional<size_t> SearchBytes(ByteView bytes);
-  std::optional<size_t> SearchEncoded(ByteView bytes);
-
   const std::string requirement_;
-  std::map<uint64_t, uint32_t> windows_;  // The first four stored bytes, by the window's digest.
-  std::set<uint64_t> plaintext_;          // The windows of KnownPlaintext itself.
+  MaskSearch search_;
   std::map<std::string, std::pair<uint64_t, uint64_t>> versions_;  // Stamp and size, by path.
   bool has_reported_ = false;
 };
+
+Finding KeystreamFinding(const std::string& requirement, const std::string& file, uint64_t offset);
 
 }  // namespace atrest::disktruth

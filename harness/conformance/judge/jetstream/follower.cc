@@ -62,6 +62,10 @@ bool HasTraceOption(const scenario::Settings& settings) {
 
 bool IsOfAllNodes(const scenario::Step& step) { return step.node.empty() || step.node == "all"; }
 
+bool Cites(const scenario::Scenario& scenario, const char* requirement) {
+  return std::ranges::count(scenario.requirements, requirement) > 0;
+}
+
 }  // namespace
 
 JetstreamFollower::JetstreamFollower(const scenario::Scenario& scenario, driver::Driver& driver)
@@ -71,6 +75,7 @@ JetstreamFollower::JetstreamFollower(const scenario::Scenario& scenario, driver:
       history_follower_(scenario) {
   truth_.emplace(scenario.keys);
   if (has_own_format_) truth_->AssumeOwnFormat();
+  if (Cites(scenario, "H-js-converted")) truth_->AskAboutConversion();
   if (driver.Info().lacks.contains(verdict::kOwnAccounts)) truth_->AssumeOneAccount();
 }
 
@@ -113,38 +118,17 @@ Result<disktruth::Findings> JetstreamFollower::Observe(const scenario::Step& ste
   if (findings.ok() && std::ranges::any_of(scenario_.steps, is_interrupt))
     std::erase_if(findings.value(),
                   [](const auto& one) { return one.requirement == "J-key-files"; });
-  if (findings.ok() && has_own_format_) ATREST_TRY(CheckOwnFormat(step, findings.value()));
+  if (findings.ok())
+    std::erase_if(findings.value(), [this](const auto& one) { return IsExempt(one); });
   return findings;
 }
 
-Status JetstreamFollower::CheckOwnFormat(const scenario::Step& step,
-                                         disktruth::Findings& findings) {
-  const auto cites = [&](const char* id) {
-    return std::ranges::count(scenario_.requirements, id) > 0;
-  };
-  // These two requirements exempt lists of subjects and the snapshots of a cluster, which cannot be
-  // told from other files here. H-js-names covers all of them.
-  std::erase_if(findings, [&](const disktruth::Finding& finding) {
-    return (finding.requirement == "H-js-subjects" && !cites("H-js-subjects")) ||
-           (finding.requirement == "J-metadata-encrypted" && scenario_.cluster);
-  });
-  if (!cites("H-js-converted") || !scenario::Is<scenario::Stop>(step.action) ||
-      !truth_->watch().IsSealing())
-    return {};
-  disktruth::ClearWatch unconverted({});
-  disktruth::Mode encrypting;
-  encrypting.encrypt = true;
-  unconverted.Start(encrypting);
-  for (const std::string& payload : plaintext_payloads_) unconverted.Publish(payload);
-  ATREST_ASSIGN(const disktruth::Findings found, unconverted.Look(tree_, step.label));
-  for (disktruth::Finding finding : found) {
-    if (finding.requirement != "D-01" || finding.level != verdict::Level::kMust) continue;
-    finding.requirement = "H-js-converted";
-    finding.level = verdict::Level::kShould;
-    finding.expected = "no plaintext copy after encryption was enabled";
-    findings.push_back(std::move(finding));
-  }
-  return {};
+// These two requirements exempt lists of subjects and the snapshots of a cluster, which cannot be
+// told from other files in an own format. H-js-names covers all of them.
+bool JetstreamFollower::IsExempt(const disktruth::Finding& finding) const {
+  return has_own_format_ &&
+         ((finding.requirement == "H-js-subjects" && !Cites(scenario_, "H-js-subjects")) ||
+          (finding.requirement == "J-metadata-encrypted" && scenario_.cluster));
 }
 
 void JetstreamFollower::FollowStart(const scenario::Step& step, const scenario::Settings& settings,
@@ -195,8 +179,6 @@ void JetstreamFollower::FollowTexts(const scenario::Action& action) {
   for (const SentText& sent : TextsSentBy(action)) {
     if (sent.kind == SentText::Kind::kSubject) subject = sent.text;
     if (sent.kind == SentText::Kind::kPayload) truth_->Publish(subject, sent.text);
-    if (sent.kind == SentText::Kind::kPayload && has_own_format_ && !truth_->watch().IsSealing())
-      plaintext_payloads_.push_back(sent.text);
     if (sent.kind == SentText::Kind::kContent) truth_->AddContent(sent.what, sent.text);
     if (sent.kind == SentText::Kind::kName) truth_->AddName(sent.what, sent.text);
     if (sent.kind == SentText::Kind::kDirectory) truth_->AddDirectoryName(sent.text);

@@ -39,11 +39,10 @@ class JetstreamFollower {
   void Follow(const scenario::Step& step, const verdict::Observation& seen);
   void FollowTexts(const scenario::Action& action);
   void FollowConsumers(const scenario::JetstreamStep& step, const verdict::Outcome& outcome);
-  Status CheckOwnFormat(const scenario::Step& step, disktruth::Findings& findings);
+  bool IsExempt(const disktruth::Finding& finding) const;
 
   const scenario::Scenario& scenario_;
   const bool has_own_format_;
-  std::vector<std::string> plaintext_payloads_;     // They were published without a key.
   std::optional<disktruth::JetstreamTruth> truth_;  // none once it has to be silent
   DiskTree tree_;
   HistoryFollower history_follower_;

@@ -26,7 +26,8 @@ constexpr char kDamageWasBlind[] =
     "so a byte was changed at random instead.";
 constexpr char kNoncesNotRead[] =
     "Nonces cannot be read in the target's own file format. Their reuse was tested only with "
-    "known plaintext, which shows it for stream ciphers such as GCM, CTR and ChaCha20.";
+    "known plaintext, which shows it for stream ciphers such as GCM, CTR and ChaCha20 unless the "
+    "store compresses.";
 constexpr char kCipherWasReplaced[] =
     "The target does not offer a cipher that the scenario names, so its default was used.";
 

@@ -7,6 +7,7 @@
 #include "harness/conformance/runner/own_format/altered_stores.h"
 #include "harness/conformance/runner/own_format/compare_ciphertexts.h"
 #include "harness/conformance/runner/own_format/plaintext_copy.h"
+#include "harness/conformance/runner/own_format/reused_keystream.h"
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/verdict/known_race.h"
 #include "harness/scenario/verdict/weight.h"
@@ -24,6 +25,7 @@ constexpr ExperimentRow kExperiments[] = {
     {FindPlaintextCopy, verdict::Check::kPlaintextCopy},
     {CompareEqualPayloads, verdict::Check::kCiphertexts},
     {CompareStoresAcrossKeys, verdict::Check::kCiphertexts},
+    {FindReusedKeystream, verdict::Check::kCiphertexts},
     {ExchangeFiles, verdict::Check::kCiphertexts},
     {TryOldKeyOnLeftovers, verdict::Check::kCiphertexts},
     {DamageEachFile, verdict::Check::kCiphertexts},

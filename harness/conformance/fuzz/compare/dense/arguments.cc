@@ -8,13 +8,22 @@
 
 #include "harness/base/parse_json.h"
 #include "harness/conformance/fuzz/compare/dense/round.h"
+#include "harness/conformance/fuzz/compare/dense/stream_script.h"
 #include "harness/nats/json_members.h"
+#include "harness/scenario/jetstream/buckets.h"
 #include "harness/scenario/kinds.h"
 
 namespace atrest::compare {
 namespace {
 
-size_t IndexAt(uint64_t position, size_t count) { return (position - 1) * count / kPositions; }
+size_t IndexAt(uint64_t position, size_t count) {
+  return (std::min(position, kPositions) - 1) * count / kPositions;
+}
+
+bool HasOwnSequences(const std::string& stream) {
+  return stream.ends_with(kScheduleSuffix) || stream.ends_with(kCounterSuffix) ||
+         stream.starts_with(scenario::kBucketPrefix);
+}
 
 // As many neighbours among `all` as there are positions.
 std::vector<uint64_t> RunAt(const std::vector<uint64_t>& positions, const std::set<uint64_t>& all) {
@@ -62,12 +71,15 @@ std::string FilePosition(const std::string& folder, uint64_t position) {
 
 void Arguments::Resolve(size_t index, driver::Driver& server) {
   scenario::Action& action = round_.steps[index].action;
-  Sequences& live = live_[StreamOfStep(action)];
+  const std::string stream = StreamOfStep(action);
+  Sequences& live = live_[stream];
   const auto* ack = scenario::As<scenario::AckFetched>(action);
   if (ack != nullptr && fetched_[{ack->stream, ack->consumer}].empty())
     action = scenario::ListStream{ack->stream};
   const auto place = [&]<typename Step>(Step& step) {
-    if constexpr (requires { step.start_sequence; }) PlaceSequence(live, step.start_sequence);
+    if constexpr (requires { step.start_sequence; }) {
+      if (!HasOwnSequences(stream)) PlaceSequence(live, step.start_sequence);
+    }
     if constexpr (requires { step.before; }) PlaceSequence(live, step.before);
     if constexpr (std::is_same_v<Step, scenario::LookUp>) {
       if (step.before == 1) ++step.before;  // Nothing can lie before the first sequence.
@@ -81,6 +93,10 @@ void Arguments::Resolve(size_t index, driver::Driver& server) {
       fetched_.erase({step.stream, step.consumer});
     }
   };
+  // A driver can acknowledge only what it has really fetched.
+  if (HasOwnSequences(stream) &&
+      !scenario::Is<scenario::AckFetched, scenario::MakeConsumer, scenario::Tamper>(action))
+    return;
   if (auto* step = std::get_if<scenario::JetstreamStep>(&action)) std::visit(place, *step);
   if (auto* read = std::get_if<scenario::Read>(&action)) PlaceSequence(live, read->sequence);
   if (auto* tamper = std::get_if<scenario::Tamper>(&action))
@@ -101,6 +117,7 @@ void Arguments::Learn(size_t index, const verdict::Observation& seen) {
   }
   if (!scenario::Is<scenario::ListStream>(action)) return;
   for (const verdict::Delivery& gap : read->deliveries) live.erase(gap.sequence);
+  if (seen.answer.empty() && read->error.empty()) return;  // A cluster passes no answer on.
   const auto info = ParseJsonMessage(seen.answer);
   if (!info.ok()) return live.clear();
   const nlohmann::json& state = nats::PartOf(info.value(), "state");

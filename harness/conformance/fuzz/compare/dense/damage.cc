@@ -1,4 +1,5 @@
 // The damage that a round does to the files of a stream.
+#include <set>
 #include <utility>
 
 #include "harness/conformance/fuzz/compare/dense/arguments.h"
@@ -6,22 +7,44 @@
 
 namespace atrest::compare {
 
+std::string StreamScript::FolderOf(const std::string& stream) const {
+  return "jetstream/" + server_.account + "/streams/" + stream;
+}
+
 StreamScript::Actions StreamScript::Damage() {
-  if (config_.memory) return {};
-  const std::string folder = "jetstream/" + server_.account + "/streams/" + config_.stream;
+  if (!config_.memory) DamageOwnStream();
+  for (auto& [name, drawn] : drawn_streams_) {
+    if (!OneIn(2)) continue;
+    drawn.ForgetSequences();
+    Add(scenario::Tamper{{DamageOfMessages(FolderOf(name))}});
+  }
+  return std::exchange(actions_, {});
+}
+
+// Before 2.10, each block has an index of its own.
+StreamScript::Actions StreamScript::RemoveIndexes() {
+  std::set<std::string> streams = side_streams_;
+  if (!config_.memory) streams.insert(config_.stream);
+  const char* const indexes = minor_ >= 10 ? "/msgs/*.db" : "/msgs/*.idx";
+  for (const std::string& stream : streams)
+    Add(scenario::Tamper{{scenario::RemoveFile{FolderOf(stream) + indexes}}});
+  return std::exchange(actions_, {});
+}
+
+void StreamScript::DamageOwnStream() {
+  const std::string folder = FolderOf(config_.stream);
   // A file or a folder from before the last run returns.
   if (!saved_.empty()) {
     is_damaged_ = true;
-    return {scenario::Tamper{{scenario::RestoreCopy{std::exchange(saved_, ""), config_.stream}}}};
-  }
-  if (OneIn(12)) {
+    Add(scenario::Tamper{{scenario::RestoreCopy{std::exchange(saved_, ""), config_.stream}}});
+  } else if (OneIn(12)) {
     constexpr const char* kParts[] = {"/msgs/index.db", "/msgs/index.db", "/msgs", "/obs", ""};
     saved_ = folder + kParts[random_.Below(std::size(kParts))];
-    return {scenario::Tamper{{scenario::SaveCopy{saved_, config_.stream}}}};
+    Add(scenario::Tamper{{scenario::SaveCopy{saved_, config_.stream}}});
+  } else if (OneIn(3)) {
+    is_damaged_ = true;
+    Add(scenario::Tamper{{OneIn(3) ? DamageOfFolder(folder) : DamageOfMessages(folder)}});
   }
-  if (!OneIn(3)) return {};
-  is_damaged_ = true;
-  return {scenario::Tamper{{OneIn(3) ? DamageOfFolder(folder) : DamageOfMessages(folder)}}};
 }
 
 scenario::TamperOperation StreamScript::DamageOfMessages(const std::string& folder) {

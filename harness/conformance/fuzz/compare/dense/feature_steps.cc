@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "harness/conformance/fuzz/compare/dense/stream_script.h"
+#include "harness/scenario/jetstream/buckets.h"
 #include "harness/scenario/jetstream/neutral_options.h"
 #include "harness/scenario/jetstream/old_stores.h"
 
@@ -100,42 +101,45 @@ scenario::Publish StreamScript::MessagesTo(const std::string& subject, uint64_t 
   return publish;
 }
 
-scenario::Publish StreamScript::ScheduleIn(const std::string& stream, bool is_due) {
-  scenario::Publish publish = MessagesTo(stream + (is_due ? ".due" : ".distant"), 1);
-  publish.headers = {{"Nats-Schedule", is_due ? kOverdue : kDistant},
-                     {"Nats-Schedule-Target", stream + ".target"}};
+scenario::Publish StreamScript::ScheduleIn(const std::string& stream, const char* subject,
+                                           const char* when) {
+  scenario::Publish publish = MessagesTo(stream + subject, 1);
+  publish.headers = {{"Nats-Schedule", when}, {"Nats-Schedule-Target", stream + ".target"}};
   return publish;
 }
 
-// A schedule that fires stores a message, and is then removed.
-void StreamScript::Schedule() {
-  if (minor_ < 12) return;
-  scenario::MakeStream config = SideStream(config_.stream + "_PLAN");
-  config.allow_schedules = config.allow_ttl = true;
-  MakeSideStream(config);
-  const bool is_due = OneIn(4);
-  scenario::Publish publish = ScheduleIn(config.stream, is_due);
-  if (OneIn(3)) publish.headers["Nats-Schedule-TTL"] = "2h";
-  if (minor_ >= 14 && !is_due && OneIn(3)) {
-    publish.headers["Nats-Schedule-Source"] = config.stream + ".template";
-    publish.headers["Nats-Schedule-Rollup"] = "sub";
-  }
-  Add(std::move(publish));
-  ++(is_due ? fired_schedules_ : distant_schedules_);
-  if (is_due) {
-    Add(scenario::AwaitStream{config.stream,
-                              fired_schedules_ + std::min<uint64_t>(distant_schedules_, 1),
-                              2 * fired_schedules_ + distant_schedules_});
-  }
-  Add(scenario::Read{config.stream});
+void StreamScript::UseFeature(const std::string& stream, generate::Feature feature) {
+  const generate::Release release{2, minor_, 0};
+  if (release < generate::IntroducedIn(feature)) return;
+  generate::FeatureStream& drawn =
+      drawn_streams_.try_emplace(stream, stream, feature, random_.Next(), release).first->second;
+  side_streams_.insert(stream);
+  for (scenario::Action& action : drawn.Continue(Between(2, 8), text_)) Add(std::move(action));
 }
 
-// A schedule that is due must fire although others keep arriving.
+void StreamScript::Schedule() {
+  UseFeature(config_.stream + kScheduleSuffix, generate::Feature::kSchedules);
+}
+
+void StreamScript::Count() {
+  UseFeature(config_.stream + kCounterSuffix, generate::Feature::kCounters);
+}
+
+void StreamScript::UseBucket() {
+  UseFeature(scenario::kBucketPrefix + config_.stream, generate::Feature::kBuckets);
+}
+
+// A schedule that is due must fire although others keep arriving. One that an ordinary message has
+// followed on its subject must not. Both need the timers of the round to show.
 void StreamScript::KeepScheduling() {
   if (!has_busy_schedules_) return;
   scenario::MakeStream config = SideStream(config_.stream + kUnnumberedSuffix);
   config.allow_schedules = true;
-  Add(ScheduleIn(config.stream, /*is_due=*/MakeSideStream(config)));
+  const bool is_new = MakeSideStream(config);
+  Add(ScheduleIn(config.stream, is_new ? ".due" : ".distant", is_new ? kOverdue : kDistant));
+  if (!is_new || minor_ < 14) return;
+  Add(ScheduleIn(config.stream, ".cancelled", "@every 1s"));
+  Add(MessagesTo(config.stream + ".cancelled", 1));
 }
 
 void StreamScript::AwaitRedelivery() {
@@ -153,37 +157,6 @@ void StreamScript::EndSideTimers() {
   if (side_streams_.erase(busy) == 0) return;
   Add(scenario::Read{busy});
   Add(scenario::RemoveStream{busy});
-}
-
-void StreamScript::Count() {
-  if (minor_ < 12) return;
-  scenario::MakeStream config = SideStream(config_.stream + "_SUM");
-  config.allow_counters = true;
-  config.max_messages_per_subject = subjects_ % 2;
-  MakeSideStream(config);
-  scenario::Publish publish{config.stream + (OneIn(2) ? ".a" : ".b"), {}};
-  publish.payloads.resize(Between(1, 3));
-  publish.headers["Nats-Incr"] = OneIn(4) ? "-" : "+";
-  publish.headers["Nats-Incr"] += std::to_string(Between(1, 99'999'999));
-  Add(std::move(publish));
-  Add(scenario::Read{config.stream});
-}
-
-void StreamScript::UseBucket() {
-  scenario::MakeStream config{"KV_" + config_.stream};
-  config.bucket = true;
-  config.max_messages_per_subject = 1 + subjects_ % 3;
-  MakeSideStream(config);
-  scenario::Publish publish =
-      MessagesTo("$KV." + config_.stream + ".key" + std::to_string(random_.Below(3)), 1);
-  if (OneIn(3)) {
-    const bool purges = OneIn(2);
-    publish.payloads = {""};
-    publish.headers["KV-Operation"] = purges ? "PURGE" : "DEL";
-    if (purges) publish.headers["Nats-Rollup"] = "sub";
-  }
-  Add(std::move(publish));
-  Add(scenario::Read{config.stream});
 }
 
 // The messages of an object store have random names and times, so only objects are read.
@@ -242,8 +215,8 @@ void StreamScript::UseMqtt() {
 }
 
 void StreamScript::ReadSideStreams() {
-  // Only a timer would repeat what is not acknowledged, so that happens only in the last step.
-  if (has_mqtt_session_)
+  // Only a timer would repeat what is not acknowledged, so that is the session's last step.
+  if (std::exchange(has_mqtt_session_, false))
     Add(scenario::MqttReceive{config_.stream + "_MQTT", "", 1, mqtt_pending_, /*ack=*/false});
   for (const std::string& stream : side_streams_) {
     if (stream.starts_with("OBJ_")) {

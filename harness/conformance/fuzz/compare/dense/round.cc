@@ -1,6 +1,7 @@
 #include "harness/conformance/fuzz/compare/dense/round.h"
 
 #include <algorithm>
+#include <cctype>
 #include <functional>
 #include <utility>
 #include <vector>
@@ -9,6 +10,7 @@
 #include "harness/conformance/fuzz/compare/dense/stream_script.h"
 #include "harness/scenario/history_facts.h"
 #include "harness/scenario/kinds.h"
+#include "reference/base/utf8.h"
 
 namespace atrest::compare {
 namespace {
@@ -70,6 +72,7 @@ class RoundWriter {
     AddEach(&StreamScript::ReadAll);
     if (settings_.monitoring.value_or(false)) Add(scenario::Monitor{});
     Add(scenario::Stop{});
+    if (Can("format:jetstream")) Rebuild();
     return std::move(round_);
   }
 
@@ -91,7 +94,17 @@ class RoundWriter {
     }
   }
 
+  // An index hides much of what is wrong with the blocks, until a server has to do without it.
+  void Rebuild() {
+    AddEach(&StreamScript::RemoveIndexes);
+    next_start_ = last_start_;
+    Start();
+    AddEach(&StreamScript::ReadAll);
+    Add(scenario::Stop{});
+  }
+
   void Start() {
+    last_start_ = next_start_;
     settings_ = std::get<scenario::Start>(starts_[next_start_].action).settings;
     do {
       Add(starts_[next_start_++].action);
@@ -137,6 +150,7 @@ class RoundWriter {
   scenario::Scenario round_;
   const std::vector<scenario::Step> starts_;
   size_t next_start_ = 0;
+  size_t last_start_ = 0;
   scenario::Settings settings_;  // Of the latest start.
 };
 
@@ -165,7 +179,13 @@ std::string StreamOfStep(const scenario::Action& action) {
   if (tamper != nullptr && !tamper->operations.empty())
     std::visit(note, tamper->operations.front());
   if (name.starts_with("$KV.")) name.replace(0, 4, "KV_");
-  return name.substr(0, name.find('.'));
+  name = name.substr(0, name.find('.'));
+  // The generator of histories writes the subjects of its streams in lower case.
+  if (name.ends_with(ToLower(kScheduleSuffix)) || name.ends_with(ToLower(kCounterSuffix))) {
+    for (char& letter : name)
+      letter = static_cast<char>(std::toupper(static_cast<unsigned char>(letter)));
+  }
+  return name;
 }
 
 std::string HistoryOfStream(std::string stream) {

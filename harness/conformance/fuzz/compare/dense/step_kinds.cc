@@ -17,28 +17,34 @@ constexpr char kFixedConsumer[] = "first";
 }  // namespace
 
 const std::vector<StreamScript::StepKind>& StreamScript::StepKinds() {
+  using enum StepEffect;
   using enum StepRole;
   using S = StreamScript;
   static const std::vector<StepKind> kKinds = {
-      {&S::Publish, 0, {{"one", kWrites, &S::PublishOne}, {"many", kWrites, &S::PublishMany}}},
+      {&S::Publish,
+       0,
+       {{"one", kWrites, kStores, &S::PublishOne},
+        {"many", kWrites, kClosesBlock, &S::PublishMany}}},
       {&S::Delete,
        4,
-       {{"del_first", kNeeds, &S::DeleteFirst}, {"del_last", kNeeds, &S::DeleteLast}}},
-      {&S::Delete, 2, {{"erase", kNeeds, &S::EraseMiddle}}},
+       {{"del_first", kNeeds, kRemoves, &S::DeleteFirst},
+        {"del_last", kNeeds, kRemoves, &S::DeleteLast},
+        {"del_middle", kPrepares, kRemoves, &S::DeleteMiddle}}},
+      {&S::Delete, 2, {{"erase", kNeeds, kRemoves, &S::EraseMiddle}}},
       {&S::LookUp, 5},
       {&S::Consume,
        4,
-       {{"consumer", kAny, &S::AddConsumer},
-        {"fetch", kNeeds, &S::FetchOne},
-        {"ack", kNeeds, &S::AckOne}}},
+       {{"consumer", kAny, kIsAccepted, &S::AddConsumer},
+        {"fetch", kNeeds, kDelivers, &S::FetchOne},
+        {"ack", kNeeds, kDelivers, &S::AckOne}}},
       {&S::Purge,
        2,
-       {{"purge", kAny, &S::PurgeAll},
-        {"keep", kNeeds, &S::KeepOne},
-        {"by_subject", kNeeds, &S::PurgeSubject}}},
-      {&S::PublishSpecially, 2, {{"rollup", kWrites, &S::RollUp}}},
+       {{"purge", kAny, kRemoves, &S::PurgeAll},
+        {"keep", kNeeds, kRemoves, &S::KeepOne},
+        {"by_subject", kNeeds, kRemoves, &S::PurgeSubject}}},
+      {&S::PublishSpecially, 2, {{"rollup", kWrites, kReplaces, &S::RollUp}}},
       {&S::PublishExtreme, 1},
-      {&S::ChangeLimits, 1, {{"update", kAny, &S::LimitCount}}},
+      {&S::ChangeLimits, 1, {{"update", kAny, kIsAccepted, &S::LimitCount}}},
       {&S::Read, 1},
       {&S::Copy, 1},
       {&S::Recreate, 1},
@@ -54,13 +60,13 @@ const std::vector<StreamScript::StepKind>& StreamScript::StepKinds() {
       {&S::UseMqtt, 1},
       {&S::Compact,
        1,
-       {{"compact", kWrites, &S::Compact, kLimitForLargeBlocks},
-        {"trim", kWrites, &S::Trim, kLimitForLargeBlocks, 'T'}}},
+       {{"compact", kWrites, kShrinksBlock, &S::Compact, kLimitForLargeBlocks},
+        {"trim", kWrites, kTrims, &S::Trim, kLimitForLargeBlocks, 'T'}}},
       // The timers of a round run out together, so they are no move of a single stream.
       {nullptr,
        0,
-       {{"expire", kNeeds, &S::Expire, kLimitForTinyBlocks, 'S', /*is_timed=*/true},
-        {"lapse", kEndsRun, &S::Lapse, kLimitForTinyBlocks, 'S', /*is_timed=*/true}}}};
+       {{"expire", kNeeds, kRemoves, &S::Expire, kLimitForTinyBlocks, 'S', /*is_timed=*/true},
+        {"lapse", kEndsRun, kLapses, &S::Lapse, kLimitForTinyBlocks, 'S', /*is_timed=*/true}}}};
   return kKinds;
 }
 
@@ -90,6 +96,7 @@ void StreamScript::DeleteAt(uint64_t position, bool erases) {
 
 void StreamScript::DeleteFirst() { DeleteAt(1, /*erases=*/false); }
 void StreamScript::DeleteLast() { DeleteAt(kPositions, /*erases=*/false); }
+void StreamScript::DeleteMiddle() { DeleteAt(kPositions / 2, /*erases=*/false); }
 void StreamScript::EraseMiddle() { DeleteAt(kPositions / 2, /*erases=*/true); }
 
 void StreamScript::PurgeAll() { Add(scenario::Purge{config_.stream}); }

@@ -4,11 +4,13 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <set>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "harness/conformance/fuzz/generate/jetstream/feature_stream.h"
 #include "harness/scenario/scenario.h"
 #include "reference/base/random.h"
 
@@ -20,6 +22,10 @@ inline constexpr char kSecretText[] = "qZ7vKx2Wd9Lm";
 // In a stream whose name ends so, a timer stores messages among those of the steps. Their sequences
 // are therefore not compared.
 inline constexpr char kUnnumberedSuffix[] = "_BUSY";
+// These streams, and buckets, are drawn from the generator of histories, which knows their
+// sequences.
+inline constexpr char kScheduleSuffix[] = "_PLAN";
+inline constexpr char kCounterSuffix[] = "_SUM";
 
 inline constexpr uint64_t kTinyBlockBytes = 32'000;
 inline constexpr uint64_t kLimitForTinyBlocks = 127'000;
@@ -30,8 +36,25 @@ inline constexpr int64_t kLapseMs = 1'000;
 enum class StepRole {
   kAny,
   kWrites,
-  kNeeds,    // It does nothing unless an earlier step has written.
-  kEndsRun,  // It writes messages that expire while the server is down, so only a restart follows.
+  kNeeds,     // It does nothing unless an earlier step has written.
+  kEndsRun,   // It writes messages that expire while the server is down, so only a restart follows.
+  kPrepares,  // It occurs only among the steps with which a kind of stream begins.
+};
+
+// What a step of a short history is for (enumeration/effects.h).
+enum class StepEffect {
+  kStores,
+  kClosesBlock,
+  kShrinksBlock,
+  kTrims,
+  kLapses,
+  kIsAccepted,
+  kRestarts,
+  // The others need an earlier message.
+  kReplaces,
+  kRemoves,
+  kEvicts,
+  kDelivers,
 };
 
 class StreamScript {
@@ -44,6 +67,7 @@ class StreamScript {
   struct Form {
     const char* name;
     StepRole role;
+    StepEffect effect;
     Move write;
     uint64_t max_bytes = kLimitForTinyBlocks;  // Its stream needs this from the beginning.
     char series = 'S';                         // For these two, see ShortStep.
@@ -75,6 +99,7 @@ class StreamScript {
 
   Actions Change();  // Steps that write.
   Actions Damage();
+  Actions RemoveIndexes();
   Actions ReadAll();
 
   // The stream of a short history, whose steps are chosen for it.
@@ -121,7 +146,8 @@ class StreamScript {
   void SteerConsumer();
   bool MakeSideStream(scenario::MakeStream config);
   scenario::Publish MessagesTo(const std::string& subject, uint64_t count);
-  scenario::Publish ScheduleIn(const std::string& stream, bool is_due);
+  scenario::Publish ScheduleIn(const std::string& stream, const char* subject, const char* when);
+  void UseFeature(const std::string& stream, generate::Feature feature);
   void Schedule();
   void KeepScheduling();
   void AwaitRedelivery();
@@ -135,6 +161,8 @@ class StreamScript {
   void ReadSideStreams();
 
   // These are in damage.cc.
+  std::string FolderOf(const std::string& stream) const;
+  void DamageOwnStream();
   scenario::TamperOperation DamageOfMessages(const std::string& folder);
   scenario::TamperOperation DamageOfFolder(const std::string& folder);
 
@@ -144,6 +172,7 @@ class StreamScript {
   void DeleteAt(uint64_t position, bool erases);
   void DeleteFirst();
   void DeleteLast();
+  void DeleteMiddle();
   void EraseMiddle();
   void PurgeAll();
   void KeepOne();
@@ -173,8 +202,7 @@ class StreamScript {
   std::string text_;  // Payloads begin with it.
   Server server_;
   std::set<std::string> side_streams_;
-  uint64_t fired_schedules_ = 0;
-  uint64_t distant_schedules_ = 0;
+  std::map<std::string, generate::FeatureStream> drawn_streams_;
   bool has_busy_schedules_ = false;
   bool has_redeliveries_ = false;
   bool has_mqtt_session_ = false;

@@ -10,6 +10,8 @@ namespace atrest::generate::history {
 
 // stream_actions.cc
 void CreateStream(Draft& draft);
+// REQUIRES: the draft has the feature, which is kSchedules, kCounters or kBuckets.
+void CreateStreamWith(Draft& draft, const std::string& name, Feature feature);
 // Fills a block of several megabytes in a stream of its own, and removes most of that again.
 void FillAndCompactBlock(Draft& draft);
 void CreateAgain(Draft& draft, StreamState& stream);
@@ -19,6 +21,10 @@ void Restore(Draft& draft);
 // These two invalidate `stream`. The first spares a stream from which another one copies.
 void RemoveUnlessOrigin(Draft& draft, StreamState& stream);
 void RemoveStream(Draft& draft, StreamState& stream);
+
+// history.cc
+// Takes one of the actions that concern only this stream.
+void ActOn(Draft& draft, StreamState& stream);
 
 // message_actions.cc
 scenario::Publish ToAnySubject(Draft& draft, const StreamState& stream);

@@ -29,7 +29,7 @@ std::string Draft::Text(const std::string& about) {
 std::vector<std::string> Draft::Payloads(const std::string& about, uint64_t count, uint64_t size) {
   const uint64_t first = payloads + 1;
   payloads += count;
-  return scenario::PayloadsOf({about + " message", count, size, first});
+  return scenario::PayloadsOf({payload_prefix + about + " message", count, size, first});
 }
 
 uint64_t Draft::Burst() {

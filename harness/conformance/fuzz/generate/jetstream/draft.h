@@ -92,6 +92,7 @@ struct Draft {
   std::list<StreamState> streams;
   std::map<std::string, StreamState> backups;
   std::map<std::string, MqttState> mqtt;  // By account.
+  std::string payload_prefix;
   uint64_t texts = 0;
   uint64_t payloads = 0;
   uint64_t subjects = 6;  // Of each stream.

@@ -221,6 +221,15 @@ void AddStateChecks(Draft& draft) {
 
 }  // namespace
 
+void history::ActOn(Draft& draft, StreamState& stream) {
+  std::vector<const WeightedAction*> lots;
+  for (const WeightedAction& action : kWeightedActions) {
+    if (action.on_stream != nullptr && (!action.feature || draft.Has(*action.feature)))
+      lots.insert(lots.end(), action.weight, &action);
+  }
+  draft.AnyIn(lots)->on_stream(draft, stream);
+}
+
 Features UsableFeatures(const HistoryOptions& options) {
   Features usable = options.features;
   std::erase_if(usable, [&](Feature feature) { return options.server < IntroducedIn(feature); });

@@ -155,10 +155,10 @@ void ChooseCommonOptions(Draft& draft, MakeStream& made) {
     made.options = draft.SomeOf(scenario::NeutralOptionsFor(made));
 }
 
-MakeStream AnyStream(Draft& draft, const std::string& account) {
+MakeStream AnyStream(Draft& draft, const std::string& account, StreamKind kind,
+                     const std::string& name) {
   const auto origins = OriginsIn(draft, account);
-  const StreamKind kind = AnyStreamKind(draft, !origins.empty());
-  MakeStream made{FreeStreamName(draft, account, kind)};
+  MakeStream made{name};
   const std::string prefix = StreamState(account, made).prefix;
   made.max_bytes = kSmallBlocksLimit;
   if (draft.options.cluster && draft.Chance(75)) made.replicas = kClusterNodes;
@@ -259,12 +259,7 @@ scenario::ServerOptions AnyBackupOptions(Draft& draft) {
   return options;
 }
 
-}  // namespace
-
-void CreateStream(Draft& draft) {
-  if (draft.streams.size() >= kStreamsMax) return;
-  const std::string account = draft.AnyIn(draft.accounts);
-  const MakeStream made = AnyStream(draft, account);
+void AddStream(Draft& draft, const std::string& account, const MakeStream& made) {
   StreamState& stream = draft.streams.emplace_back(account, made);
   stream.is_approximate = made.allow_atomic || made.allow_fast_batches || made.allow_schedules ||
                           made.allow_counters || made.delete_marker_ms != 0;
@@ -273,6 +268,30 @@ void CreateStream(Draft& draft) {
   if (draft.options.extremes) return;
   if (draft.Chance(85)) Write(draft, stream);
   if (stream.is_old() && draft.Chance(85)) CloseBlocks(draft, stream);
+}
+
+}  // namespace
+
+void CreateStream(Draft& draft) {
+  if (draft.streams.size() >= kStreamsMax) return;
+  const std::string account = draft.AnyIn(draft.accounts);
+  const StreamKind kind = AnyStreamKind(draft, !OriginsIn(draft, account).empty());
+  AddStream(draft, account, AnyStream(draft, account, kind, FreeStreamName(draft, account, kind)));
+}
+
+void CreateStreamWith(Draft& draft, const std::string& name, Feature feature) {
+  StreamKind kind = StreamKind::kPlain;
+  if (feature == Feature::kCounters) kind = StreamKind::kCounters;
+  if (feature == Feature::kBuckets) kind = StreamKind::kBucket;
+  MakeStream made = AnyStream(draft, draft.account, kind, name);
+  if (feature == Feature::kSchedules) {
+    made.allow_schedules = made.allow_rollup = true;
+    made.deny_purge = false;
+    made.discard = MakeStream::Discard::kOld;
+  }
+  if (feature == Feature::kCounters && draft.Uses(Feature::kLimits, 50))
+    made.max_messages_per_subject = draft.Between(1, 3);
+  AddStream(draft, draft.account, made);
 }
 
 // A server compacts a block at once only if it has more than 2 MiB. Encrypted blocks get that large

@@ -222,6 +222,7 @@ Status JetstreamAudit::Look(stores::Tree& tree, const std::vector<TreeEntry>& fi
   if (is_stopped || is_adopting_) ForgetMissingKeys(changed);
   is_adopting_ = false;
   is_restoring_ = false;
+  is_conversion_due_ = is_stopped && IsEncrypting() && have_all_started_ && !is_disturbed_;
   return is_stopped ? CheckStopped(tree, files, changed, findings) : Status();
 }
 

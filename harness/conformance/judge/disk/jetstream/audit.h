@@ -49,6 +49,8 @@ class JetstreamAudit {
               const verdict::Recording* recording, Target target, Findings& findings);
   // The key of the last start that could open the store.
   const std::string& store_key() const { return store_key_; }
+  // Whether the last look was at a stopped server that has had its chance to convert the store.
+  bool is_conversion_due() const { return is_conversion_due_; }
 
  private:
   bool IsEncrypting() const;
@@ -72,6 +74,7 @@ class JetstreamAudit {
   std::set<std::pair<std::string, uint64_t>> searched_;  // Paths with digests of their contents.
   bool have_all_started_ = true;                         // No start in modes_ was refused.
   bool has_own_format_ = false;
+  bool is_conversion_due_ = false;
   bool was_killed_ = false;
   bool is_restoring_ = false;
   bool is_adopting_ = false;

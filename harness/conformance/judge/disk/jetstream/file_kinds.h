@@ -52,6 +52,8 @@ struct StoreFile {
   std::string Description() const;
   // Whether it is a permanent file of a stream, a consumer or a Raft group.
   bool IsPermanent() const;
+  // Whether it is a block that a server converts only when it reads it. A copy is none.
+  bool IsConvertedLazily() const { return kind == FileKind::kBlock && !is_temporary; }
   // Whether real servers are known to write subjects or configurations to it in plaintext.
   bool HoldsNames() const;
 };

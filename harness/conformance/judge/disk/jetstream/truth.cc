@@ -147,6 +147,7 @@ void JetstreamTruth::Start(const JetstreamMode& mode, bool succeeded) {
 
 void JetstreamTruth::Publish(const std::string& subject, std::string_view payload) {
   AddContent("", std::string(payload));
+  if (mode_.is_judged && mode_.key.empty()) watch_.AddUnconverted(std::string(payload));
   AddName("a subject", subject);
   const bool is_first = subjects_.insert(subject).second;
   if (is_first && IsSealing() && subject.size() >= TextSearch::kPatternMin) names_.Add(subject, 0);
@@ -191,6 +192,7 @@ Result<Findings> JetstreamTruth::Look(stores::Tree& tree, const std::string& ste
   std::erase_if(listed, [](const auto& it) { return it.kind != Kind::kStored; });
   Findings audited;
   ATREST_TRY(audit_.Look(tree, listed, recording, target, audited));
+  if (audit_.is_conversion_due()) ATREST_TRY(CheckUnconverted(files, step, audited));
   if (output) ATREST_TRY(CheckOutput(tree, *output, target, findings));
   // The server may be stopped while it deletes or replaces files. Only the audit can judge those.
   std::erase_if(listed, [](const stores::TreeEntry& entry) {
@@ -211,6 +213,20 @@ Result<Findings> JetstreamTruth::Look(stores::Tree& tree, const std::string& ste
   NoteClosedBlocks(folders, findings);
   KeepUnsaid(step, findings);
   return findings;
+}
+
+// Blocks that nobody has read yet are in most stores. They are the subject of the scenarios about
+// conversions, and the audit reports them itself wherever it can parse them.
+Status JetstreamTruth::CheckUnconverted(stores::Tree& tree, const std::string& step,
+                                        Findings& findings) {
+  const bool replaces_audit = asks_about_conversion_ && has_own_format_;
+  ATREST_ASSIGN(Findings found, watch_.LookForUnconverted(tree, step));
+  for (Finding& finding : found) {
+    if (replaces_audit) finding.reported_as = verdict::Check::kFiles;
+    if (replaces_audit || !ClassifyFile(finding.file).IsConvertedLazily())
+      findings.push_back(std::move(finding));
+  }
+  return {};
 }
 
 Status JetstreamTruth::Adopt(stores::Tree& tree) {

@@ -61,6 +61,8 @@ class JetstreamTruth {
   void AssumeOneAccount() { has_one_account_ = true; }
   // The files have another format than that of nats-server, so they are only searched for secrets.
   void AssumeOwnFormat();
+  // The scenario is about the conversion of a plaintext store.
+  void AskAboutConversion() { asks_about_conversion_ = true; }
   JetstreamAudit& audit() { return audit_; }
   // What the files must hold when the server is stopped.
   JetstreamHistory& history() { return history_; }
@@ -86,6 +88,7 @@ class JetstreamTruth {
   bool IsSealing() const;
   Status CheckOutput(stores::Tree& tree, const stores::TreeEntry& entry, Target target,
                      Findings& findings);
+  Status CheckUnconverted(stores::Tree& tree, const std::string& step, Findings& findings);
   Status CheckKeystreams(stores::Tree& tree, const Folders& folders, Findings& findings);
   Status CheckKeystream(stores::Tree& tree, const stores::TreeEntry& entry,
                         const std::string& key_path, Findings& findings);
@@ -107,6 +110,7 @@ class JetstreamTruth {
   bool logs_payloads_ = false;
   bool has_one_account_ = false;
   bool has_own_format_ = false;
+  bool asks_about_conversion_ = false;
   uint64_t output_searched_ = 0;
   uint64_t output_at_stop_ = 0;  // The size of the output when the server was last stopped.
   std::map<std::string, bool> must_seal_;        // by folder: it was made under encryption

@@ -1,0 +1,80 @@
+#include "harness/conformance/enumeration/leak_watch.h"
+
+#include <algorithm>
+#include <iterator>
+#include <string_view>
+
+#include "harness/conformance/enumeration/store_plan.h"
+#include "harness/conformance/judge/disk/clear_watch.h"
+#include "harness/conformance/judge/disk/jetstream/file_kinds.h"
+#include "harness/conformance/judge/disk_tree.h"
+#include "harness/scenario/needs.h"
+#include "reference/base/assign.h"
+
+namespace atrest::enumeration {
+namespace {
+
+// What all payloads of one history and phase contain. The search tells its texts apart by their
+// first bytes, so this leaves out most of what all histories have in common.
+std::string SharedPartOf(const std::string& phase_and_name) {
+  constexpr std::string_view kSecret = compare::kSecretText;
+  return std::string(kSecret.substr(kSecret.size() - 4)) + phase_and_name + "#0000";
+}
+
+}  // namespace
+
+Result<std::vector<Leak>> LeakWatch::Look() {
+  disktruth::ClearWatch watch({});
+  disktruth::Mode mode;
+  mode.is_judged = mode.encrypt = true;
+  watch.Start(mode);
+  const bool is_first_key = !HasKey(course_.before) && HasKey(course_.read[0]);
+  for (const ShortHistory& history : histories_) {
+    const std::string before = kBeforeChange + history.name;
+    const std::string after = kAfterChange + history.name;
+    watch.Publish(SharedPartOf(after), after);
+    if (!is_first_key) watch.Publish(SharedPartOf(before), before);
+    if (is_first_key && converts_) watch.AddUnconverted(SharedPartOf(before), before);
+  }
+  judge::DiskTree tree(server_);
+  ATREST_ASSIGN(disktruth::Findings found, watch.Look(tree, ""));
+  ATREST_ASSIGN(const disktruth::Findings old, watch.LookForUnconverted(tree, ""));
+  std::ranges::copy(old, std::back_inserter(found));
+  std::vector<Leak> leaks;
+  for (const disktruth::Finding& one : found) {
+    if (one.secret.empty()) continue;
+    leaks.push_back({one.secret.substr(1), one.secret.front() == kBeforeChange, one.file,
+                     tree.FileOffset(one.file, one.offset), !one.seen.ends_with("as it is")});
+  }
+  return leaks;
+}
+
+// Users' lists quote these messages, which leave out how the payload was found.
+verdict::Finding FindingOf(const Leak& leak, const Trial& trial, bool is_at_end) {
+  const char* const of_channels = trial.head.cluster ? "D-10" : "D-01";
+  disktruth::Finding found{disktruth::Check::kCanary,
+                           scenario::IsOfJetstream(trial.head) ? "J-encrypted" : of_channels,
+                           verdict::Level::kMust,
+                           leak.file,
+                           leak.offset,
+                           "no plaintext",
+                           "a payload that was published under a key",
+                           ""};
+  const bool is_old = leak.is_from_before && !HasKey(trial.changed.before);
+  if (is_old) {
+    const disktruth::StoreFile file = disktruth::ClassifyFile(leak.file);
+    const bool is_block =
+        file.IsConvertedLazily() && file.group == disktruth::StoreFile::Group::kStream;
+    found.check = disktruth::Check::kCipher;
+    found.requirement = "H-js-converted";
+    found.level = verdict::Level::kShould;
+    found.seen = is_block ? "a block of a stream is still in plaintext"
+                          : "a payload from before the first key";
+  }
+  if (leak.is_encoded || (is_old && !is_at_end)) found.reported_as = verdict::Check::kWiderSearch;
+  verdict::Finding finding = disktruth::ForVerdict(found);
+  finding.suite = is_old ? verdict::Suite::kHardening : verdict::Suite::kConformance;
+  return finding;
+}
+
+}  // namespace atrest::enumeration
