@@ -206,6 +206,10 @@ set(every_command_test SCRIPT harness/tests/conformance/every_command_test.py
   ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(every_command ${every_command_test} SampleTest LABELS nats-server)
 atrest_python_test(every_command_whole ${every_command_test} WholeTest LABELS long nats-server)
+set(harm_table_test SCRIPT harness/tests/conformance/harm_table_test.py
+  ARGS "$<TARGET_FILE:atrest>")
+atrest_python_test(harm_table ${harm_table_test} SampleTest LABELS nats-server)
+atrest_python_test(harm_table_whole ${harm_table_test} WholeTest LABELS long nats-server)
 set(two_builds_test SCRIPT harness/tests/conformance/two_builds_test.py
   ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(two_builds ${two_builds_test} AnswersTest LABELS nats-server)

@@ -16,6 +16,8 @@ These traits keep the store correct, but resemble a fault from outside:
   one-file      The key check is the header of the log.
   catalogue     A large file without messages is verified at each start.
   help-text     A file has ordinary text, among it the keys and payloads of the scenarios.
+  as-text       Messages are encoded in base64 before they are compressed.
+  slow-start    Each start takes more than a second.
   elsewhere     The messages are kept outside the directory.
 
 These traits are faults:
@@ -26,6 +28,7 @@ These traits are faults:
   restarting-nonce     The nonce is a counter that begins anew at each start.
   nonce-saved-at-stop  The nonce is a counter that only a clean stop saves.
   channel-nonce        The nonce is the message's sequence in its channel.
+  clock-nonce          The nonce is the second of the start, with the number of the record since.
   weak-write-ahead     The write-ahead file has its own counter, which begins anew at each start.
   unencrypted          Records are not encrypted. Other traits may still compress or encode them.
   xor                  Records are XORed with a constant.
@@ -99,6 +102,19 @@ def cipher(key: bytes, nonce: bytes, data: bytes) -> bytes:
     return stream_cipher(key, nonce, data)
 
 
+def packed(message: bytes) -> bytes:
+    if "as-text" in TRAITS:
+        message = base64.b64encode(message)
+    # Without these bytes it is raw deflate.
+    return zlib.compress(message)[2:-4] if "compressed" in TRAITS else message
+
+
+def unpacked(message: bytes) -> bytes:
+    if "compressed" in TRAITS:
+        message = zlib.decompress(message, -15)
+    return base64.b64decode(message) if "as-text" in TRAITS else message
+
+
 class Store:
     def __init__(self, directory: str, key: bytes, previous_key: bytes) -> None:
         self.directory = directory + ("-elsewhere" if "elsewhere" in TRAITS else "")
@@ -108,6 +124,8 @@ class Store:
         self.key = self.unlock(key, previous_key)
         self.messages: list[tuple[str, bytes]] = []
         self.records = 0
+        time.sleep(1.05 if "slow-start" in TRAITS else 0)
+        self.started = int(time.time())
         self.written = 0  # The records since this start.
         self.saved_counter = int(self.read("counter") or 0)
         self.write_other_files()
@@ -180,6 +198,7 @@ class Store:
     def next_nonce(self, channel: str, message: bytes) -> bytes:
         counters = {"fixed-iv": 0, "numbered": self.records, "restarting-nonce": self.written,
                     "nonce-saved-at-stop": self.saved_counter + self.written,
+                    "clock-nonce": self.started << 32 | self.written,
                     "channel-nonce": len(self.payloads_of(channel))}
         for trait, counter in counters.items():
             if trait in TRAITS:
@@ -191,9 +210,7 @@ class Store:
     def encode(self, message: bytes, nonce: bytes) -> bytes:
         """A frame is its size and a record of a header, a digest, a nonce, data and a tag."""
         label = digest(self.key, message if "digests" in TRAITS else nonce)
-        if "compressed" in TRAITS:
-            message = zlib.compress(message)[2:-4]  # Without these bytes it is raw deflate.
-        record = self.header() + label + nonce + cipher(self.key, nonce, message)
+        record = self.header() + label + nonce + cipher(self.key, nonce, packed(message))
         record += digest(self.key, b"%d" % self.records + record)
         if "base64" in TRAITS:
             record = base64.b64encode(record)
@@ -210,8 +227,7 @@ class Store:
             if "unauthenticated" not in TRAITS:
                 raise Refused(f"record {self.records} is damaged")
         record = record[len(self.header()) + TAG_BYTES:]
-        message = cipher(self.key, record[:NONCE_BYTES], record[NONCE_BYTES:])
-        return zlib.decompress(message, -15) if "compressed" in TRAITS else message
+        return unpacked(cipher(self.key, record[:NONCE_BYTES], record[NONCE_BYTES:]))
 
     def load(self) -> None:
         log = self.read("log")

@@ -18,8 +18,10 @@ FOLDER = "crypto/ciphertexts/"
 SEALED = "crypto/any_format/payloads_are_sealed"
 MANY = "crypto/clear_on_disk/none_of_three_hundred"
 LEFTOVERS = "crypto/key_rotation/leftover_files"
+KEYSTREAM = FOLDER + "own_keystream"
 OTHER_CIPHERS = {FOLDER + "with_chacha", FOLDER + "with_second_cipher"}
 ROWS = {"D-01": "payloads", "H-equal-ciphertexts": "payloads", "A-key-dependent": "payloads",
+        "H-keystream": "payloads",
         "A-key-required": "wrong-key", "H-old-key": "key-rotation", "H-damaged-file": "tampering"}
 
 
@@ -56,6 +58,10 @@ PLANTED = {
         equal("weak-write-ahead", "after_restarts"),
         equal("nonce-saved-at-stop compressed", "after_kills"),
         equal("channel-nonce compressed", "equal_payloads")],
+    "A reused keystream, also behind compression": [
+        (f"fixed-iv {packing}", KEYSTREAM, "H-keystream")
+        for packing in ("base64", "compressed", "compressed as-text")],
+    "A nonce that is the current second": [("clock-nonce", KEYSTREAM, "H-keystream")],
     "A constant key behind a key check": [
         exchanged("constant-key"), exchanged("constant-key one-file padded")],
     "A data key that the store reads from a plaintext file": [
@@ -130,6 +136,18 @@ class PlantedStore(unittest.TestCase):
             self.assertRegex(done.scenarios[name]["message"], "^not checked")
         self.assertEqual((done.code, done.rows["payloads"], done.rows["wrong-key"]),
                          (0, "partly-tested", "partly-tested"), done.output)
+
+    def test_a_search_that_could_not_have_failed_is_no_evidence(self):
+        hidden, slow, trial = run_each((
+            ("compressed as-text", *runs.evidence_of("payloads")),
+            ("clock-nonce slow-start", KEYSTREAM),
+            ("compressed as-text", "short/encrypted/after_stop", "--depth", "0")))
+        self.assertEqual((hidden.code, hidden.rows["payloads"]), (0, "partly-tested"))
+        self.assertIn("its nonces were not checked", " ".join(hidden.output.split()))
+        self.assertEqual(slow.code, 0, slow.output)
+        self.assertIn("never started twice in that time", " ".join(slow.output.split()))
+        self.assertIn("does not find them in this store even without a key",
+                      trial.scenarios["short/encrypted/after_stop"]["unchecked"][0])
 
     @unittest.skipUnless(os.path.isdir("/dev/shm"), "there is no tmpfs at /dev/shm")
     def test_a_mapped_write_is_found_on_a_tmpfs(self):

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <map>
 #include <set>
 
@@ -34,17 +35,40 @@ std::set<std::string> TextsOfHistories(const Vocabulary& words, size_t depth) {
 TEST(ShortHistoriesTest, EveryStepFollowsEveryStepThatWrites) {
   const Vocabulary words = StreamVocabulary(kStreamsOf15, 1);
   const std::set<std::string> texts = TextsOfHistories(words, 2);
-  ASSERT_EQ(words.kinds.size(), 6U);
+  ASSERT_EQ(words.kinds.size(), 10U);
   for (const ShortKind& kind : words.kinds) {
     EXPECT_TRUE(texts.contains(kind.name + ": no step"));
+    if (!kind.prelude.empty()) continue;
     for (const char* first : {"one", "many", "rollup", "compact", "trim"}) {
-      for (const ShortStep& next : words.steps)
-        EXPECT_TRUE(texts.contains(kind.name + ": " + first + ", " + next.name)) << next.name;
+      for (const ShortStep& next : words.steps) {
+        EXPECT_EQ(texts.contains(kind.name + ": " + first + ", " + next.name),
+                  next.role != StepRole::kPrepares)
+            << next.name;
+      }
     }
   }
   EXPECT_TRUE(texts.contains("queue: lapse, restart"));
   EXPECT_FALSE(texts.contains("queue: lapse, one"));
   EXPECT_FALSE(texts.contains("plain: consumer, erase"));
+}
+
+TEST(ShortHistoriesTest, EveryStepOccursAtADepthOfOne) {
+  for (const Vocabulary& words :
+       {StreamVocabulary(kStreamsOf15, 1), ChannelVocabulary(kChannelsWithClients)}) {
+    std::set<size_t> steps;
+    for (const ShortHistory& history : AllHistories(words, 1))
+      steps.insert(history.steps.begin(), history.steps.end());
+    EXPECT_EQ(steps.size(), words.steps.size());
+  }
+}
+
+TEST(ShortHistoriesTest, NoClientTouchesAnUnreadStreamAtTheFirstVisit) {
+  const Vocabulary words = StreamVocabulary(kStreamsOf15, 1);
+  const std::vector<ShortHistory> all = AllHistories(words, 0);
+  ASSERT_EQ(Describe(all.back(), words), "unread: no step");
+  const Visits visits = PlanStore(all, words, {}, /*ends_with_kill=*/false).visits;
+  EXPECT_EQ(std::ranges::count(visits.steps[0].owners, all.size() - 1, &StepOwner::history), 0);
+  EXPECT_GT(std::ranges::count(visits.steps[1].owners, all.size() - 1, &StepOwner::history), 0);
 }
 
 TEST(ShortHistoriesTest, StreamsKeepTheNamesThatListsQuote) {
@@ -58,18 +82,15 @@ TEST(ShortHistoriesTest, StreamsKeepTheNamesThatListsQuote) {
   EXPECT_EQ(named["T1"], "plain: trim");
 }
 
-TEST(ShortHistoriesTest, ALargerBoundOnlyAddsLongerHistories) {
+TEST(ShortHistoriesTest, ALargerBoundKeepsTheNamesOfTheShorterHistories) {
   const Vocabulary words = ChannelVocabulary(kChannelsWithClients);
   const auto fewer = AllHistories(words, 2);
   const auto more = AllHistories(words, 3);
   ASSERT_GT(more.size(), fewer.size());
-  for (size_t i = 0; i < more.size(); ++i) {
-    if (i >= fewer.size()) {
-      EXPECT_EQ(more[i].steps.size(), 3U);
-    } else {
-      EXPECT_EQ(more[i].name + Describe(more[i], words), fewer[i].name + Describe(fewer[i], words));
-    }
-  }
+  std::map<std::string, std::string> named;
+  for (const ShortHistory& history : more) named[history.name] = Describe(history, words);
+  for (const ShortHistory& history : fewer)
+    EXPECT_EQ(named[history.name], Describe(history, words));
 }
 
 TEST(ShortHistoriesTest, ATargetHasOnlyTheStepsAndTrialsThatItCanPerform) {

@@ -11,6 +11,7 @@
 #include "harness/conformance/report/console_scorecard.h"
 #include "harness/conformance/report/reporter.h"
 #include "harness/scenario/verdict/crash.h"
+#include "harness/scenario/verdict/missing_controls.h"
 #include "reference/env/posix_env.h"
 
 namespace atrest::report {
@@ -69,6 +70,23 @@ TEST_F(ScorecardTest, ARowHoldsOnlyIfAScenarioHasShownIt) {
   EXPECT_EQ(TextOf("wrong-key"), "undecided");
   Add("failed", "D-14", Kind::kFail);
   EXPECT_EQ(TextOf("wrong-key"), "FAILS in 1 scenario");
+}
+
+TEST_F(ScorecardTest, ARowNamesWhatCouldNotHaveFailed) {
+  Add("passed", "D-14");
+  verdict::Enumeration trial{.depth = 1, .histories = 3, .tried = 3};
+  trial.effects = {.effective = 1, .steps = {{"keep", {"removes a message", 2, 0, 0}}}};
+  Add("short/wrong_key/after_stop", "J-wrong-key").enumeration =
+      std::make_shared<const verdict::Enumeration>(trial);
+  EXPECT_EQ(TextOf("wrong-key"), "holds");
+  Add("short/no_key/after_stop", "J-wrong-key", Kind::kSkipped).primary.message = "no such start";
+  EXPECT_EQ(TextOf("wrong-key"), "holds (trials skipped)");
+  EXPECT_THAT(RowNotes({ScorecardOf(run, rules)}),
+              testing::Contains("For wrong-key, all 3 histories of up to 1 step were tried, and 1 "
+                                "took effect; the step keep never removes a message; "
+                                "short/no_key/after_stop was skipped (no such start)."));
+  run.verdicts.front().unchecked = {verdict::kTooSlowForClock};
+  EXPECT_EQ(TextOf("wrong-key"), "holds (trials skipped, clock not checked)");
 }
 
 TEST_F(ScorecardTest, ARowOfANatsServerNeedsItsDeclaredEvidence) {

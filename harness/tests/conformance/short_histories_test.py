@@ -6,6 +6,7 @@ import re
 import sys
 import unittest
 
+from support import ROOT
 from support.jetstream_client import SERVER, server_series
 from support.program import ProgramTest
 
@@ -23,8 +24,15 @@ runpy.run_path(sys.argv[0], run_name="__main__")
 """
 
 
-def kinds_of_stream():
+IN_USE = ("used", "used_queue", "used_interest", "unread")
+
+
+def empty_kinds():
     return 4 if server_series() < (2, 10) else 6
+
+
+def kinds_of_stream():
+    return empty_kinds() + len(IN_USE)
 
 
 def store(*traits):
@@ -146,17 +154,45 @@ exec "{SERVER}" "$@"
         self.ended(0, "run", "short/first_key/after_stop", "--depth", 1, "--server", build)
         # These are "plain: compact" and "plain: trim".
         compacted, trimmed = ((seen / name / "msgs/1.blk").read_bytes()
-                              for name in (f"S{7 * kinds_of_stream() + 1}", "T1"))
+                              for name in (f"S{7 * empty_kinds() + 1}", "T1"))
         self.assertEqual((compacted.count(b"#000001"), compacted.count(b"#000004")), (0, 1))
         self.assertEqual((trimmed.count(b"#000001"), trimmed.count(b"#000004")),
                          (int(server_series() >= (2, 10)), 1))
+
+    def test_every_step_takes_effect(self):
+        _, report = self.report("run", "short/encrypted/after_stop", "--depth", 1,
+                                "--server", SERVER)
+        bound = row_of(report, "payloads")["bound"]
+        manual = (ROOT / "docs/reference/short-histories.md").read_text().split("| step |")[1]
+        names = re.findall(r"`(\w+)`", " ".join(re.findall(r"(?m)^\|([^|]*)\|", manual)))
+        self.assertEqual({name for name, step in bound["steps"].items() if step["effective"]},
+                         {*names, "del_middle"})
+        self.assertIn("interest: one", bound["idle_histories"])
+        self.assertEqual(bound["effective"], bound["tried"] - len(bound["idle_histories"]))
+
+    def test_what_an_own_format_hides_is_not_confirmed(self):
+        own = self.write("own.json", '{"extends": "nats-server", "name": "own", "format": "own"}')
+        _, report = self.report("run", "short/wrong_key/after_stop", "--depth", 0,
+                                "--target", own, "--server", SERVER)
+        bound = row_of(report, "wrong-key")["bound"]
+        self.assertEqual(bound["unconfirmed_histories"], [f"{kind}: no step" for kind in IN_USE])
+        self.assertIn("it is not confirmed that the step many closes a block", bound["text"])
+
+    def test_a_plaintext_copy_that_the_next_start_removes_is_not_the_known_defect(self):
+        build = self.build("rm -rf */copy; for s in *; do [ -e $s/meta.key ] || "
+                           "{ mkdir $s/copy; cp -r $s/msgs $s/copy; }; done", when=HAS_KEY)
+        for test in ("short/first_key/after_stop", "jetstream/later/messages"):
+            log = self.ended(1, "run", "--ci", test, "--depth", 0, "--server", build).stdout
+            self.assertIn("/copy/msgs/1.blk", log)
+            self.ended(0, "run", "--ci", test, "--depth", 0, "--server", build,
+                       "--suite-version", "0.10")
 
     def test_no_store_is_made_or_visited_twice(self):
         starts = self.folder / "starts"
         build = self.build(f"[ ! -d S1 ] || echo >> {starts}", when="true")
         _, report = self.report("run", "short/*/after_stop", "--depth", 0, "--server", build,
                                 "--suite-version", "0.10")
-        self.assertEqual(row_of(report, "wrong-key")["bound"]["tried"], kinds_of_stream())
+        self.assertEqual(row_of(report, "wrong-key")["bound"]["tried"], empty_kinds())
         # Three twins and three conversions take two starts each. So does a rotation, which 2.9
         # refuses at its first. A wrong and a missing key change nothing, so each takes one.
         rotation = 1 if server_series() < (2, 10) else 2
