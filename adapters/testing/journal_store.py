@@ -27,6 +27,7 @@ These traits are faults:
   trusts-length  A length beyond the end of a file is taken for a torn write.
   far-copy       With `sparse`, payloads are copied to the far end of the mapped file.
   drops-a-pair   A cipher switch drops an empty message that follows a large one in its channel.
+  drops-sixth    A cipher switch drops the sixth message of a short history.
   copies-a-pair  Such a large message is copied to a file in plaintext when the empty one arrives.
   never-starts   Every start is refused.
 """
@@ -93,6 +94,8 @@ class JournalStore(atrest_adapter.Store):
         if "drops-a-pair" in TRAITS and self.key and self.cipher != settings.cipher:
             self.messages = [one for index, one in enumerate(self.messages)
                              if not self.large_before(index)]
+        if "drops-sixth" in TRAITS and self.key and self.cipher != settings.cipher:
+            self.messages = [one for one in self.messages if b"#000006" not in one]
         if "keeps-cipher" in TRAITS and self.cipher and settings.key:
             wanted = (settings.key, self.cipher)
         self.key, self.cipher = wanted

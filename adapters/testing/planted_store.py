@@ -17,6 +17,7 @@ These traits keep the store correct, but resemble a fault from outside:
   catalogue     A large file without messages is verified at each start.
   help-text     A file has ordinary text, among it the keys and payloads of the scenarios.
   as-text       Messages are encoded in base64 before they are compressed.
+  pool          A file has 10 MiB of random bytes that never change.
   slow-start    Each start takes more than a second.
   elsewhere     The messages are kept outside the directory.
 
@@ -179,6 +180,8 @@ class Store:
             self.write("log", bytes(PREALLOCATED_BYTES))
         if "headers" in TRAITS and not self.read("identity"):
             self.write("identity", os.urandom(700))
+        if "pool" in TRAITS and not os.path.exists(self.path("a-pool")):
+            self.write("a-pool", os.urandom(10 << 20))
         if "help-text" in TRAITS:
             self.write("help", HELP.encode())
         if "catalogue" in TRAITS:

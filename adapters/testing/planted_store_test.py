@@ -60,7 +60,7 @@ PLANTED = {
         equal("channel-nonce compressed", "equal_payloads")],
     "A reused keystream, also behind compression": [
         (f"fixed-iv {packing}", KEYSTREAM, "H-keystream")
-        for packing in ("base64", "compressed", "compressed as-text")],
+        for packing in ("base64", "compressed pool", "compressed as-text")],
     "A nonce that is the current second": [("clock-nonce", KEYSTREAM, "H-keystream")],
     "A constant key behind a key check": [
         exchanged("constant-key"), exchanged("constant-key one-file padded")],

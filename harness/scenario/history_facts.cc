@@ -26,7 +26,7 @@ constexpr std::string_view kFactWords[] = {
     "undone", "created_again", "second_start", "torn", "power_loss", "xfs", "unsynced_block",
     "unsynced_block_key", "unsynced_configuration", "unsynced_consumer",
     // A finding in the files.
-    "closed_blocks",
+    "closed_blocks", "copied_file",
     // The start.
     "conversion", "encryption", "key_change", "cipher_change", "upgrade", "empty_key",
     "other_limits", "other_caching", "lenient_sql", "no_autocommit",

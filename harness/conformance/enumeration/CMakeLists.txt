@@ -5,6 +5,7 @@ atrest_library(harness_conformance_enumeration
   TESTS effects_test.cc histories_test.cc
   DEPS harness_base harness_conformance_engine harness_conformance_fuzz_campaign
        harness_conformance_fuzz_compare harness_conformance_fuzz_shrink harness_conformance_judge
-       harness_conformance_judge_disk harness_conformance_policy harness_conformance_runner
+       harness_conformance_judge_disk harness_conformance_judge_model harness_conformance_policy
+       harness_conformance_runner
        harness_drivers_process harness_drivers_server harness_nats harness_scenario
        harness_scenario_verdict reference_base reference_env nlohmann_json::nlohmann_json)

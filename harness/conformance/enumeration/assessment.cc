@@ -307,8 +307,10 @@ std::vector<verdict::Finding> Assessor::ExposuresIn(const RecordedSteps& changed
       if (leak.history != name || HasLeak(twin, leak)) continue;
       verdict::Finding finding = FindingOf(leak, trial_, /*is_at_end=*/index + 1 == changed.size());
       finding.step = index;
-      if (rules_.profile.Has(finding.check) &&
-          std::ranges::count(findings, finding.file, &verdict::Finding::file) == 0)
+      const auto is_same = [&](const verdict::Finding& other) {
+        return other.file == finding.file && other.requirement == finding.requirement;
+      };
+      if (rules_.profile.Has(finding.check) && std::ranges::none_of(findings, is_same))
         findings.push_back(std::move(finding));
     }
   }

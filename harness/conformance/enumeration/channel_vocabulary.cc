@@ -111,7 +111,7 @@ constexpr ChannelStep kChannelSteps[] = {
     {"large", StepRole::kWrites, StepEffect::kStores, &ChannelScript::Large},
     {"empty", StepRole::kWrites, StepEffect::kStores, &ChannelScript::Empty},
     {"read", StepRole::kAny, StepEffect::kIsAccepted, &ChannelScript::ReadAll},
-    {"acked", StepRole::kAny, StepEffect::kDelivers, &ChannelScript::Acknowledge, "client"},
+    {"acked", StepRole::kAny, StepEffect::kAcknowledges, &ChannelScript::Acknowledge, "client"},
     {"unacked", StepRole::kNeeds, StepEffect::kDelivers, &ChannelScript::Withhold, "client"},
     {"queue", StepRole::kAny, StepEffect::kDelivers, &ChannelScript::JoinGroup, "client"},
     {"listen", StepRole::kAny, StepEffect::kDelivers, &ChannelScript::Listen, "client"},
@@ -134,7 +134,10 @@ Vocabulary ChannelVocabulary(const driver::TargetInfo& target, bool is_cluster,
   if (can(scenario::kNeedsStanFiles)) words.kinds.back().settings.slice_max_messages = 2;
   std::vector<ChannelScript::Move> moves;
   for (const ChannelStep& step : kChannelSteps) {
-    if (!can(step.need)) continue;
+    if (!can(step.need)) {
+      words.lacking_steps.emplace_back(step.name);
+      continue;
+    }
     words.steps.push_back({step.name, step.role, step.effect, step.restart});
     moves.push_back(step.move);
   }

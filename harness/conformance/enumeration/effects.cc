@@ -22,7 +22,8 @@ constexpr verdict::Named<StepEffect> kEffectTexts[] = {
     {StepEffect::kReplaces, "replaces a message"},
     {StepEffect::kRemoves, "removes a message"},
     {StepEffect::kEvicts, "evicts a message"},
-    {StepEffect::kDelivers, "delivers a message"}};
+    {StepEffect::kDelivers, "delivers a message"},
+    {StepEffect::kAcknowledges, "acknowledges a message"}};
 
 // The step `compact` writes more than 2 MiB into the newest block.
 constexpr uint64_t kShrunkBlockBytesMax = 500'000;
@@ -30,9 +31,9 @@ constexpr uint64_t kShrunkBlockBytesMax = 500'000;
 bool HasBlockEffect(StepEffect effect, const StepEvidence& evidence) {
   return std::ranges::any_of(evidence.after.blocks, [&](const auto& of_node) {
     const Gauge::Blocks& now = of_node.second;
-    if (effect == StepEffect::kClosesBlock) return now.count > 1;
     const auto earlier = evidence.before.blocks.find(of_node.first);
     const uint64_t newest = earlier == evidence.before.blocks.end() ? 1 : earlier->second.newest;
+    if (effect == StepEffect::kClosesBlock) return now.count > 1 && now.newest > newest;
     return now.newest == newest && now.newest_bytes < kShrunkBlockBytesMax;
   });
 }
@@ -121,7 +122,7 @@ std::optional<bool> HasTakenEffect(StepEffect effect, const StepEvidence& eviden
   using enum StepEffect;
   if (!evidence.is_accepted) return false;
   if (effect == kIsAccepted || effect == kRestarts) return true;
-  if (effect == kDelivers) return evidence.has_delivered;
+  if (effect == kDelivers || effect == kAcknowledges) return evidence.has_delivered;
   if (effect == kEvicts) return evidence.has_lost_messages;
   if (effect == kStores && !evidence.is_gauged) return true;
   if (!evidence.before.messages || !evidence.after.messages) return std::nullopt;
@@ -136,6 +137,11 @@ std::optional<bool> HasTakenEffect(StepEffect effect, const StepEvidence& eviden
 }
 
 void CountEffects(const StoreBench& store, const CourseRecord& record, verdict::Effects& effects) {
+  for (const ShortStep& step : store.words.steps) {
+    if (step.role != StepRole::kPrepares)
+      effects.steps[step.name].effect = verdict::NameIn(kEffectTexts, step.effect);
+  }
+  for (const std::string& name : store.words.lacking_steps) effects.steps.try_emplace(name);
   std::vector<EvidenceCollector> collectors;
   collectors.reserve(store.histories.size());
   for (const ShortHistory& history : store.histories)

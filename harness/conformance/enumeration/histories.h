@@ -80,6 +80,9 @@ struct Vocabulary {
   // These two are done once for all histories.
   std::vector<scenario::Action> after_start = {};
   std::vector<scenario::Action> before_end = {};
+  // After this pause before a stop, the model demands that acknowledgements are kept.
+  int64_t settling_ms = 0;
+  std::vector<std::string> lacking_steps = {};  // The target does not declare what they need.
 
   // The indices of those of the steps that the target has.
   std::vector<size_t> StepsNamed(const std::vector<std::string>& names) const;

@@ -63,13 +63,14 @@ verdict::Finding FindingOf(const Leak& leak, const Trial& trial, bool is_at_end)
   const bool is_old = leak.is_from_before && !HasKey(trial.changed.before);
   if (is_old) {
     const disktruth::StoreFile file = disktruth::ClassifyFile(leak.file);
-    const bool is_block =
-        file.IsConvertedLazily() && file.group == disktruth::StoreFile::Group::kStream;
+    const bool is_in_place = file.IsBlockInPlace(trial.head.cluster.has_value()) &&
+                             file.IsPermanent() && file.name == leak.history;
+    if (!is_in_place) found.impact = {.stream = leak.history, .facts = {"copied_file"}};
     found.check = disktruth::Check::kCipher;
     found.requirement = "H-js-converted";
     found.level = verdict::Level::kShould;
-    found.seen = is_block ? "a block of a stream is still in plaintext"
-                          : "a payload from before the first key";
+    found.seen = leak.file.ends_with(".blk") ? "a block of a stream is still in plaintext"
+                                             : "a payload from before the first key";
   }
   if (leak.is_encoded || (is_old && !is_at_end)) found.reported_as = verdict::Check::kWiderSearch;
   verdict::Finding finding = disktruth::ForVerdict(found);

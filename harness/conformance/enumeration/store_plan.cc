@@ -51,8 +51,8 @@ class StoreWriter {
     for (size_t run = 0; run <= restarts_.size(); ++run) {
       restarts_left_ = restarts_.size() - run;
       out_.Add(scenario::Start{WithEncryption(limits_, encryption_)});
-      const bool has_lapse = WriteRun();
       const bool kills = restarts_left_ == 0 && ends_with_kill;
+      const bool has_lapse = WriteRun(kills);
       out_.Add(scenario::Wait{kills ? kBeforeKillMs : kBackgroundMs});
       AddGauges();
       kills ? out_.Add(scenario::Kill{}) : out_.Add(scenario::Stop{});
@@ -136,7 +136,7 @@ class StoreWriter {
   }
 
   // Returns whether messages are to expire before the next start.
-  bool WriteRun() {
+  bool WriteRun(bool ends_with_kill) {
     for (const scenario::Action& action : words_.after_start) out_.Add(action);
     AddEach([&](Member& member, StepOwner&) {
       if (member.restarts == restarts_left_) return member.script->Begin();
@@ -145,6 +145,9 @@ class StoreWriter {
       return member.script->AfterStart();
     });
     while (AddNextSteps(/*ends_run=*/false)) out_.Add(scenario::Wait{kBackgroundMs});
+    // The pauses after the last step and before the stop count too.
+    if (words_.settling_ms > 0 && !ends_with_kill)
+      out_.Add(scenario::Wait{words_.settling_ms - 2 * kBackgroundMs});
     const bool has_lapse = AddNextSteps(/*ends_run=*/true);
     AddEach(&HistoryScript::BeforeEnd);
     for (const scenario::Action& action : words_.before_end) out_.Add(action);

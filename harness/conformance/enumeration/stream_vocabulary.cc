@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "harness/conformance/enumeration/histories.h"
+#include "harness/conformance/judge/model/jetstream/clock.h"
 #include "harness/nats/release.h"
 #include "harness/scenario/jetstream/old_stores.h"
 
@@ -89,6 +90,8 @@ Vocabulary StreamVocabulary(const driver::TargetInfo& target, uint64_t replicas,
       added.prelude = words.StepsNamed({"consumer", "many", "del_middle", "ack", "fetch"});
     if (replicas > 1) added.steps_max = 0;
   }
+  if (profile.Has(verdict::SuiteFeature::kStoresInUse))
+    words.settling_ms = oracle::StepClock::kFlushMs;
   words.script_of = [forms, replicas, kinds = words.kinds](const ShortHistory& history) {
     StreamConfig config{history.name, {history.name + ".>"}};
     config.replicas = replicas;

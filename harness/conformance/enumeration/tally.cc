@@ -25,6 +25,12 @@ std::vector<std::string> NamesIn(const StoreBench& store) {
   return names;
 }
 
+// Users' lists quote the shortest history, so one that begins empty always comes first.
+size_t LengthOf(const ShortHistory& history, const Vocabulary& words) {
+  constexpr size_t kLengthOfPrelude = 100;
+  return history.steps.size() + (words.kinds[history.kind].prelude.empty() ? 0 : kLengthOfPrelude);
+}
+
 std::string DisturbanceOf(const TrialTally::Store& store, size_t history) {
   if (store.twin.is_disturbed || store.changed.is_disturbed) return "the server was disturbed";
   const auto is_timed = [&](size_t step) { return store.bench.words.steps[step].is_timed; };
@@ -83,7 +89,7 @@ void TrialTally::Add(const Store& store, size_t history, const Deviation& deviat
   });
   if (group == groups_.end()) group = groups_.insert(group, {deviation.kind});
   const std::string name = is_of_store ? "" : bench.histories[history].name;
-  const size_t steps = is_of_store ? SIZE_MAX : bench.histories[history].steps.size();
+  const size_t steps = is_of_store ? SIZE_MAX : LengthOf(bench.histories[history], bench.words);
   const size_t count = group->shown.count + 1;
   const bool is_elsewhere_too = group->failed.is_elsewhere_too ||
                                 (count > 1 && std::ranges::count(group->failed.members, name) == 0);

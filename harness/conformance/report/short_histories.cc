@@ -14,12 +14,15 @@ namespace {
 std::string TextOfEffects(const verdict::Effects& effects) {
   std::string text;
   if (!effects.steps.empty()) text = ", and " + std::to_string(effects.effective) + " took effect";
+  std::vector<std::string> untried;
   for (const auto& [name, step] : effects.steps) {
-    if (step.effective > 0) continue;
+    if (step.taken == 0) untried.push_back(name);
+    if (step.taken == 0 || step.effective > 0) continue;
     const bool is_hidden = step.unconfirmed > 0;
     text.append(is_hidden ? "; it is not confirmed that the step " : "; the step ").append(name);
     text.append(is_hidden ? " " : " never ").append(step.effect);
   }
+  if (!untried.empty()) text += "; they do not test " + Join(untried);
   if (effects.left_out == 0) return text;
   return text + "; the target cannot perform " + std::to_string(effects.left_out) + " more (" +
          effects.why_left_out + ")";

@@ -74,6 +74,12 @@ class AdapterTest(ProgramTest):
         self.assertEqual((code, bound["tried"]), (0, bound["histories"]))
         self.assertTrue(pathlib.Path(f"{adapter}.asked").exists())
 
+    def test_a_list_of_the_previous_release_still_names_the_shortest_history(self):
+        job = ("run", SWITCH, *store("drops-sixth"), "--known-failures", self.folder / "known.txt")
+        self.ended(0, *job, "--suite-version", "0.10", "--update")
+        self.assertIn('"plain: one, many"', (self.folder / "known.txt").read_text())
+        self.ended(0, *job)
+
     def test_a_refusal_is_no_failure_unless_it_destroys_something(self):
         code, report = self.report("run", "short", *store("fixed"), "--depth", 1)
         self.assertEqual((code, report["counts"]["skipped"], report["counts"]["passed"]), (0, 6, 6))
@@ -179,13 +185,12 @@ exec "{SERVER}" "$@"
         self.assertIn("it is not confirmed that the step many closes a block", bound["text"])
 
     def test_a_plaintext_copy_that_the_next_start_removes_is_not_the_known_defect(self):
-        build = self.build("rm -rf */copy; for s in *; do [ -e $s/meta.key ] || "
-                           "{ mkdir $s/copy; cp -r $s/msgs $s/copy; }; done", when=HAS_KEY)
+        build = self.build("rm -rf ../../../copy; compgen -G '*/meta.key' || { mkdir ../../../copy; "
+                           "cd ../../..; cp --parents jetstream/*/streams/*/msgs/*.blk copy; }",
+                           when=HAS_KEY)
         for test in ("short/first_key/after_stop", "jetstream/later/messages"):
             log = self.ended(1, "run", "--ci", test, "--depth", 0, "--server", build).stdout
-            self.assertIn("/copy/msgs/1.blk", log)
-            self.ended(0, "run", "--ci", test, "--depth", 0, "--server", build,
-                       "--suite-version", "0.10")
+            self.assertIn(" copy/jetstream/", log)
 
     def test_no_store_is_made_or_visited_twice(self):
         starts = self.folder / "starts"

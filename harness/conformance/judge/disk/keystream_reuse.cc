@@ -118,6 +118,8 @@ Status KeystreamReuse::Look(stores::Tree& tree, Findings& findings) {
   return {};
 }
 
+bool MaskSearch::is_full() const { return windows_.size() >= kWindowsMax; }
+
 std::optional<size_t> MaskSearch::Search(ByteView bytes) {
   const auto offset = SearchBytes(bytes);
   return offset ? offset : SearchEncoded(bytes);
@@ -134,7 +136,7 @@ std::optional<size_t> MaskSearch::SearchBytes(ByteView bytes) {
     const uint64_t head = ContentDigest(bytes.subspan(at, period_));
     const auto earlier = windows_.find(*digest);
     if (earlier != windows_.end() && earlier->second != head) return at;
-    if (windows_.size() < kWindowsMax) windows_.emplace(*digest, head);
+    if (!is_full()) windows_.emplace(*digest, head);
   }
   return std::nullopt;
 }

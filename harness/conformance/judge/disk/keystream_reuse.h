@@ -38,6 +38,8 @@ class MaskSearch {
   std::optional<size_t> Search(ByteView bytes);
   // Whether the bytes so far have had a part of such a payload as it is.
   bool has_seen_plaintext() const { return has_seen_plaintext_; }
+  // It remembers no further bytes, so it may miss a reuse.
+  bool is_full() const;
 
  private:
   std::optional<size_t> SearchBytes(ByteView bytes);

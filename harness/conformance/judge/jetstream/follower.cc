@@ -75,6 +75,7 @@ JetstreamFollower::JetstreamFollower(const scenario::Scenario& scenario, driver:
       history_follower_(scenario) {
   truth_.emplace(scenario.keys);
   if (has_own_format_) truth_->AssumeOwnFormat();
+  if (scenario.cluster) truth_->AssumeCluster();
   if (Cites(scenario, "H-js-converted")) truth_->AskAboutConversion();
   if (driver.Info().lacks.contains(verdict::kOwnAccounts)) truth_->AssumeOneAccount();
 }

@@ -1,10 +1,11 @@
 #include "harness/conformance/runner/own_format/reused_keystream.h"
 
 #include <algorithm>
+#include <cctype>
 #include <ctime>
 #include <optional>
-#include <set>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -23,7 +24,8 @@ namespace {
 constexpr char kKeystream[] = "H-keystream";
 // Deflate leaves about 50 bytes of such a run, which is what the search needs.
 constexpr size_t kMaskedPayloadBytes = 48 << 10;
-constexpr size_t kKeptVersionBytesMax = size_t{256} << 20;
+constexpr size_t kWrittenBytesMax = size_t{64} << 20;
+constexpr char kTooMuchData[] = "the store writes too much other data";
 // A busy machine gets further chances to start the store twice in one second.
 constexpr int kClockTriesMax = 3;
 
@@ -36,11 +38,44 @@ std::string MaskedPayload(Filling filling, size_t number) {
   return std::string(AsText(bytes));
 }
 
+// Bytes that a step has written.
+struct WrittenPart {
+  std::string path;
+  uint64_t offset;
+  std::string bytes;
+};
+
+// Large files change only in places. A part begins early enough not to split a run of base64.
+void AddChangedParts(const std::string& path, std::string_view earlier, std::string_view now,
+                     std::vector<WrittenPart>& parts) {
+  constexpr size_t kChunkBytes = 4096;
+  const auto is_changed = [&](size_t at) {
+    return at >= earlier.size() || now.substr(at, kChunkBytes) != earlier.substr(at, kChunkBytes);
+  };
+  const auto is_digit = [](unsigned char byte) {
+    return std::isalnum(byte) != 0 || byte == '+' || byte == '/' || byte == '-' || byte == '_';
+  };
+  for (size_t end = 0; end < now.size(); end += kChunkBytes) {
+    size_t begin = end;
+    while (end < now.size() && is_changed(end)) end += kChunkBytes;
+    if (end == begin) continue;
+    while (begin > 0 && is_digit(static_cast<unsigned char>(now[begin - 1]))) --begin;
+    parts.push_back(
+        {path, judge::FileOffsetOf(now, begin), std::string(now.substr(begin, end - begin))});
+  }
+}
+
+// Padding does not count.
+size_t DataBytesIn(const StoreImage& image) {
+  RunWindows windows;
+  windows.Add(image);
+  return windows.digests().size() << windows.sample_shift();
+}
+
 struct MaskedRun {
-  std::set<std::pair<std::string, std::string>> versions;  // Each is a path with its contents.
-  size_t version_bytes = 0;
+  std::vector<WrittenPart> parts;  // Since the first start.
   size_t payload_bytes = 0;
-  size_t stored_bytes = 0;  // At the end, and without padding.
+  size_t grown_bytes = 0;
   // For each start, the seconds of the clock before it and after the first publish that follows.
   std::vector<std::pair<std::time_t, std::time_t>> starts;
 
@@ -77,25 +112,27 @@ Result<MaskedRun> RecordMaskedRun(const ExperimentSetup& setup, Filling filling,
   TrialTarget target(setup, plan);
   std::time_t before_step = std::time(nullptr);
   std::optional<std::time_t> before_start;
+  StoreImage first;
+  StoreImage previous;
   const auto after_step = [&](size_t step) -> Status {
     const scenario::Action& action = plan.steps[step].action;
     if (scenario::Is<scenario::Start>(action)) before_start = before_step;
     if (scenario::Is<scenario::Publish>(action) && before_start)
       run.starts.emplace_back(*std::exchange(before_start, {}), std::time(nullptr));
     ATREST_ASSIGN(StoreImage state, target.Files());
-    for (auto& [path, bytes] : state.files) {
-      const size_t size = bytes.size();
-      if (run.versions.emplace(path, std::move(bytes)).second) run.version_bytes += size;
-    }
-    if (run.version_bytes > kKeptVersionBytesMax)
-      return {Code::kUnsupported, "the store has too much other data"};
+    if (step == 0) first = previous = state;
+    for (const auto& [path, bytes] : state.files)
+      AddChangedParts(path, previous.ContentsOf(path), bytes, run.parts);
+    previous = std::move(state);
+    size_t written = 0;
+    for (const WrittenPart& part : run.parts) written += part.bytes.size();
+    if (written > kWrittenBytesMax) return {Code::kUnsupported, kTooMuchData};
     before_step = std::time(nullptr);
     return {};
   };
   ATREST_ASSIGN(const StoreImage last, target.Play(after_step));
-  RunWindows windows;
-  windows.Add(last);
-  run.stored_bytes = windows.digests().size() << windows.sample_shift();
+  const size_t at_end = DataBytesIn(last);
+  run.grown_bytes = at_end - std::min(at_end, DataBytesIn(first));
   return run;
 }
 
@@ -109,58 +146,75 @@ std::vector<disktruth::MaskSearch> SearchesFor(Filling filling) {
   return searches;
 }
 
-std::vector<verdict::Finding> ReuseIn(const MaskedRun& run,
-                                      std::vector<disktruth::MaskSearch>& searches) {
-  for (disktruth::MaskSearch& search : searches) {
-    for (const auto& [path, bytes] : run.versions) {
-      if (const auto at = search.Search(AsBytes(bytes)))
-        return {ForVerdict(
-            disktruth::KeystreamFinding(kKeystream, path, judge::FileOffsetOf(bytes, *at)))};
-    }
-  }
-  return {};
-}
+class KeystreamExperiment {
+ public:
+  using Findings = std::vector<verdict::Finding>;
 
-Status CheckControl(const ExperimentSetup& setup, const MaskedRun& random, const MaskedRun& runs) {
-  if (random.stored_bytes < random.payload_bytes * 3 / 4)
-    return {Code::kUnsupported, "the payloads are not in the directory that the target was given"};
-  if (runs.stored_bytes + random.payload_bytes / 2 > random.stored_bytes) return {};
-  const Result<MaskedRun> twin = RecordMaskedRun(setup, Filling::kRandom, /*has_key=*/false);
-  if (!twin.ok() && twin.status().code() != Code::kUnsupported) return twin.status();
-  std::vector<disktruth::MaskSearch> searches = SearchesFor(Filling::kRandom);
-  if (twin.ok() && ReuseIn(twin.value(), searches).empty() && searches[0].has_seen_plaintext())
-    return {};
-  return {Code::kUnsupported,
-          "the store compresses, and no payload is known to reach its cipher unchanged, so its "
-          "nonces were not checked"};
-}
+  Result<Findings> Run(const ExperimentSetup& setup) {
+    ATREST_ASSIGN(const MaskedRun random, Search(setup, Filling::kRandom));
+    if (!found_.empty()) return found_;
+    ATREST_ASSIGN(const MaskedRun runs, Search(setup, Filling::kRun));
+    if (!found_.empty()) return found_;
+    if (is_full_) return Status(Code::kUnsupported, kTooMuchData);
+    if (random.grown_bytes < random.payload_bytes * 3 / 4)
+      return Status(Code::kUnsupported, "the files in its directory do not grow by the payloads");
+    const bool compresses = runs.grown_bytes + random.payload_bytes / 2 <= random.grown_bytes;
+    if (compresses) ATREST_TRY(FindPayloadsInTwin(setup));
+    // A kill adds the start of a process, which need not fit into a second.
+    const auto kills = [](const auto& step) { return scenario::Is<scenario::Kill>(step.action); };
+    is_too_slow_ = !(compresses ? random : runs).has_shared_second() &&
+                   std::ranges::none_of(setup.scenario.steps, kills);
+    for (int i = 1; i < kClockTriesMax && is_too_slow_ && found_.empty(); ++i) {
+      ATREST_ASSIGN(const MaskedRun again,
+                    Search(setup, compresses ? Filling::kRandom : Filling::kRun));
+      is_too_slow_ = !again.has_shared_second();
+    }
+    return found_;
+  }
+
+  bool is_too_slow() const { return is_too_slow_ && found_.empty(); }
+
+ private:
+  Result<MaskedRun> Search(const ExperimentSetup& setup, Filling filling) {
+    ATREST_ASSIGN(MaskedRun run, RecordMaskedRun(setup, filling, /*has_key=*/true));
+    for (disktruth::MaskSearch& search : SearchesFor(filling)) {
+      for (const WrittenPart& part : run.parts) {
+        const auto at = search.Search(AsBytes(part.bytes));
+        if (!at) continue;
+        found_ = {
+            ForVerdict(disktruth::KeystreamFinding(kKeystream, part.path, part.offset + *at))};
+        return run;
+      }
+      is_full_ = is_full_ || search.is_full();
+    }
+    return run;
+  }
+
+  static Status FindPayloadsInTwin(const ExperimentSetup& setup) {
+    const Result<MaskedRun> twin = RecordMaskedRun(setup, Filling::kRandom, /*has_key=*/false);
+    if (!twin.ok() && twin.status().code() != Code::kUnsupported) return twin.status();
+    disktruth::MaskSearch search = SearchesFor(Filling::kRandom).front();
+    for (size_t i = 0; twin.ok() && i < twin.value().parts.size(); ++i) {
+      (void)search.Search(AsBytes(twin.value().parts[i].bytes));
+      if (search.has_seen_plaintext()) return {};
+    }
+    return {Code::kUnsupported,
+            "the store compresses, and no payload is known to reach its cipher unchanged, so its "
+            "nonces were not checked"};
+  }
+
+  Findings found_;
+  bool is_full_ = false;
+  bool is_too_slow_ = false;
+};
 
 }  // namespace
 
 Result<ExperimentResult> FindReusedKeystream(const ExperimentSetup& setup) {
-  bool has_tried_clock = false;
-  const auto find = [&](const ExperimentSetup& given) -> Result<std::vector<verdict::Finding>> {
-    std::vector<MaskedRun> runs;
-    // A kill adds the start of a process, which need not fit into a second.
-    has_tried_clock = std::ranges::any_of(given.scenario.steps, [](const scenario::Step& step) {
-      return scenario::Is<scenario::Kill>(step.action);
-    });
-    for (int i = 0; i < 2 || (!has_tried_clock && i < kClockTriesMax); ++i) {
-      const Filling filling = i == 0 ? Filling::kRandom : Filling::kRun;
-      ATREST_ASSIGN(MaskedRun run, RecordMaskedRun(given, filling, /*has_key=*/true));
-      std::vector<disktruth::MaskSearch> searches = SearchesFor(filling);
-      if (auto findings = ReuseIn(run, searches); !findings.empty()) return findings;
-      has_tried_clock = has_tried_clock || run.has_shared_second();
-      run.versions.clear();
-      runs.push_back(std::move(run));
-    }
-    ATREST_TRY(CheckControl(given, runs[0], runs[1]));
-    return std::vector<verdict::Finding>();
-  };
-  ExperimentResult result = RunIfCited(kKeystream, setup, find);
-  const bool has_passed = result.findings.empty() && !result.is_inconclusive &&
-                          std::ranges::count(setup.scenario.requirements, kKeystream) > 0;
-  if (has_passed && !has_tried_clock) result.unchecked.emplace_back(verdict::kTooSlowForClock);
+  KeystreamExperiment experiment;
+  ExperimentResult result = RunIfCited(
+      kKeystream, setup, [&](const ExperimentSetup& given) { return experiment.Run(given); });
+  if (experiment.is_too_slow()) result.unchecked.emplace_back(verdict::kTooSlowForClock);
   return result;
 }
 

@@ -36,7 +36,7 @@ const std::vector<StreamScript::StepKind>& StreamScript::StepKinds() {
        4,
        {{"consumer", kAny, kIsAccepted, &S::AddConsumer},
         {"fetch", kNeeds, kDelivers, &S::FetchOne},
-        {"ack", kNeeds, kDelivers, &S::AckOne}}},
+        {"ack", kNeeds, kAcknowledges, &S::AckOne}}},
       {&S::Purge,
        2,
        {{"purge", kAny, kRemoves, &S::PurgeAll},

@@ -55,6 +55,7 @@ enum class StepEffect {
   kRemoves,
   kEvicts,
   kDelivers,
+  kAcknowledges,
 };
 
 class StreamScript {

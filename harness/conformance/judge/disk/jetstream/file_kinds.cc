@@ -191,6 +191,11 @@ bool StoreFile::IsPermanent() const {
          !is_temporary && !is_discarded;
 }
 
+bool StoreFile::IsBlockInPlace(bool is_of_cluster) const {
+  return kind == FileKind::kBlock && !is_temporary && node.empty() != is_of_cluster &&
+         node.find('/') == std::string::npos;
+}
+
 bool StoreFile::HoldsNames() const {
   return kind == FileKind::kNameList || (kind == FileKind::kRaftSnapshot && name == kMetaRaftGroup);
 }

@@ -52,8 +52,8 @@ struct StoreFile {
   std::string Description() const;
   // Whether it is a permanent file of a stream, a consumer or a Raft group.
   bool IsPermanent() const;
-  // Whether it is a block that a server converts only when it reads it. A copy is none.
-  bool IsConvertedLazily() const { return kind == FileKind::kBlock && !is_temporary; }
+  // Whether it is a block in the store of a server or a node, and not in a copy of that store.
+  bool IsBlockInPlace(bool is_of_cluster) const;
   // Whether real servers are known to write subjects or configurations to it in plaintext.
   bool HoldsNames() const;
 };

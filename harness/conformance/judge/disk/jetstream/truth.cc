@@ -223,7 +223,7 @@ Status JetstreamTruth::CheckUnconverted(stores::Tree& tree, const std::string& s
   ATREST_ASSIGN(Findings found, watch_.LookForUnconverted(tree, step));
   for (Finding& finding : found) {
     if (replaces_audit) finding.reported_as = verdict::Check::kFiles;
-    if (replaces_audit || !ClassifyFile(finding.file).IsConvertedLazily())
+    if (replaces_audit || !ClassifyFile(finding.file).IsBlockInPlace(is_cluster_))
       findings.push_back(std::move(finding));
   }
   return {};

@@ -61,6 +61,8 @@ class JetstreamTruth {
   void AssumeOneAccount() { has_one_account_ = true; }
   // The files have another format than that of nats-server, so they are only searched for secrets.
   void AssumeOwnFormat();
+  // The tree has a directory for each node.
+  void AssumeCluster() { is_cluster_ = true; }
   // The scenario is about the conversion of a plaintext store.
   void AskAboutConversion() { asks_about_conversion_ = true; }
   JetstreamAudit& audit() { return audit_; }
@@ -110,6 +112,7 @@ class JetstreamTruth {
   bool logs_payloads_ = false;
   bool has_one_account_ = false;
   bool has_own_format_ = false;
+  bool is_cluster_ = false;
   bool asks_about_conversion_ = false;
   uint64_t output_searched_ = 0;
   uint64_t output_at_stop_ = 0;  // The size of the output when the server was last stopped.
