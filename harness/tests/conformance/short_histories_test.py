@@ -185,8 +185,8 @@ exec "{SERVER}" "$@"
         self.assertIn("it is not confirmed that the step many closes a block", bound["text"])
 
     def test_a_plaintext_copy_that_the_next_start_removes_is_not_the_known_defect(self):
-        build = self.build("rm -rf ../../../copy; compgen -G '*/meta.key' || { mkdir ../../../copy; "
-                           "cd ../../..; cp --parents jetstream/*/streams/*/msgs/*.blk copy; }",
+        build = self.build("rm -rf ../../../copy; compgen -G '*/meta.key' || { cd ../../..; "
+                           "mkdir copy; cp --parents jetstream/*/streams/*/msgs/*.blk copy; }",
                            when=HAS_KEY)
         for test in ("short/first_key/after_stop", "jetstream/later/messages"):
             log = self.ended(1, "run", "--ci", test, "--depth", 0, "--server", build).stdout

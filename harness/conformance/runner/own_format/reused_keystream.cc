@@ -2,7 +2,7 @@
 
 #include <algorithm>
 #include <cctype>
-#include <ctime>
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -17,6 +17,7 @@
 #include "harness/scenario/verdict/missing_controls.h"
 #include "reference/base/assign.h"
 #include "reference/base/random.h"
+#include "reference/env/posix_env.h"
 
 namespace atrest::runner {
 namespace {
@@ -30,6 +31,8 @@ constexpr char kTooMuchData[] = "the store writes too much other data";
 constexpr int kClockTriesMax = 3;
 
 enum class Filling { kRandom, kRun };
+
+int64_t CurrentSecond() { return env::SystemClock().NowNs() / 1'000'000'000; }
 
 std::string MaskedPayload(Filling filling, size_t number) {
   Bytes bytes(kMaskedPayloadBytes);
@@ -77,13 +80,13 @@ struct MaskedRun {
   size_t payload_bytes = 0;
   size_t grown_bytes = 0;
   // For each start, the seconds of the clock before it and after the first publish that follows.
-  std::vector<std::pair<std::time_t, std::time_t>> starts;
+  std::vector<std::pair<int64_t, int64_t>> starts;
 
   // If more starts than seconds lie in some span, two of them have read the same second.
   bool has_shared_second() const {
     for (size_t last = 1; last < starts.size(); ++last) {
       for (size_t first = 0; first < last; ++first) {
-        if (starts[last].second - starts[first].first < static_cast<std::time_t>(last - first))
+        if (starts[last].second - starts[first].first < static_cast<int64_t>(last - first))
           return true;
       }
     }
@@ -110,15 +113,15 @@ Result<MaskedRun> RecordMaskedRun(const ExperimentSetup& setup, Filling filling,
   MaskedRun run;
   run.payload_bytes = plan.Payloads().size() * kMaskedPayloadBytes;
   TrialTarget target(setup, plan);
-  std::time_t before_step = std::time(nullptr);
-  std::optional<std::time_t> before_start;
+  int64_t before_step = CurrentSecond();
+  std::optional<int64_t> before_start;
   StoreImage first;
   StoreImage previous;
   const auto after_step = [&](size_t step) -> Status {
     const scenario::Action& action = plan.steps[step].action;
     if (scenario::Is<scenario::Start>(action)) before_start = before_step;
     if (scenario::Is<scenario::Publish>(action) && before_start)
-      run.starts.emplace_back(*std::exchange(before_start, {}), std::time(nullptr));
+      run.starts.emplace_back(*std::exchange(before_start, {}), CurrentSecond());
     ATREST_ASSIGN(StoreImage state, target.Files());
     if (step == 0) first = previous = state;
     for (const auto& [path, bytes] : state.files)
@@ -127,7 +130,7 @@ Result<MaskedRun> RecordMaskedRun(const ExperimentSetup& setup, Filling filling,
     size_t written = 0;
     for (const WrittenPart& part : run.parts) written += part.bytes.size();
     if (written > kWrittenBytesMax) return {Code::kUnsupported, kTooMuchData};
-    before_step = std::time(nullptr);
+    before_step = CurrentSecond();
     return {};
   };
   ATREST_ASSIGN(const StoreImage last, target.Play(after_step));

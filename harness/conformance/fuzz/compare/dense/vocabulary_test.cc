@@ -51,6 +51,7 @@ constexpr NeverInRounds kNeverInRounds[] = {
      "reload.log=trace reload.sync_interval reload.domain reload.tuning*"},
     {"Two correct servers would end in different states.",
      "overlap.kill_after overlap.removers.early"},
+    {"A round does not know how many messages a stream holds.", "await_stream.messages"},
     {"What a damaged key does to its block depends on that random key.", "file=block_key"},
     {"The driver sends them for a batch.", "header=Nats-Batch-*"},
     {"They only make the checks of a request stricter, or concern the calendar.",
