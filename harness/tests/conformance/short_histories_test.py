@@ -204,7 +204,7 @@ exec "{SERVER}" "$@"
         self.assertEqual(len(starts.read_text()), 2 * (3 + 3) + rotation + 2)
 
     def test_a_wrong_key_that_changes_anything_is_followed_up(self):
-        for damage in ("rm -rf */obs/*",
+        for damage in ("rm -rf S*/obs/*",
                        "printf %64s | dd of=S1/meta.inf conv=notrunc status=none"):
             code, report = self.report("run", "short/wrong_key/after_stop", "--depth", 1,
                                        "--server", self.build(damage, when=HAS_WRONG_KEY))
@@ -229,7 +229,7 @@ exec "{SERVER}" "$@"
         return report, [found[0] for found in harm_in(report) if not found[2]]
 
     def test_only_the_planted_loss_is_new(self):
-        _, new = self.new_harm("rm -rf */obs/*")
+        _, new = self.new_harm("rm -rf S*/obs/*")
         self.assertEqual(new, ["plain: consumer"])
 
     def test_a_panic_that_no_half_of_the_store_shows_is_saved_with_the_whole_store(self):

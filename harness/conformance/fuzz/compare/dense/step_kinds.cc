@@ -96,7 +96,8 @@ void StreamScript::DeleteAt(uint64_t position, bool erases) {
 
 void StreamScript::DeleteFirst() { DeleteAt(1, /*erases=*/false); }
 void StreamScript::DeleteLast() { DeleteAt(kPositions, /*erases=*/false); }
-void StreamScript::DeleteMiddle() { DeleteAt(kPositions / 2, /*erases=*/false); }
+// It leaves the middle message for the step `erase`.
+void StreamScript::DeleteMiddle() { DeleteAt(kPositions * 3 / 4, /*erases=*/false); }
 void StreamScript::EraseMiddle() { DeleteAt(kPositions / 2, /*erases=*/true); }
 
 void StreamScript::PurgeAll() { Add(scenario::Purge{config_.stream}); }

@@ -331,7 +331,7 @@ void JetstreamTruth::KeepUnsaid(const std::string& step, Findings& findings) {
     if (has_one_account_) finding.file = verdict::WithDefaultAccounts(finding.file);
     // Which nodes show these known weaknesses differs from run to run.
     const size_t node_end = finding.file.find("/jetstream/");
-    if (finding.requirement.starts_with("H-js-") && node_end != std::string::npos) {
+    if (is_cluster_ && finding.requirement.starts_with("H-js-") && node_end != std::string::npos) {
       finding.file.erase(0, node_end + 1);
     }
     finding.step = step;
