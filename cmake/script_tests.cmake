@@ -259,6 +259,7 @@ atrest_python_test(older_lists ${older_lists_test}
 atrest_python_test(older_own_lists ${older_lists_test} OwnVersionTest AdapterListTest)
 atrest_python_test(findings_program SCRIPT harness/tests/conformance/findings_test.py
   ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
+atrest_python_test(ci_action SCRIPT ci/action/action_test.py)
 atrest_python_test(ci_examples SCRIPT ci/examples/examples_test.py
   ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-server>" LABELS nats-server)
 set(secured_target_test SCRIPT harness/tests/conformance/secured_target_test.py
