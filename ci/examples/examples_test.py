@@ -1,16 +1,14 @@
 #!/usr/bin/env python3
-"""The example jobs, as far as a machine without their systems can: examples_test.py ATREST SERVER.
+"""Executes the example jobs without their CI systems: examples_test.py ATREST SERVER.
 
-The shell does what each job says in the checkout of a project whose server is SERVER (for GitHub,
-Debian's nats-server), with stand-ins for apt-get, git, go and the build of the portable archive.
-Then all that the job hands on has to be there, and the JUnit report readable. A second run, given
-only the cache, must build nothing.
+Each job runs in the checkout of a project whose server is SERVER (for GitHub and Kubernetes,
+Debian's nats-server), with stand-ins for apt-get and go. It downloads its archive from a server on
+the loopback interface, and the program in that archive runs ATREST on a few scenarios.
 """
 import os
 import pathlib
 import re
 import shutil
-import subprocess
 import sys
 import tarfile
 import tempfile
@@ -21,196 +19,257 @@ import yaml
 
 FOLDER = pathlib.Path(__file__).resolve().parent
 ROOT = FOLDER.parent.parent
+sys.path.insert(0, str(ROOT / "ci/action"))
+from testing.workflows import ArchiveServer, Job, write_script  # noqa: E402
+
 ATREST, SERVER = sys.argv[1:3] if len(sys.argv) > 2 else ("", "")
 NATS_SERVER = shutil.which("nats-server", path=os.environ.get("PATH", "") + ":/usr/sbin")
-TIMEOUT_S = 500
-LOSES_BLOCKS = rf"""for word; do [ "$before" = -c ] && config=$word; before=$word; done
-store=$(env printf %b "$(sed -n 's/^ *store_dir: "\(.*\)"/\1/p' "${{config:-/dev/null}}")")
+PLACEHOLDER = "https://example.org/atrest-VERSION-amd64.tar.gz"
+SCENARIOS = ("'crypto/round_trip/golden_*' jetstream/disk/encrypted 'jetstream/disk/random_*' "
+             "jetstream/disk/checksums")
+WORKS = f"exec '{NATS_SERVER}' \"$@\""
+LOSES_BLOCKS = r"""for word; do [ "$before" = -c ] && config=$word; before=$word; done
+store=$(env printf %b "$(sed -n 's/^ *store_dir: "\(.*\)"/\1/p' "${config:-/dev/null}")")
 [ -z "$store" ] || rm -f "$store"/jetstream/*/streams/*/msgs/*.blk
-exec '{NATS_SERVER}' "$@"
-"""
+""" + WORKS
+# While the file "broken" exists, the server does not start, which leaves a run undecided.
+MAY_BREAK = '[ ! -e "{home}/broken" ] || [ "$1" = -v ] || [ "$1" = --version ] || exit 1\n'
 
 
-def github(file="github.yml"):
-    """The commands of the job, its variables, the files that it hands on, and what it caches."""
-    job = yaml.safe_load((FOLDER / file).read_text())["jobs"]["atrest"]
-    paths = {step["uses"].partition("@")[0]: step["with"]["path"].split()
-             for step in job["steps"] if "path" in step.get("with", {})}
-    return ([step["run"] for step in job["steps"] if "run" in step], job["env"],
-            paths["actions/upload-artifact"],
-            set(paths["actions/cache/save"]) & set(paths["actions/cache/restore"]))
-
-
-def gitlab():
-    job = yaml.safe_load((FOLDER / "gitlab.yml").read_text())["atrest"]
-    artifacts = job["artifacts"]
-    return (job["before_script"] + job["script"], job["variables"],
-            artifacts["paths"] + [artifacts["reports"]["junit"]], job["cache"]["paths"])
-
-
-def jenkins():
-    text = (FOLDER / "Jenkinsfile").read_text()
-    commands = re.findall(r"sh '''(.*?)'''|sh '(.+?)'", text, re.S)
-    return (["".join(command) for command in commands], dict(re.findall(r"(\w+) = '(.+?)'", text)),
-            re.findall(r"(?:junit|archiveArtifacts) '(.+?)'", text), [])
-
-
-class ExamplesTest(unittest.TestCase):
+class Fixture(unittest.TestCase):
     def setUp(self):
         folder = tempfile.TemporaryDirectory()
         self.addCleanup(folder.cleanup)
         self.home = pathlib.Path(folder.name)
-        # Installed, it finds the scenarios by itself; a few will do.
-        self.write(self.home / "atrest",
-                   f"[ \"$1\" = run ] || exec '{ATREST}' \"$@\" --root '{ROOT}'\n"
-                   f"exec '{ATREST}' \"$@\" --root '{ROOT}' 'crypto/round_trip/golden_*' "
-                   "jetstream/disk/encrypted 'jetstream/disk/random_*' jetstream/disk/checksums")
-        with tarfile.open(self.home / "archive", "w:gz") as archive:
-            archive.add(self.home / "atrest", "atrest-1.0.0-amd64/bin/atrest")
-        self.write(self.home / "apt-get", "")
-        self.write(self.home / "go", f"cp '{NATS_SERVER}' \"$4\"")
-        self.write(self.home / "git",
-                   '[ "$1" != clone ] || install -D "$HOME/run.py" "$4/ci/run.py"')
-        self.write(self.home / "run.py", 'echo "$1" >> "$HOME/builds"\n'
-                   'install -D "$HOME/archive" "${0%/ci/*}/build/portable/atrest-1.0.0.tar.gz"')
+        self.artifacts = self.home / "artifacts"
+        self.server = ArchiveServer()
+        self.addCleanup(self.server.close)
+        self.select(SCENARIOS)
+        write_script(self.home / "apt-get", "")
+        write_script(self.home / "go", 'cp source "$4"')
 
-    @staticmethod
-    def write(path, command):
-        path.write_text(f"#!/bin/sh\n{command}\n")
-        path.chmod(0o755)
+    def select(self, scenarios):
+        self.server.publish(f"[ \"$1\" = run ] || exec '{ATREST}' \"$@\" --root '{ROOT}'\n"
+                            f"exec '{ATREST}' \"$@\" --root '{ROOT}' {scenarios}")
 
-    def check(self, commands, variables, files, cached):
-        first, second = self.home / "first", self.home / "second"
-        first.mkdir()
-        self.run_job(first, commands, variables, files)
-        second.mkdir()
-        for path in cached:
-            shutil.copytree(first / path, second / path)
-        self.run_job(second, commands, variables, files)
-        self.assertEqual((self.home / "builds").read_text(), "portable\n")
+    def example(self, name, checksum=None):
+        """Its text, as a user would complete it."""
+        text = (FOLDER / name).read_text()
+        self.assertIn(PLACEHOLDER, text)
+        return (text.replace(PLACEHOLDER, self.server.url)
+                .replace("CHECKSUM", checksum or self.server.checksum()))
 
-    def run_commands(self, project, commands, variables):
-        self.write(project / "build.sh", f"cp '{SERVER}' nats-streaming-server")
-        environment = {**os.environ, **variables, "HOME": str(self.home), "TMPDIR": str(self.home),
-                       "GITHUB_STEP_SUMMARY": str(project / "summary"),
-                       "PATH": f"{self.home}:{os.environ['PATH']}"}
-        for command in commands:
-            done = subprocess.run(["/bin/sh", "-e", "-c", command], cwd=project, check=False,
-                                  capture_output=True, text=True, timeout=TIMEOUT_S,
-                                  env=environment)
-            self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+    def ended(self, job, code=0):
+        self.assertEqual(job.code, code, job.log)
+        return job
 
-    def run_job(self, project, commands, variables, files):
-        self.run_commands(project, commands, variables)
-        self.assertLessEqual({"atrest.html", "atrest.xml"}, set(files))
-        for name in set(files) - {"atrest-failures"}:
-            self.assertGreater((project / name).stat().st_size, 0, name)
-        cases = ElementTree.parse(project / "atrest.xml").findall("testsuite/testcase")
+    def assert_reports(self, folder):
+        self.assertGreater((folder / "atrest.html").stat().st_size, 0)
+        cases = ElementTree.parse(folder / "atrest.xml").findall("testsuite/testcase")
         self.assertGreater(len(cases), 3)
 
-    @unittest.skipUnless(NATS_SERVER, "there is no nats-server")
-    def test_github(self):
-        self.check(*github())
-        summary = (self.home / "second/summary").read_text()
+    def breakable(self, commands):
+        return MAY_BREAK.format(home=self.home) + commands
+
+    def break_server(self, is_broken):
+        (self.home / "broken").unlink(missing_ok=True)
+        if is_broken:
+            (self.home / "broken").touch()
+
+
+@unittest.skipUnless(NATS_SERVER, "there is no nats-server")
+class GithubTest(Fixture):
+    def merge(self, base, request):
+        """Makes a repository whose head merges a pull request. `go` only copies its source."""
+        write_script(self.home / "base", base)
+        write_script(self.home / "request", request)
+        self.ended(Job(self.home).run([{"run": """cd; rm -rf repository
+            git config --global user.name test; git config --global user.email test@example.org
+            git init -q -b main repository; cd repository
+            cp ../base source; git add .; git commit -qm base
+            git checkout -qb request; cp ../request source; git commit -qam request --allow-empty
+            git checkout -q main; git merge -q --no-ff -m merge request"""}]))
+
+    def job(self, file, name="atrest", code=0, variables=(), context=()):
+        workflow = yaml.safe_load(self.example(file))
+        job = workflow["jobs"][name]
+        variables = {**workflow.get("env", {}), **job.get("env", {}), **dict(variables)}
+        return self.ended(Job(self.home, variables, dict(context)).run(job["steps"]), code)
+
+    def saved_failures(self):
+        with tarfile.open(self.artifacts / "atrest/failures.tar.gz") as archive:
+            return archive.getnames()
+
+    def test_whole_job(self):
+        self.merge(WORKS, WORKS)
+        summary = (self.job("github.yml").folder / "summary").read_text()
         self.assertIn("nats-server", summary)
         self.assertRegex(summary, r"(?i)\|.*payloads encrypted.*holds")
-        self.assertNotIn("atrest-run", github()[2])
-        self.assertFalse((self.home / "second/atrest-failures").exists())
+        self.assert_reports(self.artifacts / "atrest")
+        self.assertEqual(sorted(os.listdir(self.artifacts / "atrest")),
+                         ["atrest.html", "atrest.json", "atrest.xml", "results.json"])
 
-    def fail_on_faulty_fork(self, command, variables):
-        self.write(self.home / "nats-server", LOSES_BLOCKS)
-        self.run_commands(self.home, [command.strip() + " && exit 9 || [ $? = 1 ]"], variables)
-
-    @unittest.skipUnless(NATS_SERVER, "there is no nats-server")
-    def test_github_uploads_only_new_failures(self):
-        (*building, testing, collecting), variables, files, _ = github()
+    def test_whole_job_uploads_only_new_failures(self):
         failing = "jetstream/kill/without_encryption"
-        self.run_commands(self.home, building, variables)
-        self.fail_on_faulty_fork(testing.replace("--ci", f"{failing} --ci"), variables)
-        self.run_commands(self.home, [collecting], variables)
-        folder = self.home / "atrest-failures"
-        self.assertIn(folder.name, files)
-        self.assertTrue((folder / failing / "REPORT.md").exists())
-        self.assertTrue((self.home / "atrest-run/jetstream/disk/checksums").exists())
-        self.assertFalse((folder / "jetstream/disk/checksums").exists())
+        self.select(f"{failing} jetstream/disk/checksums")
+        self.merge(WORKS, LOSES_BLOCKS)
+        job = self.job("github.yml", code=1)
+        self.assertIn(f"failures/{failing}/REPORT.md", self.saved_failures())
+        self.assertTrue(list(job.temporary.glob("*/run/jetstream/disk/checksums")))
+        self.assertNotIn("failures/jetstream/disk/checksums", self.saved_failures())
 
-    @unittest.skipUnless(NATS_SERVER, "there is no nats-server")
-    def test_github_nightly(self):
-        commands, variables, files, _ = github("github-nightly.yml")
+    def test_gate_compares_with_the_first_parent(self):
+        self.merge(WORKS, WORKS)
+        self.job("github-gate.yml")
+        self.assertTrue((self.artifacts / "atrest/atrest.html").exists())
+        failing = "jetstream/ciphers/aes_to_chacha"
+        self.select(failing)
+        self.merge(WORKS, LOSES_BLOCKS)
+        job = self.job("github-gate.yml", code=1)
+        self.assertIn("**FAILED**", (job.folder / "summary").read_text())
+        self.assertIn('"rule": "regression"', (self.artifacts / "atrest/atrest.json").read_text())
+        for name in ("REPORT.md", "reproduce.sh"):
+            self.assertIn(f"failures/{failing}/{name}", self.saved_failures())
+
+    def test_nightly(self):
         # Two short cases stand for the hour.
-        self.write(self.home / "short", f"exec '{ATREST}' $(echo \"$@\" | sed 's/--cases [0-9]*/"
-                   f"--cases 2/; s/--shrink-time [^ ]*/--shrink-time 0/') --root '{ROOT}' "
-                   "--property property/jetstream/restarts")
-        with tarfile.open(self.home / "archive", "w:gz") as archive:
-            archive.add(self.home / "short", "atrest-1.0.0-amd64/bin/atrest")
-        variables["GITHUB_RUN_NUMBER"] = "7"
-        self.run_commands(self.home, commands, variables)
-        self.assertEqual([name for name in files if (self.home / name).exists()], ["atrest.json"])
-        self.assertIn('"seed": "700000"', (self.home / "atrest.json").read_text())
-        self.fail_on_faulty_fork(commands[-1], variables)
-        self.assertIn('"rule": "regression"', (self.home / "atrest.json").read_text())
-        self.assertTrue(list((self.home / files[1]).glob("*.json")))
-        self.assertEqual(files[2:], [f"atrest-run/{name}"
-                                     for name in ("flaky", "baseline", "accepted")])
+        self.server.publish(f"exec '{ATREST}' $(echo \"$@\" | sed 's/--cases [0-9]*/--cases 2/; "
+                            f"s/--shrink-time [^ ]*/--shrink-time 0/') --root '{ROOT}' "
+                            "--property property/jetstream/restarts")
+        variables = {"GITHUB_RUN_NUMBER": "7", "BASELINE_REPOSITORY": f"{self.home}/repository",
+                     "BASELINE_REVISION": "main^1"}
+        artifact = self.artifacts / "atrest"
+        self.merge(WORKS, WORKS)
+        self.job("github-nightly.yml", variables=variables)
+        self.assertEqual(os.listdir(artifact), ["atrest.json"])
+        self.assertIn('"seed": "700000"', (artifact / "atrest.json").read_text())
+        shutil.rmtree(artifact)
+        self.merge(WORKS, LOSES_BLOCKS)
+        self.job("github-nightly.yml", code=1, variables=variables)
+        self.assertIn('"rule": "regression"', (artifact / "atrest.json").read_text())
+        self.assertTrue(list(artifact.glob("atrest-run/new/*.json")))
 
-    @unittest.skipUnless(NATS_SERVER, "there is no nats-server")
-    def test_github_gate(self):
-        commands, variables, files, _ = github("github-gate.yml")
-        (self.home / ".baseline").mkdir()
-        self.run_commands(self.home, commands, variables)
-        self.assertEqual([name for name in files if (self.home / name).exists()], files)
-        restarting = commands[-1].replace("--gate", "jetstream/ciphers/aes_to_chacha --gate")
-        self.fail_on_faulty_fork(restarting, variables)
-        self.assertIn("**FAILED**", (self.home / "summary").read_text())
+    def test_repeating_an_undecided_shard_turns_the_join_green(self):
+        file = "github-shards.yml"
+        workflow = yaml.safe_load(self.example(file))
+        self.assertIn("pull_request", workflow[True])  # YAML reads "on" as a boolean.
+        numbers = workflow["jobs"]["shard"]["strategy"]["matrix"]["shard"]
 
-    def check_shards(self, building, shard, settings, joining, variables):
-        """The joined shards pass, and without one of them they do not."""
-        self.run_commands(self.home, building, variables)
-        for more in settings:
-            self.run_commands(self.home, shard, {**variables, **more})
-        self.run_job(self.home, joining, variables, ["atrest.html", "atrest.xml"])
-        min(self.home.glob("shard-*.json")).unlink()
-        self.run_commands(self.home, [joining[-1].strip() + " && exit 9 || [ $? = 2 ]"], variables)
+        def shard(number, code):
+            self.break_server(code)
+            self.job(file, "shard", code, context={"matrix.shard": str(number),
+                                                   "strategy.job-total": str(len(numbers))})
 
-    @unittest.skipUnless(NATS_SERVER, "there is no nats-server")
-    def test_github_shards(self):
-        jobs = yaml.safe_load((FOLDER / "github-shards.yml").read_text())["jobs"]
-        building, shard, joining = ([step["run"] for step in jobs[name]["steps"] if "run" in step]
-                                    for name in ("build", "shard", "join"))
-        numbers = jobs["shard"]["strategy"]["matrix"]["shard"]
-        settings = [{"SHARD": str(one), "SHARDS": str(len(numbers))} for one in numbers]
-        self.check_shards(building, shard, settings, joining, jobs["build"]["env"])
+        self.merge(WORKS, self.breakable(WORKS))
+        self.job(file, "build")
+        for number in numbers:
+            shard(number, 2 if number == 0 else 0)
+        self.job(file, "join", 2)
+        shard(0, 0)
+        self.job(file, "join")
+        self.assert_reports(self.artifacts / "atrest")
 
-    def test_gitlab_shards(self):
-        jobs = yaml.safe_load((FOLDER / "gitlab-shards.yml").read_text())
-        build, shard, join = (jobs[f"atrest-{name}"] for name in ("build", "shard", "join"))
-        settings = [{"CI_NODE_INDEX": str(one + 1), "CI_NODE_TOTAL": str(shard["parallel"])}
-                    for one in range(shard["parallel"])]
-        self.check_shards(build["script"], shard["script"], settings, join["script"],
-                          build["variables"])
 
-    @unittest.skipUnless(NATS_SERVER, "there is no nats-server")
-    def test_kubernetes(self):
-        jobs = [job["spec"] for job in yaml.safe_load_all((FOLDER / "kubernetes.yml").read_text())]
-        shard, join = (job["template"]["spec"]["containers"][0]["args"] for job in jobs)
-        (self.home / "nats-server").symlink_to(NATS_SERVER)
-        settings = [{"JOB_COMPLETION_INDEX": str(one)} for one in range(jobs[0]["completions"])]
-        self.check_shards([], shard, settings, join, {})
+class OtherSystemsTest(Fixture):
+    def script(self, commands, variables, given=None):
+        job = Job(self.home, variables)
+        if given:
+            shutil.copytree(given, job.workspace, dirs_exist_ok=True)
+        write_script(self.home / "source", self.breakable(f"exec '{SERVER}' \"$@\""))
+        write_script(job.workspace / "build.sh", 'cp "$HOME/source" nats-streaming-server')
+        return job.run([{"run": command} for command in commands])
 
-    def test_github_has_zstd_before_it_looks_for_the_cache(self):
-        # actions/cache makes its compression a part of the key, and building atrest installs zstd.
-        for file in ("github.yml", "github-gate.yml", "github-nightly.yml"):
-            steps = yaml.safe_load((FOLDER / file).read_text())["jobs"]["atrest"]["steps"]
-            restore = [step.get("uses", "").partition("@")[0] for step in steps].index(
-                "actions/cache/restore")
-            before = "".join(step.get("run", "") for step in steps[:restore])
-            self.assertRegex(before, r"apt-get install .* zstd\b", file)
+    def gitlab(self, file, name, variables=(), checksum=None):
+        job = yaml.safe_load(self.example(file, checksum))[name]
+        self.artifacts.mkdir(exist_ok=True)
+        done = self.script(job.get("before_script", []) + job["script"],
+                           {**job.get("variables", {}), **dict(variables)}, self.artifacts)
+        kept = job["artifacts"]
+        if done.code == 0 or kept.get("when") == "always":
+            for pattern in [*kept["paths"], *kept.get("reports", {}).values()]:
+                for path in done.workspace.glob(pattern):
+                    copy = shutil.copytree if path.is_dir() else shutil.copy
+                    copy(path, self.artifacts / path.name)
+        return done
+
+    def jenkins(self, checksum=None):
+        text = self.example("Jenkinsfile", checksum)
+        self.assertEqual(re.findall(r"(?:junit|archiveArtifacts) '(.+?)'", text),
+                         ["atrest.xml", "atrest.html"])
+        commands = re.findall(r"sh '''(.*?)'''|sh '(.+?)'", text, re.S)
+        return self.script(map("".join, commands), dict(re.findall(r"(\w+) = '(.+?)'", text)))
 
     def test_gitlab(self):
-        self.check(*gitlab())
+        self.ended(self.gitlab("gitlab.yml", "atrest"))
+        self.assert_reports(self.artifacts)
 
     def test_jenkins(self):
-        self.check(*jenkins())
+        self.assert_reports(self.ended(self.jenkins()).workspace)
+
+    def test_gitlab_shards(self):
+        file = "gitlab-shards.yml"
+        job = yaml.safe_load(self.example(file))["atrest-shard"]
+
+        def shard(number, code):
+            self.break_server(code)
+            variables = {"CI_NODE_INDEX": str(number), "CI_NODE_TOTAL": str(job["parallel"])}
+            self.ended(self.gitlab(file, "atrest-shard", variables), code)
+
+        self.ended(self.gitlab(file, "atrest-build"))
+        for number in range(1, job["parallel"] + 1):
+            shard(number, job["retry"]["exit_codes"] if number == 1 else 0)
+        # The join may take a NATS Streaming server that has never started for another build.
+        self.assertIn(self.gitlab(file, "atrest-join").code, (2, 64))
+        shard(1, 0)
+        self.ended(self.gitlab(file, "atrest-join"))
+        self.assert_reports(self.artifacts)
+
+    def kubernetes(self, jobs, starts_shards=True, checksum=None):
+        """Follows the example's kubectl commands. `jobs` has the exit codes of each Job's pods."""
+        text = self.example("kubernetes.yml", checksum)
+        config, *manifests = yaml.safe_load_all(text)
+        volume = self.home / "volume"
+        volume.mkdir(exist_ok=True)
+        for words in map(str.split, re.findall(r"(?m)^#   kubectl (.*)", text)):
+            for manifest in manifests:
+                name, spec = manifest["metadata"]["name"], manifest["spec"]
+                if words[0] == "delete" and name in words:
+                    jobs.pop(name, None)
+                if f"stage={manifest['metadata']['labels']['stage']}" not in words:
+                    continue
+                self.assertNotIn(name, jobs, "A Job that exists does not run again.")
+                codes = jobs[name] = []
+                command, = spec["template"]["spec"]["containers"][0]["args"]
+                for index in range(spec.get("completions", 1)):
+                    if "completions" in spec and not starts_shards:
+                        break
+                    variables = {**config["data"], "JOB_COMPLETION_INDEX": str(index)}
+                    for _ in range(1 + spec.get("backoffLimitPerIndex", 0)):
+                        codes.append(self.script([f"cd '{volume}'\n{command}"], variables).code)
+                        self.break_server(False)
+                        if codes[-1] != 2:
+                            break
+        return jobs
+
+    @unittest.skipUnless(NATS_SERVER, "there is no nats-server")
+    def test_kubernetes_repeats_a_shard_and_works_a_second_time(self):
+        write_script(self.home / "nats-server", self.breakable(WORKS))
+        self.break_server(True)
+        jobs = self.kubernetes({})
+        self.assertEqual(jobs, {"atrest-shards": [2, 0, 0, 0, 0], "atrest-join": [0]})
+        self.assert_reports(self.home / "volume")
+        # If no pod of the second run starts, the pass of the first must not count.
+        self.assertEqual(self.kubernetes(jobs, starts_shards=False)["atrest-join"], [2])
+        self.assertFalse((self.home / "volume/atrest.xml").exists())
+
+    def test_a_wrong_checksum_stops_each_job(self):
+        self.server.publish('touch "$HOME/ran"')
+        wrong = "f" * 64
+        for job in (self.gitlab("gitlab.yml", "atrest", checksum=wrong), self.jenkins(wrong),
+                    self.gitlab("gitlab-shards.yml", "atrest-build", checksum=wrong)):
+            self.assertIn("atrest.tar.gz: FAILED", self.ended(job, 1).log)
+        self.assertEqual(self.kubernetes({}, checksum=wrong)["atrest-shards"], [64] * 4)
+        self.assertEqual([*self.home.rglob("bin"), *self.home.glob("ran")], [])
 
 
 if __name__ == "__main__":

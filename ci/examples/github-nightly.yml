@@ -1,7 +1,7 @@
 # Tests a fork of nats-server with new random histories every night. Copy it to
 # .github/workflows/atrest-nightly.yml and change what is marked. Known defects, and failures that
 # the upstream release has too, are only reported. A regression fails the job, and the artifacts
-# then hold a small scenario and a report for it. The job shares the cache of github.yml.
+# then hold a small scenario and a report for it.
 #
 # GitHub disables scheduled workflows in a new fork, and in a public repository after 60 days
 # without activity. Enable this one in the Actions tab. It runs only from the default branch.
@@ -14,20 +14,12 @@ on:
 jobs:
   atrest:
     runs-on: ubuntu-latest
-    container: debian:13
     timeout-minutes: 180
     env:
-      ATREST_REPOSITORY: https://example.org/atrest.git # yours
-      ATREST_REVISION: COMMIT # yours: a commit or a tag after release 0.6, but not a branch
       BASELINE_REPOSITORY: https://example.org/upstream.git # yours: what you have forked
       BASELINE_REVISION: TAG # yours: the upstream release that you last merged
     steps:
       - uses: actions/checkout@v6
-      # The cache is found only if zstd is installed both when it is restored and when it is saved.
-      - name: Install packages
-        run: |
-          apt-get update
-          apt-get install -y --no-install-recommends ca-certificates git python3 zstd
       - uses: actions/setup-go@v6
         with:
           go-version-file: go.mod
@@ -40,31 +32,15 @@ jobs:
           git -C "$source" checkout "$BASELINE_REVISION"
           (cd "$source" && go build -buildvcs=false -o nats-server .) # yours
           mv "$source/nats-server" nats-server-baseline
-      - uses: actions/cache/restore@v5
-        id: cache
+      - uses: OWNER/atrest/ci/action@COMMIT # yours
         with:
-          path: .atrest
-          key: atrest-${{ runner.arch }}-${{ env.ATREST_REVISION }}
-      - name: Build atrest, unless it is cached
-        run: |
-          if [ ! -x .atrest/bin/atrest ]; then
-            source=$(mktemp -d)
-            git clone --no-checkout "$ATREST_REPOSITORY" "$source"
-            git -C "$source" checkout "$ATREST_REVISION"
-            "$source/ci/run.py" portable
-            mkdir -p .atrest
-            tar -xzf "$source"/build/portable/atrest-*.tar.gz -C .atrest --strip-components=1
-          fi
-      # Saving here keeps the build even if the server then fails its tests.
-      - uses: actions/cache/save@v5
-        if: steps.cache.outputs.cache-hit != 'true'
-        with:
-          path: .atrest
-          key: ${{ steps.cache.outputs.cache-primary-key }}
+          archive: https://example.org/atrest-VERSION-amd64.tar.gz # yours
+          sha256: CHECKSUM # yours
+          mode: install
       # Each case adds 1 to the seed, so no two runs share a case.
       - name: Test the server
         run: |
-          .atrest/bin/atrest fuzz --server ./nats-server --baseline ./nats-server-baseline --strict \
+          atrest fuzz --server ./nats-server --baseline ./nats-server-baseline --strict \
             --seed "${GITHUB_RUN_NUMBER}00000" --cases 100000 --time 1h \
             --keep atrest-run --shrink-time 20m --json-file atrest.json
       - uses: actions/upload-artifact@v7

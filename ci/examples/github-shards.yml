@@ -1,99 +1,70 @@
 # Divides the whole job of github.yml among four machines. Copy it to .github/workflows/atrest.yml
 # and change what is marked. The server is built once, because the shards must test the same
-# program. Only the job "join" decides, so make that one a required check.
+# program. Only the job "join" decides, so make that one a required check. An undecided shard also
+# fails its own job, so that "Re-run failed jobs" repeats that shard and then the join.
 name: encryption at rest, in shards
-on: [push]
+on: [push, pull_request]
+env:
+  ATREST_ARCHIVE: https://example.org/atrest-VERSION-amd64.tar.gz # yours
+  ATREST_SHA256: CHECKSUM # yours
 
 jobs:
   build:
     runs-on: ubuntu-latest
-    container: debian:13
-    env:
-      ATREST_REPOSITORY: https://example.org/atrest.git # yours
-      ATREST_REVISION: COMMIT # yours: a commit or a tag of release 0.10 or later, but not a branch
     steps:
       - uses: actions/checkout@v6
-      # The cache is found only if zstd is installed both when it is restored and when it is saved.
-      - name: Install packages
-        run: |
-          apt-get update
-          apt-get install -y --no-install-recommends ca-certificates git python3 zstd
       - uses: actions/setup-go@v6
-        with:
-          go-version-file: go.mod
-      - name: Build the server
-        run: go build -buildvcs=false -o nats-server . # yours
-      - uses: actions/cache/restore@v5
-        id: cache
-        with:
-          path: .atrest
-          key: atrest-${{ runner.arch }}-${{ env.ATREST_REVISION }}
-      - name: Build atrest, unless it is cached
-        run: |
-          if [ ! -x .atrest/bin/atrest ]; then
-            source=$(mktemp -d)
-            git clone --no-checkout "$ATREST_REPOSITORY" "$source"
-            git -C "$source" checkout "$ATREST_REVISION"
-            "$source/ci/run.py" portable
-            mkdir -p .atrest
-            tar -xzf "$source"/build/portable/atrest-*.tar.gz -C .atrest --strip-components=1
-          fi
-      # Saving here keeps the build even if the server then fails its tests.
-      - uses: actions/cache/save@v5
-        if: steps.cache.outputs.cache-hit != 'true'
-        with:
-          path: .atrest
-          key: ${{ steps.cache.outputs.cache-primary-key }}
-      # An artifact would lose the permissions of the programs.
-      - run: tar -czf programs.tar.gz .atrest nats-server
+        with: {go-version-file: go.mod}
+      - run: go build -buildvcs=false -o nats-server . # yours
       - uses: actions/upload-artifact@v7
         with:
-          name: programs
-          path: programs.tar.gz
+          name: server
+          path: nats-server
+          overwrite: true
 
   shard:
     needs: build
     runs-on: ubuntu-latest
-    container: debian:13
     strategy:
       fail-fast: false
       matrix:
         shard: [0, 1, 2, 3] # yours: the numbers from 0 on
-    env:
-      SHARD: ${{ matrix.shard }}
-      SHARDS: ${{ strategy.job-total }}
     steps:
       - uses: actions/download-artifact@v7
         with:
-          name: programs
-      - name: Test the server
-        run: |
-          tar -xzf programs.tar.gz
-          .atrest/bin/atrest run --server ./nats-server --ci --shard "$SHARD/$SHARDS" \
-            --results "shard-$SHARD.json" || [ $? -le 3 ]
-      - uses: actions/upload-artifact@v7
+          name: server
+      - run: chmod +x nats-server # An artifact loses the permissions of its files.
+      - uses: OWNER/atrest/ci/action@COMMIT # yours
         with:
-          name: shard-${{ matrix.shard }}
-          path: shard-*.json
+          archive: ${{ env.ATREST_ARCHIVE }}
+          sha256: ${{ env.ATREST_SHA256 }}
+          mode: ci
+          server: ./nats-server
+          arguments: --shard ${{ matrix.shard }}/${{ strategy.job-total }}
+          artifact: shard-${{ matrix.shard }}
 
   join:
     needs: shard
     if: always() # GitHub takes a required check that was skipped for a success.
     runs-on: ubuntu-latest
-    container: debian:13
     steps:
       - uses: actions/download-artifact@v7
         with:
-          merge-multiple: true
+          pattern: shard-*
+      - uses: OWNER/atrest/ci/action@COMMIT # yours
+        with:
+          archive: ${{ env.ATREST_ARCHIVE }}
+          sha256: ${{ env.ATREST_SHA256 }}
+          mode: install
       - name: Join the shards
         run: |
-          tar -xzf programs.tar.gz
-          .atrest/bin/atrest judge shard-*.json \
+          atrest judge shard-*/results.json \
             --junit atrest.xml --html atrest.html --markdown "$GITHUB_STEP_SUMMARY"
       - uses: actions/upload-artifact@v7
         if: always()
         with:
           name: atrest
+          overwrite: true
           path: |
             atrest.html
             atrest.xml

@@ -1,29 +1,20 @@
 # Divides the job of gitlab.yml among four runners. Copy the jobs to .gitlab-ci.yml and change what
 # is marked. The server is built once, because the shards must test the same program. Only the job
-# atrest-join decides, and it also fails if a shard is missing.
+# atrest-join decides, and it also fails if a shard is missing. An undecided shard is repeated
+# twice. If it is still undecided, retry its job, and then atrest-join.
 atrest-build:
   stage: build
   image: debian:13
   variables:
-    ATREST_REPOSITORY: https://example.org/atrest.git # yours
-    ATREST_REVISION: COMMIT # yours: a commit or a tag of release 0.10 or later, but not a branch
-  cache:
-    key: atrest-$ATREST_REVISION
-    when: always
-    paths:
-      - .atrest
+    ATREST_ARCHIVE: https://example.org/atrest-VERSION-amd64.tar.gz # yours
+    ATREST_SHA256: CHECKSUM # yours
   script:
-    - |
-      if [ ! -x .atrest/bin/atrest ]; then
-        apt-get update
-        apt-get install -y --no-install-recommends ca-certificates git python3
-        source=$(mktemp -d)
-        git clone --no-checkout "$ATREST_REPOSITORY" "$source"
-        git -C "$source" checkout "$ATREST_REVISION"
-        "$source/ci/run.py" portable
-        mkdir -p .atrest
-        tar -xzf "$source"/build/portable/atrest-*.tar.gz -C .atrest --strip-components=1
-      fi
+    - apt-get update
+    - apt-get install -y --no-install-recommends ca-certificates curl
+    - curl -fsSL --max-time 300 --retry 3 -o atrest.tar.gz "$ATREST_ARCHIVE"
+    - echo "$ATREST_SHA256  atrest.tar.gz" | sha256sum --check
+    - mkdir -p .atrest
+    - tar -xzf atrest.tar.gz -C .atrest --strip-components=1
     - ./build.sh # yours: it leaves ./nats-streaming-server
   artifacts:
     expire_in: 1 day
@@ -41,8 +32,11 @@ atrest-shard:
     - >-
       .atrest/bin/atrest run --server ./nats-streaming-server --ci
       --shard "$((CI_NODE_INDEX - 1))/$CI_NODE_TOTAL" --results "shard-$CI_NODE_INDEX.json"
-      || [ $? -le 3 ]
+  retry:
+    max: 2
+    exit_codes: 2
   artifacts:
+    when: always
     paths:
       - shard-*.json
 

@@ -1,30 +1,19 @@
 # Judges a server's encryption at rest in every pipeline. Copy the job to .gitlab-ci.yml and change
 # what is marked. What fails is in the pipeline's tab "Tests" and in the merge request, which also
-# links the report. atrest is built once for each revision. Later jobs take its portable archive
-# from the cache.
+# links the report.
 atrest:
   stage: test
   image: debian:13
   variables:
-    ATREST_REPOSITORY: https://example.org/atrest.git # yours
-    ATREST_REVISION: COMMIT # yours: a commit or a tag after release 0.4, but not a branch
-  cache:
-    key: atrest-$ATREST_REVISION
-    when: always
-    paths:
-      - .atrest
+    ATREST_ARCHIVE: https://example.org/atrest-VERSION-amd64.tar.gz # yours
+    ATREST_SHA256: CHECKSUM # yours
   before_script:
-    - |
-      if [ ! -x .atrest/bin/atrest ]; then
-        apt-get update
-        apt-get install -y --no-install-recommends ca-certificates git python3
-        source=$(mktemp -d)
-        git clone --no-checkout "$ATREST_REPOSITORY" "$source"
-        git -C "$source" checkout "$ATREST_REVISION"
-        "$source/ci/run.py" portable
-        mkdir -p .atrest
-        tar -xzf "$source"/build/portable/atrest-*.tar.gz -C .atrest --strip-components=1
-      fi
+    - apt-get update
+    - apt-get install -y --no-install-recommends ca-certificates curl
+    - curl -fsSL --max-time 300 --retry 3 -o atrest.tar.gz "$ATREST_ARCHIVE"
+    - echo "$ATREST_SHA256  atrest.tar.gz" | sha256sum --check
+    - mkdir -p .atrest
+    - tar -xzf atrest.tar.gz -C .atrest --strip-components=1
     - ./build.sh # yours: it leaves ./nats-streaming-server
   script:
     - >-
