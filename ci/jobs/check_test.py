@@ -49,7 +49,8 @@ EVERYTHING = ["build quick", "build syntax", "lint", "instructions", "unit quick
 class CheckTest(unittest.TestCase):
     def setUp(self):
         self.root = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
-        presets = [{"name": name, "configurePreset": name} for name in ("quick", "syntax")]
+        presets = [{"name": name, "configurePreset": name}
+                   for name in ("quick", "syntax", "asan")]
         self.write("CMakePresets.json", json.dumps({
             "version": 6, "buildPresets": presets, "testPresets": presets,
             "configurePresets": [{"name": each["name"], "generator": "Ninja",

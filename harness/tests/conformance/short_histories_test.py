@@ -189,8 +189,10 @@ exec "{SERVER}" "$@"
                            "mkdir copy; cp --parents jetstream/*/streams/*/msgs/*.blk copy; }",
                            when=HAS_KEY)
         for test in ("short/first_key/after_stop", "jetstream/later/messages"):
-            log = self.ended(1, "run", "--ci", test, "--depth", 0, "--server", build).stdout
-            self.assertIn(" copy/jetstream/", log)
+            code, report = self.report("run", "--ci", test, "--depth", 0, "--server", build)
+            [verdict] = report["scenarios"]
+            new = [it["message"] for it in (verdict, *verdict["findings"]) if it["rule"] == "new"]
+            self.assertEqual((code, " copy/jetstream/" in str(new)), (1, True), new)
 
     def test_no_store_is_made_or_visited_twice(self):
         starts = self.folder / "starts"
@@ -242,7 +244,7 @@ exec "{SERVER}" "$@"
         self.ended(1, "replay", saved, "--exit-code", "--server", build)
 
     def test_lesser_harm_that_needs_a_second_stream_is_shrunk_to_two(self):
-        build = self.build("[ $(ls | wc -l) = 1 ] || truncate -cs 0 */obs/*/o.dat")
+        build = self.build("[ $(ls | wc -l) = 1 ] || truncate -cs 0 S*/obs/*/o.dat")
         code, report = self.report("run", SWITCH, "--depth", 1, "--server", build,
                                    "--keep", self.folder / "kept")
         saved = next(group["file"] for group in report["scenarios"][0]["enumeration"]["differences"]
