@@ -197,7 +197,9 @@ set(ci_job_test SCRIPT harness/tests/conformance/ci_job_test.py ARGS "$<TARGET_F
 atrest_python_test(ci_job ${ci_job_test} JetstreamTest LABELS nats-server)
 atrest_python_test(ci_job_reference ${ci_job_test} ReferenceTest)
 set(gating_test SCRIPT harness/tests/conformance/gating_test.py ARGS "$<TARGET_FILE:atrest>")
-atrest_python_test(gating ${gating_test} ShardsTest UpdateTest GateTest)
+atrest_python_test(gating ${gating_test} ShardsTest UpdateTest)
+atrest_python_test(gate SCRIPT harness/tests/conformance/gate_test.py
+  ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
 atrest_python_test(gating_unmeasured ${gating_test} UnmeasuredTest LABELS nats-server)
 set(baseline_test SCRIPT harness/tests/conformance/baseline_test.py ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(baseline ${baseline_test} AdapterTest)

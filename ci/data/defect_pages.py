@@ -35,6 +35,9 @@ The other members are optional:
     unconfirmed                     Releases on which only atrest has seen it, as a listed race.
     backend                         The database on which `atrest replay` tries an SQL defect.
     expected                        True if its scenarios pass on a server that has it.
+    of_encryption                   True if it needs encryption, although neither its section nor
+                                    its summary says so. `run --gate` must have a reproducer of it.
+    not_in_gate                     Why the gate has none, in one sentence.
     expected_by                     Compatibility scenarios whose pass counts as the defect.
     follows                         The ids of its causes. Exactly the consequences have it.
     upstream                        The URLs of upstream's reports and fixes of this very defect.
@@ -74,6 +77,7 @@ UPSTREAM = re.compile(r"https://github\.com/nats-io/[\w.-]+/"
 LIKELY = ("js-18", "js-19", "js-21", "js-39")
 FACTS = {"affects": "Affects", "log": "The log has", "avoid": "To avoid it",
          "recover": "To recover", "no_reproducer": "It has no reproducer",
+         "not_in_gate": "The gate leaves it to `--ci`",
          "tied": "It is recognised only in its scenarios"}
 
 Defect = dict[str, Any]

@@ -116,6 +116,8 @@ verdict::RunSummary Judge(const JudgeArguments& arguments, const runner::KeptHea
   options.is_ci = results && results->summary.is_ci;
   options.strict = arguments.strict || options.is_ci;
   options.configuration = {{"judged again from", directory}};
+  if (options.is_ci && (arguments.strict || policy::ModeOf(results->summary).is_exact))
+    options.configuration["exact"] = "yes";
   const int64_t began = clock.NowNs();
   verdict::RunSummary summary = runner::BeginSummary(options, head.info, clock);
   // A NATS server keeps the rows that the release which saved its run has given it.

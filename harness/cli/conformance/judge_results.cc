@@ -99,6 +99,7 @@ verdict::ExitCode JudgeResults(const JudgeArguments& arguments) {
   if (arguments.strict) {
     summary.strict = true;
     summary.configuration["strict"] = "yes";
+    if (summary.is_ci) summary.configuration["exact"] = "yes";
   }
   std::vector<verdict::Verdict> verdicts = std::exchange(summary.verdicts, {});
   events.starting(summary);
@@ -107,6 +108,8 @@ verdict::ExitCode JudgeResults(const JudgeArguments& arguments) {
   for (const verdict::Verdict& verdict : summary.verdicts) events.ended(verdict);
   for (std::string& notice : results.list_notices) summary.notices.push_back(std::move(notice));
   if (results.needs_own_list) summary.notices.push_back(AdviceToRecordList(CommandOf(arguments)));
+  if (summary.configuration.contains("shards"))
+    AdviseOnRegressions(CommandOf(arguments), arguments.known, summary);
   reporters.Finish(summary);
   return policy::ExitCodeOf(summary);
 }

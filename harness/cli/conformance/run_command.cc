@@ -6,6 +6,7 @@
 
 #include "harness/cli/command.h"
 #include "harness/cli/conformance/baseline_option.h"
+#include "harness/cli/conformance/run_format.h"
 #include "harness/cli/conformance/run_histories.h"
 #include "harness/cli/conformance/run_lists.h"
 #include "harness/cli/conformance/run_reporters.h"
@@ -16,8 +17,8 @@
 #include "harness/cli/conformance/target_runs.h"
 #include "harness/conformance/crash/requirements.h"
 #include "harness/conformance/enumeration/enumerate.h"
-#include "harness/conformance/runner/recognition.h"
 #include "harness/conformance/runner/own_format/selection.h"
+#include "harness/conformance/runner/recognition.h"
 #include "harness/conformance/runner/run.h"
 #include "harness/conformance/runner/summary.h"
 #include "harness/conformance/suite/choose.h"
@@ -27,9 +28,7 @@
 #include "harness/conformance/suite/variants.h"
 #include "harness/drivers/process/interruption.h"
 #include "harness/drivers/process/jobs.h"
-#include "harness/drivers/server/own_format.h"
 #include "harness/scenario/needs.h"
-#include "harness/scenario/sql.h"
 #include "reference/env/posix_env.h"
 
 namespace atrest::cli {
@@ -93,58 +92,13 @@ runner::RunOptions OptionsFor(const RunArguments& arguments, const TargetArgumen
   runner::RunOptions options = RunOptionsFor(target, arguments.root, arguments.options);
   options.make_reference = ReferenceFactory(root);
   if (arguments.jobs != 0) options.jobs = arguments.jobs;
+  options.tries_controls = true;
   if (options.is_ci) {
+    if (options.strict) options.configuration["exact"] = "yes";
     options.strict = true;
     options.configuration["ci"] = "yes";
   }
   return options;
-}
-
-// The reference has the format by construction, and a run that asks only for imitation must fail on
-// each difference.
-bool ProbesStanFormat(const Scenarios& scenarios, const driver::TargetInfo& target,
-                      const runner::RunOptions& options) {
-  const auto needs_no_imitation = [](const scenario::Scenario& each) {
-    return !scenario::IsOfJetstream(each) && each.suite != verdict::Suite::kCompatibility;
-  };
-  return verdict::SuiteProfile::Of(options.suite_version)
-             .Has(verdict::SuiteFeature::kProbedStanFormat) &&
-         !target.is_reference && scenario::DatabaseAmong(target.capabilities).empty() &&
-         std::ranges::count(target.capabilities, scenario::kNeedsStanFiles) > 0 &&
-         std::ranges::any_of(scenarios, needs_no_imitation);
-}
-
-// Decides in which format the target's files are judged. Older suite versions keep their
-// verdicts, so they neither adapt the scenarios for NATS Streaming nor probe a JetStream server.
-runner::Recognition SettleFormat(const Scenarios& scenarios, const TargetArguments& given,
-                                 runner::RunOptions& options) {
-  constexpr char kJetstreamFiles[] = "format:jetstream";
-  const bool is_older =
-      !verdict::SuiteProfile::Of(options.suite_version).Has(verdict::SuiteFeature::kOwnFormats);
-  // An adapter is never a JetStream server, and one that hangs must not be waited for twice.
-  if (!is_older && options.target.starts_with("stdio:")) return runner::Recognition::kRecognised;
-  const auto target = ValueOr(options.make_driver({}), ExitCode::kUsage);
-  const std::vector<std::string> can = target->Info().capabilities;
-  if (is_older && scenario::HasOwnFormat(can) &&
-      std::ranges::count(can, scenario::kNeedsJetstream) == 0) {
-    options.make_driver =
-        driver::WithCapabilityReplaced(options.make_driver, scenario::kOwnFormat, "");
-    options.configuration["format"] = "own";
-  }
-  // The commands that `prove` prints must run their scenario, whatever the fault does to the files.
-  const bool shows_fault = !given.fault.empty() && !options.is_ci;
-  const bool is_stan = !shows_fault && ProbesStanFormat(scenarios, target->Info(), options);
-  if (!is_stan && (is_older || std::ranges::count(can, kJetstreamFiles) == 0 ||
-                   std::ranges::none_of(scenarios, scenario::IsOfJetstream)))
-    return runner::Recognition::kRecognised;
-  const runner::Recognition recognition =
-      is_stan ? runner::RecogniseStanFiles(*target) : runner::RecogniseJetstreamFiles(*target);
-  if (recognition != runner::Recognition::kRecognised) {
-    options.make_driver = driver::WithCapabilityReplaced(
-        options.make_driver, is_stan ? scenario::kNeedsStanFiles : kJetstreamFiles,
-        scenario::kOwnFormat);
-  }
-  return recognition;
 }
 
 void CheckUsage(const RunArguments& arguments) {
@@ -219,9 +173,16 @@ bool HasShortHistories(const RunArguments& arguments, const suite::Suite& suite,
          (arguments.suites.empty() || std::ranges::count(arguments.suites, "conformance") > 0);
 }
 
+// That of most trials.
 size_t DepthOf(const RunArguments& arguments) {
   const bool is_short = arguments.quick || arguments.gate;
   return arguments.depth.value_or(is_short ? 1 : enumeration::kDefaultDepth);
+}
+
+TrialDepth DepthsOf(const RunArguments& arguments, const suite::Gate& gate) {
+  if (!arguments.gate || arguments.quick || arguments.depth)
+    return [depth = DepthOf(arguments)](const std::string& /*trial*/) { return depth; };
+  return [gate](const std::string& trial) { return gate.DepthOf(trial); };
 }
 
 void CheckPatterns(const RunArguments& arguments, const suite::Suite& suite,
@@ -277,7 +238,10 @@ void ResolveRows(const suite::Suite& suite, RunArguments& arguments, suite::Scor
   const suite::RowSelection selection = suite::SelectRows(arguments.patterns, rules, available);
   arguments.names_scenarios = !arguments.patterns.empty() && !selection.has_only_rows;
   if (selection.has_only_rows) rules.asked_rows = selection.rows;
-  if (arguments.gate && arguments.patterns.empty()) rules.asked_rows = suite::RowsOfGate(rules);
+  if (arguments.gate && arguments.patterns.empty())
+    rules.asked_rows = suite::Gate(rules, {}).Rows();
+  const auto raft_logs = rules.RowNamed("cluster");
+  if (arguments.gate && raft_logs && !rules.asked_rows.empty()) rules.asked_rows.insert(*raft_logs);
   arguments.given_patterns = arguments.patterns = selection.patterns;
   for (std::string& pattern : arguments.patterns) pattern = suite::OriginalOf(pattern);
 }
@@ -287,10 +251,10 @@ void AddCiWorkloads(const RunArguments& arguments, const TargetArguments& target
                     const suite::Suite& suite, env::FileSystem& files, runner::RunOptions& options,
                     Scenarios& scenarios) {
   constexpr size_t kSampleStep = 5;
-  if (arguments.gate) return;
   if (!arguments.suites.empty() && std::ranges::count(arguments.suites, "conformance") == 0) return;
   Scenarios workloads = AddWorkloads(target, arguments.patterns, suite, files, options);
-  for (size_t i = 0; i < workloads.size(); i += arguments.quick ? kSampleStep : 1)
+  for (size_t i = 0; i < workloads.size();
+       i += arguments.quick && !arguments.gate ? kSampleStep : 1)
     scenarios.push_back(std::move(workloads[i]));
 }
 
@@ -370,13 +334,13 @@ Scenarios FittedToTarget(const RunArguments& arguments, const suite::Suite& suit
 // The baseline is judged as the target is, but without lists, and none of its files are saved.
 TargetArguments AddBaseline(const RunArguments& arguments, const TargetArguments& target,
                             const suite::Suite& suite, env::FileSystem& files, Scenarios scenarios,
-                            runner::RunOptions& options) {
+                            const TrialDepth& depths, runner::RunOptions& options) {
   const Baseline baseline = BaselineFor(arguments.baseline, target, arguments.root);
   runner::RunOptions other = OptionsFor(arguments, baseline.target, suite.root());
   other.keep.clear();
   SettleFormat(scenarios, baseline.target, other);
   if (other.is_ci) AddCiWorkloads(arguments, baseline.target, suite, files, other, scenarios);
-  ExamineTrials(DepthOf(arguments), suite, files, other);
+  ExamineTrials(depths, suite, files, other);
   options.baseline = std::make_shared<const runner::RunOptions>(std::move(other));
   options.configuration["baseline"] = baseline.release;
   return baseline.target;
@@ -424,13 +388,15 @@ void Conclude(const RunArguments& arguments, const runner::RunOptions& options, 
   lists.NoteNewerChecks(summary);
   if (arguments.update) saving.results().needs_own_list = false;
   saving.Save(summary, own_notices);
-  if (!saving.results().needs_own_list || saving.is_shard()) return;
+  if (saving.is_shard()) return;
+  const std::string command = "atrest run" + arguments.selection + runner::TargetArguments(options);
+  AdviseOnRegressions(command, arguments.known, summary);
+  if (!saving.results().needs_own_list) return;
   const std::string root =
       arguments.root.empty() ? "" : " --root " + runner::Quoted(arguments.root);
   summary.notices.push_back(AdviceToRecordList(
-      saving.location().empty()
-          ? "atrest run" + arguments.selection + runner::TargetArguments(options)
-          : "atrest judge " + runner::Quoted(saving.location()) + root));
+      saving.location().empty() ? command
+                                : "atrest judge " + runner::Quoted(saving.location()) + root));
 }
 
 ExitCode RunScenarios(RunArguments arguments) {
@@ -452,6 +418,8 @@ ExitCode RunScenarios(RunArguments arguments) {
   // A wrong target among several is told before any is judged.
   for (const TargetArguments& target : arguments.targets) (void)OptionsFor(arguments, target, root);
 
+  const suite::Gate gate(rules, suite.ProfileOf(arguments.options.suite_version));
+  const TrialDepth depths = DepthsOf(arguments, gate);
   runner::Shared<runner::Profile> profile;
   const auto run = [&](const TargetArguments& target, const runner::RunEvents& events) {
     runner::RunOptions options = OptionsFor(arguments, target, root);
@@ -461,13 +429,14 @@ ExitCode RunScenarios(RunArguments arguments) {
     if (options.is_ci) AddCiWorkloads(arguments, target, suite, files, options, scenarios);
     if (HasShortHistories(arguments, suite, rules))
       AddShortHistories(arguments, suite, options, scenarios);
-    if (arguments.gate)
-      std::erase_if(scenarios, [&](const auto& each) { return !suite::IsInGate(each, rules); });
+    std::erase_if(scenarios, [&](const auto& each) {
+      return arguments.gate && !(arguments.names_scenarios ? gate.Admits(each) : gate.Has(each));
+    });
     RunSaving saving(arguments.saving);
     std::map<std::string, std::string>& identity = saving.results().identity;
     if (saving.is_shard()) identity["build"] = FingerprintOfBuild(target, root);
     if (!arguments.baseline.empty()) {
-      const auto baseline = AddBaseline(arguments, target, suite, files, chosen, options);
+      const auto baseline = AddBaseline(arguments, target, suite, files, chosen, depths, options);
       if (saving.is_shard()) identity["baseline"] = FingerprintOfBuild(baseline, root);
     }
     const auto describe = [&] { return info; };
@@ -477,7 +446,7 @@ ExitCode RunScenarios(RunArguments arguments) {
     options.settle = [&](verdict::Verdict& verdict) { lists.Settle(verdict); };
     options.known_failures = lists.name();
     if (arguments.profile) options.profile = profile.get();
-    ExamineTrials(DepthOf(arguments), suite, files, options);
+    ExamineTrials(depths, suite, files, options);
     options.keeps_surveys = arguments.update;
     DescribeRun(arguments, rules, lists, saving);
     saving.TakePart(suite, info, DepthOf(arguments), scenarios, options);
@@ -513,8 +482,8 @@ void AddSelectionOptions(options::Verb verb, RunArguments& arguments) {
             "Each new failure is tried again alone. Exit with 0 if nothing is new, 1 if something "
             "is, and 2 if that is undecided");
   verb.Flag("--gate", arguments.gate,
-            "Run the short job for a pull request. It has the rows about encryption with their "
-            "short histories, no crash tests and only one cluster. Failures count as with --ci, "
+            "Run the short job for a pull request. It has the rows about encryption, the tests "
+            "of known encryption bugs, and a cluster for each change. Failures count as with --ci, "
             "usually against --baseline");
   AddSavingOptions(verb, arguments.saving);
   verb.Take("--suite", arguments.suites, "Run only the scenarios of this suite; may be repeated")
@@ -523,9 +492,11 @@ void AddSelectionOptions(options::Verb verb, RunArguments& arguments) {
   verb.Flag("--quick", arguments.quick,
             "Run a small subset of the selected scenarios that covers all of their folders and "
             "requirements. On server programs, only a sample of the cluster scenarios runs");
-  verb.Take("--depth", arguments.depth,
-            "Take every history of up to N steps through each change of encryption. The default is "
-            "2, or 1 with --quick and --gate. Each further step takes about 15 times as long")
+  verb.Take(
+          "--depth", arguments.depth,
+          "Take every history of up to N steps through each change of encryption. The default is "
+          "2, or 1 with --quick and for most of --gate. Each further step takes about 15 times as "
+          "long")
       .Within(0, enumeration::kDepthMax);
   verb.Flag("--slow", arguments.slow,
             "Also run the scenarios in directories named slow, which take minutes. Otherwise they "
@@ -569,7 +540,8 @@ void AddRunCommand(options::Verb program, RunVerb& chosen) {
             "Seed for the target's random number generator, if the target accepts one")
       .ShowDefault();
   verb.Flag("--strict", arguments->options.strict,
-            "Also fail if a compatibility or hardening check fails");
+            "Also fail if a compatibility or hardening check fails, or if JetStream's files differ "
+            "without harm");
   verb.Take("--root", arguments->root,
             "Directory that contains scenarios/ and fixtures/ (default: the enclosing atrest "
             "checkout, or else the installed files)");

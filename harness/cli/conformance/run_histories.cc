@@ -16,12 +16,15 @@
 namespace atrest::cli {
 namespace {
 
-// Trials that share their stores are all performed when the first of them is asked for.
+// Trials with the same stores and depth are all performed when the first of them is asked for.
 class TrialExaminer {
  public:
   TrialExaminer(shrink::Bench bench, enumeration::EnumerationOptions options,
-                enumeration::SavingOptions saving)
-      : bench_(std::move(bench)), options_(std::move(options)), saving_(std::move(saving)) {}
+                enumeration::SavingOptions saving, TrialDepth depth)
+      : bench_(std::move(bench)),
+        options_(std::move(options)),
+        saving_(std::move(saving)),
+        depth_(std::move(depth)) {}
 
   void Expect(const std::vector<const scenario::Scenario*>& group) {
     expected_.clear();
@@ -32,8 +35,12 @@ class TrialExaminer {
     // The files of an earlier run would pass for the evidence of this one.
     if (is_first && options_.saves) (void)bench_.fixtures.RemoveAll(saving_.keep + "/" + id);
     if (!ready_.contains(id)) {
-      expected_.insert(id);
-      for (verdict::Verdict& verdict : Execute(std::exchange(expected_, {}), {}))
+      std::set<std::string> ids = {id};
+      for (const std::string& other : expected_) {
+        if (depth_(other) == depth_(id)) ids.insert(other);
+      }
+      std::erase_if(expected_, [&](const std::string& other) { return ids.contains(other); });
+      for (verdict::Verdict& verdict : Execute(ids, {}))
         ready_[verdict.scenario] = std::move(verdict);
     }
     auto ready = ready_.extract(id);
@@ -48,8 +55,8 @@ class TrialExaminer {
   void Report(verdict::Verdict& verdict) const {
     enumeration::SavingOptions saving = saving_;
     saving.command = "atrest run " + verdict.scenario;
-    if (options_.depth != enumeration::kDefaultDepth)
-      saving.command += " --depth " + std::to_string(options_.depth);
+    if (const size_t depth = depth_(verdict.scenario); depth != enumeration::kDefaultDepth)
+      saving.command += " --depth " + std::to_string(depth);
     enumeration::ReportCases(saving, bench_.fixtures, verdict);
   }
 
@@ -68,6 +75,7 @@ class TrialExaminer {
     std::erase_if(trials, [&](const auto& trial) { return !ids.contains(trial.head.id); });
     if (trials.empty()) return {};
     enumeration::EnumerationOptions options = options_;
+    options.depth = depth_(*ids.begin());
     options.only.insert(members.begin(), members.end());
     return enumeration::Enumerate(trials, bench_, clock_, options);
   }
@@ -75,6 +83,7 @@ class TrialExaminer {
   const shrink::Bench bench_;
   const enumeration::EnumerationOptions options_;
   const enumeration::SavingOptions saving_;
+  const TrialDepth depth_;
   env::SystemClock clock_;
   std::set<std::string> expected_;
   std::map<std::string, verdict::Verdict> ready_;
@@ -100,17 +109,18 @@ std::vector<scenario::Scenario> TrialScenarios(const std::vector<std::string>& p
   return heads;
 }
 
-void ExamineTrials(size_t depth, const suite::Suite& suite, env::FileSystem& files,
+void ExamineTrials(const TrialDepth& depth, const suite::Suite& suite, env::FileSystem& files,
                    runner::RunOptions& options) {
   const auto examiner = std::make_shared<TrialExaminer>(
       shrink::Bench{suite, files, options.make_driver, {}, options.seed},
       enumeration::EnumerationOptions{
-          depth,
+          enumeration::kDefaultDepth,
           {options.settle, suite.ProfileOf(options.suite_version), options.requirements},
           !options.keep.empty(),
           options.profile},
       enumeration::SavingOptions{options.keep, "", runner::TargetArguments(options),
-                                 options.may_race});
+                                 options.may_race},
+      depth);
   options.examine_part = [examiner](const auto& trial, const engine::Members& members) {
     return examiner->ExaminePart(trial.id, members);
   };

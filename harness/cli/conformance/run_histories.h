@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstddef>
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -16,9 +17,12 @@ std::vector<scenario::Scenario> TrialScenarios(const std::vector<std::string>& p
                                                const suite::Suite& suite,
                                                const runner::RunOptions& options);
 
+// The number of steps in the histories of a trial.
+using TrialDepth = std::function<size_t(const std::string& trial)>;
+
 // Makes `options` examine the trials too. `suite` and `files` must outlive the run.
 // REQUIRES: `options` has its `settle` and its `profile`, if it is to have them.
-void ExamineTrials(size_t depth, const suite::Suite& suite, env::FileSystem& files,
+void ExamineTrials(const TrialDepth& depth, const suite::Suite& suite, env::FileSystem& files,
                    runner::RunOptions& options);
 
 }  // namespace atrest::cli

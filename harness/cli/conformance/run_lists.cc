@@ -1,5 +1,6 @@
 #include "harness/cli/conformance/run_lists.h"
 
+#include <algorithm>
 #include <filesystem>
 #include <iostream>
 #include <system_error>
@@ -8,7 +9,9 @@
 #include "harness/base/printable.h"
 #include "harness/cli/conformance/run_scorecard.h"
 #include "harness/cli/root.h"
+#include "harness/conformance/policy/attempts.h"
 #include "harness/conformance/policy/list_update.h"
+#include "harness/conformance/runner/summary.h"
 #include "harness/conformance/suite/older_register.h"
 #include "harness/conformance/suite/suite_version.h"
 #include "harness/conformance/targets/registry.h"
@@ -104,6 +107,19 @@ void RunLists::UpdateAndTell(verdict::RunSummary& summary, bool is_whole,
 std::string AdviceToRecordList(const std::string& command) {
   return "To record a list of your own, and accept all failures of this run, use: " + command +
          " --known-failures known.txt --update";
+}
+
+void AdviseOnRegressions(const std::string& command, const std::string& known,
+                         verdict::RunSummary& summary) {
+  const auto has_regression = [&](const verdict::Verdict& verdict) {
+    return !policy::RegressionsOf(verdict, policy::ModeOf(summary)).empty();
+  };
+  if (std::ranges::none_of(summary.verdicts, has_regression)) return;
+  const bool has_list = !known.empty() && known != "none";
+  const std::string list = " --known-failures " + (has_list ? runner::Quoted(known) : "known.txt");
+  summary.notices.push_back("If the change is intended, give this job" + list +
+                            ", and record the failures in that file with: " + command + list +
+                            " --update");
 }
 
 void TellOfUpdate(const Result<std::vector<std::string>>& changes, bool is_quiet) {

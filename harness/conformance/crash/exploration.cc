@@ -387,7 +387,7 @@ SymptomGroup Explorer::GroupOf(const Sighting& sighting) const {
   const std::string warning = WarningOf(sighting);
   const std::string trigger = TriggerOf(run.trace, crash);
   const std::string circumstances = std::string(NameOf(crash.model)) + ", " + trigger + ": ";
-  const std::string logged = warning.empty() ? "" : "; the log has " + warning;
+  const std::string logged = warning.empty() ? "" : verdict::kLogOfCrash + warning;
   std::string symptom = Generalised(sighting.violation.text);
   verdict::CrashExample& example = group.simplest.example;
   example.bare_message = circumstances + symptom + logged;

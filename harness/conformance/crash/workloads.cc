@@ -7,6 +7,7 @@
 
 #include "harness/conformance/crash/requirements.h"
 #include "harness/conformance/fuzz/generate/properties.h"
+#include "harness/conformance/runner/control.h"
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/loader.h"
 #include "harness/scenario/needs.h"
@@ -48,14 +49,6 @@ void AppendInParts(const scenario::Step& step, std::vector<scenario::Step>& step
                          publish->payloads.begin() + (i + 1) * count / parts);
     steps.push_back({i == 0 ? step.label : "", part});
   }
-}
-
-void RemoveEncryption(scenario::Settings& settings) {
-  settings.encrypt.reset();
-  for (auto* member : {&settings.cipher, &settings.key_variable, &settings.key_option,
-                       &settings.previous_key, &settings.key_spelling, &settings.key_source,
-                       &settings.previous_key_spelling, &settings.previous_key_source})
-    member->reset();
 }
 
 }  // namespace
@@ -128,7 +121,7 @@ std::optional<Scenario> Unencrypted(Scenario workload) {
   for (scenario::Step& step : workload.steps) {
     if (auto* start = std::get_if<scenario::Start>(&step.action)) {
       has_key = has_key || !KeyNamesOf(start->settings).empty();
-      RemoveEncryption(start->settings);
+      runner::CopyEncryption({}, start->settings);
     }
   }
   if (!has_key) return std::nullopt;

@@ -24,14 +24,18 @@ Retry Attempts::Next(const policy::AttemptRules& rules, bool has_baseline) const
     return has_baseline ? policy::NextWithBaseline(own, baseline_, rules)
                         : policy::NextAttempt(own, rules);
   };
-  if (!NeedsComparison(rules.mode, has_baseline)) return next(own_);
-  return next(policy::Compared(own_, baseline_, rules.mode));
+  const Retry retry = NeedsComparison(rules.mode, has_baseline)
+                          ? next(policy::Compared(own_, baseline_, rules.mode))
+                          : next(own_);
+  return retry == Retry::kNone && rules.seeks_fixes ? policy::NextForFixes(own_, baseline_) : retry;
 }
 
 std::vector<verdict::Verdict> Attempts::Verdicts(const policy::AttemptRules& rules,
                                                  bool has_baseline) const {
   if (!NeedsComparison(rules.mode, has_baseline)) return policy::AllVerdicts(own_, rules);
-  return policy::AllVerdicts(policy::Compared(own_, baseline_, rules.mode), rules);
+  auto verdicts = policy::AllVerdicts(policy::Compared(own_, baseline_, rules.mode), rules);
+  if (rules.seeks_fixes) verdicts.front().fixes = policy::FixesOf(own_, baseline_);
+  return verdicts;
 }
 
 Result<std::vector<verdict::Verdict>> Settle(const Plan& plan) {

@@ -8,6 +8,7 @@
 #include "harness/conformance/engine/parts.h"
 #include "harness/conformance/fuzz/compare/result_facts.h"
 #include "harness/scenario/kinds.h"
+#include "harness/scenario/needs.h"
 #include "harness/scenario/verdict/missing_controls.h"
 #include "harness/scenario/verdict/stable_text.h"
 
@@ -167,6 +168,8 @@ verdict::Verdict TrialTally::Conclude(verdict::Enumeration enumeration, bool is_
     if (group.is_undisturbed) group.failed.disturbance.clear();
     verdict::Finding& finding = violations.emplace_back(*group.harm);
     finding.failed_case = std::make_shared<const verdict::FailedCase>(std::move(group.failed));
+    finding.is_without_change =
+        finding.failed_case->is_of_control && scenario::IsOfJetstream(trial_.head);
     AddPlace(shown, finding);
   }
   // Reports leave a skipped scenario out, and would hide what it has found before.

@@ -316,7 +316,7 @@ void Judge::NoteFurther(const Found& found) {
   // One readable payload fails any run, so the first is kept whatever the suite and its version.
   const bool is_first_leak = is_must && verdict::IsReadablePayload(finding) &&
                              std::ranges::none_of(verdict_.findings, verdict::IsReadablePayload);
-  const bool has_room = verdict_.findings.size() < kFindingsMax;
+  const bool has_room = verdict_.findings.size() < kFindingsMax / (finding.is_layout ? 2 : 1);
   if (found.disputed || !((is_noted && has_room) || is_first_leak)) return;
   verdict::Finding further = finding;
   verdict::CiteByDefault(scenario_.requirements.front(), further);
@@ -506,6 +506,7 @@ Judged Judge::Conclude() {
   ConcludeStateAfterEnd();
   ConcludeHarm();
   ConcludeUnparsedRecords();
+  ConcludeLayout();
   NoteWhatWasNotJudged();
   std::erase_if(verdict_.findings, [&](const verdict::Finding& finding) {
     return IsSameDefect(finding, verdict_.primary);

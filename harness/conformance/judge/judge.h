@@ -155,6 +155,8 @@ class Judge {
   bool IsOtherBuild() const;
   // Whether the finding is dealt with, because it shows only that the files have another layout.
   bool SetsAside(Found& found);
+  bool SetsAsideLayout(Found& found);
+  void ConcludeLayout();
   void NoteUnparsedRecords(const std::string& place);
   void NoteOtherLayout(verdict::Finding finding);
   bool EndsByOtherLayout(const scenario::Step& step, const verdict::Observation& seen);

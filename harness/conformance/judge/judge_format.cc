@@ -1,6 +1,6 @@
-// Judges the files of a server that is meant to have the format of NATS Streaming, but is not the
-// reference. What atrest cannot parse there is not checked, and says nothing about a loss. If it
-// holds payloads, the scenario still fails, because nothing then shows that they are encrypted.
+// Judges the files of a server that is meant to have a known format, but is not the reference.
+// What atrest cannot parse there is not checked, and says nothing about a loss. If it holds
+// payloads, the scenario still fails, because nothing then shows that they are encrypted.
 #include <algorithm>
 #include <charconv>
 #include <utility>
@@ -8,6 +8,7 @@
 #include "harness/conformance/judge/judge.h"
 #include "harness/conformance/judge/stan/kept_state.h"
 #include "harness/scenario/kinds.h"
+#include "harness/scenario/verdict/missing_controls.h"
 #include "harness/scenario/verdict/requirement_traits.h"
 #include "harness/scenario/verdict/weight.h"
 
@@ -52,8 +53,35 @@ bool Judge::IsOtherBuild() const {
          !oracles_.has_own_format();
 }
 
+bool Judge::SetsAsideLayout(Found& found) {
+  verdict::Finding& finding = found.finding;
+  // A user's file gets all the answers that it has asked for.
+  finding.is_layout =
+      options_.profile.Has(verdict::SuiteFeature::kLayoutNotices) && !options_.is_users_file;
+  if (!finding.is_layout) return false;
+  if (finding.unparsed == verdict::Unparsed::kFile) NoteUnchecked(verdict::kFilesNotParsed);
+  if (options_.oracles != Options::Oracles::kOfSuite) return false;
+  state_findings_.NoteOther(finding);
+  NoteFurther(found);
+  return true;
+}
+
+// What clients have seen of such a stream is not reported again, so the finding stands for it.
+void Judge::ConcludeLayout() {
+  const auto conclude = [&](verdict::Finding& finding) {
+    const auto is_seen = [&](const verdict::Impact& impact) {
+      return state_findings_.ConfirmsLayoutOf(impact.stream);
+    };
+    finding.is_layout = finding.is_layout && std::ranges::none_of(finding.impacts, is_seen);
+  };
+  conclude(verdict_.primary);
+  std::ranges::for_each(verdict_.findings, conclude);
+  for (Found& found : found_) conclude(found.finding);
+}
+
 bool Judge::SetsAside(Found& found) {
   verdict::Finding& finding = found.finding;
+  if (finding.is_layout) return SetsAsideLayout(found);
   finding.is_harmless = oracles_.kept() != nullptr && ShowsOnlyLayout(finding);
   if (!IsOtherBuild() || finding.level == verdict::Level::kInfo) return false;
   if (finding.unparsed == verdict::Unparsed::kRecords) {

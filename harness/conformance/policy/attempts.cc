@@ -204,22 +204,31 @@ void KeepHarm(const Attempt& replaced, size_t attempts, const Mode& mode,
   }
 }
 
+// A known defect that has returned is one cause, in whichever form it shows.
 std::set<std::string> DoubtfulCausesOf(const verdict::Verdict& verdict, const Mode& mode) {
   std::set<std::string> causes;
-  for (const Failure& failure : DoubtfulFailuresOf(verdict, mode))
-    causes.insert(CauseKeyOf(failure));
+  for (const Failure& failure : DoubtfulFailuresOf(verdict, mode)) {
+    const verdict::Finding& finding = failure.finding();
+    const bool has_returned = !finding.defect.empty() && finding.recurrence.baseline_attempts > 0;
+    causes.insert(has_returned ? finding.defect : CauseKeyOf(failure));
+  }
   return causes;
 }
 
-// The indices of the verdicts that are not clean, the gravest first.
+bool IsCostly(const verdict::Verdict& verdict) { return verdict.enumeration || verdict.timeline; }
+
+// The indices of the verdicts that are not clean, the gravest and then the cheapest first.
 std::vector<size_t> DoubtfulVerdicts(const verdict::RunSummary& summary) {
   std::vector<size_t> indices;
   for (const AttemptResult wanted :
        {AttemptResult::kHarmed, AttemptResult::kFailed, AttemptResult::kUnanswered}) {
+    const std::ptrdiff_t first = std::ssize(indices);
     for (size_t index = 0; index < summary.verdicts.size(); ++index) {
       if (ResultOfAttempt(summary.verdicts[index], ModeOf(summary)) == wanted)
         indices.push_back(index);
     }
+    std::stable_partition(indices.begin() + first, indices.end(),
+                          [&](size_t index) { return !IsCostly(summary.verdicts[index]); });
   }
   return indices;
 }
@@ -311,14 +320,23 @@ verdict::Rule RuleOfFlaky(verdict::Recurrence recurrence, size_t cases, bool is_
   return RuleOfRepeated(Kind::kFail, recurrence);
 }
 
+std::vector<Failure> RegressionsOf(const verdict::Verdict& verdict, const Mode& mode) {
+  std::vector<Failure> failures = NewFailuresOf(verdict);
+  std::erase_if(failures, [&](const Failure& failure) {
+    return RuleOf(failure, mode) != verdict::Rule::kRegression;
+  });
+  return failures;
+}
+
 void ConfirmFailures(const Confirm& confirm, verdict::RunSummary& summary) {
   const Mode mode = ModeOf(summary);
   std::set<std::string> confirmed_causes;
   size_t confirmations = 0;
   size_t unrepeated = 0;
+  bool has_regression = false;
   for (const size_t index : DoubtfulVerdicts(summary)) {
     verdict::Verdict& verdict = summary.verdicts[index];
-    if (confirmations == kConfirmationsMax ||
+    if (confirmations == kConfirmationsMax || (has_regression && IsCostly(verdict)) ||
         std::ranges::includes(confirmed_causes, DoubtfulCausesOf(verdict, mode))) {
       ++unrepeated;
       continue;
@@ -329,6 +347,7 @@ void ConfirmFailures(const Confirm& confirm, verdict::RunSummary& summary) {
     if (!verdict.attempts.empty()) summary.notices.push_back(verdict.attempts);
     if (ResultOfAttempt(verdict, mode) == AttemptResult::kClean) continue;
     ++confirmations;
+    has_regression = has_regression || !RegressionsOf(verdict, mode).empty();
     confirmed_causes.merge(DoubtfulCausesOf(verdict, mode));
   }
   if (unrepeated > 0) {

@@ -51,6 +51,7 @@ struct AttemptRules {
   size_t race_attempts = 1;      // So many are made of a pass, if a race is sought.
   bool is_alone = false;         // It is being confirmed, which a run does after all others.
   size_t sightings = kSightingsOfViolation;  // For the failures to which CountsOnce does not apply.
+  bool seeks_fixes = false;                  // The baseline is tried even if nothing has failed.
 };
 
 // Whether it is a loss, an exposure or a panic, which count even if they are seen only once.
@@ -81,12 +82,16 @@ bool AddsUp(const Failure& failure);
 // another case has shown it there.
 verdict::Rule RuleOfFlaky(verdict::Recurrence recurrence, size_t cases, bool is_in_baseline);
 
+// The failures that fail the run because the baseline lacks them.
+std::vector<Failure> RegressionsOf(const verdict::Verdict& verdict, const Mode& mode);
+
 // Makes the further attempts at the scenario of the verdict with this index, alone, and returns the
 // verdict of all of them. There is no result if the run must end.
 using Confirm = std::function<std::optional<verdict::Verdict>(size_t index)>;
 
 // Confirms each scenario with a new failure or without an answer, the gravest first. Once a few
-// have stayed, the outcome of the run is certain, and the others stay without being repeated.
+// have stayed, the outcome of the run is certain, and the others stay without being repeated. After
+// a regression, that also holds for trials and crash workloads, whose repetitions cost the most.
 void ConfirmFailures(const Confirm& confirm, verdict::RunSummary& summary);
 
 }  // namespace atrest::policy

@@ -8,6 +8,7 @@
 #include "harness/base/text.h"
 #include "harness/conformance/policy/decision.h"
 #include "harness/conformance/policy/same_failure.h"
+#include "harness/scenario/verdict/known_race.h"
 
 namespace atrest::policy {
 namespace {
@@ -45,6 +46,15 @@ verdict::Finding& CopyOf(const Failure& failure, Verdict& copy) {
 bool HasReached(const Verdict& baseline, const verdict::Finding& loss) {
   if (baseline.kind != verdict::Kind::kFail) return baseline.kind == verdict::Kind::kPass;
   const verdict::Finding& end = baseline.primary;
+  // A start that was refused, or a crash, has ended all histories of its store.
+  const auto ends_store = [](const verdict::Finding& finding) {
+    const auto is_of_stream = [](const verdict::Impact& impact) { return !impact.stream.empty(); };
+    return finding.failed_case && finding.oracle != verdict::Oracle::kDisk &&
+           finding.oracle != verdict::Oracle::kTwin &&
+           std::ranges::none_of(finding.impacts, is_of_stream);
+  };
+  if (!ends_store(loss) && std::ranges::any_of(FailuresOf(baseline), ends_store, &Failure::finding))
+    return false;
   return end.crash || end.failed_case || end.oracle == verdict::Oracle::kDisk ||
          IsHeldToEnd(end.check) || end.step >= loss.step;
 }
@@ -81,8 +91,27 @@ bool ShowsKnown(const Verdict& own, const verdict::Finding& known, const Verdict
   return FailureComparison(own, other).RecursInSize(known);
 }
 
+// What `other` did in the step of the finding, and how it ended.
+std::string ConductOf(const Verdict& other, const verdict::Finding& finding) {
+  std::string text;
+  const size_t lines =
+      finding.failed_case ? 0 : std::min(other.trace.size(), other.trace_steps.size());
+  for (size_t i = 0; i < lines; ++i) {
+    if (other.trace_steps[i] != finding.step + 1 || !text.empty()) continue;
+    text = "Its step " + std::to_string(finding.step + 1) + " was: " + other.trace[i] + ". ";
+  }
+  if (verdict::IsPass(other)) return text + "It passed.";
+  if (!Failure(other).is_violation()) return text + "It gave no answer: " + other.primary.message;
+  const bool has_steps = !other.primary.crash && !other.primary.failed_case;
+  return text + "It failed" +
+         (has_steps ? " in step " + std::to_string(other.primary.step + 1) : "") + ": " +
+         verdict::Summary(other.primary);
+}
+
 // How often the baseline must lack a known failure; 0 if no number is enough.
-size_t AttemptsToRefute(const verdict::Finding& known, const verdict::Recurrence& counts) {
+size_t AttemptsToRefute(const verdict::Finding& known, const verdict::Recurrence& counts,
+                        const Mode& mode) {
+  if (mode.has_returned && mode.has_returned(known.defect)) return 1;
   if (IsComparedBySize(known)) return BaselineAttemptsFor(counts);
   return counts.seen == counts.attempts ? kFlakyBaselineAttempts : 0;
 }
@@ -98,7 +127,8 @@ void ChallengeKnown(const Verdict& own, std::span<const Attempt> attempts,
     if (recurrence.seen < 2 && &own != &attempts.front().verdict) continue;
     std::set<std::vector<size_t>> sizes;
     for (const Verdict& other : baseline) {
-      const bool recurs = ShowsKnown(own, known, other);
+      const bool recurs =
+          ShowsKnown(own, known, other) || FailureComparison(own, other).IsAboutEarlierLoss(known);
       if (!recurs && !HasReached(other, known)) continue;
       ++recurrence.baseline_attempts;
       recurrence.baseline_seen += recurs ? 1 : 0;
@@ -110,9 +140,10 @@ void ChallengeKnown(const Verdict& own, std::span<const Attempt> attempts,
     const bool is_steady = sizes.size() == 1 || recurrence.seen == recurrence.attempts;
     const bool may_be_late = recurrence.seen < 2 && !attempts.front().disturbance.empty();
     if (recurrence.baseline_seen > 0 || !is_steady || may_be_late ||
-        recurrence.baseline_attempts < AttemptsToRefute(known, recurrence))
+        recurrence.baseline_attempts < AttemptsToRefute(known, recurrence, mode))
       continue;
     finding.known.clear();
+    finding.on_baseline = ConductOf(baseline.front(), known);
     finding.listing = {};
     finding.has_signature = false;
     finding.beyond_baseline =
@@ -128,7 +159,7 @@ bool HasUnconfirmed(std::span<const Attempt> compared, size_t baseline_attempts,
       const verdict::Recurrence& counts = known.finding().recurrence;
       if (baseline_attempts == 0) return true;
       if (counts.attempts > 0 && counts.baseline_seen == 0 &&
-          counts.baseline_attempts < AttemptsToRefute(known.finding(), counts) &&
+          counts.baseline_attempts < AttemptsToRefute(known.finding(), counts, mode) &&
           std::cmp_less(baseline_attempts - counts.baseline_attempts, kBaselineTimeoutsMax))
         return true;
     }
@@ -165,7 +196,11 @@ Verdict WithRecurrences(const Verdict& own, std::span<const Attempt> attempts,
       ++finding.recurrence.baseline_attempts;
       const bool is_same_race =
           finding.recurrence.seen < attempts.size() && comparison.CoversInSize(failure);
-      if (!is_same_race && !comparison.Recurs(failure)) continue;
+      if (finding.on_baseline.empty()) finding.on_baseline = ConductOf(other, finding);
+      if (!is_same_race && !comparison.Recurs(failure)) {
+        if (!comparison.IsAboutEarlierLoss(finding)) continue;
+        finding.on_baseline = kLostEarlier;
+      }
       const std::string excess = is_same_race ? "" : comparison.ExcessOf(failure);
       if (excess.empty()) ++finding.recurrence.baseline_seen;
       finding.beyond_baseline = finding.recurrence.baseline_seen > 0 ? "" : excess;
@@ -174,7 +209,62 @@ Verdict WithRecurrences(const Verdict& own, std::span<const Attempt> attempts,
   return Decide(counted, {}, {.kind = Question::Kind::kRepetition});
 }
 
+// A target that has failed sooner, or that has the same kind of failure, has fixed nothing.
+bool Lacks(const Verdict& own, const verdict::Finding& finding, const Verdict& baseline) {
+  const auto is_alike = [&](const verdict::Finding& seen) {
+    return (seen.requirement == finding.requirement && seen.symptom == finding.symptom) ||
+           std::ranges::any_of(seen.impacts, [&](const verdict::Impact& impact) {
+             return impact.effect != verdict::Effect::kNone &&
+                    std::ranges::count(finding.impacts, impact.effect, &verdict::Impact::effect) >
+                        0;
+           });
+  };
+  // Each crash state has a store of its own, so a workload has the same effect for many reasons.
+  const bool has_it = finding.crash
+                          ? FailureComparison(baseline, own).RecursInSize(finding)
+                          : std::ranges::any_of(FailuresOf(own), is_alike, &Failure::finding) ||
+                                std::ranges::any_of(own.survey, is_alike);
+  return HasReached(own, finding) && !own.unobserved && !has_it &&
+         !FailureComparison(baseline, own).IsAboutEarlierLoss(finding);
+}
+
+// What each attempt on the baseline has shown so far, and none on the target.
+std::vector<verdict::Finding> PossibleFixes(std::span<const Attempt> attempts,
+                                            std::span<const Verdict> baseline) {
+  std::vector<verdict::Finding> fixes;
+  const Verdict& first = baseline.front();
+  for (const Failure& failure : FailuresOf(first)) {
+    const verdict::Finding& finding = failure.finding();
+    const auto shows = [&](const Verdict& other) { return ShowsKnown(first, finding, other); };
+    const auto lacks = [&](const Attempt& own) {
+      const bool fails_otherwise =
+          failure.is_primary() && !finding.crash && verdict::IsFailure(own.verdict);
+      return !fails_otherwise && Lacks(own.verdict, finding, first);
+    };
+    if (failure.is_violation() && !finding.is_harmless && !finding.is_layout &&
+        std::ranges::all_of(attempts, lacks) && std::ranges::all_of(baseline.subspan(1), shows))
+      fixes.push_back(finding);
+  }
+  return fixes;
+}
+
 }  // namespace
+
+Retry NextForFixes(std::span<const Attempt> attempts, std::span<const Verdict> baseline) {
+  const Verdict& first = attempts.front().verdict;
+  if (!verdict::IsPass(first) && first.kind != verdict::Kind::kFail) return Retry::kNone;
+  if (baseline.empty()) return Retry::kOnBaseline;
+  if (std::min(attempts.size(), baseline.size()) >= kSightingsOfDifference ||
+      PossibleFixes(attempts, baseline).empty())
+    return Retry::kNone;
+  return baseline.size() <= attempts.size() ? Retry::kOnBaseline : Retry::kAlone;
+}
+
+std::vector<verdict::Finding> FixesOf(std::span<const Attempt> attempts,
+                                      std::span<const Verdict> baseline) {
+  if (std::min(attempts.size(), baseline.size()) < kSightingsOfDifference) return {};
+  return PossibleFixes(attempts, baseline);
+}
 
 std::vector<Attempt> Compared(std::span<const Attempt> attempts, std::span<const Verdict> baseline,
                               const Mode& mode) {

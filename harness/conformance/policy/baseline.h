@@ -23,6 +23,13 @@ std::vector<Attempt> Compared(std::span<const Attempt> attempts,
 Retry NextWithBaseline(std::span<const Attempt> compared,
                        std::span<const verdict::Verdict> baseline, const AttemptRules& rules);
 
+// Asks for the attempts that show what the target has fixed, once its own failures are settled.
+// REQUIRES, for both: the target has made an attempt.
+Retry NextForFixes(std::span<const Attempt> attempts, std::span<const verdict::Verdict> baseline);
+// The harm that the baseline has shown five times in a row, and the target has as often lacked.
+std::vector<verdict::Finding> FixesOf(std::span<const Attempt> attempts,
+                                      std::span<const verdict::Verdict> baseline);
+
 // For example "seen in 1 of 3 attempts, and in 1 of 12 on the baseline". It is empty if nothing
 // was compared.
 std::string CountsText(const verdict::Recurrence& recurrence);

@@ -100,6 +100,80 @@ TEST_F(BaselineTest, OnlyTheSameEffectInTheSamePlaceWithNoLessHarmExcuses) {
   EXPECT_TRUE(Excuses(loss_, other));
 }
 
+TEST_F(BaselineTest, WhatTheBaselineHasAlreadyLostIsNoRegression) {
+  const auto without = [](Effect effect, const char* consumer, size_t step) {
+    Finding gone = Failing("it is gone", step);
+    gone.impacts = {{effect, "A", consumer}};
+    Verdict verdict = With({gone});
+    verdict.changes = {3, 9};
+    return verdict;
+  };
+  EXPECT_TRUE(Excuses(without(Effect::kStreamLost, "", 5), loss_));
+  EXPECT_FALSE(Excuses(without(Effect::kStreamLost, "", 6), loss_));
+  EXPECT_FALSE(Excuses(without(Effect::kStreamLost, "", 5), With({Lost({2}, "B")})));
+  EXPECT_FALSE(Excuses(without(Effect::kConsumerLost, "c", 5), loss_));
+
+  Verdict back = loss_;
+  back.findings[0].impacts[0].effect = Effect::kMessagesBack;
+  EXPECT_TRUE(Excuses(loss_, back));
+  EXPECT_FALSE(Excuses(With({Lost({2})}), back));
+
+  Verdict gone = without(Effect::kStreamLost, "", 5);
+  Verdict damaged = loss_;
+  damaged.findings[0].oracle = gone.findings[0].oracle = verdict::Oracle::kExperiment;
+  EXPECT_FALSE(Excuses(gone, loss_));
+  damaged.findings[0].impacts[0].facts = {"damaged_block"};
+  EXPECT_FALSE(Excuses(gone, damaged));
+  gone.findings[0].impacts[0].facts = {"damaged_block"};
+  EXPECT_TRUE(Excuses(gone, damaged));
+
+  Finding old_key = Failing("the old key opens it");
+  old_key.oracle = verdict::Oracle::kDisk;
+  old_key.file = "jetstream/$G/streams/A/obs/c/meta.key";
+  EXPECT_TRUE(Excuses(without(Effect::kConsumerLost, "c", 7), With({old_key})));
+  EXPECT_FALSE(Excuses(without(Effect::kConsumerLost, "c", 8), With({old_key})));
+  EXPECT_FALSE(Excuses(without(Effect::kConsumerLost, "d", 5), With({old_key})));
+  old_key.requirement = "H-key-on-disk";
+  EXPECT_FALSE(Excuses(without(Effect::kStreamLost, "", 5), With({old_key})));
+}
+
+TEST_F(BaselineTest, ACrashAtAnotherCallWithAnotherWarningIsAnotherBug) {
+  const auto crash = [](const std::string& call, const std::string& warning) {
+    Finding finding = Lost({2});
+    finding.crash = std::make_shared<const verdict::CrashExample>();
+    finding.message = "kill, after " + call + ": messages are missing; the log has " + warning;
+    return With({finding});
+  };
+  const Verdict baseline = crash("create *.blk", "corrupt state");
+  EXPECT_TRUE(Excuses(baseline, crash("create *.blk", "the state is corrupt")));
+  EXPECT_TRUE(Excuses(baseline, crash("create *.block", "corrupt state")));
+  EXPECT_FALSE(Excuses(baseline, crash("rename *.key", "malformed message")));
+}
+
+TEST_F(BaselineTest, AFixNeedsFiveAttemptsOnEachSide) {
+  std::vector<Attempt> own(4, {pass_});
+  std::vector<Verdict> baseline(5, loss_);
+  EXPECT_TRUE(FixesOf(own, baseline).empty());
+  EXPECT_EQ(NextForFixes(own, baseline), Retry::kAlone);
+  own.push_back({pass_});
+  EXPECT_EQ(FixesOf(own, baseline).size(), 1U);
+  EXPECT_EQ(NextForFixes(own, baseline), Retry::kNone);
+  for (const Verdict& other : {With({Lost({2})}), Hang(2)}) {
+    own.back() = {other};
+    EXPECT_TRUE(FixesOf(own, baseline).empty());
+  }
+}
+
+TEST_F(BaselineTest, ADefectThatHasReturnedIsNotProvedAgain) {
+  rules_ = {.mode = {.is_ci = true}};
+  const Verdict known = Accepted(Lost({2}));
+  EXPECT_EQ(Outcome({known}, {pass_}),
+            "regression, seen in 3 of 3 attempts, and in 0 of 5 on the baseline");
+  rules_.mode.has_returned = [](const std::string& defect) { return defect == "js-4"; };
+  EXPECT_EQ(Outcome({known}, {pass_}),
+            "regression, seen in 1 of 1 attempt, and in 0 of 1 on the baseline");
+}
+
 TEST_F(BaselineTest, AFailureStandsForAllThatItsSurveyHasFound) {
   Verdict wider = With(loss_.findings, {Lost({1}, "B", 9)});
   EXPECT_TRUE(Excuses(wider, wider));

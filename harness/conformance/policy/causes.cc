@@ -16,6 +16,7 @@ using verdict::Kind;
 int RankOf(const Failure& failure) {
   if (!failure.is_violation()) return failure.kind() == Kind::kHarnessError ? 1 : 2;
   if (failure.finding().is_harmless && !failure.verdict().self) return 5;
+  if (failure.finding().is_layout) return 5;
   if (failure.suite() == verdict::Suite::kConformance) return 0;
   return failure.suite() == verdict::Suite::kCompatibility ? 3 : 4;
 }
@@ -57,6 +58,7 @@ std::string SharedKeyOf(const Failure& failure) {
   const verdict::Finding& finding = failure.finding();
   if (!failure.is_violation() || finding.crash || !finding.cause.empty())
     return CauseKeyOf(failure);
+  if (finding.is_layout) return "layout " + finding.requirement;
   if (finding.is_harmless) {
     if (failure.verdict().self) return CauseKeyOf(failure);
     return finding.oracle == verdict::Oracle::kDisk
@@ -85,6 +87,16 @@ bool IsBetterExample(const Failure& one, const Failure& other) {
 std::string CauseKeyOf(const Failure& failure) {
   const verdict::Finding& finding = failure.finding();
   const std::string kind = verdict::ShownKind(failure.kind(), failure.suite()) + std::string("\n");
+  // Each scenario cites it for another requirement, and sees it in other streams.
+  if (finding.is_without_change && !finding.symptom.empty()) return "control\n" + finding.symptom;
+  if (finding.is_without_change && finding.cause.empty()) {
+    std::string text = verdict::Summary(finding);
+    for (const verdict::Impact& impact : finding.impacts) {
+      for (size_t at = 0; !impact.stream.empty() && (at = text.find(impact.stream)) != text.npos;)
+        text.erase(at, impact.stream.size());
+    }
+    return "control\n" + Masked(text);
+  }
   if (finding.crash) return kind + "crash\n" + finding.crash->cause;
   if (!finding.cause.empty()) return kind + finding.cause;
   // The files of different streams and nodes are alike if one entry of a list would cover them.

@@ -84,6 +84,7 @@ std::string ReasonOfQuestion(const Failure& failure, const Grounds& grounds) {
 std::string ReasonOfBaseline(const Failure& failure, const Grounds& /*grounds*/) {
   const Finding& finding = failure.finding();
   if (finding.recurrence.baseline_seen == 0) return "";
+  if (finding.on_baseline == kLostEarlier) return kLostEarlier;
   return "Also in the baseline: " +
          (finding.requirement.empty() ? finding.message : "a violation of " + finding.requirement);
 }

@@ -13,6 +13,8 @@
 
 namespace atrest::policy {
 
+inline constexpr char kLostEarlier[] = "The baseline has already lost what the finding is about";
+
 // Returns the verdict with its defects named, and with the rule and the reason of each failure that
 // is accepted. Harm beyond a known defect becomes a further finding. Only this file accepts any.
 verdict::Verdict Decide(const verdict::Verdict& observed, const Lists& lists,

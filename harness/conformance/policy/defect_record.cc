@@ -108,6 +108,7 @@ class Assessment {
             .impacts = seen.impacts,
             .step = seen.step,
             .suite = IsOfExperiment(seen) ? verdict::Suite::kHardening : verdict_.suite,
+            .is_layout = seen.is_layout,
             .beyond_defect = defect};
   }
 

@@ -7,6 +7,8 @@
 #include "harness/conformance/suite/choose.h"
 #include "harness/conformance/suite/variants.h"
 #include "harness/scenario/verdict/circumstances.h"
+#include "harness/scenario/verdict/known_race.h"
+#include "harness/scenario/verdict/weight.h"
 
 namespace atrest::policy {
 namespace {
@@ -40,6 +42,37 @@ void NoteListing(const Lists& lists, const Verdict& verdict, Finding& finding) {
   for (const KnownFailures& list : lists.unmeasured->lists) {
     if (listing.reason.empty()) listing = list.ListingOf(failure);
   }
+}
+
+// A list may have a finding about the layout as the failure of its scenario. Checks that speak only
+// at the end of a scenario are then additional.
+void RestoreListedLayout(const Lists& lists, Verdict& verdict) {
+  const Finding& own = verdict.primary;
+  const bool is_late = verdict.kind == verdict::Kind::kFail && IsHeldToEnd(own.check);
+  const bool yields = verdict::IsPass(verdict) || is_late || own.oracle == verdict::Oracle::kDisk ||
+                      own.oracle == verdict::Oracle::kExperiment;
+  // One with an effect is no longer marked if clients have confirmed it.
+  const auto is_set_aside = [](const Finding& it) {
+    return it.is_layout || (it.oracle == verdict::Oracle::kDisk && verdict::HasEffect(it));
+  };
+  if (!yields || !verdict.scenario.starts_with("jetstream/") || !lists.known ||
+      lists.known->Names(verdict) || std::ranges::none_of(verdict.findings, is_set_aside))
+    return;
+  Verdict failed;
+  failed.scenario = verdict.scenario;
+  failed.kind = verdict::Kind::kFail;
+  const auto names_it = [&](const KnownFailures& list) { return list.Names(failed); };
+  const auto listed = std::ranges::find_if(verdict.findings, [&](const Finding& finding) {
+    failed.primary = finding;
+    return is_set_aside(finding) &&
+           (names_it(*lists.known) ||
+            (IsLeftToRegister(lists) && std::ranges::any_of(lists.unmeasured->lists, names_it)));
+  });
+  if (listed == verdict.findings.end()) return;
+  std::swap(verdict.primary, *listed);
+  listed->suite = verdict::SuiteOfFurtherFinding(listed->requirement, listed->level, verdict.suite);
+  if (std::exchange(verdict.kind, verdict::Kind::kFail) != verdict::Kind::kFail)
+    verdict.findings.erase(listed);
 }
 
 // Whether an additional finding may follow from a failure that is disputed, or listed by its name.
@@ -173,6 +206,7 @@ bool MayAcceptBySignature(const Failure& failure, const Lists& lists) {
 
 Verdict WithFacts(Verdict verdict, const Lists& lists, const Question& question) {
   const bool is_run = question.kind == Question::Kind::kRun;
+  if (is_run) RestoreListedLayout(lists, verdict);
   if (is_run) NoteDisputeAndConsequences(lists, verdict);
   NoteListing(lists, verdict, verdict.primary);
   for (Finding& finding : verdict.findings) NoteListing(lists, verdict, finding);

@@ -15,7 +15,8 @@ Mode ModeOf(const verdict::RunSummary& summary) {
   return {.is_strict = summary.strict,
           .is_ci = summary.is_ci,
           .has_list = !summary.known_failures.empty(),
-          .has_own_format = summary.has_own_format};
+          .has_own_format = summary.has_own_format,
+          .is_exact = summary.configuration.contains("exact")};
 }
 
 verdict::Suite Failure::suite() const {
@@ -48,6 +49,8 @@ std::vector<Failure> NewFailuresOf(const verdict::Verdict& verdict) {
 
 // Without a list, a run that is not strict counts no compatibility failure anyway.
 bool IsTolerated(const Failure& failure, const Mode& mode) {
+  if (failure.finding().is_layout)
+    return failure.is_new() && !mode.is_exact && (mode.is_ci || !mode.is_strict);
   return failure.finding().is_harmless && failure.is_new() && !failure.verdict().self &&
          !mode.has_own_format && failure.kind() == Kind::kFail &&
          (mode.is_ci || (mode.has_list && !mode.is_strict));

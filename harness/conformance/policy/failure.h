@@ -4,6 +4,7 @@
 // Threads: pure functions.
 #pragma once
 
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -18,6 +19,9 @@ struct Mode {
   bool has_list = false;
   bool has_own_format = false;
   bool is_campaign = false;  // The scenarios are the generated cases of `fuzz`.
+  bool is_exact = false;     // The user has given --strict beside --ci.
+  // Whether this run has already seen that the baseline lacks the known defect. It may be empty.
+  std::function<bool(const std::string& defect)> has_returned = {};
 };
 Mode ModeOf(const verdict::RunSummary& summary);
 
@@ -55,7 +59,7 @@ std::vector<Failure> FailuresOf(const verdict::Verdict& verdict);
 // Those that no list, signature or baseline accepts, and that are not flaky.
 std::vector<Failure> NewFailuresOf(const verdict::Verdict& verdict);
 
-// Whether it is a harmless difference from NATS Streaming, in a run that asks for no imitation.
+// Whether it is a harmless difference from a NATS server, in a run that asks for no imitation.
 bool IsTolerated(const Failure& failure, const Mode& mode);
 // Whether it is that, or shows only that a target with its own format differs from NATS Streaming.
 bool IsDifference(const Failure& failure, const Mode& mode);

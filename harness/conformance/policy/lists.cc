@@ -68,7 +68,9 @@ void CompareWithLists(const Lists& lists, verdict::RunSummary& summary) {
   if (!lists.supplement_notice.empty() && std::ranges::any_of(summary.verdicts, is_newer))
     summary.notices.push_back(lists.supplement_notice);
   summary.known_failures = lists.name;
-  if (summary.is_ci) NoteFixedDefects(known, summary);
+  // A baseline shows what was fixed, and a list only suggests it.
+  if (summary.is_ci && !summary.configuration.contains("baseline"))
+    NoteFixedDefects(known, summary);
   const bool is_users = known.origin() == KnownFailures::Origin::kUser;
   summary.departures.clear();
   if (lists.scenario_ids && (is_users || !summary.is_ci))

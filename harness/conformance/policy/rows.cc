@@ -38,6 +38,10 @@ bool IsHarmlessDifference(const Failure& failure) {
          verdict::HarmOf(finding) == verdict::Harm::kNone && !verdict::HasEffect(finding);
 }
 
+bool IsOfOtherBehaviour(const Failure& failure) {
+  return failure.is_new() && failure.finding().is_without_change;
+}
+
 size_t& CounterFor(const Verdict& verdict, const Mode& mode, ScenarioCounts& counts) {
   const Failure primary(verdict);
   if (CountsAsFailed(verdict, mode)) return counts.failed;
@@ -186,7 +190,9 @@ class Scorer {
   // A new failure also counts against the cluster if the same history passes on a single server.
   std::optional<size_t> ClusterRowOf(const Failure& failure) const {
     const std::string& id = failure.verdict().scenario;
-    if (!failure.is_new() || !suite::VariantsIn(id).contains(suite::Variant::kCluster)) return {};
+    if (!failure.is_new() || IsOfOtherBehaviour(failure) ||
+        !suite::VariantsIn(id).contains(suite::Variant::kCluster))
+      return {};
     const auto original =
         std::ranges::find(summary_.verdicts, suite::OriginalOf(id), &Verdict::scenario);
     if (original != summary_.verdicts.end() && !NewFailuresOf(*original).empty()) return {};
@@ -209,8 +215,8 @@ class Scorer {
     // The trial of the format belongs to no scenario, whose row it therefore leaves alone.
     const bool is_of_trial =
         mode_.has_own_format && finding.requirement == verdict::kKnownFormatRequirement;
-    if (!rules_.rows.empty() &&
-        (IsHarmlessDifference(failure) || is_of_trial || IsDefectOfControl(finding)))
+    if (!rules_.rows.empty() && (IsHarmlessDifference(failure) || is_of_trial ||
+                                 IsDefectOfControl(finding) || IsOfOtherBehaviour(failure)))
       own = subject = rules_.rows.size() - 1;
     for (const std::optional<size_t>& index : {own, subject, ClusterRowOf(failure)}) {
       if (!index) continue;
@@ -286,6 +292,10 @@ class Scorer {
 size_t RowOfVerdict(const Verdict& verdict, const Mode& mode, const suite::ScorecardRules& rules) {
   const Failure primary(verdict);
   if (!mode.has_own_format && !IsTolerated(primary, mode) && IsHarmlessDifference(primary))
+    return rules.rows.size() - 1;
+  std::vector<Failure> failures = NewFailuresOf(verdict);
+  std::erase_if(failures, [&](const Failure& failure) { return !FailsRun(failure, mode); });
+  if (!failures.empty() && std::ranges::all_of(failures, IsOfOtherBehaviour))
     return rules.rows.size() - 1;
   return rules.RowOfScenario(verdict.scenario, verdict.requirements);
 }

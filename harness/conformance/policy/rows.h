@@ -3,7 +3,8 @@
 // A scenario is counted in exactly one row. A failure also affects the row of the requirement that
 // it violates, so plaintext that is found during a test of key rotation fails both rows.
 // For a store with its own format, a failure affects only the row of its cause. A harmless
-// difference from NATS Streaming 0.25.6 affects only the last row.
+// difference from NATS Streaming 0.25.6 affects only the last row, and so does a failure of
+// JetStream that also shows without the change of encryption.
 // Threads: pure functions.
 #pragma once
 

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "harness/base/text.h"
+#include "harness/scenario/history_facts.h"
 #include "harness/scenario/verdict/crash.h"
 #include "harness/scenario/verdict/stable_text.h"
 
@@ -49,6 +50,19 @@ bool NeedsWorseCrash(const Finding& other, const Finding& finding) {
   return finding.crash && other.crash && other.crash->model > finding.crash->model;
 }
 
+// The message of a crash state is "MODEL, TRIGGER: SYMPTOM", and may end with a line of the log.
+// One request has many states, so one that differs in both has another bug behind it.
+bool HasOtherCause(const Finding& other, const Finding& finding) {
+  if (!finding.crash || !other.crash) return false;
+  const auto trigger = [](const std::string& message) {
+    const size_t begin = std::min(message.find(", "), message.size());
+    return message.substr(begin, message.find(": ", begin) - begin);
+  };
+  const size_t logged = finding.message.find(verdict::kLogOfCrash);
+  return logged != std::string::npos && !other.message.ends_with(finding.message.substr(logged)) &&
+         trigger(other.message) != trigger(finding.message);
+}
+
 bool IsSameKindOfHarm(const Finding& finding, const Impact& impact, const Finding& other,
                       const Impact& seen) {
   if (seen.effect != impact.effect || !IsNoMilder(seen, impact) ||
@@ -89,7 +103,45 @@ bool Represents(const Finding& reported, const Finding& seen) {
          verdict::HarmOf(reported) != verdict::Harm::kExposure;
 }
 
+// Two losses of the same messages are compared by their steps instead.
+bool Includes(const Impact& loss, const Impact& part) {
+  if (loss.stream.empty() || loss.stream != part.stream || !IsNoMilder(loss, part)) return false;
+  if (loss.effect == Effect::kConsumerLost)
+    return !part.consumer.empty() && loss.consumer == part.consumer;
+  if (loss.effect != Effect::kMessagesLost) return loss.effect == Effect::kStreamLost;
+  return part.effect == Effect::kMessagesBack && !part.sequences.empty() &&
+         std::ranges::includes(loss.sequences, part.sequences);
+}
+
 }  // namespace
+
+// An exposure may reach further than what was lost, unless the bound of a known defect limits it.
+bool FailureComparison::IsAboutEarlierLoss(const Finding& finding) const {
+  const bool is_new_exposure =
+      verdict::HarmOf(finding) == verdict::Harm::kExposure && finding.known.empty();
+  if (finding.crash || is_new_exposure || verdict::IsPanic(finding)) return false;
+  // Clients notice a loss later than the files show it, but before the next change.
+  size_t last_step = finding.step;
+  if (finding.oracle == verdict::Oracle::kDisk && !verdict::HasEffect(finding)) {
+    const auto change = other_.changes.upper_bound(finding.step + 1);
+    last_step = change == other_.changes.end() ? SIZE_MAX : *change - 2;
+  }
+  const auto is_lost = [&](const Impact& part) {
+    return std::ranges::any_of(other_parts_, [&](const Parts::value_type& entry) {
+      const auto& [loss, impact] = entry.second;
+      if (impact == nullptr || loss->crash || loss->is_layout || !Includes(*impact, part))
+        return false;
+      // An experiment has a store of its own for each step and each kind of damage.
+      if (finding.oracle == verdict::Oracle::kExperiment ||
+          loss->oracle == verdict::Oracle::kExperiment)
+        return loss->oracle == finding.oracle && loss->step == finding.step &&
+               impact->facts == part.facts;
+      return loss->step <= last_step;
+    });
+  };
+  if (finding.impacts.empty()) return is_lost(scenario::OwnerOfFile(finding.file));
+  return std::ranges::all_of(finding.impacts, is_lost);
+}
 
 FailureComparison::FailureComparison(const verdict::Verdict& own, const verdict::Verdict& other)
     : own_(own), other_(other), own_parts_(PartsOf(own)), other_parts_(PartsOf(other)) {
@@ -100,7 +152,9 @@ FailureComparison::FailureComparison(const verdict::Verdict& own, const verdict:
       return finding.step == seen.step && finding.message == seen.message &&
              finding.impacts == seen.impacts;
     };
-    if (std::ranges::none_of(reported, is_it) && !IsInOther(seen)) excess_.push_back(&seen);
+    if (std::ranges::none_of(reported, is_it) && !seen.is_layout && !IsInOther(seen) &&
+        !IsAboutEarlierLoss(seen))
+      excess_.push_back(&seen);
   }
 }
 
@@ -135,7 +189,7 @@ std::vector<size_t> FailureComparison::StepsThatShow(const Parts::value_type& so
   std::vector<size_t> steps;
   for (auto [at, end] = parts.equal_range(sought.first); at != end; ++at) {
     const Part& part = at->second;
-    if (!NeedsWorseCrash(*part.finding, *finding) &&
+    if (!NeedsWorseCrash(*part.finding, *finding) && !HasOtherCause(*part.finding, *finding) &&
         (impact == nullptr || IsNoLarger(*impact, *part.impact)))
       steps.push_back(part.finding->step);
   }

@@ -28,6 +28,8 @@ class FailureComparison {
   // Describes further harm that the failure stands for and `other` lacks; empty if there is none.
   std::string ExcessOf(const Failure& failure) const;
   bool Covers(const Failure& failure) const { return Recurs(failure) && ExcessOf(failure).empty(); }
+  // Whether `other` had lost the stream, consumer or messages that the finding of `own` is about.
+  bool IsAboutEarlierLoss(const verdict::Finding& finding) const;
   // The same two for a race, whose step and sequences vary. An exposure has no size.
   bool RecursInSize(const verdict::Finding& finding) const;
   bool CoversInSize(const Failure& failure) const;

@@ -1,6 +1,6 @@
 atrest_library(harness_conformance_report
   SOURCES comparison.cc console_reporter.cc console_scorecard.cc console_text.cc
-          counterexample.cc outcome.cc
+          counterexample.cc difference.cc outcome.cc
           crash_report.cc explanation.cc formats.cc github_reporter.cc html_data.cc html_detail.cc
           html_reporter.cc html_scorecard.cc json_reporter.cc junit_reporter.cc markdown_reporter.cc
           scorecard.cc short_histories.cc crash_summary.cc steps_of_harm.cc

@@ -16,6 +16,7 @@
 #include "harness/conformance/report/console_scorecard.h"
 #include "harness/conformance/report/console_text.h"
 #include "harness/conformance/report/crash_report.h"
+#include "harness/conformance/report/difference.h"
 #include "harness/conformance/report/explanation.h"
 #include "harness/conformance/report/outcome.h"
 #include "harness/conformance/report/steps_of_harm.h"
@@ -51,11 +52,11 @@ std::string Aside(const Verdict& verdict, const policy::Mode& mode) {
 }
 
 // The requirements of the further findings that are new, for the end of a scenario's line.
-std::string FurtherAside(const Verdict& verdict) {
+std::string FurtherAside(const Verdict& verdict, const policy::Mode& mode) {
   std::set<std::string> requirements;
   for (const verdict::Finding& finding : verdict.findings) {
     if (finding.known.empty() && !finding.recurrence.is_outvoted &&
-        (!finding.is_harmless || verdict.self))
+        !policy::IsTolerated({verdict, finding}, mode) && (!finding.is_harmless || verdict.self))
       requirements.insert(finding.requirement);
   }
   std::string text;
@@ -108,9 +109,13 @@ class CausePrinter {
     if (finding.recurrence.baseline_attempts > 0)
       Line("attempts", policy::CountsText(finding.recurrence));
     if (!finding.beyond_baseline.empty()) Line("only here", finding.beyond_baseline);
+    if (!finding.on_baseline.empty())
+      Line("baseline", Shortened(finding.on_baseline, 2 * kStepColumnsMax));
+    if (finding.is_without_change)
+      Line("control", "It fails in the same way without the change of encryption.");
     if (finding.crash) return Crash(cause.example);
     const std::string moment = MomentOfHarm(verdict, finding);
-    if (!moment.empty()) Line("when", moment);
+    if (!moment.empty() && !finding.is_without_change) Line("when", moment);
     if (!finding.failed_case && !shown_.emplace(&verdict, moment).second)
       return Line("steps", "as above for " + verdict.scenario);
     for (const ShownStep& step : StepsOfHarm(verdict, finding)) {
@@ -184,6 +189,23 @@ std::string WordOf(const RunSummary& summary, const ConsoleStyle& style) {
   return Painted(headline.word, colour, style.has_colours);
 }
 
+void PrintDepartures(const RunSummary& summary, std::ostream& out) {
+  const auto others = OtherDepartures(summary);
+  if (others.empty()) return;
+  out << "\nresults that do not match " << summary.known_failures << ":\n";
+  PrintList(others, kDeparturesMax, out);
+}
+
+void PrintNotices(const std::vector<std::string>& notices, size_t width, std::ostream& out) {
+  for (const std::string& notice : notices) {
+    // Somebody copies the command with which a notice may end, so that is never wrapped.
+    const size_t colon = notice.find(": atrest ");
+    const size_t end = colon == std::string::npos ? notice.size() : colon + 1;
+    out << Paragraph("\n", Printable(notice.substr(0, end)), 0, width);
+    if (end < notice.size()) out << "   " << Printable(notice.substr(end)) << '\n';
+  }
+}
+
 void PrintRemarks(const RunSummary& summary, const ConsoleStyle& style, std::ostream& out) {
   const size_t width = style.is_terminal ? style.width : 0;
   const auto reasons = SkipReasons(summary);
@@ -196,34 +218,35 @@ void PrintRemarks(const RunSummary& summary, const ConsoleStyle& style, std::ost
     out << "\nskipped:\n";
     PrintList(reasons, kReasonsMax, out);
   }
-  const auto others = OtherDepartures(summary);
-  if (!others.empty()) {
-    out << "\nresults that do not match " << summary.known_failures << ":\n";
-    PrintList(others, kDeparturesMax, out);
-  }
+  PrintDepartures(summary, out);
   if (std::ranges::any_of(summary.verdicts, &Verdict::self))
     out << Paragraph("\n",
                      "The target is the reference server, so this run shows only that it agrees "
                      "with the model and with the measurements of NATS Streaming 0.25.6.",
                      0, width);
-  for (const std::string& notice : NoticesOf(summary)) {
-    // Somebody copies the command with which a notice may end, so that is never wrapped.
-    const size_t colon = notice.find(": atrest ");
-    const size_t end = colon == std::string::npos ? notice.size() : colon + 1;
-    out << Paragraph("\n", Printable(notice.substr(0, end)), 0, width);
-    if (end < notice.size()) out << "   " << Printable(notice.substr(end)) << '\n';
-  }
+  PrintNotices(NoticesOf(summary), width, out);
+}
+
+void PrintExit(const RunSummary& summary, const ConsoleStyle& style, bool has_rows,
+               std::ostream& out) {
+  out << WordOf(summary, style) << ", exit " << static_cast<int>(policy::ExitCodeOf(summary))
+      << " in " << std::fixed << std::setprecision(2) << summary.seconds << " s";
+  if (HeadlineOf(summary).mood != Headline::Mood::kBad && HasUncountedFailure(summary))
+    out << "; " << (has_rows ? kUncountedRowsText : "--strict counts the failures above");
+  out << '\n';
 }
 
 void PrintNumbers(const RunSummary& summary, const ConsoleStyle& style, bool has_rows,
                   std::ostream& out) {
   out << Paragraph("\n", CountsLine(summary), 0, style.is_terminal ? style.width : 0);
   // Again, since the first line may have left the screen.
-  out << WordOf(summary, style) << ", exit " << static_cast<int>(policy::ExitCodeOf(summary))
-      << " in " << std::fixed << std::setprecision(2) << summary.seconds << " s";
-  if (HeadlineOf(summary).mood != Headline::Mood::kBad && HasUncountedFailure(summary))
-    out << "; " << (has_rows ? kUncountedRowsText : "--strict counts the failures above");
-  out << '\n';
+  PrintExit(summary, style, has_rows, out);
+}
+
+// Such a report has only what is new, and a line for each row.
+bool IsBrief(const RunSummary& summary, const ConsoleStyle& style) {
+  return !style.each && style.has_scorecard && summary.trouble.empty() &&
+         (HasBaseline(summary) || summary.configuration.contains("gate"));
 }
 
 }  // namespace
@@ -249,7 +272,13 @@ void PrintRules(const RunSummary& summary, std::ostream& out) {
 
 // What fails the run in full. The rest has a line each where nothing worse is told.
 void PrintCauses(const RunSummary& summary, const ConsoleStyle& style, std::ostream& out) {
-  const auto causes = policy::CausesOf(summary);
+  auto causes = policy::CausesOf(summary);
+  // A notice counts these.
+  std::erase_if(causes, [&](const Cause& cause) {
+    const bool is_hidden = IsBrief(summary, style) || cause.example.finding().is_layout;
+    return is_hidden && !style.each && !cause.fails_run &&
+           policy::IsDifference(cause.example, policy::ModeOf(summary));
+  });
   CausePrinter printer(summary, style, out);
   const bool has_grave = std::ranges::any_of(causes, &Cause::fails_run);
   const bool are_few = summary.verdicts.size() <= kFew;
@@ -272,8 +301,11 @@ void PrintCauses(const RunSummary& summary, const ConsoleStyle& style, std::ostr
 }
 
 void ConsoleReporter::RunStarting(const RunSummary& summary) {
-  tells_each_ = style_.each || (summary.planned <= kFew && summary.trouble.empty());
+  is_brief_ = IsBrief(summary, style_);
+  logs_progress_ = !is_brief_ || !summary.configuration.contains("gate");
+  tells_each_ = style_.each || (summary.planned <= kFew && summary.trouble.empty() && !is_brief_);
   mode_ = policy::ModeOf(summary);
+  if (is_brief_) return;
   const std::string circumstances = CircumstancesOfRun(summary);
   out_ << Paragraph(
       "",
@@ -288,8 +320,8 @@ void ConsoleReporter::ScenarioEnded(const Verdict& verdict) {
   if (!tells_each_ || (verdict.is_for_other_server && verdict.kind == verdict::Kind::kSkipped))
     return;
   ClearProgress();
-  out_ << std::left << std::setw(kKindWidth) << OutcomeOf(verdict, mode_).word
-       << verdict.scenario << Aside(verdict, mode_) << FurtherAside(verdict) << '\n';
+  out_ << std::left << std::setw(kKindWidth) << OutcomeOf(verdict, mode_).word << verdict.scenario
+       << Aside(verdict, mode_) << FurtherAside(verdict, mode_) << '\n';
   out_.flush();
 }
 
@@ -308,12 +340,13 @@ std::string ConsoleReporter::TimeLeft(const verdict::Progress& progress) const {
 
 void ConsoleReporter::Progressed(const verdict::Progress& progress) {
   done_at_.resize(progress.done + 1, progress.seconds);
-  if (!progress.news.empty()) {
+  if (!progress.news.empty() && (progress.is_result || !is_brief_)) {
     ClearProgress();
     out_ << Paragraph("", Printable(progress.news), 0, style_.is_terminal ? style_.width : 0);
     out_.flush();
   }
-  const bool is_due = style_.is_terminal || progress.seconds - told_at_ >= kQuietSeconds;
+  const bool is_due =
+      style_.is_terminal || (logs_progress_ && progress.seconds - told_at_ >= kQuietSeconds);
   if (progress.done >= progress.planned) return ClearProgress();
   if (!is_due) return;
   told_at_ = progress.seconds;
@@ -334,8 +367,32 @@ void ConsoleReporter::ClearProgress() {
   has_progress_ = false;
 }
 
+void ConsoleReporter::EndBriefly(const RunSummary& summary) {
+  const size_t width = style_.is_terminal ? style_.width : 0;
+  const Headline headline = HeadlineOf(summary);
+  const bool is_good = headline.mood == Headline::Mood::kGood;
+  if (!is_good) {
+    out_ << Paragraph(WordOf(summary, style_) + ": ", headline.text, headline.word.size() + 2,
+                      width);
+    PrintCauses(summary, style_, out_);
+    PrintDepartures(summary, out_);
+    PrintNotices(summary.notices, width, out_);
+    out_ << '\n';
+  }
+  const std::string circumstances = CircumstancesOfRun(summary);
+  out_ << Paragraph("", Printable(TargetTitle(summary) + ", " + circumstances), 0, width);
+  PrintBriefScorecard(ScorecardOf(summary, rules()), rules(), style_, out_);
+  const size_t hidden = NoticesOf(summary).size() - (is_good ? 0 : summary.notices.size());
+  out_ << Paragraph("",
+                    CountsLine(summary) + "; --verbose shows the details" +
+                        (hidden > 0 ? ", and " + Counted(hidden, "more notice") : ""),
+                    0, width);
+  PrintExit(summary, style_, !rules().rows.empty(), out_);
+}
+
 void ConsoleReporter::RunEnded(const RunSummary& summary) {
   ClearProgress();
+  if (is_brief_) return EndBriefly(summary);
   const Headline headline = HeadlineOf(summary);
   out_ << '\n'
        << Paragraph(WordOf(summary, style_) + ": ", headline.text, headline.word.size() + 2,

@@ -8,6 +8,7 @@
 #include "harness/base/printable.h"
 #include "harness/base/terminal.h"
 #include "harness/conformance/report/console_text.h"
+#include "harness/conformance/report/difference.h"
 
 namespace atrest::report {
 namespace {
@@ -44,11 +45,27 @@ class ScorecardPrinter {
       Table();
       for (size_t target = 0; target < cards_.size(); ++target) {
         Failures("Failures", cards_[target].failures, target);
-        Failures(kDifferencesHeading, cards_[target].differences, target);
+        Failures(cards_[target].differences_heading, cards_[target].differences, target);
       }
     }
     Defects(listed, rules.page);
     if (layout != CardLayout::kFoldedAboveTable) Anchors(folded, aside);
+  }
+
+  // What the row lacks follows in the same line.
+  void BriefRow(const ScoredRow& row) const {
+    const RowResult result =
+        row.comparison == "worse" || row.comparison.empty() ? row.result : RowResult::kHolds;
+    const std::string head = Left(Printable(row.title), kTitleWidth) + Cell(result, row.state, 0);
+    const bool is_open =
+        row.result == RowResult::kPartlyTested || row.has_skipped_evidence || row.id == "cluster";
+    if (!is_open || row.missing.empty() || row.is_unsupported) {
+      out_ << head << '\n';
+      return;
+    }
+    out_ << Paragraph(head + ". ", Printable(row.missing.front()),
+                      kTitleWidth + 2 + ColumnsOf(row.state) + 2,
+                      style_.is_terminal ? style_.width : 0);
   }
 
  private:
@@ -250,6 +267,21 @@ std::vector<Scorecard> WithAskedRows(std::vector<Scorecard> cards, const Scoreca
 }
 
 }  // namespace
+
+void PrintBriefScorecard(const Scorecard& card, const ScorecardRules& rules,
+                         const ConsoleStyle& style, std::ostream& out) {
+  const std::vector<Scorecard> cards = {card};
+  const ScorecardPrinter printer(cards, style, kCardItemsMax, out);
+  for (size_t index = 0; index < card.rows.size(); ++index) {
+    const ScoredRow& row = card.rows[index];
+    const bool is_used = row.counts.total() > 0 || row.result == RowResult::kFails;
+    if (is_used || rules.asked_rows.contains(index) || row.id == "cluster") printer.BriefRow(row);
+  }
+  for (const std::string& line : {TextOfFixes(card), TextOfAcceptedDefects(card, rules)}) {
+    if (!line.empty())
+      out << Paragraph("", Printable(line), 0, style.is_terminal ? style.width : 0);
+  }
+}
 
 void PrintScorecards(const std::vector<Scorecard>& cards, const ScorecardRules& rules,
                      const ConsoleStyle& style, std::ostream& out) {

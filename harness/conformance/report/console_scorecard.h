@@ -15,4 +15,8 @@ namespace atrest::report {
 void PrintScorecards(const std::vector<Scorecard>& cards, const ScorecardRules& rules,
                      const ConsoleStyle& style, std::ostream& out);
 
+// A line for each row that the run has touched, one for the fixes, and one for the known defects.
+void PrintBriefScorecard(const Scorecard& card, const ScorecardRules& rules,
+                         const ConsoleStyle& style, std::ostream& out);
+
 }  // namespace atrest::report

@@ -115,6 +115,22 @@ void AddFlakyNotices(const RunSummary& summary, std::vector<std::string>& notice
   }
 }
 
+void AddHarmlessNotices(const RunSummary& summary, std::vector<std::string>& notices) {
+  std::map<bool, std::set<std::string>> scenarios;
+  for (const verdict::Verdict& verdict : summary.verdicts) {
+    for (const policy::Failure& failure : policy::FailuresOf(verdict)) {
+      if (policy::IsTolerated(failure, policy::ModeOf(summary)))
+        scenarios[failure.finding().is_layout].insert(verdict.scenario);
+    }
+  }
+  for (const auto& [is_layout, ids] : scenarios) {
+    notices.push_back((is_layout ? "The files differ from those of nats-server in "
+                                 : "The server differs from NATS Streaming 0.25.6 in ") +
+                      Counted(ids.size(), "scenario") +
+                      ". That is accepted, because it does no harm.");
+  }
+}
+
 Headline Passed(const RunSummary& summary, const Counts& counts) {
   if (HasUncountedFailure(summary)) {
     return {Mood::kUnsure, "FAILURES NOT COUNTED",
@@ -130,7 +146,8 @@ Headline Passed(const RunSummary& summary, const Counts& counts) {
   } else if (known > 0) {
     text += ", " + WithKnownDefects(known);
   }
-  if (counts.differs + counts.findings + NewFindings(summary) > 0)
+  if (counts.differs + counts.findings + NewFindings(summary) > 0 &&
+      summary.evidence != verdict::Evidence::kJetstream)
     text += "; the differences from NATS Streaming below do not count";
   return {Mood::kGood, "passed", text};
 }
@@ -284,16 +301,7 @@ std::vector<std::string> NoticesOf(const RunSummary& summary) {
   AddFlakyNotices(summary, notices);
   for (const std::string& notice : CrashNotices(summary)) notices.push_back(notice);
   for (const std::string& notice : TwinNotices(summary)) notices.push_back(notice);
-  const size_t harmless = static_cast<size_t>(
-      std::ranges::count_if(summary.verdicts, [&](const verdict::Verdict& verdict) {
-        return std::ranges::any_of(policy::FailuresOf(verdict), [&](const auto& failure) {
-          return policy::IsTolerated(failure, policy::ModeOf(summary));
-        });
-      }));
-  if (harmless > 0)
-    notices.push_back("The server differs from NATS Streaming 0.25.6 in " +
-                      Counted(harmless, "scenario") +
-                      ". That is accepted, because it does no harm.");
+  AddHarmlessNotices(summary, notices);
   std::vector<std::string> races;
   for (const verdict::Verdict& verdict : summary.verdicts) {
     if (verdict::PassedDespiteRace(verdict) && !verdict::PassedWithDefect(verdict))

@@ -123,7 +123,7 @@ void AddFailures(pugi::xml_node parent, const RunSummary& summary, bool is_one_o
     first.append_attribute("open") = "";
   AddList(parent, "Results that do not match " + summary.known_failures, OtherDepartures(summary));
   AddCauses(parent, "Failures that only --ci counts" + where, others, summary);
-  AddCauses(parent, kDifferencesHeading + where, differences, summary);
+  AddCauses(parent, HeadingOfDifferences(summary) + where, differences, summary);
 }
 
 // What the scenarios of a suite showed of one requirement.

@@ -19,6 +19,9 @@ using Json = nlohmann::ordered_json;
 void AddOptionalMembers(const verdict::Finding& finding, Json& json) {
   if (finding.recurrence.attempts > 0) json["recurrence"] = RecurrenceJson(finding.recurrence);
   if (!finding.beyond_baseline.empty()) json["beyond_baseline"] = finding.beyond_baseline;
+  if (!finding.on_baseline.empty() && finding.recurrence.baseline_seen == 0)
+    json["on_baseline"] = finding.on_baseline;
+  if (finding.is_without_change) json["without_change"] = true;
   for (const verdict::Impact& impact : finding.impacts) {
     if (impact.effect == verdict::Effect::kNone) continue;
     json["effects"].push_back({{"effect", verdict::NameIn(verdict::kEffects, impact.effect)},
@@ -144,6 +147,13 @@ Json ToJson(const Scorecard& card, const ScorecardRules& rules) {
                             {"defects", row.defects}});
     if (!row.missing.empty()) json["rows"].back()["missing"] = row.missing;
     if (row.bound) json["rows"].back()["bound"] = ToJson(*row.bound);
+    if (!row.comparison.empty()) json["rows"].back()["comparison"] = row.comparison;
+  }
+  for (const ScoredFix& fix : card.fixes) {
+    json["fixes"].push_back({{"defect", fix.defect},
+                             {"summary", fix.summary},
+                             {"partial", fix.is_partial},
+                             {"scenarios", fix.scenarios}});
   }
   const std::string page = rules.page_url.empty() ? ScorecardRules().page : rules.page;
   for (const ScoredDefect& scored : card.defects) {

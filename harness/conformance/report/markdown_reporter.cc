@@ -7,6 +7,7 @@
 #include "harness/base/printable.h"
 #include "harness/conformance/report/comparison.h"
 #include "harness/conformance/report/console_text.h"
+#include "harness/conformance/report/difference.h"
 #include "harness/conformance/report/explanation.h"
 #include "harness/conformance/report/scorecard.h"
 
@@ -36,7 +37,9 @@ void WriteMarkdownFailures(const std::string& heading, const std::vector<ScoredF
   std::vector<std::string> items;
   items.reserve(failures.size());
   for (const ScoredFailure& failure : failures)
-    items.push_back(failure.summary + " (" + PlaceText(failure) + ")");
+    items.push_back(
+        failure.summary + " (" + PlaceText(failure) + ")" +
+        (failure.on_baseline.empty() ? "" : ". On the baseline: " + failure.on_baseline));
   WriteMarkdownList(heading, items, out);
 }
 
@@ -121,11 +124,15 @@ void WriteMarkdown(const std::vector<verdict::RunSummary>& runs, const Scorecard
   if (!rules.rows.empty()) WriteMarkdownRows(cards, rules, out);
   for (size_t i = 0; i < runs.size(); ++i) {
     WriteMarkdownFailures("Failures" + where(i), cards[i].failures, out);
-    WriteMarkdownFailures(kDifferencesHeading + where(i), cards[i].differences, out);
+    WriteMarkdownFailures(cards[i].differences_heading + where(i), cards[i].differences, out);
     WriteMarkdownList("Results that do not match " + runs[i].known_failures,
                       OtherDepartures(runs[i]), out);
   }
-  WriteMarkdownDefects(cards, rules, out);
+  if (runs.size() > 1 || !HasBaseline(runs.front())) {
+    WriteMarkdownDefects(cards, rules, out);
+  } else if (!cards.front().defects.empty()) {
+    out << '\n' << EscapedMarkdown(Printable(TextOfAcceptedDefects(cards.front(), rules))) << '\n';
+  }
   for (size_t i = 0; i < runs.size(); ++i) {
     WriteMarkdownList("Skipped" + where(i), SkipReasons(runs[i]), out);
     WriteMarkdownList("Notes" + where(i), NoticesOf(runs[i]), out);

@@ -9,6 +9,7 @@
 
 #include "harness/base/text.h"
 #include "harness/conformance/policy/causes.h"
+#include "harness/conformance/report/difference.h"
 #include "harness/conformance/report/explanation.h"
 #include "harness/conformance/suite/choose.h"
 #include "harness/scenario/verdict/enum_names.h"
@@ -153,8 +154,9 @@ void AddIndirectStates(const std::vector<Scorecard>& cards, std::vector<std::str
     }
     return nullptr;
   };
-  const ScoredRow* row =
-      first([](const ScoredRow& it) { return FailsElsewhere(it) && it.counts.failed == 0; });
+  const ScoredRow* row = first([](const ScoredRow& it) {
+    return FailsElsewhere(it) && it.counts.failed == 0 && it.comparison.empty();
+  });
   if (row != nullptr) {
     notes.push_back(
         "A row FAILS although its scenarios passed if an additional check, or a scenario of "
@@ -162,7 +164,8 @@ void AddIndirectStates(const std::vector<Scorecard>& cards, std::vector<std::str
         row->title + "\", that happened in " + *row->failing.begin() + ".");
   }
   row = first([](const ScoredRow& it) {
-    return HasDefectsElsewhere(it) && it.counts.run() > 0 && !it.state.ends_with("elsewhere)");
+    return HasDefectsElsewhere(it) && it.counts.run() > 0 && it.comparison.empty() &&
+           !it.state.ends_with("elsewhere)");
   });
   if (row != nullptr)
     notes.push_back("The known defects of \"" + row->title + "\" were seen in other checks.");
@@ -189,8 +192,10 @@ Scorecard ScorecardOf(const RunSummary& summary, const ScorecardRules& rules) {
   const std::set<size_t> incomplete = IncompleteRows(summary, rules);
   card.is_complete = incomplete.empty() && !rules.rows.empty();
   card.has_own_format = summary.has_own_format;
+  card.differences_heading = HeadingOfDifferences(summary);
   card.counts = score.counts;
   card.defects = std::move(score.defects);
+  card.fixes = FixesOf(summary, card, rules);
   for (size_t index = 0; index < score.rows.size(); ++index) {
     ScoredRow& row = card.rows.emplace_back(
         WordedRow(score.rows[index], index, rules, !incomplete.contains(index)));
@@ -199,6 +204,7 @@ Scorecard ScorecardOf(const RunSummary& summary, const ScorecardRules& rules) {
     if (row.result == RowResult::kHolds && !remarks.empty()) row.text += " (" + Join(remarks) + ")";
     row.state = StateOf(row, !incomplete.contains(index));
     row.name = rules.rows[index].name;
+    if (HasBaseline(summary)) CompareRow(index, card.fixes, remarks, row);
   }
   for (const policy::Cause& cause : policy::CausesOf(summary)) {
     if (!cause.example.is_violation()) continue;
@@ -210,7 +216,8 @@ Scorecard ScorecardOf(const RunSummary& summary, const ScorecardRules& rules) {
                     .suite = cause.example.suite(),
                     .fails_run = cause.fails_run,
                     .defect = finding.defect,
-                    .needs_strict = !cause.fails_run && !summary.strict && !is_difference});
+                    .needs_strict = !cause.fails_run && !summary.strict && !is_difference,
+                    .on_baseline = finding.on_baseline});
     for (const size_t member : cause.members)
       list.back().scenarios.push_back(summary.verdicts[member].scenario);
   }
@@ -249,7 +256,8 @@ std::vector<ScoredDefect> DefectsOf(const std::vector<Scorecard>& cards) {
 bool IsShown(size_t row, const std::vector<Scorecard>& cards, const ScorecardRules& rules) {
   const auto is_open = [&](const Scorecard& card) {
     const RowResult result = card.rows[row].result;
-    return result == RowResult::kFails || result == RowResult::kUndecided;
+    return result == RowResult::kFails || result == RowResult::kUndecided ||
+           card.rows[row].comparison == "better";
   };
   return rules.asked_rows.empty() || rules.asked_rows.contains(row) ||
          std::ranges::any_of(cards, is_open);
@@ -258,6 +266,11 @@ bool IsShown(size_t row, const std::vector<Scorecard>& cards, const ScorecardRul
 const char* NameOf(RowResult result) { return verdict::NameIn(kRowResults, result); }
 
 const char* HeadingOf(DefectCost cost) { return verdict::NameIn(kCostHeadings, cost); }
+
+const char* HeadingOfDifferences(const RunSummary& summary) {
+  return summary.evidence == verdict::Evidence::kJetstream ? "Harmless differences in the files"
+                                                           : "Differences from NATS Streaming";
+}
 
 std::string CountsText(const ScenarioCounts& counts) {
   std::vector<std::string> parts;
@@ -287,6 +300,10 @@ std::string TargetsText(const ScoredDefect& defect, const std::vector<Scorecard>
 
 std::vector<std::string> RowNotes(const std::vector<Scorecard>& cards) {
   std::vector<std::string> notes;
+  for (const Scorecard& card : cards) {
+    if (!card.fixes.empty())
+      notes.push_back((cards.size() > 1 ? card.target + ": " : "") + TextOfFixes(card));
+  }
   for (const Scorecard& card : cards)
     AddBounds(card, cards.size() > 1 ? " of " + card.target : "", notes);
   if (!std::ranges::all_of(cards, &Scorecard::is_complete))

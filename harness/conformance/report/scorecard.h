@@ -30,6 +30,7 @@ struct ScoredRow : policy::Row {
   std::string name = {};  // By which a user asks for it.
   std::optional<RowBound> bound = {};
   std::set<std::string> missing_controls = {};  // Sentences on its searches that could not fail.
+  std::string comparison = {};  // With a baseline: "better", "same" or "worse", if that is known.
 };
 
 struct ScoredFailure {
@@ -40,6 +41,16 @@ struct ScoredFailure {
   std::vector<std::string> scenarios = {};  // Never empty.
   std::string defect = {};    // Its id, if it is on record although the list in use lacks it.
   bool needs_strict = false;  // It would fail the run with --strict.
+  std::string on_baseline = {};
+};
+
+// Harm that the baseline has shown, and that the target lacks.
+struct ScoredFix {
+  std::string defect;  // Its id, if it is on record.
+  std::string summary;
+  bool is_partial = false;  // The target shows that defect elsewhere.
+  std::set<std::string> scenarios = {};
+  std::set<size_t> rows = {};
 };
 
 struct Scorecard {
@@ -50,8 +61,10 @@ struct Scorecard {
   std::vector<ScoredRow> rows;
   std::vector<ScoredFailure> failures;  // One for each cause, the most serious first.
   std::vector<ScoredDefect> defects;    // By cost, and then in the order of the register.
-  // How a target with its own format differs from NATS Streaming. This affects no row.
+  // How the target differs from a NATS server without harm. This affects no row.
   std::vector<ScoredFailure> differences;
+  std::string differences_heading;
+  std::vector<ScoredFix> fixes;
 };
 
 Scorecard ScorecardOf(const verdict::RunSummary& summary, const ScorecardRules& rules);
@@ -69,7 +82,7 @@ const char* HeadingOf(suite::DefectCost cost);
 bool IsShown(size_t row, const std::vector<Scorecard>& cards, const ScorecardRules& rules);
 
 inline constexpr char kUnsupportedText[] = "not supported";
-inline constexpr char kDifferencesHeading[] = "Differences from NATS Streaming";
+const char* HeadingOfDifferences(const verdict::RunSummary& summary);
 // "41 of 45 passed, 2 skipped"; empty if there are no scenarios.
 std::string CountsText(const ScenarioCounts& counts);
 // "D-01, in crypto/a and 3 more; on record as stan-6".

@@ -156,7 +156,7 @@ TEST_F(ScorecardTest, ADifferenceFailsNoRowOfATargetWithItsOwnFormat) {
   EXPECT_EQ(card.differences.size(), 1U);
   EXPECT_EQ(CountsText(card.counts), "1 of 1 passed, 1 different");
   for (const char* format : {"console", "markdown", "html"})
-    EXPECT_THAT(Rendered(format), HasSubstr(kDifferencesHeading)) << format;
+    EXPECT_THAT(Rendered(format), HasSubstr("Differences from NATS Streaming")) << format;
 
   verdict::Verdict& leak = Add("leaks", "K-start-silent", Kind::kFail);
   leak.suite = verdict::Suite::kCompatibility;

@@ -11,7 +11,7 @@ atrest_library(harness_conformance_runner
           refusal/encounter.cc refusal/file_sweep.cc refusal/holdings.cc refusal/refusal_check.cc
           refusal/refusal_trial.cc refusal/undo.cc refusal/write_starts.cc evidence_notes.cc
           own_format/selection.cc sharing.cc snapshot_watch.cc own_format/keyless_file.cc
-          recognition.cc key_mask.cc join_shards.cc run_results.cc
+          recognition.cc key_mask.cc join_shards.cc run_results.cc control.cc
           jetstream/disk.cc measured/measured.cc measured/measured_damage.cc
           measured/measured_judge.cc measured/measured_stores.cc measured/measured_transcripts.cc
   TESTS calibrate_test.cc cluster_scenarios_test.cc execute_test.cc kept_run_test.cc

@@ -156,7 +156,15 @@ Status RunAndConfirm(const std::vector<Scenario>& scenarios, const RunContext& c
   if (!ConfirmsAlone(context.options) || summary.verdicts.size() < scenarios.size()) return {};
   const auto confirm = [&](size_t index) {
     verdicts.Announce("Trying " + scenarios[index].id + " again, alone.");
-    return ConfirmAlone(scenarios[index], summary.verdicts[index], context);
+    auto confirmed = ConfirmAlone(scenarios[index], summary.verdicts[index], context);
+    if (!confirmed) return confirmed;
+    const auto regressions = policy::RegressionsOf(*confirmed, context.mode);
+    if (!regressions.empty()) {
+      verdicts.Announce("Regression in " + scenarios[index].id + ": " +
+                            verdict::Summary(regressions.front().finding()),
+                        /*is_result=*/true);
+    }
+    return confirmed;
   };
   policy::ConfirmFailures(confirm, summary);
   for (std::string& notice : policy::BaselineNotices(summary))

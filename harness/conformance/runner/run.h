@@ -76,6 +76,7 @@ struct RunOptions {
   bool is_ci = false;
   // If it is set, a scenario with a new failure also runs under these options, for comparison.
   std::shared_ptr<const RunOptions> baseline;
+  bool tries_controls = false;  // A new failure is tried without its change of encryption too.
   std::string known_failures;  // The name of the list that `settle` applies; "" for none.
   uint64_t attempts = 1;  // Each scenario passes only after so many, or after its own number.
   bool may_race = false;  // The target does not run inside atrest.

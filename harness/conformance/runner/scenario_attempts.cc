@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "harness/conformance/runner/attempt.h"
+#include "harness/conformance/runner/control.h"
 #include "harness/conformance/runner/failure_recorder.h"
 #include "harness/conformance/runner/kept_run.h"
 #include "harness/conformance/runner/own_format/scrambled_scenario.h"
@@ -63,7 +64,7 @@ size_t AttemptsToShow(const Verdict& settled, const RunOptions& options) {
 // Whether a failure counts in this run, but would not in a plain one.
 bool NeedsStrictToRepeat(const Verdict& settled, const policy::Mode& mode) {
   policy::Mode plain = mode;
-  plain.is_ci = plain.is_strict = false;
+  plain.is_ci = plain.is_strict = plain.is_exact = false;
   return std::ranges::any_of(policy::NewFailuresOf(settled), [&](const policy::Failure& failure) {
     return policy::FailsRun(failure, mode) && !policy::FailsRun(failure, plain);
   });
@@ -261,7 +262,7 @@ Attempt MakeAttempt(const Scenario& scenario, const RunContext& context, int pat
   if (const size_t attempts = AttemptsToShow(attempt.verdict, options); attempts > 1)
     attempt.verdict.replay = CommandFor(scenario, options, attempts);
   if (options.command.empty() && NeedsStrictToRepeat(attempt.verdict, context.mode))
-    attempt.verdict.replay += options.is_ci ? " --ci" : " --strict";
+    attempt.verdict.replay += options.is_ci && !context.mode.is_exact ? " --ci" : " --strict";
   if (options.baseline) CompleteSurvey(scenario, context, patience, attempt.verdict);
   return attempt;
 }
@@ -293,12 +294,41 @@ Attempt RepeatUnsaved(const Scenario& scenario, const RunContext& first, int pat
 policy::AttemptRules RulesFor(const Scenario& scenario, const RunContext& context) {
   const RunOptions& options = context.options;
   const bool seeks_race = options.seeks_race && options.seeks_race(scenario);
-  return {.mode = context.mode,
+  policy::Mode mode = context.mode;
+  mode.has_returned = [&context](const std::string& id) { return context.lessons.HasReturned(id); };
+  // A trial and a cluster cost too much to be repeated on the baseline without a reason.
+  const bool is_cheap = !suite::IsEnumeration(scenario.id) && !scenario.cluster;
+  return {.mode = mode,
           .trusts_timeouts = context.lessons.has_blamed || LacksCluster(scenario, context) ||
                              IsExamined(scenario, options),
           .race_attempts = std::max<size_t>(
               {options.attempts, scenario.attempts, seeks_race ? policy::kRaceAttemptsMax : 1}),
-          .is_alone = context.doubtful != nullptr};
+          .is_alone = context.doubtful != nullptr,
+          .seeks_fixes = options.baseline && is_cheap && context.doubtful == nullptr};
+}
+
+// The baseline has no lists, so those of the target name the defects that it has shown.
+void NameFixes(const Verdict& baseline, const RunContext& context, Verdict& verdict) {
+  const Verdict named = Settled(baseline, context);
+  for (verdict::Finding& fix : verdict.fixes) {
+    for (const policy::Failure& failure : policy::FailuresOf(named)) {
+      if (failure.finding().message == fix.message) fix.defect = failure.finding().defect;
+    }
+  }
+}
+
+void TryControl(const Scenario& scenario, const RunContext& own, Verdict& verdict) {
+  if (!own.options.tries_controls || IsExamined(scenario, own.options) || !NeedsControl(verdict) ||
+      LacksCluster(scenario, own) || Interruption::Signal() != 0)
+    return;
+  const std::optional<Scenario> control = ControlOf(scenario);
+  if (!control) return;
+  RunOptions options = own.options;
+  options.keep.clear();
+  options.also = nullptr;
+  const RunContext context{own.suite,   options,  own.files,    own.clock,
+                           own.lessons, own.mode, own.patience, /*record=*/false};
+  CompareWithControl(TryOne(*control, context, own.patience).verdict, verdict);
 }
 
 // `seconds` grows by the time of each execution.
@@ -319,6 +349,19 @@ engine::Parts PartsOf(const Scenario& trial, const RunContext& context, double& 
 
 }  // namespace
 
+void Lessons::NoteReturn(const std::string& defect) {
+  if (defect.empty() || HasReturned(defect)) return;
+  for (std::atomic<size_t>& slot : returns_) {
+    size_t unused = 0;
+    if (slot.compare_exchange_strong(unused, std::hash<std::string>()(defect))) return;
+  }
+}
+
+bool Lessons::HasReturned(const std::string& defect) const {
+  const size_t hash = std::hash<std::string>()(defect);
+  return std::ranges::any_of(returns_, [&](const auto& slot) { return slot.load() == hash; });
+}
+
 bool ConfirmsAlone(const RunOptions& options) { return options.is_ci || options.baseline; }
 
 bool IsExamined(const Scenario& scenario, const RunOptions& options) {
@@ -329,10 +372,15 @@ Verdict RunScenario(const Scenario& scenario, const RunContext& context) {
   const int64_t began = context.clock.NowNs();
   int patience = context.patience;
   bool has_failed = false;
+  std::optional<Verdict> on_baseline;  // The first.
   const auto make = [&](Retry reason) {
     if (reason == Retry::kNone && context.doubtful != nullptr) return Attempt{*context.doubtful};
     if (reason == Retry::kMorePatiently) patience *= kConfirmingPatience;
-    if (reason == Retry::kOnBaseline) return TryOnBaseline(scenario, context, patience, has_failed);
+    if (reason == Retry::kOnBaseline) {
+      Attempt attempt = TryOnBaseline(scenario, context, patience, has_failed);
+      if (!on_baseline) on_baseline = attempt.verdict;
+      return attempt;
+    }
     return reason == Retry::kAlone ? RepeatUnsaved(scenario, context, patience)
                                    : MakeAttempt(scenario, context, patience);
   };
@@ -354,6 +402,14 @@ Verdict RunScenario(const Scenario& scenario, const RunContext& context) {
                : engine::Settle(plan).value().front();
   if (verdict.kind == verdict::Kind::kTimeout && patience != context.patience)
     context.lessons.has_blamed = true;
+  if (on_baseline && !verdict.fixes.empty()) NameFixes(*on_baseline, context, verdict);
+  if (context.doubtful != nullptr) verdict.fixes = context.doubtful->fixes;
+  for (const policy::Failure& failure : policy::RegressionsOf(verdict, context.mode)) {
+    const verdict::Recurrence& counts = failure.finding().recurrence;
+    if (counts.seen > 1 && counts.baseline_attempts >= policy::kSightingsOfDifference)
+      context.lessons.NoteReturn(failure.finding().defect);
+  }
+  TryControl(scenario, context, verdict);
   verdict.seconds = is_trial ? own_seconds : SecondsOf(context.clock.NowNs() - began);
   return verdict;
 }

@@ -4,7 +4,9 @@
 // Threads: none shared, but the processes of a run share its Lessons.
 #pragma once
 
+#include <array>
 #include <atomic>
+#include <cstddef>
 #include <string>
 
 #include "harness/conformance/policy/failure.h"
@@ -23,6 +25,15 @@ struct Lessons {
   std::atomic<bool> has_failed_to_form = false;
 
   bool FormsNoCluster() const { return has_failed_to_form && !has_formed_cluster; }
+
+  // The known defects that the target has shown and that the baseline has lacked.
+  void NoteReturn(const std::string& defect);
+  bool HasReturned(const std::string& defect) const;
+
+ private:
+  // Hashes of their ids, since the processes share no heap. Any further one is not noted.
+  static constexpr size_t kReturnsMax = 32;
+  std::array<std::atomic<size_t>, kReturnsMax> returns_ = {};
 };
 
 // What is the same for all scenarios of a run.

@@ -176,6 +176,7 @@ class SharingRun {
     if (doubtful == nullptr) {
       options.baseline = nullptr;
       options.settle = nullptr;
+      options.tries_controls = false;
     }
     Lessons lessons;
     return RunScenario(shared.scenario(),

@@ -156,6 +156,9 @@ Json CommonMembersOf(const verdict::Finding& finding) {
   if (finding.is_consequence) json["is_consequence"] = true;
   if (finding.is_disputed) json["is_disputed"] = true;
   if (finding.is_harmless) json["is_harmless"] = true;
+  if (finding.is_layout) json["is_layout"] = true;
+  if (finding.is_without_change) json["is_without_change"] = true;
+  if (!finding.on_baseline.empty()) json["on_baseline"] = finding.on_baseline;
   if (finding.offset) json["offset"] = *finding.offset;
   json = WithMember(std::move(json), "case", finding.failed_case);
   return WithMember(std::move(json), "crash", finding.crash);
@@ -177,6 +180,9 @@ bool ReadCommonMembers(const Json& json, verdict::Finding& finding) {
   finding.is_consequence = json.value("is_consequence", false);
   finding.is_disputed = json.value("is_disputed", false);
   finding.is_harmless = json.value("is_harmless", false);
+  finding.is_layout = json.value("is_layout", false);
+  finding.is_without_change = json.value("is_without_change", false);
+  finding.on_baseline = json.value("on_baseline", "");
   finding.place = json.value("place", "");
   finding.expected = json.value("expected", "");
   finding.seen = json.value("seen", "");
@@ -254,6 +260,7 @@ Json ToJson(const verdict::Verdict& verdict) {
                        {"attempts", verdict.attempts},
                        {"self", verdict.self},
                        {"seconds", verdict.seconds}});
+  if (!verdict.fixes.empty()) document["fixes"]["findings"] = ToJson(verdict.fixes);
   document = WithMember(std::move(document), "enumeration", verdict.enumeration);
   return WithMember(std::move(document), "timeline", verdict.timeline);
 }
@@ -295,6 +302,7 @@ Result<verdict::Verdict> VerdictFrom(const Json& document) {
         ParseKind(document.at("kind"), verdict.kind) &&
         verdict::FindIn(kObstacleNames, document.value("obstacle", ""), verdict.obstacle) &&
         ReadCommonMembers(document, verdict.primary) && ReadFindings(document, verdict.findings) &&
+        ReadFindings(document.value("fixes", Json::object()), verdict.fixes) &&
         ReadFindings(document.value("survey", Json::object()), verdict.survey)) {
       if (verdict.primary.failed_case) verdict.primary.suite = verdict.suite;
       return verdict;

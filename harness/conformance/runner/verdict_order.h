@@ -34,9 +34,10 @@ class VerdictOrder {
   }
 
   // Reports the progress, with a sentence that must not wait for the end of the run.
-  void Announce(const std::string& news) {
+  void Announce(const std::string& news, bool is_result = false) {
     progress_.seconds = SecondsOf(clock_.NowNs() - began_);
     progress_.news = news;
+    progress_.is_result = is_result;
     if (events_.progress) events_.progress(progress_);
   }
 

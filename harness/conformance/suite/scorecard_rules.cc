@@ -173,9 +173,9 @@ void ParseDefect(JsonCursor& object, bool is_older, ScorecardRules& rules) {
     object.Fail("a defect that loses data needs a form with an effect, a trigger and a bound");
   if (!defect.row.empty() && !rules.RowNamed(defect.row))
     object.Fail("the scorecard has no row " + defect.row);
-  // Only the scripts in ci read these.
-  for (const char* name :
-       {"section", "log", "see", "scenario_releases", "kind", "follows", "upstream", "unconfirmed"})
+  // Only scripts read these.
+  for (const char* name : {"section", "log", "see", "scenario_releases", "kind", "follows",
+                           "upstream", "unconfirmed", "of_encryption", "not_in_gate"})
     object.Find(name);
   rules.defects.push_back(std::move(defect));
 }

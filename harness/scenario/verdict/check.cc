@@ -83,6 +83,8 @@ constexpr SuiteFeatureRow kSuiteFeatureTable[] = {
     {SuiteFeature::kProbedStanFormat, 10},
     {SuiteFeature::kJudgedTwins, 11},
     {SuiteFeature::kStoresInUse, 11},
+    {SuiteFeature::kLayoutNotices, 11},
+    {SuiteFeature::kGateByEvidence, 11},
 };
 
 // Frozen suites do not list the workloads. Those without a row belong to every suite.

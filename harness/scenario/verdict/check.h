@@ -72,8 +72,10 @@ enum class SuiteFeature {
   kShortHistories,
   kWaysToRun,  // The variants with other modes and sources of the key.
   kProbedStanFormat,
-  kJudgedTwins,  // The model judges a twin even if its copy gives the same answers.
-  kStoresInUse,  // Histories that begin in use or stay unread, and a cluster for each change.
+  kJudgedTwins,    // The model judges a twin even if its copy gives the same answers.
+  kStoresInUse,    // Histories that begin in use or stay unread, and a cluster for each change.
+  kLayoutNotices,  // A finding about JetStream's files that shows no harm fails no scenario.
+  kGateByEvidence,
 };
 
 class SuiteProfile {

@@ -12,6 +12,9 @@
 
 namespace atrest::verdict {
 
+// In the message of a crash state, it precedes the warning that tells the cause.
+inline constexpr char kLogOfCrash[] = "; the log has ";
+
 // What a crash can do to files. Each model allows all states of the models before it.
 // docs/crash-testing.md defines them.
 enum class CrashModel { kKill, kTorn, kExt4, kXfs };

@@ -77,6 +77,9 @@ struct Finding {
   Suite suite = Suite::kHardening;
   bool is_disputed = false;  // In a generated case, the reference shows it too.
   bool is_harmless = false;  // The server only differs from 0.25.6 (judge/stan/harmful_part.h).
+  // JetStream's files differ from those of nats-server, but nothing shows a loss or an exposure.
+  bool is_layout = false;
+  bool is_without_change = false;  // It also shows without the change of encryption.
 
   // The policy gathers these facts before it applies its rules.
   Listing listing = {};
@@ -89,8 +92,9 @@ struct Finding {
   std::string defect = {};  // Its id in the register of defects, whether or not it is listed.
   Rule accepted_by = Rule::kListed;  // The rule that has given that reason.
   Recurrence recurrence = {};
-  std::string beyond_baseline =
-      {};  // What else was harmed, if only that differs from the baseline.
+  // What else was harmed, if only that differs from the baseline.
+  std::string beyond_baseline = {};
+  std::string on_baseline = {};  // What the baseline did instead, if it lacks the finding.
 };
 
 // Findings that several oracles report, and that other code looks for.

@@ -15,12 +15,16 @@ inline constexpr char kCopiesAreHidden[] =
 inline constexpr char kTooSlowForClock[] =
     "A nonce that comes from the clock repeats only within one second, and the store never started "
     "twice in that time on this machine.";
+inline constexpr char kFilesNotParsed[] =
+    "Some files differ from those of nats-server. What atrest cannot parse in them was only "
+    "searched for secrets.";
 
 struct MissingControl {
   const char* sentence;
   const char* remark;  // For a row that holds otherwise.
 };
 inline constexpr MissingControl kMissingControls[] = {{kCopiesAreHidden, "copies not checked"},
-                                                      {kTooSlowForClock, "clock not checked"}};
+                                                      {kTooSlowForClock, "clock not checked"},
+                                                      {kFilesNotParsed, "files not checked"}};
 
 }  // namespace atrest::verdict

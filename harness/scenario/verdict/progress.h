@@ -13,6 +13,7 @@ struct Progress {
   double seconds = 0;  // since the first scenario began
   size_t failed = 0;   // Of those that are done, without known defects.
   std::string news = {};  // A sentence that must not wait for the end of the run.
+  bool is_result = false;  // That sentence gives a result, and not only what the run is doing.
 };
 
 }  // namespace atrest::verdict

@@ -90,6 +90,7 @@ struct Verdict {
   std::vector<size_t> trace_steps = {};
   std::set<size_t> changes = {};  // The steps that change the settings or the files, or kill.
   std::set<std::string> sightings = {};  // Evidence that a pass alone does not give.
+  std::vector<Finding> fixes = {};       // The baseline steadily has them, and the target does not.
 };
 
 // The sightings that rows need for a format that atrest cannot parse.

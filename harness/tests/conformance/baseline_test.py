@@ -152,7 +152,7 @@ class JetstreamTest(BaselineTest):
         leak = 'printf %b "$(grep " key:" "$conf")" | tee >/dev/null ORDERS/note'
         baseline = self.wrapper("baseline", leak)
         job = ("run", "--ci", "jetstream/bystanders/early_kill", "--baseline", baseline, "--server")
-        self.assertIn("are also in the baseline", self.ended(0, *job, baseline).stdout)
+        self.assertIn("are also in the baseline", self.ended(0, *job, baseline, "--verbose").stdout)
         self.ended(1, *job, self.wrapper("build", leak + " OTHER/note"))
 
     def test_a_loss_at_every_second_start_is_a_regression(self):

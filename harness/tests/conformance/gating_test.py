@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Shards, updates of a list, unmeasured builds and the gate: gating_test.py PATH-TO-ATREST."""
+"""Shards, updates of a list and unmeasured builds: gating_test.py PATH-TO-ATREST."""
 import pathlib
 import re
 import shlex
@@ -93,15 +93,6 @@ class UpdateTest(ProgramTest):
         self.ended(64, "run", "--target", "inproc", SWAP, "--update")
         self.ended(64, "run", "--target", "inproc", "--shard", "0/2", "--update", *known)
         self.ended(64, "judge", self.folder, "--update")
-
-
-class GateTest(ProgramTest):
-    def test_it_has_the_rows_about_encryption_and_one_cluster(self):
-        code, document = self.report(
-            "run", "--gate", "--target", "reference", PASSES, "crypto/tampering/detect_swap",
-            "cluster/nodes/keys/restarted_node", "cluster/nodes/keys/same", "crash/stan/publish")
-        self.assertEqual((code, sorted(one["id"] for one in document["scenarios"])),
-                         (0, ["cluster/nodes/keys/restarted_node", PASSES]))
 
 
 @unittest.skipUnless(SERVER, "there is no nats-server")

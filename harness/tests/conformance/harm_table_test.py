@@ -58,7 +58,8 @@ def why_impossible(change, harm, is_cluster):
     destroyed = {(2, 9): ("first_key", "no_key"), (2, 10): ("wrong_key",)}
     if is_cluster and change in destroyed.get(series, ()):
         return "js-20"
-    if harm == "returning message" and series < (2, 11) and not change.endswith("_key"):
+    rebuilds = change in ("aes_to_chacha", "rotation") or (change == "first_key" and is_cluster)
+    if harm == "returning message" and series < (2, 11) and rebuilds:
         return "js-16"
     return None
 
@@ -74,8 +75,9 @@ class Table(ProgramTest):
         if harm == "retired key":
             test = "jetstream/disk/old_key"
         report = build.with_suffix(".json")
-        done = atrest("run", "--ci", test, "--depth", int(harm == "returning message"),
-                      "--server", build, "--json-file", report)
+        # The gate has these tests too, and judges them as --ci does.
+        done = atrest("run", "--gate", test, "--server", build, "--json-file", report,
+                      *(() if harm == "returning message" else ("--depth", 0)))
         rows = json.loads(report.read_text())["scorecard"]["rows"]
         return done, {row["id"] for row in rows if row["result"] == "fails"}
 

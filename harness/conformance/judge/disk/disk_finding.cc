@@ -43,21 +43,21 @@ verdict::Finding ForVerdict(const Finding& finding) {
   std::optional<verdict::Harm> harm;
   if (finding.is_harmless) harm = verdict::Harm::kNone;
   if (finding.is_exposure) harm = verdict::Harm::kExposure;
-  return {
-      .oracle = verdict::Oracle::kDisk,
-      .check = finding.reported_as,
-      .requirement = finding.requirement,
-      .level = finding.level,
-      .message = Describe(finding),
-      .place = finding.file == "(output)" ? "the server's output" : FileAndOffsetOf(finding),
-      .expected = finding.expected,
-      .seen = finding.seen,
-      .harm = harm,
-      .cause = finding.cause,
-      .file = finding.file,
-      .offset = HasOffset(finding) ? std::optional(finding.offset) : std::nullopt,
-      .impacts = finding.impact ? std::vector{*finding.impact} : std::vector<verdict::Impact>(),
-      .unparsed = finding.unparsed};
+  return {.oracle = verdict::Oracle::kDisk,
+          .check = finding.reported_as,
+          .requirement = finding.requirement,
+          .level = finding.level,
+          .message = Describe(finding),
+          .place = finding.file == "(output)" ? "the server's output" : FileAndOffsetOf(finding),
+          .expected = finding.expected,
+          .seen = finding.seen,
+          .harm = harm,
+          .cause = finding.cause,
+          .file = finding.file,
+          .offset = HasOffset(finding) ? std::optional(finding.offset) : std::nullopt,
+          .impacts = finding.impact ? std::vector{*finding.impact} : std::vector<verdict::Impact>(),
+          .unparsed = finding.unparsed,
+          .is_layout = finding.is_layout};
 }
 
 }  // namespace atrest::disktruth

@@ -33,6 +33,7 @@ struct Finding {
   std::optional<verdict::Impact> impact = {};  // Only checks of JetStream's history set it.
   verdict::Unparsed unparsed = verdict::Unparsed::kNothing;
   bool is_exposure = false;  // It is one, whatever its requirement is about.
+  bool is_layout = false;    // As in verdict::Finding.
   std::string secret = {};  // For a text that was found, the description that the search was given.
 };
 using Findings = std::vector<Finding>;

@@ -76,11 +76,19 @@ void StateFindings::NoteOther(const verdict::Finding& finding) {
 
 void StateFindings::NoteListed(const verdict::Finding& finding) {
   for (const verdict::Impact& impact : finding.impacts) {
-    if (impact.effect != verdict::Effect::kNone) harm_.push_back(impact);
+    if (impact.effect == verdict::Effect::kNone) continue;
+    harm_.push_back(impact);
+    if (!finding.is_layout) certain_harm_.push_back(impact);
   }
 }
 
 std::vector<Found> StateFindings::Take() {
+  const auto confirm = [&](const verdict::Finding& finding) {
+    if (FollowsFrom(harm_, finding) && !FollowsFrom(certain_harm_, finding))
+      confirmed_.insert(finding.impacts.front().stream);
+  };
+  std::ranges::for_each(held_, confirm, &Found::finding);
+  std::ranges::for_each(unread_, confirm);
   std::erase_if(held_, [&](const Found& found) { return FollowsFrom(harm_, found.finding); });
   for (Found& found : held_) {
     verdict::Finding& finding = found.finding;

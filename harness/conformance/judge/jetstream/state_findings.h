@@ -4,6 +4,7 @@
 // Threads: none shared.
 #pragma once
 
+#include <set>
 #include <string>
 #include <vector>
 
@@ -24,6 +25,8 @@ class StateFindings {
   void NoteListed(const verdict::Finding& finding);
   // Returns the findings that are no consequences of others, those of the oldest checks first.
   std::vector<Found> Take();
+  // Whether Take has left out a finding about the stream only because of one about the layout.
+  bool ConfirmsLayoutOf(const std::string& stream) const { return confirmed_.contains(stream); }
   // Describes a state that could not be read although its stream is unharmed; empty if none.
   std::string WhyUnread() const;
 
@@ -31,6 +34,8 @@ class StateFindings {
   std::vector<Found> held_;
   std::vector<verdict::Finding> unread_;
   std::vector<verdict::Impact> harm_;  // Of the other findings, and of those that were taken.
+  std::vector<verdict::Impact> certain_harm_;  // The same without the findings about the layout.
+  std::set<std::string> confirmed_;
 };
 
 }  // namespace atrest::judge

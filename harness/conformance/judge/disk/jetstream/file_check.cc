@@ -158,16 +158,21 @@ void FileCheck::ReportOtherKey(const FileVersion& version, Findings& findings) c
   const StoreFile& file = version.file;
   std::string why = keys_.Of(file).empty() ? " has no key file that opens"
                                            : " does not open with the data key in its key file";
+  // Nothing else shows that payloads are encrypted, so a block must open.
+  bool is_layout = file.kind != FileKind::kBlock;
   const auto& all = keys_.all();
   for (size_t i = 0; i < std::min(all.size(), kOtherKeysTriedMax); ++i) {
     if (!Opens(version, all[i].seed)) continue;
     why = std::string(" is encrypted with the ") +
           (file.kind == FileKind::kBlock ? "keystream" : "data key") + " that belongs to " +
           all[i].file.Description();
+    is_layout = false;
     break;
   }
   findings.push_back(
       FindingAbout(file, Check::kCipher, "J-file-keys", kOwnKey, file.Description() + why));
+  findings.back().is_layout = is_layout;
+  if (is_layout) findings.back().unparsed = verdict::Unparsed::kFile;
 }
 
 void FileCheck::CheckKeystream(const FileVersion& write, const DataKey& key, Findings& findings) {

@@ -161,6 +161,7 @@ void JetstreamHistory::JudgeDeleted(const std::string& stream, const Copies& cop
     ReportHistory("J-deleted", "deleted" + of + " marked so",
                   std::to_string(unmarked.size()) + " that are not",
                   {Effect::kMessagesBack, stream, "", unmarked}, findings);
+    findings.back().is_layout = true;  // The server may keep its marks elsewhere.
   }
   if (readable > 0) {
     ReportHistory("J-erased", "erased" + of + " written over",

@@ -44,6 +44,14 @@ bool HoldsKeyFile(ByteView bytes, const DataKey& key) {
          js::OpenKeyFile(bytes, key.wrapping_key).has_value();
 }
 
+// Such a file may hold whatever is missing from the others.
+bool HasUnknownFile(const StoppedStore& store, const std::string& stream) {
+  return std::ranges::any_of(store, [&](const auto& stored) {
+    return stored.second.file.kind == FileKind::kUnknown && !stored.second.bytes.empty() &&
+           stored.first.find("/streams/" + stream + "/") != std::string::npos;
+  });
+}
+
 }  // namespace
 
 void CheckChecksums(const StoppedStore& store, Findings& findings) {
@@ -53,6 +61,7 @@ void CheckChecksums(const StoppedStore& store, Findings& findings) {
     findings.push_back(FindingAbout(file, Check::kStructure, "H-js-checksums",
                                     "checksums that are keyed with the name of their owner",
                                     "another checksum in " + file.Description()));
+    findings.back().is_layout = true;
   }
 }
 
@@ -76,10 +85,14 @@ void CheckConsumers(const StoppedStore& store, const ExpectedConsumers& consumer
     if (!configured.contains({account, stream, ""}) || configured.contains(id)) continue;
     StoreFile directory;
     directory.shown = "jetstream/" + account + "/streams/" + stream + "/obs/" + name;
-    findings.push_back(FindingAbout(directory, Check::kHistory, "J-consumer-stored",
-                                    "the files of a durable consumer", "that they have vanished"));
-    findings.back().impact = {verdict::Effect::kConsumerLost,
-                              JetstreamHistory::NameOf(account, stream), name};
+    Finding& finding = findings.emplace_back(
+        FindingAbout(directory, Check::kHistory, "J-consumer-stored",
+                     "the files of a durable consumer", "that they have vanished"));
+    finding.impact = {verdict::Effect::kConsumerLost, JetstreamHistory::NameOf(account, stream),
+                      name};
+    if (!HasUnknownFile(store, stream)) continue;
+    finding.is_layout = true;
+    finding.unparsed = verdict::Unparsed::kFile;
   }
 }
 
@@ -106,7 +119,10 @@ void CheckConverted(const StoppedStore& store, const DataKeys& keys, const Jetst
     const DataKey* key = keys.Find(file, stopped.bytes);
     const bool is_orphan = file.block && Sibling(store, path, "blk") == nullptr;
     if (key == nullptr || is_orphan || !IsByKeyOf(mode, *key)) continue;
-    if (mode.cipher && *mode.cipher != key->seed.cipher) report(" still has the previous cipher");
+    if (!mode.cipher || *mode.cipher == key->seed.cipher) continue;
+    // The documentation promises the new cipher only for new data, which J-cipher checks.
+    report(" still has the previous cipher");
+    findings.back().is_layout = findings.back().is_harmless = true;
   }
 }
 

@@ -303,6 +303,13 @@ Status JetstreamTruth::CheckStopped(const stores::StoreToRead& store, const Fold
   for (const std::string& stream : history_.Streams()) {
     history_.Judge(stream, copies[stream], findings);
   }
+  const auto is_foreign = [](const stores::TreeEntry& entry) {
+    return ClassifyFile(entry.path).kind == FileKind::kUnknown;
+  };
+  for (Finding& finding : findings) {
+    if (finding.is_layout && std::ranges::any_of(store.files, is_foreign))
+      finding.unparsed = verdict::Unparsed::kFile;
+  }
   return CheckUnknownFiles(store, folders, findings);
 }
 

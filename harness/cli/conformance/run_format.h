@@ -1,0 +1,19 @@
+// Decides in which format a run judges the files of its target.
+// Errors: CommandError (command.h).
+// Threads: one.
+#pragma once
+
+#include <vector>
+
+#include "harness/cli/conformance/run_reporters.h"
+#include "harness/conformance/runner/recognition.h"
+#include "harness/conformance/runner/run.h"
+
+namespace atrest::cli {
+
+// Older suite versions keep their verdicts, so they neither adapt the scenarios for NATS Streaming
+// nor probe a JetStream server.
+runner::Recognition SettleFormat(const std::vector<scenario::Scenario>& scenarios,
+                                 const TargetArguments& given, runner::RunOptions& options);
+
+}  // namespace atrest::cli

@@ -1,0 +1,102 @@
+#include "harness/conformance/report/difference.h"
+
+#include <algorithm>
+
+#include "harness/base/text.h"
+#include "harness/conformance/report/console_text.h"
+
+namespace atrest::report {
+namespace {
+
+bool Shows(const std::string& defect, const verdict::RunSummary& summary, const Scorecard& card) {
+  const auto has_it = [&](const verdict::Verdict& verdict) {
+    return verdict.primary.defect == defect ||
+           std::ranges::count(verdict.findings, defect, &verdict::Finding::defect) > 0;
+  };
+  return std::ranges::any_of(summary.verdicts, has_it) ||
+         std::ranges::any_of(card.defects, [&](const auto& it) { return it.defect.id == defect; });
+}
+
+}  // namespace
+
+bool HasBaseline(const verdict::RunSummary& summary) {
+  return summary.configuration.contains("baseline");
+}
+
+std::vector<ScoredFix> FixesOf(const verdict::RunSummary& summary, const Scorecard& card,
+                               const ScorecardRules& rules) {
+  std::vector<ScoredFix> fixes;
+  for (const verdict::Verdict& verdict : summary.verdicts) {
+    const bool has_named = std::ranges::any_of(
+        verdict.fixes, [](const verdict::Finding& it) { return !it.defect.empty(); });
+    for (const verdict::Finding& finding : verdict.fixes) {
+      const suite::Defect* const defect = rules.DefectNamed(finding.defect);
+      // The other findings of a scenario are mostly further signs of the same defect.
+      if (defect == nullptr && (has_named || &finding != &verdict.fixes.front())) continue;
+      const std::string text = defect != nullptr ? defect->summary : verdict::Summary(finding);
+      auto fix = std::ranges::find(fixes, text, &ScoredFix::summary);
+      if (fix == fixes.end()) fix = fixes.insert(fix, {defect != nullptr ? defect->id : "", text});
+      fix->is_partial = defect != nullptr && Shows(defect->id, summary, card);
+      fix->scenarios.insert(verdict.scenario);
+      if (!rules.rows.empty())
+        fix->rows.insert(rules.RowOfScenario(verdict.scenario, verdict.requirements));
+    }
+  }
+  std::ranges::stable_sort(fixes, {}, [](const ScoredFix& fix) { return fix.defect.empty(); });
+  return fixes;
+}
+
+void CompareRow(size_t index, const std::vector<ScoredFix>& fixes, std::vector<std::string> remarks,
+                ScoredRow& row) {
+  if (row.fails_run) {
+    row.comparison = "worse";
+    row.state = "WORSE in " + Counted(row.failing.size(), "scenario");
+    return;
+  }
+  const bool is_better =
+      std::ranges::any_of(fixes, [&](const ScoredFix& fix) { return fix.rows.contains(index); });
+  if (row.result == RowResult::kFails || row.result == RowResult::kUndecided ||
+      (!is_better && (row.counts.run() == 0 || row.is_unsupported)))
+    return;
+  if (row.result == RowResult::kPartlyTested || row.has_skipped_evidence)
+    remarks.emplace_back("partly tested");
+  row.comparison = is_better ? "better" : "same";
+  row.state = is_better ? "better" : "the same";
+  if (!remarks.empty()) row.state += " (" + Join(remarks) + ")";
+}
+
+std::string TextOfFixes(const Scorecard& card) {
+  constexpr size_t kDescribedMax = 2;
+  constexpr size_t kSummaryMax = 120;
+  std::vector<std::string> parts;
+  size_t others = 0;
+  for (const ScoredFix& fix : card.fixes) {
+    std::string summary = Shortened(fix.summary, kSummaryMax);
+    if (summary.ends_with('.') && !summary.ends_with("...")) summary.pop_back();
+    const std::string name = fix.defect.empty() ? "a failure of " + *fix.scenarios.begin()
+                                                : fix.defect + (fix.is_partial ? " in part" : "");
+    if (parts.size() < kDescribedMax) {
+      parts.push_back(std::string(name).append(" (").append(summary).append(")"));
+    } else if (fix.defect.empty()) {
+      ++others;
+    } else {
+      parts.push_back(name);
+    }
+  }
+  if (others > 0) parts.push_back(Counted(others, "other failure"));
+  return parts.empty() ? "" : "Fixed since the baseline: " + Join(parts) + ".";
+}
+
+std::string TextOfAcceptedDefects(const Scorecard& card, const ScorecardRules& rules) {
+  std::vector<std::string> parts;
+  for (const ScoredDefect& scored : card.defects) {
+    if (!scored.defect.id.empty()) parts.push_back(scored.defect.id);
+  }
+  const size_t others = card.defects.size() - parts.size();
+  const std::string page = parts.empty() ? "" : " (" + rules.page + ")";
+  if (others > 0)
+    parts.push_back(Counted(others, "failure") + " that only your list or baseline has");
+  return parts.empty() ? "" : "Not new: " + Join(parts) + page + ".";
+}
+
+}  // namespace atrest::report
