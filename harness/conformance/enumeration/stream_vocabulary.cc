@@ -86,8 +86,12 @@ Vocabulary StreamVocabulary(const driver::TargetInfo& target, uint64_t replicas,
       continue;
     ShortKind& added =
         words.kinds.emplace_back(ShortKind{.name = kind.name, .is_unread = kind.is_unread});
-    if (kind.is_in_use)
-      added.prelude = words.StepsNamed({"consumer", "many", "del_middle", "ack", "fetch"});
+    // Beside a deleted message, js-162 harms any replica by chance, and would hide other harm.
+    const bool has_gap = replicas == 1 || !release || release->minor != 10;
+    if (kind.is_in_use) {
+      added.prelude = has_gap ? words.StepsNamed({"consumer", "many", "del_middle", "ack", "fetch"})
+                              : words.StepsNamed({"consumer", "many", "ack", "fetch"});
+    }
     if (replicas > 1) added.steps_max = 0;
   }
   if (profile.Has(verdict::SuiteFeature::kStoresInUse))

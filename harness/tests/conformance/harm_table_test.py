@@ -58,8 +58,9 @@ def why_impossible(change, harm, is_cluster):
     destroyed = {(2, 9): ("first_key", "no_key"), (2, 10): ("wrong_key",)}
     if is_cluster and change in destroyed.get(series, ()):
         return "js-20"
-    rebuilds = change in ("aes_to_chacha", "rotation") or (change == "first_key" and is_cluster)
-    if harm == "returning message" and series < (2, 11) and rebuilds:
+    if harm == "returning message" and series == (2, 10) and is_cluster:
+        return "js-162"
+    if harm == "returning message" and series < (2, 11) and not change.endswith("_key"):
         return "js-16"
     return None
 
