@@ -18,8 +18,7 @@ namespace {
 // The verdict that every workload gets if the target cannot be crash-tested.
 std::optional<verdict::Verdict> CrashObstacleOf(driver::Driver& probe,
                                                 const TargetArguments& target,
-                                                const reproduction::Launcher& launcher,
-                                                bool is_gate) {
+                                                const reproduction::Launcher& launcher) {
   verdict::Verdict verdict;
   verdict.kind = verdict::Kind::kSkipped;
   verdict.requirements = {crash::kAckedSurvives};
@@ -30,8 +29,7 @@ std::optional<verdict::Verdict> CrashObstacleOf(driver::Driver& probe,
   if (recording.ok()) return std::nullopt;
   verdict.primary.message = "crashes cannot be tested: " + recording.message();
   // The job must not become weaker unnoticed, for example in a container that forbids tracing.
-  // The gate needs no tracing for its own rows, and that of crashes then says what it lacks.
-  if (launcher.program && !target.no_recording && !is_gate) {
+  if (launcher.program && !target.no_recording) {
     verdict.kind = verdict::Kind::kUndecided;
     verdict.primary.message += "; --no-recording skips them";
   }
@@ -54,7 +52,7 @@ void ExamineAsWorkloads(const TargetArguments& target, verdict::CrashModel model
   const auto probe = ValueOr(options.make_driver({}));
   const driver::TargetInfo info = probe->Info();
   const std::optional<verdict::Verdict> obstacle =
-      CrashObstacleOf(*probe, target, *options.launcher, options.configuration.contains("gate"));
+      CrashObstacleOf(*probe, target, *options.launcher);
   crash::ExamineOptions examine{.compares_unencrypted = false,
                                 .keep = options.keep,
                                 .target_arguments = runner::TargetArguments(options),
