@@ -69,17 +69,18 @@ Result<Bytes> ClusterSnapshot::Take() {
   return state;
 }
 
-// Puts the last message that there is into the padding of STATE, by a fault.
+// By a fault, puts the last message of each channel into the padding of STATE, as far as they fit.
 void ClusterSnapshot::SoilPadding(Bytes& state) const {
+  const auto padding = std::find_if(state.rbegin(), state.rend(), [](uint8_t b) { return b; });
+  auto next = state.rbegin();
   for (const auto& [name, channel] : parts_.channels.all()) {
     const Result<store::MessagePtr> last = channel->store->messages->LastMessage();
     if (!last.ok() || last.value() == nullptr) continue;
     const ByteView payload = last.value()->payload();
-    const auto padding = std::find_if(state.rbegin(), state.rend(), [](uint8_t b) { return b; });
-    const bool fits = payload.size() < static_cast<size_t>(padding - state.rbegin());
+    const bool fits = payload.size() < static_cast<size_t>(padding - next);
     if (payload.empty() || !fits || !fault::On(Fault::kSnapshotPadding)) continue;
-    std::ranges::copy(payload, state.end() - static_cast<ptrdiff_t>(payload.size()));
-    return;
+    next += static_cast<ptrdiff_t>(payload.size());
+    std::ranges::copy(payload, next.base());
   }
 }
 
