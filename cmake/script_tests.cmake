@@ -134,6 +134,8 @@ atrest_python_test(further_inputs SCRIPT harness/tests/tools/further_inputs_test
   ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
 atrest_python_test(older_copies SCRIPT harness/tests/tools/older_copies_test.py
   ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
+atrest_python_test(named_streams SCRIPT harness/tests/tools/named_streams_test.py
+  ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
 atrest_python_test(restore_origins SCRIPT harness/tests/tools/origins_test.py
   ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
 atrest_python_test(login_program SCRIPT harness/tests/tools/login_test.py

@@ -42,6 +42,8 @@ ExitCode ExitCodeOf(const tasks::Ending& ending) {
 }
 
 void PrepareReading(source::Request& request, ProgressLine& line, bool is_streamed) {
+  if (request.older.undeletes && !request.older.keeps_any())
+    throw CommandError{ExitCode::kUsage, "--undelete needs --keep-older-in with a stream's name"};
   NoteQuickBuildIfLarge(request.paths);
   request.older.command = CommandToRepeat();
   request.view = std::make_shared<stores::live::View>();

@@ -103,14 +103,20 @@ void AddOlderCopyOptions(options::Verb verb, source::Request& request) {
       "In a merge of JetStream stores, set aside the messages that only an older copy has and that "
       "are kept by default, such as purged ones");
   verb.Flag("--keep-older", older.keeps_all,
-            "In a merge of JetStream stores, keep every message that an older copy has, even if it "
-            "was acknowledged, deleted or ERASED. Limits, retention and the positions of consumers "
-            "are changed where a server would otherwise remove such messages again")
+            "Like --keep-older-in for every stream. Healthy queues then repeat finished jobs")
       .Excludes(set_aside);
   verb.Take("--keep-older-in", older.kept_streams,
-            "Like --keep-older, but only for this stream ([ACCOUNT/]STREAM). May be repeated")
+            "In a merge of JetStream stores, keep every message that an older copy has of this "
+            "stream ([ACCOUNT/]STREAM), even if it was acknowledged, deleted or ERASED. Its limits "
+            "are raised, its consumers are set back, and the markers of keys that were deleted "
+            "since that copy are dropped. Other streams then get back nothing that they have "
+            "removed. May be repeated")
       .Called("NAME")
       .OneEach();
+  verb.Flag("--undelete", older.undeletes,
+            "With --keep-older-in, also bring back the removed messages that are intact in the "
+            "files: those since the older copy, or all if there is none. Messages that were "
+            "deleted one by one from an encrypted store stay out, because they may be erased");
 }
 
 std::string CommandToRepeat() {

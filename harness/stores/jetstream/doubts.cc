@@ -44,6 +44,11 @@ const char* Explain(Doubt doubt) {
     case Doubt::kPossiblyCut:
       return "another copy of the stream lacks it, but records no removal. Either a server has cut "
              "off a damaged block, or a client has purged it";
+    case Doubt::kPassedWithoutProof:
+      return "its consumers have passed it, but no file proves that they acknowledged it";
+    case Doubt::kDroppedMarker:
+      return "it marks a key or an object as deleted, and was dropped so that clients get that "
+             "again";
   }
   return "";
 }

@@ -30,6 +30,9 @@ enum class Doubt : uint8_t {
   kAcknowledged,
   kPossiblyAcknowledged,  // A consumer may instead have skipped it, or given up on it.
   kPossiblyCut,           // Another copy lacks it, where a server may have cut off a damaged block.
+  // Only a merge sets these aside.
+  kPassedWithoutProof,  // A server would deliver it only if a consumer were set back.
+  kDroppedMarker,
 };
 
 // No set is empty.

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -15,6 +16,8 @@
 
 namespace atrest::analysis {
 
+struct ServerConfig;  // See jetstream/config/server_config.h.
+
 // What every format's analysis is asked, besides the store, its keys and a configuration.
 struct Question {
   // From --server-version. By default, every release that can have written the store.
@@ -23,6 +26,8 @@ struct Question {
   Commands commands = {};
   // Whether nats-server has `sync_interval: always`, for a tool that applies no other setting.
   std::optional<bool> syncs_always = {};
+  // The nats-server that is to load what a tool writes. It does not apply to the tool's input.
+  std::shared_ptr<const ServerConfig> output_config = {};
 };
 
 struct StreamOutcome {

@@ -25,6 +25,7 @@ inline constexpr char kNoKeyFits[] = "no-key-fits";
 inline constexpr char kNodeBehind[] = "node-behind";
 inline constexpr char kOnlyKeyForm[] = "only-key-form";
 inline constexpr char kOverLimit[] = "over-limit";
+inline constexpr char kOverConfiguredLimit[] = "over-configured-limit";
 inline constexpr char kOverlappingSubjects[] = "overlapping-subjects";
 inline constexpr char kReusedSequences[] = "reused-sequences";
 inline constexpr char kStartRefused[] = "start-refused";

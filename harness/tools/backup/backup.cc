@@ -35,7 +35,7 @@ Status VerifyBackupFolder(const StreamImage& image, const stores::Workers& worke
   stores::StoreToRead store{tree, {}, directory};
   ATREST_ASSIGN(store.files, tree.List());
   store.workers = workers;
-  ATREST_ASSIGN(const auto examined, rescue::ExamineStore(store, directory, question));
+  ATREST_ASSIGN(const auto examined, rescue::ExamineStore(store, directory, {question}));
   std::string difference = "it does not hold exactly one stream";
   if (examined.copies.size() == 1) {
     const rescue::StreamCopy& copy = examined.copies.front();

@@ -15,6 +15,8 @@ namespace {
 using Fate = OlderAccount::Fate;
 using Evidence = OlderAccount::Evidence;
 
+constexpr char kLabel[] = "Merge";
+
 struct Wording {
   const char* json;
   const char* text;
@@ -30,6 +32,8 @@ constexpr auto kEvidence = std::to_array<Wording>({
     {"deletion", "no proof: deleted, erased or purged"},
     {"changed_setting", "no proof: a setting or a consumer has changed"},
     {"other_stream", "no proof: of another stream with this name"},
+    {"other_history", "no proof: both copies have continued from one state"},
+    {"passed", "no proof: passed by the consumers"},
     {"none", "no proof: purged, deleted or lost"},
 });
 
@@ -48,22 +52,101 @@ uint64_t MessagesIn(const OlderAccount& account) {
   return messages;
 }
 
-// The command names only the streams that lack a proof, if there are any, so that it does not bring
-// back the finished jobs of all others.
-std::string CommandToKeep(const MergeAccount& merge) {
-  std::string chosen;
-  bool lacks_any = false;
-  for (const OlderAccount& account : merge.streams) {
-    if (account.is_overruled) continue;
-    bool is_unproven = account.lacks_room;
-    for (const OlderAccount::Group& group : account.groups) {
-      lacks_any = lacks_any || group.fate != Fate::kKept;
-      is_unproven = is_unproven || (group.fate != Fate::kKept && !IsProof(group.evidence));
-    }
-    if (is_unproven) chosen += " --keep-older-in " + report::ShellWord(account.stream);
+uint64_t CountIn(const OlderAccount::Ranges& ranges) {
+  uint64_t count = 0;
+  for (const auto& [first, last] : ranges) count += last - first + 1;
+  return count;
+}
+
+std::string RangesText(const OlderAccount::Ranges& ranges) {
+  constexpr size_t kRangesShownMax = 8;
+  std::vector<std::string> shown;
+  for (const auto& [first, last] : ranges) {
+    if (shown.size() == kRangesShownMax) return Join(shown) + " and more";
+    shown.push_back(std::to_string(first) + (last > first ? " to " + std::to_string(last) : ""));
   }
-  if (merge.command.empty() || (chosen.empty() && !lacks_any)) return "";
-  return merge.command + (chosen.empty() ? " --keep-older" : chosen);
+  return Join(shown);
+}
+
+// Whether naming this stream may give its clients more. Even messages that are kept anyway may need
+// room, or a consumer that is set back.
+bool CanGainByName(const OlderAccount& account) {
+  return !account.is_overruled &&
+         (!account.groups.empty() || !account.changed_settings.empty() || account.has_passed_jobs ||
+          account.deleted_keys + account.overwritten_keys > 0 || !account.intact.empty());
+}
+
+// Returns "" if no command gets more of this stream.
+std::string CommandFor(const OlderAccount& account, const MergeAccount& merge) {
+  if (merge.command.empty()) return "";
+  if (account.is_overruled) return account.intact.empty() ? "" : merge.command + " --undelete";
+  return CanGainByName(account)
+             ? merge.command + " --keep-older-in " + report::ShellWord(account.stream)
+             : "";
+}
+
+// Only the user knows which stream had an accident. So a name is filled in only if the copies of
+// all other streams are alike.
+std::string CommandToKeep(const MergeAccount& merge) {
+  const auto first = std::ranges::find_if(merge.streams, CanGainByName);
+  if (merge.command.empty() || first == merge.streams.end()) return "";
+  return std::ranges::count_if(merge.streams, &OlderAccount::has_differences) == 1
+             ? CommandFor(*first, merge)
+             : merge.command + " --keep-older-in NAME";
+}
+
+void AddCommands(const MergeAccount& merge, diagnosis::Paragraphs& text) {
+  const auto add = [&](const std::string& introduction, const std::string& command) {
+    text.Add(kLabel, introduction);
+    text.AddCommand(kLabel, command);
+  };
+  const auto has_intact = [](const OlderAccount& it) { return !it.intact.empty(); };
+  const auto named = std::ranges::find_if(
+      merge.streams, [&](const OlderAccount& it) { return it.is_overruled && has_intact(it); });
+  const bool may_undelete = !merge.command.empty() && named != merge.streams.end();
+  if (may_undelete) add("To get the intact messages back as well, run:", CommandFor(*named, merge));
+  const std::string keep = CommandToKeep(merge);
+  if (!keep.empty()) {
+    std::vector<std::string> names;
+    bool is_any_intact = false;
+    for (const OlderAccount& account : merge.streams) {
+      if (!CanGainByName(account)) continue;
+      names.push_back(report::ShellWord(account.stream));
+      is_any_intact = is_any_intact || has_intact(account);
+    }
+    add("If a stream had an accident, name it to get back all that the older copies have. That can "
+        "bring back erased messages, and make its consumers repeat finished jobs, so name no "
+        "healthy stream. " +
+            (keep.ends_with(" NAME") ? "Replace NAME by one of " + Join(names) + ":" : "Run:"),
+        keep);
+    if (is_any_intact && !may_undelete)
+      text.Add(kLabel,
+               "If it has removed messages that are intact, --undelete brings those back too.");
+  }
+  if ((may_undelete || !keep.empty()) && !merge.first_step.empty())
+    text.Add(kLabel, merge.first_step);
+}
+
+void AddLaterChanges(const OlderAccount& account, diagnosis::Paragraphs& text) {
+  if (account.undeleted > 0)
+    text.Add(kLabel, "  " + std::to_string(account.undeleted) + " undeleted.");
+  if (!account.missing.empty()) {
+    text.Add(kLabel,
+             "  " + std::to_string(CountIn(account.missing)) +
+                 " newer than that copy and missing, whether or not that is wanted: sequence " +
+                 RangesText(account.missing) + ".");
+  }
+  if (!account.intact.empty()) {
+    text.Add(kLabel, "  " + std::to_string(CountIn(account.intact)) +
+                         " removed, but intact in the files: sequence " +
+                         RangesText(account.intact) + ".");
+  }
+  if (account.deleted_keys > 0)
+    text.Add(kLabel, "  " + Counted(account.deleted_keys, "key") + " deleted since that copy.");
+  if (account.overwritten_keys > 0) {
+    text.Add(kLabel,
+             "  " + Counted(account.overwritten_keys, "key") + " overwritten since that copy.");
+  }
 }
 
 bool MayHaveErased(const MergeAccount& merge, Fate fate) {
@@ -76,18 +159,30 @@ bool MayHaveErased(const MergeAccount& merge, Fate fate) {
 
 }  // namespace
 
-bool OlderChoice::Keeps(const std::string& stream) const {
-  return keeps_all || std::ranges::any_of(kept_streams, [&](const std::string& name) {
-           return NamesStream(name, stream);
-         });
+Naming OlderChoice::NamingOf(const std::string& stream) const {
+  const auto names_it = [&](const std::string& name) { return NamesStream(name, stream); };
+  if (keeps_all || std::ranges::any_of(kept_streams, names_it)) return Naming::kNamed;
+  return kept_streams.empty() ? Naming::kNone : Naming::kSpared;
 }
 
 Status OlderChoice::CheckStreams(const std::vector<std::string>& streams) const {
   for (const std::string& name : kept_streams) {
     if (std::ranges::none_of(streams, [&](const auto& it) { return NamesStream(name, it); }))
-      return {Code::kUnsupported, "--keep-older-in: no input has a stream " + name};
+      return {Code::kUnsupported,
+              "--keep-older-in: no input has a stream " + name +
+                  (name == "NAME" ? "; replace NAME by the stream that had the accident" : "")};
   }
   return {};
+}
+
+bool OlderAccount::has_differences() const {
+  return !groups.empty() || !changed_settings.empty() || !new_settings.empty() || has_passed_jobs ||
+         !missing.empty() || !intact.empty() || !dropped_markers.empty() ||
+         undeleted + deleted_keys + overwritten_keys > 0;
+}
+
+bool MergeAccount::has_differences() const {
+  return std::ranges::any_of(streams, &OlderAccount::has_differences);
 }
 
 void OlderAccount::Add(Fate fate, Evidence evidence, uint64_t messages) {
@@ -123,19 +218,18 @@ std::string MergeAccount::Summary() const {
 }
 
 std::string MergeAccount::Text() const {
-  constexpr char kLabel[] = "Merge";
   if (streams.empty()) return "";
   diagnosis::Paragraphs text;
   if (Summary().empty()) text.Add(kLabel, "No message is only in an older copy.");
   for (const OlderAccount& account : streams) {
-    if (account.groups.empty() && account.changed_settings.empty() && account.new_settings.empty())
-      continue;
+    if (!account.has_differences()) continue;
     text.Add(kLabel, account.stream + ": " + Counted(MessagesIn(account), "message") +
                          " only in an older copy.");
     for (const OlderAccount::Group& group : account.groups) {
       text.Add(kLabel, "  " + std::to_string(group.messages) + " " + WordingOf(group.fate).text +
                            " (" + WordingOf(group.evidence).text + ").");
     }
+    AddLaterChanges(account, text);
     if (!account.changed_settings.empty())
       text.Add(kLabel, "  The copies differ in " + Join(account.changed_settings) + ".");
     if (!account.new_settings.empty())
@@ -153,10 +247,7 @@ std::string MergeAccount::Text() const {
            std::ranges::count(it.groups, Fate::kKept, &OlderAccount::Group::fate) > 0;
   });
   if (has_kept_unasked) text.Add(kLabel, "To leave the kept messages out, add --set-aside-older.");
-  if (const std::string keep = CommandToKeep(*this); !keep.empty()) {
-    text.Add(kLabel, "To get back what the older copies have, even erased messages, run:");
-    text.AddCommand(kLabel, keep);
-  }
+  AddCommands(*this, text);
   return text.text();
 }
 
@@ -172,11 +263,17 @@ void MergeAccount::AddTo(nlohmann::ordered_json& report) const {
                         {"evidence", WordingOf(group.evidence).json},
                         {"proven", IsProof(group.evidence)}});
     }
+    const std::string own = CommandFor(account, *this);
     all.push_back({{"name", account.stream},
                    {"only_in_older", MessagesIn(account)},
                    {"groups", std::move(groups)},
                    {"changed_settings", account.changed_settings},
-                   {"new_settings", account.new_settings}});
+                   {"new_settings", account.new_settings},
+                   {"missing", account.missing},
+                   {"intact", account.intact},
+                   {"undeleted", account.undeleted},
+                   {"dropped_markers", account.dropped_markers},
+                   {"command", own.empty() ? Json() : Json(own)}});
   }
   const std::string keep = CommandToKeep(*this);
   report["merge"] = {{"streams", std::move(all)}, {"command", keep.empty() ? Json() : Json(keep)}};

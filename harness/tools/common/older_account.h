@@ -6,21 +6,31 @@
 #include <cstdint>
 #include <nlohmann/json_fwd.hpp>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "reference/base/status.h"
 
 namespace atrest::rescue {
 
+// What the user has said about one stream.
+enum class Naming : uint8_t {
+  kNone,
+  kNamed,   // It gets back whatever its copies have.
+  kSpared,  // Only other streams are named, so it gets back nothing that it has removed.
+};
+
 struct OlderChoice {
   bool sets_aside = false;
   bool keeps_all = false;
   std::vector<std::string> kept_streams = {};  // Each is [ACCOUNT/]STREAM.
+  bool undeletes = false;                      // In those streams.
   // The user's command without --set-aside-older and with a new output, quoted for a shell.
   std::string command = {};
 
+  bool keeps_any() const { return keeps_all || !kept_streams.empty(); }
   // STREAM is ACCOUNT/STREAM.
-  bool Keeps(const std::string& stream) const;
+  Naming NamingOf(const std::string& stream) const;
   // Fails with kUnsupported if one of `kept_streams` is not among STREAMS.
   Status CheckStreams(const std::vector<std::string>& streams) const;
 };
@@ -36,6 +46,8 @@ struct OlderAccount {
     kDeletion,
     kChangedSetting,
     kOtherStream,
+    kOtherHistory,  // Both copies have continued from one state.
+    kPassed,        // The consumers have passed it.
     kNone,
   };
   struct Group {
@@ -44,22 +56,37 @@ struct OlderAccount {
     uint64_t messages = 0;
   };
 
+  using Ranges = std::vector<std::pair<uint64_t, uint64_t>>;  // Both ends are included.
+
   std::string stream = {};
   std::vector<Group> groups = {};
   std::vector<std::string> changed_settings = {};  // Each with both of its values.
   std::vector<std::string> new_settings = {};      // What was changed to keep the messages.
   bool is_overruled = false;                       // The user has chosen to keep everything.
-  bool lacks_room = false;         // The stream's settings would remove kept messages again.
   bool has_unproven_loss = false;  // Messages are out of the stream without proof or request.
+  bool has_passed_jobs = false;    // A consumer would have to be set back to get some messages.
 
+  // The sequences after the older copy that the result lacks, and those of them that --undelete
+  // brings back.
+  Ranges missing = {};
+  Ranges intact = {};
+  uint64_t undeleted = 0;
+  // In a bucket or object store, since the older copy. The first is 0 if that was undone.
+  uint64_t deleted_keys = 0;
+  uint64_t overwritten_keys = 0;
+  Ranges dropped_markers = {};
+
+  bool has_differences() const;
   void Add(Fate fate, Evidence evidence, uint64_t messages);
 };
 
 // The accounts of all streams that had several copies.
 struct MergeAccount {
   std::vector<OlderAccount> streams = {};
-  std::string command = {};  // As in OlderChoice.
+  std::string command = {};     // As in OlderChoice.
+  std::string first_step = {};  // A sentence, if something must be done before that command.
 
+  bool has_differences() const;
   uint64_t Count(OlderAccount::Fate fate) const;
   bool HasUnprovenLoss() const;
   // One sentence for the answer of a report; empty if all copies have the same messages.

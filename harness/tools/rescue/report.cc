@@ -22,8 +22,9 @@ bool IsFull(const diagnosis::Paragraphs& part, bool is_verbose) {
 }
 
 void AddLines(diagnosis::Paragraphs& text, const std::string& label,
-              const std::vector<std::string>& lines, bool is_verbose) {
-  const size_t shown = is_verbose ? lines.size() : std::min(lines.size(), analysis::kBriefRowsMax);
+              const std::vector<std::string>& lines, bool is_verbose, bool lists_all = false) {
+  const size_t shown =
+      is_verbose || lists_all ? lines.size() : std::min(lines.size(), analysis::kBriefRowsMax);
   for (size_t i = 0; i < shown; ++i)
     text.Add("", "  " + label + (is_verbose ? lines[i] : analysis::WithShortLists(lines[i])) + ".");
   if (shown < lines.size())
@@ -34,14 +35,16 @@ std::string ProblemsText(const Report& report, const char* label,
                          std::vector<std::string> Rescued::*problems, bool is_verbose) {
   diagnosis::Paragraphs text;
   std::vector<std::string> others;
+  // The warnings of a merge differ from stream to stream, and each calls for its own decision.
+  const bool lists_all = is_verbose || report.merge.has_differences();
   for (const Rescued& stream : report.streams) {
     if ((stream.*problems).empty()) continue;
-    if (IsFull(text, is_verbose)) {
+    if (IsFull(text, lists_all)) {
       others.push_back(stream.name);
       continue;
     }
     text.Add(label, stream.name + ":");
-    AddLines(text, "", stream.*problems, is_verbose);
+    AddLines(text, "", stream.*problems, is_verbose, lists_all && problems == &Rescued::to_check);
   }
   if (others.empty()) return text.text();
   const size_t count = others.size();

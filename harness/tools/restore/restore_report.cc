@@ -9,6 +9,7 @@
 #include "harness/base/table.h"
 #include "harness/base/text.h"
 #include "harness/tools/analysis/brevity.h"
+#include "harness/tools/common/deletion_advice.h"
 
 namespace atrest::restore {
 namespace {
@@ -65,6 +66,10 @@ rescue::Report OnlyRemarks(rescue::Report source) {
   // What a server would do with the source is of interest only as the reason for a loss.
   if (source.is_all()) source.causes.clear();
   source.next.clear();
+  source.merge.first_step =
+      "Before that, the stream must be gone from the server, because `restore` never changes one "
+      "that exists: " +
+      advice::SaveAndDelete("NAME") + ".";
   source.deleted_streams.clear();
   for (rescue::Rescued& stream : source.streams) {
     stream.consumers.clear();

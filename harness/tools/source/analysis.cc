@@ -168,7 +168,7 @@ analysis::Question QuestionAbout(const Source& source, const Request& request) {
     keys.push_back({stores::Secret(), "--config " + options[1]});
   return {request.releases, env::SystemClock().NowNs(),
           analysis::Commands(source.is_live() ? "DATA_SOURCE" : source.name, keys),
-          request.syncs_always};
+          request.syncs_always, request.jetstream_config};
 }
 
 Result<Analyzed> Analyze(const Source& source, const Request& request, Purpose purpose) {

@@ -38,6 +38,8 @@ Status ApplyJetStreamFile(const analysis::ServerConfig& config, Request& request
   const std::string unset = UnsetKeyVariables(config);
   if (!has_own_keys && !unset.empty()) return KeyVariableIsUnset(unset);
   if (!request.syncs_always.value_or(false)) request.syncs_always = config.syncs_always;
+  if (!request.jetstream_config)
+    request.jetstream_config = std::make_shared<const analysis::ServerConfig>(config);
   const analysis::EncryptionConfig& it = config.encryption;
   if (it.key || it.cipher)
     request.jetstream_cipher = it.cipher == "aes" ? stores::Cipher::kAes : stores::Cipher::kChaCha;

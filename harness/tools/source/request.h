@@ -44,6 +44,7 @@ struct Request {
   bool has_configured_key = false;
   std::optional<stores::Cipher> jetstream_cipher = {};  // From the server's configuration.
   std::optional<bool> syncs_always = {};                // Likewise.
+  std::shared_ptr<const analysis::ServerConfig> jetstream_config = {};  // The first of --config.
   std::optional<analysis::Releases> releases = {};
   bool has_same_limits = false;           // The server has already run with its planned limits.
   forecast::LimitsByChannel limits = {};  // If set, they replace the limits in an SQL store.

@@ -125,7 +125,10 @@ class ExportRun {
 
   Ending Run() {
     ATREST_TRY(source::CheckIsNoDataSource(task_.out + task_.folder));
-    Ending opened = task_.source.paths.size() > 1 ? MergeSources() : OpenSource();
+    // The export of one directory writes records as they are, so it cannot undo a removal.
+    const rescue::OlderChoice& older = task_.source.older;
+    const bool undoes = older.undeletes || (older.keeps_any() && task_.bucket.is_given());
+    Ending opened = task_.source.paths.size() > 1 || undoes ? MergeSources() : OpenSource();
     if (!opened.is_complete()) return opened;
     ATREST_TRY(ChooseChannels());
     if (!task_.out.empty() && stores::IsEmptyVolume(files_, output_)) {

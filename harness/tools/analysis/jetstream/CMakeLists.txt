@@ -7,7 +7,7 @@ atrest_library(harness_tools_analysis_jetstream
           cluster_findings.cc replica_comparison.cc replica_findings.cc
           account_findings.cc node_servers.cc
           origin_comparison.cc repeated_copies.cc unconverted_blocks.cc
-          block_gaps.cc conservation.cc stream_contents.cc witness.cc
+          block_gaps.cc conservation.cc stream_contents.cc removal_evidence.cc
   TESTS analyze_test.cc cluster_findings_test.cc recorded_servers_test.cc unconverted_blocks_test.cc
   DEPS harness_base harness_nats harness_stores harness_stores_jetstream harness_tools_analysis
        harness_tools_analysis_jetstream_config reference_base nlohmann_json::nlohmann_json)

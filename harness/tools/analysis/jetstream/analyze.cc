@@ -192,7 +192,7 @@ void AddConfigurationFindings(const Request& request, const std::vector<Releases
     FindingsByRelease by_release(ranges);
     for (const Releases& range : ranges) by_release.Add(StartFindings(*config, range.first));
     Findings found = std::move(by_release).Combined();
-    AddConfigurationDoubts(*config, found);
+    if (!request.applies_only_limits) AddConfigurationDoubts(*config, found);
     for (Finding& finding : found) {
       if (!request.node_configs.empty()) finding.cause.insert(0, config->file + ": ");
     }

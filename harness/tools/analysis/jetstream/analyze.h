@@ -42,6 +42,8 @@ struct Request {
   // If set, it is shown what was read of each stream. Several threads may call it at once.
   StreamObserver observe = {};
   std::map<std::string, ServerConfig> node_configs = {};  // By NodeNameOf. They replace `config`.
+  // Only the accounts and limits of `config` apply. The server has the key and cipher of the store.
+  bool applies_only_limits = false;
 };
 
 // STORE.files must have been listed with PosixTree::Options::follow_links.

@@ -30,7 +30,7 @@ std::string OfEachNode(const NodeServers& servers, const Assume& assume) {
 std::string KeyAssumption(const NodeServer& node, const stores::NamedKeys& given_keys) {
   const AssumedServer& server = node.server;
   const stores::NamedKey* key = node.key;
-  if (server.config == nullptr) {
+  if (server.config == nullptr || node.request.applies_only_limits) {
     if (!server.has_key) return "has no key.";
     return key == nullptr ? "has the store's key, which was not given." : "has " + key->name + ".";
   }

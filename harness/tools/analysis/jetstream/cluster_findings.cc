@@ -17,14 +17,34 @@ namespace js = stores::jetstream;
 // The streams ("ACCOUNT/STREAM") that have files, by the directory of their node.
 using StoredByNode = std::map<std::string, std::set<std::string>>;
 
+// A cluster of one node is not possible, so a lone node always has others.
+bool AreAllNodes(const js::ClusterNodes& nodes, const js::MetaGroup& metadata) {
+  const size_t given = nodes.nodes().size();
+  return given > 1 && (!metadata.peers || given >= metadata.peers->cluster_size);
+}
+
+// A node that is behind may list a stream that the cluster has deleted since.
+const js::ClusterNode* NewestNode(const js::ClusterNodes& nodes) {
+  const js::ClusterNode* newest = nullptr;
+  for (const auto& [directory, node] : nodes.nodes()) {
+    if (node.metadata.empty() || !node.metadata.front().group.is_complete()) continue;
+    if (newest == nullptr ||
+        node.metadata.front().group.log.IsAheadOf(newest->metadata.front().group.log))
+      newest = &node;
+  }
+  return newest;
+}
+
 class NodeCheck {
  public:
   NodeCheck(const js::ClusterNode& node, const std::set<std::string>& stored,
             const Request& request, Findings& findings)
       : node_(node), stored_(stored), request_(request), findings_(findings) {}
 
-  // ANYWHERE are the streams that some node in the store has.
-  void Run(const std::set<std::string>& anywhere, bool is_only_node, bool has_own_config) {
+  // ANYWHERE are the streams that some of the NODES in the store has.
+  void Run(const std::set<std::string>& anywhere, const js::ClusterNodes& nodes,
+           bool has_own_config) {
+    const bool is_only_node = nodes.nodes().size() == 1;
     for (const auto& [owner, group] : node_.groups) CheckFiles(*group);
     const bool is_complete = !node_.metadata.empty() && node_.metadata.front().group.is_complete();
     for (const auto& group : node_.unassigned) {
@@ -42,7 +62,7 @@ class NodeCheck {
           "deletions and consumer positions.")
           .file.clear();
     }
-    if (is_complete) CheckPlacement(node_.metadata.front(), anywhere);
+    if (is_complete) CheckPlacement(node_.metadata.front(), anywhere, nodes);
     if (request_.config && !request_.config->ClusteredBy().empty())
       CheckConfiguration(*request_.config, has_own_config);
   }
@@ -113,7 +133,7 @@ class NodeCheck {
   }
 
   void CheckPlacement(const js::ClusterNode::Metadata& metadata,
-                      const std::set<std::string>& anywhere) {
+                      const std::set<std::string>& anywhere, const js::ClusterNodes& nodes) {
     const std::set<std::string> ids = PossibleIds(metadata.group);
     for (const auto& [name, assigned] : metadata.group.assignments) {
       if (stored_.contains(name) || assigned.stream.is_in_memory) continue;
@@ -123,6 +143,15 @@ class NodeCheck {
         Add(ids::kStreamMissingOnNode, Effect::kMissing, metadata.files->folder,
             "The cluster metadata places this stream on the node, but its directory is missing. "
             "Only another node can supply its messages.");
+      } else if (!anywhere.contains(name) && AreAllNodes(nodes, metadata.group)) {
+        if (&node_ != NewestNode(nodes)) continue;
+        Add("stream-on-no-node", Effect::kMissing, metadata.files->folder,
+            "The cluster metadata lists this stream, but no node has its directory. The cluster "
+            "creates it again, without its messages.");
+        findings_.back().advice =
+            "Look for the stream in a backup or an older copy of a node, and pass that to `atrest "
+            "restore`.";
+        findings_.back().command.clear();
       } else if (!anywhere.contains(name)) {
         Add("stream-on-other-nodes", Effect::kHarmless, metadata.files->folder,
             "The cluster also has this stream, but its files are not among those that were given.");
@@ -255,7 +284,7 @@ void AddNodeFindings(const js::ClusterNodes& nodes, const std::vector<js::Stream
     // A server without a cluster reads no Raft group.
     if (own.request.config && own.request.config->ClusteredBy().empty()) continue;
     NodeCheck(node, stored[directory], own.request, findings)
-        .Run(anywhere, is_only_node, is_only_node || own.has_own_config);
+        .Run(anywhere, nodes, is_only_node || own.has_own_config);
   }
 }
 

@@ -1,6 +1,6 @@
 // The rule of conservation: a message that one copy of a stream holds belongs to the stream until
 // there is a proof of its removal (harness/stores/proof.h). No other code decides between copies.
-// inspect reports the ruling, and the copying commands apply it (copies/jetstream/settlement.h).
+// inspect reports the result, and the copying commands apply it (copies/jetstream/settlement.h).
 // Between replicas, a purge is a proof if removals continue on both sides of the gap, or if most
 // replicas show it. Against an older copy, only an acknowledgement, a replacement or a limit that
 // both copies have is a proof, because any other removal may be the accident.
@@ -13,12 +13,12 @@
 #include "harness/stores/jetstream/doubts.h"
 #include "harness/stores/jetstream/meta_group.h"
 #include "harness/stores/jetstream/sequences.h"
+#include "harness/tools/analysis/jetstream/removal_evidence.h"
 #include "harness/tools/analysis/jetstream/stream_contents.h"
-#include "harness/tools/analysis/jetstream/witness.h"
 
 namespace atrest::analysis::jetstream {
 
-struct Ruling {
+struct CopyDifferences {
   // These are left out, and are not saved.
   Proofs removed = {};
   // A later copy has a trace of their deletion, but no proof. Clients may have erased them, so they
@@ -33,12 +33,12 @@ struct Ruling {
 };
 
 // The order of COPIES does not matter.
-Ruling RuleOnCopies(const std::vector<Witness>& copies);
+CopyDifferences CompareCopies(const std::vector<CopyView>& copies);
 
 // Returns the intact records that COPY, one of COPIES, has removed exactly where another replica
 // has cut off a block. It has taken over that gap, so it must count as still holding them.
-stores::jetstream::Sequences RemovedBySpreadGap(const Witness& copy,
-                                                const std::vector<Witness>& copies);
+stores::jetstream::Sequences RemovedBySpreadGap(const CopyView& copy,
+                                                const std::vector<CopyView>& copies);
 
 // Whether the second assignment is that of another stream of the same name.
 bool IsCreatedAgain(const stores::jetstream::Assignment& a, const stores::jetstream::Assignment& b);

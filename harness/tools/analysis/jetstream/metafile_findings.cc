@@ -258,7 +258,7 @@ void CheckLimits(StreamCase& stream) {
                   .value_or(AccountConfig()));
   if (limit.empty()) return;
   stream
-      .Refuse("over-configured-limit", Effect::kNotServed, "",
+      .Refuse(ids::kOverConfiguredLimit, Effect::kNotServed, "",
               "A server with this configuration starts without the stream, because " + limit + ".",
               Step::kNone)
       .advice = config->operators

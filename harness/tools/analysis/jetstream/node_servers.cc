@@ -62,10 +62,13 @@ NodeServers::NodeServers(const Request& request, const stores::NamedKeys& keys,
     const ServerConfig* const given = node.given_config;
     node.request = {request.question};
     node.request.check_store_dir = request.check_store_dir;
+    node.request.applies_only_limits = request.applies_only_limits;
     // An incomplete configuration yields its keys and its own findings, but none about the streams.
     if (given != nullptr && given->IsComplete()) node.request.config = *given;
     const bool is_applied = node.request.config && given->refusal.empty();
-    node.server = AssumeServer(node.use, keys, is_applied ? given : nullptr);
+    node.server =
+        AssumeServer(node.use, keys, is_applied && !request.applies_only_limits ? given : nullptr);
+    node.server.config = is_applied ? given : nullptr;
     node.server.opens_anything = opens_anything;
     node.server.syncs_always =
         given != nullptr ? given->syncs_always : request.question.syncs_always;

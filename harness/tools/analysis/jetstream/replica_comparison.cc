@@ -18,9 +18,10 @@ namespace {
 
 // Returns those of MESSAGES, which both copies hold, that differ between them. A stream that has
 // begun again has other messages under the same sequences.
-js::Sequences DifferingMessages(const Witness& a, const Witness& b, const js::Sequences& messages) {
+js::Sequences DifferingMessages(const CopyView& a, const CopyView& b,
+                                const js::Sequences& messages) {
   if (messages.empty()) return {};
-  const auto digests_in = [&](const Witness& copy, const auto& take) {
+  const auto digests_in = [&](const CopyView& copy, const auto& take) {
     copy.read([&](const stores::FoundMessage& message) {
       if (messages.Contains(message.sequence))
         take(message.sequence, static_cast<uint32_t>(js::QuickDigest(message)));
@@ -36,13 +37,13 @@ js::Sequences DifferingMessages(const Witness& a, const Witness& b, const js::Se
   return differing;
 }
 
-js::Sequences SameMessages(const Witness& a, const Witness& b) {
+js::Sequences SameMessages(const CopyView& a, const CopyView& b) {
   const js::Sequences shared = a.contents->held.SharedWith(b.contents->held);
   return shared.Without(DifferingMessages(a, b, shared));
 }
 
 // A new leader replaces the entries of a log that were never committed.
-js::Sequences CommittedIn(const Witness& copy) {
+js::Sequences CommittedIn(const CopyView& copy) {
   if (copy.log == nullptr) return copy.contents->held;
   return copy.contents->held.Within(
       {0, std::max(copy.log->stored_last.sequence, copy.log->committed_last)});
@@ -50,16 +51,16 @@ js::Sequences CommittedIn(const Witness& copy) {
 
 // DIGESTS has an element for each of COPIES. A copy that has lost its place to other peers has a
 // finding of its own.
-js::Sequences ConflictsAmong(const std::vector<Witness>& copies,
+js::Sequences ConflictsAmong(const std::vector<CopyView>& copies,
                              const std::vector<uint64_t>& digests) {
   js::Sequences conflicts;
   std::vector<size_t> distinct;
   for (size_t i = 0; i < copies.size(); ++i) {
-    const Witness& copy = copies[i];
+    const CopyView& copy = copies[i];
     if (std::ranges::any_of(distinct, [&](size_t it) { return digests[it] == digests[i]; }))
       continue;
     for (const size_t earlier : distinct) {
-      const Witness& other = copies[earlier];
+      const CopyView& other = copies[earlier];
       if (copy.assignment != nullptr && other.assignment != nullptr &&
           ShareNoPeer(*copy.assignment, *other.assignment))
         continue;
@@ -73,9 +74,10 @@ js::Sequences ConflictsAmong(const std::vector<Witness>& copies,
 
 // Judges COPY, one of COPIES, by the peers that the newest metadata gives its stream. No file has
 // the ID of its own node, so the node is known to be removed only if all earlier peers are.
-std::optional<Finding> CheckPeers(const Witness& copy, const std::vector<Witness>& copies,
-                                  const js::Assignment& current, const Ruling& ruling) {
-  const auto may_be_removed = [&](const Witness& it) {
+std::optional<Finding> CheckPeers(const CopyView& copy, const std::vector<CopyView>& copies,
+                                  const js::Assignment& current,
+                                  const CopyDifferences& differences) {
+  const auto may_be_removed = [&](const CopyView& it) {
     return it.assignment != nullptr && !std::ranges::includes(current.peers, it.assignment->peers);
   };
   // A node that has learnt of its removal keeps the files for a while.
@@ -83,10 +85,10 @@ std::optional<Finding> CheckPeers(const Witness& copy, const std::vector<Witness
       copies.size() > current.peers.size() && std::ranges::none_of(copies, may_be_removed);
   if (!may_be_removed(copy) && !may_be_surplus) return std::nullopt;
   const js::Sequences live =
-      copy.contents->held.Without(copy.contents->expiring).Without(ruling.removed.All());
+      copy.contents->held.Without(copy.contents->expiring).Without(differences.removed.All());
   js::Sequences only = live;
   uint64_t successors = 0;
-  for (const Witness& other : copies) {
+  for (const CopyView& other : copies) {
     if (&other == &copy || may_be_removed(other)) continue;
     ++successors;
     only = only.Without(SameMessages(copy, other));
@@ -104,7 +106,7 @@ std::optional<Finding> CheckPeers(const Witness& copy, const std::vector<Witness
 }
 
 // Nodes that have lost their metadata can outvote the one that still lists a stream.
-std::optional<Finding> CheckListing(const std::string& name, const Witness& copy,
+std::optional<Finding> CheckListing(const std::string& name, const CopyView& copy,
                                     const std::vector<const js::ClusterNode::Metadata*>& nodes) {
   const js::ClusterNode::Metadata& newest = *nodes.front();
   if (copy.contents->held.empty() || ProvesDeletion(newest.group, *copy.metadata, name))
@@ -184,7 +186,7 @@ void ReplicaComparison::Add(const stores::StoreToRead& store, const js::ClusterN
       std::move(copy);
 }
 
-void ReplicaComparison::Read(const Copy& copy, const Witness::Visitor& visit) {
+void ReplicaComparison::Read(const Copy& copy, const CopyView::Visitor& visit) {
   uint64_t last = 0;
   const auto see = [&](const stores::FoundMessage& message) {
     if (!message.is_right || message.kind != stores::FoundKind::kMessage) return;
@@ -208,43 +210,44 @@ void ReplicaComparison::Read(const Copy& copy, const Witness::Visitor& visit) {
   for (js::LogCursor cursor(*copy.contents.tail); cursor.Next();) see(cursor.message());
 }
 
-Witness ReplicaComparison::WitnessOf(const std::string& name, const Copy& copy) {
-  Witness witness{&copy.contents, &copy.files,
-                  [&copy](const Witness::Visitor& visit) { Read(copy, visit); },
-                  copy.contents.tail.get()};
+CopyView ReplicaComparison::ViewOf(const std::string& name, const Copy& copy) {
+  CopyView view{&copy.contents, &copy.files,
+                [&copy](const CopyView::Visitor& visit) { Read(copy, visit); },
+                copy.contents.tail.get()};
   if (const js::StreamAssignment* assigned = copy.node->FindAssignment(name)) {
-    witness.assignment = &assigned->stream;
-    witness.metadata = &copy.node->metadata.front().group;
+    view.assignment = &assigned->stream;
+    view.metadata = &copy.node->metadata.front().group;
   }
-  return witness;
+  return view;
 }
 
 void ReplicaComparison::Report(const Commands& commands, Analysis& analysis) const {
   const size_t known = analysis.findings.size();
   const js::ClusterNode::Metadata* newest = metadata_.empty() ? nullptr : metadata_.front();
   for (const auto& [name, copies] : streams_) {
-    std::vector<Witness> listed;
+    std::vector<CopyView> listed;
     std::vector<const js::StreamFolder*> folders;
     std::vector<uint64_t> digests;
     for (const auto& [path, copy] : copies) {
-      Witness witness = WitnessOf(name, copy);
-      if (newest != nullptr && witness.assignment != nullptr) {
-        if (auto finding = CheckListing(name, witness, metadata_))
+      CopyView view = ViewOf(name, copy);
+      if (newest != nullptr && view.assignment != nullptr) {
+        if (auto finding = CheckListing(name, view, metadata_))
           NoteDeletedCopy(copy.folder, *std::move(finding), analysis);
-        if (LacksStream(newest->group, name, *witness.assignment)) continue;
+        if (LacksStream(newest->group, name, *view.assignment)) continue;
       }
-      listed.push_back(std::move(witness));
+      listed.push_back(std::move(view));
       folders.push_back(&copy.folder);
       digests.push_back(copy.digest);
     }
     if (const js::Sequences conflicts = ConflictsAmong(listed, digests); !conflicts.empty())
       analysis.findings.push_back(ConflictingReplicas(name, conflicts));
-    const Ruling ruling = RuleOnCopies(listed);
-    if (!ruling.divided.empty()) analysis.findings.push_back(DividedReplicas(name, ruling.divided));
+    const CopyDifferences differences = CompareCopies(listed);
+    if (!differences.divided.empty())
+      analysis.findings.push_back(DividedReplicas(name, differences.divided));
     for (size_t i = 0; newest != nullptr && i < listed.size(); ++i) {
       if (listed[i].assignment == nullptr || !newest->group.assignments.contains(name)) continue;
       const js::Assignment& current = newest->group.assignments.at(name).stream;
-      if (auto finding = CheckPeers(listed[i], listed, current, ruling))
+      if (auto finding = CheckPeers(listed[i], listed, current, differences))
         NoteDeletedCopy(*folders[i], *std::move(finding), analysis);
     }
   }

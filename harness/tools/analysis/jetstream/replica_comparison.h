@@ -12,8 +12,8 @@
 #include "harness/stores/jetstream/cluster_nodes.h"
 #include "harness/stores/jetstream/stream_scan.h"
 #include "harness/tools/analysis/analysis.h"
+#include "harness/tools/analysis/jetstream/removal_evidence.h"
 #include "harness/tools/analysis/jetstream/stream_contents.h"
-#include "harness/tools/analysis/jetstream/witness.h"
 
 namespace atrest::analysis::jetstream {
 
@@ -36,8 +36,8 @@ class ReplicaComparison {
     uint64_t digest = 0;  // Of all records. Replicas with the same one need no comparison.
   };
 
-  static Witness WitnessOf(const std::string& name, const Copy& copy);
-  static void Read(const Copy& copy, const Witness::Visitor& visit);
+  static CopyView ViewOf(const std::string& name, const Copy& copy);
+  static void Read(const Copy& copy, const CopyView::Visitor& visit);
 
   std::vector<const stores::jetstream::ClusterNode::Metadata*> metadata_;  // The newest first.
   std::mutex mutex_;

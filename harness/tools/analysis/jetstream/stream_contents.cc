@@ -227,6 +227,15 @@ Sequences StreamContents::Release(const Sequences& messages) {
   return released;
 }
 
+void StreamContents::HoldAgain(const Sequences& messages) {
+  if (messages.empty()) return;
+  held = held.With(messages);
+  removed = removed.Without(messages);
+  proofs = proofs.Without(messages);
+  set_aside = DoubtsAbout(AllIn(set_aside).Without(messages), set_aside);
+  is_settled = false;
+}
+
 void StreamContents::Discard(Proof proof, const Sequences& messages) {
   proofs.Add(proof, Release(messages));
 }

@@ -87,6 +87,8 @@ struct StreamContents {
   bool HasWholeLog() const;
   // Counts MESSAGES as removed from now on, and returns those that were held.
   Sequences Release(const Sequences& messages);
+  // Undoes the removal of MESSAGES, whose records must be intact.
+  void HoldAgain(const Sequences& messages);
   // Releases MESSAGES without saving them.
   void Discard(stores::Proof proof, const Sequences& messages);
 };

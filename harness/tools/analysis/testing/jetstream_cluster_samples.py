@@ -89,6 +89,16 @@ def node_without_the_folder_of_its_stream(bench: Bench) -> Arguments:
     return inspect(node.store)
 
 
+@sample("stream-on-no-node:missing")
+def listed_stream_that_none_of_all_nodes_has(bench: Bench) -> Arguments:
+    nodes = bench.copy("jetstream/2.10.27/cluster-plain/store")
+    group = {"name": "S-R1F-Y2xq0aBc", "peers": ["44jzkV9D"], "store": "file"}
+    for name in ("n1", "n2", "n3"):
+        commit(node_at(nodes / name).metadata, edits.ASSIGN_STREAM,
+               {"client": CLIENT, "stream": {"name": "OTHER"}, "group": group})
+    return inspect(nodes)
+
+
 @sample("stream-on-other-nodes:harmless")
 def stream_that_is_assigned_to_another_node(bench: Bench) -> Arguments:
     node = first_node(bench)

@@ -1,12 +1,13 @@
 #include "harness/tools/copies/jetstream/deliveries.h"
 
 #include <algorithm>
+#include <compare>
 #include <utility>
 #include <vector>
 
 #include "harness/nats/settings.h"
 #include "harness/nats/subjects.h"
-#include "harness/tools/copies/jetstream/copy_witness.h"
+#include "harness/tools/copies/jetstream/copy_view.h"
 #include "harness/tools/copies/jetstream/stream_limits.h"
 
 namespace atrest::rescue {
@@ -26,21 +27,24 @@ struct DeliveryCount {
   SequenceRange passed = {};
   uint64_t deliveries = 0;
   uint64_t known = 0;       // The passed messages that a record shows to be meant for it.
-  Sequences at_stake = {};  // Only the older copy has these, and the consumer seems done with them.
+  Sequences at_stake = {};  // The later copy lacks these, and the consumer seems done with them.
   Sequences dead_letters = {};  // Those among the passed ones that it had failed at before.
   bool is_changed = false;
+  bool has_one_attempt = false;
 };
 
 class DeliveryAudit {
  public:
-  DeliveryAudit(const StreamCopy& older, const StreamCopy& later, Retention retention,
+  DeliveryAudit(const StreamCopy* older, const StreamCopy& later, Retention retention,
                 Sequences lacking)
       : later_(later),
         retention_(retention),
-        end_(older.contents.last.sequence),
+        end_(older != nullptr ? older->contents.last.sequence : 0),
         lacking_(std::move(lacking)) {
     const stores::Workers alone;
-    for (CopyCursor cursor(older, alone); cursor.Next();) Note(cursor.message());
+    if (older != nullptr) {
+      for (CopyCursor cursor(*older, alone); cursor.Next();) Note(cursor.message());
+    }
     for (CopyCursor cursor(later, alone); cursor.NextRecord();) {
       if (!cursor.is_repeat() && cursor.message().sequence > end_) Note(cursor.message());
     }
@@ -62,27 +66,41 @@ class DeliveryAudit {
     count.at_stake =
         due.Within({start.acknowledged.stream + 1, count.passed.last}).SharedWith(lacking_);
     // No further delivery shows what became of a job that the consumer had given up on.
-    const bool may_give_up = retention_ == Retention::kWorkQueue &&
-                             nats::ConsumerSettings(consumer.meta.json).max_deliveries() > 0;
+    const nats::ConsumerSettings settings(consumer.meta.json);
+    const bool may_give_up = retention_ == Retention::kWorkQueue && settings.max_deliveries() > 0;
+    count.has_one_attempt = retention_ != Retention::kLimits && settings.max_deliveries() == 1 &&
+                            settings.ack_policy() != nats::AckPolicy::kNone;
     due.Within({0, start.delivered.stream}).SharedWith(lacking_).ForEach([&](uint64_t sequence) {
       if (start.redelivered.contains(sequence) ||
           (may_give_up && !start.pending.contains(sequence)))
         count.dead_letters.Add(sequence);
     });
+    std::vector<uint64_t> retried;
+    for (const auto& [sequence, repeats] : now.redelivered) retried.push_back(sequence);
+    count.dead_letters =
+        count.dead_letters.With(Sequences::Of(std::move(retried)).SharedWith(count.at_stake));
     count.is_changed = before != nullptr && !ChangedSettings(*before, consumer).empty();
   }
 
-  std::map<std::string, Sequences> Unproven() const {
-    const bool do_add_up = DoFilteredConsumersAddUp();
-    std::map<std::string, Sequences> unproven;
+  UnprovenDeliveries Unproven() const {
+    const std::strong_ordering of_filtered = CompareFilteredDeliveries();
+    UnprovenDeliveries unproven;
+    Sequences implausible;
     for (const DeliveryCount& it : counts_) {
+      const uint64_t due = it.known + UnknownIn(it.passed);
       // The consumer of a hot copy can lag behind the messages that its stream has removed.
-      const bool is_exact = it.deliveries == it.known + UnknownIn(it.passed) ||
-                            (it.filters.empty() ? it.deliveries == it.passed.size() : do_add_up);
-      const Sequences own =
-          it.dead_letters.With(it.is_changed || !is_exact ? it.at_stake : Sequences());
-      if (!own.empty()) unproven[it.name] = own;
+      const bool is_exact =
+          it.deliveries == due ||
+          (it.filters.empty() ? it.deliveries == it.passed.size() : std::is_eq(of_filtered));
+      const bool has_enough =
+          it.deliveries >= due || (!it.filters.empty() && std::is_gteq(of_filtered));
+      const bool is_proven = is_exact && !it.is_changed && !it.has_one_attempt;
+      const Sequences own = it.dead_letters.With(is_proven ? Sequences() : it.at_stake);
+      if (!own.empty()) unproven.passed[it.name] = own;
+      unproven.plausible = unproven.plausible.With(own);
+      implausible = implausible.With(has_enough && !it.is_changed ? it.dead_letters : own);
     }
+    unproven.plausible = unproven.plausible.Without(implausible);
     return unproven;
   }
 
@@ -100,18 +118,19 @@ class DeliveryAudit {
   }
 
   // The subjects of unknown messages are lost. But if no two consumers can share a message, each
-  // must account for one delivery among them all.
-  bool DoFilteredConsumersAddUp() const {
+  // must account for one delivery among them all. This compares the deliveries with that number.
+  std::strong_ordering CompareFilteredDeliveries() const {
     uint64_t surplus = 0;
     SequenceRange passed{0, 0};
     for (const DeliveryCount& it : counts_) {
       if (it.filters.empty()) continue;
-      if (it.deliveries < it.known) return false;
+      if (it.deliveries < it.known) return std::strong_ordering::less;
       surplus += it.deliveries - it.known;
       passed.last = std::max(passed.last, it.passed.last);
     }
-    if (surplus != UnknownIn(passed)) return false;
-    return surplus == 0 || retention_ == Retention::kWorkQueue || !DoFiltersOverlap();
+    if (surplus > 0 && retention_ != Retention::kWorkQueue && DoFiltersOverlap())
+      return std::strong_ordering::less;
+    return surplus <=> UnknownIn(passed);
   }
 
   bool DoFiltersOverlap() const {
@@ -137,33 +156,36 @@ class DeliveryAudit {
 
 }  // namespace
 
-std::map<std::string, Sequences> UnprovenDeliveries(const StreamCopy& older,
-                                                    const StreamCopy& later,
-                                                    const OlderConsumer& older_consumer) {
+UnprovenDeliveries CountDeliveries(const StreamCopy* older, const StreamCopy& later,
+                                   const OlderConsumer& older_consumer) {
+  if (later.files.consumers.empty()) return {};
   const Retention retention = stores::jetstream::RulesOf(later.files.meta.json).retention;
-  if (retention == Retention::kLimits || later.files.consumers.empty()) return {};
-  Sequences lacking =
-      older.contents.held.Without(later.contents.held).Within({0, later.contents.last.sequence});
+  const uint64_t end = older != nullptr ? older->contents.last.sequence : 0;
+  Sequences lacking = later.contents.recorded.Within({end + 1, UINT64_MAX});
+  if (older != nullptr) lacking = lacking.With(older->contents.held);
+  lacking = lacking.Without(later.contents.held).Within({0, later.contents.last.sequence});
   if (lacking.empty()) return {};
   DeliveryAudit audit(older, later, retention, std::move(lacking));
   for (const ConsumerFiles& consumer : later.files.consumers) {
-    const ConsumerFiles* before = older_consumer(consumer.name);
+    const ConsumerFiles* before = older != nullptr ? older_consumer(consumer.name) : nullptr;
     // A new consumer of an interest stream begins after what the others have finished with.
-    if (consumer.state && (before != nullptr || retention == Retention::kWorkQueue))
-      audit.Add(consumer, before);
+    const bool reads_all =
+        nats::ConsumerSettings(consumer.meta.json).deliver_policy() == nats::DeliverPolicy::kAll &&
+        (retention != Retention::kInterest || older == nullptr);
+    if (consumer.state && (before != nullptr || reads_all)) audit.Add(consumer, before);
   }
   return audit.Unproven();
 }
 
 Sequences GivenUp(const StreamCopy& older, const ConsumerFiles& consumer,
                   const ConsumerFiles* changed) {
-  Sequences owed = OwedTo(consumer, WitnessOf(older));
+  Sequences owed = OwedTo(consumer, ViewOf(older));
   if (changed == nullptr || nats::ConsumerSettings(changed->meta.json).max_deliveries() !=
                                 nats::ConsumerSettings(consumer.meta.json).max_deliveries())
     return owed;
   ConsumerFiles refiltered = consumer;
   refiltered.meta.json = changed->meta.json;
-  return owed.Without(OwedTo(refiltered, WitnessOf(older)));
+  return owed.Without(OwedTo(refiltered, ViewOf(older)));
 }
 
 }  // namespace atrest::rescue

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "harness/stores/jetstream/stream_rules.h"
+#include "harness/tools/copies/jetstream/bucket_keys.h"
 #include "harness/tools/copies/jetstream/doubtful_messages.h"
 #include "harness/tools/copies/jetstream/merged_cursor.h"
 #include "harness/tools/copies/jetstream/older_copies.h"
@@ -73,11 +74,8 @@ void SplitOffEarlierStream(const Sequences& messages, StreamCopy& copy, MergedSt
   contents.held = contents.held.Without(messages);
   contents.recorded = contents.recorded.Without(messages);
   contents.doubts = DoubtsAbout(contents.held, contents.doubts);
-  // The replica has never had the present messages with these sequences.
+  // The copy has never had the present messages with these sequences.
   contents.unexplained.insert(contents.unexplained.begin(), {1, messages.last()});
-  merged.remarks.to_check.push_back(
-      "a replica has missed that the stream was deleted and created again, and still has " +
-      LostRangesText(messages.Ranges()) + ", of the earlier stream");
 }
 
 std::vector<std::vector<StreamCopy*>> EarlierStreamsOf(const MergedStream& merged) {
@@ -99,8 +97,7 @@ Sequences AppendEarlierStream(const std::vector<StreamCopy*>& copies, MergedStre
   const StreamCopy& present = *merged.copies.front();
   const auto rules = stores::jetstream::RulesOf(present.files.meta.json);
   if (rules.is_mirror) return {};
-  if (rules.is_bucket || present.folder.stream.starts_with("OBJ_"))
-    SetAsidePresentKeys(copies, merged);
+  if (HasKeys(present)) SetAsidePresentKeys(copies, merged);
   uint64_t offset = 0;
   for (const StreamCopy* copy : merged.copies)
     offset = std::max(offset, copy->contents.last.sequence);
@@ -115,9 +112,11 @@ Sequences AppendEarlierStream(const std::vector<StreamCopy*>& copies, MergedStre
   }
   if (appended.empty()) return {};
   merged.remarks.to_check.push_back("added " + std::to_string(offset) +
-                                    " to the sequences of the other stream of this name, which "
-                                    "now has " +
-                                    LostRangesText(appended.Ranges()));
+                                    " to the sequences that other messages have taken, which "
+                                    "gives " +
+                                    LostRangesText(appended.Ranges()) +
+                                    ". They follow the present messages, and consumers get them as "
+                                    "new ones, even if they had finished them");
   return appended;
 }
 

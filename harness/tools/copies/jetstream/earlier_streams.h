@@ -9,8 +9,8 @@
 
 namespace atrest::rescue {
 
-// Makes MESSAGES, which the replica COPY has kept from a deleted stream, a copy of their own in
-// MERGED.earlier. COPY owns it.
+// Makes MESSAGES, which COPY has under sequences that mean other messages now,
+// a copy of their own in MERGED.earlier. COPY owns it.
 void SplitOffEarlierStream(const stores::jetstream::Sequences& messages, StreamCopy& copy,
                            MergedStream& merged);
 

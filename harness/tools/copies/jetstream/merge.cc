@@ -133,7 +133,8 @@ void SetAsideDeletedStream(const std::string& name, const MetaGroup& newest,
                    Counted(copy->contents.held.size(), "message") +
                    "), because the cluster deleted the stream" +
                    (is_listed ? " and created it again" : "") +
-                   " while that node was behind; rescue that node by itself to get these messages");
+                   " after that copy; to get these messages, name the stream with --keep-older-in, "
+                   "or rescue that node by itself");
     return true;
   });
 }
@@ -179,7 +180,7 @@ void CompareSettings(MergedStream& merged) {
       continue;
     const std::vector<std::string> changed = ChangedSettings(*other, *first);
     if (merged.has_older_copies) merged.changed_settings.insert(changed.begin(), changed.end());
-    if (changed.empty() || (first->assignment && other->assignment)) continue;
+    if (changed.empty() || merged.is_named() || (first->assignment && other->assignment)) continue;
     const bool may_be_later =
         other->contents.unread_end || (other->contents.held == first->contents.held &&
                                        (other->backup == nullptr) == (first->backup == nullptr));
@@ -193,7 +194,13 @@ void NoteAbsence(MergedStream& merged) {
   const StreamCopy& copy = *std::ranges::min(merged.copies, {}, &StreamCopy::absence);
   merged.is_only_in_older_copies = merged.may_be_deleted || copy.absence == Absence::kLater;
   std::vector<std::string>& to_check = merged.remarks.to_check;
-  if (merged.may_be_deleted) {
+  if (merged.is_only_in_older_copies && merged.naming == Naming::kSpared) {
+    to_check.push_back("left out this stream, which only an older copy (" + copy.store_name +
+                       ") has. If it was not deleted on purpose, name it with --keep-older-in");
+    merged.deleted.insert(merged.deleted.end(), merged.copies.begin(), merged.copies.end());
+    merged.copies.clear();
+    merged.may_be_backup = true;
+  } else if (merged.may_be_deleted) {
     to_check.emplace_back("the cluster had deleted this stream, but one store still had it");
   } else if (copy.absence == Absence::kLater) {
     to_check.push_back("only an older copy (" + copy.store_name +
@@ -242,19 +249,22 @@ const MetaGroup* NewestOf(const NodeMetadata& nodes) {
 // 4. The consumers are merged. Whether one has skipped a message depends on those messages.
 // merge_test.cc checks the result against a model of the stream's history.
 MergedStream MergeCopies(std::vector<StreamCopy*> copies, const NodeMetadata& nodes,
-                         bool applies_logs, bool keeps_older) {
+                         bool applies_logs, Naming naming) {
+  const bool keeps_older = naming == Naming::kNamed;
   const stores::jetstream::StreamFolder& folder = copies.front()->folder;
   const std::string name = stores::jetstream::QualifiedName(folder.account, folder.stream);
   const MetaGroup* newest = applies_logs ? NewestOf(nodes) : nullptr;
   MergedStream merged{std::move(copies)};
+  merged.naming = naming;
   PreferLatestCopies(merged.copies);
   if (newest != nullptr) SetAsideDeletedStream(name, *newest, nodes, keeps_older, merged);
   if (merged.copies.empty()) return merged;
   SetAsideEarlierStreams(keeps_older, merged);
   if (newest != nullptr) CheckForDeletion(name, *newest, nodes, merged);
-  merged.has_older_copies =
-      (keeps_older && merged.copies.size() > 1) || MayIncludeOlderCopies(merged.copies, nodes);
+  merged.has_only_replicas = !MayIncludeOlderCopies(merged.copies, nodes);
+  merged.has_older_copies = (keeps_older && merged.copies.size() > 1) || !merged.has_only_replicas;
   NoteAbsence(merged);
+  if (merged.copies.empty()) return merged;
   PreferCurrentNodes(merged.copies);
   RestoreConfigurations(merged.copies, merged.remarks);
   CompareSettings(merged);

@@ -15,6 +15,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/tools/common/older_account.h"
 #include "harness/tools/copies/jetstream/stream_copy.h"
 
 namespace atrest::rescue {
@@ -39,13 +40,18 @@ struct MergedStream {
   bool may_be_deleted = false;
   // The copies with a consumer position that no delivery explains.
   std::set<const StreamCopy*> misplaced = {};
-  bool has_older_copies = false;  // See MayIncludeOlderCopies.
+  Naming naming = Naming::kNone;
+  bool has_older_copies = false;  // See MayIncludeOlderCopies. In a named stream, any two copies.
+  bool has_only_replicas = true;  // The copies are one for each replica, even in a named stream.
   bool is_only_in_older_copies = false;
   // By consumer, the messages that it may have passed without a delivery.
   std::map<std::string, stores::jetstream::Sequences> undelivered = {};
-  std::map<const StreamCopy*, stores::jetstream::Sequences> abandoned = {};  // See Witness.
+  stores::jetstream::Sequences plausibly_finished = {};  // See UnprovenDeliveries.
+  std::map<const StreamCopy*, stores::jetstream::Sequences> abandoned = {};  // See CopyView.
   std::set<std::string> changed_settings = {};                               // See OlderAccount.
   MergeRemarks remarks = {};
+
+  bool is_named() const { return naming == Naming::kNamed; }
 };
 
 // Returns the metadata that a cluster of these NODES would go on with; null if there is none.
@@ -53,8 +59,8 @@ const stores::jetstream::MetaGroup* NewestOf(const NodeMetadata& nodes);
 
 // COPIES are all that have one account and name, in any order. NODES are
 // all that were given. With APPLIES_LOGS the result needs no Raft logs; without it, there must be
-// only one copy. With KEEPS_OLDER, no copy is taken for a replica that merely lags.
+// only one copy. In a named stream, no copy is taken for a replica that merely lags.
 MergedStream MergeCopies(std::vector<StreamCopy*> copies, const NodeMetadata& nodes,
-                         bool applies_logs, bool keeps_older = false);
+                         bool applies_logs, Naming naming = Naming::kNone);
 
 }  // namespace atrest::rescue

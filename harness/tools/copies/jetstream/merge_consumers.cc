@@ -12,11 +12,12 @@
 #include "harness/stores/jetstream/cluster_nodes.h"
 #include "harness/stores/jetstream/consumer_log.h"
 #include "harness/stores/jetstream/stream_rules.h"
-#include "harness/tools/analysis/jetstream/witness.h"
-#include "harness/tools/copies/jetstream/copy_witness.h"
+#include "harness/tools/analysis/jetstream/removal_evidence.h"
+#include "harness/tools/copies/jetstream/copy_view.h"
 #include "harness/tools/copies/jetstream/deliveries.h"
 #include "harness/tools/copies/jetstream/merge_logs.h"
 #include "harness/tools/copies/jetstream/older_copies.h"
+#include "harness/tools/copies/jetstream/passed_messages.h"
 #include "harness/tools/copies/jetstream/stream_limits.h"
 
 namespace atrest::rescue {
@@ -148,14 +149,6 @@ void RemoveLosers(CopiesOfConsumer& copies, const Loses& loses) {
   if (!left.empty()) copies = std::move(left);
 }
 
-void MoveBack(uint64_t position, uint64_t floor, ConsumerState& state) {
-  const auto is_beyond = [&](const auto& entry) { return entry.first > position; };
-  std::erase_if(state.pending, is_beyond);
-  std::erase_if(state.redelivered, is_beyond);
-  state.delivered.stream = std::min(state.delivered.stream, position);
-  state.acknowledged.stream = std::min({state.acknowledged.stream, position, floor});
-}
-
 // Includes the messages that the consumers of COPY seem to have finished with.
 Sequences HeldOrAcknowledged(const StreamCopy& copy) {
   return Sequences::UnionOf({&copy.contents.held, &copy.contents.acknowledged});
@@ -203,7 +196,8 @@ class ConsumerMerge {
     FindSkippedGaps();
     for (auto& [name, copies] : CopiesByConsumer(streams_)) {
       if (merged_.has_older_copies) FindAbandoned(name, copies);
-      if (!KeepsFromOlderCopy(name, copies)) SetAsideDeleted(name, copies);
+      if (merged_.has_older_copies) FindBacklogOfEarlier(name, copies);
+      if (!SettleIfOnlyInOlderCopy(name, copies)) SetAsideDeleted(name, copies);
       SetAsideEarlier(name, copies);
       std::erase_if(copies, [](const ConsumerCopy& it) { return it.files->meta.json.empty(); });
       if (!copies.empty()) Settle(name, copies);
@@ -222,19 +216,24 @@ class ConsumerMerge {
   void FindSkippedGaps() {
     const auto consumers = CopiesByConsumer(streams_);
     for (const StreamCopy* copy : streams_) {
+      const auto note = [&](const std::map<std::string, Sequences>& by_consumer) {
+        for (const auto& [name, passed] : by_consumer)
+          skipped_[{copy, name}] = skipped_[{copy, name}].With(passed);
+      };
+      if (merged_.is_named() && merged_.has_only_replicas)
+        note(CountDeliveries(nullptr, *copy, {}).passed);
       for (const StreamCopy* holder : streams_) {
         if (holder == copy) continue;
-        analysis::jetstream::Witness witness = WitnessOf(*copy);
-        witness.is_among_older_copies = merged_.has_older_copies;
-        const auto note = [&](const std::map<std::string, Sequences>& by_consumer) {
-          for (const auto& [name, passed] : by_consumer)
-            skipped_[{copy, name}] = skipped_[{copy, name}].With(passed);
-        };
-        note(SkippedByConsumers(WitnessOf(*holder), witness));
+        analysis::jetstream::CopyView view = ViewOf(*copy);
+        view.is_among_older_copies = merged_.has_older_copies;
+        note(SkippedByConsumers(ViewOf(*holder), view));
         if (!merged_.has_older_copies) continue;
-        note(UnprovenDeliveries(*holder, *copy, [&](const std::string& name) {
-          return SameConsumer(consumers.at(name), *holder, *copy);
-        }));
+        const UnprovenDeliveries unproven =
+            CountDeliveries(holder, *copy, [&](const std::string& name) {
+              return SameConsumer(consumers.at(name), *holder, *copy);
+            });
+        note(unproven.passed);
+        merged_.plausibly_finished = merged_.plausibly_finished.With(unproven.plausible);
       }
     }
   }
@@ -264,8 +263,25 @@ class ConsumerMerge {
     }
   }
 
-  // Names a durable consumer that only older copies have, or may have.
-  bool KeepsFromOlderCopy(const std::string& name, const CopiesOfConsumer& copies) {
+  // A consumer that was created again can start after messages that the earlier one still needed.
+  void FindBacklogOfEarlier(const std::string& name, const CopiesOfConsumer& copies) {
+    const ConsumerCopy& now = copies.front();
+    const nats::ConsumerSettings settings(now.files->meta.json);
+    if (!settings.is_durable() || settings.deliver_policy() == nats::DeliverPolicy::kAll) return;
+    for (const ConsumerCopy& copy : copies) {
+      if (!IsEarlierConsumer(copy, now)) continue;
+      merged_.changed_settings.insert("the time at which consumer " + name + " was created");
+      if (!merged_.is_named()) continue;
+      const uint64_t floor = copy.files->state ? copy.files->state->acknowledged.stream : 0;
+      const uint64_t start = now.position() - std::min(now.position(), now.deliveries());
+      merged_.undelivered[name] =
+          merged_.undelivered[name].With(HeldByAny(streams_).Within({floor + 1, start}));
+    }
+  }
+
+  // Names a durable consumer that only older copies have, or may have. It is kept, except in a
+  // spared stream.
+  bool SettleIfOnlyInOlderCopy(const std::string& name, CopiesOfConsumer& copies) {
     Absence absence = Absence::kLater;
     for (const ConsumerCopy& copy : copies) {
       const auto& absent = copy.stream->absent_consumers;
@@ -276,6 +292,15 @@ class ConsumerMerge {
         !nats::ConsumerSettings(copies.front().files->meta.json).is_durable())
       return false;
     const std::string& store = copies.front().stream->store_name;
+    if (absence == Absence::kLater && merged_.naming == Naming::kSpared) {
+      for (const ConsumerCopy& copy : copies) outdated_.emplace_back(copy.stream, name);
+      copies.clear();
+      remarks_.to_check.push_back("left out the consumer " + name + ", which only an older copy (" +
+                                  store +
+                                  ") has. If it was not deleted on purpose, name this "
+                                  "stream with --keep-older-in");
+      return true;
+    }
     remarks_.to_check.push_back(
         absence == Absence::kLater
             ? "only an older copy (" + store + ") has the consumer " + name +
@@ -516,29 +541,6 @@ class ConsumerMerge {
 
 void MergeConsumers(const std::string& stream, const MetaGroup* newest, MergedStream& merged) {
   ConsumerMerge(stream, newest, merged).Run();
-}
-
-void ReturnToUndelivered(bool is_on_request, MergedStream& merged) {
-  Sequences kept;
-  for (const StreamCopy* copy : merged.copies) kept = kept.With(copy->contents.held);
-  for (const auto& [name, copies] : CopiesByConsumer(merged.copies)) {
-    const uint64_t first = merged.undelivered[name].SharedWith(kept).first();
-    bool has_moved = false;
-    for (const ConsumerCopy& copy : copies) {
-      if (first == 0 || copy.position() < first) continue;
-      MoveBack(first - 1, first - 1, *copy.files->state);
-      copy.files->state_bytes = EncodeConsumerState(*copy.files->state);
-      has_moved = true;
-    }
-    if (!has_moved) continue;
-    merged.remarks.to_check.push_back(
-        "consumer " + name +
-        (is_on_request ? " had passed messages that were kept"
-                       : " has passed messages that one copy lacks, and its deliveries do not "
-                         "prove that it got them") +
-        ". It was set back to sequence " + std::to_string(first) +
-        ", so it may repeat later messages");
-  }
 }
 
 }  // namespace atrest::rescue

@@ -17,9 +17,4 @@ namespace atrest::rescue {
 void MergeConsumers(const std::string& stream, const stores::jetstream::MetaGroup* newest,
                     MergedStream& merged);
 
-// Sets each consumer back to the first message that the merge keeps and that it has passed without
-// a delivery. A server would otherwise never deliver that message.
-// IS_ON_REQUEST says that the user wants acknowledged messages back as well.
-void ReturnToUndelivered(bool is_on_request, MergedStream& merged);
-
 }  // namespace atrest::rescue

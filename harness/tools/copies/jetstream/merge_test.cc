@@ -31,7 +31,8 @@ struct MergeOutcome {
   }
 };
 
-MergeOutcome MergeMoments(const Moments& moments, bool sets_older_aside = false) {
+MergeOutcome MergeMoments(const Moments& moments, bool sets_older_aside = false,
+                          Naming naming = Naming::kNone) {
   std::list<stores::MemoryTree> trees;
   std::list<stores::StoreToRead> inputs;
   std::list<ExaminedStore> examined;
@@ -45,7 +46,7 @@ MergeOutcome MergeMoments(const Moments& moments, bool sets_older_aside = false)
       if (!copy.folder.is_raft) copies.push_back(&copy);
     }
   }
-  MergedStream merged = MergeCopies(copies, {}, true);
+  MergedStream merged = MergeCopies(copies, {}, true, naming);
   MergeOutcome outcome;
   outcome.set_aside =
       stores::jetstream::AllIn(Conserve(merged, {sets_older_aside, true}).set_aside);
@@ -169,7 +170,7 @@ TEST(MergeOfCopies, AGapThatHasSpreadIsNoRemovalButALoggedDeletionIs) {
     EXPECT_EQ(MergeMoments(copies).messages, (StreamMoment::Numbers{2, 3, 4, 5, 6}));
 }
 
-TEST(MergeOfCopies, AConsumerReturnsToTheJobsThatItSkippedInALostBlock) {
+TEST(MergeOfCopies, AConsumerReturnsToSkippedJobsOnlyInANamedStream) {
   StreamMoment lagging({.is_cluster = true, .has_logs = true, .is_work_queue = true});
   for (int i = 0; i < 8; ++i) lagging.Apply(StreamEvent::kPublish, 0);
   const auto work = [](StreamMoment& moment, int jobs) {
@@ -186,7 +187,11 @@ TEST(MergeOfCopies, AConsumerReturnsToTheJobsThatItSkippedInALostBlock) {
   StreamMoment damaged = lagging;
   damaged.CutOff(5, 6);
   damaged.Apply(StreamEvent::kDeliver, 0);
-  const MergeOutcome merged = MergeMoments({damaged, damaged, lagging});
+  const MergeOutcome unnamed = MergeMoments({damaged, damaged, lagging});
+  EXPECT_EQ(unnamed.messages, (StreamMoment::Numbers{7, 8}));
+  EXPECT_EQ(unnamed.set_aside, stores::jetstream::Sequences::Of({5, 6}));
+  EXPECT_FALSE(unnamed.IsDue(5));
+  const MergeOutcome merged = MergeMoments({damaged, damaged, lagging}, false, Naming::kNamed);
   EXPECT_EQ(merged.messages, (StreamMoment::Numbers{5, 6, 7, 8}));
   EXPECT_TRUE(merged.IsDue(5) && merged.IsDue(6));
 }

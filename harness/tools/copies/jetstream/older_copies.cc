@@ -291,23 +291,28 @@ void MarkWhatLaterStoresLack(std::vector<StreamCopy>& copies) {
   }
 }
 
-uint64_t EndOfCommonHistory(const StreamCopy& a, const StreamCopy& b) {
+Fork ForkOf(const StreamCopy& a, const StreamCopy& b) {
   const stores::Workers alone;
   CopyCursor left(a, alone);
   CopyCursor right(b, alone);
+  Fork fork;
   uint64_t common = 0;
   for (bool has_more = left.NextRecord() && right.NextRecord(); has_more;) {
     const stores::FoundMessage& one = left.message();
     const stores::FoundMessage& other = right.message();
-    if (one.sequence == other.sequence) {
-      if (one.subject != other.subject || AsText(one.header) != AsText(other.header) ||
-          AsText(one.payload) != AsText(other.payload))
-        return common;
-      common = one.sequence;
+    if (one.sequence == other.sequence && !left.is_repeat() && !right.is_repeat()) {
+      if (one.subject == other.subject && AsText(one.header) == AsText(other.header) &&
+          AsText(one.payload) == AsText(other.payload)) {
+        common = one.sequence;
+      } else {
+        fork.after = std::min(fork.after, common);
+        if (a.contents.held.Contains(one.sequence) && b.contents.held.Contains(one.sequence))
+          fork.conflicts.Add(one.sequence);
+      }
     }
     has_more = (one.sequence < other.sequence ? left : right).NextRecord();
   }
-  return UINT64_MAX;
+  return fork;
 }
 
 }  // namespace atrest::rescue

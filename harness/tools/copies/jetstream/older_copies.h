@@ -32,8 +32,12 @@ bool MayIncludeOlderCopies(const std::vector<StreamCopy*>& copies, const NodeMet
 // Sets `absence`, `absent_consumers` and `on_other_servers` in the copies of all inputs.
 void MarkWhatLaterStoresLack(std::vector<StreamCopy>& copies);
 
-// If the two have different messages under one sequence, returns the last sequence before it on
-// which they agree, and otherwise UINT64_MAX. It reads both.
-uint64_t EndOfCommonHistory(const StreamCopy& a, const StreamCopy& b);
+// Two copies that have both continued from one state.
+struct Fork {
+  uint64_t after = UINT64_MAX;  // The last sequence on which they agree; UINT64_MAX if all do.
+  stores::jetstream::Sequences conflicts = {};  // Both hold these, with different contents.
+};
+// It reads both copies.
+Fork ForkOf(const StreamCopy& a, const StreamCopy& b);
 
 }  // namespace atrest::rescue

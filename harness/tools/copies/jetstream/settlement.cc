@@ -1,6 +1,7 @@
 #include "harness/tools/copies/jetstream/settlement.h"
 
 #include <algorithm>
+#include <map>
 #include <set>
 #include <string>
 #include <utility>
@@ -8,18 +9,19 @@
 #include "harness/base/text.h"
 #include "harness/stores/jetstream/stream_rules.h"
 #include "harness/tools/analysis/jetstream/conservation.h"
-#include "harness/tools/copies/jetstream/copy_witness.h"
+#include "harness/tools/copies/jetstream/copy_view.h"
 #include "harness/tools/copies/jetstream/doubtful_messages.h"
 #include "harness/tools/copies/jetstream/earlier_streams.h"
-#include "harness/tools/copies/jetstream/merge_consumers.h"
 #include "harness/tools/copies/jetstream/merge_logs.h"
 #include "harness/tools/copies/jetstream/older_copies.h"
+#include "harness/tools/copies/jetstream/passed_messages.h"
+#include "harness/tools/copies/jetstream/since_older_copy.h"
 #include "harness/tools/copies/jetstream/stream_limits.h"
 
 namespace atrest::rescue {
 namespace {
 
-using analysis::jetstream::Witness;
+using analysis::jetstream::CopyView;
 using stores::Proof;
 using stores::jetstream::ConsumerFiles;
 using stores::jetstream::Doubt;
@@ -36,61 +38,43 @@ bool HasAllConsumers(const StreamCopy& copy, const std::vector<StreamCopy*>& cop
   });
 }
 
-void HoldAgain(const Sequences& messages, StreamContents& contents) {
-  if (messages.empty()) return;
-  contents.held = contents.held.With(messages);
-  contents.removed = contents.removed.Without(messages);
-  contents.proofs = contents.proofs.Without(messages);
-}
-
-void AddFactsOfLaterCopy(const StreamCopy& copy, MergedStream& merged, Witness& witness) {
-  witness.is_backup = copy.backup != nullptr;
-  witness.read_records = [&copy](const Witness::Visitor& visit) {
+void AddFactsOfLaterCopy(const StreamCopy& copy, MergedStream& merged, CopyView& view) {
+  view.is_backup = copy.backup != nullptr;
+  view.read_records = [&copy](const CopyView::Visitor& visit) {
     const stores::Workers alone;
     for (CopyCursor cursor(copy, alone); cursor.NextRecord();) visit(cursor.message());
   };
   if (std::ranges::none_of(merged.copies,
                            [&](const auto* it) { return MayBeRecreated(copy, *it); }))
     return;
-  witness.recreated_ns = CreatedNs(copy);
+  view.recreated_ns = CreatedNs(copy);
   merged.changed_settings.insert("the time at which the stream was created");
 }
 
 // A queue gets back what only the positions of doubtful consumers have removed from COPY.
-Witness CallAsWitness(StreamCopy& copy, MergedStream& merged) {
+CopyView ViewForMerge(StreamCopy& copy, MergedStream& merged) {
   StreamContents& contents = copy.contents;
-  Witness witness = WitnessOf(copy);
-  witness.is_among_older_copies = merged.has_older_copies;
-  if (merged.has_older_copies) AddFactsOfLaterCopy(copy, merged, witness);
-  const StreamCopy& latest = *merged.copies.front();
-  if (merged.has_older_copies && !AreOfOneGroup(copy, latest) &&
-      contents.held != latest.contents.held.Within({0, contents.last.sequence}))
-    witness.forks_after = EndOfCommonHistory(copy, latest);
+  CopyView view = ViewOf(copy);
+  view.is_among_older_copies = merged.has_older_copies;
+  if (merged.has_older_copies) AddFactsOfLaterCopy(copy, merged, view);
   const Retention retention = stores::jetstream::RulesOf(copy.files.meta.json).retention;
-  if (retention == Retention::kLimits || merged.copies.size() < 2) return witness;
-  witness.is_misled =
-      merged.misplaced.contains(&copy) ||
-      analysis::jetstream::HasImpossibleConsumer(copy.files, contents.last.sequence);
+  if (retention == Retention::kLimits || merged.copies.size() < 2) return view;
+  view.is_misled = merged.misplaced.contains(&copy) ||
+                   analysis::jetstream::HasImpossibleConsumer(copy.files, contents.last.sequence);
   for (const auto& [consumer, messages] : merged.undelivered)
-    witness.undelivered = witness.undelivered.With(messages);
-  if (merged.abandoned.contains(&copy)) witness.abandoned = merged.abandoned.at(&copy);
-  witness.has_all_consumers =
+    view.undelivered = view.undelivered.With(messages);
+  if (merged.abandoned.contains(&copy)) view.abandoned = merged.abandoned.at(&copy);
+  view.has_all_consumers =
       retention == Retention::kWorkQueue || HasAllConsumers(copy, merged.copies);
-  if (witness.is_misled || !witness.has_all_consumers) HoldAgain(contents.acknowledged, contents);
+  if (view.is_misled || !view.has_all_consumers) contents.HoldAgain(contents.acknowledged);
   // The abandoned messages are all that the missing consumers still needed.
-  witness.has_all_consumers = witness.has_all_consumers || merged.has_older_copies;
-  return witness;
+  view.has_all_consumers = view.has_all_consumers || merged.has_older_copies;
+  return view;
 }
 
 void SetAside(const Doubts& doubts, StreamContents& contents) {
   for (const auto& [doubt, messages] : doubts)
     AddDoubt(doubt, contents.Release(messages), contents.set_aside);
-}
-
-Sequences HeldByAny(const std::vector<StreamCopy*>& copies) {
-  Sequences held;
-  for (const StreamCopy* copy : copies) held = held.With(copy->contents.held);
-  return held;
 }
 
 class Settlement {
@@ -99,23 +83,28 @@ class Settlement {
 
   SettledDoubts Run() {
     SeparateStaleReplicas();
-    Rule();
-    policy_.keeps_older ? KeepOlder() : DecideAboutOlder();
+    FindForks();
+    SinceOlderCopy since(merged_, policy_.undeletes, account_);
+    Compare();
+    merged_.is_named() ? KeepOlder() : DecideAboutOlder();
     Apply();
+    const Sequences undeleted = since.Recover(policy_.destination != Destination::kAllVersions);
     for (const std::vector<StreamCopy*>& copies : EarlierStreamsOf(merged_)) SettleEarlier(copies);
-    if (policy_.destination == Destination::kStream && !merged_.copies.empty()) FitIntoStream();
-    ReturnToUndelivered(policy_.keeps_older, merged_);
+    if (policy_.destination == Destination::kStream && !merged_.copies.empty()) {
+      FitIntoStream(returned_.With(undeleted));
+      if (merged_.is_named()) ReturnToUndelivered(merged_);
+    }
     // The repair of a copy may have set messages aside too.
     for (const StreamCopy* copy : merged_.copies) {
       for (const auto& [doubt, messages] : copy->contents.set_aside)
         AddDoubt(doubt, messages, settled_.set_aside);
     }
-    if (policy_.keeps_older && !returned_.empty()) {
+    if (merged_.is_named() && !returned_.empty()) {
       Warn("kept " + LostRangesText(returned_.Ranges()) +
            ", that only an older copy has, as requested. Messages that a client has deleted or "
            "erased on purpose may be among them");
     }
-    account_.is_overruled = policy_.keeps_older;
+    account_.is_overruled = merged_.is_named();
     account_.changed_settings = {merged_.changed_settings.begin(), merged_.changed_settings.end()};
     return std::move(settled_);
   }
@@ -138,35 +127,64 @@ class Settlement {
         AddDoubt(Doubt::kOtherStream, stale, copy->contents.doubts);
       } else {
         SplitOffEarlierStream(stale, *copy, merged_);
+        Warn("a replica has missed that the stream was deleted and created again, and still has " +
+             LostRangesText(stale.Ranges()) + ", of the earlier stream");
       }
     }
   }
 
-  void Rule() {
-    std::vector<Witness> witnesses;
-    witnesses.reserve(merged_.copies.size());
-    for (StreamCopy* copy : merged_.copies) witnesses.push_back(CallAsWitness(*copy, merged_));
-    for (size_t i = 0; i < witnesses.size(); ++i)
-      HoldAgain(RemovedBySpreadGap(witnesses[i], witnesses), merged_.copies[i]->contents);
-    ruling_ = RuleOnCopies(witnesses);
+  // After a rollback, one sequence means different messages in two copies. The stream has room only
+  // for those of the latest copy, unless the others get new sequences.
+  void FindForks() {
+    const bool has_lines = policy_.destination == Destination::kAllVersions;
+    Sequences conflicts;
+    for (StreamCopy* copy : merged_.copies) {
+      const StreamCopy& latest = *merged_.copies.front();
+      if (!merged_.has_older_copies || copy == &latest || AreOfOneGroup(*copy, latest)) continue;
+      const Fork fork = ForkOf(*copy, latest);
+      if (fork.after == UINT64_MAX) continue;
+      forks_[copy] = fork.after;
+      const Sequences own = copy->contents.held.Within({fork.after + 1, UINT64_MAX});
+      if (merged_.is_named() && !has_lines && !copy->leftover && !own.empty()) {
+        SplitOffEarlierStream(own, *copy, merged_);
+        forks_[copy->leftover.get()] = fork.after;
+      } else {
+        conflicts = conflicts.With(fork.conflicts);
+      }
+    }
+    account_.Add(has_lines ? Fate::kKept : Fate::kSetAside, Evidence::kOtherHistory,
+                 conflicts.size());
+  }
+
+  void Compare() {
+    std::vector<CopyView> views;
+    views.reserve(merged_.copies.size());
+    for (StreamCopy* copy : merged_.copies) {
+      views.push_back(ViewForMerge(*copy, merged_));
+      if (forks_.contains(copy)) views.back().forks_after = forks_.at(copy);
+    }
+    for (size_t i = 0; i < views.size(); ++i)
+      merged_.copies[i]->contents.HoldAgain(RemovedBySpreadGap(views[i], views));
+    differences_ = CompareCopies(views);
     // They may be of a deleted stream whose successor has no message yet.
     AddDoubt(Doubt::kDiverged,
-             older_than_stream_.SharedWith(ruling_.divided)
-                 .Without(ruling_.removed.All().With(AllIn(ruling_.doubts))),
-             ruling_.doubts);
+             older_than_stream_.SharedWith(differences_.divided)
+                 .Without(differences_.removed.All().With(AllIn(differences_.doubts))),
+             differences_.doubts);
     if (merged_.is_only_in_older_copies) {
       const Sequences held = HeldByAny(merged_.copies);
-      AddDoubt(Doubt::kOnlyInOlderCopy, held, ruling_.doubts);
-      ruling_.doubts = DoubtsAbout(held.Without(ruling_.removed.All()), ruling_.doubts);
+      AddDoubt(Doubt::kOnlyInOlderCopy, held, differences_.doubts);
+      differences_.doubts =
+          DoubtsAbout(held.Without(differences_.removed.All()), differences_.doubts);
     }
-    const auto fork = std::ranges::min_element(witnesses, {}, &Witness::forks_after);
-    if (fork != witnesses.end() && fork->forks_after != UINT64_MAX)
+    const auto fork = std::ranges::min_element(views, {}, &CopyView::forks_after);
+    if (fork != views.end() && fork->forks_after != UINT64_MAX)
       Warn("the copies have different messages after sequence " +
            std::to_string(fork->forks_after));
   }
 
   Sequences InDoubt(Doubt doubt) const {
-    return ruling_.doubts.contains(doubt) ? ruling_.doubts.at(doubt) : Sequences();
+    return differences_.doubts.contains(doubt) ? differences_.doubts.at(doubt) : Sequences();
   }
 
   // Enters MESSAGES, which only older copies have, in the account.
@@ -175,64 +193,121 @@ class Settlement {
       account_.Add(fate, evidence, messages.SharedWith(part).size());
       messages = messages.Without(part);
     };
-    const Sequences removed = ruling_.removed.All();
-    take(Evidence::kDeletion, removed.SharedWith(ruling_.may_be_erased));
-    take(Evidence::kAcknowledgement, ruling_.removed.By(Proof::kAcknowledgement));
-    take(Evidence::kReplacement, ruling_.removed.By(Proof::kReplacement));
-    take(Evidence::kLimit, ruling_.removed.By(Proof::kLimit));
+    const Sequences removed = differences_.removed.All();
+    take(Evidence::kDeletion, removed.SharedWith(differences_.may_be_erased));
+    take(Evidence::kAcknowledgement, differences_.removed.By(Proof::kAcknowledgement));
+    take(Evidence::kReplacement, differences_.removed.By(Proof::kReplacement));
+    take(Evidence::kLimit, differences_.removed.By(Proof::kLimit));
     take(Evidence::kReplication, removed);
     take(Evidence::kDeletion, InDoubt(Doubt::kRemovedInOtherCopy));
-    take(Evidence::kChangedSetting, ruling_.by_changed_setting);
+    take(Evidence::kChangedSetting, differences_.by_changed_setting);
     account_.Add(fate, Evidence::kNone, messages.size());
   }
 
   void KeepOlder() {
-    returned_ = ruling_.removed.All()
+    returned_ = differences_.removed.All()
                     .With(InDoubt(Doubt::kRemovedInOtherCopy))
                     .With(InDoubt(Doubt::kOnlyInOlderCopy));
     Enter(Fate::kKept, returned_);
-    ruling_.removed = {};
-    ruling_.doubts = DoubtsAbout(AllIn(ruling_.doubts).Without(returned_), ruling_.doubts);
-    AddDoubt(Doubt::kOnlyInOlderCopy, returned_, ruling_.doubts);
+    differences_.removed = {};
+    differences_.doubts =
+        DoubtsAbout(AllIn(differences_.doubts).Without(returned_), differences_.doubts);
+    AddDoubt(Doubt::kOnlyInOlderCopy, returned_, differences_.doubts);
+  }
+
+  // A retry leaves every job of a queue without a proof, and its acknowledgement leaves the same
+  // tombstone as an erasure. If the deliveries suffice for all jobs, nothing suggests an erasure.
+  void KeepPlausibleJobsForSaving() {
+    Sequences jobs = merged_.plausibly_finished.SharedWith(differences_.may_be_erased);
+    for (const StreamCopy* copy : merged_.copies) jobs = jobs.Without(copy->contents.erased);
+    if (jobs.empty() || policy_.destination != Destination::kStream) return;
+    const Sequences deleted = InDoubt(Doubt::kRemovedInOtherCopy)
+                                  .With(differences_.removed.By(Proof::kTombstone))
+                                  .SharedWith(jobs);
+    differences_.may_be_erased = differences_.may_be_erased.Without(jobs);
+    differences_.removed = differences_.removed.Without(deleted);
+    differences_.doubts =
+        DoubtsAbout(AllIn(differences_.doubts).Without(deleted), differences_.doubts);
+    AddDoubt(Doubt::kOnlyInOlderCopy, deleted, differences_.doubts);
+  }
+
+  // Setting a consumer back repeats finished jobs, which only the user may decide on. The messages
+  // in LEAVING do not stay in any case.
+  Sequences SetAsidePassedJobs(const Sequences& leaving) {
+    if (policy_.destination != Destination::kStream) return {};
+    const auto by_consumer = PassedMessages(
+        merged_, HeldByAny(merged_.copies).Without(differences_.removed.All()).Without(leaving));
+    if (by_consumer.empty()) return {};
+    account_.has_passed_jobs = true;
+    Sequences jobs;
+    for (const auto& [consumer, passed] : by_consumer) jobs = jobs.With(passed);
+    const auto rules = stores::jetstream::RulesOf(merged_.copies.front()->files.meta.json);
+    jobs = rules.retention == Retention::kLimits ? Sequences() : FinishedByAll(merged_, jobs);
+    for (const auto& [consumer, passed] : by_consumer) {
+      const Sequences kept = passed.Without(jobs);
+      if (kept.empty()) continue;
+      Warn("consumer " + consumer + " has passed " + LostRangesText(kept.Ranges()) +
+           ", and may never have got them. It gets them only if you name this stream with "
+           "--keep-older-in");
+    }
+    if (jobs.empty()) return {};
+    Warn("set aside " + LostRangesText(jobs.Ranges()) +
+         ". Their consumers have passed them, but the files do not prove that they were finished. "
+         "That is normal if a job was retried. If they were purged or lost, name this stream with "
+         "--keep-older-in");
+    differences_.doubts =
+        DoubtsAbout(AllIn(differences_.doubts).Without(jobs), differences_.doubts);
+    AddDoubt(Doubt::kPassedWithoutProof, jobs, differences_.doubts);
+    return jobs;
   }
 
   void DecideAboutOlder() {
+    KeepPlausibleJobsForSaving();
     const Sequences unproven = InDoubt(Doubt::kOnlyInOlderCopy);
     const Sequences deleted = InDoubt(Doubt::kRemovedInOtherCopy);
-    const Sequences leaving = policy_.sets_older_aside ? unproven.With(deleted) : deleted;
-    const Sequences unsaved = leaving.SharedWith(ruling_.may_be_erased);
-    returned_ = unproven.Without(leaving);
+    const Sequences leaving = SetsOlderAside() ? unproven.With(deleted) : deleted;
+    const Sequences unsaved = leaving.SharedWith(differences_.may_be_erased);
+    const Sequences passed = SetAsidePassedJobs(leaving);
+    returned_ = unproven.Without(leaving).Without(passed);
     Enter(Fate::kKept, returned_);
+    account_.Add(Fate::kSetAside, Evidence::kPassed, passed.SharedWith(unproven).size());
     Enter(Fate::kSetAside, leaving.Without(unsaved));
-    Enter(Fate::kLeftOut, ruling_.removed.All().With(unsaved));
-    ruling_.removed.Add(Proof::kTombstone, unsaved);
-    ruling_.doubts = DoubtsAbout(AllIn(ruling_.doubts).Without(unsaved), ruling_.doubts);
-    const Sequences dropped = ruling_.removed.All().SharedWith(ruling_.may_be_erased);
+    Enter(Fate::kLeftOut, differences_.removed.All().With(unsaved));
+    differences_.removed.Add(Proof::kTombstone, unsaved);
+    differences_.doubts =
+        DoubtsAbout(AllIn(differences_.doubts).Without(unsaved), differences_.doubts);
+    const Sequences dropped = differences_.removed.All().SharedWith(differences_.may_be_erased);
     if (!dropped.empty()) {
       Warn("left out " + LostRangesText(dropped.Ranges()) +
            ", without saving them. They may have been erased, and the files do not show whether "
            "their removal was wanted. Keep the older copy until you know");
     }
-    const Sequences saved = deleted.Without(unsaved);
+    const Sequences saved = leaving.Without(unsaved);
     if (!saved.empty() && !policy_.sets_older_aside) {
       Warn("set aside " + LostRangesText(saved.Ranges()) +
-           ". A later copy has removed them, but the files do not show whether that was wanted");
+           ". A later copy has removed them, but the files do not show whether that was wanted. If "
+           "it was not, name this stream with --keep-older-in");
     }
     account_.has_unproven_loss = !dropped.empty() || (!saved.empty() && !policy_.sets_older_aside);
   }
 
+  bool SetsOlderAside() const {
+    return policy_.sets_older_aside || merged_.naming == Naming::kSpared;
+  }
+
   bool IsKept(Doubt doubt) const {
-    if (doubt == Doubt::kOnlyInOlderCopy) return policy_.keeps_older || !policy_.sets_older_aside;
-    if (doubt == Doubt::kRemovedInOtherCopy) return false;
+    if (doubt == Doubt::kOnlyInOlderCopy) return merged_.is_named() || !SetsOlderAside();
+    if (doubt == Doubt::kRemovedInOtherCopy || doubt == Doubt::kPassedWithoutProof) return false;
     return IsWeak(doubt) || !policy_.sets_returned_aside;
   }
 
   void Apply() {
     Doubts leaving;
-    for (const auto& [doubt, messages] : ruling_.doubts)
+    for (const auto& [doubt, messages] : differences_.doubts)
       (IsKept(doubt) ? settled_.kept : leaving)[doubt] = messages;
     for (StreamCopy* copy : merged_.copies) {
-      for (const auto& [proof, messages] : ruling_.removed) copy->contents.Discard(proof, messages);
+      for (const auto& [proof, messages] : differences_.removed)
+        copy->contents.Discard(proof, messages);
       SetAside(leaving, copy->contents);
     }
   }
@@ -242,10 +317,13 @@ class Settlement {
     const uint64_t messages = HeldByAny(copies).size();
     const bool only_lags =
         std::ranges::count(merged_.deleted, copies.front()) > 0 && !merged_.may_be_backup;
-    const Evidence evidence = only_lags ? Evidence::kReplication : Evidence::kOtherStream;
+    const Evidence evidence = only_lags                         ? Evidence::kReplication
+                              : merged_.copies.empty()          ? Evidence::kNone
+                              : forks_.contains(copies.front()) ? Evidence::kOtherHistory
+                                                                : Evidence::kOtherStream;
     const bool has_lines = policy_.destination == Destination::kAllVersions;
     Sequences appended;
-    if (policy_.keeps_older && !has_lines) appended = AppendEarlierStream(copies, merged_);
+    if (merged_.is_named() && !has_lines) appended = AppendEarlierStream(copies, merged_);
     returned_ = returned_.With(appended);
     AddDoubt(Doubt::kOnlyInOlderCopy, appended, settled_.kept);
     account_.Add(Fate::kKept, evidence, appended.size());
@@ -260,39 +338,42 @@ class Settlement {
         SetAside({{Doubt::kOtherStream, copy->contents.held}}, copy->contents);
       copy->contents.Discard(Proof::kDeletedStream, Sequences(copy->contents.held));
     }
-    if (policy_.keeps_older && !has_lines && messages > appended.size()) {
+    if (merged_.is_named() && !has_lines && messages > appended.size()) {
       Warn("set aside " + Counted(messages - appended.size(), "message") +
-           " of the other stream of this name, which a mirror or a bucket has no place for");
+           " whose sequences other messages have taken. A mirror has no place for them, and a "
+           "bucket keeps the present value of a key");
     }
   }
 
-  void FitIntoStream() {
+  void FitIntoStream(const Sequences& returned) {
     for (StreamCopy* copy : merged_.copies) {
       if (!copy->contents.oversized.empty())
         SetAside({{Doubt::kTooLarge, copy->contents.oversized}}, copy->contents);
     }
-    if (merged_.copies.size() < 2 && returned_.empty()) return;
-    if (policy_.keeps_older) {
-      account_.new_settings = MakeRoom(returned_, merged_);
+    if (merged_.copies.size() < 2 && returned.empty()) return;
+    if (merged_.is_named()) {
+      account_.new_settings = MakeRoom(returned, merged_);
       if (!account_.new_settings.empty())
-        Warn("changed " + Join(account_.new_settings) + ", so that a server keeps all messages");
+        Warn("changed " + Join(account_.new_settings) +
+             ", so that a server keeps all messages. A limit that was raised still removes the "
+             "oldest messages first, which are the recovered ones");
       return;
     }
     // Where the copies agree, the stream itself had no room for more either.
     if (settled_.kept.empty() && merged_.changed_settings.empty()) return;
-    const std::vector<std::string> settings = SettingsWithoutRoom(merged_, returned_);
-    account_.lacks_room = !settings.empty();
-    if (!account_.lacks_room) return;
+    const std::vector<std::string> settings = SettingsWithoutRoom(merged_, returned);
+    if (settings.empty()) return;
     Warn("under the stream's " + Join(settings, " and ") +
-         ", a server removes some of the merged messages at its first start. --keep-older makes "
-         "room for them");
+         ", a server removes some of the merged messages at its first start. To make room "
+         "for them, name this stream with --keep-older-in");
   }
 
   MergedStream& merged_;
   const DoubtPolicy policy_;
-  analysis::jetstream::Ruling ruling_;
+  analysis::jetstream::CopyDifferences differences_;
   SettledDoubts settled_;
   OlderAccount& account_ = settled_.older;
+  std::map<const StreamCopy*, uint64_t> forks_;  // Fork::after, against the latest copy.
   Sequences older_than_stream_;
   Sequences returned_;  // The kept messages that only older copies have.
 };

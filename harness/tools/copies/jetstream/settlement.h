@@ -32,8 +32,8 @@ struct DoubtPolicy {
   // These two say which further messages move to StreamContents::set_aside.
   bool sets_older_aside = false;     // Those that only an older copy has.
   bool sets_returned_aside = false;  // Those that their own store doubts, unless IsWeak holds.
-  bool keeps_older = false;          // Whatever the evidence. MergeCopies must have had it too.
   Destination destination = Destination::kStream;
+  bool undeletes = false;  // In a named stream, removed records return if they are intact.
 };
 
 struct SettledDoubts {

@@ -4,14 +4,11 @@
 #include <map>
 #include <mutex>
 #include <nlohmann/json.hpp>
-#include <filesystem>
 #include <utility>
 
 #include "harness/base/text.h"
-#include "harness/stores/caching_tree.h"
 #include "harness/stores/jetstream/cluster_nodes.h"
 #include "harness/tools/analysis/finding_kinds.h"
-#include "harness/tools/analysis/jetstream/analyze.h"
 #include "reference/base/assign.h"
 
 namespace atrest::rescue {
@@ -129,17 +126,23 @@ bool StreamCopy::IsLeftover() const {
          analysis::AnswerOf(findings) == analysis::Answer::kSafe;
 }
 
+stores::jetstream::Sequences HeldByAny(const std::vector<StreamCopy*>& copies) {
+  stores::jetstream::Sequences held;
+  for (const StreamCopy* copy : copies) held = held.With(copy->contents.held);
+  return held;
+}
+
 Result<ExaminedStore> ExamineStore(const stores::StoreToRead& store, const std::string& name,
-                                   const analysis::Question& question) {
+                                   analysis::jetstream::Request request) {
   std::mutex mutex;
   std::map<std::string, StreamCopy> copies;
-  analysis::jetstream::Request request{question};
   request.observe = [&](const StreamFolder& folder, const StreamFiles& files,
                         const stores::jetstream::StreamScan& scan) {
     if (folder.is_raft) return;
     StreamCopy copy{&store, name, folder, WithoutLargeTables(files)};
     ReferToKeys(store.keys, copy.files);
-    copy.contents = analysis::jetstream::ExamineContents(folder, files, scan, question.releases);
+    copy.contents =
+        analysis::jetstream::ExamineContents(folder, files, scan, request.question.releases);
     if (scan.log.tail.group != nullptr) copy.replayed = WithLogApplied(copy.contents, files, scan);
     const std::lock_guard lock(mutex);
     copies[folder.path] = std::move(copy);
@@ -164,23 +167,6 @@ Result<ExaminedStore> ExamineStore(const stores::StoreToRead& store, const std::
     if (copy != copies.end()) copy->second.findings.push_back(finding);
   }
   for (auto& [path, copy] : copies) examined.copies.push_back(std::move(copy));
-  return examined;
-}
-
-Result<ExaminedStore> ExamineOutput(const OutFolder& out, const stores::NamedKey* key,
-                                    const stores::Workers& workers,
-                                    const analysis::Question& question) {
-  stores::CachingTree tree(std::make_unique<stores::PosixTree>(out.path()));
-  // Whether a server finds the streams depends on the name that the output is going to have.
-  std::error_code error;
-  const auto place =
-      std::filesystem::weakly_canonical(std::filesystem::absolute(out.directory(), error), error);
-  stores::StoreToRead store{tree, {}, error ? out.directory() : place.string()};
-  ATREST_ASSIGN(store.files, tree.List());
-  if (key != nullptr) store.keys = {*key};
-  store.workers = workers;
-  ATREST_ASSIGN(ExaminedStore examined, ExamineStore(store, out.path(), question));
-  for (StreamCopy& copy : examined.copies) copy.store = nullptr;
   return examined;
 }
 
@@ -305,7 +291,9 @@ bool CopyCursor::NextRecord() {
       walk_.reset();
       continue;
     }
-    if (!message_ || !message_->is_right || message_->kind != stores::FoundKind::kMessage) continue;
+    if (!message_ || !message_->is_right) continue;
+    if (watch_ && message_->kind == stores::FoundKind::kTombstone) watch_(message_->sequence);
+    if (message_->kind != stores::FoundKind::kMessage) continue;
     message_->sequence += copy_.offset;
     is_repeat_ = message_->sequence <= last_;
     last_ = std::max(last_, message_->sequence);

@@ -11,6 +11,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "harness/stores/format.h"
@@ -20,7 +21,7 @@
 #include "harness/stores/jetstream/source_notes.h"
 #include "harness/stores/jetstream/stream_files.h"
 #include "harness/stores/jetstream/stream_folders.h"
-#include "harness/tools/analysis/analysis.h"
+#include "harness/tools/analysis/jetstream/analyze.h"
 #include "harness/tools/analysis/jetstream/stream_contents.h"
 #include "harness/tools/common/out_folder.h"
 
@@ -70,6 +71,8 @@ struct StreamCopy {
   bool IsLeftover() const;
 };
 
+stores::jetstream::Sequences HeldByAny(const std::vector<StreamCopy*>& copies);
+
 // The metadata of each cluster node.
 using NodeMetadata = std::vector<std::shared_ptr<const stores::jetstream::MetaGroup>>;
 
@@ -79,13 +82,9 @@ struct ExaminedStore {
   NodeMetadata metadata = {};
 };
 
+// It sets `observe` in REQUEST.
 Result<ExaminedStore> ExamineStore(const stores::StoreToRead& store, const std::string& name,
-                                   const analysis::Question& question);
-// Examines what was written to OUT, as a server with KEY sees it. KEY is null for no key. The store
-// of each copy is null.
-Result<ExaminedStore> ExamineOutput(const OutFolder& out, const stores::NamedKey* key,
-                                    const stores::Workers& workers,
-                                    const analysis::Question& question);
+                                   analysis::jetstream::Request request);
 
 // Returns the meta.inf for an assignment of the cluster's metadata, or "" if it has no
 // configuration. NAME is that of a consumer, and empty for a stream.
@@ -121,6 +120,8 @@ class CopyCursor {
   bool Next();
   // The same for every intact message record, whether or not it is held. Do not mix the two.
   bool NextRecord();
+  // From now on, WATCH gets the sequence of each tombstone that the cursor passes.
+  void WatchTombstones(std::function<void(uint64_t)> watch) { watch_ = std::move(watch); }
   // Whether the record follows one with a higher or equal sequence.
   bool is_repeat() const { return is_repeat_; }
   // Valid until the next call.
@@ -143,6 +144,7 @@ class CopyCursor {
   std::unique_ptr<stores::jetstream::BlockWalk> walk_;
   std::optional<stores::FoundMessage> message_;
   std::optional<stores::jetstream::LogCursor> logged_;
+  std::function<void(uint64_t)> watch_;
   uint64_t last_ = 0;
   uint64_t delivered_ = 0;
   bool is_repeat_ = false;

@@ -10,8 +10,9 @@
 #include "harness/base/text.h"
 #include "harness/nats/settings.h"
 #include "harness/stores/jetstream/stream_rules.h"
-#include "harness/tools/analysis/jetstream/witness.h"
+#include "harness/tools/analysis/jetstream/removal_evidence.h"
 #include "harness/tools/copies/jetstream/merged_cursor.h"
+#include "harness/tools/copies/jetstream/passed_messages.h"
 
 namespace atrest::rescue {
 namespace {
@@ -21,6 +22,11 @@ using stores::jetstream::Retention;
 using stores::jetstream::Sequences;
 using stores::jetstream::StreamRules;
 using NewSettings = std::vector<std::pair<const char*, nlohmann::ordered_json>>;
+
+constexpr uint64_t kMillisecondNs = 1'000'000;
+constexpr uint64_t kSecondNs = 1000 * kMillisecondNs;
+// A raised max_age leaves this long to start a server and read the oldest message.
+constexpr uint64_t kTimeToRecoverNs = kSecondNs * 24 * 60 * 60;
 
 constexpr const char* kRemovingSettings[] = {
     "max_msgs", "max_bytes",     "max_msgs_per_subject",    "max_age",          "retention",
@@ -33,8 +39,6 @@ std::string ValueText(const nlohmann::json& settings, const char* name) {
   if (nats::FlagOf(settings, name)) return "on";
   const uint64_t number = nats::NumberOf(settings, name);
   if (number == 0) return "none";
-  constexpr uint64_t kMillisecondNs = 1'000'000;
-  constexpr uint64_t kSecondNs = 1000 * kMillisecondNs;
   if (std::string_view(name) != "max_age") return std::to_string(number);
   if (number % kSecondNs == 0) return std::to_string(number / kSecondNs) + "s";
   return std::to_string(number / kMillisecondNs) + "ms";
@@ -62,14 +66,13 @@ class RoomCensus {
 
   NewSettings Needed() const {
     NewSettings needed;
-    Raise("max_msgs", messages_, -1, needed);
-    Raise("max_bytes", bytes_, -1, needed);
-    // Clients refuse a bucket without a history, and a server this discard policy without a limit.
-    const bool needs_limit = rules_.is_bucket || rules_.discards_new_per_subject;
-    Raise("max_msgs_per_subject", fullest_subject_,
-          needs_limit ? static_cast<int64_t>(fullest_subject_) : -1, needed);
-    if (oldest_ns_ < now_ns_)
-      Raise("max_age", static_cast<uint64_t>(now_ns_ - oldest_ns_) + 1, 0, needed);
+    Raise("max_msgs", messages_, Spare(rules_.max_messages, present_messages_), needed);
+    Raise("max_bytes", bytes_, Spare(rules_.max_bytes, present_bytes_), needed);
+    Raise("max_msgs_per_subject", fullest_subject_, 0, needed);
+    if (oldest_ns_ < now_ns_) {
+      const auto age_ns = static_cast<uint64_t>(now_ns_ - oldest_ns_);
+      Raise("max_age", age_ns + 1, kTimeToRecoverNs - 1 - age_ns % kSecondNs, needed);
+    }
     if (has_expired_ttl_) needed.emplace_back("allow_msg_ttl", false);
     if (has_expired_ttl_ && rules_.has_delete_markers)
       needed.emplace_back("subject_delete_marker_ttl", 0);
@@ -94,7 +97,12 @@ class RoomCensus {
  private:
   void Count(const stores::FoundMessage& message) {
     ++messages_;
-    bytes_ += analysis::jetstream::RecordBytesOf(message);
+    const uint64_t bytes = analysis::jetstream::RecordBytesOf(message);
+    bytes_ += bytes;
+    if (!returned_.Contains(message.sequence)) {
+      ++present_messages_;
+      present_bytes_ += bytes;
+    }
     if (rules_.max_messages_per_subject > 0)
       fullest_subject_ = std::max(fullest_subject_, ++subjects_[message.subject]);
     const int64_t ttl = rules_.allows_ttl ? stores::jetstream::TimeToLive(message.header) : 0;
@@ -106,17 +114,29 @@ class RoomCensus {
       by_subject_[message.subject].Add(message.sequence);
   }
 
-  // LIFTED is the value of the setting NAME if that of no copy leaves room for AMOUNT.
-  void Raise(const char* name, uint64_t amount, int64_t lifted, NewSettings& needed) const {
-    const auto limit_of = [&](const StreamCopy* copy) {
-      return nats::NumberOf(nats::JsonOf(copy->files.meta.json), name);
-    };
-    const uint64_t own = limit_of(copies_.front());
+  // A full stream that discards new messages would refuse its publishers, so it keeps the room that
+  // it had.
+  uint64_t Spare(uint64_t limit, uint64_t used) const {
+    return rules_.discards_new ? limit - std::min(limit, used) : 0;
+  }
+
+  // The setting NAME gets the value of an older copy if that leaves room for AMOUNT, which undoes a
+  // mistaken update. Otherwise it gets AMOUNT and SPARE.
+  void Raise(const char* name, uint64_t amount, uint64_t spare, NewSettings& needed) const {
+    const uint64_t own = nats::NumberOf(nats::JsonOf(copies_.front()->files.meta.json), name);
     if (own == 0 || own >= amount) return;
-    const auto roomy =
-        std::ranges::find_if(copies_, [&](const StreamCopy* it) { return limit_of(it) >= amount; });
-    needed.emplace_back(name,
-                        roomy != copies_.end() ? static_cast<int64_t>(limit_of(*roomy)) : lifted);
+    for (const StreamCopy* copy : copies_) {
+      const nlohmann::json settings = nats::JsonOf(copy->files.meta.json);
+      const uint64_t limit = nats::NumberOf(settings, name);
+      // Clients refuse a bucket without a history, and a server this discard policy without one.
+      const bool needs_limit = std::string_view(name) == "max_msgs_per_subject" &&
+                               (rules_.is_bucket || rules_.discards_new_per_subject);
+      const bool is_unlimited = limit == 0 && settings.contains(name) && copy->offset == 0;
+      if (limit < amount && (!is_unlimited || needs_limit)) continue;
+      needed.emplace_back(name, nats::IntegerOf(settings, name));
+      return;
+    }
+    needed.emplace_back(name, std::min<uint64_t>(amount + spare, INT64_MAX));
   }
 
   // An interest stream keeps only what some consumer is waiting for.
@@ -136,6 +156,8 @@ class RoomCensus {
   const Sequences returned_;
   uint64_t messages_ = 0;
   uint64_t bytes_ = 0;
+  uint64_t present_messages_ = 0;  // These two leave out the returned messages.
+  uint64_t present_bytes_ = 0;
   uint64_t fullest_subject_ = 0;
   int64_t oldest_ns_ = INT64_MAX;
   bool has_expired_ttl_ = false;
@@ -182,12 +204,10 @@ std::vector<std::string> SettingsWithoutRoom(const MergedStream& merged,
 }
 
 std::vector<std::string> MakeRoom(const Sequences& returned, MergedStream& merged) {
-  Sequences all;
-  for (const StreamCopy* copy : merged.copies) all = all.With(copy->contents.held);
   std::string& configuration = merged.copies.front()->files.meta.json;
   nlohmann::ordered_json settings = ParseOrderedJson(configuration);
   if (!settings.is_object()) return {};
-  const RoomCensus census(merged, all, returned);
+  const RoomCensus census(merged, HeldByAny(merged.copies), returned);
   NewSettings needed = census.Needed();
   // Some releases purge a stream at their start if it still has its configured first sequence.
   if (returned.Contains(stores::jetstream::RulesOf(configuration).first_sequence))
@@ -202,10 +222,16 @@ std::vector<std::string> MakeRoom(const Sequences& returned, MergedStream& merge
                       ValueText(now.json(), name));
   }
   if (now.retention() == Retention::kLimits) return changes;
+  // A queue keeps a message only while some consumer is waiting for it.
+  Sequences unwanted = FinishedByAll(merged, returned);
+  for (const auto& [name, due] : merged.undelivered) unwanted = unwanted.Without(due);
   // Release 2.9 can cut an interest stream off at the ack floor of any consumer (js-45).
-  const bool moves_all = now.retention() == Retention::kInterest;
-  for (const auto& [name, due] : census.ReturnedByConsumer())
-    merged.undelivered[name] = merged.undelivered[name].With(moves_all ? returned : due);
+  const bool moves_all =
+      now.retention() == Retention::kInterest && merged.copies.front()->contents.has_block_indexes;
+  for (const auto& [name, due] : census.ReturnedByConsumer()) {
+    merged.undelivered[name] =
+        merged.undelivered[name].With(moves_all ? returned : due.SharedWith(unwanted));
+  }
   return changes;
 }
 

@@ -22,8 +22,9 @@ std::vector<std::string> SettingsWithoutRoom(const MergedStream& merged,
                                              const stores::jetstream::Sequences& returned);
 
 // Changes the settings so that a server keeps all messages of MERGED, and describes each change. A
-// limit gets the value of another copy if that is enough, and is lifted otherwise. In a queue, the
-// RETURNED messages are added to MergedStream::undelivered. It reads all copies.
+// limit gets the value of another copy if that is enough, and is raised as far as needed otherwise.
+// In a queue, the RETURNED messages that no consumer is waiting for are added to MergedStream::undelivered. It reads all
+// copies.
 std::vector<std::string> MakeRoom(const stores::jetstream::Sequences& returned,
                                   MergedStream& merged);
 

@@ -104,8 +104,10 @@ Result<Shares> SharesOf(rescue::ExaminedStore& examined, const std::set<std::str
   }
   Shares shares;
   for (const auto& [name, copies] : streams) {
-    rescue::MergedStream merged =
-        rescue::MergeCopies(copies, examined.metadata, true, older.Keeps(name));
+    // An export harms no client, so it spares no stream.
+    const bool is_named = older.NamingOf(name) == rescue::Naming::kNamed;
+    rescue::MergedStream merged = rescue::MergeCopies(
+        copies, examined.metadata, true, is_named ? rescue::Naming::kNamed : rescue::Naming::kNone);
     // Separate servers can have streams of the same name.
     if (!merged.earlier.empty() && examined.metadata.empty() &&
         !replicas.contains(copies.front()->folder.shown))
@@ -118,8 +120,8 @@ Result<Shares> SharesOf(rescue::ExaminedStore& examined, const std::set<std::str
       if (is_used && is_merged) share.channel = name;
     }
     if (merged.copies.empty() || !is_merged) continue;
-    rescue::SettledDoubts settled = Conserve(
-        merged, {older.sets_aside, false, older.Keeps(name), rescue::Destination::kAllVersions});
+    rescue::SettledDoubts settled =
+        Conserve(merged, {older.sets_aside, false, rescue::Destination::kAllVersions});
     account.streams.emplace_back(settled.older).stream = name;
     ATREST_ASSIGN(MergedMessages messages, MergeMessages(merged, std::move(settled), workers));
     DealMessages(merged, std::make_shared<const MergedMessages>(std::move(messages)), shares);
@@ -295,7 +297,7 @@ Result<std::unique_ptr<stores::Store>> WithMergedReplicas(std::unique_ptr<stores
   stores::StoreToRead files{tree, {}, error ? address : place, options.keys, options.workers};
   ATREST_ASSIGN(files.files, tree.List());
   if (replicas.empty() && names.size() == streams.size() && !HasSeveralNodes(files)) return store;
-  ATREST_ASSIGN(rescue::ExaminedStore examined, rescue::ExamineStore(files, address, question));
+  ATREST_ASSIGN(rescue::ExaminedStore examined, rescue::ExamineStore(files, address, {question}));
   rescue::MergeAccount account{{}, older.command};
   ATREST_ASSIGN(Shares shares, SharesOf(examined, replicas, older, options.workers, account));
   ledger.SetMerge(std::move(account));

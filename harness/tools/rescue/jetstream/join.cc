@@ -51,8 +51,10 @@ Status AddAccount(const JoinedStream& joined, const WrittenStream& written, Resc
       kept.contains(Doubt::kOnlyInOlderCopy) ? outcome.to_check.begin() : outcome.to_check.end(),
       warnings.begin(), warnings.end());
   for (const auto& [doubt, messages] : doubts.set_aside) {
-    // The account of the merge has these.
-    if (doubt == Doubt::kOnlyInOlderCopy || doubt == Doubt::kRemovedInOtherCopy) continue;
+    // The merge has reported these.
+    if (doubt == Doubt::kOnlyInOlderCopy || doubt == Doubt::kRemovedInOtherCopy ||
+        doubt == Doubt::kPassedWithoutProof || doubt == Doubt::kDroppedMarker)
+      continue;
     const bool has_no_place = doubt == Doubt::kOtherStream || doubt == Doubt::kTooLarge;
     (IsProven(doubt) ? outcome.mended : outcome.to_check)
         .push_back("set aside " + LostRangesText(messages.Ranges()) +

@@ -6,7 +6,7 @@
 
 #include "harness/base/text.h"
 #include "harness/stores/jetstream/stream_rules.h"
-#include "harness/tools/analysis/jetstream/witness.h"
+#include "harness/tools/analysis/jetstream/removal_evidence.h"
 #include "harness/tools/copies/jetstream/merge_logs.h"
 
 namespace atrest::rescue {
@@ -90,22 +90,22 @@ bool HasDeliveredAll(const StreamCopy& copy, const stores::jetstream::StreamRule
 Sequences ExplainedBy(const StreamCopy& other, const Sequences& messages,
                       const StreamCopies& copies) {
   const StreamContents& contents = other.contents;
-  const auto says = analysis::jetstream::TestimonyOn(messages, contents);
+  const auto evidence = analysis::jetstream::EvidenceIn(messages, contents);
   const auto rules = stores::jetstream::RulesOf(other.files.meta.json);
   const stores::jetstream::Acknowledgements acknowledgements(other.files.consumers);
-  const uint64_t evicted = says.Absent().empty() ? 0 : EvictedUpTo(other, copies);
+  const uint64_t evicted = evidence.Absent().empty() ? 0 : EvictedUpTo(other, copies);
   const bool is_queue = rules.retention != stores::jetstream::Retention::kLimits;
   const bool has_delivered_all = HasDeliveredAll(other, rules);
   Sequences explained;
-  says.Absent().ForEach([&](uint64_t sequence) {
-    const bool is_in_block = says.skipped.Contains(sequence);
+  evidence.Absent().ForEach([&](uint64_t sequence) {
+    const bool is_in_block = evidence.skipped.Contains(sequence);
     if (sequence <= evicted || (contents.tail && contents.tail->removals.Find(sequence, "")) ||
         (is_queue && (is_in_block || has_delivered_all) &&
          acknowledgements.MayBeAcknowledged(sequence)) ||
         (rules.max_messages_per_subject > 0 && is_in_block))
       explained.Add(sequence);
   });
-  return explained.With(says.recorded.All()).With(contents.recorded);
+  return explained.With(evidence.recorded.All()).With(contents.recorded);
 }
 
 // The description of a damaged backup still tells how many messages it had.

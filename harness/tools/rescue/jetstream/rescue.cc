@@ -10,6 +10,7 @@
 #include "harness/tools/common/new_key.h"
 #include "harness/tools/copies/jetstream/apply_selection.h"
 #include "harness/tools/copies/jetstream/older_copies.h"
+#include "harness/tools/copies/jetstream/output_check.h"
 #include "harness/tools/rescue/jetstream/backup_copies.h"
 #include "harness/tools/rescue/jetstream/raft_rescue.h"
 #include "harness/tools/rescue/jetstream/unplaced_bytes.h"
@@ -77,12 +78,12 @@ Status JetstreamRescue::Merge(std::map<Group, std::vector<StreamCopy*>>& streams
     const std::string& name = names.emplace_back(group.first + "/" + group.second);
     const bool has_several = copies.size() > 1;
     PreferIntactConsumers(copies);
-    MergedStream merged = MergeCopies(copies, metadata_, is_single_server_, older.Keeps(name));
+    MergedStream merged = MergeCopies(copies, metadata_, is_single_server_, older.NamingOf(name));
     SettledDoubts doubts = Conserve(
-        merged, {older.sets_aside, out_ != nullptr, older.Keeps(name), request_.destination});
+        merged, {older.sets_aside, out_ != nullptr, request_.destination, older.undeletes});
     copies = merged.copies;
     doubts.older.stream = name;
-    if (has_several || stores_.size() > 1 || !doubts.older.groups.empty())
+    if (has_several || stores_.size() > 1 || doubts.older.has_differences())
       report_.merge.streams.push_back(doubts.older);
     if (!copies.empty()) {
       JoinedStream& joined = streams_[group] = {{copies.begin(), copies.end()},
@@ -95,6 +96,8 @@ Status JetstreamRescue::Merge(std::map<Group, std::vector<StreamCopy*>>& streams
     ATREST_ASSIGN(const auto account,
                   AccountFor({}, {merged.deleted.begin(), merged.deleted.end()}, {}));
     report_.deleted_streams[name] = account.records;
+    for (const std::string& doubt : merged.remarks.to_check)
+      report_.to_check.push_back(name + ": " + doubt + ".");
     for (const std::string& note : merged.remarks.notes)
       report_.notes.push_back(name + ": " + note + ".");
   }
@@ -349,6 +352,25 @@ Status JetstreamRescue::Verify() {
                               " at its first start. Raise the limits if you need them");
   }
   report_.judgement.output = std::move(examined.analysis);
+  if (const auto note = UnappliedConfiguration(question)) report_.notes.push_back(*note);
+  return {};
+}
+
+// A dry run has no new store to analyse, and a server has loaded the settings that are unchanged.
+Status JetstreamRescue::CheckNewSettings(const analysis::Releases& releases) {
+  const auto has_new_settings = [](const OlderAccount& it) { return !it.new_settings.empty(); };
+  if (std::ranges::none_of(report_.merge.streams, has_new_settings)) return {};
+  std::map<Group, std::string> settings;
+  for (StreamRescue& stream : rescues_) {
+    if (stream.outcome().is_written)
+      settings[{stream.place().account, stream.place().stream}] = stream.written().configuration;
+  }
+  analysis::Question question = request_.question;
+  question.releases = releases;
+  ATREST_ASSIGN(const analysis::Findings refused, RefusedSettings(settings, question));
+  analysis::Findings& findings = report_.judgement.carried_over;
+  findings.insert(findings.end(), refused.begin(), refused.end());
+  if (const auto note = UnappliedConfiguration(question)) report_.notes.push_back(*note);
   return {};
 }
 
@@ -403,6 +425,7 @@ Result<Report> JetstreamRescue::Plan(std::vector<RecoveredStream>& streams) {
     streams.push_back({stream.place().account, stream.place().stream, own.copies, stream.written(),
                        releases, own.doubts.kept});
   }
+  ATREST_TRY(CheckNewSettings(releases));
   WarnOfDeletedConsumers();
   ReportFindingsOfInput();
   SayUnused();

@@ -90,6 +90,7 @@ class JetstreamRescue {
   Status WriteRaftGroups();
   Status HandleOtherFiles();
   Status Verify();
+  Status CheckNewSettings(const analysis::Releases& releases);
   void ReportFindingsOfInput();
   void WarnOfDeletedConsumers();
   void SayUnused();

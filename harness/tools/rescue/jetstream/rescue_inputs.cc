@@ -71,7 +71,7 @@ Status ApplyRepairs(const stores::StoreToRead& store, const std::string& name,
     if (!copy.repaired.empty()) damaged[copy.folder.path] = copy;
   }
   if (damaged.empty()) return {};
-  ATREST_ASSIGN(examined, ExamineStore(store, name, question));
+  ATREST_ASSIGN(examined, ExamineStore(store, name, {question}));
   for (StreamCopy& copy : examined.copies) {
     const auto before = damaged.find(copy.folder.path);
     if (before == damaged.end()) continue;
@@ -90,7 +90,7 @@ Result<std::vector<ExaminedStore>> JetstreamRescue::ReadStores() {
     const stores::StoreToRead& given = request_.stores[i];
     stores_.push_back(
         {trees_.emplace_back(given.tree), given.files, given.place, given.keys, given.workers});
-    ATREST_ASSIGN(all[i], ExamineStore(stores_[i], request_.names[i], request_.question));
+    ATREST_ASSIGN(all[i], ExamineStore(stores_[i], request_.names[i], {request_.question}));
     for (const StreamCopy& copy : all[i].copies)
       lenders[{copy.folder.account, copy.folder.stream}].push_back(&copy);
   }

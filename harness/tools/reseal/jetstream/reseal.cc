@@ -13,6 +13,7 @@
 #include "harness/tools/analysis/finding_ids.h"
 #include "harness/tools/copies/jetstream/accounting.h"
 #include "harness/tools/copies/jetstream/doubtful_messages.h"
+#include "harness/tools/copies/jetstream/output_check.h"
 #include "harness/tools/copies/jetstream/stream_output.h"
 #include "harness/tools/reseal/jetstream/refusal.h"
 #include "reference/base/assign.h"
@@ -86,6 +87,7 @@ class JetstreamReseal {
     ATREST_TRY(AccountForRecords());
     Summarize();
     WarnOfClusterProblems();
+    if (const auto note = rescue::UnappliedConfiguration(question)) summary_.notes.push_back(*note);
     summary_.judgement.SetInput(std::move(store_.analysis));
     summary_.judgement.output = std::move(copy.analysis);
     summary_.is_unsafe_to_start |=
@@ -258,7 +260,7 @@ class JetstreamReseal {
 
 Result<rescue::ExaminedStore> ExamineForReseal(const stores::StoreToRead& given,
                                                const analysis::Question& question) {
-  ATREST_ASSIGN(rescue::ExaminedStore store, rescue::ExamineStore(given, "", question));
+  ATREST_ASSIGN(rescue::ExaminedStore store, rescue::ExamineStore(given, "", {question}));
   // A cluster does the same for a stream whose key a server has overwritten.
   for (StreamCopy& copy : store.copies) {
     if (copy.files.meta.is_of_other_key && copy.assignment)

@@ -1,4 +1,4 @@
-#include "harness/tools/analysis/jetstream/witness.h"
+#include "harness/tools/analysis/jetstream/removal_evidence.h"
 
 #include <algorithm>
 #include <map>
@@ -21,13 +21,9 @@ namespace js = stores::jetstream;
 using stores::FoundMessage;
 using stores::Proof;
 
-// If MESSAGE describes an object that exists, returns the subject of its chunks.
-std::optional<std::string> ChunksOfObject(const FoundMessage& message) {
-  if (!nats::FilterMatches("$O.*.M.>", message.subject)) return std::nullopt;
-  const nlohmann::json object = nats::JsonOf(AsText(message.payload));
-  if (nats::FlagOf(object, "deleted")) return std::nullopt;
-  return message.subject.substr(0, message.subject.find('.', 3)) + ".C." +
-         nats::TextOf(object, "nuid");
+// The server leaves a marker when a limit or a purge has taken the last message of a subject.
+bool IsServerMarker(const FoundMessage& message) {
+  return !nats::HeaderValue(message.header, "Nats-Marker-Reason").empty();
 }
 
 bool DeletesKey(const FoundMessage& message) {
@@ -35,14 +31,14 @@ bool DeletesKey(const FoundMessage& message) {
   return operation == "DEL" || operation == "PURGE";
 }
 
-// Returns the rules of WITNESS. Among older copies, a setting that HOLDER lacks may be the very
+// Returns the rules of OTHER. Among older copies, a setting that HOLDER lacks may be the very
 // accident, so it is replaced by one that removes nothing.
-js::StreamRules BindingRules(const Witness& holder, const Witness& witness) {
-  js::StreamRules rules = js::RulesOf(witness.files->meta.json);
-  if (!witness.is_among_older_copies) return rules;
-  const js::StreamRules other = js::RulesOf(holder.files->meta.json);
+js::StreamRules BindingRules(const CopyView& holder, const CopyView& other) {
+  js::StreamRules rules = js::RulesOf(other.files->meta.json);
+  if (!other.is_among_older_copies) return rules;
+  const js::StreamRules own_rules = js::RulesOf(holder.files->meta.json);
   const auto share = [&]<typename T>(T js::StreamRules::*setting, T harmless) {
-    if (rules.*setting != other.*setting) rules.*setting = harmless;
+    if (rules.*setting != own_rules.*setting) rules.*setting = harmless;
   };
   share(&js::StreamRules::max_messages, uint64_t{0});
   share(&js::StreamRules::max_bytes, uint64_t{0});
@@ -60,15 +56,15 @@ js::StreamRules BindingRules(const Witness& holder, const Witness& witness) {
 // message if the newer ones that the copy still has leave no room for it.
 class RemovalRules {
  public:
-  RemovalRules(const js::Sequences& messages, const Witness& holder, const Witness& witness,
+  RemovalRules(const js::Sequences& messages, const CopyView& holder, const CopyView& other,
                const js::StreamRules& rules)
-      : witness_(witness),
-        contents_(*witness.contents),
+      : other_(other),
+        contents_(*other.contents),
         rules_(rules),
-        acknowledgements_(witness.files->consumers),
+        acknowledgements_(other.files->consumers),
         present_(contents_.held.With(contents_.missing)),
         is_full_(rules_.max_messages > 0 && present_.size() >= rules_.max_messages) {
-    for (const js::ConsumerFiles& consumer : witness.files->consumers) {
+    for (const js::ConsumerFiles& consumer : other.files->consumers) {
       const auto own = nats::ConsumerSettings(consumer.meta.json).filters();
       filters_.insert(filters_.end(), own.begin(), own.end());
       if (own.empty()) filters_.emplace_back(">");
@@ -84,31 +80,31 @@ class RemovalRules {
       }
       if (!messages.Contains(message.sequence)) return;
       if (replaces) subjects_.try_emplace(message.subject);
-      if (replaces && witness.read_records) NoteRecord(message, false);
+      if (replaces && other.read_records) NoteRecord(message, false);
       if (message.sequence + 1 == present_.first()) newest = RecordBytesOf(message);
       if (IsOldest(message)) largest = std::max(largest, RecordBytesOf(message));
     });
-    witness.read([&](const FoundMessage& message) { Count(message); });
-    if (replaces && witness.read_records)
-      witness.read_records([&](const FoundMessage& message) { NoteRecord(message, true); });
+    other.read([&](const FoundMessage& message) { Count(message); });
+    if (replaces && other.read_records)
+      other.read_records([&](const FoundMessage& message) { NoteRecord(message, true); });
     // The message that no longer fitted may be in neither copy.
     const uint64_t needed = bytes_ + (newest != 0 ? newest : largest);
     is_full_ = is_full_ || (rules_.max_bytes > 0 && needed > rules_.max_bytes);
   }
 
   std::optional<Proof> ProofOf(const FoundMessage& message, bool trusts_consumers) const {
-    const bool is_strict = witness_.is_among_older_copies;
+    const bool is_strict = other_.is_among_older_copies;
     const bool is_logged = IsLogged(message);
     if (is_logged && !is_strict) return Proof::kRaftEntry;
-    if (message.timestamp_ns < witness_.recreated_ns) return std::nullopt;
+    if (message.timestamp_ns < other_.recreated_ns) return std::nullopt;
     // That no consumer wants a message which an older copy has kept shows only a change.
-    if (trusts_consumers && !witness_.abandoned.Contains(message.sequence) &&
+    if (trusts_consumers && !other_.abandoned.Contains(message.sequence) &&
         (IsAcknowledged(message) || (!is_strict && IsUnwanted(message))))
       return Proof::kAcknowledgement;
     if (const auto proof = ProofByLimits(message)) return proof;
     if (!is_logged) return std::nullopt;
-    const bool is_deleted = witness_.log->removals.Deletes(message.sequence) ||
-                            witness_.log->uncommitted_removals.Deletes(message.sequence);
+    const bool is_deleted = other_.log->removals.Deletes(message.sequence) ||
+                            other_.log->uncommitted_removals.Deletes(message.sequence);
     return is_deleted ? Proof::kRaftEntry : Proof::kPurge;
   }
 
@@ -150,8 +146,14 @@ class RemovalRules {
     uint64_t last_marker = 0;
   };
 
+  // Such a marker follows from the removal, which may be the accident.
+  bool ProvesNothing(const FoundMessage& message) const {
+    return other_.is_among_older_copies && IsServerMarker(message);
+  }
+
   void Count(const FoundMessage& message) {
     bytes_ += RecordBytesOf(message);
+    if (ProvesNothing(message)) return;
     if (const auto chunks = ChunksOfObject(message)) objects_.erase(*chunks);
     NoteRecord(message, true);
     const auto found = subjects_.find(message.subject);
@@ -159,16 +161,17 @@ class RemovalRules {
       found->second.first = message.sequence;
   }
 
-  void NoteRecord(const FoundMessage& message, bool is_of_witness) {
+  void NoteRecord(const FoundMessage& message, bool is_of_other) {
+    if (ProvesNothing(message)) return;
     const auto raise = [&](uint64_t& last) { last = std::max(last, message.sequence); };
     const std::string rollup =
-        is_of_witness ? ToLower(nats::HeaderValue(message.header, "Nats-Rollup")) : "";
+        is_of_other ? ToLower(nats::HeaderValue(message.header, "Nats-Rollup")) : "";
     if (rollup == "all") raise(last_rollup_);
     const auto found = subjects_.find(message.subject);
     if (found == subjects_.end()) return;
     if (rollup == "sub") raise(found->second.last_rollup);
-    if (is_of_witness) raise(found->second.last_record);
-    if (witness_.is_among_older_copies && rules_.is_bucket && DeletesKey(message))
+    if (is_of_other) raise(found->second.last_record);
+    if (other_.is_among_older_copies && rules_.is_bucket && DeletesKey(message))
       raise(found->second.last_marker);
   }
 
@@ -185,7 +188,7 @@ class RemovalRules {
 
   // A node applies only committed entries, so its blocks can show that the last one is.
   bool IsLogged(const FoundMessage& message) const {
-    const js::LogTail* log = witness_.log;
+    const js::LogTail* log = other_.log;
     if (log == nullptr) return false;
     if (log->removals.Find(message.sequence, message.subject)) return true;
     if (!log->uncommitted_removals.Find(message.sequence, message.subject)) return false;
@@ -196,8 +199,8 @@ class RemovalRules {
   }
 
   bool ReliesOnConsumers() const {
-    return rules_.retention != js::Retention::kLimits && !witness_.is_misled &&
-           witness_.has_all_consumers;
+    return rules_.retention != js::Retention::kLimits && !other_.is_misled &&
+           other_.has_all_consumers;
   }
 
   bool HasExpired(const FoundMessage& message) const {
@@ -210,7 +213,7 @@ class RemovalRules {
            (rules_.allows_ttl || IsOldest(message));
   }
 
-  const Witness& witness_;
+  const CopyView& other_;
   const StreamContents& contents_;
   const js::StreamRules rules_;
   const js::Acknowledgements acknowledgements_;
@@ -227,7 +230,7 @@ class RemovalRules {
 // Returns those of DUE, the messages of HOLDER that are meant for CONSUMER, that it may have passed
 // without a delivery.
 js::Sequences PassedUndelivered(const js::ConsumerFiles& consumer, const js::Sequences& due,
-                                const Witness& holder) {
+                                const CopyView& holder) {
   if (!consumer.state) return {};
   const js::ConsumerState& now = *consumer.state;
   const uint64_t position = std::max(now.delivered.stream, now.acknowledged.stream);
@@ -255,6 +258,18 @@ js::Sequences PassedUndelivered(const js::ConsumerFiles& consumer, const js::Seq
 }
 
 }  // namespace
+
+std::optional<std::string> ChunksOfObject(const FoundMessage& message) {
+  if (!nats::FilterMatches("$O.*.M.>", message.subject)) return std::nullopt;
+  const nlohmann::json object = nats::JsonOf(AsText(message.payload));
+  if (nats::FlagOf(object, "deleted")) return std::nullopt;
+  return message.subject.substr(0, message.subject.find('.', 3)) + ".C." +
+         nats::TextOf(object, "nuid");
+}
+
+bool IsDeleteMarker(const FoundMessage& message) {
+  return DeletesKey(message) || IsServerMarker(message);
+}
 
 uint64_t RecordBytesOf(const FoundMessage& message) {
   return js::kRecordBytesMin + message.subject.size() + message.payload.size() +
@@ -286,36 +301,36 @@ uint64_t FirstDeliveries(const js::ConsumerState& before, const js::ConsumerStat
   return count;
 }
 
-Testimony TestimonyOn(const js::Sequences& messages, const StreamContents& contents) {
+RemovalEvidence EvidenceIn(const js::Sequences& messages, const StreamContents& contents) {
   const js::Sequences lacking = messages.Without(contents.held).Within({0, contents.last.sequence});
-  Testimony testimony{contents.proofs.About(lacking)};
+  RemovalEvidence evidence{contents.proofs.About(lacking)};
   js::Sequences purged;
   auto gap = contents.gaps.begin();
-  lacking.Without(testimony.recorded.All()).ForEach([&](uint64_t sequence) {
+  lacking.Without(evidence.recorded.All()).ForEach([&](uint64_t sequence) {
     while (gap != contents.gaps.end() && gap->range.last < sequence) ++gap;
     if (!contents.CountsAsRemoved(sequence)) {
       const bool is_in_snapshot = contents.tail && contents.tail->IsRemoved(sequence, "");
-      (is_in_snapshot ? testimony.cut : testimony.unreadable).Add(sequence);
+      (is_in_snapshot ? evidence.cut : evidence.unreadable).Add(sequence);
     } else if (gap == contents.gaps.end() || sequence < gap->range.first) {
-      testimony.skipped.Add(sequence);
+      evidence.skipped.Add(sequence);
     } else if (gap->shape == BlockGap::Shape::kCut) {
-      testimony.cut.Add(sequence);
+      evidence.cut.Add(sequence);
     } else {
-      (gap->shape == BlockGap::Shape::kPurged ? purged : testimony.looks_purged).Add(sequence);
+      (gap->shape == BlockGap::Shape::kPurged ? purged : evidence.looks_purged).Add(sequence);
     }
   });
-  testimony.recorded.Add(Proof::kPurge, purged);
-  return testimony;
+  evidence.recorded.Add(Proof::kPurge, purged);
+  return evidence;
 }
 
-std::map<std::string, js::Sequences> SkippedByConsumers(const Witness& holder,
-                                                        const Witness& witness) {
-  if (js::RulesOf(witness.files->meta.json).retention == js::Retention::kLimits) return {};
+std::map<std::string, js::Sequences> SkippedByConsumers(const CopyView& holder,
+                                                        const CopyView& other) {
+  if (js::RulesOf(other.files->meta.json).retention == js::Retention::kLimits) return {};
   const js::Sequences& held = holder.contents->held;
-  const Testimony says = TestimonyOn(held, *witness.contents);
-  const js::Sequences lacking = says.cut.With(says.looks_purged).With(says.unreadable);
-  if (lacking.empty() || witness.files->consumers.empty()) return {};
-  const RemovalRules rules(held, holder, witness, BindingRules(holder, witness));
+  const RemovalEvidence evidence = EvidenceIn(held, *other.contents);
+  const js::Sequences lacking = evidence.cut.With(evidence.looks_purged).With(evidence.unreadable);
+  if (lacking.empty() || other.files->consumers.empty()) return {};
+  const RemovalRules rules(held, holder, other, BindingRules(holder, other));
   js::Sequences due;
   BySubject by_subject;
   holder.read([&](const FoundMessage& message) {
@@ -324,7 +339,7 @@ std::map<std::string, js::Sequences> SkippedByConsumers(const Witness& holder,
     by_subject[message.subject].Add(message.sequence);
   });
   std::map<std::string, js::Sequences> skipped;
-  for (const js::ConsumerFiles& consumer : witness.files->consumers) {
+  for (const js::ConsumerFiles& consumer : other.files->consumers) {
     const auto filters = nats::ConsumerSettings(consumer.meta.json).filters();
     const js::Sequences own = filters.empty() ? due : MatchingAny(filters, by_subject);
     js::Sequences passed = PassedUndelivered(consumer, own, holder).SharedWith(lacking);
@@ -333,7 +348,7 @@ std::map<std::string, js::Sequences> SkippedByConsumers(const Witness& holder,
   return skipped;
 }
 
-js::Sequences OwedTo(const js::ConsumerFiles& consumer, const Witness& holder) {
+js::Sequences OwedTo(const js::ConsumerFiles& consumer, const CopyView& holder) {
   const std::vector<js::ConsumerFiles> alone = {consumer};
   const js::Acknowledgements acknowledgements(alone);
   const auto filters = nats::ConsumerSettings(consumer.meta.json).filters();
@@ -347,12 +362,11 @@ js::Sequences OwedTo(const js::ConsumerFiles& consumer, const Witness& holder) {
   return owed;
 }
 
-Proofs ProofsByRules(const js::Sequences& messages, const Witness& holder, const Witness& witness) {
+Proofs ProofsByRules(const js::Sequences& messages, const CopyView& holder, const CopyView& other) {
   if (messages.empty()) return {};
-  const RemovalRules rules(messages, holder, witness, BindingRules(holder, witness));
-  js::Sequences skipped = witness.undelivered;
-  for (const auto& [consumer, own] : SkippedByConsumers(holder, witness))
-    skipped = skipped.With(own);
+  const RemovalRules rules(messages, holder, other, BindingRules(holder, other));
+  js::Sequences skipped = other.undelivered;
+  for (const auto& [consumer, own] : SkippedByConsumers(holder, other)) skipped = skipped.With(own);
   std::map<Proof, js::Sequences> found;
   holder.read([&](const FoundMessage& message) {
     if (!messages.Contains(message.sequence)) return;
@@ -364,16 +378,16 @@ Proofs ProofsByRules(const js::Sequences& messages, const Witness& holder, const
   return proofs;
 }
 
-js::Sequences RemovedByChangedSettings(const js::Sequences& messages, const Witness& holder,
-                                       const Witness& witness) {
-  if (messages.empty() || holder.files->meta.json == witness.files->meta.json) return {};
-  const js::StreamRules own = js::RulesOf(witness.files->meta.json);
+js::Sequences RemovedByChangedSettings(const js::Sequences& messages, const CopyView& holder,
+                                       const CopyView& other) {
+  if (messages.empty() || holder.files->meta.json == other.files->meta.json) return {};
+  const js::StreamRules own = js::RulesOf(other.files->meta.json);
   const bool has_new_retention = own.retention != js::RulesOf(holder.files->meta.json).retention;
-  const RemovalRules rules(messages, holder, witness, own);
+  const RemovalRules rules(messages, holder, other, own);
   js::Sequences removed;
   holder.read([&](const FoundMessage& message) {
     if (!messages.Contains(message.sequence)) return;
-    if (message.timestamp_ns < witness.recreated_ns || rules.ProofByLimits(message) ||
+    if (message.timestamp_ns < other.recreated_ns || rules.ProofByLimits(message) ||
         (has_new_retention && (rules.IsAcknowledged(message) || rules.IsUnwanted(message))))
       removed.Add(message.sequence);
   });

@@ -1,4 +1,4 @@
-// What one copy of a stream can say about messages that it does not hold. conservation.h decides
+// What one copy of a stream shows about messages that it does not hold. conservation.h decides
 // how much that counts.
 // Memory: the subjects of the messages in question. Ownership: all is borrowed. Threads: one.
 #pragma once
@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -17,7 +18,7 @@
 
 namespace atrest::analysis::jetstream {
 
-struct Witness {
+struct CopyView {
   using Visitor = std::function<void(const stores::FoundMessage&)>;
 
   const StreamContents* contents = nullptr;
@@ -47,7 +48,7 @@ struct Witness {
 };
 
 // Sorts the messages that a copy has passed and does not hold by what its files show of them.
-struct Testimony {
+struct RemovalEvidence {
   Proofs recorded = {};
   stores::jetstream::Sequences looks_purged = {};
   stores::jetstream::Sequences skipped = {};  // A block has records on both sides of these.
@@ -59,29 +60,30 @@ struct Testimony {
 };
 
 // It reads no file.
-Testimony TestimonyOn(const stores::jetstream::Sequences& messages, const StreamContents& contents);
+RemovalEvidence EvidenceIn(const stores::jetstream::Sequences& messages,
+                           const StreamContents& contents);
 
 // Returns those of MESSAGES, which HOLDER holds, that the Raft log, the consumers or the limits of
-// WITNESS remove, whatever became of its blocks. Among older copies, only the settings that both
+// OTHER remove, whatever became of its blocks. Among older copies, only the settings that both
 // have count, and a purge in the log is told from a deletion. It may read both copies.
-Proofs ProofsByRules(const stores::jetstream::Sequences& messages, const Witness& holder,
-                     const Witness& witness);
+Proofs ProofsByRules(const stores::jetstream::Sequences& messages, const CopyView& holder,
+                     const CopyView& other);
 
-// Returns those of MESSAGES, for which ProofsByRules has no proof, that the settings of WITNESS
+// Returns those of MESSAGES, for which ProofsByRules has no proof, that the settings of OTHER
 // would remove if HOLDER had them too. It may read both copies.
 stores::jetstream::Sequences RemovedByChangedSettings(const stores::jetstream::Sequences& messages,
-                                                      const Witness& holder,
-                                                      const Witness& witness);
+                                                      const CopyView& holder,
+                                                      const CopyView& other);
 
 // A consumer passes lost or purged messages as if it had acknowledged them. For each consumer of
-// the queue WITNESS whose deliveries do not match its position, this returns the messages of HOLDER
+// the queue OTHER whose deliveries do not match its position, this returns the messages of HOLDER
 // in a gap of its blocks that it may have passed so. It may read both copies.
-std::map<std::string, stores::jetstream::Sequences> SkippedByConsumers(const Witness& holder,
-                                                                       const Witness& witness);
+std::map<std::string, stores::jetstream::Sequences> SkippedByConsumers(const CopyView& holder,
+                                                                       const CopyView& other);
 
 // Returns the messages that CONSUMER, one of HOLDER, has yet to acknowledge. It reads HOLDER.
 stores::jetstream::Sequences OwedTo(const stores::jetstream::ConsumerFiles& consumer,
-                                    const Witness& holder);
+                                    const CopyView& holder);
 
 using BySubject = std::map<std::string, stores::jetstream::Sequences>;
 stores::jetstream::Sequences MatchingAny(const std::vector<std::string>& filters,
@@ -90,6 +92,11 @@ stores::jetstream::Sequences MatchingAny(const std::vector<std::string>& filters
 // Returns how many messages a consumer can at most have delivered for the first time since BEFORE.
 uint64_t FirstDeliveries(const stores::jetstream::ConsumerState& before,
                          const stores::jetstream::ConsumerState& now);
+
+// If MESSAGE describes an object that exists, returns the subject of its chunks.
+std::optional<std::string> ChunksOfObject(const stores::FoundMessage& message);
+// Whether a client or the server has written MESSAGE to show that its key is gone.
+bool IsDeleteMarker(const stores::FoundMessage& message);
 
 // The size of the record of MESSAGE in a block.
 uint64_t RecordBytesOf(const stores::FoundMessage& message);

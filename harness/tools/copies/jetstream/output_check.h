@@ -1,0 +1,30 @@
+// Analyses what a tool has written, with the accounts and limits of the configuration that the user
+// has given. The tool's report says which key, cipher and directory the server needs, and whether it
+// must run alone, so those settings are taken to be right.
+// Errors: a Status if the output cannot be read. Threads: those of the workers.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "harness/tools/copies/jetstream/stream_copy.h"
+
+namespace atrest::rescue {
+
+// Examines what was written to OUT, as a server with KEY and Question::output_config sees it. KEY is
+// null for no key. The store of each copy is null.
+Result<ExaminedStore> ExamineOutput(const OutFolder& out, const stores::NamedKey* key,
+                                    const stores::Workers& workers,
+                                    const analysis::Question& question);
+
+// Returns a sentence if ExamineOutput cannot apply the configuration of QUESTION.
+std::optional<std::string> UnappliedConfiguration(const analysis::Question& question);
+// Returns the findings by which the limits of Question::output_config keep a server from loading
+// streams with these SETTINGS, which are by account and name.
+Result<analysis::Findings> RefusedSettings(
+    const std::map<std::pair<std::string, std::string>, std::string>& settings,
+    const analysis::Question& question);
+
+}  // namespace atrest::rescue
