@@ -129,9 +129,10 @@ class Examiner {
     const auto has = [&](const char* label) {
       return std::ranges::count(trial_.scenario.steps, label, &scenario::Step::label) > 0;
     };
-    return CheckMerges({setup_, folder_, scratch_.path(), options, before, trial_.HasRunOnDamage(),
-                        has(kAccidentLabel), has(kPartialPurgeLabel), trial_.scenario.steps},
-                       Caller());
+    return CheckMerges(
+        {setup_, folder_, scratch_.path(), options, before, trial_.HasRunOnDamage(),
+         has(kAccidentLabel), has(kPartialPurgeLabel), trial_.scenario.steps, tool_.has_undelete},
+        Caller());
   }
 
   void Note(const std::string& verb, Result<Disagreements> found) {

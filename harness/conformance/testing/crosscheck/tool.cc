@@ -81,6 +81,7 @@ Result<Tool> Tool::At(const std::string& program) {
     if (help.out.find("--server-version") != std::string::npos)
       tool.with_server_version.insert(verb);
     if (help.out.find("--same-limits") != std::string::npos) tool.has_same_limits = true;
+    if (help.out.find("--undelete") != std::string::npos) tool.has_undelete = true;
   }
   return tool;
 }

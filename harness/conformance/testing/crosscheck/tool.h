@@ -28,6 +28,7 @@ struct Tool {
   std::set<std::string> with_server_version = {};  // The commands that have that option.
   // `inspect` and `rehearse` have --same-limits, and `reseal` takes the server's options.
   bool has_same_limits = false;
+  bool has_undelete = false;
 
   static Result<Tool> At(const std::string& program);
   // Appends the command and an excerpt of its output to `log`.

@@ -7,6 +7,7 @@
 
 #include "harness/conformance/fuzz/generate/jetstream/history.h"
 #include "harness/conformance/testing/crosscheck/damage.h"
+#include "harness/conformance/testing/crosscheck/jetstream/accidents.h"
 #include "harness/conformance/testing/crosscheck/stan/history.h"
 #include "harness/drivers/client/connection.h"
 #include "harness/drivers/jetstream/configuration.h"
@@ -92,6 +93,13 @@ void MaybeReplaceEnd(Trial& trial, std::optional<Ending> ending, const Servers& 
     const auto start = std::ranges::find_if(
         steps, [](const Step& step) { return scenario::Is<scenario::Start>(step.action); });
     steps.erase(start + 1, steps.end());
+  }
+  // This choice has its own generator, so that it is the same on every release.
+  if (*ending == Ending::kAccidents && Random(trial.seed).Below(2) == 0) {
+    scenario::Settings strict = LastSettings(steps);
+    strict.accounts = {kStrictAccount};
+    strict.mqtt = strict.leaf_node = {};  // They may refer to another account.
+    steps.back().action = scenario::Start{strict};
   }
   const scenario::Settings settings = LastSettings(steps);
   const std::string account = driver::JetstreamAccountsOf(settings).front();

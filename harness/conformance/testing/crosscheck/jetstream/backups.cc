@@ -22,15 +22,6 @@ namespace {
 
 constexpr client::Duration kSnapshotWaitMax(10'000 * kTimeoutFactor);
 
-Result<std::unique_ptr<JetstreamDeployment>> StartedOn(const Setup& setup,
-                                                       const std::string& directory) {
-  ATREST_ASSIGN(auto deployment, DeployJetstream(setup, directory, ""));
-  ATREST_ASSIGN(const auto seen, deployment->driver().Start(setup.settings, setup.keys));
-  if (!FailureIn(seen).empty() || deployment->port() == 0)
-    return Status(Code::kIo, "the server did not start");
-  return deployment;
-}
-
 std::string UrlWithLogin(uint16_t port, const std::string& account) {
   const client::Login login = driver::LoginOf(account);
   return "nats://" + (login.user.empty() ? "" : login.user + ":" + login.password + "@") +
@@ -150,13 +141,17 @@ Result<Disagreements> CheckBackupAndRestore(const Truth& truth, Words backup, co
   return JudgeRewrite(truth, report, output, &counts);
 }
 
+Status RestoreTo(JetstreamDeployment& server, const scenario::Settings& settings, Words restore,
+                 const ToolCall& call) {
+  const std::string account = driver::JetstreamAccountsOf(settings).front();
+  restore.insert(restore.end(), {"--to", UrlWithLogin(server.port(), account)});
+  return call(restore, [](const Printed&) { return Status(); });
+}
+
 Result<Served> RestoreAndRead(Words restore, const Setup& target, const std::string& directory,
                               const ToolCall& call) {
   ATREST_ASSIGN(const auto server, StartedOn(target, directory));
-  const std::string url =
-      UrlWithLogin(server->port(), driver::JetstreamAccountsOf(target.settings).front());
-  restore.insert(restore.end(), {"--to", url});
-  ATREST_TRY(call(restore, [](const Printed&) { return Status(); }));
+  ATREST_TRY(RestoreTo(*server, target.settings, std::move(restore), call));
   return server->Read(target.settings);
 }
 

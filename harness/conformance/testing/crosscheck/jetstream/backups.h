@@ -6,6 +6,7 @@
 
 #include <string>
 
+#include "harness/conformance/testing/crosscheck/jetstream/deployment.h"
 #include "harness/conformance/testing/crosscheck/tool.h"
 #include "harness/conformance/testing/crosscheck/trial.h"
 
@@ -21,7 +22,9 @@ Result<Disagreements> CheckBackupAndRestore(const Truth& truth, Words backup, co
                                             UseCounts& counts);
 
 // Completes and runs the command `restore`, whose source has the streams of the first account.
-// Returns what `target` then serves from `directory`.
+Status RestoreTo(JetstreamDeployment& server, const scenario::Settings& settings, Words restore,
+                 const ToolCall& call);
+// Does the same with a new server, and returns what `target` then serves from `directory`.
 Result<Served> RestoreAndRead(Words restore, const Setup& target, const std::string& directory,
                               const ToolCall& call);
 

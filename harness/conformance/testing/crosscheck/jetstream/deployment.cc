@@ -432,6 +432,15 @@ Result<std::unique_ptr<JetstreamDeployment>> DeployJetstream(const Setup& setup,
       std::make_unique<JetstreamServers>(std::move(made), setup.nodes));
 }
 
+Result<std::unique_ptr<JetstreamDeployment>> StartedOn(const Setup& setup,
+                                                       const std::string& directory) {
+  ATREST_ASSIGN(auto deployment, DeployJetstream(setup, directory, ""));
+  ATREST_ASSIGN(const auto seen, deployment->driver().Start(setup.settings, setup.keys));
+  if (!FailureIn(seen).empty() || deployment->port() == 0)
+    return Status(Code::kIo, "the server did not start");
+  return deployment;
+}
+
 Changes UnservedFolders(const Setup& setup, const std::vector<std::string>& stores,
                         const Served& served) {
   Changes changes;

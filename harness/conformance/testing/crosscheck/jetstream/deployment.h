@@ -21,6 +21,10 @@ Result<std::unique_ptr<JetstreamDeployment>> DeployJetstream(const Setup& setup,
                                                              const std::string& directory,
                                                              const std::string& older);
 
+// Also starts the servers. It is an error if they refuse.
+Result<std::unique_ptr<JetstreamDeployment>> StartedOn(const Setup& setup,
+                                                       const std::string& directory);
+
 // Returns the streams and consumers that have files in `stores` but are not in `served`. Only
 // the names and sizes of the files are looked at.
 Changes UnservedFolders(const Setup& setup, const std::vector<std::string>& stores,

@@ -344,7 +344,7 @@ class EndingWriter {
   }
 
   void SufferAccidents(uint64_t replicas) {
-    const AccidentSteps drawn = DrawAccidents(release_, replicas, random_);
+    const AccidentSteps drawn = DrawAccidents(release_, replicas, account_, random_);
     steps_.insert(steps_.end(), drawn.before_copy.begin(), drawn.before_copy.end());
     steps_.push_back({kOlderCopyLabel, scenario::Stop{}});
     Add(scenario::Start{});
