@@ -122,9 +122,9 @@ Result<ConsumerView> Drain(Connection& connection, const json& info) {
   const std::string consumer = TextOf(info, "stream_name") + "." + TextOf(info, "name");
   if (NumberOf(info, "num_ack_pending") > 0) ATREST_TRY(ShortenAckWait(connection, consumer, info));
   ATREST_ASSIGN(const auto inbox, connection.Listen());
-  const std::string pull = JsonText({{"batch", kViewedMessagesMax}, {"expires", kDrainNsMax}});
+  const json pull = {{"batch", kViewedMessagesMax}, {"expires", kDrainNsMax}};
   ATREST_TRY(connection.Send(client::ApiSubject("CONSUMER.MSG.NEXT." + consumer), inbox->subject(),
-                             {}, AsBytes(pull)));
+                             {}, AsBytes(JsonText(pull))));
   ATREST_TRY(connection.Flush());
   for (int64_t round = 0; round < kRoundsMax; ++round) {
     ATREST_ASSIGN(const std::optional<client::Received> received, inbox->Next(kDrainPoll));
