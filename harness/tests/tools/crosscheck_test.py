@@ -19,6 +19,7 @@ from support.server_process import FAST_FOLDER
 CROSSCHECK = os.path.abspath(sys.argv.pop(1))
 REFERENCE = os.path.abspath(sys.argv.pop(1))
 AUDIT_ONLY = ("--verbs", "audit", "--steps", 16, "--shrink", 0)
+ACCIDENTS = ("--ending", "accidents", "--verbs", "merge", "--steps", 8, "--shrink", 0)
 # If a write takes more than 100 ms, even an orderly stop of nats-server 2.9 can leave a consumer's
 # file empty, and the next start panics. A container's /dev/shm may be too small for the stores.
 IN_MEMORY = os.access(FAST_FOLDER, os.W_OK) and shutil.disk_usage(FAST_FOLDER).free >= 1 << 30
@@ -96,14 +97,34 @@ class CrosscheckTest(ProgramTest):
         report = self.crosscheck(1, self.write("reads-the-older-copy", script, True), *trial)
         self.assertIn("false_safe on 2 stores", report["failures"])
 
-    def test_a_merge_must_name_what_accidents_took_and_bring_it_back_on_request(self):
-        trial = ("--single", 2, "--seed", 1, "--steps", 8, "--ending", "accidents",
-                 "--verbs", "merge", "--shrink", 0)
-        self.crosscheck(0, ATREST, *trial)
-        script = f'#!/bin/bash\n"{ATREST}" "${{@/--keep-older/--set-aside-older}}"\nexit 0\n'
-        report = self.crosscheck(1, self.write("careless", script, True), *trial)
-        self.assertCountEqual(report["failures"],
-                              ["false_safe on 2 stores", "wrong_message on 2 stores"])
+    def test_a_recovery_gives_an_application_its_data_and_harms_no_other_stream(self):
+        self.crosscheck(0, ATREST, *ACCIDENTS, "--single", 2, "--seed", 1)
+
+    def faults_of_recovery(self, rewrite):
+        """Runs a program whose arguments pass through `rewrite`, and that always exits with 0."""
+        script = (f'#!/bin/bash\nfor word; do\ncase "$last $word" in\n{rewrite}\n'
+                  f'*) words+=("$word") ;;\nesac\nlast=$word\ndone\n'
+                  f'"{ATREST}" "${{words[@]}}"\nexit 0\n')
+        report = self.crosscheck(1, self.write("careless", script, True), *ACCIDENTS,
+                                 "--single", 1, "--seed", 2)
+        found = report["trials"][0]["examination"]["disagreements"]
+        return {each["kind"]: each["what"] for each in found}
+
+    def test_a_recovery_that_brings_nothing_back_is_caught(self):
+        faults = self.faults_of_recovery('*--keep-older-in* | *" --undelete") ;;')
+        self.assertIn("unannounced", faults["false_safe"])
+        for fault in ("a client cannot get $KV.", "a client cannot get $O.",
+                      "ACCIDENT_FULL: it lacks 16 messages",
+                      "--undelete: STRICT/ACCIDENT_FRESH: no client gets"):
+            self.assertIn(fault, faults["wrong_message"])
+        self.assertIn("max_bytes_required",
+                      (self.folder / "saved/single-2/server.conf").read_text())
+
+    def test_a_recovery_that_changes_healthy_streams_is_caught(self):
+        faults = self.faults_of_recovery(
+            '"--keep-older-in ACCIDENT_0") words+=(DRAINED_QUEUE --keep-older-in KV_HEALTHY) ;;')
+        self.assertIn("DRAINED_QUEUE: the consumer first repeats", faults["wrong_message"])
+        self.assertIn("KV_HEALTHY: ", faults["wrong_message"])
 
     def test_a_planted_fault_is_found_shrunk_and_replayed(self):
         faulty = self.write("drops-a-message", f'#!/bin/sh\n"{ATREST}" "$@" | sed 1d\n', True)

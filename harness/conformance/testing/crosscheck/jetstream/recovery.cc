@@ -49,8 +49,8 @@ Payloads Without(Payloads payloads, const Payloads& others) {
   return payloads;
 }
 
-size_t CountCommon(const Payloads& payloads, const Payloads& others) {
-  return payloads.size() - Without(payloads, others).size();
+Payloads Common(const Payloads& payloads, const Payloads& others) {
+  return Without(payloads, Without(payloads, others));
 }
 
 // Returns the messages of today that are no delete markers, and that a server must go on serving.
@@ -122,24 +122,21 @@ std::map<std::string, std::string> ValuesToRecover(const AccidentTruth& truth,
   return values;
 }
 
-// A consumer that was deleted or has other settings today need not deliver the older jobs.
+// A consumer that was deleted or has other settings today need not deliver the older jobs. Nor
+// need one of a stream that is no queue, because a client can read that from any sequence.
 std::string FaultInNamed(const AccidentTruth& truth, const std::string& name,
                          const StreamView& recovered) {
   const StreamView& today = AtOrEmpty(truth.today.streams, name);
   std::map<std::string, Payloads> due;
-  for (const auto& [consumer, view] : today.consumers) {
-    for (const std::string& payload : LastingPayloads(truth.today, name)) {
-      if (PayloadsIn(view).contains(payload)) due[consumer].insert(payload);
-    }
-  }
-  const Payloads taken = TakenByAccident(truth, name);
+  for (const auto& [consumer, view] : today.consumers)
+    due[consumer] = Common(PayloadsIn(view), LastingPayloads(truth.today, name));
+  const bool is_queue = AtOrEmpty(truth.older.served.streams, name).is_queue;
+  const Payloads taken = is_queue ? TakenByAccident(truth, name) : Payloads();
   for (const auto& [consumer, view] : AtOrEmpty(truth.older.streams, name).consumers) {
     if (truth.today.streams.contains(name) &&
         AtOrEmpty(today.consumers, consumer).settings != view.settings)
       continue;
-    for (const std::string& payload : PayloadsIn(view)) {
-      if (taken.contains(payload)) due[consumer].insert(payload);
-    }
+    due[consumer].merge(Common(PayloadsIn(view), taken));
   }
   for (const auto& [consumer, jobs] : due) {
     const Payloads lacking = Without(jobs, PayloadsIn(AtOrEmpty(recovered.consumers, consumer)));
@@ -157,7 +154,7 @@ std::string FaultInUnnamed(const AccidentTruth& truth, const std::string& name,
     const ConsumerView& now = AtOrEmpty(recovered.consumers, consumer);
     if (now.settings != view.settings)
       return "the consumer " + consumer + " has [" + now.settings + "] instead of " + view.settings;
-    const size_t repeated = CountCommon(Without(PayloadsIn(now), PayloadsIn(view)), finished);
+    const size_t repeated = Common(Without(PayloadsIn(now), PayloadsIn(view)), finished).size();
     if (repeated > 0)
       return "the consumer " + consumer + " repeats " + Counted(repeated, "finished job");
   }
@@ -260,12 +257,9 @@ Disagreements JudgeUndeletion(const AccidentTruth& truth, const ApplicationView&
   Disagreements found;
   for (const auto& [name, today] : truth.today.streams) {
     if (WithoutAccount(name) != kFreshStream) continue;
-    Payloads delivered;
-    for (const auto& [consumer, view] : AtOrEmpty(recovered.streams, name).consumers)
-      delivered.merge(PayloadsIn(view));
-    const size_t lacking = Without(PublishedTo(truth.steps, kPurgedSubject), delivered).size();
-    const Payloads erased = PublishedTo(truth.steps, kErasedSubject);
-    if (CountCommon(erased, PayloadsIn(recovered.served, name)) > 0) {
+    const Payloads served = PayloadsIn(recovered.served, name);
+    const size_t lacking = Without(PublishedTo(truth.steps, kPurgedSubject), served).size();
+    if (!Common(PublishedTo(truth.steps, kErasedSubject), served).empty()) {
       AddFault(name, "an erased message has returned", found);
     } else if (lacking > 0) {
       AddFault(name, "no client gets " + Counted(lacking, "purged message"), found);

@@ -34,7 +34,7 @@ Disagreements JudgePresence(const AccidentTruth& truth, const std::vector<std::s
 Disagreements JudgeRecovery(const AccidentTruth& truth, const std::vector<std::string>& named,
                             const ApplicationView& recovered);
 
-// The consumer of kFreshStream must deliver all that was purged, and nothing that was erased.
+// Clients must get all that was purged from kFreshStream, and nothing that was erased.
 Disagreements JudgeUndeletion(const AccidentTruth& truth, const ApplicationView& recovered);
 
 }  // namespace atrest::crosscheck
