@@ -192,8 +192,8 @@ class MergeCheck : MergeCommands {
   Served lost_;
 };
 
-// Returns a server that has the same configuration as `setup`, but all of it in the setting `config`.
-// No other setting can give limits to an account.
+// Moves the whole configuration of `setup` into the setting `config`, because no other setting can
+// give limits to an account.
 Result<Setup> WithAccountLimits(Setup setup) {
   ATREST_ASSIGN(std::string text, ConfigFileOf(setup, "STORE"));
   text = driver::Replaced(std::move(text), "\"STORE\"", "{store}");
