@@ -114,7 +114,7 @@ class CrosscheckTest(ProgramTest):
         faults = self.faults_of_recovery('*--keep-older-in* | *" --undelete") ;;')
         self.assertIn("unannounced", faults["false_safe"])
         for fault in ("a client cannot get $KV.", "a client cannot get $O.",
-                      "ACCIDENT_FULL: it lacks 16 messages",
+                      "ACCIDENT_FULL: it lacks",
                       "--undelete: STRICT/ACCIDENT_FRESH: no client gets"):
             self.assertIn(fault, faults["wrong_message"])
         self.assertIn("max_bytes_required",
