@@ -99,6 +99,20 @@ class QueueTest(RecoveryTest):
         self.assertEqual(self.ask("STREAM.INFO.PURGED")["state"]["consumer_count"], 0)
         self.assertRegex(report, "RETIRED: left out this stream.*left out the consumer worker")
 
+    def test_an_unused_successor_gives_way_only_if_its_clients_notice_nothing(self):
+        for name in ("BARE", "READ"):
+            self.create(name)
+        bare, read = self.publish("BARE.old", 2), self.publish("READ.old", 2)
+        self.copy_at_night()
+        for name in ("BARE", "READ"):
+            self.ask(f"STREAM.DELETE.{name}")
+            self.create(name)
+        self.ask("CONSUMER.DELETE.BARE.worker")
+        _, saved = self.rescue(1, self.night)
+        self.assertEqual((self.served(), saved), (bare, read))
+        self.rescue(1, self.night, "--keep-older-in", "READ")
+        self.assertEqual(self.served(), read)
+
     def test_a_consumer_that_was_created_again_gets_the_earlier_backlog(self):
         self.create("MAILS")
         self.publish("MAILS.old", 3)

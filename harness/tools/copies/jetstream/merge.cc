@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "harness/base/text.h"
+#include "harness/nats/json_members.h"
 #include "harness/stores/jetstream/cluster_nodes.h"
 #include "harness/tools/analysis/jetstream/conservation.h"
 #include "harness/tools/copies/jetstream/merge_consumers.h"
@@ -57,6 +58,19 @@ bool IsUnused(const StreamCopy& copy) {
   return contents.damage.empty() && contents.last.sequence < std::max<uint64_t>(first, 1);
 }
 
+// Whether the clients of the unused stream NEWER would notice nothing but further messages.
+bool CanStandIn(const StreamCopy& older, const StreamCopy& newer) {
+  const auto settings_of = [](const StreamCopy& copy) {
+    nlohmann::json settings = nats::JsonOf(copy.files.meta.json);
+    if (!settings.is_object()) return settings;
+    settings.erase("Created");
+    settings.erase("metadata");  // It names the release of the server.
+    return settings;
+  };
+  return newer.files.consumers.empty() &&
+         (newer.files.meta.json.empty() || settings_of(older) == settings_of(newer));
+}
+
 void SetAsideEarlierStreams(bool keeps_older, MergedStream& merged) {
   std::vector<StreamCopy*>& copies = merged.copies;
   if (copies.size() < 2) return;
@@ -64,8 +78,11 @@ void SetAsideEarlierStreams(bool keeps_older, MergedStream& merged) {
   const bool has_all_times =
       std::ranges::none_of(copies, [&](const StreamCopy* copy) { return age(copy) == 0; });
   // A client that finds its stream gone creates it again, which must not displace the messages.
+  const StreamCopy* newest = std::ranges::max(copies, {}, age);
   const auto rank = [&](const StreamCopy* copy) {
-    return std::pair(!IsUnused(*copy), has_all_times ? age(copy) : 0);
+    const bool may_win = keeps_older || !has_all_times || !AreOtherStreams(*copy, *newest) ||
+                         (merged.naming == Naming::kNone && CanStandIn(*copy, *newest));
+    return std::pair(may_win && !IsUnused(*copy), has_all_times ? age(copy) : 0);
   };
   const StreamCopy* chosen = std::ranges::max(copies, {}, rank);
   std::erase_if(copies, [&](StreamCopy* copy) {
@@ -85,8 +102,9 @@ void SetAsideEarlierStreams(bool keeps_older, MergedStream& merged) {
               ") belongs to another stream of that name";
       if (!keeps_older)
         text +=
-            " and was set aside. To have both on a server, pass that copy alone to `atrest "
-            "restore` with --as NEW_NAME";
+            " and was set aside. To get its messages back, name the stream with --keep-older-in, "
+            "or "
+            "pass that copy alone to `atrest restore` with --as NEW_NAME";
     }
     merged.remarks.to_check.push_back(text);
     return true;

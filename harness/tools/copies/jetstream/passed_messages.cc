@@ -42,9 +42,16 @@ void MoveBack(uint64_t position, uint64_t floor, ConsumerState& state) {
   state.acknowledged.stream = std::min({state.acknowledged.stream, position, floor});
 }
 
-Sequences FinishedByAll(const MergedStream& merged, const Sequences& messages) {
+Sequences FinishedByAll(const MergedStream& merged, const Sequences& messages,
+                        const Sequences& withdrawn) {
   if (messages.empty()) return {};
-  const std::vector<ConsumerFiles> consumers = ConsumersOf(merged);
+  std::vector<ConsumerFiles> consumers = ConsumersOf(merged);
+  const auto is_withdrawn = [&](const auto& entry) { return withdrawn.Contains(entry.first); };
+  for (ConsumerFiles& consumer : consumers) {
+    if (!consumer.state) continue;
+    std::erase_if(consumer.state->pending, is_withdrawn);
+    std::erase_if(consumer.state->redelivered, is_withdrawn);
+  }
   const stores::jetstream::Acknowledgements acknowledgements(consumers);
   Sequences finished;
   const stores::Workers alone;

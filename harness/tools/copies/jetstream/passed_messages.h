@@ -14,10 +14,11 @@ namespace atrest::rescue {
 // Forgets the deliveries after POSITION, and lowers the ack floor to at most FLOOR.
 void MoveBack(uint64_t position, uint64_t floor, stores::jetstream::ConsumerState& state);
 
-// Returns those of MESSAGES that every consumer which reads them is finished with. It reads all
-// copies.
+// Returns those of MESSAGES that every consumer which reads them is finished with. Those in
+// WITHDRAWN count as finished once they have been delivered. It reads all copies.
 stores::jetstream::Sequences FinishedByAll(const MergedStream& merged,
-                                           const stores::jetstream::Sequences& messages);
+                                           const stores::jetstream::Sequences& messages,
+                                           const stores::jetstream::Sequences& withdrawn = {});
 
 // Returns such messages among KEPT, by consumer.
 std::map<std::string, stores::jetstream::Sequences> PassedMessages(

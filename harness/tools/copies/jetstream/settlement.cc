@@ -235,14 +235,19 @@ class Settlement {
   // in LEAVING do not stay in any case.
   Sequences SetAsidePassedJobs(const Sequences& leaving) {
     if (policy_.destination != Destination::kStream) return {};
-    const auto by_consumer = PassedMessages(
-        merged_, HeldByAny(merged_.copies).Without(differences_.removed.All()).Without(leaving));
-    if (by_consumer.empty()) return {};
-    account_.has_passed_jobs = true;
+    const Sequences staying =
+        HeldByAny(merged_.copies).Without(differences_.removed.All()).Without(leaving);
+    const auto by_consumer = PassedMessages(merged_, staying);
     Sequences jobs;
-    for (const auto& [consumer, passed] : by_consumer) jobs = jobs.With(passed);
-    const auto rules = stores::jetstream::RulesOf(merged_.copies.front()->files.meta.json);
-    jobs = rules.retention == Retention::kLimits ? Sequences() : FinishedByAll(merged_, jobs);
+    if (!merged_.copies.empty() &&
+        stores::jetstream::RulesOf(merged_.copies.front()->files.meta.json).retention !=
+            Retention::kLimits) {
+      // The file of a consumer can go on listing a job as pending after its acknowledgement.
+      const Sequences removed = InDoubt(Doubt::kOnlyInOlderCopy).SharedWith(staying);
+      for (const auto& [consumer, passed] : by_consumer) jobs = jobs.With(passed);
+      jobs = FinishedByAll(merged_, jobs.With(removed), removed);
+    }
+    account_.has_passed_jobs = !by_consumer.empty() || !jobs.empty();
     for (const auto& [consumer, passed] : by_consumer) {
       const Sequences kept = passed.Without(jobs);
       if (kept.empty()) continue;

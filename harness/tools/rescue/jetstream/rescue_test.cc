@@ -10,6 +10,7 @@
 #include "harness/stores/jetstream/testing/golden_jetstream.h"
 #include "harness/stores/jetstream/testing/made_stream.h"
 #include "harness/tools/analysis/jetstream/analyze.h"
+#include "harness/tools/copies/jetstream/output_check.h"
 #include "harness/tools/copies/jetstream/stream_writer.h"
 #include "reference/env/posix_env.h"
 #include "reference/env/temporary_directory.h"
