@@ -69,7 +69,8 @@ class QueueTest(RecoveryTest):
         self.assertEqual((self.served(), saved), (before | orders, jobs))
         self.assertEqual(self.client.pull("DRAINED", "worker", 9), [])
         self.assertEqual(len(self.client.pull("BUSY", "worker", 9)), 1)
-        self.assertRegex(report, r"NAME by one of '\$G/BUSY', '\$G/DRAINED':.* --keep-older-in NAME")
+        self.assertRegex(report,
+                         r"NAME by one of '\$G/BUSY', '\$G/DRAINED':.* --keep-older-in NAME")
         self.assertEqual(len(self.client.receive("ORDERS", "worker", 3)), 3)
 
     def test_no_warning_of_a_merge_is_hidden(self):

@@ -403,7 +403,11 @@ RC_GTEST_PROP(ConservationTest, AllCommandsGiveAMessageOfAnOlderCopyTheSameFate,
   RC_ASSERT(backup.output.all == rescued.output.all);
   RC_ASSERT(backup.saved.all == rescued.saved.all);
   RC_ASSERT(Restored(bench / "all") == rescued.output.all);
-  RC_ASSERT(bench.Exported("all").all == rescued.output.all);
+  // An export has no consumer, so it also has the purged jobs that one has passed.
+  Names exported = rescued.output.all;
+  const Names found = bench.Exported("all").all;
+  if (is_queue && is_purged) exported.merge(Lacking(found, Lacking(found, rescued.saved.all)));
+  RC_ASSERT(found == exported);
   RC_ASSERT(Lacking(Lacking(wanted, rescued.output.all), rescued.saved.all) == Names());
   if (is_purged) RC_ASSERT(!rescued.is_complete && !backup.is_complete);
   if (!is_purged) RC_ASSERT(rescued.output.all == wanted);

@@ -1,8 +1,8 @@
-// What the consumers of a stream prove about the messages of an older copy. A purge moves a consumer
-// just as acknowledgements do, so its position counts only if it has made exactly one delivery for
-// each message that it has passed since. A surplus proves nothing, because the files do not record
-// finished redeliveries, and those can make up for purged messages. Nor does a delivery that
-// has used up max_deliver, after which a server may drop a message that was rejected.
+// What the consumers of a stream prove about the messages of an older copy. A purge moves a
+// consumer just as acknowledgements do, so its position counts only if it has made exactly one
+// delivery for each message that it has passed since. A surplus proves nothing, because the files
+// do not record finished redeliveries, and those can make up for purged messages. Nor does a
+// delivery that has used up max_deliver, after which a server may drop a message that was rejected.
 // Memory: the subjects of both copies. Ownership: all is borrowed. Threads: one.
 #pragma once
 

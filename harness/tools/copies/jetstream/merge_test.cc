@@ -22,6 +22,7 @@ using Moments = std::vector<StreamMoment>;
 struct MergeOutcome {
   StreamMoment::Numbers messages;
   stores::jetstream::Sequences set_aside;  // The report names these as doubtful.
+  stores::jetstream::Sequences diverged;   // And these, which it keeps.
   stores::jetstream::ConsumerState consumer;
 
   // Whether the consumer would deliver this message if its filter matches.
@@ -48,8 +49,9 @@ MergeOutcome MergeMoments(const Moments& moments, bool sets_older_aside = false,
   }
   MergedStream merged = MergeCopies(copies, {}, true, naming);
   MergeOutcome outcome;
-  outcome.set_aside =
-      stores::jetstream::AllIn(Conserve(merged, {sets_older_aside, true}).set_aside);
+  SettledDoubts doubts = Conserve(merged, {sets_older_aside, true});
+  outcome.set_aside = stores::jetstream::AllIn(doubts.set_aside);
+  outcome.diverged = doubts.kept[stores::jetstream::Doubt::kDiverged];
   std::vector<stores::jetstream::ConsumerState> states;
   for (const StreamCopy* copy : merged.copies) {
     copy->contents.held.ForEach([&](uint64_t sequence) { outcome.messages.insert(sequence); });
@@ -90,12 +92,15 @@ class GeneratedHistory {
     for (const auto& [what, choice] : events) {
       moments_.push_back(moments_.back());
       moments_.back().Apply(what, choice);
+      has_forgotten_jobs_ |= deployment.is_work_queue && (what == kRecreate || what == kReset);
     }
   }
 
   const StreamMoment& now() const { return moments_.back(); }
   bool has_logs() const { return has_logs_; }
   bool has_resets() const { return has_resets_; }
+  // Whether the only record of some acknowledgements may have gone with the consumer's position.
+  bool has_forgotten_jobs() const { return has_forgotten_jobs_; }
 
   // Adds a copy of any moment at any place in COPIES. Half of them are only slightly stale.
   StreamMoment& AddCopy(Moments& copies) const {
@@ -121,6 +126,7 @@ class GeneratedHistory {
   Moments moments_;
   bool has_logs_ = false;
   bool has_resets_ = false;
+  bool has_forgotten_jobs_ = false;
   bool may_skip_ = false;
 };
 
@@ -222,7 +228,12 @@ RC_GTEST_PROP(MergeOfCopies, AStaleCopyAddsOnlyWhatCanBeSetAside, ()) {
   Moments copies(history.has_resets() ? 2 : 1, history.now());
   for (int added = 0; added <= 2; ++added) {
     if (added > 0) history.AddCopy(copies);
-    const MergeOutcome merged = MergeMoments(copies, true);
+    MergeOutcome merged = MergeMoments(copies, true);
+    // Without that record, a finished job cannot be told from one that a replica has lost.
+    std::erase_if(merged.messages, [&](uint64_t it) {
+      return history.has_forgotten_jobs() && merged.diverged.Contains(it) &&
+             !history.now().messages().contains(it);
+    });
     RC_ASSERT(merged.messages == history.now().messages());
     StreamMoment::Numbers owed;
     for (const uint64_t sequence : merged.messages) {

@@ -1,6 +1,6 @@
 // Analyses what a tool has written, with the accounts and limits of the configuration that the user
-// has given. The tool's report says which key, cipher and directory the server needs, and whether it
-// must run alone, so those settings are taken to be right.
+// has given. The tool's report says which key, cipher and directory the server needs, and whether
+// it must run alone, so those settings are taken to be right.
 // Errors: a Status if the output cannot be read. Threads: those of the workers.
 #pragma once
 
@@ -13,8 +13,8 @@
 
 namespace atrest::rescue {
 
-// Examines what was written to OUT, as a server with KEY and Question::output_config sees it. KEY is
-// null for no key. The store of each copy is null.
+// Examines what was written to OUT, as a server with KEY and Question::output_config sees it. KEY
+// is null for no key. The store of each copy is null.
 Result<ExaminedStore> ExamineOutput(const OutFolder& out, const stores::NamedKey* key,
                                     const stores::Workers& workers,
                                     const analysis::Question& question);

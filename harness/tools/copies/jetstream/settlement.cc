@@ -242,8 +242,10 @@ class Settlement {
     if (!merged_.copies.empty() &&
         stores::jetstream::RulesOf(merged_.copies.front()->files.meta.json).retention !=
             Retention::kLimits) {
-      // The file of a consumer can go on listing a job as pending after its acknowledgement.
-      const Sequences removed = InDoubt(Doubt::kOnlyInOlderCopy).SharedWith(staying);
+      // In release 2.9, a consumer's file can list a job as pending after its acknowledgement.
+      const Sequences removed = merged_.copies.front()->contents.has_block_indexes
+                                    ? InDoubt(Doubt::kOnlyInOlderCopy).SharedWith(staying)
+                                    : Sequences();
       for (const auto& [consumer, passed] : by_consumer) jobs = jobs.With(passed);
       jobs = FinishedByAll(merged_, jobs.With(removed), removed);
     }
