@@ -37,6 +37,14 @@ install(DIRECTORY ${PROJECT_SOURCE_DIR}/ci/examples DESTINATION ${CMAKE_INSTALL_
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/docs DESTINATION ${CMAKE_INSTALL_DOCDIR} OPTIONAL)
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/reference/spec
         DESTINATION ${CMAKE_INSTALL_DOCDIR}/reference)
+# The manual and CONTRIBUTING.md link to the notes in these folders.
+foreach(folder IN ITEMS ci/jobs ci/servers reference/server harness/conformance/enumeration
+        harness/conformance/fuzz/compare harness/conformance/judge harness/conformance/policy
+        harness/conformance/prove harness/conformance/runner harness/conformance/sim
+        harness/conformance/suite)
+  install(FILES ${PROJECT_SOURCE_DIR}/${folder}/README.md
+          DESTINATION ${CMAKE_INSTALL_DOCDIR}/${folder})
+endforeach()
 # The manual links to these folders by their paths in the checkout.
 file(RELATIVE_PATH scenarios ${CMAKE_INSTALL_FULL_DOCDIR}
      ${CMAKE_INSTALL_FULL_DATADIR}/atrest/scenarios)

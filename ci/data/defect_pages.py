@@ -19,7 +19,7 @@ It also needs a reproducer, or the reason why none can exist:
     scenarios, workloads            What reproduces it, with `atrest run` and `atrest crash`.
     no_reproducer                   The reason, in one sentence.
 
-It needs at least one of these two, which docs/reference/known-defects.md defines. A defect of
+It needs at least one of these two, which harness/conformance/suite/README.md defines. A defect of
 nats-server that loses data always needs the first:
 
     signature                       The forms in which it shows in any history.

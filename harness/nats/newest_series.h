@@ -1,5 +1,5 @@
 // The newest series of nats-server that atrest knows. The store tools answer "unknown" for a later
-// one, so raise it only as docs/reference/releases.md describes ("A new release of nats-server").
+// one, so raise it only as ci/jobs/README.md describes ("A new release of nats-server").
 // Threads: a constant.
 #pragma once
 

@@ -1,5 +1,5 @@
 // How a known defect shows: the member `signature` of its entry in scenarios/defects.json, which
-// docs/reference/known-defects.md defines. policy/defect_match.h matches findings against it.
+// harness/conformance/suite/README.md defines. policy/defect_match.h matches findings against it.
 // Threads: values.
 #pragma once
 

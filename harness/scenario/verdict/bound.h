@@ -1,5 +1,5 @@
-// The bounds within which an oracle can show harm to lie. docs/reference/known-defects.md defines
-// them. Their names are promised, so add one sparingly.
+// The bounds within which an oracle can show harm to lie. harness/conformance/suite/README.md
+// defines them. Their names are promised, so add one sparingly.
 // Threads: pure functions.
 #pragma once
 

@@ -20,8 +20,6 @@ SHOWN_ADDRESS = "127.0.0.1:4222"
 # Options that the text mentions, of the NATS Streaming servers and mysqldump.
 OTHER_OPTIONS = {"--clock", "--control", "--fault_trace", "--record-events", "--compact",
                  "--encrypt", "--hex-blob"}
-# The options on these pages are those of the project's own jobs.
-PAGES_FOR_CONTRIBUTORS = {"docs/reference/releases.md", "docs/reference/test-methods.md"}
 
 
 class NotationTest(unittest.TestCase):
@@ -69,7 +67,7 @@ class CallsTest(unittest.TestCase):
     def test_every_option_in_the_text_is_in_the_help(self):
         known = OTHER_OPTIONS | {name for verb in [self.table, *self.table["verbs"]]
                                  for option in verb["options"] for name in option["names"]}
-        for name in sorted(PAGES.keys() - PAGES_FOR_CONTRIBUTORS):
+        for name in sorted(PAGES):
             with self.subTest(name):
                 self.assertEqual(set(re.findall(r"`(--\w[\w-]*)", PAGES[name])) - known, set())
 

@@ -1,5 +1,5 @@
 // What was published to one channel of NATS Streaming, and how a read falls short of it. The bounds
-// of each impact are those of docs/reference/known-defects.md.
+// of each impact are those of harness/conformance/suite/README.md.
 // Threads: values.
 #pragma once
 

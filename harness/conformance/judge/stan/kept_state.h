@@ -2,7 +2,7 @@
 // with their positions, and the deletion of channels. Unlike the model of the documentation, it
 // follows nodes with different keys, and speaks in every suite, but only of harm: a loss, wrong
 // data, plaintext, or a store that its right key no longer opens.
-// docs/reference/harm.md says where it stops judging.
+// harness/conformance/judge/README.md says where it stops judging.
 // Ownership: the scenario and the target are borrowed. Threads: none shared.
 #pragma once
 

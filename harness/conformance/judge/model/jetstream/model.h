@@ -9,7 +9,7 @@
 // - While a node is down, a stream or a consumer that may lack a majority may give errors.
 // - A step that an interrupt cuts short may have had any part of its effect.
 // A finding cites the requirement for what happened to the stream since it was last read in full.
-// docs/reference/state-checks.md lists every place where the model stops judging.
+// harness/conformance/judge/README.md lists every place where the model stops judging.
 // The implementation is in model.cc (servers and keys) and the files model_*.cc.
 // Threads: none shared.
 #pragma once

@@ -1,5 +1,5 @@
 // The rules that a reading of a stream must meet whatever its history: its numbers agree with each
-// other and with its messages, and new messages arrive. docs/reference/state-checks.md lists them.
+// other and with its messages, and new messages arrive. ../../README.md lists them.
 // Threads: pure functions.
 #pragma once
 
