@@ -114,7 +114,7 @@ class PlantedStore(unittest.TestCase):
                 self.assertNotEqual(done.code, 0)
 
     def test_the_manual_lists_exactly_the_planted_faults(self):
-        section = MANUAL.read_text().split("## What a row proves")[1].split("\n## ")[0]
+        section = MANUAL.read_text().split("## What a category proves")[1].split("\n## ")[0]
         rows = [line.split(" | ") for line in section.splitlines() if line.startswith("| ")][1:]
         detected = {cells[0][2:] for cells in rows}
         self.assertEqual(detected, set(PLANTED) | set(PLANTED_ELSEWHERE))

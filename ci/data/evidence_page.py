@@ -10,7 +10,7 @@ import sys
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 PAGE = ROOT / "docs/reference/own-formats.md"
-HEAD = "| row | needs evidence that | variants |\n|---|---|---|\n"
+HEAD = "| category | needs evidence that | variants |\n|---|---|---|\n"
 VARIANTS = {"each_cipher": "ciphers", "kill": "kill"}
 
 
