@@ -36,6 +36,7 @@ atrest_python_test(install_test SCRIPT ci/jobs/install_test.py)
 atrest_python_test(lint_cpp_test SCRIPT ci/lint/lint_cpp_test.py)
 atrest_python_test(instructions_test SCRIPT ci/lint/instructions_test.py)
 atrest_python_test(defect_pages_test SCRIPT ci/data/defect_pages_test.py)
+atrest_python_test(schema_pages_test SCRIPT ci/data/schema_pages_test.py)
 atrest_python_test(supplied_ranges SCRIPT ci/data/supplied_lists_test.py)
 atrest_python_test(register_job SCRIPT ci/servers/register_test.py
   ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)

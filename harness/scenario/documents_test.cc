@@ -1,5 +1,5 @@
-// Whether what is written about the scenario language for people and editors names all that there
-// is: each kind of step, its members, each setting, each change to files.
+// The schema of scenarios names each kind of step and each change to files, with its members.
+// ci/data/schema_pages.py generates the manual's tables from that schema.
 #include <gtest/gtest.h>
 
 #include <fstream>
@@ -11,7 +11,6 @@
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/members.h"
 #include "harness/scenario/needs.h"
-#include "harness/scenario/settings.h"
 
 namespace atrest::scenario {
 namespace {
@@ -94,25 +93,6 @@ TEST(DocumentsTest, TheSchemaHasEachThingThatCanBeExpected) {
                 {"step", "requirement"}, {"step"});
 }
 
-TEST(DocumentsTest, ThePageOfScenariosHasAllOfThem) {
-  const std::string page = Contents("docs/reference/scenarios.md") +
-                           Contents("docs/reference/jetstream-scenarios.md") +
-                           Contents("docs/reference/sql-stores.md");
-  const auto expect = [&](const std::string& text) {
-    EXPECT_NE(page.find(text), std::string::npos) << text;
-  };
-  for (const StepKind* kind : StepKinds()) expect("**" + std::string(kind->name) + "**");
-  for (const Setting& setting : AllSettings()) expect("`" + std::string(setting.name) + "`");
-  for (const Limit& limit : AllLimits()) expect("`" + std::string(limit.name) + "`");
-  for (const TamperOperation& operation : AllOperations())
-    expect("| `" + std::string(NameOf(operation)) + "` |");
-  Expectation expectation;
-  Form checks;
-  SayChecks(expectation, Wait{}, false, checks);
-  for (const Form::Name& check : checks.names()) expect("`" + check.name + "`");
-  for (const std::string& capability : Capabilities()) expect("`" + capability + "`");
-}
-
 // The harness does these itself, and what only nodes or JetStream have is not asked of an adapter.
 TEST(DocumentsTest, ThePageOfAdaptersHasWhatTheyAreAskedFor) {
   const std::string page = Contents("docs/reference/adapter-protocol.md");
@@ -120,13 +100,6 @@ TEST(DocumentsTest, ThePageOfAdaptersHasWhatTheyAreAskedFor) {
     const std::string name = kind->name;
     const bool is_asked = std::string(kind->need) != "jetstream" && name != "check_replicas" &&
                           (kind->on == StepKind::On::kService || name == "start" || name == "stop");
-    EXPECT_TRUE(!is_asked || page.find("`" + name + "`") != std::string::npos) << name;
-  }
-  for (const Setting& setting : AllSettings()) {
-    const std::string name = std::string(setting.name) == "key" ? "key_variable" : setting.name;
-    const std::string need = setting.need;
-    const bool is_asked =
-        need != "nodes" && need != "jetstream" && need != "older_server" && need != "sql";
     EXPECT_TRUE(!is_asked || page.find("`" + name + "`") != std::string::npos) << name;
   }
 }

@@ -1,5 +1,7 @@
 #!/usr/bin/env python3
-"""The JSON of the store tools has exactly the members that docs/reference/json.md documents.
+"""The JSON of the store tools has exactly the members that docs/schemas/output.json describes.
+
+docs/reference/json.md is generated from that schema.
 
 Usage: json_members_test.py ATREST SERVER
 """
@@ -16,7 +18,7 @@ from support import jetstream_client, program, stan_store
 
 REFERENCE = sys.argv.pop(1) if len(sys.argv) > 1 else ""
 FIXTURES = program.ROOT / "fixtures"
-PAGE = (program.ROOT / "docs/reference/json.md").read_text(encoding="utf-8")
+SCHEMA = json.loads((program.ROOT / "docs/schemas/output.json").read_text(encoding="utf-8"))
 NATS_KEY = ("--key", "golden-key-1")
 DETAILS = ("--json", "--messages", "--payloads")
 
@@ -42,7 +44,7 @@ class MembersTest(program.ProgramTest):
 
     def setUp(self):
         super().setUp()
-        self.shapes = json_shapes.Shapes(PAGE)
+        self.shapes = json_shapes.SchemaShapes(SCHEMA)
         self.undocumented = set()
         self.outputs = 0
 
@@ -190,13 +192,12 @@ class MembersTest(program.ProgramTest):
         self.assertEqual(sorted(self.undocumented), [], "printed, but not documented")
         self.assertEqual(self.shapes.unseen(), [], "documented, but never printed")
 
-    def test_the_tables_describe_only_members_that_the_shapes_have(self):
+    def test_the_page_of_store_commands_describes_only_members_that_the_schema_has(self):
         names = {member.path.rpartition(".")[2] for member in self.shapes.members}
         export = (program.ROOT / "docs/reference/store-commands.md").read_text(encoding="utf-8")
-        tables = re.findall(r"^\| member\b.*\n((?:\|.*\n?)+)", PAGE + "\n" + export, re.MULTILINE)
+        tables = re.findall(r"^\| member\b.*\n((?:\|.*\n?)+)", export, re.MULTILINE)
         described = {name for table in tables for row in table.splitlines()
                      for name in re.findall(r"`(\w+)`", row.split("|")[1])}
-        self.assertGreater(len(described), 50)
         self.assertEqual(described - names, set())
 
 

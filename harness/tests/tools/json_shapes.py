@@ -1,5 +1,5 @@
-"""The shapes of JSON documents as docs/reference/json.md defines them, and their comparison with
-real documents. The page describes the notation."""
+"""The documented shapes of JSON documents, and their comparison with real documents. Shapes reads
+the notation of docs/reference/audit.md, and SchemaShapes reads a JSON Schema."""
 import dataclasses
 import re
 from typing import Any, Iterator
@@ -118,3 +118,29 @@ class Shapes:
     def unseen(self) -> list[str]:
         """The documented members that no document has had."""
         return [member.path for member in self.members if not member.is_seen]
+
+
+class SchemaShapes(Shapes):
+    """The shapes in `$defs`. Only `"additionalProperties": true` allows undocumented members."""
+
+    def __init__(self, schema: dict[str, Any]) -> None:
+        super().__init__("")
+        for name, node in schema["$defs"].items():
+            self.definitions[name], = self.choices_in(node, name)
+
+    def choices_in(self, node: dict[str, Any], path: str) -> list[Shape]:
+        if "anyOf" in node:
+            return [shape for choice in node["anyOf"] for shape in self.choices_in(choice, path)]
+        if "items" in node:
+            return [Shape("list", self.choices_in(node["items"], f"{path}[]"))]
+        if (values := node.get("additionalProperties")) is True:
+            return [Shape("any")]
+        if isinstance(values, dict):
+            return [Shape("map", self.choices_in(values, f"{path}.*"))]
+        named = [Shape("name", name=node["$ref"].rpartition("/")[2])] if "$ref" in node else []
+        if "properties" not in node:
+            return named or [Shape()]
+        members = {name: Member(f"{path}.{name}", self.choices_in(member, f"{path}.{name}"))
+                   for name, member in node["properties"].items()}
+        self.members += members.values()
+        return [Shape("object", named, members=members)]
