@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
-"""Measures the reference server and the NATS servers, and writes docs/reference/speed.md.
+"""Measures test runs, the reference server and the NATS servers, for docs/reference/speed.md.
 
-It needs an otherwise idle machine and up to eight minutes.
+It needs the preset `package`, an otherwise idle machine and about 20 minutes.
 """
 import argparse
 import json
@@ -9,6 +9,7 @@ import os
 import pathlib
 import platform
 import re
+import resource
 import shutil
 import subprocess
 import sys
@@ -20,7 +21,7 @@ sys.path.append(str(ROOT / "harness/tests"))
 from support.launcher import free_port  # noqa: E402
 from support.server_process import temporary_folder  # noqa: E402
 
-PROGRAMS = ROOT / "build/release/bin"
+PROGRAMS = ROOT / "build/package/bin"
 ATREST, SERVER, LOAD = (PROGRAMS / name for name in ("atrest", "atrest-server", "atrest-load"))
 ROUNDS = 5
 STARTS = 21
@@ -33,27 +34,27 @@ JETSTREAM_MESSAGES = 20_000
 JETSTREAM_COLUMNS = {"publish_per_s": 0, "replay_per_s": 0, "cpu_us_per_message": 1, "open_ms": 0}
 KEY = "bench"
 UNLIMITED = ("-mm=0", "-mb=0")
-TOOLS_HEADING = "## The store tools"  # of the section that tools_speed.py writes
-KEPT_HEADING = "## Restore and SQL stores"  # From this heading on, the page is left alone.
-PAGE = """\
-# Speed
+PAGE = ROOT / "docs/reference/speed.md"
+RUN_TIMEOUT_S = 7200
+RUNS = """\
+## Test runs
 
-To measure your own server, use `atrest bench`. To see where a test run spends its time, use
-`atrest run --profile`.
+Each figure is from a single run of {atrest} against {server}, on {date}. The CPU time is the user and
+system time of atrest and all servers.
 
-The sections before "Restore and SQL stores" were measured with {atrest}
-on {date} on one machine:
-{machine}.
-The following command measures and writes them. PROGRAM is
-NATS Streaming 0.25.6{real_go}.
-
-    ci/run.py speed --against PROGRAM --server NATS_SERVER
-
+| run | command | CPU seconds |
+|---|---|---:|
+{runs}
+"""
+REFERENCE = """\
 ## The reference server
+
+These figures are from {atrest} and NATS Streaming 0.25.6{real_go}, on {date}. The machine was
+{machine}.
 
 The reference server runs on one thread, while NATS Streaming may use every core. One run of
 `atrest bench` measures both in alternating order, with a client on the same machine. Both keep a
-file store in `{stores}`. Each trial has three phases: the client publishes messages, then
+file store in `{stores}`. Each measurement has three phases: the client publishes messages, then
 replays them, and then publishes and receives at the same time.
 
 Each figure is the reference server's value divided by NATS Streaming's, as the median of {rounds}
@@ -66,7 +67,8 @@ rounds. A message rate above 1 and a CPU time below 1 mean that the reference se
 Replaying large ChaCha20 messages is limited by the speed of that cipher in Botan on one core.
 
 The reference server is ready {start_ms:.1f} ms after it is started (median of {starts} starts).
-
+"""
+JETSTREAM = """\
 ## Encryption in JetStream
 
 `atrest bench --target nats-server` runs the same three phases, here on {jetstream_version}.
@@ -88,6 +90,16 @@ def row(*cells: str) -> str:
     line = f"| {' | '.join(cells)} |"
     print(line, flush=True)
     return line
+
+
+def replace_section(page: pathlib.Path, section: str) -> None:
+    """Replaces the part of the page that has the heading with which SECTION begins."""
+    heading = section.partition("\n")[0]
+    before, found, rest = page.read_text().partition(f"\n{heading}\n")
+    if not found:
+        raise SystemExit(f"{page} has no section {heading}")
+    _, marker, after = rest.partition("\n## ")
+    page.write_text(f"{before}\n{section}{marker}{after}")
 
 
 def start_ms(folder: pathlib.Path) -> float:
@@ -119,6 +131,27 @@ def bench(*arguments: object) -> Any:
         return json.loads((folder / "bench.json").read_text())
     finally:
         shutil.rmtree(folder)
+
+
+def cpu_of_children() -> float:
+    usage = resource.getrusage(resource.RUSAGE_CHILDREN)
+    return usage.ru_utime + usage.ru_stime
+
+
+def measure_runs(options: argparse.Namespace) -> dict[str, object]:
+    runs = {"The gate, with the server as its own baseline": ["--gate", "--baseline", "SERVER"],
+            "The check for a release": ["--ci"],
+            "Bounded exhaustive testing alone, with two operations": ["short", "--depth", "2"]}
+    rows = []
+    for name, words in runs.items():
+        words = [*words, "--server", "SERVER"]
+        before = cpu_of_children()
+        run(ATREST, "run", *(options.jetstream if it == "SERVER" else it for it in words),
+            timeout=RUN_TIMEOUT_S)
+        rows.append(row(name, f"`atrest run {' '.join(words)}`",
+                        f"{cpu_of_children() - before:.0f}"))
+    return {"runs": "\n".join(rows), "date": time.strftime("%Y-%m-%d"),
+            "server": run(options.jetstream, "-v").strip().replace(": v", " ")}
 
 
 def measure_jetstream(options: argparse.Namespace) -> dict[str, object]:
@@ -153,21 +186,25 @@ def measure_server(options: argparse.Namespace) -> dict[str, object]:
             "machine": describe_machine(report["about"]["machine"])}
 
 
+SECTIONS = {"runs": (measure_runs, RUNS), "reference": (measure_server, REFERENCE),
+            "jetstream": (measure_jetstream, JETSTREAM)}
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("real", type=pathlib.Path, help="the program nats-streaming-server")
     parser.add_argument("--jetstream", type=pathlib.Path, default="/usr/sbin/nats-server",
                         help="the program nats-server (default: Debian's)")
+    parser.add_argument("--sections", nargs="+", choices=SECTIONS, default=list(SECTIONS),
+                        help="measure only these")
     options = parser.parse_args()
     figures: dict[str, object] = {"rounds": ROUNDS, "starts": STARTS,
                                   "atrest": run(ATREST, "--version").strip()}
-    for measure in (measure_jetstream, measure_server):
+    for name in options.sections:
         began = time.monotonic()
-        figures |= measure(options)
-        print(f"{measure.__name__} took {time.monotonic() - began:.0f} s\n", flush=True)
-    page = ROOT / "docs/reference/speed.md"
-    _, heading, kept = page.read_text().partition("\n" + KEPT_HEADING)
-    page.write_text(PAGE.format(**figures) + heading + kept)
+        measure, section = SECTIONS[name]
+        replace_section(PAGE, section.format(**figures, **measure(options)))
+        print(f"{name} took {time.monotonic() - began:.0f} s\n", flush=True)
 
 
 if __name__ == "__main__":

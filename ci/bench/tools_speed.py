@@ -17,7 +17,7 @@ import time
 from typing import Callable, Iterator
 
 import jetstream_server
-from speed import ROOT, TOOLS_HEADING, UNLIMITED, row, run
+from speed import PAGE, PROGRAMS, ROOT, UNLIMITED, replace_section, row, run
 
 sys.path.append(str(ROOT / "harness/tests"))
 from support.server_process import Server  # noqa: E402
@@ -29,7 +29,7 @@ AUDIT_RATIO_MAX = 1.3  # The time of `audit`, divided by that of `inspect`.
 REHEARSAL_STARTS = 5
 TIMEOUT_S = 3600
 SECTION = """\
-{heading}
+## The store tools
 
 These stores were written by {servers},
 with AES encryption. Each figure is from a single run of {atrest} on {cores} cores:
@@ -248,16 +248,13 @@ def write_section(options: argparse.Namespace, measured: list[Figures]) -> None:
     servers = (run(options.nats_server, "-v").replace(": v", " ").strip(),
                run(options.stan_server, "-v").split(",")[0].replace(" version", "").strip())
     section = SECTION.format(
-        heading=TOOLS_HEADING, servers=" and ".join(servers), scale=options.scale,
+        servers=" and ".join(servers), scale=options.scale,
         cores=len(os.sched_getaffinity(0)), verbs=" | ".join(f"`{verb}`" for verb in VERBS),
         alignment="---:|" * len(VERBS),
         atrest=run(options.programs / "atrest", "--version").strip(),
         tools="\n".join(figures.tools_row() for figures in measured),
         baselines="\n".join(figures.baselines_row() for figures in measured))
-    page = options.page.read_text() if options.page.exists() else ""
-    before, _, rest = page.partition(TOOLS_HEADING)
-    _, heading, later = rest.partition("\n## ")
-    options.page.write_text(before.rstrip() + "\n\n" + section + heading + later)
+    replace_section(options.page, section)
 
 
 def main() -> int:
@@ -269,9 +266,9 @@ def main() -> int:
                         help=f"the stores to measure (default: {' '.join(STORES)})")
     parser.add_argument("--verbs", nargs="+", default=VERBS, choices=VERBS, metavar="COMMAND",
                         help="measure only these commands, and leave the page unchanged")
-    parser.add_argument("--programs", type=pathlib.Path, default=ROOT / "build/release/bin",
+    parser.add_argument("--programs", type=pathlib.Path, default=PROGRAMS,
                         help="the folder with atrest and atrest-load")
-    parser.add_argument("--page", type=pathlib.Path, default=ROOT / "docs/reference/speed.md")
+    parser.add_argument("--page", type=pathlib.Path, default=PAGE)
     options = parser.parse_args()
     for kind in options.stores:
         if kind.partition("=")[0] not in STORES:

@@ -9,7 +9,7 @@ def job_speed(run: Run) -> None:
     if run.options.against is None:
         raise Failed("speed needs --against PROGRAM, the real nats-streaming-server")
     run.install()
-    run.build("release", "atrest", "atrest-server", "atrest-load")
+    run.build("package", "atrest", "atrest-server", "atrest-load")
     jetstream = ["--jetstream", run.options.server.resolve()] if run.options.server else []
     run.step(sys.executable, "ci/bench/speed.py", run.options.against.resolve(), *jetstream)
 
@@ -19,7 +19,7 @@ def job_tools_speed(run: Run) -> None:
     if run.options.against is None:
         raise Failed("tools-speed needs --against PROGRAM, the real nats-streaming-server")
     run.install()
-    run.build("release", "atrest", "atrest-load")
+    run.build("package", "atrest", "atrest-load")
     run.step(sys.executable, "ci/bench/tools_speed.py", (run.options.server or NATS).resolve(),
              run.options.against.resolve(), "--scale", run.options.scale)
 

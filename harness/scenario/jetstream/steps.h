@@ -52,7 +52,7 @@ struct MakeStream {
   bool compressed = false;  // Closed blocks are compressed with S2.
   uint64_t replicas = 1;
   uint64_t max_messages = 0;
-  uint64_t max_bytes = 0;  // The server begins a new block at about a quarter of this.
+  uint64_t max_bytes = 0;  // The server chooses the size of its blocks by this.
   // The stream KV_NAME is the key-value bucket NAME, which is created only if it is missing.
   bool bucket = false;
   // The stream OBJ_NAME is the object store NAME, which is created only if it is missing.
