@@ -39,8 +39,8 @@ RUN_TIMEOUT_S = 7200
 RUNS = """\
 ## Test runs
 
-Each figure is from a single run of {atrest} against {server}, on {date}. The CPU time is the user and
-system time of atrest and all servers.
+Each figure is from a single run of {atrest} against {server}, on {date}.
+The CPU time is the user and system time of atrest and all servers.
 
 | run | command | CPU seconds |
 |---|---|---:|

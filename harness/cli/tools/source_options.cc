@@ -116,7 +116,7 @@ void AddOlderCopyOptions(options::Verb verb, source::Request& request) {
   verb.Flag("--undelete", older.undeletes,
             "With --keep-older-in, also bring back the removed messages that are intact in the "
             "files: those since the older copy, or all if there is none. Messages that were "
-            "deleted one by one from an encrypted store stay out, because they may be erased");
+            "deleted one by one stay out, because they may be erased");
 }
 
 std::string CommandToRepeat() {

@@ -6,7 +6,7 @@ import shutil
 import unittest
 
 from merge_bench import KEY, MergeTest, payloads_in
-from support import program
+from support import ROOT, program
 from support.jetstream_client import server_series
 
 SECOND = 10**9
@@ -72,6 +72,16 @@ class QueueTest(RecoveryTest):
         self.assertRegex(report,
                          r"NAME by one of '\$G/BUSY', '\$G/DRAINED':.* --keep-older-in NAME")
         self.assertEqual(len(self.client.receive("ORDERS", "worker", 3)), 3)
+
+    def test_a_retry_does_not_bring_back_an_erased_message_of_a_log(self):
+        self.create("LOG")
+        lines = self.publish("LOG.old", 3)
+        self.copy_at_night()
+        self.reject("LOG")
+        self.client.receive("LOG", "worker", 3)
+        self.ask("STREAM.MSG.DELETE.LOG", seq=2)
+        _, saved = self.rescue(1, self.night)
+        self.assertEqual((self.served(), saved), (lines - {"LOG.old 1"}, set()))
 
     def test_no_warning_of_a_merge_is_hidden(self):
         names = [f"JOBS{number}" for number in range(12)]
@@ -281,13 +291,36 @@ class UndeleteTest(RecoveryTest):
             self.ask("STREAM.MSG.DELETE.S", seq=sequence)
         self.ask("STREAM.PURGE.S", filter="S.noon")
         report, _ = self.rescue(1, self.night, "--keep-older-in", "S")
-        self.assertRegex(report, "4 newer than that copy and missing.* sequence 6 to 9. 3 removed, "
-                                 "but intact in the files: sequence 7 to 9.* --undelete")
+        self.assertRegex(report, "Missing since .* sequence 6 to 9. Removed, but intact in the "
+                                 "files: 3 messages, sequence 7 to 9.* --undelete")
         _, saved = self.rescue(1, "--keep-older-in", "S", "--undelete")
         self.assertEqual((self.served(), saved), (wanted - {"S.kept 1"}, set()))
         done = self.ended(1, "export", self.store, "--key", KEY, "--keep-older-in", "S",
                           "--undelete")
         self.assertEqual(payloads_in(done.stdout), wanted - {"S.kept 1"})
+
+    def test_no_later_setting_or_header_excuses_an_erasure(self):
+        self.create("S", allow_rollup_hdrs=True)
+        wanted = self.publish("S.noon", 2) | self.publish("S.kept", 2)
+        self.put("S.state", "secret", **ROLLUP)
+        self.ask("STREAM.MSG.DELETE.S", seq=5)
+        wanted |= self.publish("S.later", 1)
+        self.ask("STREAM.PURGE.S", filter="S.noon")
+        self.update("S", deny_delete=True)
+        self.rescue(1, "--keep-older-in", "S", "--undelete")
+        self.assertEqual(self.served(), wanted)
+
+    def test_one_node_and_an_ambiguous_name_are_refused(self):
+        node = ROOT / "fixtures/jetstream/2.10.27/cluster-plain/store/n1"
+        done = self.ended(64, "rescue", node, "--keep-older-in", "CANARYSTREAM", "--undelete",
+                          "--out", self.folder / "node")
+        self.assertIn("cannot repair one node", done.stderr)
+        self.create("S")
+        self.server.stop()
+        shutil.copytree(self.store / "jetstream/$G", self.store / "jetstream/OTHER")
+        done = self.ended(64, "rescue", self.store, "--key", KEY, "--keep-older-in", "S",
+                          "--out", self.folder / "both")
+        self.assertIn("several accounts", done.stderr)
 
     def test_what_was_removed_before_the_copy_stays_out(self):
         self.create("S", {"filter_subject": "S.noon"})

@@ -52,20 +52,17 @@ uint64_t MessagesIn(const OlderAccount& account) {
   return messages;
 }
 
-uint64_t CountIn(const OlderAccount::Ranges& ranges) {
-  uint64_t count = 0;
-  for (const auto& [first, last] : ranges) count += last - first + 1;
-  return count;
-}
-
 std::string RangesText(const OlderAccount::Ranges& ranges) {
   constexpr size_t kRangesShownMax = 8;
+  uint64_t count = 0;
   std::vector<std::string> shown;
   for (const auto& [first, last] : ranges) {
-    if (shown.size() == kRangesShownMax) return Join(shown) + " and more";
-    shown.push_back(std::to_string(first) + (last > first ? " to " + std::to_string(last) : ""));
+    count += last - first + 1;
+    if (shown.size() < kRangesShownMax)
+      shown.push_back(std::to_string(first) + (last > first ? " to " + std::to_string(last) : ""));
   }
-  return Join(shown);
+  return Counted(count, "message") + ", sequence " + Join(shown) +
+         (shown.size() < ranges.size() ? " and more (see --json)" : "");
 }
 
 // Whether naming this stream may give its clients more. Even messages that are kept anyway may need
@@ -131,16 +128,11 @@ void AddLaterChanges(const OlderAccount& account, diagnosis::Paragraphs& text) {
   if (account.undeleted > 0)
     text.Add(kLabel, "  " + std::to_string(account.undeleted) + " undeleted.");
   if (!account.missing.empty()) {
-    text.Add(kLabel,
-             "  " + std::to_string(CountIn(account.missing)) +
-                 " newer than that copy and missing, whether or not that is wanted: sequence " +
-                 RangesText(account.missing) + ".");
+    text.Add(kLabel, "  Missing since that copy (acknowledged, expired or removed): " +
+                         RangesText(account.missing) + ".");
   }
-  if (!account.intact.empty()) {
-    text.Add(kLabel, "  " + std::to_string(CountIn(account.intact)) +
-                         " removed, but intact in the files: sequence " +
-                         RangesText(account.intact) + ".");
-  }
+  if (!account.intact.empty())
+    text.Add(kLabel, "  Removed, but intact in the files: " + RangesText(account.intact) + ".");
   if (account.deleted_keys > 0)
     text.Add(kLabel, "  " + Counted(account.deleted_keys, "key") + " deleted since that copy.");
   if (account.overwritten_keys > 0) {
@@ -167,7 +159,13 @@ Naming OlderChoice::NamingOf(const std::string& stream) const {
 
 Status OlderChoice::CheckStreams(const std::vector<std::string>& streams) const {
   for (const std::string& name : kept_streams) {
-    if (std::ranges::none_of(streams, [&](const auto& it) { return NamesStream(name, it); }))
+    const auto count =
+        std::ranges::count_if(streams, [&](const auto& it) { return NamesStream(name, it); });
+    if (count > 1) {
+      return {Code::kUnsupported, "--keep-older-in: several accounts have a stream " + name +
+                                      "; name it as ACCOUNT/STREAM"};
+    }
+    if (count == 0)
       return {Code::kUnsupported,
               "--keep-older-in: no input has a stream " + name +
                   (name == "NAME" ? "; replace NAME by the stream that had the accident" : "")};

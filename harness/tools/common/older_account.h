@@ -31,7 +31,7 @@ struct OlderChoice {
   bool keeps_any() const { return keeps_all || !kept_streams.empty(); }
   // STREAM is ACCOUNT/STREAM.
   Naming NamingOf(const std::string& stream) const;
-  // Fails with kUnsupported if one of `kept_streams` is not among STREAMS.
+  // Fails with kUnsupported unless each of `kept_streams` names exactly one of STREAMS.
   Status CheckStreams(const std::vector<std::string>& streams) const;
 };
 

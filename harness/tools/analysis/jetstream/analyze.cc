@@ -192,7 +192,7 @@ void AddConfigurationFindings(const Request& request, const std::vector<Releases
     FindingsByRelease by_release(ranges);
     for (const Releases& range : ranges) by_release.Add(StartFindings(*config, range.first));
     Findings found = std::move(by_release).Combined();
-    if (!request.applies_only_limits) AddConfigurationDoubts(*config, found);
+    AddConfigurationDoubts(*config, found);
     for (Finding& finding : found) {
       if (!request.node_configs.empty()) finding.cause.insert(0, config->file + ": ");
     }
@@ -270,7 +270,7 @@ Result<Analysis> Analyze(const stores::StoreToRead& given, const js::StoreLayout
   DescribeKeys(use, store.keys, writers, analysis);
   const std::vector<Releases> ranges =
       AlikeRanges(ReleasesToJudge(analysis.releases, analysis.findings));
-  AddConfigurationFindings(request, ranges, analysis);
+  if (!request.applies_only_limits) AddConfigurationFindings(request, ranges, analysis);
   std::vector<Surroundings> surroundings =
       SurveySurroundings(store, layout.folders, overview.settings, servers, analysis.findings);
   NoteTemporaryBlocks(layout, surroundings);

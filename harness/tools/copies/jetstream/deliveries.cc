@@ -100,7 +100,9 @@ class DeliveryAudit {
       unproven.plausible = unproven.plausible.With(own);
       implausible = implausible.With(has_enough && !it.is_changed ? it.dead_letters : own);
     }
-    unproven.plausible = unproven.plausible.Without(implausible);
+    // Only a queue removes a message because it was finished.
+    unproven.plausible =
+        retention_ == Retention::kLimits ? Sequences() : unproven.plausible.Without(implausible);
     return unproven;
   }
 

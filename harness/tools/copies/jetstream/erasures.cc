@@ -11,6 +11,7 @@
 #include "harness/nats/headers.h"
 #include "harness/nats/json_members.h"
 #include "harness/nats/subjects.h"
+#include "harness/stores/jetstream/stream_rules.h"
 #include "harness/tools/analysis/jetstream/removal_evidence.h"
 
 namespace atrest::rescue {
@@ -36,7 +37,8 @@ std::string Widened(const std::string& wide, const std::string& subject) {
 // The records of one copy, and the order in which they were removed.
 class RemovalOrder {
  public:
-  explicit RemovalOrder(const StreamCopy& copy) : contents_(copy.contents) {
+  explicit RemovalOrder(const StreamCopy& copy)
+      : contents_(copy.contents), rules_(stores::jetstream::RulesOf(copy.files.meta.json)) {
     const stores::Workers alone;
     CopyCursor cursor(copy, alone);
     cursor.WatchTombstones([this](uint64_t sequence) { NoteTombstone(sequence); });
@@ -59,8 +61,8 @@ class RemovalOrder {
         continue;
       if (is_outlived) {
         deleted.push_back(record.sequence);
-      } else if (record.removal > 0 || contents_.has_block_indexes) {
-        series[record.removal].push_back(&record);  // Release 2.9 writes no tombstones.
+      } else if (record.removal > 0 || !MayBeEvicted(record)) {
+        series[record.removal].push_back(&record);
       }
     }
     std::vector<std::vector<const Record*>> longest;
@@ -82,6 +84,14 @@ class RemovalOrder {
     bool is_replaced = false;  // A rollup has removed it.
   };
 
+  // A limit leaves no tombstone. Nor does anything else in release 2.9, and a later release can
+  // lose one together with its block.
+  bool MayBeEvicted(const Record& record) const {
+    return !contents_.has_block_indexes &&
+           (contents_.held.empty() || record.sequence < contents_.held.first() ||
+            rules_.max_messages_per_subject > 0 || rules_.allows_ttl);
+  }
+
   void NoteMessage(const stores::FoundMessage& message) {
     const bool is_held = contents_.held.Contains(message.sequence);
     const std::string* subject = &*subjects_.insert(message.subject).first;
@@ -89,6 +99,7 @@ class RemovalOrder {
     if (!is_held || held_subjects_.insert(subject).second)
       records_.push_back({message.sequence, subject, is_held ? kHeld : 0});
     rollup_ = nats::HeaderValue(message.header, "Nats-Rollup").empty() ? nullptr : subject;
+    last_message_ = message.sequence;
     last_tombstone_ = UINT64_MAX;
     if (const auto chunks = analysis::jetstream::ChunksOfObject(message); chunks && !is_held)
       chunks_[message.sequence] = *chunks;
@@ -100,7 +111,7 @@ class RemovalOrder {
     const auto record = std::ranges::lower_bound(records_, sequence, {}, &Record::sequence);
     if (record == records_.end() || record->sequence != sequence || record->removal != 0) return;
     record->removal = series_;
-    record->is_replaced = record->subject == rollup_;
+    record->is_replaced = record->subject == rollup_ && sequence < last_message_;
     // A client that replaces or deletes an object purges its chunks.
     if (record->is_replaced && chunks_.contains(sequence))
       replaced_chunks_.insert(chunks_.at(sequence));
@@ -133,6 +144,7 @@ class RemovalOrder {
   }
 
   const StreamContents& contents_;
+  const stores::jetstream::StreamRules rules_;
   std::set<std::string> subjects_;
   std::set<const std::string*> held_subjects_;
   std::vector<Record> records_;             // By sequence.
@@ -140,6 +152,7 @@ class RemovalOrder {
   std::set<std::string> replaced_chunks_;
   const std::string* rollup_ = nullptr;  // The subject of the last message, if that is a rollup.
   uint64_t last_tombstone_ = UINT64_MAX;
+  uint64_t last_message_ = 0;
   uint64_t series_ = 0;
   uint64_t comparisons_ = 0;
 };
@@ -148,7 +161,10 @@ class RemovalOrder {
 
 Sequences PossiblyErasedIn(const StreamCopy& copy) {
   const StreamContents& contents = copy.contents;
-  if (nats::FlagOf(nats::JsonOf(copy.files.meta.json), "deny_delete")) return contents.erased;
+  // A bucket has this setting from its creation. Any other stream may have got it later.
+  if (stores::jetstream::RulesOf(copy.files.meta.json).is_bucket &&
+      nats::FlagOf(nats::JsonOf(copy.files.meta.json), "deny_delete"))
+    return contents.erased;
   Sequences logged;
   if (contents.tail) {
     contents.recorded.Without(contents.held).ForEach([&](uint64_t sequence) {
@@ -157,10 +173,7 @@ Sequences PossiblyErasedIn(const StreamCopy& copy) {
         logged.Add(sequence);
     });
   }
-  // A backup is plaintext, but has the records as its stream had them.
-  const bool hides_erasures = copy.is_sealed() || copy.backup != nullptr;
-  return contents.erased.With(logged).With(hides_erasures ? RemovalOrder(copy).PossiblyDeleted()
-                                                          : Sequences());
+  return contents.erased.With(logged).With(RemovalOrder(copy).PossiblyDeleted());
 }
 
 }  // namespace atrest::rescue

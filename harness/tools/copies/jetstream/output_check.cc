@@ -34,8 +34,12 @@ analysis::jetstream::Request RequestFor(const stores::StoreToRead& output,
   request.applies_only_limits = true;
   config.encryption = {};
   config.server_name.clear();  // The file may be that of another node.
+  // The file may have been given only for its key.
   config.has_cluster_port = std::ranges::any_of(stores::jetstream::FoldersOf(output),
                                                 &stores::jetstream::StreamFolder::is_raft);
+  // A cluster spreads the streams of a merge over its nodes.
+  if (!config.has_cluster_port && !question.output_config->ClusteredBy().empty())
+    config.max_file_store.reset();
   config.has_gateway_port = false;
   config.extends_domain = false;
   return request;

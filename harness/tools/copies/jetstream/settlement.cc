@@ -140,7 +140,9 @@ class Settlement {
     Sequences conflicts;
     for (StreamCopy* copy : merged_.copies) {
       const StreamCopy& latest = *merged_.copies.front();
-      if (!merged_.has_older_copies || copy == &latest || AreOfOneGroup(*copy, latest)) continue;
+      if (!merged_.has_older_copies || copy == &latest ||
+          (merged_.has_only_replicas && AreOfOneGroup(*copy, latest)))
+        continue;
       const Fork fork = ForkOf(*copy, latest);
       if (fork.after == UINT64_MAX) continue;
       forks_[copy] = fork.after;
@@ -216,19 +218,16 @@ class Settlement {
   }
 
   // A retry leaves every job of a queue without a proof, and its acknowledgement leaves the same
-  // tombstone as an erasure. If the deliveries suffice for all jobs, nothing suggests an erasure.
-  void KeepPlausibleJobsForSaving() {
+  // tombstone as an erasure. If the deliveries suffice for all jobs, nothing suggests an erasure,
+  // so they are saved. They still stay out of the stream.
+  void SavePlausibleJobs() {
     Sequences jobs = merged_.plausibly_finished.SharedWith(differences_.may_be_erased);
     for (const StreamCopy* copy : merged_.copies) jobs = jobs.Without(copy->contents.erased);
     if (jobs.empty() || policy_.destination != Destination::kStream) return;
-    const Sequences deleted = InDoubt(Doubt::kRemovedInOtherCopy)
-                                  .With(differences_.removed.By(Proof::kTombstone))
-                                  .SharedWith(jobs);
+    const Sequences deleted = differences_.removed.By(Proof::kTombstone).SharedWith(jobs);
     differences_.may_be_erased = differences_.may_be_erased.Without(jobs);
     differences_.removed = differences_.removed.Without(deleted);
-    differences_.doubts =
-        DoubtsAbout(AllIn(differences_.doubts).Without(deleted), differences_.doubts);
-    AddDoubt(Doubt::kOnlyInOlderCopy, deleted, differences_.doubts);
+    AddDoubt(Doubt::kRemovedInOtherCopy, deleted, differences_.doubts);
   }
 
   // Setting a consumer back repeats finished jobs, which only the user may decide on. The messages
@@ -269,7 +268,7 @@ class Settlement {
   }
 
   void DecideAboutOlder() {
-    KeepPlausibleJobsForSaving();
+    SavePlausibleJobs();
     const Sequences unproven = InDoubt(Doubt::kOnlyInOlderCopy);
     const Sequences deleted = InDoubt(Doubt::kRemovedInOtherCopy);
     const Sequences leaving = SetsOlderAside() ? unproven.With(deleted) : deleted;
@@ -357,7 +356,7 @@ class Settlement {
       if (!copy->contents.oversized.empty())
         SetAside({{Doubt::kTooLarge, copy->contents.oversized}}, copy->contents);
     }
-    if (merged_.copies.size() < 2 && returned.empty()) return;
+    if (merged_.copies.size() < 2 && returned.empty() && !policy_.undeletes) return;
     if (merged_.is_named()) {
       account_.new_settings = MakeRoom(returned, merged_);
       if (!account_.new_settings.empty())

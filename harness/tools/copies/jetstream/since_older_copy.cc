@@ -8,6 +8,7 @@
 
 #include "harness/base/shell_word.h"
 #include "harness/base/text.h"
+#include "harness/nats/settings.h"
 #include "harness/stores/jetstream/cluster_nodes.h"
 #include "harness/tools/copies/jetstream/bucket_keys.h"
 #include "harness/tools/copies/jetstream/doubtful_messages.h"
@@ -104,13 +105,20 @@ Sequences SinceOlderCopy::Undelete(const Sequences& intact) {
     Warn("found no removed message that can be undeleted");
     return intact;
   }
-  std::string text = "undeleted " + LostRangesText(intact.Ranges());
-  if (std::ranges::any_of(merged_.copies, [](auto* it) { return it->is_sealed() || it->backup; })) {
-    text +=
-        ". If a client has erased the oldest messages of a subject one after another, an encrypted "
-        "store shows that as a purge";
+  const StreamCopy& latest = *merged_.copies.front();
+  Warn("undeleted " + LostRangesText(intact.Ranges()) +
+       ". Check them if clients erase messages, because an encrypted store can show " +
+       (latest.contents.has_block_indexes ? "any erasure"
+                                          : "the erasure of a subject's oldest message") +
+       " as a part of a purge");
+  for (const stores::jetstream::ConsumerFiles& consumer : latest.files.consumers) {
+    // Only an older copy shows where such a consumer has begun.
+    if (has_older_copy_ || !consumer.state || consumer.state->delivered.stream < intact.first() ||
+        nats::ConsumerSettings(consumer.meta.json).deliver_policy() == nats::DeliverPolicy::kAll)
+      continue;
+    Warn("consumer " + consumer.name +
+         " has passed undeleted messages. If it needs them, add --rewind to `atrest rescue`");
   }
-  Warn(std::move(text));
   return intact;
 }
 

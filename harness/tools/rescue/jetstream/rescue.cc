@@ -72,6 +72,11 @@ Status JetstreamRescue::ReadAll() {
 // Leaves in STREAMS only the copies that go into the new store.
 Status JetstreamRescue::Merge(std::map<Group, std::vector<StreamCopy*>>& streams) {
   const OlderChoice& older = request_.older;
+  if (older.undeletes && !is_single_server_) {
+    return {Code::kUnsupported,
+            "--undelete cannot repair one node, because its Raft log and the other nodes would "
+            "remove the messages again. Name the stores of all nodes, or add --single-server"};
+  }
   report_.merge.command = older.command;
   std::vector<std::string> names;
   for (auto& [group, copies] : streams) {
@@ -325,6 +330,10 @@ Status JetstreamRescue::SaveUnplaced(const Report& report, LostAndFound& lost) c
 Status JetstreamRescue::Verify() {
   analysis::Question question = request_.question;
   question.releases = settings_->releases;
+  // A cluster gets the streams of a store for a single server only by `restore`.
+  const bool is_for_restore =
+      is_single_server_ && question.output_config && !question.output_config->ClusteredBy().empty();
+  if (is_for_restore) question.output_config.reset();
   ATREST_ASSIGN(ExaminedStore examined,
                 ExamineOutput(*out_, settings_->sealer != nullptr ? standing_ : nullptr,
                               request_.stores.front().workers, question));
@@ -352,11 +361,12 @@ Status JetstreamRescue::Verify() {
                               " at its first start. Raise the limits if you need them");
   }
   report_.judgement.output = std::move(examined.analysis);
+  if (is_for_restore) return CheckNewSettings(settings_->releases);
   if (const auto note = UnappliedConfiguration(question)) report_.notes.push_back(*note);
   return {};
 }
 
-// A dry run has no new store to analyse, and a server has loaded the settings that are unchanged.
+// For streams that are to be restored. A server has already loaded the settings that are unchanged.
 Status JetstreamRescue::CheckNewSettings(const analysis::Releases& releases) {
   const auto has_new_settings = [](const OlderAccount& it) { return !it.new_settings.empty(); };
   if (std::ranges::none_of(report_.merge.streams, has_new_settings)) return {};
