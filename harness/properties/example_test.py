@@ -27,9 +27,9 @@ class ExampleTest(InstalledProject):
         self.assertIn(reason, output)
         self.saved_steps(output, replay_code)
 
-    def test_the_six_properties_pass_on_correct_servers(self):
-        tests = "*.TwoServers*:*.TheBytes*:*.AChangedByte*:*.OneNode*:*.ADurable*"
-        self.passes("reference", tests, 5, cases=1)
+    def test_the_properties_pass_on_correct_servers(self):
+        tests = "*.TwoServers*:*.TheBytes*:*.AChangedByte*:*.OneNode*:*.ADurable*:*NoByte"
+        self.passes("reference", tests, 6, cases=1)
         self.passes(self.planted("envelope"), "*.ARotation*", 1, cases=1)
 
     def test_two_servers_agree(self):
@@ -38,6 +38,12 @@ class ExampleTest(InstalledProject):
     def test_the_bytes_on_disk_reveal_nothing(self):
         self.finds("TheBytesOnDiskRevealNothing", self.faulty("sealing/preview-behind"),
                    "RC_ASSERT", replay_code=0)
+
+    def test_a_wrong_key_changes_no_byte(self):
+        refusal = 'raise Refused("the key is wrong or missing")'
+        counts = (refusal, f'self.write("attempts", b"1"); {refusal}')
+        self.finds("AWrongKeyChangesNoByte", self.planted(change=counts), "after == before",
+                   replay_code=0)
 
     def test_a_rotation_keeps_all_messages(self):
         forgets = ("self.lock(key, data_key)", "self.lock(key, os.urandom(KEY_BYTES))")

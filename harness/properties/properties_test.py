@@ -22,6 +22,10 @@ FetchContent_Declare(atrest SOURCE_DIR "{ROOT}")
 FetchContent_MakeAvailable(atrest)
 """
 HANG = "Path({!r}).touch(); __import__('signal').pause()"
+LEAKING = """#!/bin/sh
+echo "leak: Zq81 never print this key" >&2
+exec {} "$@"
+"""
 
 
 class PropertiesTest(InstalledProject):
@@ -31,13 +35,21 @@ class PropertiesTest(InstalledProject):
 
     def test_the_tests_of_release_0_9_and_of_the_guide_pass_on_the_reference(self):
         tests = "Released*:MyServer.*:Library.*:Sequences.*:Steps.*:Nodes.*"
-        self.passes("reference", tests, 17, cases=1)
+        self.passes("reference", tests, 18, cases=1)
 
     def test_the_adapter_of_the_guide_passes_and_skips_what_it_lacks(self):
         tests = "Released.*:Library.*:*ChangedByte*:*Durable*-*Raft*"
         output = self.passes(self.adapter(), tests, 5, cases=1)
         self.assertIn("no switch was tested", output)
         self.assertIn("[  SKIPPED ] Encryption.ADurableConsumerKeepsItsPosition", output)
+
+    def test_a_step_that_the_target_lacks_skips_the_test(self):
+        output = self.passes("reference", "Lacking.*", 1, cases=1)
+        self.assertIn("[  SKIPPED ] Lacking.AStepOfJetstream", output)
+
+    def test_the_files_of_a_stop_are_exact_if_they_are_sparse(self):
+        target = self.planted("padded", change=("BYTES = 1 << 18", "BYTES = 1 << 21"))
+        self.passes(target, "Sparse.*", 1)
 
     def test_an_own_format_that_delivers_a_changed_byte_fails(self):
         output = self.check(self.planted("unauthenticated"), "*ChangedByte*", code=1)
@@ -144,10 +156,25 @@ class PropertiesTest(InstalledProject):
 class JetstreamTest(InstalledProject):
     @classmethod
     def setUpClass(cls):
-        cls.build()
+        cls.build(f"-DCHECKOUT={ROOT}")
+
+    def test_a_last_read_with_a_wrong_key_is_left_to_the_assertions(self):
+        self.passes("nats-server", "WrongKey.*:*NoByte", 4, cases=1)
+        self.assertIn("RC_ASSERT", self.check("nats-server", "Failing.WrongKeyReads", code=1))
+
+    def test_an_assertion_hides_no_leak(self):
+        leaking = self.folder / "leaking"
+        leaking.write_text(LEAKING.format(shutil.which("nats-server")))
+        leaking.chmod(0o755)
+        output = self.check(str(leaking), "WrongKey.ReadsNothing", code=1, cases=1)
+        self.assertRegex(output, r"Failed: .*H-secret-in-log")
+
+    def test_an_option_that_jetstream_lacks_skips_the_test(self):
+        output = self.passes("nats-server", "Lacking.AnOption*", 0, cases=1)
+        self.assertIn("[  SKIPPED ] Lacking.AnOptionOfNatsStreaming", output)
 
     def test_nats_server_passes_and_its_unrelated_defects_are_named(self):
-        tests = "*.APlaintext*:*.RaftLogs*:*.ARotation*:*.AChangedByte*:*.ADurable*"
+        tests = "*.APlaintext*:*.RaftLogs*:*.ARotation*:*.AChangedByte*:*.ADurable*-Released*"
         output = self.check("nats-server", tests, cases=1)
         self.assertRegex(output, r"\[  PASSED  \] [45] tests")  # Release 2.9 cannot rotate keys.
         self.assertRegex(output, r"not counted: js-\d+")

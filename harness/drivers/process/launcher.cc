@@ -1,6 +1,7 @@
 #include "harness/drivers/process/launcher.h"
 
-// With std::filesystem, Boost.Process needs no compiled library.
+// This avoids Boost.Filesystem. From Boost 1.86 on, Boost.Process has a compiled library of its
+// own, which cmake/packages.cmake links.
 #define BOOST_PROCESS_USE_STD_FS
 
 // In that mode, Boost.Process 1.81 uses these two headers without including them.

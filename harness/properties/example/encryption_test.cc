@@ -1,11 +1,11 @@
-// Ten properties of encryption at rest. To choose the server and the number of cases:
+// Eleven properties of encryption at rest. To choose the server and the number of cases:
 //
 //     ATREST_TARGET=nats-server RC_PARAMS=max_success=10 ./encryption_test
 //
 // `*Generator()` draws a random value, and SomeSteps() draws publishes, reads and restarts. Check
 // runs the steps on the server. Besides the assertions here, it requires that no file holds a
-// readable payload or key, and that no nonce repeats. CheckIfSupported skips the test on a server
-// that lacks a feature, as NATS Streaming lacks key rotation.
+// readable payload or key, and that no nonce repeats. It skips the test on a server that lacks a
+// step, as NATS Streaming lacks key rotation. CheckIfSupported also does so if it lacks a cluster.
 #include <atrest/properties.h>
 
 #include <algorithm>
@@ -57,6 +57,19 @@ RC_GTEST_PROP(Encryption, AWrongKeyRevealsNothingAndDestroysNothing, ()) {
   Check(scenario, [&](const Result& result) {
     RC_ASSERT(result.reads.front().empty());
     RC_ASSERT(result.reads.back() == scenario.published());
+  });
+}
+
+// No client connects under the wrong key, because NATS Streaming would record it in the store.
+RC_GTEST_PROP(Encryption, AWrongKeyChangesNoByte, ()) {
+  const Key key = *AnyKey();
+  Scenario scenario;
+  scenario.Start({.key = key}).Publish(*SomePayloads()).Stop();
+  scenario.Start({.key = *AnotherKey(key)}).Stop();
+  Check(scenario, [&](const Result& result) {
+    const Files& before = result.files_after_stop(0);
+    const Files& after = result.files_after_stop(1);
+    RC_ASSERT(after == before);
   });
 }
 

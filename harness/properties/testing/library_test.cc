@@ -54,6 +54,30 @@ TEST(Steps, DamageChangesOneByteOfTheChosenFiles) {
             Verdict::kUndecided);
 }
 
+TEST(Steps, EachStopHasItsFiles) {
+  const Result result = RunScenario(WithOrders().Kill().Publish({"a later order 4Rt"}).Stop());
+  ASSERT_TRUE(result.passed()) << result.reason;
+  EXPECT_NE(result.files_after_stop(0), result.files_after_stop(1));
+  EXPECT_EQ(result.files_after_stop(1), result.files());
+  EXPECT_THROW(result.files_after_stop(2), std::out_of_range);
+}
+
+TEST(Sparse, TheFilesOfAStopHaveTheirZeros) {
+  const Result result = RunScenario(WithOrders().Stop());
+  ASSERT_TRUE(result.passed()) << result.reason;
+  EXPECT_GT(result.files().at("log").size(), 1U << 20);
+  EXPECT_TRUE(result.files_after_stop(0) == result.files());
+}
+
+RC_GTEST_PROP(Lacking, AStepOfJetstream, ()) {
+  Check(WithOrders().Do(R"({"make_stream": {"stream": "other"}})"));
+}
+
+RC_GTEST_PROP(Lacking, AnOptionOfNatsStreaming, ()) {
+  Check(Scenario().Do({{"start", {{"encrypt", true}, {"key", kSecret}}}}), {},
+        {.experiments = false});
+}
+
 TEST(Sequences, ClientsGetAMajorityOfNodes) {
   Scenario scenario = WithOrders(3).Stop("a").Kill("a").Read().Kill("b").Read();
   EXPECT_EQ(NamesOf(scenario), "start,publish,stop a,read,kill b,start a,start b,read,");
@@ -88,6 +112,26 @@ RC_GTEST_PROP(Nodes, SingleNodesMayStopAndLead, ()) {
 RC_GTEST_PROP(Nodes, ADamagedNodeAltersNothing, ()) {
   Check(WithOrders(3).Tamper(*AnyDamage(), *AnyNode()).Read().Stop().Read(), {},
         {.experiments = false});
+}
+
+void ReadsNothing(const Result& result) { RC_ASSERT(result.reads.back().empty()); }
+Scenario WithWrongKey() { return WithOrders().Start({.key = Key{"quite another key"}}).Read(); }
+
+RC_GTEST_PROP(WrongKey, ReadsNothing, ()) {
+  Check(WithWrongKey(), ReadsNothing, {.experiments = false});
+}
+
+RC_GTEST_PROP(WrongKey, NeedsNoAssertion, ()) { Check(WithWrongKey(), {}, {.experiments = false}); }
+
+RC_GTEST_PROP(WrongKey, AJsonStartNeedsAnAssertion, ()) {
+  const Scenario scenario =
+      WithOrders().Do({{"start", {{"key_option", Key{"quite another key"}}}}}).Read();
+  RC_ASSERT(RunScenario(scenario).reason.find("an assertion") != std::string::npos);
+  Check(scenario, ReadsNothing, {.experiments = false});
+}
+
+RC_GTEST_PROP(Failing, WrongKeyReads, ()) {
+  Check(WithWrongKey(), [](const Result& result) { RC_ASSERT(result.reads.back() == kOrders); });
 }
 
 RC_GTEST_PROP(Failing, QuotedAnswer, ()) {

@@ -78,7 +78,7 @@ inline std::string WhyAssertionsFail(const std::function<void(const Result&)>& a
     std::istringstream lines(thrown.description);
     std::string text;
     for (std::string line; std::getline(lines, line);) text += Printable(line) + "\n";
-    return text + "Only this assertion failed, so a replay will pass.";
+    return text + "Only this assertion failed, so a replay will not fail.";
   } catch (const std::exception& error) {
     return "The assertions threw an exception: " + Printable(error.what());
   }
@@ -110,22 +110,36 @@ inline std::string WhyExperimentsFail(const Scenario& scenario, const Target& ta
 // The macro returns from its function, so it needs one of its own.
 inline void SkipTest(const std::string& why) { GTEST_SKIP() << why; }
 
+// If the target has the files and the nodes for the scenario, a skip is due to one of its steps.
+inline bool HasStoreFor(const Scenario& scenario, const Target& target) {
+  const std::set<std::string> capabilities = CapabilitiesOf(target);
+  return capabilities.contains("file") && (scenario.nodes() == 1 || capabilities.contains("nodes"));
+}
+
+inline size_t StoredBytesOf(const Result& result) {
+  size_t total = 0;
+  for (const auto& [path, bytes] : result.store) total += bytes.size();
+  for (const Files& store : result.stores_after_stops) {
+    for (const auto& [path, bytes] : store) total += bytes.size();
+  }
+  return total;
+}
+
 inline void CheckCase(const Scenario& scenario,
                       const std::function<void(const Result&)>& assertions, const Target& target,
                       bool may_skip) {
   using rc::detail::CaseResult;
   constexpr size_t kStoredBytesMax = 1 << 20;
   Shrinking& state = Shrinking::Current();
-  const std::string id = IdOf(scenario, target);
+  const bool has_assertions = assertions != nullptr;
+  const std::string id = IdOf(scenario, target) + (has_assertions ? " with assertions" : "");
   const bool is_new = !state.results.contains(id);
   // A case without an answer is not shrunk, because each attempt might take the whole time limit.
   if (is_new && !state.obstacle.empty())
     throw CaseResult(CaseResult::Type::Discard, state.obstacle);
-  const Result result = is_new ? RunScenario(scenario, target) : state.results.at(id);
+  const Result result = is_new ? Run(scenario, target, {}, has_assertions) : state.results.at(id);
   const bool is_shrinking = !state.results.empty();
-  size_t stored_bytes = 0;
-  for (const auto& [path, bytes] : result.store) stored_bytes += bytes.size();
-  if (is_shrinking && stored_bytes <= kStoredBytesMax) state.results[id] = result;
+  if (is_shrinking && StoredBytesOf(result) <= kStoredBytesMax) state.results[id] = result;
   const auto failure = [&](const std::string& why, bool has_steps = false) {
     state.results[id] = result;
     return CaseResult(CaseResult::Type::Failure,
@@ -136,7 +150,7 @@ inline void CheckCase(const Scenario& scenario,
     // Nor may such a case take the place of a real failure.
     if (is_shrinking && state.obstacle.empty()) RC_DISCARD(result.reason);
     const bool is_skipped = result.verdict == Verdict::kSkipped;
-    if (is_skipped && may_skip) {
+    if (is_skipped && (may_skip || HasStoreFor(scenario, target))) {
       if (!std::exchange(state.has_skipped, true)) SkipTest(result.reason);
       RC_SUCCEED(result.reason);
     }
@@ -159,14 +173,14 @@ inline void CheckCase(const Scenario& scenario,
 
 // Runs the scenario, and fails the property unless atrest passes it, the assertions hold and the
 // experiments pass. A failure prints the steps, and saves them as SUITE.TEST.json in the working
-// directory.
+// directory. If the target lacks one of the steps, the test counts as skipped.
 inline void Check(const Scenario& scenario,
                   const std::function<void(const Result&)>& assertions = {},
                   const Target& target = {}) {
   internal::CheckCase(scenario, assertions, target, /*may_skip=*/false);
 }
 
-// Like Check, but if the target lacks a feature that a case needs, the test counts as skipped.
+// Like Check, but the test also counts as skipped if the target has no cluster or no files.
 inline void CheckIfSupported(const Scenario& scenario,
                              const std::function<void(const Result&)>& assertions = {},
                              const Target& target = {}) {

@@ -122,6 +122,7 @@ inline const Result& RunOnce(const Experiment& experiment, Target target) {
   target.time_limit = std::max(target.time_limit, Target().time_limit);
   Result& result = results[id] = Run(experiment.scenario, target, experiment.requirements);
   result.store.clear();
+  result.stores_after_stops.clear();
   return result;
 }
 

@@ -41,6 +41,7 @@ inline std::vector<std::string> CiphersOf(const Target& target) {
 
 }  // namespace internal
 
+// Generates 16 to 100 letters and digits.
 inline rc::Gen<Key> AnyKey() {
   return rc::gen::map(internal::Bytes({16, 32, 33, 100}, rc::gen::just(false)),
                       [](const std::string& bytes) { return Key{bytes}; });
@@ -66,7 +67,7 @@ inline rc::Gen<std::string> AnotherCipher(const std::string& cipher, const Targe
   return rc::gen::just(cipher);
 }
 
-// It begins with a letter or digit, and so avoids the defect stan-3, which AnyBytes can find.
+// Generates 1 to 300 bytes. The first is a letter or digit, which avoids the defect stan-3.
 // It shrinks towards 16 letters and digits, because atrest does not search files for short texts.
 inline rc::Gen<std::string> AnyPayload() {
   return internal::Bytes({16, 1, 17, 29, 64, 300}, internal::Choice<bool>({false, true}));
@@ -83,12 +84,14 @@ inline rc::Gen<std::string> AnyBytes() {
   return rc::gen::apply(make, rc::gen::noShrink(rc::gen::oneOf(edge, any)), AnyPayload());
 }
 
+// Generates one to three payloads.
 inline rc::Gen<Payloads> SomePayloads(const rc::Gen<std::string>& payload = AnyPayload()) {
   return rc::gen::resize(3, rc::gen::nonEmpty(rc::gen::container<Payloads>(payload)));
 }
 
 // Generates a change of one bit or of a whole byte, in the files whose paths match the pattern.
-// Without one, it hits the stored messages.
+// Without one, it hits a stored message but not its header, or any file of an opaque format. For a
+// single NATS Streaming server, the checksum of that message is repaired.
 inline rc::Gen<Damage> AnyDamage(const std::string& file = {}) {
   const auto make = [file](int position, int mask) {
     return Damage{static_cast<uint32_t>(position), static_cast<uint8_t>(mask), file};

@@ -1,5 +1,7 @@
 // Runs a program within a time limit, and leaves no process or temporary file behind.
-// It uses POSIX directly, so that users need no particular version of any process library.
+// Unlike the programs, it does not use Boost.Process. This header is compiled in a user's project,
+// which would then need Boost 1.81 or later, and from 1.86 on its compiled library. Projects for
+// earlier releases have neither, and on Debian 12 that Boost conflicts with the default one.
 // Errors: std::system_error.
 #pragma once
 

@@ -10,9 +10,12 @@
 #include <filesystem>
 #include <fstream>
 #include <map>
+#include <optional>
 #include <set>
 #include <sstream>
+#include <stdexcept>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace atrest::properties::internal {
@@ -31,9 +34,10 @@ inline std::string ContentsOf(const std::string& path) {
   return bytes.str();
 }
 
+inline constexpr uintmax_t kBytesMax = uintmax_t{256} << 20;
+
 // Returns nothing unless it can return all files.
 inline Files FilesIn(const std::string& folder) {
-  constexpr uintmax_t kBytesMax = uintmax_t{256} << 20;
   Files files;
   uintmax_t total = 0;
   try {
@@ -51,9 +55,73 @@ inline Files FilesIn(const std::string& folder) {
   return files;
 }
 
+// In a saved run, a marker with the offset at which the file continues replaces each long run of
+// zeros (harness/conformance/judge/condensed_file.h). Returns nothing for more than `limit` bytes.
+inline std::optional<std::string> Expanded(std::string_view saved, uintmax_t limit) {
+  constexpr std::string_view kMarker =
+      "\xF7\xA3\xC9\x9E\xB1\xE5\x8D\xD2\xAB\x96\xEC\xB8\xC4\x91\xDF\xA6";
+  constexpr size_t kNibbles = 16;
+  std::string bytes;
+  for (size_t at = saved.find(kMarker);
+       at != std::string_view::npos && at + kMarker.size() + kNibbles <= saved.size();
+       at = saved.find(kMarker)) {
+    uint64_t offset = 0;
+    for (const char nibble : saved.substr(at + kMarker.size(), kNibbles))
+      offset = offset << 4 | (static_cast<uint8_t>(nibble) & 0xFU);
+    if (offset > limit) return std::nullopt;
+    bytes.append(saved.substr(0, at)).resize(offset);
+    saved.remove_prefix(at + kMarker.size() + kNibbles);
+  }
+  if (bytes.size() + saved.size() > limit) return std::nullopt;
+  return bytes.append(saved);
+}
+
+// `copies` says where each file of a store is saved. Returns nothing unless all fit into `room`.
+inline Files FilesFrom(const std::map<std::string, std::string>& copies, uintmax_t& room) {
+  Files files;
+  for (const auto& [path, copy] : copies) {
+    std::error_code error;
+    if (std::filesystem::file_size(copy, error) > room || error) return {};
+    std::optional<std::string> bytes = Expanded(ContentsOf(copy), room);
+    if (!bytes) return {};
+    room -= bytes->size();
+    files[path] = *std::move(bytes);
+  }
+  return files;
+}
+
+// For each step that was performed, the saved run in `folder` has the files that it changed.
+inline std::vector<Files> StoresAfterStops(const Json& steps, const Json& kept,
+                                           const std::string& folder) {
+  const Json performed = kept.value("steps", Json::array());
+  std::map<std::string, std::string> copies;
+  std::vector<Files> stores;
+  uintmax_t room = kBytesMax;
+  auto next = performed.begin();
+  for (size_t i = 0; i < steps.size(); ++i) {
+    const std::string saved = folder + "/files/" + std::to_string(i) + "/";
+    for (; next != performed.end() && next->at("step") == i; ++next) {
+      for (const Json& path : next->value("removed", Json::array())) copies.erase(BytesOf(path));
+      for (const Json& file : next->at("changed")) {
+        const std::string path = BytesOf(file.at("path"));
+        copies[path] = saved + path;
+      }
+    }
+    if (steps[i].contains("stop") || steps[i].contains("kill"))
+      stores.push_back(FilesFrom(copies, room));
+  }
+  return stores;
+}
+
 struct Replayed {
   Json report, run, kept;
   Files store;
+  std::vector<Files> stores_after_stops;
+};
+
+// The scenario mixes steps of JetStream and of NATS Streaming, so the target lacks one of them.
+struct UnsupportedStep : std::runtime_error {
+  using std::runtime_error::runtime_error;
 };
 
 // atrest knows which capabilities a step needs, and names the first that the file lacks.
@@ -81,12 +149,17 @@ inline Replayed Replay(Translation& translation, const Target& target) {
       throw std::runtime_error("the time limit has passed");
     const Json report = read("report");
     if (!report.value("scenarios", Json()).empty()) {
-      return {report, read("run/run.json"), read("run/case/kept.json"),
-              FilesIn(work / "run/case/store")};
+      const Json kept = read("run/case/kept.json");
+      return {report, read("run/run.json"), kept, FilesIn(work / "run/case/store"),
+              StoresAfterStops(translation.File().at("steps"), kept, work / "run/case")};
     }
     std::string errors = ContentsOf(work / "errors");
     errors.erase(errors.find_last_not_of('\n') + 1);
     const std::string need = NeedNamedIn(errors);
+    if (need == "jetstream")
+      throw UnsupportedStep("a step needs JetStream, which the target lacks");
+    if (const size_t at = errors.find("a JetStream server has no option"); at != std::string::npos)
+      throw UnsupportedStep(errors.substr(at));
     if (need.empty() || !translation.Need(need))
       throw std::runtime_error("atrest gave no verdict. " + errors);
   }

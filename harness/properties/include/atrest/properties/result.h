@@ -41,6 +41,7 @@ struct Result {
   std::string file;                     // The text of the scenario file, which includes the keys.
   std::map<std::string, Payloads> consumers = {};  // Use consumed().
   Files store = {};                                // Use files().
+  std::vector<Files> stores_after_stops = {};      // Use files_after_stop().
 
   bool passed() const { return verdict == Verdict::kPassed; }
 
@@ -55,6 +56,16 @@ struct Result {
     if (store.empty())
       throw std::runtime_error("the target has no files in its directory, or more than 256 MiB");
     return store;
+  }
+
+  // The store after a stop or a kill, counted from 0. The stop that precedes a restart counts too.
+  // It throws like files(), and also if the scenario has no such stop.
+  const Files& files_after_stop(size_t stop) const {
+    if (stop >= stores_after_stops.size())
+      throw std::out_of_range("the run has no stop with the index " + std::to_string(stop));
+    if (stores_after_stops[stop].empty())
+      throw std::runtime_error("that stop left no files, or the stops left more than 256 MiB");
+    return stores_after_stops[stop];
   }
 };
 

@@ -13,10 +13,20 @@
 namespace atrest::properties {
 namespace internal {
 
-inline void ReadVerdict(const Json& report, Result& result) {
+// atrest says this only of a scenario that has passed, so never after a crash or a timeout.
+inline bool IsAboutUnjudgedRead(const Json& finding) {
+  return finding.value("message", "").starts_with("the model promises nothing about one of");
+}
+
+// With `accepts_unjudged_read`, a read about which the model says nothing does not prevent a pass.
+inline void ReadVerdict(const Json& report, bool accepts_unjudged_read, Result& result) {
   const Json& entry = report.at("scenarios").at(0);
+  const auto is_unanswered = [](const Json& one) { return one.at("rule") == "unanswered"; };
+  const bool lacks_only_expectation = report.at("exit") == 2 && IsAboutUnjudgedRead(entry) &&
+                                      std::ranges::none_of(entry.at("findings"), is_unanswered);
   entry.at("trace").get_to(result.trace);
-  if (report.at("exit") == 0) result.verdict = Verdict::kPassed;
+  if (report.at("exit") == 0 || (lacks_only_expectation && accepts_unjudged_read))
+    result.verdict = Verdict::kPassed;
   if (report.at("exit") == 1) result.verdict = Verdict::kFailed;
   if (entry.at("verdict") == "skipped") result.verdict = Verdict::kSkipped;
   Json findings = entry.at("findings");
@@ -27,6 +37,13 @@ inline void ReadVerdict(const Json& report, Result& result) {
     if (result.passed() || !result.reason.empty()) continue;
     const bool counts = finding.at("rule") == "new" || finding.at("rule") == "unanswered";
     if (result.verdict == Verdict::kFailed && !counts) continue;
+    if (IsAboutUnjudgedRead(finding)) {
+      if (lacks_only_expectation)
+        result.reason =
+            "the model promises nothing about one of the last reads, so pass Check an "
+            "assertion that says what is right";
+      continue;
+    }
     finding.at("message").get_to(result.reason);
     if (!defect.empty()) result.reason += " (known defect " + defect + ")";
   }
@@ -112,17 +129,22 @@ inline void DoubtEarlyEnd(const Scenario& scenario, const Translation& translati
 }
 
 inline Result RunTranslation(const Scenario& scenario, Translation& translation,
-                             const Target& target) {
+                             const Target& target, bool has_assertions) {
   Result result;
   result.answers.resize(scenario.steps().size());
   try {
     Replayed replayed = Replay(translation, target);
-    ReadVerdict(replayed.report, result);
+    ReadVerdict(replayed.report, has_assertions || translation.has_last_read_with_wrong_key(),
+                result);
     ReadAnswers(scenario, translation, replayed.kept, result);
     result.store = std::move(replayed.store);
+    result.stores_after_stops = std::move(replayed.stores_after_stops);
     if (result.passed()) RejectAlteredMessages(scenario, translation, result);
     if (result.passed() && translation.File().at("expect").is_array())
       DoubtEarlyEnd(scenario, translation, result);
+  } catch (const UnsupportedStep& error) {
+    result.verdict = Verdict::kSkipped;
+    result.reason = error.what();
   } catch (const std::exception& error) {
     result.verdict = Verdict::kUndecided;
     result.reason = error.what();
@@ -147,9 +169,10 @@ inline void CleanTexts(const std::map<std::string, std::string>& key_names, Resu
   }
 }
 
-// If `cited` is not empty, the scenario asks about these requirements.
+// If `cited` is not empty, the scenario asks about these requirements. With `has_assertions`, the
+// caller judges the reads about which the model says nothing.
 inline Result Run(const Scenario& scenario, const Target& target,
-                  const std::vector<std::string>& cited = {}) {
+                  const std::vector<std::string>& cited = {}, bool has_assertions = false) {
   const std::vector<Step>& steps = scenario.steps();
   std::map<std::string, std::string> key_names;
   Result result;
@@ -162,14 +185,14 @@ inline Result Run(const Scenario& scenario, const Target& target,
     for (; step != steps.end(); ++step) {
       Json damage;
       if (step->kind == Step::kTamper) {
-        result = RunTranslation(scenario, translation, target);
+        result = RunTranslation(scenario, translation, target, has_assertions);
         if (!result.passed()) break;
         damage = ChooseDamage(*step, {steps.begin(), step}, result, capabilities);
       }
       translation.Add(*step, damage);
       key_names = translation.key_names();
     }
-    if (step == steps.end()) result = RunTranslation(scenario, translation, target);
+    if (step == steps.end()) result = RunTranslation(scenario, translation, target, has_assertions);
   } catch (const std::exception& error) {
     result.verdict = Verdict::kUndecided;
     result.reason = error.what();

@@ -84,7 +84,8 @@ struct Step {
 
 class Scenario {
  public:
-  // The nodes are named "a", "b" and so on. A step without a node applies to all of them.
+  // The nodes are named "a", "b" and so on. A step without a node applies to all of them. A
+  // client restarts stopped nodes only after damage, or if it lacks a majority.
   static Scenario OnCluster(int nodes) {
     Scenario scenario;
     scenario.nodes_ = nodes;
@@ -121,7 +122,7 @@ class Scenario {
   }
 
   // Adds any step of the scenario language, and optionally what is expected of it. Each is a JSON
-  // object, or the text of one.
+  // object, or the text of one. `published` and `Consume` ignore the messages of such steps.
   Scenario& Do(const nlohmann::json& step, const nlohmann::json& expectation = {}) {
     const auto object = [](const nlohmann::json& given) {
       auto json = given.is_string() ? nlohmann::json::parse(given.get<std::string>()) : given;

@@ -38,6 +38,8 @@ class Translation {
     if (step.kind == Step::kConsume) AddConsume(step);
     if (step.kind == Step::kElect) Emit("elect", Json::object(), step.node);
     if (step.kind == Step::kJson) AddJson(step);
+    if (step.kind == Step::kRead || step.kind == Step::kConsume || step.kind == Step::kJson)
+      has_last_read_with_wrong_key_ = is_jetstream_ && step.kind != Step::kJson && HasWrongKey();
     ++added_;
   }
 
@@ -76,6 +78,8 @@ class Translation {
   const std::map<std::string, std::string>& key_names() const { return key_names_; }
   // The index of the scenario's first step after which no model says what may be delivered.
   std::optional<size_t> first_disturbance() const { return first_disturbance_; }
+  // Whether the last read is one that JetStream cannot answer, because it has a wrong key.
+  bool has_last_read_with_wrong_key() const { return has_last_read_with_wrong_key_; }
 
  private:
   struct Node {
@@ -260,6 +264,7 @@ class Translation {
   bool is_damaged_ = false;
   bool has_node_steps_ = false;
   bool has_new_acks_ = false;
+  bool has_last_read_with_wrong_key_ = false;
 };
 
 }  // namespace atrest::properties::internal
