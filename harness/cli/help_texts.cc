@@ -58,8 +58,9 @@ constexpr VerbText kVerbs[] = {
      "whenever you write or change a target file (a JSON file that says how to start a server) or "
      "an adapter (a program that connects atrest to any other system)."},
     {"list", kTesters,
-     "By default, prints the ID, suite and title of each scenario (a scripted test that `atrest "
-     "run` executes). The options select other lists."},
+     "By default, prints the categories that `atrest run` accepts, and unless the output is a "
+     "terminal, all scenarios (scripted tests) after them. Given a category or a pattern, it "
+     "prints the ID, suite and title of each of its scenarios. The options select other lists."},
     {"crash", kTesters,
      "Runs each workload once and records the server's file system calls. It then builds every "
      "state in which a crash could have left the store. It starts the server twice on each state, "

@@ -82,8 +82,7 @@ void PrintScenarios(const Scenarios& scenarios, bool json) {
 void PrintRows(const suite::ScorecardRules& rules) {
   constexpr int kRowNameWidth = 16;
   constexpr int kRowCountWidth = 5;
-  if (rules.rows.empty()) return;
-  std::cout << "\nThe rows of the scorecard, with the number of their scenarios:\n";
+  std::cout << "Categories that `atrest run` accepts, with the number of their scenarios:\n";
   for (const suite::ScorecardRow& row : rules.rows) {
     const auto selection = suite::SelectRows({row.name}, rules, rules.scenario_rows);
     std::cout << "  " << std::left << std::setw(kRowNameWidth) << report::Printable(row.name)
@@ -91,7 +90,13 @@ void PrintRows(const suite::ScorecardRules& rules) {
               << (selection.has_only_rows ? selection.patterns.size() : 0) << "  "
               << report::Printable(row.title) << '\n';
   }
-  std::cout << "`run`, `list`, `fuzz` and `compare` accept these names.\n";
+  std::cout
+      << "\n`fuzz` and `compare` accept these names too. To go on:\n"
+         "  atrest run wrong-key --target nats-server    tests one category\n"
+         "  atrest list wrong-key                        lists its scenarios\n"
+         "  atrest list '*'                              lists all scenarios\n"
+         "  atrest list --targets                        lists the servers that can be tested\n"
+         "  atrest list --help                           describes the other lists\n";
 }
 
 void PrintRequirements(const suite::Suite& suite, const Scenarios& scenarios, bool json) {
@@ -176,10 +181,15 @@ ExitCode List(const ListArguments& arguments) {
     PrintRegister(files, suite, arguments);
     return ExitCode::kAsExpected;
   }
-  const bool shows_rows =
-      arguments.patterns.empty() && !arguments.json && ::isatty(STDOUT_FILENO) == 1;
+  const bool shows_rows = arguments.patterns.empty() && !arguments.json && !arguments.requirements;
   const auto rules =
       arguments.patterns.empty() && !shows_rows ? suite::ScorecardRules() : ScorecardRulesOf(suite);
+  if (shows_rows && !rules.rows.empty()) {
+    PrintRows(rules);
+    // The scenarios would push the categories off a screen, but a pipe may be searched for them.
+    if (::isatty(STDOUT_FILENO) == 1) return ExitCode::kAsExpected;
+    std::cout << "\nScenarios:\n";
+  }
   const auto patterns = suite::SelectRows(arguments.patterns, rules, rules.scenario_rows).patterns;
   const auto scenarios = ValueOr(patterns.empty() ? suite.LoadHeads() : suite.Load(patterns),
                                  ExitCode::kHarnessFailed);
@@ -192,7 +202,6 @@ ExitCode List(const ListArguments& arguments) {
     PrintRequirements(suite, scenarios, arguments.json);
   } else {
     PrintScenarios(scenarios, arguments.json);
-    if (shows_rows) PrintRows(rules);
   }
   return scenarios.empty() ? ExitCode::kNothingRun : ExitCode::kAsExpected;
 }
@@ -201,11 +210,11 @@ ExitCode List(const ListArguments& arguments) {
 
 void AddListCommand(options::Verb program, RunVerb& chosen) {
   const options::Verb verb =
-      program.Add("list", "List scenarios, requirements, targets and other test data");
+      program.Add("list", "List categories, scenarios, targets and other test data");
   auto arguments = std::make_shared<ListArguments>();
   verb.Take("scenario", arguments->patterns,
-            "Rows of the scorecard such as wrong-key, scenario IDs, directories such as "
-            "crypto/round_trip, or patterns with * and ? (default: all scenarios)");
+            "Categories such as wrong-key, scenario IDs, directories such as "
+            "crypto/round_trip, or patterns with * and ? (default: all)");
   verb.Flag("--json", arguments->json, "Print the list as JSON (not available with --faults)");
   verb.Flag("--requirements", arguments->requirements,
             "List the requirements that the scenarios test");

@@ -61,9 +61,16 @@ class RowsTest(program.ProgramTest):
             with open(terminal, "w") as out:
                 subprocess.run([program.ATREST, "list"], stdout=out, check=True, cwd=program.ROOT,
                                timeout=program.TIMEOUT_S)
-        counts = dict(re.findall(r"(?m)^  (\S+) +(\d+)  ", (self.folder / "shown").read_text()))
+        text = (self.folder / "shown").read_text()
+        self.assertLessEqual(len(text.splitlines()), 24)
+        counts = dict(re.findall(r"(?m)^  (\S+) +(\d+)  ", text))
         self.assertEqual(list(counts), ROWS)
         self.assertEqual(int(counts["wrong-key"]), len(self.listed("wrong-key")))
+
+    def test_a_pipe_gets_the_rows_and_then_every_scenario(self):
+        head, _, scenarios = self.ended(0, "list").stdout.partition("\nScenarios:\n")
+        self.assertEqual(re.findall(r"(?m)^  (\S+) +\d+  ", head), ROWS)
+        self.assertEqual(scenarios, self.ended(0, "list", "*").stdout)
 
     def test_fuzz_and_compare_find_a_fault_only_in_its_row(self):
         for command in (["fuzz", "--target"], ["compare", "--shrink-runs", 0, "inproc"]):
