@@ -34,17 +34,26 @@ constexpr VerbText kVerbs[] = {
      "both what clients receive and what is written to disk.\n\nUse --ci for a verdict on which "
      "you can gate a release: it counts every failure that is not a known defect. Without it, the "
      "run leaves out the crash tests, and may count only what the server's documentation "
-     "promises. --gate is the short form of --ci for pull requests."},
+     "promises. --gate is the short form of --ci for pull requests.\n\n"
+     "Besides the scenarios, a run does bounded exhaustive testing: it takes every short operation "
+     "sequence through each change of encryption, and compares the result with a control, a copy "
+     "of "
+     "the store without that change. A server's known defects are expected failures, which do not "
+     "fail the run. The scorecard has one result for each category."},
     {"fuzz", kTesters,
      "Generates random scenarios, called cases, and runs them against the server under test (the "
      "target). Each case tests one property, such as \"acknowledged messages survive a kill\". The "
      "same seed always generates the same case. Each failure is shrunk to a few steps, which "
-     "--keep saves in a file that `atrest replay` can run.\n\nThe default target, inproc, is the "
-     "storage layer of the reference server, run inside atrest."},
+     "--keep saves in a file that `atrest replay` can run. With --baseline, this property-based "
+     "testing of JetStream is joined by differential testing, which compares the answers of the "
+     "two "
+     "servers.\n\nThe default target, inproc, is the storage layer of the reference server, run "
+     "inside atrest."},
     {"compare", kTesters,
-     "Generates random sequences of steps, called cases, and runs each case against two servers "
-     "(the targets). If the targets behave differently, the case is reduced to as few steps as "
-     "possible and the first difference is shown. Both must be JetStream servers, or neither. "
+     "Does differential testing: it generates random operation sequences, called cases, and runs "
+     "each against two servers (the targets). If the targets behave differently, the case is "
+     "reduced to as few steps as possible and the first difference is shown. Both must be "
+     "JetStream servers, or neither. "
      "docs/reference/comparison.md says what is compared."},
     {"replay", kTesters,
      "Runs one scenario file, such as a failure saved by `atrest fuzz --keep`, against the server "
@@ -219,7 +228,7 @@ constexpr VerbExample kExamples[] = {
       "Run in CI, and accept the known defects that are listed in known.txt."}},
     {"crash",
      {"atrest crash --target nats-server --known-failures none --html crashes.html",
-      "Show every way in which a crash harms this nats-server."}},
+      "Show every way in which a crash damages the store of this nats-server."}},
     {"crash",
      {"atrest crash --target my-server.json --model kill my-workload.json",
       "Kill your server after each file system call of your own scenario."}},
@@ -266,7 +275,7 @@ constexpr VerbExample kExamples[] = {
       "Repeat one case. If it fails, save a reduced scenario in found/."}},
     {"fuzz",
      {"atrest fuzz --target nats-server --property '*/history' --cases 5 --steps 300",
-      "Run five long histories that mix the features of JetStream."}},
+      "Run five long operation sequences that mix the features of JetStream."}},
     {"measured",
      {"atrest measured 'stores/*' --target reference",
       "Check that the target reads the recorded stores as NATS Streaming 0.25.6 did."}},
@@ -361,7 +370,8 @@ constexpr VerbExitCode kExitCodes[] = {
       "The command line is invalid, or a target is not a server program or refuses to "
       "start."}},
     {"minimise", {"0", "The reduced scenario was written."}},
-    {"minimise", {"2", "The scenario is undecided, or its failure did not repeat; try --confirm."}},
+    {"minimise",
+     {"2", "The scenario is inconclusive, or its failure did not repeat; try --confirm."}},
     {"minimise", {"3", "The scenario does not fail on this target."}},
     {"capture", {"0", "The copy was written."}},
     {"capture", {"64", "The command line is invalid, or the store could not be copied."}},

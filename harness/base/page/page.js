@@ -4,7 +4,7 @@
   const section = document.getElementById("scenarios");
   const rowsAtOnce = 200;
   // The gravest first, as buttons that choose.
-  const order = ["failed", "undecided", "accepted", "skipped", "passed"];
+  const order = ["failed", "inconclusive", "accepted", "skipped", "passed"];
 
   const make = (name, kind, text) => {
     const element = document.createElement(name);
@@ -140,8 +140,8 @@
 
   const questions = new Map(Object.entries(data.questions));
   const question = make("select");
-  question.setAttribute("aria-label", "Row of the scorecard");
-  question.append(new Option("all rows", ""));
+  question.setAttribute("aria-label", "Category of the scorecard");
+  question.append(new Option("all categories", ""));
   for (const [id, { title }] of questions) question.append(new Option(title, id));
   const setQuestion = (id) => {
     question.value = questions.has(id) ? id : "";

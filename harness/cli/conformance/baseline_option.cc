@@ -96,7 +96,7 @@ void AddBaselineOption(options::Verb verb, std::string& given, TargetArguments& 
   verb.Take("--baseline", given,
             "The server from which your build was derived, as an executable or as any value of "
             "--target. A new failure is tried there too, and does not count if the baseline fails "
-            "in the same place with no less harm")
+            "in the same place, and its data loss, leak or crash is no smaller")
       .Called("PROGRAM")
       .Converted([&target](const std::string& value) -> Result<std::string> {
         if (value.empty()) return Status(Code::kInvalid, "a program or a target is expected");

@@ -175,7 +175,7 @@ ExitCode Conclude(const compare::Comparison& result) {
   const ExitCode code = policy::ExitCodeOf(totals, {});
   const std::string word = code == ExitCode::kAsExpected ? "passed"
                            : differences > 0             ? "FAILED"
-                                                         : "UNDECIDED";
+                                                         : "INCONCLUSIVE";
   const int signal = runner::Interruption::Signal();
   std::cout << '\n'
             << (signal != 0 ? "INTERRUPTED"
@@ -198,7 +198,7 @@ uint64_t JobsFor(const compare::Pair& pair, uint64_t wanted) {
 
 ExitCode RunCompare(const CompareArguments& arguments) {
   if (!arguments.replay.empty() && !arguments.rows.empty())
-    throw CommandError{ExitCode::kUsage, "--case-file has its own steps, so it takes no row"};
+    throw CommandError{ExitCode::kUsage, "--case-file has its own steps, so it takes no category"};
   env::PosixFileSystem files;
   const auto suite = ValueOr(suite::Suite::Open(files, FindRoot(arguments.root)));
   const TargetArguments left = ResolvedSide(/*is_left=*/true, arguments);
@@ -242,8 +242,7 @@ void AddCompareCommand(options::Verb program, RunVerb& chosen) {
       .Required()
       .Converted(NameWithoutLogin);
   verb.Take("right", arguments->right, "The second server").Required().Converted(NameWithoutLogin);
-  verb.Take("row", arguments->rows,
-            "Compare only in these rows of the scorecard, such as wrong-key");
+  verb.Take("row", arguments->rows, "Compare only in these categories, such as wrong-key");
   verb.Take("--seed", arguments->seed, "Seed of the first case; each later case adds 1")
       .ShowDefault();
   verb.Take("--cases", arguments->cases, "Number of cases to run").ShowDefault();

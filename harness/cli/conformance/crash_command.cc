@@ -301,9 +301,10 @@ void AddWorkloadOptions(options::Verb verb, CrashArguments& arguments) {
       .OneOf({"kill", "torn", "ext4", "xfs"})
       .ShowDefault();
   verb.Take("--generate", arguments.generate,
-            "Also test N random histories (default: 2 if no workload is named)")
+            "Also test N random operation sequences (default: 2 if no workload is named)")
       .Within(0, 10'000);
-  verb.Take("--seed", arguments.seed, "Seed of the first random history, and of the target")
+  verb.Take("--seed", arguments.seed,
+            "Seed of the first random operation sequence, and of the target")
       .ShowDefault();
   verb.Take("--repeat", arguments.repeat,
             "Record each workload N times, to catch states that depend on a race")

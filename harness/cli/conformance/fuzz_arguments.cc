@@ -22,7 +22,7 @@ std::string FeatureNames() {
 
 void AddCaseOptions(options::Verb verb, FuzzArguments& arguments) {
   arguments.target.name = "inproc";
-  verb.Take("row", arguments.rows, "Test only these rows of the scorecard, such as wrong-key");
+  verb.Take("row", arguments.rows, "Test only these categories, such as wrong-key");
   AddTargetOptions(verb, arguments.target);
   verb.Of("--target").ShowDefault();
   AddBaselineOption(verb, arguments.baseline, arguments.target);
@@ -34,16 +34,18 @@ void AddCaseOptions(options::Verb verb, FuzzArguments& arguments) {
             "--time, there is no limit")
       .ShowDefault();
   verb.Take("--steps", arguments.steps,
-            "Approximate number of steps per case. JetStream histories have 100 unless you set "
-            "this option")
+            "Approximate number of steps per case. An operation sequence for JetStream has 100 "
+            "unless you set this option")
       .ShowDefault()
       .Within(1, 1000);
   verb.Take("--message-count,--messages", arguments.messages,
-            "Approximate number of messages per JetStream history; by default, 5 per step")
+            "Approximate number of messages in an operation sequence for JetStream; by default, 5 "
+            "per step")
       .Within(1, generate::kHistoryMessagesMax);
   verb.Take("--features", arguments.features,
-            "Use exactly these comma-separated features in every JetStream history, as far as the "
-            "server has them (default: a random subset per history). The features are " +
+            "Use exactly these comma-separated features in every operation sequence for "
+            "JetStream, as far as the server has them (default: a random subset for each). The "
+            "features are " +
                 FeatureNames());
   verb.Take("--time", arguments.time_s,
             "Start no new case after this time, such as 90s or 10m, and give up the others a "
@@ -63,7 +65,7 @@ void AddCaseOptions(options::Verb verb, FuzzArguments& arguments) {
   verb.Take("--property", arguments.patterns,
             "Test only the properties whose ID matches PATTERN, in which * matches any text; may "
             "be repeated. Faults of cluster nodes are tested only if PATTERN begins with "
-            "property/replicas. With --baseline, property/dense selects the dense histories");
+            "property/replicas. With --baseline, property/dense selects differential testing");
 }
 
 }  // namespace

@@ -411,7 +411,9 @@ ExitCode Fuzz(FuzzArguments arguments) {
   const bool asks_for_rounds = std::erase(words, kDenseProperty) > 0;
   const bool has_only_rounds = asks_for_rounds && words.empty();
   if (asks_for_rounds && !arguments.write_cases.empty())
-    throw CommandError{ExitCode::kUsage, "a round depends on answers, so it cannot be written"};
+    throw CommandError{
+        ExitCode::kUsage,
+        "a round of differential testing depends on answers, so it cannot be written"};
   const auto selected = PropertyPatternsOf(words, suite);
   if (!selected) return ExitCode::kNothingRun;
   arguments.selected = *selected;
@@ -460,7 +462,7 @@ ExitCode Fuzz(FuzzArguments arguments) {
     empty->failed = Status(Code::kIo, *why);
     report.outcome = empty.get();
     if (json.is_wanted()) json.Finish(campaign::JsonOf(report));
-    std::cout << "UNDECIDED, exit 2: nothing was tested: " << *why << '\n';
+    std::cout << "INCONCLUSIVE, exit 2: nothing was tested: " << *why << '\n';
     return ExitCode::kUndecided;
   }
   std::optional<Rounds> rounds;

@@ -123,7 +123,7 @@ void CompareWithBaseline(const FuzzArguments& arguments, const Rounds& rounds,
   const compare::Events events{
       [&](size_t done, size_t all, bool is_shrinking) {
         if (is_shrinking) return progress.Update(done, all, "differences shrunk");
-        progress.Update(done, is_endless ? 0 : all, "rounds of many histories");
+        progress.Update(done, is_endless ? 0 : all, "rounds of differential testing");
       },
       [&](const auto& it) { progress.Say(compare::NewsOf(it, /*has_baseline=*/true, repeat)); }};
   const auto result =

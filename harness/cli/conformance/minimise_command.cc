@@ -60,7 +60,7 @@ answer::Showing FirstFailure(const answer::Show& show, const scenario::Scenario&
     throw CommandError{ExitCode::kHarnessFailed, verdict.primary.message};
   if (verdict.kind == verdict::Kind::kUndecided)
     throw CommandError{ExitCode::kUndecided,
-                       "the scenario is undecided: " + verdict.primary.message};
+                       "the scenario is inconclusive: " + verdict.primary.message};
   throw CommandError{ExitCode::kNothingRun, "the scenario does not fail on this target"};
 }
 
@@ -93,7 +93,7 @@ class MinimiseRun {
     shrink::Minimum minimum = Reduce(reduction);
     if (!minimum.reproduced && reduction.sought().front().is_harm() &&
         limits_.confirm_of < kRareAttempts && limits_.confirm_needed == 1) {
-      std::cout << "The harm did not repeat, so each candidate gets up to " << kRareAttempts
+      std::cout << "The failure did not repeat, so each candidate gets up to " << kRareAttempts
                 << " runs." << std::endl;
       limits_.confirm_of = kRareAttempts;
       minimum = Reduce(reduction);

@@ -249,9 +249,10 @@ void AddReplayCommand(options::Verb program, RunVerb& chosen) {
   verb.Take("--keep", arguments->options.keep,
             "Save the scenario and its store in DIR. A failure also gets a report for the server's "
             "maintainers");
-  verb.Flag("--exit-code", arguments->wants_answer,
-            "Exit with 1 if the server has the bug, with 0 if it does not, and with 2 if that is "
-            "undecided, for example because it cannot start. This holds in any suite");
+  verb.Flag(
+      "--exit-code", arguments->wants_answer,
+      "Exit with 1 if the server has the bug, with 0 if it does not, and with 2 if the test is "
+      "inconclusive, for example because it cannot start. This holds in any suite");
   verb.Take("--model", arguments->model,
             "With --exit-code, the kind of crash for a file that is a crash workload, as in "
             "`atrest crash` (default: xfs)")

@@ -227,7 +227,8 @@ void ResolveRows(const suite::Suite& suite, RunArguments& arguments, suite::Scor
   }
   for (const std::string& word : arguments.patterns) {
     if (word != suite::OriginalOf(word) && suite::RowCalled(suite::OriginalOf(word), rules))
-      throw CommandError{ExitCode::kUsage, word + ": only a scenario has variants, and not a row"};
+      throw CommandError{ExitCode::kUsage,
+                         word + ": only a scenario has variants, and not a category"};
   }
   const auto of_workloads = rules.RowOfRequirement(crash::kAckedSurvives);
   if (arguments.options.is_ci && of_workloads) available["crash/*"] = *of_workloads;
@@ -472,7 +473,7 @@ ExitCode RunScenarios(RunArguments arguments) {
 
 void AddSelectionOptions(options::Verb verb, RunArguments& arguments) {
   verb.Take("scenario", arguments.patterns,
-            "Rows of the scorecard such as wrong-key, scenario IDs, directories such as "
+            "Categories such as wrong-key, scenario IDs, directories such as "
             "crypto/round_trip, or patterns with * and ? "
             "(default: all scenarios). Name jetstream/old to run the JetStream scenarios on old "
             "stores, whose closed blocks a start does not load; by default only some run so. "
@@ -480,11 +481,12 @@ void AddSelectionOptions(options::Verb verb, RunArguments& arguments) {
   verb.Flag("--ci", arguments.options.is_ci,
             "Run the whole CI job: all scenarios and crash tests, with every failure counted. "
             "Each new failure is tried again alone. Exit with 0 if nothing is new, 1 if something "
-            "is, and 2 if that is undecided");
-  verb.Flag("--gate", arguments.gate,
-            "Run the short job for a pull request. It has the rows about encryption, the tests "
-            "of known encryption bugs, and a cluster for each change. Failures count as with --ci, "
-            "usually against --baseline");
+            "is, and 2 if the run is inconclusive");
+  verb.Flag(
+      "--gate", arguments.gate,
+      "Run the short job for a pull request. It has the categories about encryption, the "
+      "tests of known encryption bugs, and a cluster for each change. Failures count as with --ci, "
+      "usually against --baseline");
   AddSavingOptions(verb, arguments.saving);
   verb.Take("--suite", arguments.suites, "Run only the scenarios of this suite; may be repeated")
       .OneOf({"conformance", "compatibility", "hardening"})
@@ -494,9 +496,9 @@ void AddSelectionOptions(options::Verb verb, RunArguments& arguments) {
             "requirements. On server programs, only a sample of the cluster scenarios runs");
   verb.Take(
           "--depth", arguments.depth,
-          "Take every history of up to N steps through each change of encryption. The default is "
-          "2, or 1 with --quick and for most of --gate. Each further step takes about 15 times as "
-          "long")
+          "The bound of exhaustive testing: try every operation sequence of up to N steps with "
+          "each change of encryption. The default is 2, or 1 with --quick and for most of --gate. "
+          "Each further step takes about 15 times as long")
       .Within(0, enumeration::kDepthMax);
   verb.Flag("--slow", arguments.slow,
             "Also run the scenarios in directories named slow, which take minutes. Otherwise they "
@@ -541,7 +543,7 @@ void AddRunCommand(options::Verb program, RunVerb& chosen) {
       .ShowDefault();
   verb.Flag("--strict", arguments->options.strict,
             "Also fail if a compatibility or hardening check fails, or if JetStream's files differ "
-            "without harm");
+            "harmlessly");
   verb.Take("--root", arguments->root,
             "Directory that contains scenarios/ and fixtures/ (default: the enclosing atrest "
             "checkout, or else the installed files)");

@@ -139,8 +139,8 @@ class Smoke {
       if (!Can("file") && !Can("memory"))
         throw Wrong{"the capability \"file\" or \"memory\"", "neither", "declare one"};
       if (Can(scenario::kAlwaysEncrypts) && !scenario::HasOwnFormat(info_.capabilities))
-        throw Wrong{"\"always_encrypts\" only with files in the store's own format",
-                    "no such files", "leave out that capability, or the format"};
+        throw Wrong{"\"always_encrypts\" only with files in an opaque format", "no such files",
+                    "leave out that capability, or the format"};
     });
     std::cout << "         " << info_.name << ' ' << info_.version << ", capabilities:";
     for (const std::string& capability : info_.capabilities) std::cout << ' ' << capability;

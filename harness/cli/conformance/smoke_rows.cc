@@ -55,7 +55,7 @@ void PrintUntestableRows(const driver::DriverFactory& make, const std::string& r
         TryForRow(need.otherwise.front(), executes, make, suite, verdicts);
       const auto gap = policy::GapIn(need, verdicts);
       if (!gap || gap->why > policy::EvidenceGap::Why::kNotObservable) continue;
-      std::cout << "-      the row \"" << row.title << "\" cannot be tested in full\n         "
+      std::cout << "-      the category \"" << row.title << "\" cannot be tested in full\n         "
                 << report::Printable(gap->text) << '\n';
       if (row.is_feature) break;
     }

@@ -274,7 +274,7 @@ bool HasLeak(const RecordedSteps& steps, const Leak& leak) {
 scenario::Scenario ScenarioOf(const Trial& trial, bool is_twin, const RecordedSteps& steps) {
   scenario::Scenario made = trial.head;
   if (is_twin) {
-    made.title = "Every short history survives a restart";
+    made.title = "Every short operation sequence survives a restart";
     made.requirements = {trial.twin_requirement};
   }
   made.steps.clear();

@@ -101,7 +101,7 @@ class TrialMaker {
     scenario::Scenario& head = trial.head;
     head.id = IdOfTrial(change, is_after_kill);
     head.title = std::string(is_after_kill ? "After a kill, every" : "Every") +
-                 " short history survives " + change.what;
+                 " short operation sequence survives " + change.what;
     head.requirements = {is_jetstream_ ? change.of_streams : change.of_channels};
     trial.twin_requirement = change.is_in_cluster ? "A-kept-in-cluster" : "A-kept";
     if (is_jetstream_) trial.twin_requirement = "J-kept";

@@ -28,7 +28,7 @@ using policy::Cause;
 using verdict::RunSummary;
 using verdict::Verdict;
 
-constexpr int kKindWidth = 11;       // of "undecided", and two spaces
+constexpr int kKindWidth = 11;       // A longer word gets one space.
 constexpr size_t kFew = 20;          // so many scenarios are told one by one
 constexpr size_t kCausesInFull = 8;  // the next ones have a line each
 constexpr size_t kCausesMax = 20;    // so many are told at all
@@ -320,8 +320,8 @@ void ConsoleReporter::ScenarioEnded(const Verdict& verdict) {
   if (!tells_each_ || (verdict.is_for_other_server && verdict.kind == verdict::Kind::kSkipped))
     return;
   ClearProgress();
-  out_ << std::left << std::setw(kKindWidth) << OutcomeOf(verdict, mode_).word << verdict.scenario
-       << Aside(verdict, mode_) << FurtherAside(verdict, mode_) << '\n';
+  out_ << std::left << std::setw(kKindWidth) << OutcomeOf(verdict, mode_).word + " "
+       << verdict.scenario << Aside(verdict, mode_) << FurtherAside(verdict, mode_) << '\n';
   out_.flush();
 }
 

@@ -99,8 +99,8 @@ std::string NoticeOfOtherFormat(const RunSummary& summary) {
             R"("my-server", "format": "own"} to --target.)";
   return std::string(
              "atrest cannot parse the messages that this server stores. That fails the run, "
-             "because the format may have changed by accident. If the server is meant to have its "
-             "own format, ") +
+             "because the format may have changed by accident. If the server is meant to have an "
+             "opaque format, ") +
          setting;
 }
 
@@ -127,7 +127,7 @@ void AddHarmlessNotices(const RunSummary& summary, std::vector<std::string>& not
     notices.push_back((is_layout ? "The files differ from those of nats-server in "
                                  : "The server differs from NATS Streaming 0.25.6 in ") +
                       Counted(ids.size(), "scenario") +
-                      ". That is accepted, because it does no harm.");
+                      ". That is accepted, because it is harmless.");
   }
 }
 
@@ -193,7 +193,7 @@ std::string CircumstancesOfRun(const RunSummary& summary) {
   std::map<std::string, std::string> settings = summary.configuration;
   if (settings["seed"] == "1") settings["seed"].clear();
   std::vector<std::string> parts;
-  if (summary.has_own_format) parts.emplace_back("which has its own file format");
+  if (summary.has_own_format) parts.emplace_back("which has an opaque file format");
   const char* const job = settings.contains("gate") ? "as a gate" : "as a CI job";
   if (summary.strict) parts.emplace_back(summary.is_ci ? job : "with --strict");
   if (settings.contains("shards")) parts.push_back("in " + settings["shards"] + " shards");
@@ -232,9 +232,9 @@ Headline HeadlineOf(const RunSummary& summary) {
       return Failed(summary);
     case ExitCode::kUndecided:
       if (!summary.trouble.empty())
-        return {Mood::kUnsure, "UNDECIDED", "nothing was tested: " + summary.trouble};
+        return {Mood::kUnsure, "INCONCLUSIVE", "nothing was tested: " + summary.trouble};
       if (const size_t open = counts.undecided + counts.errors; open > 0) {
-        return {Mood::kUnsure, "UNDECIDED",
+        return {Mood::kUnsure, "INCONCLUSIVE",
                 "nothing failed, but " + Counted(open, "scenario") + " could not be decided"};
       }
       [[fallthrough]];
@@ -258,7 +258,7 @@ std::string CountsLine(const RunSummary& summary) {
   std::string line = Counted(Applicable(summary).size(), "scenario") + ": " +
                      std::to_string(counts["passed"]) + " passed, " +
                      std::to_string(counts["failed"]) + " failed";
-  for (const char* word : {"accepted", "undecided", "skipped"}) {
+  for (const char* word : {"accepted", "inconclusive", "skipped"}) {
     if (counts[word] > 0) line += ", " + std::to_string(counts[word]) + " " + word;
   }
   return line;
@@ -316,7 +316,8 @@ std::vector<std::string> NoticesOf(const RunSummary& summary) {
 }
 
 std::string RecordNote(const std::string& defect) {
-  return "This failure is on record as the defect " + defect + ", but no list in use accepts it.";
+  return "This failure is the known defect " + defect +
+         ", but no list of expected failures in use has it.";
 }
 
 std::string LineOf(const verdict::Finding& finding) {

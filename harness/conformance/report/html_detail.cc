@@ -94,11 +94,11 @@ void AddLog(pugi::xml_node parent, const Verdict& verdict) {
 }
 
 void AddShortHistories(pugi::xml_node parent, const verdict::Enumeration& all) {
-  AddElement(
-      parent, "h4", "",
-      "Short histories: " + RowBound{all.depth, all.histories, all.tried, all.effects}.Text());
+  AddElement(parent, "h4", "",
+             "Bounded exhaustive testing: " +
+                 RowBound{all.depth, all.histories, all.tried, all.effects}.Text());
   for (const auto& [title, histories] :
-       {std::pair("A step had no effect in these histories", &all.effects.idle_histories),
+       {std::pair("A step had no effect in these operation sequences", &all.effects.idle_histories),
         std::pair("An effect was not confirmed in these", &all.effects.unconfirmed_histories)}) {
     if (histories->empty()) continue;
     pugi::xml_node names = AddElement(parent, "details");
@@ -108,7 +108,7 @@ void AddShortHistories(pugi::xml_node parent, const verdict::Enumeration& all) {
   if (all.groups.empty()) return;
   pugi::xml_node list = AddElement(parent, "ul");
   for (const verdict::HistoryGroup& group : all.groups) {
-    std::string text = group.is_harm ? "Harm" : "A harmless difference";
+    std::string text = group.is_harm ? "Data loss, a leak or a crash" : "A harmless difference";
     if (!group.defect.empty()) text += " (" + group.defect + ")";
     text += " in " + std::to_string(group.count) + ", of which the shortest is \"" + group.history;
     text += "\": " + group.summary;

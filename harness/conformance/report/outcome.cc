@@ -29,7 +29,7 @@ Outcome OutcomeOf(verdict::Rule rule) {
     case kNeedsStrict:
       return {"failed", "not counted"};
     case kUnanswered:
-      return {"undecided"};
+      return {"inconclusive"};
     case kRegression:
       return {"failed", "regression"};
     case kNew:

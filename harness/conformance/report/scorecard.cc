@@ -89,6 +89,7 @@ ScoredRow WordedRow(const policy::Row& score, size_t index, const ScorecardRules
   ScoredRow row{score, rules.rows[index].id, rules.rows[index].title};
   row.text = NameOf(row.result);
   std::ranges::replace(row.text, '-', ' ');
+  if (row.result == RowResult::kUndecided) row.text = "inconclusive";
   if (row.result == RowResult::kHolds && !is_complete) row.text = "holds so far";
   if (row.is_unsupported) row.text = kUnsupportedText;
   if (row.result == RowResult::kFails) {
@@ -112,7 +113,7 @@ std::vector<std::string> RemarksOn(size_t index, const RunSummary& summary,
   std::vector<std::string> remarks;
   // Blind damage repairs no checksum, so a CRC passes as well as a MAC.
   if (row.id == "tampering" && summary.has_own_format) remarks.emplace_back("damage only");
-  if (row.bound && !row.bound->skipped.empty()) remarks.emplace_back("trials skipped");
+  if (row.bound && !row.bound->skipped.empty()) remarks.emplace_back("exhaustive tests skipped");
   for (const verdict::MissingControl& missing : verdict::kMissingControls) {
     const auto lacks_it = [&](const Verdict& verdict) {
       return std::ranges::count(verdict.unchecked, missing.sentence) > 0 &&
@@ -159,8 +160,8 @@ void AddIndirectStates(const std::vector<Scorecard>& cards, std::vector<std::str
   });
   if (row != nullptr) {
     notes.push_back(
-        "A row FAILS although its scenarios passed if an additional check, or a scenario of "
-        "another row, has failed. For \"" +
+        "A category FAILS although its scenarios passed if an additional check, or a scenario of "
+        "another category, has failed. For \"" +
         row->title + "\", that happened in " + *row->failing.begin() + ".");
   }
   row = first([](const ScoredRow& it) {
@@ -287,7 +288,7 @@ std::string PlaceText(const ScoredFailure& failure) {
   text += "in " + failure.scenarios.front();
   if (failure.scenarios.size() > 1)
     text += " and " + std::to_string(failure.scenarios.size() - 1) + " more";
-  if (!failure.defect.empty()) text += "; on record as " + failure.defect;
+  if (!failure.defect.empty()) text += "; known defect " + failure.defect;
   return failure.needs_strict ? text + "; only --ci counts it" : text;
 }
 

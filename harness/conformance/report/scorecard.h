@@ -85,7 +85,7 @@ inline constexpr char kUnsupportedText[] = "not supported";
 const char* HeadingOfDifferences(const verdict::RunSummary& summary);
 // "41 of 45 passed, 2 skipped"; empty if there are no scenarios.
 std::string CountsText(const ScenarioCounts& counts);
-// "D-01, in crypto/a and 3 more; on record as stan-6".
+// "D-01, in crypto/a and 3 more; known defect stan-6".
 std::string PlaceText(const ScoredFailure& failure);
 // The names of the targets that have a defect from DefectsOf.
 std::string TargetsText(const ScoredDefect& defect, const std::vector<Scorecard>& cards);

@@ -67,7 +67,7 @@ TEST_F(ScorecardTest, ARowHoldsOnlyIfAScenarioHasShownIt) {
   rules.scenario_rows["not_selected"] = row;
   EXPECT_EQ(TextOf("wrong-key"), "holds so far");
   Add("slow", "D-14", Kind::kTimeout);
-  EXPECT_EQ(TextOf("wrong-key"), "undecided");
+  EXPECT_EQ(TextOf("wrong-key"), "inconclusive");
   Add("failed", "D-14", Kind::kFail);
   EXPECT_EQ(TextOf("wrong-key"), "FAILS in 1 scenario");
 }
@@ -80,13 +80,13 @@ TEST_F(ScorecardTest, ARowNamesWhatCouldNotHaveFailed) {
       std::make_shared<const verdict::Enumeration>(trial);
   EXPECT_EQ(TextOf("wrong-key"), "holds");
   Add("short/no_key/after_stop", "J-wrong-key", Kind::kSkipped).primary.message = "no such start";
-  EXPECT_EQ(TextOf("wrong-key"), "holds (trials skipped)");
+  EXPECT_EQ(TextOf("wrong-key"), "holds (exhaustive tests skipped)");
   EXPECT_THAT(RowNotes({ScorecardOf(run, rules)}),
-              testing::Contains("For wrong-key, all 3 histories of up to 1 step were tried, and 1 "
-                                "took effect; the step keep never removes a message; "
+              testing::Contains("For wrong-key, all 3 operation sequences of up to 1 step were "
+                                "tried, and 1 took effect; the step keep never removes a message; "
                                 "short/no_key/after_stop was skipped (no such start)."));
   run.verdicts.front().unchecked = {verdict::kTooSlowForClock};
-  EXPECT_EQ(TextOf("wrong-key"), "holds (trials skipped, clock not checked)");
+  EXPECT_EQ(TextOf("wrong-key"), "holds (exhaustive tests skipped, clock not checked)");
 }
 
 TEST_F(ScorecardTest, ARowOfANatsServerNeedsItsDeclaredEvidence) {

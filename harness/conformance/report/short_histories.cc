@@ -39,11 +39,12 @@ std::string ReasonToSkip(const verdict::Verdict& verdict) {
 
 std::string RowBound::Text() const {
   const std::string count = std::to_string(histories);
-  std::string text = "no history was tried";
+  std::string text = "no operation sequence was tried";
   if (histories > 0) {
     text =
         (tried == histories ? "all " + count : "only " + std::to_string(tried) + " of " + count) +
-        " histories of up to " + Counted(depth, "step") + " were tried" + TextOfEffects(effects);
+        " operation sequences of up to " + Counted(depth, "step") + " were tried" +
+        TextOfEffects(effects);
   }
   std::map<std::string, std::vector<std::string>> by_reason;
   for (const auto& [trial, reason] : skipped) by_reason[reason].push_back(trial);
@@ -98,7 +99,7 @@ std::vector<std::string> TwinNotices(const verdict::RunSummary& summary) {
       notices.push_back(
           "In " + verdict.scenario + ", \"" + group.history + "\"" +
           (group.count > 1 ? " and " + std::to_string(group.count - 1) + " more" : "") +
-          " differed without harm: " + Shortened(group.summary, kSummaryMax) + ".");
+          " differed harmlessly from the control: " + Shortened(group.summary, kSummaryMax) + ".");
     }
   }
   if (kinds.size() > kShownMax) {

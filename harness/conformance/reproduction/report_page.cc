@@ -82,7 +82,7 @@ std::string Instructions(const Failure& failure, const Launcher& launcher, const
            AtrestCommand(failure, launcher);
   }
   return "\nRun this in the folder. It exits with 1 if the server has the bug, with 0 if it does "
-         "not, and with 2 if that is undecided.\n" +
+         "not, and with 2 if the test is inconclusive.\n" +
          AtrestCommand(failure, launcher) +
          (script.files.empty()
               ? ""

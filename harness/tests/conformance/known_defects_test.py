@@ -185,7 +185,7 @@ class KnownDefectsTest(ProgramTest):
         faulty = self.wrapper(2, "rm -f */msgs/*.blk")
         log = self.ended(1, "fuzz", *arguments, faulty, "--json-file", path).stdout
         self.assertEqual(json.loads(path.read_text())["failures"][0]["defect"], "")
-        self.assertRegex(log, "is not on record.* --baseline ")
+        self.assertRegex(log, "is not a known defect.* --baseline ")
         code, document = self.fuzz(*arguments, SERVER, "--known-failures", "none")
         self.assertEqual((code, document["known_defects"]), (1, []))
 

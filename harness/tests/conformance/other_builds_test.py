@@ -56,7 +56,7 @@ class DifferenceTest(BuildTest):
             with self.subTest(fault):
                 code, text = self.run_on(fault, "--ci", *scenarios)
                 self.assertEqual((code, self.card["failures"]), (0, []), text)
-                self.assertIn("That is accepted, because it does no harm", text)
+                self.assertIn("That is accepted, because it is harmless", text)
 
     def test_harm_beyond_the_model_fails(self):
         for fault, scenario in HARMFUL.items():

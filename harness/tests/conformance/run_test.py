@@ -404,7 +404,7 @@ class KeepTest(RunTest):
         path.write_text(json.dumps(document))
         done = atrest("judge", kept)
         self.assertEqual((done.returncode, done.stderr), (2, ""))
-        self.assertIn(f"{name}: undecided, it was pass", done.stdout)
+        self.assertIn(f"{name}: inconclusive, it was pass", done.stdout)
 
     def test_a_damaged_one_is_told(self):
         name = "crypto/round_trip/aes_restart"

@@ -104,7 +104,7 @@ class ReportTest(ProgramTest):
         code, report = self.report(*job, "--html", page)
         bound = row_of(report, "wrong-key")["bound"]
         self.assertEqual((code, bound["depth"], bound["tried"]), (0, 1, bound["histories"]))
-        sentence = f"all {bound['histories']} histories of up to 1 step were tried"
+        sentence = f"all {bound['histories']} operation sequences of up to 1 step were tried"
         self.assertIn(sentence, page.read_text())
         self.assertIn(sentence, " ".join(self.ended(0, *job).stdout.split()))
 

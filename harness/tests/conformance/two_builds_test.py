@@ -13,7 +13,7 @@ from support.program import ProgramTest, atrest, shell
 
 # This seed is cheap with each release. Others have large messages, or a mirror that stalls.
 ROUND = ("fuzz", "--property", "property/dense", "--cases", 3, "--seed", 26, "--shrink-time", 0)
-NEARLY_ALL = r"3 dense histories, (9\d|100)% of \d{3,} answers compared"
+NEARLY_ALL = r"3 operation sequences, (9\d|100)% of \d{3,} answers compared"
 UNREAD = [{"start": {}}, {"make_stream": {"stream": "ORDERS"}},
           {"publish": {"channel": "ORDERS", "payloads": ["the first order"]}},
           {"stop": {}}, {"start": {}}, {"stop": {}}]

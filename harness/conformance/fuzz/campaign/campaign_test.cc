@@ -342,7 +342,7 @@ TEST_F(CampaignReportTest, MostlyUndecidedCasesAreTooLittleEvidence) {
 }
 
 TEST_F(CampaignReportTest, PassedCasesDoNotHideWhatTheComparisonHasLeftOpen) {
-  report_.compared.totals = "40 dense histories";
+  report_.compared.totals = "40 operation sequences";
   report_.compared.failures = {{LackOfEvidence("too little was compared", 1)}};
   EXPECT_EQ(ExitCodeOf(report_), verdict::ExitCode::kUndecided);
   const auto json = nlohmann::json::parse(JsonOf(report_));

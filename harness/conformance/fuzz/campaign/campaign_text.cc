@@ -18,7 +18,7 @@ namespace {
 using verdict::Rule;
 
 constexpr char kNotOnRecord[] =
-    "A failure above is not on record. That does not make it a regression, because released "
+    "A failure above is not a known defect. That does not make it a regression, because released "
     "servers have unknown bugs too. --baseline with your last good build separates the two.";
 
 // The coverage is about options and features, which the properties with node faults do not vary.
@@ -122,9 +122,9 @@ std::vector<std::string> RemarksOf(const Report& report) {
                       ", see docs/server-defects.md): " + Join(ids));
   }
   if (HasUnrecordedFailure(report)) remarks.emplace_back(kNotOnRecord);
-  if (tally.undecided > 0) remarks.push_back("undecided: " + tally.undecided_why.str());
+  if (tally.undecided > 0) remarks.push_back("inconclusive: " + tally.undecided_why.str());
   for (const Report::Further& further : report.compared.failures) {
-    if (further.again.empty()) remarks.push_back("undecided: " + further.failure.message.str());
+    if (further.again.empty()) remarks.push_back("inconclusive: " + further.failure.message.str());
   }
   for (const std::string& sentence : report.unchecked)
     remarks.push_back("Not checked: " + sentence);
@@ -145,7 +145,7 @@ std::string TotalsLine(const Report& report) {
   std::map<Rule, size_t> kinds;
   for (size_t i = 0; i < tally.failure_count(); ++i) ++kinds[tally.failure(i).rule];
   for (const Report::Further& further : report.compared.failures) ++kinds[further.failure.rule];
-  std::string word = is_open ? "UNDECIDED" : "FAILED";
+  std::string word = is_open ? "INCONCLUSIVE" : "FAILED";
   if (code == ExitCode::kAsExpected)
     word = kinds[Rule::kNeedsStrict] > 0 ? "FAILURES NOT COUNTED" : "passed";
   if (code >= ExitCode::kHungUp) word = "INTERRUPTED";
@@ -162,7 +162,8 @@ std::string TotalsLine(const Report& report) {
   if (tally.cases > 0 || report.compared.totals.empty()) line += Counted(tally.cases, "case");
   uint64_t undecided = tally.undecided;
   for (const Tally::OfProperty& property : tally.properties) undecided += property.unanswered;
-  if (undecided > 0) line += ", " + std::to_string(std::min(undecided, tally.cases)) + " undecided";
+  if (undecided > 0)
+    line += ", " + std::to_string(std::min(undecided, tally.cases)) + " inconclusive";
   if (tally.skipped > 0) line += ", " + std::to_string(tally.skipped) + " skipped";
   if (!report.compared.totals.empty())
     line += (tally.cases > 0 ? " and " : "") + report.compared.totals;

@@ -327,7 +327,8 @@ class Comparer {
     }
     if (rounds_begun_ == rounds_ || (rounds_begun_ == 0 && !origins_.empty())) return false;
     if (rounds_begun_ == 0 && findings_.CountFailures() > 0) {
-      all_.notices.insert("No dense histories were run, because the cases have failed already.");
+      all_.notices.insert(
+          "Differential testing was left out, because the cases have failed already.");
       return false;
     }
     const uint64_t left = plan_.histories - rounds_begun_ * kHistoriesPerRound;

@@ -155,9 +155,8 @@ void PrintDifferences(const Comparison& comparison, const Plan& plan, const Repe
 
 std::string ShareText(const Comparison& comparison) {
   const uint64_t percent = comparison.steps == 0 ? 0 : 100 * comparison.compared / comparison.steps;
-  return (comparison.histories == 0
-              ? ""
-              : Counted(comparison.histories, "dense history", "dense histories") + ", ") +
+  return (comparison.histories == 0 ? ""
+                                    : Counted(comparison.histories, "operation sequence") + ", ") +
          std::to_string(percent) + "% of " + Counted(comparison.steps, "answer") + " compared";
 }
 

@@ -23,7 +23,7 @@ std::string NewsOf(const Divergence& divergence, bool has_baseline, const Repeat
 void PrintDifferences(const Comparison& comparison, const Plan& plan, const RepeatCommand& repeat,
                       std::ostream& out);
 
-// For example "40 dense histories, 98% of 5310 answers compared".
+// For example "40 operation sequences, 98% of 5310 answers compared".
 std::string ShareText(const Comparison& comparison);
 
 nlohmann::ordered_json JsonOf(const Comparison& comparison, const RepeatCommand& repeat);
