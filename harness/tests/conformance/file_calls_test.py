@@ -1,20 +1,15 @@
 """Tests the recording of file system calls end to end: file_calls_test.py ATREST SERVER."""
-import ctypes
-import errno
 import json
 import os
-import platform
-import struct
 import sys
 import unittest
 
 from support.program import ROOT, ProgramTest
+from support.system_calls import SYSTEM_CALLS, forbid
 
 SERVER = os.path.abspath(sys.argv.pop(1))
 PAYLOAD = "q7Rw2Kx9Lm4Zt8Vb3Nc6Hy5J"
 KEY = "f3Gd8Sp1Xa6Ue9Wo2Ti7"
-SYSTEM_CALLS = {"x86_64": {"ptrace": 101, "seccomp": 317},
-                "aarch64": {"ptrace": 117, "seccomp": 277}}.get(platform.machine())
 
 # The example adapter, except that each payload passes through a temporary file, byte by byte.
 SPOOLING_ADAPTER = f"""
@@ -30,23 +25,6 @@ def spool_and_publish(self, request):
 adapter.Adapter.publish = spool_and_publish
 adapter.main()
 """
-
-
-def forbid(call):
-    """Returns a function that makes CALL fail in the calling process, as in some containers."""
-    load_number, jump_if_equal, give = 0x20, 0x15, 0x06
-    fail, allow = 0x50000 | errno.EPERM, 0x7FFF0000
-    set_no_new_privileges, set_seccomp, filter_mode = 38, 22, 2
-
-    def install():
-        program = [(load_number, 0, 0, 0), (jump_if_equal, 0, 1, SYSTEM_CALLS[call]),
-                   (give, 0, 0, fail), (give, 0, 0, allow)]
-        code = ctypes.create_string_buffer(b"".join(struct.pack("HBBI", *it) for it in program))
-        prctl, zero = ctypes.CDLL(None).prctl, ctypes.c_ulong(0)
-        assert prctl(set_no_new_privileges, ctypes.c_ulong(1), zero, zero, zero) == 0
-        assert prctl(set_seccomp, ctypes.c_ulong(filter_mode),
-                     struct.pack("HP", len(program), ctypes.addressof(code))) == 0
-    return install
 
 
 @unittest.skipUnless(SYSTEM_CALLS, "calls are recorded only on x86-64 and arm64")

@@ -1,14 +1,19 @@
 """What the gate runs, and how it reports the difference to a baseline: gate_test.py ATREST."""
 import fnmatch
+import itertools
 import json
+import os
 import pathlib
 import re
 import shlex
+import subprocess
 import unittest
 
+import harm_table_test
 from support.faulty_builds import damaging
 from support.jetstream_client import SERVER
-from support.program import ROOT, ProgramTest, shell
+from support.program import ATREST, ROOT, ProgramTest, shell
+from support.system_calls import forbid
 
 SWITCH = "jetstream/ciphers/aes_to_chacha"
 AT_SWITCH = 'grep -qi chacha "$conf" && '
@@ -38,6 +43,20 @@ class ChoiceTest(ProgramTest):
             ids |= {piece["id"] for piece in json.loads(results.read_text())["pieces"]
                     if not piece["is_for_other_server"]}
         return ids
+
+    def test_the_whole_gate_has_every_test_of_the_table_of_harms(self):
+        cells = itertools.product(harm_table_test.CHANGES, harm_table_test.HARMS, (True, False))
+        needed = {harm_table_test.gate_test_of(*cell) for cell in cells
+                  if not harm_table_test.why_impossible(*cell)}
+        self.assertEqual(needed - self.plan(), set())
+
+    def test_it_does_not_pass_if_its_crash_workloads_cannot_be_traced(self):
+        done = subprocess.run(
+            [ATREST, "run", "--gate", "crash/jetstream/purge/always", "--server", SERVER],
+            preexec_fn=forbid("ptrace"), env={**os.environ, "LSAN_OPTIONS": "detect_leaks=0"},
+            capture_output=True, text=True, timeout=300, check=False)
+        self.assertEqual(done.returncode, 2, done.stdout)
+        self.assertIn("--no-recording skips them", " ".join(done.stdout.split()))
 
     def test_each_defect_of_encryption_has_a_reproducer_in_the_gate_or_a_reason(self):
         ids = self.plan()

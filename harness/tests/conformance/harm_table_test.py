@@ -65,6 +65,12 @@ def why_impossible(change, harm, is_cluster):
     return None
 
 
+def gate_test_of(change, harm, is_cluster):
+    if harm == "retired key":
+        return "jetstream/disk/old_key"
+    return f"short/cluster/{change}" if is_cluster else f"short/{change}/after_stop"
+
+
 @unittest.skipUnless(SERVER, "there is no nats-server")
 class Table(ProgramTest):
     def failed_rows(self, number, change, harm, is_cluster):
@@ -72,9 +78,7 @@ class Table(ProgramTest):
                            .replace("HARM", HARMS[harm]).replace("SERVER", shlex.quote(SERVER))
                            .replace("ATREST", shlex.quote(ATREST)), is_program=True)
         self.write(f"build{number}.key", KEY)
-        test = f"short/cluster/{change}" if is_cluster else f"short/{change}/after_stop"
-        if harm == "retired key":
-            test = "jetstream/disk/old_key"
+        test = gate_test_of(change, harm, is_cluster)
         report = build.with_suffix(".json")
         # The gate has these tests too, and judges them as --ci does.
         done = atrest("run", "--gate", test, "--server", build, "--json-file", report,

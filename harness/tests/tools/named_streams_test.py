@@ -5,7 +5,7 @@ import shlex
 import shutil
 import unittest
 
-from merge_bench import KEY, MergeTest, payloads_in
+from older_copies_test import KEY, MergeTest, payloads_in
 from support import ROOT, program
 from support.jetstream_client import server_series
 
@@ -309,6 +309,15 @@ class UndeleteTest(RecoveryTest):
         self.update("S", deny_delete=True)
         self.rescue(1, "--keep-older-in", "S", "--undelete")
         self.assertEqual(self.served(), wanted)
+
+    def test_a_rewind_overrides_the_position_that_the_merge_would_choose(self):
+        self.create("S")
+        self.publish("S.noon", 3)
+        self.publish("S.kept", 1)
+        self.ask("STREAM.PURGE.S", keep=1)
+        self.client.receive("S", "worker", 1)
+        self.rescue(1, "--keep-older-in", "S", "--undelete", "--rewind", "S/worker=3")
+        self.assertEqual(self.client.receive("S", "worker", 1)[0][0], 3)
 
     def test_one_node_and_an_ambiguous_name_are_refused(self):
         node = ROOT / "fixtures/jetstream/2.10.27/cluster-plain/store/n1"

@@ -221,8 +221,9 @@ std::string MergeAccount::Text() const {
   if (Summary().empty()) text.Add(kLabel, "No message is only in an older copy.");
   for (const OlderAccount& account : streams) {
     if (!account.has_differences()) continue;
-    text.Add(kLabel, account.stream + ": " + Counted(MessagesIn(account), "message") +
-                         " only in an older copy.");
+    const std::string older =
+        " " + Counted(MessagesIn(account), "message") + " only in an older copy.";
+    text.Add(kLabel, account.stream + ":" + (account.groups.empty() ? "" : older));
     for (const OlderAccount::Group& group : account.groups) {
       text.Add(kLabel, "  " + std::to_string(group.messages) + " " + WordingOf(group.fate).text +
                            " (" + WordingOf(group.evidence).text + ").");

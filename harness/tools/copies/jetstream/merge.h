@@ -49,6 +49,7 @@ struct MergedStream {
   stores::jetstream::Sequences plausibly_finished = {};  // See UnprovenDeliveries.
   std::map<const StreamCopy*, stores::jetstream::Sequences> abandoned = {};  // See CopyView.
   std::set<std::string> changed_settings = {};                               // See OlderAccount.
+  std::set<std::string> rewound = {};  // The user has chosen the positions of these consumers.
   MergeRemarks remarks = {};
 
   bool is_named() const { return naming == Naming::kNamed; }

@@ -80,6 +80,7 @@ std::map<std::string, Sequences> PassedMessages(const MergedStream& merged, cons
 
 void ReturnToUndelivered(MergedStream& merged) {
   for (const auto& [name, passed] : PassedMessages(merged, HeldByAny(merged.copies))) {
+    if (merged.rewound.contains(name)) continue;
     const uint64_t first = passed.first();
     for (StreamCopy* copy : merged.copies) {
       for (ConsumerFiles& consumer : copy->files.consumers) {

@@ -84,6 +84,10 @@ Status JetstreamRescue::Merge(std::map<Group, std::vector<StreamCopy*>>& streams
     const bool has_several = copies.size() > 1;
     PreferIntactConsumers(copies);
     MergedStream merged = MergeCopies(copies, metadata_, is_single_server_, older.NamingOf(name));
+    for (const Rewind& rewind : request_.rewinds) {
+      if (rewind.stream == group.second || rewind.stream == name)
+        merged.rewound.insert(rewind.consumer);
+    }
     SettledDoubts doubts = Conserve(
         merged, {older.sets_aside, out_ != nullptr, request_.destination, older.undeletes});
     copies = merged.copies;
