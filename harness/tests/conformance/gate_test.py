@@ -2,17 +2,15 @@
 import fnmatch
 import itertools
 import json
-import os
 import pathlib
 import re
 import shlex
-import subprocess
 import unittest
 
 import harm_table_test
 from support.faulty_builds import damaging
 from support.jetstream_client import SERVER
-from support.program import ATREST, ROOT, ProgramTest, shell
+from support.program import ROOT, ProgramTest, shell
 from support.system_calls import forbid
 
 SWITCH = "jetstream/ciphers/aes_to_chacha"
@@ -51,11 +49,8 @@ class ChoiceTest(ProgramTest):
         self.assertEqual(needed - self.plan(), set())
 
     def test_it_does_not_pass_if_its_crash_workloads_cannot_be_traced(self):
-        done = subprocess.run(
-            [ATREST, "run", "--gate", "crash/jetstream/purge/always", "--server", SERVER],
-            preexec_fn=forbid("ptrace"), env={**os.environ, "LSAN_OPTIONS": "detect_leaks=0"},
-            capture_output=True, text=True, timeout=300, check=False)
-        self.assertEqual(done.returncode, 2, done.stdout)
+        done = self.ended(2, "run", "--gate", "crash/jetstream/purge/always", "--server", SERVER,
+                          before=forbid("ptrace"), LSAN_OPTIONS="detect_leaks=0")
         self.assertIn("--no-recording skips them", " ".join(done.stdout.split()))
 
     def test_each_defect_of_encryption_has_a_reproducer_in_the_gate_or_a_reason(self):

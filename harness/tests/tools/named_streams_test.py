@@ -146,6 +146,16 @@ class QueueTest(RecoveryTest):
         self.rescue(1, self.night, "--keep-older-in", "LOG")
         self.assertEqual((len(self.served()), self.client.pull("LOG", "worker", 3)), (3, []))
 
+    def test_a_rewind_overrides_the_position_that_the_merge_would_choose(self):
+        self.create("S")
+        self.publish("S.old", 3)
+        self.copy_at_night()
+        self.ask("STREAM.PURGE.S")
+        self.publish("S.new", 1)
+        self.client.receive("S", "worker", 1)
+        self.rescue(1, self.night, "--keep-older-in", "S", "--rewind", "S/worker=3")
+        self.assertEqual(self.client.receive("S", "worker", 1)[0][0], 3)
+
     def test_a_last_attempt_is_no_acknowledgement(self):
         self.create("EVENTS", {"max_deliver": 1}, retention="interest")
         events = self.publish("EVENTS.old", 2)
@@ -309,15 +319,6 @@ class UndeleteTest(RecoveryTest):
         self.update("S", deny_delete=True)
         self.rescue(1, "--keep-older-in", "S", "--undelete")
         self.assertEqual(self.served(), wanted)
-
-    def test_a_rewind_overrides_the_position_that_the_merge_would_choose(self):
-        self.create("S")
-        self.publish("S.noon", 3)
-        self.publish("S.kept", 1)
-        self.ask("STREAM.PURGE.S", keep=1)
-        self.client.receive("S", "worker", 1)
-        self.rescue(1, "--keep-older-in", "S", "--undelete", "--rewind", "S/worker=3")
-        self.assertEqual(self.client.receive("S", "worker", 1)[0][0], 3)
 
     def test_one_node_and_an_ambiguous_name_are_refused(self):
         node = ROOT / "fixtures/jetstream/2.10.27/cluster-plain/store/n1"
