@@ -80,7 +80,7 @@ def language_code(read: Read) -> str:
 def without_constants(text: str, read: Read) -> str:
     """Replaces the names of string constants in `text` by their literals."""
     literals = dict(re.findall(r'char (k\w+)\[\] = ("[^"]*");', language_code(read) + text))
-    return re.sub(r"\bk[A-Z]\w+", lambda name: literals.get(name[0], name[0]), text)
+    return re.sub(r"(?<!On::)\bk[A-Z]\w+", lambda name: literals.get(name[0], name[0]), text)
 
 
 def needs_in(read: Read) -> Needs:

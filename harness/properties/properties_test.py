@@ -162,12 +162,14 @@ class JetstreamTest(InstalledProject):
         self.passes("nats-server", "WrongKey.*:*NoByte", 4, cases=1)
         self.assertIn("RC_ASSERT", self.check("nats-server", "Failing.WrongKeyReads", code=1))
 
-    def test_an_assertion_hides_no_leak(self):
+    def test_neither_an_assertion_nor_a_skip_hides_a_leak(self):
         leaking = self.folder / "leaking"
         leaking.write_text(LEAKING.format(shutil.which("nats-server")))
         leaking.chmod(0o755)
-        output = self.check(str(leaking), "WrongKey.ReadsNothing", code=1, cases=1)
-        self.assertRegex(output, r"Failed: .*H-secret-in-log")
+        # Release 2.9 skips the rotation.
+        for test in ("WrongKey.ReadsNothing", "Failing.RotationAfterALeak"):
+            output = self.check(str(leaking), test, code=1, cases=1)
+            self.assertRegex(output, r"Failed: .*H-secret-in-log")
 
     def test_an_option_that_jetstream_lacks_skips_the_test(self):
         output = self.passes("nats-server", "Lacking.AnOption*", 0, cases=1)

@@ -121,13 +121,19 @@ RC_GTEST_PROP(WrongKey, ReadsNothing, ()) {
   Check(WithWrongKey(), ReadsNothing, {.experiments = false});
 }
 
-RC_GTEST_PROP(WrongKey, NeedsNoAssertion, ()) { Check(WithWrongKey(), {}, {.experiments = false}); }
+RC_GTEST_PROP(WrongKey, NeedsNoAssertion, ()) {
+  Check(WithWrongKey().Do(R"({"wait": {"ms": 1}})"), {}, {.experiments = false});
+}
 
 RC_GTEST_PROP(WrongKey, AJsonStartNeedsAnAssertion, ()) {
   const Scenario scenario =
       WithOrders().Do({{"start", {{"key_option", Key{"quite another key"}}}}}).Read();
   RC_ASSERT(RunScenario(scenario).reason.find("an assertion") != std::string::npos);
   Check(scenario, ReadsNothing, {.experiments = false});
+}
+
+RC_GTEST_PROP(Failing, RotationAfterALeak, ()) {
+  Check(WithOrders().Rotate(Key{"quite another key"}), {}, {.experiments = false});
 }
 
 RC_GTEST_PROP(Failing, WrongKeyReads, ()) {

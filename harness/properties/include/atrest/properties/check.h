@@ -110,10 +110,12 @@ inline std::string WhyExperimentsFail(const Scenario& scenario, const Target& ta
 // The macro returns from its function, so it needs one of its own.
 inline void SkipTest(const std::string& why) { GTEST_SKIP() << why; }
 
-// If the target has the files and the nodes for the scenario, a skip is due to one of its steps.
-inline bool HasStoreFor(const Scenario& scenario, const Target& target) {
+// Whether a skip is due to a step, and not to a missing store or a check that could not be made.
+inline bool LacksStep(const Scenario& scenario, const Result& result, const Target& target) {
   const std::set<std::string> capabilities = CapabilitiesOf(target);
-  return capabilities.contains("file") && (scenario.nodes() == 1 || capabilities.contains("nodes"));
+  return (result.reason.starts_with(kCannotPerform) ||
+          result.reason.starts_with(kLacksCapability)) &&
+         capabilities.contains("file") && (scenario.nodes() == 1 || capabilities.contains("nodes"));
 }
 
 inline size_t StoredBytesOf(const Result& result) {
@@ -150,7 +152,7 @@ inline void CheckCase(const Scenario& scenario,
     // Nor may such a case take the place of a real failure.
     if (is_shrinking && state.obstacle.empty()) RC_DISCARD(result.reason);
     const bool is_skipped = result.verdict == Verdict::kSkipped;
-    if (is_skipped && (may_skip || HasStoreFor(scenario, target))) {
+    if (is_skipped && (may_skip || LacksStep(scenario, result, target))) {
       if (!std::exchange(state.has_skipped, true)) SkipTest(result.reason);
       RC_SUCCEED(result.reason);
     }
@@ -180,7 +182,7 @@ inline void Check(const Scenario& scenario,
   internal::CheckCase(scenario, assertions, target, /*may_skip=*/false);
 }
 
-// Like Check, but the test also counts as skipped if the target has no cluster or no files.
+// Like Check, but the test counts as skipped whenever the target cannot run a case.
 inline void CheckIfSupported(const Scenario& scenario,
                              const std::function<void(const Result&)>& assertions = {},
                              const Target& target = {}) {

@@ -13,6 +13,10 @@
 namespace atrest::properties {
 namespace internal {
 
+// The reason for a skip begins with one of these if the target lacks a step.
+inline constexpr char kCannotPerform[] = "unimplemented: ";
+inline constexpr char kLacksCapability[] = "the target lacks the capability";
+
 // atrest says this only of a scenario that has passed, so never after a crash or a timeout.
 inline bool IsAboutUnjudgedRead(const Json& finding) {
   return finding.value("message", "").starts_with("the model promises nothing about one of");
@@ -27,8 +31,9 @@ inline void ReadVerdict(const Json& report, bool accepts_unjudged_read, Result& 
   entry.at("trace").get_to(result.trace);
   if (report.at("exit") == 0 || (lacks_only_expectation && accepts_unjudged_read))
     result.verdict = Verdict::kPassed;
-  if (report.at("exit") == 1) result.verdict = Verdict::kFailed;
   if (entry.at("verdict") == "skipped") result.verdict = Verdict::kSkipped;
+  // The steps before a skipped one can have shown a leak.
+  if (report.at("exit") == 1) result.verdict = Verdict::kFailed;
   Json findings = entry.at("findings");
   findings.insert(findings.begin(), entry);
   for (const Json& finding : findings) {
@@ -40,8 +45,8 @@ inline void ReadVerdict(const Json& report, bool accepts_unjudged_read, Result& 
     if (IsAboutUnjudgedRead(finding)) {
       if (lacks_only_expectation)
         result.reason =
-            "the model promises nothing about one of the last reads, so pass Check an "
-            "assertion that says what is right";
+            "the model promises nothing about one of the last reads. If they follow a wrong key, "
+            "pass Check an assertion that says what is right";
       continue;
     }
     finding.at("message").get_to(result.reason);
@@ -134,8 +139,13 @@ inline Result RunTranslation(const Scenario& scenario, Translation& translation,
   result.answers.resize(scenario.steps().size());
   try {
     Replayed replayed = Replay(translation, target);
-    ReadVerdict(replayed.report, has_assertions || translation.has_last_read_with_wrong_key(),
-                result);
+    // Only the user knows whether a start that is given as JSON has a wrong key.
+    const bool may_have_wrong_key = std::ranges::any_of(
+        scenario.steps(), [](const Step& step) { return step.IsJson({"start"}); });
+    ReadVerdict(
+        replayed.report,
+        translation.has_last_read_with_wrong_key() || (has_assertions && may_have_wrong_key),
+        result);
     ReadAnswers(scenario, translation, replayed.kept, result);
     result.store = std::move(replayed.store);
     result.stores_after_stops = std::move(replayed.stores_after_stops);
@@ -144,7 +154,7 @@ inline Result RunTranslation(const Scenario& scenario, Translation& translation,
       DoubtEarlyEnd(scenario, translation, result);
   } catch (const UnsupportedStep& error) {
     result.verdict = Verdict::kSkipped;
-    result.reason = error.what();
+    result.reason = std::string(kCannotPerform) + error.what();
   } catch (const std::exception& error) {
     result.verdict = Verdict::kUndecided;
     result.reason = error.what();
@@ -170,7 +180,7 @@ inline void CleanTexts(const std::map<std::string, std::string>& key_names, Resu
 }
 
 // If `cited` is not empty, the scenario asks about these requirements. With `has_assertions`, the
-// caller judges the reads about which the model says nothing.
+// caller judges the reads after a start that is given as JSON.
 inline Result Run(const Scenario& scenario, const Target& target,
                   const std::vector<std::string>& cited = {}, bool has_assertions = false) {
   const std::vector<Step>& steps = scenario.steps();

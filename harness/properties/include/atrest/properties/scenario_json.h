@@ -38,7 +38,8 @@ class Translation {
     if (step.kind == Step::kConsume) AddConsume(step);
     if (step.kind == Step::kElect) Emit("elect", Json::object(), step.node);
     if (step.kind == Step::kJson) AddJson(step);
-    if (step.kind == Step::kRead || step.kind == Step::kConsume || step.kind == Step::kJson)
+    if (step.kind == Step::kRead || step.kind == Step::kConsume ||
+        (step.kind == Step::kJson && !step.IsJson({"wait", "inspect", "await"})))
       has_last_read_with_wrong_key_ = is_jetstream_ && step.kind != Step::kJson && HasWrongKey();
     ++added_;
   }
