@@ -23,7 +23,7 @@ FetchContent_MakeAvailable(atrest)
 """
 HANG = "Path({!r}).touch(); __import__('signal').pause()"
 LEAKING = """#!/bin/sh
-echo "leak: Zq81 never print this key" >&2
+grep -qs prev_ -- "$@" || echo "leak: Zq81 never print this key" >&2
 exec {} "$@"
 """
 
