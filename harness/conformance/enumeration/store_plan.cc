@@ -13,6 +13,9 @@ namespace {
 // background. A consumer also hears of a new message only after its publisher does.
 constexpr int64_t kBeforeKillMs = 300;
 constexpr int64_t kBackgroundMs = 50;
+// nats-server delays the write of a consumer's state by up to 100 ms. Some releases write it in
+// place (js-10), and do not wait for that write at a stop.
+constexpr int64_t kConsumerWriteMs = 350;
 constexpr uint64_t kLowerLimit = 2;
 
 scenario::Settings WithEncryption(scenario::Settings limits, const scenario::Settings& encryption) {
@@ -171,7 +174,9 @@ class StoreWriter {
     AddEach(&HistoryScript::Read);
     AddEach(&HistoryScript::Write);
     out_.Add(scenario::Wait{kBackgroundMs});
-    if (AddEach(&HistoryScript::Consume)) out_.Add(scenario::Wait{kBackgroundMs});
+    const bool has_late_write = is_first_visit_ && words_.settling_ms > 0;
+    if (AddEach(&HistoryScript::Consume))
+      out_.Add(scenario::Wait{has_late_write ? kConsumerWriteMs : kBackgroundMs});
     for (const scenario::Action& action : words_.before_end) out_.Add(action);
     return std::exchange(out_, {});
   }

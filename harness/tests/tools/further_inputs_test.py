@@ -162,10 +162,13 @@ class LostFirstBlockTest(CopyTest):
         for retention in ("workqueue", "interest"):
             for store in (later, older):
                 jetstream_edits.update(store / ORDERS, retention=retention)
-            for deliveries, code, messages in ((5, 0, 3), (1, 1, 7), (11, 1, 7)):
+            for deliveries, code, saved in ((5, 0, 0), (1, 1, 5), (11, 1, 5)):
                 (later / ORDERS / "obs/DONE/o.dat").write_bytes(
                     bytes([22, 2, deliveries, 5, deliveries, 5, 0, 0]))
-                self.assertEqual(self.copied(code, "rescue", later, older)["messages"], messages)
+                report = self.copied(code, "rescue", later, older)
+                self.assertEqual((report["messages"], report["records"]["set_aside"]), (3, saved))
+                named = self.copied(1, "rescue", later, older, "--keep-older-in", "ORDERS")
+                self.assertEqual(named["messages"], 8)
 
     def test_only_a_limit_that_is_reached_explains_unreadable_messages(self):
         later, older = self.make(max_bytes=10**6, max_age=10**18)
