@@ -340,6 +340,7 @@ class UndeleteTest(RecoveryTest):
         self.copy_at_night()
         wanted |= self.publish("S.noon", 2)
         self.ask("STREAM.PURGE.S", filter="S.noon")
+        self.assertIn("add --undelete", self.rescue(1, self.night, "--keep-older-in", "S")[0])
         self.rescue(1, self.night, "--keep-older-in", "S", "--undelete")
         self.assertEqual(self.served(), wanted)
         self.assertEqual(len(self.client.receive("S", "worker", 2)), 2)

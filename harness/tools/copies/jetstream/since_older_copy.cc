@@ -91,6 +91,11 @@ Sequences SinceOlderCopy::Recover(bool may_change) {
   if (has_keys && (has_older_copy_ || undeletes_)) RecoverKeys(merged_.is_named() && may_change);
   account_.intact = RangesOf(intact);
   if (!has_older_copy_) return undeleted;
+  if (merged_.is_named() && may_change && !intact.empty()) {
+    Warn(
+        "left out " + LostRangesText(intact.Ranges()) +
+        ", which are newer than the older copy and still intact. To get them back, add --undelete");
+  }
   Sequences present = HeldByAny(copies);
   for (const StreamCopy* copy : copies) present = present.With(AllIn(copy->contents.set_aside));
   account_.missing = GapsIn(present, {since_ + 1, copies.front()->contents.last.sequence});
