@@ -121,8 +121,12 @@ RC_GTEST_PROP(WrongKey, ReadsNothing, ()) {
   Check(WithWrongKey(), ReadsNothing, {.experiments = false});
 }
 
-RC_GTEST_PROP(WrongKey, NeedsNoAssertion, ()) {
-  Check(WithWrongKey().Do(R"({"wait": {"ms": 1}})"), {}, {.experiments = false});
+RC_GTEST_PROP(WrongKey, ALastReadNeedsAnAssertion, ()) {
+  const Scenario scenario = WithWrongKey().Do(R"({"wait": {"ms": 1}})");
+  const Result unjudged = RunScenario(scenario);
+  RC_ASSERT(unjudged.verdict == Verdict::kUndecided);
+  RC_ASSERT(unjudged.reason.find("an assertion") != std::string::npos);
+  Check(scenario, ReadsNothing, {.experiments = false});
 }
 
 RC_GTEST_PROP(WrongKey, AJsonStartNeedsAnAssertion, ()) {

@@ -46,7 +46,7 @@ inline void ReadVerdict(const Json& report, bool accepts_unjudged_read, Result& 
       if (lacks_only_expectation)
         result.reason =
             "the model promises nothing about one of the last reads. If they follow a wrong key, "
-            "pass Check an assertion that says what is right";
+            "pass Check an assertion that says what is right, or read again with the right key";
       continue;
     }
     finding.at("message").get_to(result.reason);
@@ -140,12 +140,11 @@ inline Result RunTranslation(const Scenario& scenario, Translation& translation,
   try {
     Replayed replayed = Replay(translation, target);
     // Only the user knows whether a start that is given as JSON has a wrong key.
-    const bool may_have_wrong_key = std::ranges::any_of(
-        scenario.steps(), [](const Step& step) { return step.IsJson({"start"}); });
-    ReadVerdict(
-        replayed.report,
-        translation.has_last_read_with_wrong_key() || (has_assertions && may_have_wrong_key),
-        result);
+    const bool may_have_wrong_key = translation.has_last_read_with_wrong_key() ||
+                                    std::ranges::any_of(scenario.steps(), [](const Step& step) {
+                                      return step.IsJson({"start"});
+                                    });
+    ReadVerdict(replayed.report, has_assertions && may_have_wrong_key, result);
     ReadAnswers(scenario, translation, replayed.kept, result);
     result.store = std::move(replayed.store);
     result.stores_after_stops = std::move(replayed.stores_after_stops);
@@ -180,7 +179,7 @@ inline void CleanTexts(const std::map<std::string, std::string>& key_names, Resu
 }
 
 // If `cited` is not empty, the scenario asks about these requirements. With `has_assertions`, the
-// caller judges the reads after a start that is given as JSON.
+// caller judges the last reads under a wrong key.
 inline Result Run(const Scenario& scenario, const Target& target,
                   const std::vector<std::string>& cited = {}, bool has_assertions = false) {
   const std::vector<Step>& steps = scenario.steps();
@@ -195,7 +194,8 @@ inline Result Run(const Scenario& scenario, const Target& target,
     for (; step != steps.end(); ++step) {
       Json damage;
       if (step->kind == Step::kTamper) {
-        result = RunTranslation(scenario, translation, target, has_assertions);
+        // This run only supplies the files. The last reads are those of the whole scenario.
+        result = RunTranslation(scenario, translation, target, /*has_assertions=*/true);
         if (!result.passed()) break;
         damage = ChooseDamage(*step, {steps.begin(), step}, result, capabilities);
       }
