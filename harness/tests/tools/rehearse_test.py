@@ -182,7 +182,7 @@ class JetstreamTest(RehearsalTest):
         self.assertEqual("not_safe", report["answer"])
         self.assertIn("renamed-nodes", [finding["id"] for finding in report["findings"]])
 
-    def test_a_cluster_that_does_not_list_its_streams_at_first(self):
+    def test_a_cluster_that_does_not_list_its_streams_and_consumers_at_first(self):
         first, *others = sorted((golden_stores() / "cluster-aes/store").iterdir())
         config = ("--config", self.configured(f"jetstream {{ key: {KEY}, cipher: aes }}\n"
                                               "cluster { name: GOLD }"))
@@ -193,7 +193,7 @@ class JetstreamTest(RehearsalTest):
         report = self.rehearsed(0, first, hesitant, *others, *config)
         self.assertEqual(10, report["messages"])
         self.assertEqual({"passed"}, set(probes_in(report).values()))
-        self.assertTrue(mark.exists())
+        self.assertTrue(mark.exists() and mark.with_suffix(".consumers").exists())
         one = ("rehearse", "--server", NATS_SERVER, *config, first)
         self.assertIn("the cluster has 3 nodes", self.ended(64, *one).stderr)
         self.assertIn('no node "n4"',

@@ -34,7 +34,7 @@ struct Outcome {
 struct Cause {
   std::string setting;   // "the cipher"; "" where no setting is
   std::string instead;   // with which nothing is lost, or less
-  bool is_whole = true;  // nothing at all
+  bool is_whole = false;  // nothing at all
   Evidence evidence;
   std::string reseal_options;  // As in Trial.
 };

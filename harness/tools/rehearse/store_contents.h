@@ -59,6 +59,8 @@ struct Stream {
   uint64_t more = 0;           // Messages that it counts, but whose sequences were not found.
   uint64_t stalls_at = 0;      // A subscriber from the beginning gets nothing from here on.
   Additions additions;
+  // The consumers that the cluster has, but whose leaders did not answer for the listing.
+  std::set<std::string> silent_consumers;
 };
 using Contents = std::map<std::string, Stream>;  // By StreamInfo::served_as.
 

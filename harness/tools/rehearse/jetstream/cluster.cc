@@ -195,8 +195,12 @@ Unsettled AwaitLeaders(NodeGroup& nodes, const Logins& logins, const Contents& s
   for (const Group& group : groups) {
     if (group.state == Group::State::kSettled) continue;
     if (!group.behind.empty()) unsettled.lagging.push_back(LaggingReplicaFinding(group));
-    if (group.state == Group::State::kLeaderless && group.consumer.empty())
+    if (group.state != Group::State::kLeaderless) continue;
+    if (group.consumer.empty()) {
       unsettled.leaderless.insert(group.stream);
+    } else {
+      unsettled.leaderless_consumers.emplace(group.stream, group.consumer);
+    }
   }
   return unsettled;
 }
@@ -207,6 +211,18 @@ bool HasAllLed(const Contents& seen, const Logins& logins, const Contents& store
     return !group.consumer.empty() || leaderless.contains(group.stream) ||
            seen.contains(group.stream);
   });
+}
+
+std::set<std::string> StreamsInElection(const Contents& seen, const Logins& logins,
+                                        const Contents& stored, const Unsettled& unsettled) {
+  std::set<std::string> streams;
+  for (const Group& group : GroupsOf(stored, logins)) {
+    const auto stream = seen.find(group.stream);
+    if (stream != seen.end() && stream->second.silent_consumers.contains(group.consumer) &&
+        !unsettled.leaderless_consumers.contains({group.stream, group.consumer}))
+      streams.insert(group.stream);
+  }
+  return streams;
 }
 
 }  // namespace atrest::rehearse

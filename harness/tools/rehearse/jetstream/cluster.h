@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "harness/tools/analysis/finding.h"
@@ -35,6 +36,7 @@ std::string RoutesText(const Routes& routes, size_t node, const std::string& nam
 // The Raft groups that have not settled.
 struct Unsettled {
   std::set<std::string> leaderless;  // Clients get no answer about these streams.
+  std::set<std::pair<std::string, std::string>> leaderless_consumers;  // With their streams.
   analysis::Findings lagging;        // The streams and consumers of which a replica is not current.
 };
 
@@ -46,5 +48,9 @@ Unsettled AwaitLeaders(NodeGroup& nodes, const Logins& logins, const Contents& s
 // Whether SEEN has each stream of STORED that AwaitLeaders found a leader of.
 bool HasAllLed(const Contents& seen, const Logins& logins, const Contents& stored,
                const std::set<std::string>& leaderless);
+
+// Returns the streams of SEEN with a consumer that had a leader in AwaitLeaders, and has none now.
+std::set<std::string> StreamsInElection(const Contents& seen, const Logins& logins,
+                                        const Contents& stored, const Unsettled& unsettled);
 
 }  // namespace atrest::rehearse

@@ -29,6 +29,7 @@ constexpr std::chrono::milliseconds kEndMax(2'000);
 constexpr std::chrono::milliseconds kPlacementMax(5'000);
 // Times the patience. A cluster lists no stream while it elects its own leader anew.
 constexpr std::chrono::milliseconds kListedMax(5'000);
+constexpr std::chrono::milliseconds kElectionMax(15'000);
 constexpr int kPortAttempts = 5;
 constexpr char kPlannedKey[] = "the planned key";
 
@@ -400,20 +401,31 @@ void JetstreamPlan::AwaitCopying(NodeGroup& nodes, size_t start, analysis::Findi
   silent_sources_ = std::move(silent);
 }
 
-Result<Contents> JetstreamPlan::ReadNodes(NodeGroup& nodes,
-                                          const std::set<std::string>& leaderless) const {
+Result<Contents> JetstreamPlan::ReadNodes(NodeGroup& nodes, const Unsettled& unsettled) const {
   const auto read = [&] {
     return ReadServer({nodes.port(), logins_, copying_, patience_, planned_.setup.workers},
-                      stored_.contents, leaderless, planned_.setup.progress);
+                      stored_.contents, unsettled.leaderless, planned_.setup.progress);
   };
   auto contents = read();
-  const auto is_listed = [&] {
-    if (!contents.ok() || HasAllLed(contents.value(), logins_, stored_.contents, leaderless))
-      return true;
-    contents = read();
-    return false;
+  if (!is_cluster()) return contents;
+  const auto in_election = [&] {
+    return StreamsInElection(contents.value(), logins_, stored_.contents, unsettled);
   };
-  if (is_cluster()) nodes.Await(kListedMax * patience_, is_listed);
+  const auto read_until = [&](NodeGroup::Duration limit, const auto& is_complete) {
+    nodes.Await(limit * patience_, [&] {
+      if (!contents.ok() || is_complete()) return true;
+      contents = read();
+      return false;
+    });
+  };
+  const auto is_listed = [&] {
+    return HasAllLed(contents.value(), logins_, stored_.contents, unsettled.leaderless);
+  };
+  read_until(kListedMax, is_listed);
+  if (contents.ok() && !in_election().empty())
+    read_until(kElectionMax, [&] { return is_listed() && in_election().empty(); });
+  if (!contents.ok()) return contents;
+  for (const std::string& stream : in_election()) contents.value()[stream].is_unanswered = true;
   return contents;
 }
 
@@ -429,7 +441,7 @@ Result<Seen> JetstreamPlan::Start(const Folders& copies, std::optional<size_t> t
   AwaitCopying(nodes, start, seen.findings);
   seen.refusal = nodes.Refusal();
   if (!seen.refusal.empty()) return seen;
-  auto contents = ReadNodes(nodes, unsettled.leaderless);
+  auto contents = ReadNodes(nodes, unsettled);
   if (!nodes.Refusal(contents.ok() ? NodeGroup::Duration(0) : kEndMax).empty()) {
     seen.refusal = "it crashed while clients were reading: " + nodes.Refusal();
     return seen;

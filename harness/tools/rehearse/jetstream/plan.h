@@ -68,7 +68,7 @@ class JetstreamPlan : public Plan {
   Status MakeLogins();
   Status Analyze(const Folders& copies);
   void FindTrials();
-  Result<Contents> ReadNodes(NodeGroup& nodes, const std::set<std::string>& leaderless) const;
+  Result<Contents> ReadNodes(NodeGroup& nodes, const Unsettled& unsettled) const;
   Result<NodeGroup> StartNodes(const Folders& copies, std::optional<size_t> trial);
   Unsettled Settle(NodeGroup& nodes) const;
   void AwaitCopying(NodeGroup& nodes, size_t start, analysis::Findings& findings);

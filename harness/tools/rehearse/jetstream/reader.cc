@@ -49,12 +49,12 @@ bool IsDenied(const Status& status) {
   return status.code() == Code::kInvalid || status.code() == Code::kRefused;
 }
 
-// Returns all entries of a listing. An error of the server is returned as kInvalid.
+// Returns the answer with all entries of a listing. An error of the server is returned as kInvalid.
 Result<Json> List(Connection& connection, const std::string& endpoint, const char* member) {
   ATREST_ASSIGN(Answered listed, client::ListAll(connection, endpoint, member));
   ATREST_TRY(CheckIsJson(listed));
   if (!listed.ok()) return listed.status();
-  return std::move(listed.body[member]);
+  return std::move(listed.body);
 }
 
 // What the readers of all streams share.
@@ -253,7 +253,12 @@ class StreamReader {
       return Status();
     }
     ATREST_TRY(consumers.status());
-    for (const Json& info : consumers.value()) {
+    for (const Json& name : PartOf(consumers.value(), "missing")) {
+      if (name.is_string() &&
+          !PartOf(consumers.value(), "offline").contains(name.get<std::string>()))
+        seen_.silent_consumers.insert(name.get<std::string>());
+    }
+    for (const Json& info : PartOf(consumers.value(), "consumers")) {
       Consumer& consumer = seen_.consumers[client::TextOf(info, "name")];
       consumer.is_known = true;
       consumer.acknowledged = NumberOf(PartOf(info, "ack_floor"), "stream_seq");
@@ -335,7 +340,7 @@ Status ReadAccount(ServerReading& reading, const std::string& account,
   ATREST_TRY(names.status());
   api.reset();
   std::vector<StreamToRead> listed;
-  for (const Json& name : names.value()) {
+  for (const Json& name : PartOf(names.value(), "streams")) {
     const auto stored = streams.find(name.is_string() ? name.get<std::string>() : "");
     if (stored == streams.end()) continue;  // A server makes some streams for itself.
     const auto [stream, is_new] = seen.try_emplace(StreamName(account, stored->first));
