@@ -223,6 +223,45 @@ accounts { A { users: [{user: a, password: a}],
                               "--out", self.folder / verb)
             self.assertIn("max_file leaves no room", " ".join(done.stdout.split()))
 
+    def configured(self, code, verb, change, *arguments):
+        """Returns the report of a command whose configuration has this replacement."""
+        self.server.stop()
+        self.merges += 1
+        text = f"jetstream {{ key: {KEY} }}\n{self.accounts}"
+        self.assertIn(change[0], text)
+        done = self.ended(code, verb, self.store, *arguments, "--key", KEY, "--config",
+                          self.write("changed.conf", text.replace(*change)),
+                          "--server-version", "2.10.27", "--out", self.folder / str(self.merges))
+        return " ".join(done.stdout.split())
+
+    def test_limits_apply_although_the_key_is_elsewhere(self):
+        self.purge_and_refill(25_000)
+        for key in ("key: $ATREST_UNSET", "tpm { keys_file: k }", "store_dir: $ATREST_UNSET"):
+            for verb in ("rescue", "backup"):
+                report = self.configured(1, verb, (f"key: {KEY}", key),
+                                         self.night, "--keep-older-in", "LOG")
+                self.assertIn("max_file leaves no room", report)
+
+    def test_unknown_limits_count_only_against_changed_streams(self):
+        self.ask("STREAM.CREATE.LOG", name="LOG", subjects=["LOG.>"], max_bytes=10_000, max_msgs=4)
+        self.publish("LOG.old", 4)
+        self.copy_at_night()
+        self.publish("LOG.new", 2)
+        unknown = ("30000", "$ATREST_UNSET")
+        for verb in ("rescue", "backup"):
+            self.assertIn("ATREST_UNSET is not set here", self.configured(0, verb, unknown))
+            self.configured(0, verb, ("no_auth", "max_payload: $ATREST_UNSET\nno_auth"), self.night)
+            self.assertRegex(self.configured(1, verb, unknown, self.night),
+                             "CHECK The output was not checked")
+
+    def test_unchanged_streams_are_checked_for_their_restore(self):
+        self.purge_and_refill(25_000)
+        lowered = ("30000", "20000")
+        self.assertIn("max_file leaves no room", self.configured(0, "backup", lowered))
+        self.accounts += "\ncluster { name: C, port: 6222 }\nserver_name: n"
+        for change, cause in ((lowered, "leaves no room"), (("A {", "B {"), "no account A")):
+            self.assertIn(cause, self.configured(1, "rescue", change))
+
 
 class BucketTest(RecoveryTest):
     def create_bucket(self, history, **settings):

@@ -6,6 +6,7 @@
 
 #include "harness/stores/caching_tree.h"
 #include "harness/tools/analysis/finding_ids.h"
+#include "harness/tools/analysis/jetstream/config/operator_config.h"
 #include "harness/tools/copies/jetstream/sealer.h"
 #include "reference/base/assign.h"
 
@@ -25,6 +26,18 @@ class MemorySink : public FileSink {
   stores::MemoryTree& tree_;
 };
 
+// Returns a clause, or "" if the accounts and their limits are known.
+std::string WhyLimitsAreUnknown(const analysis::ServerConfig& config) {
+  if (!config.refusal.empty()) return "a server refuses that file: " + config.refusal;
+  for (const analysis::UnsetVariable& variable : config.unset_variables) {
+    if (variable.affects_limits) return "the variable " + variable.name + " is not set here";
+  }
+  const analysis::OperatorConfig* operators = config.operators.get();
+  if (operators != nullptr && (!operators->knows_operators || !operators->doubt.empty()))
+    return "the JWTs of the operator or of its accounts are not available here";
+  return "";
+}
+
 analysis::jetstream::Request RequestFor(const stores::StoreToRead& output,
                                         const analysis::Question& question) {
   analysis::jetstream::Request request{question};
@@ -33,6 +46,8 @@ analysis::jetstream::Request RequestFor(const stores::StoreToRead& output,
   request.check_store_dir = false;
   request.applies_only_limits = true;
   config.encryption = {};
+  config.has_tpm_key = false;
+  config.unset_variables.clear();
   config.server_name.clear();  // The file may be that of another node.
   // The file may have been given only for its key.
   config.has_cluster_port = std::ranges::any_of(stores::jetstream::FoldersOf(output),
@@ -66,12 +81,12 @@ Result<ExaminedStore> ExamineOutput(const OutFolder& out, const stores::NamedKey
 }
 
 std::optional<std::string> UnappliedConfiguration(const analysis::Question& question) {
-  const analysis::ServerConfig* config = question.output_config.get();
-  if (config == nullptr || (config->IsComplete() && config->refusal.empty())) return std::nullopt;
-  return "The output was not checked against the accounts and limits in " + config->file +
-         (config->refusal.empty() ? ", because a part of that configuration is not available here."
-                                  : ", because a server refuses it: " + config->refusal + ".") +
-         " Run `atrest inspect` on it with --config, in the server's environment.";
+  if (!question.output_config) return std::nullopt;
+  const std::string why = WhyLimitsAreUnknown(*question.output_config);
+  if (why.empty()) return std::nullopt;
+  return "The output was not checked against the accounts and limits in " +
+         question.output_config->file + ", because " + why +
+         ". Run `atrest inspect` on it with --config, in the server's environment.";
 }
 
 Result<analysis::Findings> RefusedSettings(
@@ -89,7 +104,9 @@ Result<analysis::Findings> RefusedSettings(
   ATREST_ASSIGN(analysis::Analysis found,
                 analysis::jetstream::Analyze(store, RequestFor(store, question)));
   std::erase_if(found.findings, [](const analysis::Finding& it) {
-    return it.id != analysis::ids::kOverConfiguredLimit;
+    // `restore --replicas` chooses the tier.
+    const bool is_of_account = it.id.starts_with("account-") && it.id != "account-tier-missing";
+    return IsSafe(it.effect) || !(is_of_account || it.id == analysis::ids::kOverConfiguredLimit);
   });
   return std::move(found.findings);
 }

@@ -19,10 +19,11 @@ Result<ExaminedStore> ExamineOutput(const OutFolder& out, const stores::NamedKey
                                     const stores::Workers& workers,
                                     const analysis::Question& question);
 
-// Returns a sentence if ExamineOutput cannot apply the configuration of QUESTION.
+// Returns two sentences if the accounts and limits of Question::output_config are unknown, so that
+// the other two functions cannot apply them.
 std::optional<std::string> UnappliedConfiguration(const analysis::Question& question);
-// Returns the findings by which the limits of Question::output_config keep a server from loading
-// streams with these SETTINGS, which are by account and name.
+// Returns the findings by which the accounts and limits of Question::output_config keep a server
+// from loading streams with these SETTINGS, which are by account and name.
 Result<analysis::Findings> RefusedSettings(
     const std::map<std::pair<std::string, std::string>, std::string>& settings,
     const analysis::Question& question);

@@ -365,15 +365,30 @@ Status JetstreamRescue::Verify() {
                               " at its first start. Raise the limits if you need them");
   }
   report_.judgement.output = std::move(examined.analysis);
-  if (is_for_restore) return CheckNewSettings(settings_->releases);
-  if (const auto note = UnappliedConfiguration(question)) report_.notes.push_back(*note);
+  if (is_for_restore) return CheckSettings(settings_->releases, true);
+  const auto is_backup = [](const StreamCopy& copy) { return copy.backup != nullptr; };
+  SayIfUnchecked(is_merged_ || HasChangedStreams() || std::ranges::any_of(copies_, is_backup));
   return {};
 }
 
-// For streams that are to be restored. A server has already loaded the settings that are unchanged.
-Status JetstreamRescue::CheckNewSettings(const analysis::Releases& releases) {
-  const auto has_new_settings = [](const OlderAccount& it) { return !it.new_settings.empty(); };
-  if (std::ranges::none_of(report_.merge.streams, has_new_settings)) return {};
+// Whether the accounts and limits of a server can treat the output otherwise than the input.
+bool JetstreamRescue::HasChangedStreams() const {
+  return report_.merge.has_differences() ||
+         std::ranges::any_of(rescues_, [](const StreamRescue& stream) {
+           return stream.uses_given() || stream.unconfigured();
+         });
+}
+
+void JetstreamRescue::SayIfUnchecked(bool affects_result) {
+  if (const auto text = UnappliedConfiguration(request_.question))
+    (affects_result ? report_.to_check : report_.notes).push_back(*text);
+}
+
+// For streams that are to be restored. Unless IS_FOR_THAT_SERVER, the configuration may only be the
+// source of the key: a login chooses the account, and unchanged streams may be on their way to a
+// server with other limits.
+Status JetstreamRescue::CheckSettings(const analysis::Releases& releases, bool is_for_that_server) {
+  if (!request_.question.output_config) return {};
   std::map<Group, std::string> settings;
   for (StreamRescue& stream : rescues_) {
     if (stream.outcome().is_written)
@@ -382,9 +397,18 @@ Status JetstreamRescue::CheckNewSettings(const analysis::Releases& releases) {
   analysis::Question question = request_.question;
   question.releases = releases;
   ATREST_ASSIGN(const analysis::Findings refused, RefusedSettings(settings, question));
-  analysis::Findings& findings = report_.judgement.carried_over;
-  findings.insert(findings.end(), refused.begin(), refused.end());
-  if (const auto note = UnappliedConfiguration(question)) report_.notes.push_back(*note);
+  const bool has_changes = HasChangedStreams();
+  for (const analysis::Finding& finding : refused) {
+    // The limits are unknown if the account's JWT is on another server.
+    const bool is_of_limit = finding.id == analysis::ids::kOverConfiguredLimit ||
+                             finding.effect == analysis::Effect::kUnpredictable;
+    if (is_for_that_server || (has_changes && is_of_limit)) {
+      report_.judgement.carried_over.push_back(finding);
+    } else if (is_of_limit) {
+      report_.notes.push_back(finding.stream + ": " + finding.cause);
+    }
+  }
+  SayIfUnchecked(has_changes);
   return {};
 }
 
@@ -439,7 +463,7 @@ Result<Report> JetstreamRescue::Plan(std::vector<RecoveredStream>& streams) {
     streams.push_back({stream.place().account, stream.place().stream, own.copies, stream.written(),
                        releases, own.doubts.kept});
   }
-  ATREST_TRY(CheckNewSettings(releases));
+  if (request_.destination == Destination::kStream) ATREST_TRY(CheckSettings(releases, false));
   WarnOfDeletedConsumers();
   ReportFindingsOfInput();
   SayUnused();

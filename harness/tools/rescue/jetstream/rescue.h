@@ -90,7 +90,9 @@ class JetstreamRescue {
   Status WriteRaftGroups();
   Status HandleOtherFiles();
   Status Verify();
-  Status CheckNewSettings(const analysis::Releases& releases);
+  bool HasChangedStreams() const;
+  void SayIfUnchecked(bool affects_result);
+  Status CheckSettings(const analysis::Releases& releases, bool is_for_that_server);
   void ReportFindingsOfInput();
   void WarnOfDeletedConsumers();
   void SayUnused();

@@ -28,6 +28,7 @@ class SettingsReader {
   explicit SettingsReader(ServerConfig& config) : config_(config) {}
 
   void ReadTopLevel(const ConfigMember& member) {
+    reads_limits_ = !IsSetting(member, "max_payload max_pending cluster gateway leaf leafnodes");
     if (IsSetting(member, "jetstream")) {
       config_.has_jetstream = Switch(member);
       for (const ConfigMember& setting : SettingsOf(member.value)) ReadJetstream(setting);
@@ -74,8 +75,10 @@ class SettingsReader {
     if (text == nullptr) return false;
     auto& unset = config_.unset_variables;
     const auto variable = std::ranges::find(unset, *text, &UnsetVariable::placeholder);
-    if (variable != unset.end()) variable->reach = UnsetVariable::Reach::kSettings;
-    return variable != unset.end();
+    if (variable == unset.end()) return false;
+    variable->reach = UnsetVariable::Reach::kSettings;
+    variable->affects_limits = variable->affects_limits || reads_limits_;
+    return true;
   }
 
   void Refuse(const ConfigMember& member, const std::string& why) {
@@ -156,6 +159,7 @@ class SettingsReader {
   }
 
   void ReadJetstream(const ConfigMember& member) {
+    reads_limits_ = IsSetting(member, "enable enabled max_file_store max_file limits");
     if (IsSetting(member, "store store_dir storedir")) {
       ReadStoreDir(member);
     } else if (IsSetting(member, "enable enabled")) {
@@ -323,6 +327,7 @@ class SettingsReader {
   ServerConfig& config_;
   OperatorSettings operator_;
   std::string gateway_name_;
+  bool reads_limits_ = false;  // See UnsetVariable::affects_limits.
 };
 
 }  // namespace

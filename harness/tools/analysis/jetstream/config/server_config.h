@@ -55,6 +55,7 @@ struct UnsetVariable {
   std::string name;
   std::string placeholder;  // The string that was parsed in place of its value.
   Reach reach = Reach::kNothing;
+  bool affects_limits = false;  // It decides which accounts there are, or what they may store.
 };
 
 struct OperatorConfig;  // See operator_config.h.
