@@ -2,6 +2,7 @@
 // Errors: nullopt for what is no whole state. Threads: values and pure functions.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -23,6 +24,9 @@ struct ConsumerState {
   Position delivered;
   std::map<uint64_t, Pending> pending;       // by sequence
   std::map<uint64_t, uint64_t> redelivered;  // how often
+
+  // The last sequence that the consumer has passed.
+  uint64_t position() const { return std::max(delivered.stream, acknowledged.stream); }
 };
 
 std::optional<ConsumerState> ReadConsumerState(ByteView file);

@@ -8,6 +8,7 @@
 #include "harness/base/paragraphs.h"
 #include "harness/base/shell_word.h"
 #include "harness/base/text.h"
+#include "harness/tools/common/ranges_text.h"
 
 namespace atrest::rescue {
 namespace {
@@ -54,15 +55,14 @@ uint64_t MessagesIn(const OlderAccount& account) {
 
 std::string RangesText(const OlderAccount::Ranges& ranges) {
   constexpr size_t kRangesShownMax = 8;
-  uint64_t count = 0;
-  std::vector<std::string> shown;
-  for (const auto& [first, last] : ranges) {
-    count += last - first + 1;
-    if (shown.size() < kRangesShownMax)
-      shown.push_back(std::to_string(first) + (last > first ? " to " + std::to_string(last) : ""));
-  }
-  return Counted(count, "message") + ", sequence " + Join(shown) +
-         (shown.size() < ranges.size() ? " and more (see --json)" : "");
+  return LostRangesText(ranges, kRangesShownMax) +
+         (ranges.size() > kRangesShownMax ? " (see --json)" : "");
+}
+
+nlohmann::ordered_json RangesJson(const OlderAccount::Ranges& ranges) {
+  auto json = nlohmann::ordered_json::array();
+  for (const auto& [first, last] : ranges) json.push_back({first, last});
+  return json;
 }
 
 // Whether naming this stream may give its clients more. Even messages that are kept anyway may need
@@ -268,10 +268,10 @@ void MergeAccount::AddTo(nlohmann::ordered_json& report) const {
                    {"groups", std::move(groups)},
                    {"changed_settings", account.changed_settings},
                    {"new_settings", account.new_settings},
-                   {"missing", account.missing},
-                   {"intact", account.intact},
+                   {"missing", RangesJson(account.missing)},
+                   {"intact", RangesJson(account.intact)},
                    {"undeleted", account.undeleted},
-                   {"dropped_markers", account.dropped_markers},
+                   {"dropped_markers", RangesJson(account.dropped_markers)},
                    {"command", own.empty() ? Json() : Json(own)}});
   }
   const std::string keep = CommandToKeep(*this);

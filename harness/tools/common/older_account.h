@@ -6,9 +6,9 @@
 #include <cstdint>
 #include <nlohmann/json_fwd.hpp>
 #include <string>
-#include <utility>
 #include <vector>
 
+#include "harness/stores/jetstream/sequences.h"
 #include "reference/base/status.h"
 
 namespace atrest::rescue {
@@ -56,7 +56,7 @@ struct OlderAccount {
     uint64_t messages = 0;
   };
 
-  using Ranges = std::vector<std::pair<uint64_t, uint64_t>>;  // Both ends are included.
+  using Ranges = std::vector<stores::jetstream::SequenceRange>;
 
   std::string stream = {};
   std::vector<Group> groups = {};

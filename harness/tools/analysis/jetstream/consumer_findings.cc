@@ -206,7 +206,7 @@ class ConsumerCheck {
 
   void CheckPosition() {
     const js::ConsumerState& state = *consumer_.state;
-    const uint64_t delivered = std::max(state.delivered.stream, state.acknowledged.stream);
+    const uint64_t delivered = state.position();
     const bool waits_for_start =
         settings_.start_sequence > 0 && delivered < static_cast<uint64_t>(settings_.start_sequence);
     // The consumer of a replica can be ahead of it, because each has a Raft group of its own.

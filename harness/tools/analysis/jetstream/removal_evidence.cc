@@ -233,7 +233,7 @@ js::Sequences PassedUndelivered(const js::ConsumerFiles& consumer, const js::Seq
                                 const CopyView& holder) {
   if (!consumer.state) return {};
   const js::ConsumerState& now = *consumer.state;
-  const uint64_t position = std::max(now.delivered.stream, now.acknowledged.stream);
+  const uint64_t position = now.position();
   const nats::ConsumerSettings settings(consumer.meta.json);
   const auto own =
       std::ranges::find(holder.files->consumers, consumer.name, &js::ConsumerFiles::name);

@@ -212,9 +212,7 @@ bool StreamContents::HasWholeLog() const {
 
 bool HasImpossibleConsumer(const StreamFiles& files, uint64_t last) {
   return std::ranges::any_of(files.consumers, [&](const auto& it) {
-    return it.state &&
-           stores::jetstream::IsImpossiblePosition(
-               std::max(it.state->delivered.stream, it.state->acknowledged.stream), last);
+    return it.state && stores::jetstream::IsImpossiblePosition(it.state->position(), last);
   });
 }
 

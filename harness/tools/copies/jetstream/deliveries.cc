@@ -57,8 +57,7 @@ class DeliveryAudit {
         before != nullptr && before->state ? *before->state : ConsumerState();
     DeliveryCount& count = counts_.emplace_back(
         DeliveryCount{consumer.name, nats::ConsumerSettings(consumer.meta.json).filters()});
-    count.passed = {start.delivered.stream + 1,
-                    std::max(now.delivered.stream, now.acknowledged.stream)};
+    count.passed = {start.delivered.stream + 1, now.position()};
     count.deliveries = analysis::jetstream::FirstDeliveries(start, now);
     const Sequences due =
         count.filters.empty() ? all_ : analysis::jetstream::MatchingAny(count.filters, by_subject_);

@@ -9,20 +9,6 @@ namespace atrest::rescue {
 
 using stores::jetstream::Doubts;
 
-std::string LostRangesText(const std::vector<stores::jetstream::SequenceRange>& ranges) {
-  constexpr size_t kRangesShownMax = 1000;
-  uint64_t count = 0;
-  std::vector<std::string> shown;
-  for (const stores::jetstream::SequenceRange& range : ranges) {
-    count += range.size();
-    if (shown.size() == kRangesShownMax) continue;
-    shown.push_back(std::to_string(range.first) +
-                    (range.size() > 1 ? " to " + std::to_string(range.last) : ""));
-  }
-  return Counted(count, "message") + ", sequence " + Join(shown) +
-         (shown.size() < ranges.size() ? " and more" : "");
-}
-
 std::vector<std::string> KeptWarnings(const Doubts& doubts, const std::string& configuration) {
   const stores::jetstream::StreamRules rules = stores::jetstream::RulesOf(configuration);
   std::vector<std::string> warnings;

@@ -6,11 +6,10 @@
 #include <vector>
 
 #include "harness/stores/jetstream/doubts.h"
+#include "harness/tools/common/ranges_text.h"
 
 namespace atrest::rescue {
 
-// "4 messages, sequence 2, 7 to 9"
-std::string LostRangesText(const std::vector<stores::jetstream::SequenceRange>& ranges);
 // Returns one clause for each of the DOUBTS about messages that the output keeps. CONFIGURATION is
 // that of their stream.
 std::vector<std::string> KeptWarnings(const stores::jetstream::Doubts& doubts,

@@ -103,8 +103,7 @@ void SetAsideEarlierStreams(bool keeps_older, MergedStream& merged) {
       if (!keeps_older)
         text +=
             " and was set aside. To get its messages back, name the stream with --keep-older-in, "
-            "or "
-            "pass that copy alone to `atrest restore` with --as NEW_NAME";
+            "or pass that copy alone to `atrest restore` with --as NEW_NAME";
     }
     merged.remarks.to_check.push_back(text);
     return true;

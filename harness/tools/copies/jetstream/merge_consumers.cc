@@ -43,10 +43,7 @@ struct ConsumerCopy {
   std::optional<RaftLogState> log = {};    // It is read only if the copies differ.
 
   uint64_t deliveries() const { return files->state ? files->state->delivered.consumer : 0; }
-  uint64_t position() const {
-    const std::optional<ConsumerState>& state = files->state;
-    return state ? std::max(state->delivered.stream, state->acknowledged.stream) : 0;
-  }
+  uint64_t position() const { return files->state ? files->state->position() : 0; }
   int64_t AssignedOrCreatedNs() const {
     return assignment != nullptr ? NanosecondsOf(assignment->created) : created_ns;
   }

@@ -27,11 +27,6 @@ std::vector<ConsumerFiles> ConsumersOf(const MergedStream& merged) {
   return consumers;
 }
 
-uint64_t PositionOf(const ConsumerFiles& consumer) {
-  const auto& state = consumer.state;
-  return state ? std::max(state->delivered.stream, state->acknowledged.stream) : 0;
-}
-
 }  // namespace
 
 void MoveBack(uint64_t position, uint64_t floor, ConsumerState& state) {
@@ -70,7 +65,7 @@ std::map<std::string, Sequences> PassedMessages(const MergedStream& merged, cons
     if (!merged.undelivered.contains(consumer.name) || !consumer.state) continue;
     const ConsumerState& state = *consumer.state;
     const Sequences behind =
-        merged.undelivered.at(consumer.name).SharedWith(kept).Within({0, PositionOf(consumer)});
+        merged.undelivered.at(consumer.name).SharedWith(kept).Within({0, state.position()});
     behind.ForEach([&](uint64_t sequence) {
       if (!state.pending.contains(sequence)) passed[consumer.name].Add(sequence);
     });

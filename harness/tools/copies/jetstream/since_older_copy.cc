@@ -20,20 +20,13 @@ namespace {
 using stores::jetstream::SequenceRange;
 using stores::jetstream::Sequences;
 
-OlderAccount::Ranges RangesOf(const Sequences& sequences) {
-  OlderAccount::Ranges ranges;
-  for (const SequenceRange& range : sequences.Ranges())
-    ranges.emplace_back(range.first, range.last);
-  return ranges;
-}
-
 OlderAccount::Ranges GapsIn(const Sequences& held, SequenceRange span) {
   OlderAccount::Ranges gaps;
   for (const SequenceRange& range : held.Within(span).Ranges()) {
-    if (range.first > span.first) gaps.emplace_back(span.first, range.first - 1);
+    if (range.first > span.first) gaps.push_back({span.first, range.first - 1});
     span.first = range.last + 1;
   }
-  if (span.size() > 0) gaps.emplace_back(span.first, span.last);
+  if (span.size() > 0) gaps.push_back(span);
   return gaps;
 }
 
@@ -45,10 +38,10 @@ std::string KeysText(const std::vector<std::string>& keys, const char* noun) {
          (shown < keys.size() ? " and more)" : ")");
 }
 
-Sequences RemovedRecords(const std::vector<StreamCopy*>& copies, uint64_t since) {
+Sequences RecordedByAny(const std::vector<StreamCopy*>& copies) {
   Sequences recorded;
   for (const StreamCopy* copy : copies) recorded = recorded.With(copy->contents.recorded);
-  return recorded.Within({since + 1, UINT64_MAX}).Without(HeldByAny(copies));
+  return recorded;
 }
 
 }  // namespace
@@ -76,7 +69,8 @@ Sequences SinceOlderCopy::Recover(bool may_change) {
   if (!applies_) return {};
   const std::vector<StreamCopy*>& copies = merged_.copies;
   const bool has_keys = HasKeys(*copies.front());
-  const Sequences removed = RemovedRecords(copies, since_);
+  const Sequences removed =
+      RecordedByAny(copies).Within({since_ + 1, UINT64_MAX}).Without(HeldByAny(copies));
   Sequences intact = removed.Without(possibly_erased_);
   if (has_keys && !intact.empty()) intact = NewestValuesAmong(intact, copies);
   Sequences undeleted;
@@ -89,7 +83,7 @@ Sequences SinceOlderCopy::Recover(bool may_change) {
     }
   }
   if (has_keys && (has_older_copy_ || undeletes_)) RecoverKeys(merged_.is_named() && may_change);
-  account_.intact = RangesOf(intact);
+  account_.intact = intact.Ranges();
   if (!has_older_copy_) return undeleted;
   if (merged_.is_named() && may_change && !intact.empty()) {
     Warn(
@@ -140,13 +134,10 @@ void SinceOlderCopy::RecoverKeys(bool drops_markers) {
   }
   if (!stale.empty())
     Warn("clients get an older value of " + KeysText(stale, noun) + " than was last written");
-  Sequences recorded;
   uint64_t last = 0;
-  for (const StreamCopy* copy : merged_.copies) {
-    recorded = recorded.With(copy->contents.recorded);
-    last = std::max(last, copy->contents.last.sequence);
-  }
-  if (changes.has_old_value_back && !GapsIn(recorded, {since_ + 1, last}).empty()) {
+  for (const StreamCopy* copy : merged_.copies) last = std::max(last, copy->contents.last.sequence);
+  if (changes.has_old_value_back &&
+      !GapsIn(RecordedByAny(merged_.copies), {since_ + 1, last}).empty()) {
     Warn(
         "some of the writes since the older copy have left no record, so clients may get an older "
         "value than was last written");
@@ -157,7 +148,7 @@ void SinceOlderCopy::RecoverKeys(bool drops_markers) {
       AddDoubt(stores::jetstream::Doubt::kDroppedMarker, copy->contents.Release(changes.markers),
                copy->contents.set_aside);
     }
-    account_.dropped_markers = RangesOf(changes.markers);
+    account_.dropped_markers = changes.markers.Ranges();
     Warn("clients get " + KeysText(changes.deleted, noun) +
          " again, even if the deletion was wanted. For that, the delete markers were dropped: " +
          LostRangesText(changes.markers.Ranges()));

@@ -121,8 +121,7 @@ Result<uint64_t> RescueConsumers(const std::vector<const StreamCopy*>& copies,
       continue;
     }
     const std::optional<ConsumerState>& state = found.best->state;
-    const uint64_t reached =
-        state ? std::max(state->delivered.stream, state->acknowledged.stream) : 0;
+    const uint64_t reached = state ? state->position() : 0;
     const bool has_position = state && !stores::jetstream::IsImpossiblePosition(reached, last);
     stores::FoundConsumer& consumer = outcome.consumers.emplace_back();
     consumer.stream = outcome.name;
