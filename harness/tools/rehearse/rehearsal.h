@@ -32,8 +32,8 @@ struct Outcome {
 };
 
 struct Cause {
-  std::string setting;   // "the cipher"; "" where no setting is
-  std::string instead;   // with which nothing is lost, or less
+  std::string setting;    // "the cipher"; "" where no setting is
+  std::string instead;    // with which nothing is lost, or less
   bool is_whole = false;  // nothing at all
   Evidence evidence;
   std::string reseal_options;  // As in Trial.

@@ -163,6 +163,20 @@ TEST_F(RehearsalTest, WhatWasNotReadOrNotAnsweredIsUnknown) {
   EXPECT_EQ(Rehearsed().answer(), Answer::kUnknown);
 }
 
+TEST_F(RehearsalTest, AConsumerInAnElectionIsUnknownButHidesNoLoss) {
+  change = [](Stream& served) {
+    served.consumers.clear();
+    served.silent_consumers = {"C"};
+  };
+  EXPECT_EQ(Rehearsed().answer(), Answer::kUnknown);
+  change = [silent = change](Stream& served) {
+    silent(served);
+    served.messages = ListOfMessages({{1, 11}});
+  };
+  EXPECT_EQ(Rehearsed().answer(), Answer::kNotSafe);
+  EXPECT_FALSE(Rehearsed().cause.value().is_whole);
+}
+
 TEST_F(RehearsalTest, FindingsAndPlaintextCountAlthoughEverythingIsServed) {
   findings = {{"leftover", analysis::Effect::kHarmless}};
   EXPECT_EQ(Rehearsed().answer(), Answer::kSafe);

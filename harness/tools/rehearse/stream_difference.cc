@@ -40,6 +40,7 @@ std::string WhatIsWrong(const MessageList& served, const Consumer& stored, const
 void CompareConsumers(const Stream& stored, const Stream& seen, const ReadTime& time,
                       Difference& difference) {
   for (const auto& [name, consumer] : stored.consumers) {
+    if (seen.silent_consumers.contains(name)) continue;
     const auto found = seen.consumers.find(name);
     if (found == seen.consumers.end()) {
       const bool has_timed_out = !difference.is_absent && consumer.idle_limit_ns <= time.uptime_ns;
@@ -154,7 +155,7 @@ Result<std::vector<Difference>> Compare(const Contents& stored, const Contents& 
     difference.stream = name;
     difference.stored = stream.messages.size();
     difference.is_absent = found == seen.end() || served.is_offline;
-    difference.is_unanswered = served.is_unanswered;
+    difference.is_unanswered = served.is_unanswered || !served.silent_consumers.empty();
     difference.trouble = served.trouble;
     if (served.is_unanswered) continue;
     difference.stalls_at = served.stalls_at;

@@ -31,7 +31,7 @@ struct Difference {
   std::string stream;
   uint64_t stored = 0;         // messages
   bool is_absent = false;      // the server does not show the stream
-  bool is_unanswered = false;  // The server did not answer in time, so nothing was compared.
+  bool is_unanswered = false;  // The server did not answer in time about it, or about a consumer.
   std::string trouble;         // the server's words
   uint64_t stalls_at = 0;      // who reads from the beginning gets nothing from this sequence on
   Sequences lost;

@@ -213,16 +213,19 @@ bool HasAllLed(const Contents& seen, const Logins& logins, const Contents& store
   });
 }
 
-std::set<std::string> StreamsInElection(const Contents& seen, const Logins& logins,
-                                        const Contents& stored, const Unsettled& unsettled) {
-  std::set<std::string> streams;
-  for (const Group& group : GroupsOf(stored, logins)) {
-    const auto stream = seen.find(group.stream);
-    if (stream != seen.end() && stream->second.silent_consumers.contains(group.consumer) &&
-        !unsettled.leaderless_consumers.contains({group.stream, group.consumer}))
-      streams.insert(group.stream);
+bool KeepConsumersInElection(Contents& seen, const Logins& logins, const Contents& stored,
+                             const Unsettled& unsettled) {
+  std::set<std::pair<std::string, std::string>> led;
+  for (const Group& group : GroupsOf(stored, logins)) led.emplace(group.stream, group.consumer);
+  for (const auto& consumer : unsettled.leaderless_consumers) led.erase(consumer);
+  bool has_any = false;
+  for (auto& stream : seen) {
+    std::erase_if(stream.second.silent_consumers, [&](const std::string& name) {
+      return !led.contains({stream.first, name});
+    });
+    has_any = has_any || !stream.second.silent_consumers.empty();
   }
-  return streams;
+  return has_any;
 }
 
 }  // namespace atrest::rehearse

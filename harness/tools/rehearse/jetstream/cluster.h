@@ -37,7 +37,7 @@ std::string RoutesText(const Routes& routes, size_t node, const std::string& nam
 struct Unsettled {
   std::set<std::string> leaderless;  // Clients get no answer about these streams.
   std::set<std::pair<std::string, std::string>> leaderless_consumers;  // With their streams.
-  analysis::Findings lagging;        // The streams and consumers of which a replica is not current.
+  analysis::Findings lagging;  // The streams and consumers of which a replica is not current.
 };
 
 // Waits, within a bound, until the streams and consumers of STORED have leaders and their replicas
@@ -49,8 +49,9 @@ Unsettled AwaitLeaders(NodeGroup& nodes, const Logins& logins, const Contents& s
 bool HasAllLed(const Contents& seen, const Logins& logins, const Contents& stored,
                const std::set<std::string>& leaderless);
 
-// Returns the streams of SEEN with a consumer that had a leader in AwaitLeaders, and has none now.
-std::set<std::string> StreamsInElection(const Contents& seen, const Logins& logins,
-                                        const Contents& stored, const Unsettled& unsettled);
+// Leaves in Stream::silent_consumers of SEEN only those that AwaitLeaders found a leader of, so that
+// the others count as lost. Returns whether any are left.
+bool KeepConsumersInElection(Contents& seen, const Logins& logins, const Contents& stored,
+                             const Unsettled& unsettled);
 
 }  // namespace atrest::rehearse

@@ -29,6 +29,7 @@ constexpr std::chrono::milliseconds kEndMax(2'000);
 constexpr std::chrono::milliseconds kPlacementMax(5'000);
 // Times the patience. A cluster lists no stream while it elects its own leader anew.
 constexpr std::chrono::milliseconds kListedMax(5'000);
+// Likewise, after that. A listing itself waits four seconds for a consumer without a leader.
 constexpr std::chrono::milliseconds kElectionMax(15'000);
 constexpr int kPortAttempts = 5;
 constexpr char kPlannedKey[] = "the planned key";
@@ -402,30 +403,24 @@ void JetstreamPlan::AwaitCopying(NodeGroup& nodes, size_t start, analysis::Findi
 }
 
 Result<Contents> JetstreamPlan::ReadNodes(NodeGroup& nodes, const Unsettled& unsettled) const {
+  bool has_election = false;
   const auto read = [&] {
-    return ReadServer({nodes.port(), logins_, copying_, patience_, planned_.setup.workers},
-                      stored_.contents, unsettled.leaderless, planned_.setup.progress);
+    auto seen = ReadServer({nodes.port(), logins_, copying_, patience_, planned_.setup.workers},
+                           stored_.contents, unsettled.leaderless, planned_.setup.progress);
+    has_election =
+        seen.ok() && KeepConsumersInElection(seen.value(), logins_, stored_.contents, unsettled);
+    return seen;
   };
   auto contents = read();
-  if (!is_cluster()) return contents;
-  const auto in_election = [&] {
-    return StreamsInElection(contents.value(), logins_, stored_.contents, unsettled);
-  };
-  const auto read_until = [&](NodeGroup::Duration limit, const auto& is_complete) {
-    nodes.Await(limit * patience_, [&] {
-      if (!contents.ok() || is_complete()) return true;
-      contents = read();
-      return false;
-    });
-  };
   const auto is_listed = [&] {
-    return HasAllLed(contents.value(), logins_, stored_.contents, unsettled.leaderless);
+    if (!contents.ok() || (!has_election && HasAllLed(contents.value(), logins_, stored_.contents,
+                                                      unsettled.leaderless)))
+      return true;
+    contents = read();
+    return false;
   };
-  read_until(kListedMax, is_listed);
-  if (contents.ok() && !in_election().empty())
-    read_until(kElectionMax, [&] { return is_listed() && in_election().empty(); });
-  if (!contents.ok()) return contents;
-  for (const std::string& stream : in_election()) contents.value()[stream].is_unanswered = true;
+  if (is_cluster() && !nodes.Await(kListedMax * patience_, is_listed) && has_election)
+    nodes.Await(kElectionMax * patience_, is_listed);
   return contents;
 }
 
