@@ -244,20 +244,38 @@ accounts { A { users: [{user: a, password: a}],
 
     def test_unknown_limits_count_only_against_changed_streams(self):
         self.ask("STREAM.CREATE.LOG", name="LOG", subjects=["LOG.>"], max_bytes=10_000, max_msgs=4)
+        self.ask("STREAM.CREATE.OTHER", name="OTHER", max_bytes=10_000)
         self.publish("LOG.old", 4)
         self.copy_at_night()
         self.publish("LOG.new", 2)
         unknown = ("30000", "$ATREST_UNSET")
         for verb in ("rescue", "backup"):
             self.assertIn("ATREST_UNSET is not set here", self.configured(0, verb, unknown))
-            self.configured(0, verb, ("no_auth", "max_payload: $ATREST_UNSET\nno_auth"), self.night)
+            for unrelated in (("no_auth", "max_payload: $ATREST_UNSET\nno_auth"),
+                              ("max_file", "max_mem: $ATREST_UNSET, max_file")):
+                self.configured(0, verb, unrelated, self.night)
             self.assertRegex(self.configured(1, verb, unknown, self.night),
                              "CHECK The output was not checked")
+        self.configured(0, "backup", unknown, self.night, "--stream", "OTHER")
+
+    def test_a_configuration_that_prevents_the_start_is_reported(self):
+        self.purge_and_refill(10_000)
+        for settings in ("key: $ATREST_UNSET }\nsystem_account: A", "max_file_store: 29000 }"):
+            change = (f"key: {KEY} }}", settings)
+            self.assertIn("does not start", self.configured(0, "rescue", change))
+            self.assertRegex(self.configured(1, "rescue", change, self.night),
+                             r"CHECK .*changed.conf: A server does not start")
+
+    def test_a_cluster_spreads_its_streams_even_if_its_address_is_unset(self):
+        self.purge_and_refill(25_000)
+        self.configured(0, "rescue", (f"{KEY} }}", f"{KEY}, max_file_store: 20000 }}\n"
+                                      "server_name: n\ncluster { listen: $ATREST_UNSET }"))
 
     def test_unchanged_streams_are_checked_for_their_restore(self):
         self.purge_and_refill(25_000)
         lowered = ("30000", "20000")
         self.assertIn("max_file leaves no room", self.configured(0, "backup", lowered))
+        self.assertIn("no account A", self.configured(0, "backup", ("A {", "B {")))
         self.accounts += "\ncluster { name: C, port: 6222 }\nserver_name: n"
         for change, cause in ((lowered, "leaves no room"), (("A {", "B {"), "no account A")):
             self.assertIn(cause, self.configured(1, "rescue", change))

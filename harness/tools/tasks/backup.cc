@@ -49,6 +49,7 @@ Ending BackUp(const StreamChoice& choice, const NewStore& output, const Console&
   for (const std::string& path : choice.source.paths) ATREST_TRY(CheckIsOutside(output.path, path));
   RecoveredSource source(choice);
   ATREST_TRY(source.Open());
+  source.CheckLimits();
   env::PosixFileSystem files;
   ATREST_ASSIGN(const std::string target, WithoutLink(output.path));
   ATREST_ASSIGN(const auto out, rescue::OutFolder::Make(files, target));

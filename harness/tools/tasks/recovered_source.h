@@ -37,6 +37,10 @@ class RecoveredSource {
 
   // Checks the choice without reading the stores. Call this first.
   Status Open();
+  // Makes Recover check the chosen streams against the accounts and limits of --config.
+  void CheckLimits() {
+    request_.is_backed_up = [this](const std::string& stream) { return IsChosen(stream); };
+  }
   // Examines the stores. Call this once, before the functions below.
   Ending Recover();
   // The chosen streams that can be recovered, and the report on all chosen streams.

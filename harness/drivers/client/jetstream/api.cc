@@ -59,13 +59,16 @@ Result<Answered> AskApi(Connection& connection, const std::string& endpoint,
 Result<Answered> ListAll(Connection& connection, const std::string& endpoint, const char* member) {
   constexpr int kPagesMax = 10'000;
   nlohmann::json all = nlohmann::json::array();
+  nlohmann::json missing;
   for (int pages = 0; pages < kPagesMax; ++pages) {
     ATREST_ASSIGN(Answered page, AskApi(connection, endpoint, {{"offset", all.size()}}));
     if (!page.ok()) return page;
     const nlohmann::json& entries = PartOf(page.body, member);
     const bool has_entries = entries.is_array() && !entries.empty();
     if (has_entries) all.insert(all.end(), entries.begin(), entries.end());
+    for (const nlohmann::json& name : PartOf(page.body, "missing")) missing.push_back(name);
     if (has_entries && all.size() < NumberOf(page.body, "total")) continue;
+    if (!missing.is_null()) page.body["missing"] = std::move(missing);
     page.body[member] = std::move(all);
     return page;
   }

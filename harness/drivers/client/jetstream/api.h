@@ -55,8 +55,8 @@ std::string ApiSubject(const std::string& endpoint, const std::string& domain = 
 Result<Answered> AskApi(Connection& connection, const std::string& endpoint,
                         const nlohmann::json& request = {});
 
-// Reads all pages of a listing. In the result, the array `member` holds the entries of all pages.
-// If a page is an error, that page is returned instead.
+// Reads all pages of a listing. In the result, the arrays `member` and "missing" hold the entries
+// of all pages. If a page is an error, that page is returned instead.
 Result<Answered> ListAll(Connection& connection, const std::string& endpoint, const char* member);
 
 struct StreamState {

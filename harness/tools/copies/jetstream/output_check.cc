@@ -7,6 +7,7 @@
 #include "harness/stores/caching_tree.h"
 #include "harness/tools/analysis/finding_ids.h"
 #include "harness/tools/analysis/jetstream/config/operator_config.h"
+#include "harness/tools/analysis/jetstream/store_findings.h"
 #include "harness/tools/copies/jetstream/sealer.h"
 #include "reference/base/assign.h"
 
@@ -38,23 +39,29 @@ std::string WhyLimitsAreUnknown(const analysis::ServerConfig& config) {
   return "";
 }
 
+// The parts that WhyLimitsAreUnknown passes over do not matter, so they count as present.
+analysis::ServerConfig Completed(analysis::ServerConfig config) {
+  config.has_cluster_port = config.has_cluster_port || config.may_have_port;
+  config.has_tpm_key = false;
+  config.unset_variables.clear();
+  return config;
+}
+
 analysis::jetstream::Request RequestFor(const stores::StoreToRead& output,
                                         const analysis::Question& question) {
   analysis::jetstream::Request request{question};
-  if (!question.output_config || UnappliedConfiguration(question)) return request;
-  analysis::ServerConfig& config = request.config.emplace(*question.output_config);
+  if (!question.output_config || !WhyLimitsAreUnknown(*question.output_config).empty())
+    return request;
+  analysis::ServerConfig& config = request.config.emplace(Completed(*question.output_config));
   request.check_store_dir = false;
   request.applies_only_limits = true;
   config.encryption = {};
-  config.has_tpm_key = false;
-  config.unset_variables.clear();
   config.server_name.clear();  // The file may be that of another node.
   // The file may have been given only for its key.
   config.has_cluster_port = std::ranges::any_of(stores::jetstream::FoldersOf(output),
                                                 &stores::jetstream::StreamFolder::is_raft);
   // A cluster spreads the streams of a merge over its nodes.
-  if (!config.has_cluster_port && !question.output_config->ClusteredBy().empty())
-    config.max_file_store.reset();
+  if (!config.has_cluster_port && IsForCluster(question)) config.max_file_store.reset();
   config.has_gateway_port = false;
   config.extends_domain = false;
   return request;
@@ -80,13 +87,25 @@ Result<ExaminedStore> ExamineOutput(const OutFolder& out, const stores::NamedKey
   return examined;
 }
 
-std::optional<std::string> UnappliedConfiguration(const analysis::Question& question) {
+bool IsForCluster(const analysis::Question& question) {
+  return question.output_config && !Completed(*question.output_config).ClusteredBy().empty();
+}
+
+std::optional<std::string> DoubtAboutConfiguration(const analysis::Question& question) {
   if (!question.output_config) return std::nullopt;
-  const std::string why = WhyLimitsAreUnknown(*question.output_config);
-  if (why.empty()) return std::nullopt;
-  return "The output was not checked against the accounts and limits in " +
-         question.output_config->file + ", because " + why +
-         ". Run `atrest inspect` on it with --config, in the server's environment.";
+  const analysis::ServerConfig& given = *question.output_config;
+  if (const std::string why = WhyLimitsAreUnknown(given); !why.empty()) {
+    return "The output was not checked against the accounts and limits in " + given.file +
+           ", because " + why +
+           ". Run `atrest inspect` on it with --config, in the server's "
+           "environment.";
+  }
+  analysis::ServerConfig config = Completed(given);
+  config.refusal = analysis::RefusalAtStart(config);
+  const analysis::Findings refused = analysis::jetstream::StartFindings(
+      config, question.releases.value_or(analysis::Releases()).last);
+  if (refused.empty()) return std::nullopt;
+  return given.file + ": " + refused.front().cause;
 }
 
 Result<analysis::Findings> RefusedSettings(
@@ -105,7 +124,8 @@ Result<analysis::Findings> RefusedSettings(
                 analysis::jetstream::Analyze(store, RequestFor(store, question)));
   std::erase_if(found.findings, [](const analysis::Finding& it) {
     // `restore --replicas` chooses the tier.
-    const bool is_of_account = it.id.starts_with("account-") && it.id != "account-tier-missing";
+    const bool is_of_account = it.id == "jetstream-off" ||
+                               (it.id.starts_with("account-") && it.id != "account-tier-missing");
     return IsSafe(it.effect) || !(is_of_account || it.id == analysis::ids::kOverConfiguredLimit);
   });
   return std::move(found.findings);

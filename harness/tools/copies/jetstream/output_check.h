@@ -19,9 +19,11 @@ Result<ExaminedStore> ExamineOutput(const OutFolder& out, const stores::NamedKey
                                     const stores::Workers& workers,
                                     const analysis::Question& question);
 
-// Returns two sentences if the accounts and limits of Question::output_config are unknown, so that
-// the other two functions cannot apply them.
-std::optional<std::string> UnappliedConfiguration(const analysis::Question& question);
+// Whether Question::output_config is, or may be, that of a cluster's node.
+bool IsForCluster(const analysis::Question& question);
+// Returns whole sentences if a server does not start with Question::output_config, or if its
+// accounts and limits are unknown. Neither shows in the results of the other functions.
+std::optional<std::string> DoubtAboutConfiguration(const analysis::Question& question);
 // Returns the findings by which the accounts and limits of Question::output_config keep a server
 // from loading streams with these SETTINGS, which are by account and name.
 Result<analysis::Findings> RefusedSettings(

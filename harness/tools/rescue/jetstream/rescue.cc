@@ -335,8 +335,7 @@ Status JetstreamRescue::Verify() {
   analysis::Question question = request_.question;
   question.releases = settings_->releases;
   // A cluster gets the streams of a store for a single server only by `restore`.
-  const bool is_for_restore =
-      is_single_server_ && question.output_config && !question.output_config->ClusteredBy().empty();
+  const bool is_for_restore = is_single_server_ && IsForCluster(question);
   if (is_for_restore) question.output_config.reset();
   ATREST_ASSIGN(ExaminedStore examined,
                 ExamineOutput(*out_, settings_->sealer != nullptr ? standing_ : nullptr,
@@ -365,50 +364,9 @@ Status JetstreamRescue::Verify() {
                               " at its first start. Raise the limits if you need them");
   }
   report_.judgement.output = std::move(examined.analysis);
-  if (is_for_restore) return CheckSettings(settings_->releases, true);
+  if (is_for_restore) return CheckSettings(settings_->releases);
   const auto is_backup = [](const StreamCopy& copy) { return copy.backup != nullptr; };
-  SayIfUnchecked(is_merged_ || HasChangedStreams() || std::ranges::any_of(copies_, is_backup));
-  return {};
-}
-
-// Whether the accounts and limits of a server can treat the output otherwise than the input.
-bool JetstreamRescue::HasChangedStreams() const {
-  return report_.merge.has_differences() ||
-         std::ranges::any_of(rescues_, [](const StreamRescue& stream) {
-           return stream.uses_given() || stream.unconfigured();
-         });
-}
-
-void JetstreamRescue::SayIfUnchecked(bool affects_result) {
-  if (const auto text = UnappliedConfiguration(request_.question))
-    (affects_result ? report_.to_check : report_.notes).push_back(*text);
-}
-
-// For streams that are to be restored. Unless IS_FOR_THAT_SERVER, the configuration may only be the
-// source of the key: a login chooses the account, and unchanged streams may be on their way to a
-// server with other limits.
-Status JetstreamRescue::CheckSettings(const analysis::Releases& releases, bool is_for_that_server) {
-  if (!request_.question.output_config) return {};
-  std::map<Group, std::string> settings;
-  for (StreamRescue& stream : rescues_) {
-    if (stream.outcome().is_written)
-      settings[{stream.place().account, stream.place().stream}] = stream.written().configuration;
-  }
-  analysis::Question question = request_.question;
-  question.releases = releases;
-  ATREST_ASSIGN(const analysis::Findings refused, RefusedSettings(settings, question));
-  const bool has_changes = HasChangedStreams();
-  for (const analysis::Finding& finding : refused) {
-    // The limits are unknown if the account's JWT is on another server.
-    const bool is_of_limit = finding.id == analysis::ids::kOverConfiguredLimit ||
-                             finding.effect == analysis::Effect::kUnpredictable;
-    if (is_for_that_server || (has_changes && is_of_limit)) {
-      report_.judgement.carried_over.push_back(finding);
-    } else if (is_of_limit) {
-      report_.notes.push_back(finding.stream + ": " + finding.cause);
-    }
-  }
-  SayIfUnchecked(has_changes);
+  SayDoubtAboutConfiguration(is_merged_ || std::ranges::any_of(copies_, is_backup));
   return {};
 }
 
@@ -463,7 +421,7 @@ Result<Report> JetstreamRescue::Plan(std::vector<RecoveredStream>& streams) {
     streams.push_back({stream.place().account, stream.place().stream, own.copies, stream.written(),
                        releases, own.doubts.kept});
   }
-  if (request_.destination == Destination::kStream) ATREST_TRY(CheckSettings(releases, false));
+  if (request_.is_backed_up) ATREST_TRY(CheckSettings(releases));
   WarnOfDeletedConsumers();
   ReportFindingsOfInput();
   SayUnused();

@@ -10,6 +10,7 @@
 #pragma once
 
 #include <deque>
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
@@ -47,6 +48,9 @@ struct JetstreamRequest {
   Destination destination = Destination::kStream;
   selection::MessageSelection selection = {};
   std::vector<Rewind> rewinds = {};
+  // If it is set, Plan checks the streams (ACCOUNT/STREAM) that it chooses against
+  // Question::output_config. A restore needs no such check, because its server decides.
+  std::function<bool(const std::string&)> is_backed_up = {};
 };
 
 // The first few of NAMES, and the number of the others.
@@ -90,9 +94,10 @@ class JetstreamRescue {
   Status WriteRaftGroups();
   Status HandleOtherFiles();
   Status Verify();
+  bool IsInOutput(const std::string& stream) const;
   bool HasChangedStreams() const;
-  void SayIfUnchecked(bool affects_result);
-  Status CheckSettings(const analysis::Releases& releases, bool is_for_that_server);
+  void SayDoubtAboutConfiguration(bool is_for_other_server);
+  Status CheckSettings(const analysis::Releases& releases);
   void ReportFindingsOfInput();
   void WarnOfDeletedConsumers();
   void SayUnused();

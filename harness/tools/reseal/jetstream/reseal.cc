@@ -87,7 +87,8 @@ class JetstreamReseal {
     ATREST_TRY(AccountForRecords());
     Summarize();
     WarnOfClusterProblems();
-    if (const auto note = rescue::UnappliedConfiguration(question)) summary_.notes.push_back(*note);
+    if (const auto note = rescue::DoubtAboutConfiguration(question))
+      summary_.notes.push_back(*note);
     summary_.judgement.SetInput(std::move(store_.analysis));
     summary_.judgement.output = std::move(copy.analysis);
     summary_.is_unsafe_to_start |=

@@ -145,8 +145,13 @@ class SettingsReader {
   // A server ignores a cluster or gateway section that has no port.
   bool HasPort(const ConfigMember& section) {
     bool has_port = false;
+    if (IsUnavailable(section.value)) config_.may_have_port = true;
     for (const ConfigMember& member : Section(section)) {
-      if (!IsSetting(member, "listen port") || IsUnavailable(member.value)) continue;
+      if (!IsSetting(member, "listen port")) continue;
+      if (IsUnavailable(member.value)) {
+        config_.may_have_port = true;
+        continue;
+      }
       const auto* address = std::get_if<std::string>(&member.value.data);
       has_port = has_port || (address != nullptr ? NamesPort(*address) : Number(member) != 0);
     }
@@ -306,7 +311,9 @@ class SettingsReader {
     } else if (IsSetting(member,
                          "max_memory max_mem mem memory mem_max_stream_bytes "
                          "memory_max_stream_bytes")) {
+      reads_limits_ = false;  // A store has no streams in memory.
       Number(member);
+      reads_limits_ = true;
     }
   }
 

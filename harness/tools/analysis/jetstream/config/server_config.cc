@@ -75,26 +75,6 @@ std::string SystemAccountOf(const ServerConfig& config) {
   return config.system_account.empty() ? "$SYS" : config.system_account;
 }
 
-// The checks that a server makes only when it starts, and not with -t.
-std::string RefusalAtStart(const ServerConfig& config) {
-  const int64_t payload = config.max_payload.value_or(0);
-  const int64_t pending = config.max_pending.value_or(0);
-  if ((payload == 0 ? kDefaultMaxPayload : payload) > (pending == 0 ? kDefaultMaxPending : pending))
-    return "max_payload cannot be higher than max_pending";
-  if (config.is_operator_mode && !config.accounts.empty())
-    return "an operator does not allow accounts to be configured directly";
-  const auto system = config.accounts.find(SystemAccountOf(config));
-  if (system == config.accounts.end() && SystemAccountOf(config) != "$SYS" &&
-      !config.is_operator_mode)
-    return "the system_account is not among the accounts";
-  if (!config.has_jetstream) return "";
-  if (config.has_tpm_key && config.encryption.has_key())
-    return "a JetStream key cannot be combined with a TPM";
-  if (system != config.accounts.end() && system->second.has_jetstream)
-    return "JetStream cannot be enabled on the system account";
-  return "";
-}
-
 // If SETTING holds the placeholder of a variable, it is cleared and the variable gets this REACH.
 void ClearPlaceholder(std::string& setting, UnsetVariable::Reach reach, ServerConfig& config) {
   const auto variable =
@@ -120,6 +100,25 @@ void AddSettingProblems(const server::ConfigValue& file, ServerConfig& config) {
 }
 
 }  // namespace
+
+std::string RefusalAtStart(const ServerConfig& config) {
+  const int64_t payload = config.max_payload.value_or(0);
+  const int64_t pending = config.max_pending.value_or(0);
+  if ((payload == 0 ? kDefaultMaxPayload : payload) > (pending == 0 ? kDefaultMaxPending : pending))
+    return "max_payload cannot be higher than max_pending";
+  if (config.is_operator_mode && !config.accounts.empty())
+    return "an operator does not allow accounts to be configured directly";
+  const auto system = config.accounts.find(SystemAccountOf(config));
+  if (system == config.accounts.end() && SystemAccountOf(config) != "$SYS" &&
+      !config.is_operator_mode)
+    return "the system_account is not among the accounts";
+  if (!config.has_jetstream) return "";
+  if (config.has_tpm_key && config.encryption.has_key())
+    return "a JetStream key cannot be combined with a TPM";
+  if (system != config.accounts.end() && system->second.has_jetstream)
+    return "JetStream cannot be enabled on the system account";
+  return "";
+}
 
 bool ServerConfig::IsComplete() const {
   return !LacksVariable(*this) && !has_tpm_key && (!operators || operators->knows_operators);

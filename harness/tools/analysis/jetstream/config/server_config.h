@@ -106,6 +106,7 @@ struct ServerConfig {
   std::string cluster_name = {};
   bool has_cluster_port = false;
   bool has_gateway_port = false;
+  bool may_have_port = false;                   // Either of the two depends on an unset variable.
   bool extends_domain = false;                  // `extension_hint: will_extend`
   std::vector<std::string> leaf_accounts = {};  // the local accounts of the leaf node remotes
 
@@ -125,6 +126,10 @@ struct ServerConfig {
   // Why nats-server 2.MINOR does not start with this configuration; "" if it does.
   std::string RefusalBy(int minor) const;
 };
+
+// The checks that a server makes only when it starts, and not with -t. ServerConfig::refusal
+// includes them unless a variable is missing.
+std::string RefusalAtStart(const ServerConfig& config);
 
 // OPTIONS are the server's command-line arguments, which override its file. FILE, unless it is "",
 // replaces the file that they name with -c.
