@@ -60,15 +60,25 @@ Result<Answered> ListAll(Connection& connection, const std::string& endpoint, co
   constexpr int kPagesMax = 10'000;
   nlohmann::json all = nlohmann::json::array();
   nlohmann::json missing;
+  nlohmann::json offline;
+  uint64_t offset = 0;
   for (int pages = 0; pages < kPagesMax; ++pages) {
-    ATREST_ASSIGN(Answered page, AskApi(connection, endpoint, {{"offset", all.size()}}));
+    ATREST_ASSIGN(Answered page, AskApi(connection, endpoint, {{"offset", offset}}));
     if (!page.ok()) return page;
     const nlohmann::json& entries = PartOf(page.body, member);
-    const bool has_entries = entries.is_array() && !entries.empty();
-    if (has_entries) all.insert(all.end(), entries.begin(), entries.end());
+    const size_t before = all.size() + missing.size();
+    if (entries.is_array()) all.insert(all.end(), entries.begin(), entries.end());
     for (const nlohmann::json& name : PartOf(page.body, "missing")) missing.push_back(name);
-    if (has_entries && all.size() < NumberOf(page.body, "total")) continue;
+    if (const auto& reasons = PartOf(page.body, "offline"); reasons.is_object())
+      offline.update(reasons);
+    const uint64_t covered = all.size() + missing.size() - before;
+    const uint64_t limit = NumberOf(page.body, "limit");
+    // A cluster of 2.9 gives the consumers of one page as their total.
+    const bool is_full = limit > 0 && covered >= limit;
+    offset += is_full ? limit : covered;
+    if (is_full || (covered > 0 && offset < NumberOf(page.body, "total"))) continue;
     if (!missing.is_null()) page.body["missing"] = std::move(missing);
+    if (!offline.is_null()) page.body["offline"] = std::move(offline);
     page.body[member] = std::move(all);
     return page;
   }

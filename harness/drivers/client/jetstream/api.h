@@ -55,7 +55,7 @@ std::string ApiSubject(const std::string& endpoint, const std::string& domain = 
 Result<Answered> AskApi(Connection& connection, const std::string& endpoint,
                         const nlohmann::json& request = {});
 
-// Reads all pages of a listing. In the result, the arrays `member` and "missing" hold the entries
+// Reads all pages of a listing. In the result, `member`, "missing" and "offline" hold the entries
 // of all pages. If a page is an error, that page is returned instead.
 Result<Answered> ListAll(Connection& connection, const std::string& endpoint, const char* member);
 

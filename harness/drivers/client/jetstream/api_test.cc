@@ -57,7 +57,7 @@ TEST(JetstreamApiTest, AnAnswerThatIsNoObjectIsMalformed) {
 
 TEST(JetstreamApiTest, AListingJoinsItsPagesUnlessOneIsAnError) {
   const CannedServer server({
-      {R"($JS.API.FULL {"offset":0})", R"({"total":3,"names":["a","b"],"missing":["m"]})"},
+      {R"($JS.API.FULL {"offset":0})", R"({"total":3,"names":["a","b"]})"},
       {R"($JS.API.FULL {"offset":2})", R"({"total":3,"names":["c"]})"},
       {R"($JS.API.EMPTY {"offset":0})", R"({"total":5,"names":null})"},
       {R"($JS.API.BROKEN {"offset":0})", R"({"total":2,"names":["a"]})"},
@@ -65,10 +65,22 @@ TEST(JetstreamApiTest, AListingJoinsItsPagesUnlessOneIsAnError) {
   });
   const auto list = [&](const char* name) { return ListAll(server.connection(), name, "names"); };
   EXPECT_EQ(list("FULL").value().body.at("names").dump(), R"(["a","b","c"])");
-  EXPECT_EQ(list("FULL").value().body.at("missing").dump(), R"(["m"])");
   EXPECT_EQ(list("EMPTY").value().body.at("names").dump(), "[]");
   EXPECT_EQ(list("BROKEN").value().error, 10008);
   EXPECT_EQ(list("UNKNOWN").status().code(), Code::kNotFound);
+}
+
+TEST(JetstreamApiTest, AListingContinuesAfterAFullPageWhateverItsTotal) {
+  const CannedServer server({
+      {R"($JS.API.L {"offset":0})", R"({"total":2,"limit":2,"names":["a","b"]})"},
+      {R"($JS.API.L {"offset":2})", R"({"total":1,"limit":2,"names":["c"],"missing":["m"]})"},
+      {R"($JS.API.L {"offset":4})", R"({"limit":2,"missing":["n","o"],"offline":{"o":"why"}})"},
+      {R"($JS.API.L {"offset":6})", R"({"total":1,"limit":2,"names":["p"]})"},
+  });
+  const nlohmann::json listed = ListAll(server.connection(), "L", "names").value().body;
+  EXPECT_EQ(listed.at("names").dump(), R"(["a","b","c","p"])");
+  EXPECT_EQ(listed.value("missing", nlohmann::json()).dump(), R"(["m","n","o"])");
+  EXPECT_EQ(listed.value("offline", nlohmann::json()).dump(), R"({"o":"why"})");
 }
 
 TEST(JetstreamApiTest, AMessageIsDecodedOrMissingOrAnError) {
