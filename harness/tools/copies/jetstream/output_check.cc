@@ -97,8 +97,7 @@ std::optional<std::string> DoubtAboutConfiguration(const analysis::Question& que
   if (const std::string why = WhyLimitsAreUnknown(given); !why.empty()) {
     return "The output was not checked against the accounts and limits in " + given.file +
            ", because " + why +
-           ". Run `atrest inspect` on it with --config, in the server's "
-           "environment.";
+           ". Run `atrest inspect` on it with --config, in the server's environment.";
   }
   analysis::ServerConfig config = Completed(given);
   config.refusal = analysis::RefusalAtStart(config);
