@@ -5,6 +5,9 @@
 
 namespace atrest::analysis::ids {
 
+inline constexpr char kAccountGone[] = "account-gone";
+inline constexpr char kAccountOverServerLimit[] = "account-over-server-limit";
+inline constexpr char kAccountTierMissing[] = "account-tier-missing";
 inline constexpr char kChangedConsumer[] = "changed-consumer";
 inline constexpr char kChangedWhileRead[] = "changed-while-read";
 inline constexpr char kConfigurationRefused[] = "configuration-refused";
@@ -18,6 +21,7 @@ inline constexpr char kDeliveredAsCiphertext[] = "delivered-as-ciphertext";
 inline constexpr char kDisplacedMessages[] = "displaced-messages";
 inline constexpr char kDumpMayLackRows[] = "dump-may-lack-rows";
 inline constexpr char kInvalidConfiguration[] = "invalid-configuration";
+inline constexpr char kJetstreamOff[] = "jetstream-off";
 inline constexpr char kLockedBlock[] = "locked-block";
 inline constexpr char kLostPosition[] = "lost-position";
 inline constexpr char kMessagesBehindConsumer[] = "messages-behind-consumer";

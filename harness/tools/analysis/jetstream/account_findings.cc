@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "harness/base/text_parts.h"
+#include "harness/tools/analysis/finding_ids.h"
 #include "harness/tools/analysis/jetstream/config/account_names.h"
 
 namespace atrest::analysis::jetstream {
@@ -97,7 +98,7 @@ std::optional<Finding> WhyNotLoaded(const AccountJwt& jwt, const StoredSettings&
         "JWT to the resolver.");
   }
   if (!exceeded.empty()) {
-    return AccountFinding("account-over-server-limit", Effect::kNotServed,
+    return AccountFinding(ids::kAccountOverServerLimit, Effect::kNotServed,
                           its_jwt + " reserves more storage than " + exceeded +
                               " leaves for it. A server starts without the account's streams.",
                           "Raise " + exceeded + ", or lower the storage limits of the accounts.");
@@ -106,7 +107,7 @@ std::optional<Finding> WhyNotLoaded(const AccountJwt& jwt, const StoredSettings&
   if (!settings.name.empty() && jwt.TierFor(settings.replicas) == nullptr) {
     const std::string tier = "R" + std::to_string(std::max<int64_t>(settings.replicas, 1));
     return AccountFinding(
-        "account-tier-missing", Effect::kNotServed,
+        ids::kAccountTierMissing, Effect::kNotServed,
         its_jwt + " has no limits for the tier " + tier +
             ". A server starts without the streams that have this number of replicas.",
         "Add the tier " + tier +

@@ -78,14 +78,14 @@ class PlaceCheck {
                                                  const ServerConfig& config) {
     if (!config.refusal.empty()) return std::nullopt;
     if (!config.has_jetstream) {
-      return AboutStream(folder, "jetstream-off", "The configuration does not enable JetStream.",
+      return AboutStream(folder, ids::kJetstreamOff, "The configuration does not enable JetStream.",
                          "Add a `jetstream` section, or the option -js.");
     }
     // OperatorAccountCheck judges the accounts that can have a JWT.
     if (config.operators && folder.account != kGlobalAccount) return std::nullopt;
     if (config.AccountNamed(folder.account).value_or(AccountConfig()).has_jetstream)
       return std::nullopt;
-    return AboutStream(folder, "account-gone",
+    return AboutStream(folder, ids::kAccountGone,
                        "The configuration has no account " + folder.account +
                            " with JetStream. A server loads only the streams of its accounts.",
                        "Define the account with `jetstream: enabled`. To move streams to another "

@@ -123,8 +123,9 @@ Result<analysis::Findings> RefusedSettings(
                 analysis::jetstream::Analyze(store, RequestFor(store, question)));
   std::erase_if(found.findings, [](const analysis::Finding& it) {
     // `restore --replicas` chooses the tier.
-    const bool is_of_account = it.id == "jetstream-off" ||
-                               (it.id.starts_with("account-") && it.id != "account-tier-missing");
+    const bool is_of_account =
+        it.id == analysis::ids::kJetstreamOff ||
+        (it.id.starts_with("account-") && it.id != analysis::ids::kAccountTierMissing);
     return IsSafe(it.effect) || !(is_of_account || it.id == analysis::ids::kOverConfiguredLimit);
   });
   return std::move(found.findings);

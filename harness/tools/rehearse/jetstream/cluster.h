@@ -49,8 +49,8 @@ Unsettled AwaitLeaders(NodeGroup& nodes, const Logins& logins, const Contents& s
 bool HasAllLed(const Contents& seen, const Logins& logins, const Contents& stored,
                const std::set<std::string>& leaderless);
 
-// Leaves in Stream::silent_consumers of SEEN only those that AwaitLeaders found a leader of, so that
-// the others count as lost. Returns whether any are left.
+// Leaves in Stream::silent_consumers of SEEN only those that AwaitLeaders found a leader of, so
+// that the others count as lost. Returns whether any are left.
 bool KeepConsumersInElection(Contents& seen, const Logins& logins, const Contents& stored,
                              const Unsettled& unsettled);
 

@@ -17,7 +17,7 @@ std::string NameOf(const StreamRescue& stream) {
 // The limits of an account are unpredictable if its JWT is on another server.
 bool IsAboutLimit(const analysis::Finding& finding) {
   return finding.id == analysis::ids::kOverConfiguredLimit ||
-         finding.id == "account-over-server-limit" ||
+         finding.id == analysis::ids::kAccountOverServerLimit ||
          finding.effect == analysis::Effect::kUnpredictable;
 }
 
@@ -63,7 +63,7 @@ Status JetstreamRescue::CheckSettings(const analysis::Releases& releases) {
   });
   const bool has_changes = HasChangedStreams();
   for (const analysis::Finding& finding : refused) {
-    if (!has_accounts && finding.id == "account-gone") continue;
+    if (!has_accounts && finding.id == analysis::ids::kAccountGone) continue;
     if (!request_.is_backed_up || (has_changes && IsAboutLimit(finding))) {
       report_.judgement.carried_over.push_back(finding);
     } else {
