@@ -49,6 +49,8 @@ atrest_python_test(manual SCRIPT harness/tests/usage/manual_test.py
   ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
 atrest_python_test(each_command SCRIPT harness/tests/usage/commands_test.py
   ARGS "$<TARGET_FILE:atrest>" "$<IF:$<BOOL:${ATREST_QUICK}>,quick,optimised>" LABELS nats-server)
+atrest_python_test(exit_codes SCRIPT harness/tests/usage/exit_codes_test.py
+  ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
 atrest_python_test(scenarios_tree SCRIPT ci/data/scenarios_tree.py)
 atrest_python_test(scenarios_tree_test SCRIPT ci/data/scenarios_tree_test.py)
 atrest_python_test(fixtures_manifest SCRIPT fixtures/verify.py)

@@ -12,7 +12,7 @@ set(suites_that_start_nats_server
 # These sweep over many seeds, scenarios or bytes, and get the label "extended".
 string(JOIN | extended_suites [A-Za-z]*Ladder [A-Za-z]*SweepTest CaseTest ClusterRandomTest
   CompareTest ConservationTest GenerateScenariosTest GoldenClusterDamageTest HistoryShrinkTest
-  KeptRunTest MisbehavingTest NamedBugsTest PlantedTest RecordAllTest SimTrialTest Simulation
+  MisbehavingTest NamedBugsTest PlantedTest RecordAllTest SimTrialTest Simulation
   VocabularyTest)
 
 include(${CMAKE_CURRENT_LIST_DIR}/test_labels.cmake)

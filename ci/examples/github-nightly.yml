@@ -40,7 +40,7 @@ jobs:
       # Each case adds 1 to the seed, so no two runs share a case.
       - name: Test the server
         run: |
-          atrest fuzz --server ./nats-server --baseline ./nats-server-baseline --strict \
+          atrest fuzz --server ./nats-server --baseline ./nats-server-baseline \
             --seed "${GITHUB_RUN_NUMBER}00000" --cases 100000 --time 1h \
             --keep atrest-run --shrink-time 20m --json-file atrest.json
       - uses: actions/upload-artifact@v7

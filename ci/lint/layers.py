@@ -117,7 +117,6 @@ MAY_DECIDE = "|".join([
     # This divides the findings of a shared cluster among its histories.
     r"harness/conformance/runner/sharing\.cc",
     # This leaves out the checks that the suite of a saved run did not have.
-    r"harness/conformance/runner/kept_judge\.cc",
     # These answer the question of one file, which is narrower than that of a run.
     r"harness/conformance/(fuzz/campaign/recognition|answer/file_question)\.cc",
 ])

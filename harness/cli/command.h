@@ -6,39 +6,43 @@
 #pragma once
 
 #include <functional>
+#include <iostream>
 #include <span>
 #include <string>
 #include <string_view>
 #include <utility>
 
+#include "harness/base/conclusion.h"
 #include "harness/base/options/verb.h"
-#include "harness/scenario/verdict/verdict.h"
 #include "reference/base/status.h"
 
 namespace atrest::cli {
 
 struct CommandError {
-  verdict::ExitCode code;
+  ExitCode code;
   std::string message;
 };
 
 // Ends the verb with CODE unless STATUS is ok.
-inline void Must(const Status& status, verdict::ExitCode code = verdict::ExitCode::kUsage) {
+inline void Must(const Status& status, ExitCode code = ExitCode::kUsage) {
   if (!status.ok()) throw CommandError{code, status.message()};
 }
 
 // What RESULT holds; ends the verb with CODE where it holds nothing.
 template <typename T>
-T ValueOr(Result<T> result, verdict::ExitCode code = verdict::ExitCode::kUsage) {
+T ValueOr(Result<T> result, ExitCode code = ExitCode::kUsage) {
   Must(result.status(), code);
   return std::move(result).value();
 }
 
-// The help of --exit-code, in the commands whose default exit codes differ from the usual ones.
-inline constexpr char kExitCodeHelp[] =
-    "Exit with 0 if all is well, 1 if it is not, and 2 if that is unknown, as `atrest run` does";
+// Prints the last line of a command, and returns its exit code.
+inline ExitCode EndWith(const Conclusion& conclusion, std::ostream& out = std::cout) {
+  const LastLine line = Conclude(conclusion);
+  out << line.Text() << '\n' << std::flush;
+  return line.code;
+}
 
-using RunVerb = std::function<verdict::ExitCode()>;
+using RunVerb = std::function<ExitCode()>;
 
 struct Command {
   std::string_view name;

@@ -224,8 +224,8 @@ std::string HelpPage(const CLI::App& app, const std::string& command) {
   return page.ends_with('\n') ? page : page + "\n";
 }
 
-std::string FooterOf(const std::string& verb) {
-  std::string text = "Examples:\n";
+std::string FooterOf(const std::string& verb, const std::string& own) {
+  std::string text = own.empty() ? "Examples:\n" : own;
   for (const Example& example : ExamplesOf(verb)) {
     text += "  " + std::string(example.command) + "\n";
     text += Row("", std::string(example.what), kExampleColumn);

@@ -22,8 +22,8 @@ std::string ShortHelpPage(const CLI::App& app, const std::string& command);
 // The names that the help of VERB shows for OPTION; none if it leaves the option out.
 std::vector<std::string> ShownNamesOf(const CLI::App& verb, const CLI::Option& option);
 
-// The text below the options: the examples, exit codes and notes of VERB, or of the program for "".
-std::string FooterOf(const std::string& verb);
+// The examples of VERB, or else its OWN footer, and then its exit codes and notes.
+std::string FooterOf(const std::string& verb, const std::string& own);
 
 // An option as a synopsis shows it: "--html FILE", "--quick", "SCENARIO...".
 std::string SynopsisOf(const CLI::App& verb, const CLI::Option& option);

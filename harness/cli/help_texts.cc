@@ -31,10 +31,9 @@ constexpr VerbText kVerbs[] = {
     {"run", kTesters,
      "A scenario is a scripted test: it starts the server under test (the target), publishes and "
      "reads messages, and may restart the server, kill it or tamper with its files. atrest checks "
-     "both what clients receive and what is written to disk.\n\nUse --ci for a verdict on which "
-     "you can gate a release: it counts every failure that is not a known defect. Without it, the "
-     "run leaves out the crash tests, and may count only what the server's documentation "
-     "promises. --gate is the short form of --ci for pull requests.\n\n"
+     "both what clients receive and what is written to disk.\n\nEvery failure counts "
+     "that is not a known defect. --ci adds the crash tests and the variants of scenarios, for a "
+     "release. --gate is the short form of --ci for pull requests.\n\n"
      "Besides the scenarios, a run does bounded exhaustive testing: it takes every short operation "
      "sequence through each change of encryption, and compares the result with a control, a copy "
      "of "
@@ -46,9 +45,7 @@ constexpr VerbText kVerbs[] = {
      "same seed always generates the same case. Each failure is shrunk to a few steps, which "
      "--keep saves in a file that `atrest replay` can run. With --baseline, this property-based "
      "testing of JetStream is joined by differential testing, which compares the answers of the "
-     "two "
-     "servers.\n\nThe default target, inproc, is the storage layer of the reference server, run "
-     "inside atrest."},
+     "two servers."},
     {"compare", kTesters,
      "Does differential testing: it generates random operation sequences, called cases, and runs "
      "each against two servers (the targets). If the targets behave differently, the case is "
@@ -57,9 +54,8 @@ constexpr VerbText kVerbs[] = {
      "docs/reference/comparison.md says what is compared."},
     {"replay", kTesters,
      "Runs one scenario file, such as a failure saved by `atrest fuzz --keep`, against the server "
-     "under test (the target), and prints its steps and the server's log.\n\nGiven the ID of a "
-     "known defect, it runs the tests of that defect, and says whether the server has it. With "
-     "--exit-code, a file gets the same three answers: present, absent or undecided. See "
+     "under test (the target), and says whether the server has the bug: present, absent or "
+     "undecided.\n\nGiven the ID of a known defect, it runs the tests of that defect instead. See "
      "docs/reproduce-a-bug.md."},
     {"smoke", kTesters,
      "Tries the basic operations that scenarios rely on, such as starting the server, publishing "
@@ -144,11 +140,11 @@ constexpr VerbText kVerbs[] = {
      "server. Each channel becomes a stream with the same sequence numbers. Each durable "
      "subscription becomes a consumer that resumes where the subscription stopped."},
     {"judge", kReproducers,
-     "Reads a run that was saved with `atrest run --keep`, applies the checks to the saved "
-     "observations again, and reports which results have changed. The server that was tested is "
-     "not needed.\n\nGiven the shards of a run, or a file of `atrest run --results`, it takes the "
-     "results as they are, and joins them into one scorecard and one exit code. With --update, it "
-     "makes a list of known defects match them."},
+     "Reads the results that `atrest run` has saved with --keep or --results, and reports them "
+     "with the exit code that the run had. It joins the shards of a run into one scorecard. The "
+     "server that was tested is not needed.\n\nWith --known-failures, it applies that list instead "
+     "of the run's, and with --update it makes the list match the results. To try an edited "
+     "scenario, use `atrest replay`."},
     {"minimise", kReproducers,
      "Removes and simplifies the steps of a failing scenario for as long as it still fails in the "
      "same way, and is still right about a correct server. Writes the reduced scenario, and a copy "
@@ -257,7 +253,7 @@ constexpr VerbExample kExamples[] = {
      {"atrest prove --quick --match 'sql/*'",
       "Check that each fault in the SQL store is detected, on PostgreSQL or MariaDB."}},
     {"judge",
-     {"atrest judge saved-run", "Check the results of `atrest run --keep saved-run` again."}},
+     {"atrest judge saved-run", "Report the results of `atrest run --keep saved-run` again."}},
     {"judge",
      {"atrest judge shard-0.json shard-1.json --html report.html",
       "Join the results of `atrest run --shard I/2 --results shard-I.json`."}},
@@ -268,7 +264,7 @@ constexpr VerbExample kExamples[] = {
      {"atrest fuzz --target nats-server --cases 1000000 --time 10m",
       "Run random cases for ten minutes."}},
     {"fuzz",
-     {"atrest fuzz --server ./my-build --baseline ./upstream --strict --keep found",
+     {"atrest fuzz --server ./my-build --baseline ./upstream --keep found",
       "Fail only if your build is worse than the release that it started from."}},
     {"fuzz",
      {"atrest fuzz --target reference --seed 17 --cases 1 --keep found",
@@ -286,7 +282,7 @@ constexpr VerbExample kExamples[] = {
     {"replay",
      {"atrest replay js-1 --server ./nats-server", "Check whether a build has the defect js-1."}},
     {"replay",
-     {"atrest replay failing.json --server ./nats-server --exit-code --keep kept",
+     {"atrest replay failing.json --server ./nats-server --keep kept",
       "Run your own scenario, and save a report for the server's maintainers."}},
     {"replay",
      {"atrest replay scenarios/crypto/round_trip/aes_restart.json --target reference",
@@ -312,6 +308,10 @@ struct VerbExitCode {
   ExitCodeText code;
 };
 constexpr VerbExitCode kExitCodes[] = {
+    {"", {"0", "The result is proved good."}},
+    {"", {"1", "There is a failure, a loss or a leak."}},
+    {"", {"2", "The result is inconclusive."}},
+    {"", {"3", "There was nothing to do."}},
     {"audit",
      {"0",
       "Every payload and header is encrypted under the current key, and no retired key decrypts "
@@ -320,37 +320,67 @@ constexpr VerbExitCode kExitCodes[] = {
     {"audit",
      {"2", "No plaintext was found, but encryption is not proved, or --complete is not met."}},
     {"audit", {"64", "A source is not a store, or an option is wrong."}},
-    {"inspect", {"0", "The report was printed. With --exit-code or --check: the answer is SAFE."}},
-    {"inspect",
-     {"1", "With --exit-code: the answer is NOT SAFE. With --check: it is NOT SAFE or UNKNOWN."}},
-    {"inspect",
-     {"2",
-      "With --exit-code: the answer is UNKNOWN, or only the right key is missing. With --check: a "
-      "server would not start."}},
-    {"inspect",
+    {"inspect", {"0", "The answer is SAFE."}},
+    {"inspect", {"1", "The answer is NOT SAFE, or the server would not start."}},
+    {"inspect", {"2", "The answer is UNKNOWN, for example because the right key is missing."}},
+    {"inspect", {"64", "The command line is invalid, or the directory is not a store."}},
+    {"export",
+     {"0",
+      "The whole store was read. Messages that a server would not serve, such as expired ones, or "
+      "that seem to be removed are marked with \"doubt\"."}},
+    {"export",
+     {"1",
+      "Some data is missing, could not be read or may be damaged. The summary names each problem. "
+      "Affected messages have an \"error\" or \"doubt\" member in the output. Or a merge has left "
+      "messages out without a proof."}},
+    {"rescue", {"0", "Everything was recovered, and a server would deliver all of it."}},
+    {"backup", {"0", "Everything was recovered, written and read back."}},
+    {"rescue backup",
+     {"1", "Something was lost or needs checking; see LOST and CHECK in the report."}},
+    {"reseal", {"0", "The copy is complete, and a server would deliver all of it."}},
+    {"reseal", {"1", "The copy was written, but something needs checking; see CHECK."}},
+    {"move", {"0", "All messages are in JetStream, as verified by counting them there."}},
+    {"move", {"1", "Some messages were not moved. The lines marked NOT MOVED say why."}},
+    {"export rescue backup reseal move",
+     {"2", "The answer is unknown, because a server is changing the store."}},
+    {"export", {"3", "The store contains no messages, or none that is selected."}},
+    {"restore", {"0", "Every stream is on the server and was compared with the source."}},
+    {"restore",
+     {"1",
+      "A stream was not restored or differs from the source, or data was already missing from the "
+      "source."}},
+    {"restore",
+     {"2", "A server is changing the source, or the replicas could not be shown to be complete."}},
+    {"rescue backup restore", {"3", "Nothing could be recovered, and nothing was written."}},
+    {"export", {"64", "The arguments are wrong: there is no store, or the output already exists."}},
+    {"rescue backup", {"64", "The input is not a store, or the output directory cannot be used."}},
+    {"reseal", {"64", "The input is not a store, it is damaged, or a key is missing."}},
+    {"move", {"64", "The store, an option or the JetStream server's setup must be fixed first."}},
+    {"restore", {"64", "The source, an option or the login must be fixed first."}},
+    {"export rescue backup reseal", {"70", "The output could not be written."}},
+    {"move restore", {"70", "The command was interrupted. Run it again."}},
+    {"rehearse", {"0", "All messages and consumers are preserved."}},
+    {"rehearse",
+     {"1",
+      "Data would be lost, delivered incorrectly or stored in plaintext, or the server does not "
+      "start on the copy."}},
+    {"rehearse", {"2", "The outcome is unknown."}},
+    {"rehearse",
      {"64",
-      "The command line is invalid, the directory is not a store, or (without --exit-code) "
-      "none of the keys works as given."}},
-    {"run crash judge replay fuzz measured",
-     {"0", "There was no failure, apart from known defects."}},
-    {"run",
-     {"1",
-      "A conformance scenario failed, or the results do not match the list of known defects. With "
-      "--ci: any failure is new. Several targets give the gravest of their codes."}},
-    {"judge",
-     {"1",
-      "A conformance scenario failed, or the results do not match the list of known defects."}},
-    {"crash", {"1", "A crash state breaks a requirement, and this is not a known defect."}},
-    {"replay", {"1", "A conformance check failed. With an ID or --exit-code: the bug is present."}},
-    {"fuzz measured", {"1", "A conformance check failed."}},
-    {"run crash judge replay fuzz measured",
+      "The input is not a store, atrest cannot test this configuration, or there is not enough "
+      "space for a copy."}},
+    {"run crash judge fuzz measured", {"0", "There was no failure, apart from known defects."}},
+    {"run crash judge",
+     {"1", "A failure is not a known defect, or the results do not match your list."}},
+    {"fuzz", {"1", "A failure is not a known defect."}},
+    {"measured", {"1", "A response differs from that of NATS Streaming 0.25.6."}},
+    {"run crash judge fuzz measured",
      {"2",
-      "There was no failure, but a result was inconclusive, for example because of a "
-      "timeout."}},
-    {"run crash judge replay fuzz measured", {"3", "Nothing was run."}},
-    {"run judge replay fuzz", {"4", "With --strict: a compatibility check failed."}},
-    {"measured", {"4", "A response differs from that of NATS Streaming 0.25.6."}},
-    {"run crash judge replay fuzz", {"5", "With --strict: only hardening checks failed."}},
+      "There was no failure, but a result was inconclusive, for example because of a timeout."}},
+    {"run crash judge fuzz measured", {"3", "Nothing was run."}},
+    {"replay", {"0", "The bug is absent."}},
+    {"replay", {"1", "The bug is present."}},
+    {"replay", {"2", "The test is inconclusive, for example because the server cannot run it."}},
     {"smoke", {"0", "All checks passed."}},
     {"smoke", {"1", "A check failed."}},
     {"list", {"0", "The list was printed."}},
@@ -363,8 +393,8 @@ constexpr VerbExitCode kExitCodes[] = {
       "too little was compared."}},
     {"compare", {"3", "No case was run."}},
     {"bench", {"0", "The measurement was completed."}},
-    {"bench", {"1", "A server lost, changed or rejected a message."}},
-    {"bench", {"2", "A server stored nothing on disk, or did not encrypt when it was told to."}},
+    {"bench", {"1", "A server lost, changed or rejected a message, or stored it in plaintext."}},
+    {"bench", {"2", "A server stored nothing on disk."}},
     {"bench",
      {"64",
       "The command line is invalid, or a target is not a server program or refuses to "
@@ -383,19 +413,12 @@ constexpr VerbExitCode kExitCodes[] = {
     {"prove", {"3", "No fault matches."}},
     {"simulate", {"0", "All checks passed."}},
     {"simulate",
-     {"1", "With --exit-code: a check failed. This replaces 10 to 12, and 70 replaces 13."}},
+     {"1", "A check failed; for example, a message was lost or the cluster did not recover."}},
     {"simulate",
      {"2",
       "A run did not finish its workload, or too few runs included a required event, such as a "
       "leader change."}},
     {"simulate", {"3", "No simulation was run."}},
-    {"simulate", {"10", "A safety check failed; for example, an acknowledged message was lost."}},
-    {"simulate", {"11", "The cluster did not recover after the faults ended."}},
-    {"simulate",
-     {"12",
-      "A check failed in a run with a damaging fault, such as a wrong key. --list-faults shows "
-      "which faults are damaging."}},
-    {"simulate", {"13", "The simulator crashed."}},
 };
 
 // The exit codes of every verb, unless kExitCodes has a more specific text.
@@ -406,9 +429,7 @@ constexpr ExitCodeText kCommonExitCodes[] = {
 };
 
 constexpr std::string_view kProgramNotes = R"(
-Exit code 1 means that a check failed or data is at risk, 2 that the result is
-undecided, and 3 that there was nothing to do. inspect, rehearse and simulate
-follow this rule if you add --exit-code. Each command's help has the details.
+Every command has these codes, and its help says what they mean there.
 After SIGINT (Ctrl-C), SIGTERM or SIGHUP, the code is normally 130, 143 or 129.
 
 Reports use colour on a terminal. Set NO_COLOR=1 to turn it off, or
@@ -475,6 +496,8 @@ std::string_view GroupOf(std::string_view verb) {
   return text == nullptr ? kNoGroup : text->group;
 }
 
+bool IsStoreTool(std::string_view verb) { return GroupOf(verb) == kOperators; }
+
 std::string_view DetailsOfVerb(std::string_view verb) {
   const VerbText* const text = FindVerb(verb);
   return text == nullptr ? std::string_view() : text->details;
@@ -496,7 +519,7 @@ std::vector<Example> ExamplesOf(std::string_view verb) {
 std::vector<ExitCodeText> ExitCodesOf(std::string_view verb) {
   std::vector<ExitCodeText> codes;
   for (const VerbExitCode& one : kExitCodes) {
-    if (HasWord(one.verbs, verb)) codes.push_back(one.code);
+    if (one.verbs == verb || HasWord(one.verbs, verb)) codes.push_back(one.code);
   }
   for (const ExitCodeText& common : kCommonExitCodes) {
     if (std::ranges::find(codes, common.codes, &ExitCodeText::codes) == codes.end())

@@ -13,6 +13,8 @@ namespace atrest::cli {
 // The heading under which `atrest --help` lists VERB; "" for an unknown verb.
 std::string_view GroupOf(std::string_view verb);
 
+bool IsStoreTool(std::string_view verb);
+
 // How `atrest -h` shows the verbs of a group.
 enum class Prominence { kSummaries, kNames, kNone };
 Prominence ProminenceOf(std::string_view group);
@@ -31,10 +33,10 @@ struct Example {
 std::vector<Example> ExamplesOf(std::string_view verb);
 
 struct ExitCodeText {
-  std::string_view codes;  // "0", "10"
+  std::string_view codes;
   std::string_view what;
 };
-// Not used for a verb that sets its own footer.
+// What the codes of the common table mean for VERB. Those that it never gives are left out.
 std::vector<ExitCodeText> ExitCodesOf(std::string_view verb);
 
 }  // namespace atrest::cli

@@ -10,8 +10,6 @@
 namespace atrest::cli {
 namespace {
 
-using verdict::ExitCode;
-
 constexpr uint64_t kKeyFileMax = 1u << 20;
 
 stores::Secret KeyFromEnvironment(const std::string& name, const std::string& option) {

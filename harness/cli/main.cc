@@ -21,7 +21,7 @@
 
 namespace {
 
-using atrest::verdict::ExitCode;
+using atrest::ExitCode;
 
 // A program inherits from who starts it which signals are ignored and held back. Without these two
 // nobody here learns how a process of ours has ended, and none is ended when its time is over.

@@ -63,17 +63,18 @@ constexpr OptionSet kHeadings[] = {
 };
 
 // The further names of an option that are shown. All others are spellings of earlier releases.
-constexpr OptionSet kSynonyms[] = {{"--creds", "--nkey"}, {"--stream", "--channel"}};
+constexpr OptionSet kSynonyms[] = {
+    {"--creds", "--nkey"}, {"--exit-code", "--check"}, {"--stream", "--channel"}};
 
 // A command parses these only to explain why it cannot work with them.
 constexpr OptionSet kRefusedOptions[] = {{"crash", "--backend --no-recording"}};
 
 constexpr OptionSet kShortHelp[] = {
     {"audit", "--config --key-file --retired-key-file --strict --json --html --prometheus"},
-    {"inspect", "--config --key-file --server-version --exit-code --messages --json"},
+    {"inspect", "--config --key-file --server-version --messages --json"},
     {"export", "--config --key-file --out --stream --subject"},
     {"rescue", "--config --key-file --new-key-file --out --json"},
-    {"rehearse", "--server --config --key-file --exit-code --json"},
+    {"rehearse", "--server --config --key-file --json"},
     {"reseal", "--config --key-file --new-key-file --decrypt --cipher --out"},
     {"backup", "--config --key-file --out --stream --json"},
     {"restore", "--to --creds --config --key-file --stream --replicas"},
@@ -85,8 +86,8 @@ constexpr OptionSet kShortHelp[] = {
     {"crash", "--target --server --model --state --html"},
     {"compare", "--server-a --server-b --cases --seed --keep"},
     {"bench", "--target --server --against --size --html"},
-    {"judge", "--known-failures --update --strict --junit --html"},
-    {"replay", "--server --target --exit-code --keep --html"},
+    {"judge", "--known-failures --update --junit --html"},
+    {"replay", "--server --target --keep --html"},
     {"minimise", "--target --server --out --time"},
     {"capture", "--key-file --out"},
     {"record", "--target --server --out"},

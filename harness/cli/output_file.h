@@ -16,7 +16,7 @@ class OutputFile {
   // PATH: "" for none; then nothing is written.
   explicit OutputFile(const std::string& path) : path_(path) {
     if (is_wanted()) file_.open(path, std::ios::binary);
-    Check(verdict::ExitCode::kUsage);
+    Check(ExitCode::kUsage);
   }
 
   bool is_wanted() const { return !path_.empty(); }
@@ -25,11 +25,11 @@ class OutputFile {
   void Finish(const std::string& rest = "") {
     if (!is_wanted()) return;
     file_ << rest << std::flush;
-    Check(verdict::ExitCode::kHarnessFailed);
+    Check(ExitCode::kHarnessFailed);
   }
 
  private:
-  void Check(verdict::ExitCode code) const {
+  void Check(ExitCode code) const {
     if (!file_) throw CommandError{code, "cannot write " + path_};
   }
 

@@ -15,6 +15,7 @@
 #include "harness/cli/help_texts.h"
 #include "harness/cli/number_values.h"
 #include "harness/cli/option_texts.h"
+#include "harness/cli/overwrite_check.h"
 #include "harness/cli/typed_words.h"
 #include "harness/stores/sql/database_rows.h"
 #include "reference/base/nearest.h"
@@ -43,8 +44,7 @@ std::vector<std::string> OptionsOf(const CLI::App& verb) {
 
 // What help and manual pages show is kept in the parser's own tables.
 void Describe(CLI::App& app, const std::string& verb) {
-  // A verb with exit codes of its own says them there.
-  if (app.get_footer().empty()) app.footer(FooterOf(verb));
+  app.footer(FooterOf(verb, app.get_footer()));
   app.description(app.get_description() + "\n\n" + std::string(DetailsOfVerb(verb)));
   if (!GroupOf(verb).empty()) app.group(std::string(GroupOf(verb)));
   for (CLI::Option* option : app.get_options()) {
@@ -120,6 +120,10 @@ std::unique_ptr<CLI::App> MakeParser(std::string_view first, bool is_help_short,
   for (const Command& command : Commands()) {
     if (!is_named || command.name == first) command.add(program, chosen);
   }
+  for (CLI::App* verb : app.get_subcommands({})) {
+    verb->add_flag("--exit-code,--check", "Give the answer as the exit code. This is the default")
+        ->disable_flag_override();
+  }
   options::AddOptionsJson(app, ShownNamesOf);
   TakeNumbersAsWritten(app);
   Describe(app, "");
@@ -169,14 +173,14 @@ std::optional<int> Parse(int argc, char** argv, Chosen& chosen) {
   const auto parser = MakeParser(first, is_help_short, chosen.run);
   if (argc < 2) {
     std::fputs(parser->help().c_str(), stderr);
-    return static_cast<int>(verdict::ExitCode::kUsage);
+    return static_cast<int>(ExitCode::kUsage);
   }
   TypedWords().assign(argv + 1, argv + argc);
   for (const CLI::App* verb : parser->get_subcommands({})) {
     const std::string why = verb->get_name() == first ? WhyKeyMayBeSplit(TypedWords(), *verb) : "";
     if (why.empty()) continue;
     std::fprintf(stderr, "atrest: %s\n", why.c_str());
-    return static_cast<int>(verdict::ExitCode::kUsage);
+    return static_cast<int>(ExitCode::kUsage);
   }
   try {
     parser->parse(argc, argv);
@@ -184,8 +188,12 @@ std::optional<int> Parse(int argc, char** argv, Chosen& chosen) {
     return parser->exit(asked);
   } catch (const CLI::ParseError& error) {
     std::fprintf(stderr, "atrest: %s\n", WhyRefused(*parser, first, error).c_str());
-    return static_cast<int>(verdict::ExitCode::kUsage);
+    return static_cast<int>(ExitCode::kUsage);
   }
+  const CLI::App& verb = *parser->get_subcommands().front();
+  if (const std::string why = IsStoreTool(verb.get_name()) ? "" : WhyOutputIsUnsafe(verb);
+      !why.empty())
+    throw CommandError{ExitCode::kUsage, why};
   chosen.starts_targets = StartsTargets(*parser);
   return std::nullopt;
 }

@@ -52,14 +52,14 @@ std::string OwnRoot() {
 std::string FindRoot(const std::string& given) {
   if (!given.empty()) {
     if (IsRoot(given)) return given;
-    throw CommandError{verdict::ExitCode::kUsage, given + " holds no scenarios/ and fixtures/"};
+    throw CommandError{ExitCode::kUsage, given + " holds no scenarios/ and fixtures/"};
   }
   std::error_code error;
   std::string found = Upwards(fs::current_path(error));
   if (found.empty()) found = OwnRoot();
   if (found.empty()) {
     throw CommandError{
-        verdict::ExitCode::kUsage,
+        ExitCode::kUsage,
         "no scenarios/ and fixtures/ here or above: name their directory with --root"};
   }
   return found;

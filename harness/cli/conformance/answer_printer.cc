@@ -47,12 +47,17 @@ void AnswerPrinter::Advise(const suite::Defect& defect) const {
   if (!defect.recover.empty()) Line("To recover: ", defect.recover);
 }
 
+void AnswerPrinter::End(const std::vector<verdict::RunSummary>& runs,
+                        const suite::ScorecardRules& rules) const {
+  if (!is_quiet_) report::PrintLastLine(policy::ConclusionOf(runs, rules), style_, std::cout);
+}
+
 void AnswerPrinter::Answer(const verdict::RunSummary& run) const {
   const std::string name = report::TargetTitle(run);
-  const verdict::ExitCode code = policy::ExitCodeOf(run);
-  if (code == verdict::ExitCode::kConformanceFailed) {
+  const ExitCode code = policy::ExitCodeOf(run);
+  if (code == ExitCode::kFailed) {
     Line("PRESENT    ", name + " has " + bug_ + ".");
-  } else if (code == verdict::ExitCode::kAsExpected) {
+  } else if (code == ExitCode::kAsExpected) {
     Line("ABSENT     ", name + " does not show " + bug_ + ".");
   } else {
     Line("UNDECIDED  ", name + " could not be tested for " + bug_ + ".");

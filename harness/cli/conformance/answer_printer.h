@@ -24,6 +24,7 @@ class AnswerPrinter {
   void Answers(const std::vector<verdict::RunSummary>& runs) const;
   // How to avoid a defect, and how to recover from it.
   void Advise(const suite::Defect& defect) const;
+  void End(const std::vector<verdict::RunSummary>& runs, const suite::ScorecardRules& rules) const;
 
  private:
   void Answer(const verdict::RunSummary& run) const;

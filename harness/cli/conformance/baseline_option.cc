@@ -13,7 +13,7 @@ namespace atrest::cli {
 namespace {
 
 [[noreturn]] void RefuseBaseline(const std::string& why) {
-  throw CommandError{verdict::ExitCode::kUsage, why};
+  throw CommandError{ExitCode::kUsage, why};
 }
 
 bool IsValueOfTarget(const std::string& given) {

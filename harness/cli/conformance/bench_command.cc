@@ -19,8 +19,6 @@
 namespace atrest::cli {
 namespace {
 
-using verdict::ExitCode;
-
 // A database takes about a tenth as many messages per second as a file store.
 constexpr uint64_t kSqlMessages = 10'000;
 
@@ -65,10 +63,10 @@ bench::Samples Measure(bench::Plan plan, const std::string& store) {
   });
   instance.reset();
   if (const int signal = runner::Interruption::Signal()) runner::Interruption::EndBy(signal);
-  if (samples.status().code() == Code::kCorrupt) Must(samples.status(), ExitCode::kUndecided);
-  const bool is_of_server = samples.status().is_io_error();
+  if (samples.status().code() == Code::kNotFound) Must(samples.status(), ExitCode::kUndecided);
+  const bool is_of_server = samples.status().is_io_error() || samples.status().code() == Code::kCorrupt;
   return ValueOr(std::move(samples),
-                 is_of_server ? ExitCode::kConformanceFailed : ExitCode::kUsage);
+                 is_of_server ? ExitCode::kFailed : ExitCode::kUsage);
 }
 
 std::string CommandOf(const BenchArguments& arguments, const bench::Plan& plan) {

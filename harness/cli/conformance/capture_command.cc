@@ -11,8 +11,6 @@
 namespace atrest::cli {
 namespace {
 
-using verdict::ExitCode;
-
 struct CaptureArguments {
   std::string directory;
   std::string out = "captured";

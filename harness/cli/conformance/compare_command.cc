@@ -14,7 +14,6 @@
 #include "harness/conformance/fuzz/campaign/cases.h"
 #include "harness/conformance/fuzz/compare/comparison_report.h"
 #include "harness/conformance/fuzz/compare/dense/round.h"
-#include "harness/conformance/policy/exit_code.h"
 #include "harness/conformance/runner/calibrate.h"
 #include "harness/conformance/runner/summary.h"
 #include "harness/conformance/targets/registry.h"
@@ -27,7 +26,6 @@ namespace atrest::cli {
 namespace {
 
 using compare::Case;
-using verdict::ExitCode;
 
 constexpr uint64_t kReplayFileMax = 1u << 24;
 constexpr uint64_t kHistoriesPerCase = 8;
@@ -162,29 +160,28 @@ compare::Comparison Replay(const CompareArguments& arguments, compare::Plan plan
   return ValueOr(compare::ReplayCase(plan, one));
 }
 
-ExitCode Conclude(const compare::Comparison& result) {
+Conclusion ConclusionOf(const compare::Comparison& result) {
+  Conclusion conclusion{.signal = runner::Interruption::Signal(),
+                        .scope = std::to_string(result.equal) + " of " +
+                                 Counted(result.cases, "case") + " equal, " +
+                                 compare::ShareText(result),
+                        .accepted = result.AcceptedHarm()};
   const size_t differences = result.CountFailures();
-  const std::string why = result.WhyUndecided();
-  if (!why.empty() && differences == 0)
-    std::cout << "\nundecided: " << report::Printable(why) << '\n';
-  const bool is_unexamined = std::ranges::count(result.divergences, verdict::Rule::kUnanswered,
-                                                &compare::Divergence::rule) > 0;
-  policy::Totals totals{.has_unanswered = !why.empty() || is_unexamined,
-                        .has_run_nothing = result.cases == 0};
-  if (differences > 0) totals.failing = {verdict::Suite::kConformance};
-  const ExitCode code = policy::ExitCodeOf(totals, {});
-  const std::string word = code == ExitCode::kAsExpected ? "passed"
-                           : differences > 0             ? "FAILED"
-                                                         : "INCONCLUSIVE";
-  const int signal = runner::Interruption::Signal();
-  std::cout << '\n'
-            << (signal != 0 ? "INTERRUPTED"
-                            : word + ", exit " + std::to_string(static_cast<int>(code)))
-            << ": " << Counted(differences, "difference") << "; " << result.equal << " of "
-            << Counted(result.cases, "case") << " equal, " << compare::ShareText(result)
-            << std::endl;
-  if (signal != 0) runner::Interruption::EndBy(signal);
-  return code;
+  if (differences > 0) {
+    conclusion.failures.push_back(Counted(differences, "difference"));
+    return conclusion;
+  }
+  if (const std::string why = result.WhyUndecided(); !why.empty()) conclusion.doubts.push_back(why);
+  if (std::ranges::count(result.divergences, verdict::Rule::kUnanswered,
+                         &compare::Divergence::rule) > 0)
+    conclusion.doubts.emplace_back("a difference could not be examined");
+  if (result.cases == 0) conclusion.nothing = "no case was compared";
+  const size_t accepted = result.divergences.size();
+  if (conclusion.doubts.empty()) {
+    conclusion.scope.insert(
+        0, Counted(accepted, accepted > 0 ? "accepted difference" : "difference") + "; ");
+  }
+  return conclusion;
 }
 
 // A server that cannot run twice at once gets one job.
@@ -228,7 +225,10 @@ ExitCode RunCompare(const CompareArguments& arguments) {
   const auto repeat = [&](const auto& divergence) { return CommandFor(divergence, arguments); };
   compare::PrintDifferences(result, plan, repeat, std::cout);
   if (!result.error.empty()) throw CommandError{ExitCode::kHarnessFailed, result.error};
-  return Conclude(result);
+  std::cout << '\n';
+  const ExitCode code = EndWith(ConclusionOf(result));
+  if (const int signal = runner::Interruption::Signal()) runner::Interruption::EndBy(signal);
+  return code;
 }
 
 }  // namespace

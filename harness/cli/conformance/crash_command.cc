@@ -39,7 +39,6 @@
 namespace atrest::cli {
 namespace {
 
-using verdict::ExitCode;
 using Workloads = std::vector<scenario::Scenario>;
 
 constexpr uint64_t kGeneratedByDefault = 2;
@@ -104,13 +103,15 @@ class CrashCommand {
     crash::SavedState saved;
     if (arguments_.replay.empty()) {
       workloads = Repeated(Chosen());
-      options.examine = [&](const scenario::Scenario& workload, bool /*is_first*/) {
+      options.confirms_alone = true;
+      options.examine = [&](const scenario::Scenario& workload, bool is_first) {
         env::SystemClock clock;
         // On a terminal, the line replaces the count of finished workloads.
         const char* const wipe = ::isatty(STDERR_FILENO) == 1 ? "\r\x1b[K" : "";
         crash::ProgressLog progress(wipe + workload.id, clock, std::cerr);
         crash::ExamineOptions how = examine;
         how.name = CommandNameOf(workload.id);
+        if (!is_first) how.keep.clear();
         if (!arguments_.reports.quiet) how.exploration.progress = std::ref(progress);
         return crash::Examine(workload, how, suite_, files_);
       };
@@ -272,13 +273,13 @@ class CrashCommand {
     env::SystemClock clock;
     auto summary =
         ValueOr(runner::Run(suite_, workloads, options, reporters.Events(), files_, clock));
-    const auto changes = arguments_.update ? lists.Update(summary) : std::vector<std::string>();
+    if (arguments_.update)
+      lists.UpdateAndTell(summary, /*is_whole=*/false, "", arguments_.reports.quiet);
     lists.Conclude(summary);
     NameDefectsInReports(summary, /*keep=*/"", rules, files_);
     reporters.Finish(summary);
     std::cout.flush();
     if (summary.interrupted != 0) runner::Interruption::EndBy(summary.interrupted);
-    if (arguments_.update) TellOfUpdate(changes, arguments_.reports.quiet);
     return policy::ExitCodeOf(summary);
   }
 
@@ -347,7 +348,7 @@ void AddCrashCommand(options::Verb program, RunVerb& chosen) {
             "(default: the target's list in scenarios/known_failures/crash, if it has one)");
   verb.Flag("--add-known,--update", arguments->update,
             "Add the failures of this run to the list of known defects");
-  verb.Flag("--strict", arguments->strict, "Also fail if a hardening check fails");
+  AddStrictOption(verb, arguments->strict);
   verb.Take("--root", arguments->root,
             "Directory that contains scenarios/ and fixtures/ (default: the enclosing atrest "
             "checkout, or else the installed files)");

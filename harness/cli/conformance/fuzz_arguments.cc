@@ -11,8 +11,6 @@
 namespace atrest::cli {
 namespace {
 
-using verdict::ExitCode;
-
 std::string FeatureNames() {
   std::vector<std::string> names;
   for (const generate::Feature feature : generate::AllFeatures())
@@ -21,10 +19,8 @@ std::string FeatureNames() {
 }
 
 void AddCaseOptions(options::Verb verb, FuzzArguments& arguments) {
-  arguments.target.name = "inproc";
   verb.Take("row", arguments.rows, "Test only these categories, such as wrong-key");
   AddTargetOptions(verb, arguments.target);
-  verb.Of("--target").ShowDefault();
   AddBaselineOption(verb, arguments.baseline, arguments.target);
   AddAcceptOption(verb, arguments.accepted);
   verb.Take("--seed", arguments.jobs.seed, "Seed of the first case; each later case adds 1")
@@ -111,7 +107,7 @@ void AddFuzzOptions(options::Verb verb, FuzzArguments& arguments) {
   verb.Take("--root", arguments.root,
             "Directory that contains scenarios/ and fixtures/ (default: the enclosing atrest "
             "checkout, or else the installed files)");
-  verb.Flag("--strict", arguments.strict, "Count every failure, as `atrest run --ci` does");
+  AddStrictOption(verb, arguments.strict);
   verb.Flag("--no-oracles", arguments.no_oracles,
             "Run the steps without checking the results, to measure how much time the checks take");
   verb.Flag("--verbose", arguments.verbose,

@@ -36,8 +36,6 @@
 namespace atrest::cli {
 namespace {
 
-using verdict::ExitCode;
-
 constexpr int64_t kMsPerSecond = 1000;
 constexpr int64_t kNanosecondsPerMs = 1'000'000;
 constexpr int64_t kJetstreamCaseFactor = 10;
@@ -153,17 +151,17 @@ void ReduceFailures(const FuzzArguments& arguments, const campaign::Cases& cases
   }
 }
 
-// What the target says of itself. One that does not get ready is judged for that, and no further.
+// What the target says of itself. One that does not get ready shows nothing about its encryption.
 driver::TargetInfo Probe(const driver::DriverFactory& make) {
   const auto probe = ValueOr(make({}), ExitCode::kUsage);
   const auto trouble = probe->Trouble();
   if (!trouble) return probe->Info();
   if (const auto* crashed = std::get_if<verdict::Crashed>(&trouble->outcome))
-    throw CommandError{ExitCode::kConformanceFailed, "the target ended by itself: " + crashed->how};
+    throw CommandError{ExitCode::kUndecided, "the target ended by itself: " + crashed->how};
   if (const auto* late = std::get_if<verdict::TimedOut>(&trouble->outcome))
     throw CommandError{ExitCode::kUndecided, late->why};
   const auto* violated = std::get_if<verdict::Violated>(&trouble->outcome);
-  throw CommandError{ExitCode::kHarnessFailed,
+  throw CommandError{ExitCode::kUndecided,
                      violated ? "the protocol is broken: " + violated->why
                               : "the driver is in a trouble that it does not name"};
 }
@@ -210,9 +208,6 @@ void LearnKnownDefects(const FuzzArguments& arguments, const suite::Suite& suite
                        const driver::TargetInfo& info, campaign::CaseOptions& options,
                        campaign::Report& report) {
   if (!arguments.known.empty()) return;
-  // The reference server is judged like any other program. The targets in this process serve to
-  // show the weaknesses of NATS Streaming.
-  options.accepts_defects = !info.is_reference || options.is_apart;
   const TargetArguments& target = arguments.target;
   options.known.record =
       RecordOf(suite, ListNameOf(target.name, target.store), [&] { return info; });
@@ -223,7 +218,7 @@ void LearnKnownDefects(const FuzzArguments& arguments, const suite::Suite& suite
     if (arguments.baseline.empty() || !options.known.record.IsInherited(defect->id))
       options.generate.defects.insert(defect->id);
     report.summaries[defect->id] = defect->summary;
-    if (defect->cost == suite::DefectCost::kDataLost) report.losing_defects.insert(defect->id);
+    report.costs[defect->id] = defect->cost;
   }
 }
 
@@ -307,7 +302,6 @@ void Announce(const FuzzArguments& arguments, const driver::TargetInfo& info,
     if (arguments.verbose) std::cout << "  " << name << ": " << report::Printable(value) << '\n';
   }
   std::cout.flush();
-  if (arguments.no_oracles) report.unchecked.emplace_back("--no-oracles judges no answer or file.");
   if (arguments.patterns.empty() && GuestCapabilities(options.generate) != report.capabilities)
     report.unchecked.emplace_back("On this release, `property/variants/*` runs only if named.");
   if (scenario::HasOwnFormat(info.capabilities)) {
@@ -344,7 +338,7 @@ ExitCode EndCampaign(campaign::Report& report, OutputFile& json) {
   campaign::PrintReport(report, std::cout);
   std::cout << std::flush;
   if (json.is_wanted()) json.Finish(campaign::JsonOf(report));
-  const ExitCode code = campaign::ExitCodeOf(report);
+  const ExitCode code = Conclude(campaign::ConclusionOf(report)).code;
   if (code >= ExitCode::kHungUp) runner::Interruption::EndBy(report.signal);
   return code;
 }
@@ -366,6 +360,8 @@ void FitJobsToServers(const campaign::CaseOptions& options, campaign::JobOptions
 }
 
 void CheckArguments(FuzzArguments& arguments) {
+  ResolveTarget(arguments.target, arguments.root);
+  if (!arguments.has_jobs) arguments.jobs.jobs = driver::DefaultJobs(arguments.target.name);
   if (!arguments.known.empty() && arguments.known != "none") {
     throw CommandError{ExitCode::kUsage,
                        "a list names scenarios, so fuzz accepts only --known-failures none"};
@@ -438,6 +434,7 @@ ExitCode Fuzz(FuzzArguments arguments) {
   SayTarget(arguments, report);
   report.capabilities = options.generate.capabilities;
   report.is_verbose = arguments.verbose;
+  report.has_oracles = options.oracles;
   report.steps = arguments.steps;
   report.history_steps = options.generate.history.steps;
   report.features = FeaturesOf(options);
@@ -445,8 +442,7 @@ ExitCode Fuzz(FuzzArguments arguments) {
   const runner::Interruption interruption;
   Announce(arguments, info, options, report);
   if (options.properties.empty()) {
-    std::cout << "no property that was asked for is for this target\n";
-    return ExitCode::kNothingRun;
+    return EndWith({.nothing = "no property that was asked for is for this target"});
   }
   const campaign::Cases cases(suite, files, options);
   if (!arguments.write_cases.empty()) {
@@ -459,11 +455,11 @@ ExitCode Fuzz(FuzzArguments arguments) {
   Must(driver::SetupError());
   if (why) {
     const auto empty = std::make_unique<campaign::JobsOutcome>();
-    empty->failed = Status(Code::kIo, *why);
     report.outcome = empty.get();
+    report.compared.failures.push_back(
+        {campaign::LackOfEvidence("nothing was tested: " + *why, arguments.jobs.seed)});
     if (json.is_wanted()) json.Finish(campaign::JsonOf(report));
-    std::cout << "INCONCLUSIVE, exit 2: nothing was tested: " << *why << '\n';
-    return ExitCode::kUndecided;
+    return EndWith(campaign::ConclusionOf(report));
   }
   std::optional<Rounds> rounds;
   if (can_compare && (asks_for_rounds || (words.empty() && options.oracles)))
@@ -488,12 +484,8 @@ void AddFuzzCommand(options::Verb program, RunVerb& chosen) {
     arguments->has_case_time = verb.Of("--case-time").IsGiven();
     arguments->has_cases = verb.Of("--cases").IsGiven();
     arguments->has_steps = verb.Of("--steps").IsGiven();
-    if (!verb.Of("--target").IsGiven() && !arguments->target.server.empty())
-      arguments->target.name.clear();
     arguments->has_jobs = verb.Of("--jobs").IsGiven();
     chosen = [arguments] {
-      ResolveTarget(arguments->target, arguments->root);
-      if (!arguments->has_jobs) arguments->jobs.jobs = driver::DefaultJobs(arguments->target.name);
       return RunFuzz(*arguments);
     };
   });

@@ -127,7 +127,7 @@ void CompareWithBaseline(const FuzzArguments& arguments, const Rounds& rounds,
       },
       [&](const auto& it) { progress.Say(compare::NewsOf(it, /*has_baseline=*/true, repeat)); }};
   const auto result =
-      ValueOr(compare::RunComparison(plan, events), verdict::ExitCode::kHarnessFailed);
+      ValueOr(compare::RunComparison(plan, events), ExitCode::kHarnessFailed);
   // The other cases keep a quarter of the time, however long the examinations have taken.
   const int64_t spent_ms = (clock.NowNs() - began_ns) / 1'000'000 - result.shrink_ms;
   if (left.time_ms > 0) left.time_ms = std::max(left.time_ms - spent_ms, left.time_ms / 4);
@@ -139,7 +139,8 @@ void CompareWithBaseline(const FuzzArguments& arguments, const Rounds& rounds,
                      text.str(),
                      compare::ShareText(result),
                      JsonText(compare::JsonOf(result, repeat)),
-                     result.error};
+                     result.error,
+                     result.AcceptedHarm()};
   for (const compare::Divergence& divergence : result.divergences) {
     if (policy::FailsRun(divergence.rule))
       report.compared.failures.push_back(FailureOf(divergence, repeat(divergence)));

@@ -23,7 +23,6 @@
 namespace atrest::cli {
 namespace {
 
-using verdict::ExitCode;
 using Json = nlohmann::ordered_json;
 using Scenarios = std::vector<scenario::Scenario>;
 

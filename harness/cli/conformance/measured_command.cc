@@ -3,14 +3,13 @@
 
 #include "harness/cli/command.h"
 #include "harness/cli/conformance/run_reporters.h"
+#include "harness/cli/conformance/run_saving.h"
 #include "harness/conformance/policy/exit_code.h"
 #include "harness/conformance/runner/measured/measured.h"
 #include "reference/env/posix_env.h"
 
 namespace atrest::cli {
 namespace {
-
-using verdict::ExitCode;
 
 struct MeasuredArguments {
   std::vector<std::string> patterns;
@@ -40,6 +39,7 @@ ExitCode PlayMeasured(const MeasuredArguments& arguments) {
   RunReporters reporters(arguments.reports);
   const auto summary =
       ValueOr(runner::RunMeasured(suite, cases, options, reporters.Events(), files, clock));
+  SaveResults(options.keep, summary);
   reporters.Finish(summary);
   return policy::ExitCodeOf(summary);
 }

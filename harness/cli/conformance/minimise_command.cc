@@ -19,8 +19,6 @@
 namespace atrest::cli {
 namespace {
 
-using verdict::ExitCode;
-
 constexpr int64_t kMsPerSecond = 1000;
 constexpr size_t kRareAttempts = 20;
 

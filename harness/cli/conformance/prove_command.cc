@@ -3,6 +3,7 @@
 #include <memory>
 #include <set>
 
+#include "harness/base/text.h"
 #include "harness/base/version.h"
 #include "harness/cli/command.h"
 #include "harness/cli/conformance/run_reporters.h"
@@ -28,7 +29,6 @@
 namespace atrest::cli {
 namespace {
 
-using verdict::ExitCode;
 using Rows = std::vector<const fault::Row*>;
 
 constexpr char kInproc[] = "inproc";
@@ -319,8 +319,11 @@ ExitCode ProveAll(ProveArguments arguments) {
   json.Finish(prove::JsonOf(matrix));
   markdown.Finish(prove::MarkdownOf(matrix));
   const prove::Figures figures = prove::FiguresOf(matrix);
-  if (figures.trouble > 0) return ExitCode::kHarnessFailed;
-  return figures.gate() ? ExitCode::kAsExpected : ExitCode::kConformanceFailed;
+  Conclusion conclusion;
+  if (figures.trouble > 0) conclusion.error = Counted(figures.trouble, "trial") + " could not be run";
+  if (!figures.gate() && figures.trouble == 0)
+    conclusion.failures.emplace_back("a fault was missed, or a conforming variant was rejected");
+  return EndWith(conclusion);
 }
 
 }  // namespace

@@ -9,8 +9,6 @@
 namespace atrest::cli {
 namespace {
 
-using verdict::ExitCode;
-
 struct RecordArguments {
   FileArguments file;
   std::string out;

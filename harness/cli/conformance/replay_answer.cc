@@ -21,7 +21,7 @@ namespace atrest::cli {
 namespace {
 
 bool IsBugPresent(const verdict::RunSummary& run) {
-  return policy::ExitCodeOf(run) == verdict::ExitCode::kConformanceFailed;
+  return policy::ExitCodeOf(run) == ExitCode::kFailed;
 }
 
 class FileTrial {
@@ -70,7 +70,7 @@ class FileTrial {
   void WithdrawReport(verdict::RunSummary& summary) const {
     if (options_.keep.empty()) return;
     const std::string folder = options_.keep + "/" + question_.scenario.id;
-    Must(reproduction::RemoveFailure(files_, folder), verdict::ExitCode::kHarnessFailed);
+    Must(reproduction::RemoveFailure(files_, folder), ExitCode::kHarnessFailed);
     std::erase_if(summary.notices, [&](const std::string& notice) {
       return notice.ends_with(folder + "/" + reproduction::kReportFile);
     });
@@ -166,6 +166,7 @@ void PrintFileAnswers(const std::string& file, const std::vector<verdict::RunSum
     printer.Describe(defect);
     printer.Advise(defect);
   }
+  printer.End(runs, rules);
 }
 
 }  // namespace atrest::cli

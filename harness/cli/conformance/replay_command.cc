@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <filesystem>
 #include <functional>
-#include <iostream>
 #include <memory>
 #include <nlohmann/json.hpp>
 #include <optional>
@@ -12,47 +11,27 @@
 #include "harness/cli/conformance/replay_answer.h"
 #include "harness/cli/conformance/replay_defect.h"
 #include "harness/cli/conformance/run_lists.h"
+#include "harness/cli/conformance/run_saving.h"
 #include "harness/cli/conformance/run_scorecard.h"
 #include "harness/cli/conformance/saved_reports.h"
 #include "harness/cli/conformance/scenario_file.h"
 #include "harness/cli/conformance/target_runs.h"
 #include "harness/conformance/fuzz/campaign/recognition.h"
 #include "harness/conformance/fuzz/compare/saved_case.h"
-#include "harness/conformance/policy/causes.h"
-#include "harness/conformance/report/comparison.h"
 #include "harness/conformance/runner/summary.h"
 #include "harness/drivers/process/interruption.h"
 
 namespace atrest::cli {
 namespace {
 
-using verdict::ExitCode;
-
 struct ReplayArguments {
   FileArguments file;
   TargetChoice choice;
   ReportArguments reports;
   runner::RunOptions options;
-  bool wants_answer = false;
   std::string model;  // It is empty unless it was given.
   std::string state;  // The folder of a saved crash state, whose workload is the file.
 };
-
-// What a failure's report says anyway is shown of a pass, too.
-void ShowSteps(const verdict::RunSummary& summary) {
-  if (!policy::CausesOf(summary).empty()) return;
-  const verdict::Verdict& verdict = summary.verdicts.back();
-  for (const std::string& line : verdict.trace) std::cout << "    step  " << line << '\n';
-  for (const std::string& line : verdict.log) std::cout << "    log   " << line << '\n';
-}
-
-policy::Question QuestionAbout(const scenario::Scenario& scenario,
-                               const ReplayArguments& arguments) {
-  if (!arguments.wants_answer) return {.kind = policy::Question::Kind::kFile};
-  return {.kind = policy::Question::Kind::kBug,
-          .cited = scenario.requirements,
-          .is_strict = arguments.options.strict};
-}
 
 policy::Lists KnownDefectsOf(const TargetArguments& target, const suite::Suite& suite,
                              const driver::DriverFactory& make) {
@@ -81,9 +60,7 @@ AskSaved QuestionOfSaved(ScenarioFile& file, const FileArguments& given,
 }
 
 verdict::RunSummary ReplaySaved(const AskSaved& ask, const scenario::Scenario& scenario,
-                                runner::RunOptions options, bool wants_answer,
-                                const runner::RunEvents& events, ScenarioFile& file) {
-  if (wants_answer) options.command += " --exit-code";
+                                runner::RunOptions options, ScenarioFile& file) {
   options.keep.clear();
   options.settle = nullptr;
   options.examine = [&](const scenario::Scenario& /*scenario*/, bool /*is_first*/) {
@@ -92,16 +69,12 @@ verdict::RunSummary ReplaySaved(const AskSaved& ask, const scenario::Scenario& s
     return verdict;
   };
   env::SystemClock clock;
-  const runner::RunEvents told = wants_answer ? runner::RunEvents() : events;
-  auto summary = ValueOr(runner::Run(file.suite(), {scenario}, options, told, file.files(), clock));
-  if (!wants_answer) return summary;
+  auto summary = ValueOr(runner::Run(file.suite(), {scenario}, options, {}, file.files(), clock));
   policy::ExitWithAnswer(summary);
-  events.starting(summary);
   return summary;
 }
 
-verdict::RunSummary ReplayFileOn(const TargetArguments& target, const ReplayArguments& arguments,
-                                 const runner::RunEvents& events) {
+verdict::RunSummary ReplayFileOn(const TargetArguments& target, const ReplayArguments& arguments) {
   FileArguments given = arguments.file;
   given.target = target;
   ScenarioFile file(given);
@@ -112,7 +85,9 @@ verdict::RunSummary ReplayFileOn(const TargetArguments& target, const ReplayArgu
   options.jobs = 1;
   options.apart = false;
   options.is_users_file = true;
-  options.command = "atrest replay " + runner::Quoted(given.file);
+  options.command =
+      "atrest replay " + runner::Quoted(arguments.state.empty() ? given.file : arguments.state);
+  if (options.strict) options.command += " --strict";
   if (scenario.suite == verdict::Suite::kCompatibility && scenario.expectations.empty())
     options.make_reference = file.bench().make_reference;
   std::optional<policy::Lists> lists;  // A scenario that passes does not need them.
@@ -120,55 +95,42 @@ verdict::RunSummary ReplayFileOn(const TargetArguments& target, const ReplayArgu
     const bool is_judged = verdict.obstacle != verdict::Obstacle::kUnjudged;
     if (verdict.kind == verdict::Kind::kPass && verdict.findings.empty() && is_judged) return;
     if (!lists) lists = KnownDefectsOf(target, file.suite(), options.make_driver);
-    verdict = policy::Decide(verdict, *lists, QuestionAbout(scenario, arguments));
+    verdict = policy::Decide(verdict, *lists,
+                             {.kind = policy::Question::Kind::kBug, .cited = scenario.requirements});
   };
   env::SystemClock clock;
   if (const AskSaved ask = QuestionOfSaved(file, given, options.make_driver)) {
     // Only an ordinary execution can leave a report for the server's maintainers.
     if (!options.keep.empty())
       ValueOr(runner::Run(file.suite(), {scenario}, options, {}, file.files(), clock));
-    return ReplaySaved(ask, scenario, options, arguments.wants_answer, events, file);
+    return ReplaySaved(ask, scenario, options, file);
   }
-  if (!arguments.wants_answer)
-    return ValueOr(runner::Run(file.suite(), {scenario}, options, events, file.files(), clock));
   FileQuestion question{.scenario = scenario, .state = arguments.state};
-  if (!question.state.empty()) options.command = "atrest replay " + runner::Quoted(question.state);
-  options.command += options.strict ? " --exit-code --strict" : " --exit-code";
   if (verdict::FindIn(verdict::kCrashModels, arguments.model, question.model))
     options.command += " --model " + arguments.model;
-  verdict::RunSummary summary = AnswerFile(question, target, options, file.suite(), file.files());
-  events.starting(summary);
-  return summary;
+  return AnswerFile(question, target, options, file.suite(), file.files());
 }
 
 ExitCode ReplayFile(const std::vector<TargetArguments>& targets, const ReplayArguments& arguments,
                     env::FileSystem& files) {
-  const bool shows_steps =
-      !arguments.reports.quiet && (targets.size() == 1 || arguments.reports.each);
-  // Reading the register takes longer than a short scenario, so it is read only where it is used.
-  const auto read_rules = [&] {
-    return DefectRulesOf(ValueOr(suite::Suite::Open(files, FindRoot(arguments.file.root)),
-                                 ExitCode::kHarnessFailed));
-  };
+  const suite::ScorecardRules rules = DefectRulesOf(
+      ValueOr(suite::Suite::Open(files, FindRoot(arguments.file.root)), ExitCode::kHarnessFailed));
+  // A saved crash state is not saved again.
+  const std::string keep = arguments.state.empty() ? arguments.options.keep : "";
   const auto run = [&](const TargetArguments& target, const runner::RunEvents& events) {
-    verdict::RunSummary summary = ReplayFileOn(target, arguments, events);
-    if (!policy::CausesOf(summary).empty() || !arguments.options.keep.empty())
-      NameDefectsInReports(summary, arguments.options.keep, read_rules(), files);
-    if (!shows_steps || arguments.wants_answer || summary.verdicts.empty()) return summary;
-    ShowSteps(summary);
-    const std::string before = shrink::StoreBeforeOf(arguments.file.file);
-    if (files.Exists(before)) std::cout << "    the store before its last step: " << before << '\n';
+    verdict::RunSummary summary = ReplayFileOn(target, arguments);
+    NameDefectsInReports(summary, keep, rules, files);
+    SaveResults(keep, summary);
+    events.starting(summary);
     return summary;
   };
-  ReportArguments reports = arguments.reports;
-  reports.has_scorecard = false;
-  reports.quiet = reports.quiet || arguments.wants_answer;
-  const auto runs = RunSideBySide(targets, reports, {}, run);
-  if (arguments.wants_answer) {
-    const std::string& name = arguments.state.empty() ? arguments.file.file : arguments.state;
-    PrintFileAnswers(name, runs, read_rules(), arguments.reports, shows_steps);
-  }
-  if (targets.size() > 1 && !reports.quiet) report::PrintComparison(runs, std::cout);
+  ReportArguments files_only = arguments.reports;
+  files_only.quiet = true;
+  const auto runs = RunSideBySide(targets, files_only, {}, run);
+  const bool shows_steps =
+      !arguments.reports.quiet && (targets.size() == 1 || arguments.reports.each);
+  const std::string& name = arguments.state.empty() ? arguments.file.file : arguments.state;
+  PrintFileAnswers(name, runs, rules, arguments.reports, shows_steps);
   return ExitCodeOrSignal(runs);
 }
 
@@ -199,19 +161,34 @@ std::vector<TargetArguments> TargetsToAsk(const ReplayArguments& arguments) {
     return TargetsOf(choice, root);
   } catch (CommandError& error) {
     const std::vector<std::string>& programs = choice.names.empty() ? choice.servers : choice.names;
-    if (arguments.wants_answer && choice.common.hooks.start.empty() && !programs.empty() &&
+    if (choice.common.hooks.start.empty() && !programs.empty() &&
         std::ranges::all_of(programs, is_program))
       error.code = ExitCode::kUndecided;
     throw;
   }
 }
 
-ExitCode ReplayAnything(ReplayArguments arguments) {
+// The new run would replace the head and the results of the saved run that holds the file.
+void CheckKeepSparesInput(const ReplayArguments& arguments) {
+  namespace fs = std::filesystem;
+  if (arguments.options.keep.empty()) return;
+  std::error_code error;
+  fs::path folder = fs::canonical(arguments.file.file, error).parent_path();
+  for (; folder.has_relative_path(); folder = folder.parent_path()) {
+    if (!fs::equivalent(folder, arguments.options.keep, error)) continue;
+    throw CommandError{ExitCode::kUsage, "--keep " + arguments.options.keep +
+                                             " contains the input, and would be overwritten. "
+                                             "Choose another folder"};
+  }
+}
+
+ExitCode Replay(ReplayArguments arguments) {
   arguments.options.seed = arguments.file.seed;
-  if (arguments.wants_answer) ResolveSavedFailure(arguments);
+  ResolveSavedFailure(arguments);
   const std::vector<TargetArguments> targets = TargetsToAsk(arguments);
   if (targets.size() > 1 && (!arguments.reports.junit.empty() || !arguments.options.keep.empty()))
     throw CommandError{ExitCode::kUsage, "--junit and --keep are for one target"};
+  CheckKeepSparesInput(arguments);
   env::PosixFileSystem files;
   const std::string id = DefectIdIn(arguments.file.file);
   if (id.empty() || files.Exists(arguments.file.file)) return ReplayFile(targets, arguments, files);
@@ -221,19 +198,6 @@ ExitCode ReplayAnything(ReplayArguments arguments) {
   return ReplayDefect(id, targets, arguments.file.root, arguments.options, arguments.reports);
 }
 
-ExitCode Replay(const ReplayArguments& arguments) {
-  if (!arguments.model.empty() && !arguments.wants_answer)
-    throw CommandError{ExitCode::kUsage, "--model needs --exit-code; see also `atrest crash`"};
-  try {
-    return ReplayAnything(arguments);
-  } catch (CommandError& error) {
-    // This is also the code for a server that fails its first start.
-    if (arguments.wants_answer && error.code == ExitCode::kHarnessFailed)
-      error.code = ExitCode::kUndecided;
-    throw;
-  }
-}
-
 }  // namespace
 
 void AddReplayCommand(options::Verb program, RunVerb& chosen) {
@@ -241,24 +205,19 @@ void AddReplayCommand(options::Verb program, RunVerb& chosen) {
       program.Add("replay", "Run one scenario file, or reproduce a known defect by its ID");
   auto arguments = std::make_shared<ReplayArguments>();
   verb.Take("file", arguments->file.file,
-            "Path of the scenario file, or the ID of a known defect, such as js-1. With "
-            "--exit-code, it may also be the folder of a saved failure")
+            "Path of the scenario file, the ID of a known defect, such as js-1, or the "
+            "folder of a saved failure")
       .Required();
   AddTargetOptions(verb, arguments->choice);
   AddSeedAndRootOptions(verb, arguments->file);
   verb.Take("--keep", arguments->options.keep,
             "Save the scenario and its store in DIR. A failure also gets a report for the server's "
             "maintainers");
-  verb.Flag(
-      "--exit-code", arguments->wants_answer,
-      "Exit with 1 if the server has the bug, with 0 if it does not, and with 2 if the test is "
-      "inconclusive, for example because it cannot start. This holds in any suite");
   verb.Take("--model", arguments->model,
-            "With --exit-code, the kind of crash for a file that is a crash workload, as in "
+            "The kind of crash for a file that is a crash workload, as in "
             "`atrest crash` (default: xfs)")
       .OneOf({"kill", "torn", "ext4", "xfs"});
-  verb.Flag("--strict", arguments->options.strict,
-            "Also fail if a compatibility or hardening check fails");
+  AddStrictOption(verb, arguments->options.strict);
   AddReportOptions(verb, arguments->reports);
   verb.WhenChosen([arguments, &chosen] { chosen = [arguments] { return Replay(*arguments); }; });
 }

@@ -6,6 +6,7 @@
 
 #include "harness/cli/conformance/answer_printer.h"
 #include "harness/cli/conformance/run_lists.h"
+#include "harness/cli/conformance/run_saving.h"
 #include "harness/cli/conformance/run_scorecard.h"
 #include "harness/cli/conformance/run_workloads.h"
 #include "harness/cli/conformance/saved_reports.h"
@@ -70,7 +71,7 @@ class DefectTrial {
  private:
   std::vector<scenario::Scenario> Scenarios() const {
     if (defect_.scenarios.empty()) return {};
-    auto scenarios = ValueOr(suite_.Load(defect_.scenarios), verdict::ExitCode::kHarnessFailed);
+    auto scenarios = ValueOr(suite_.Load(defect_.scenarios), ExitCode::kHarnessFailed);
     std::erase_if(scenarios, [&](const scenario::Scenario& scenario) {
       return suite::IsSlow(scenario.id) && std::ranges::none_of(defect_.scenarios, suite::IsSlow);
     });
@@ -145,22 +146,22 @@ std::string DefectIdIn(const std::string& word) {
   return is_id ? id : "";
 }
 
-verdict::ExitCode ReplayDefect(const std::string& id, std::vector<TargetArguments> targets,
+ExitCode ReplayDefect(const std::string& id, std::vector<TargetArguments> targets,
                                const std::string& root, const runner::RunOptions& options,
                                const ReportArguments& reports) {
   env::PosixFileSystem files;
   const auto suite =
-      ValueOr(suite::Suite::Open(files, FindRoot(root)), verdict::ExitCode::kHarnessFailed);
+      ValueOr(suite::Suite::Open(files, FindRoot(root)), ExitCode::kHarnessFailed);
   const suite::ScorecardRules rules = DefectRulesOf(suite);
   const auto defect = std::ranges::find(rules.defects, id, &suite::Defect::id);
   if (defect == rules.defects.end()) {
-    throw CommandError{verdict::ExitCode::kUsage, "there is no file and no known defect " + id +
+    throw CommandError{ExitCode::kUsage, "there is no file and no known defect " + id +
                                                       "; " + rules.page + " lists the defects"};
   }
   const AnswerPrinter printer(id, reports);
   printer.Describe(*defect);
   if (defect->scenarios.empty() && defect->workloads.empty()) {
-    throw CommandError{verdict::ExitCode::kUndecided,
+    throw CommandError{ExitCode::kUndecided,
                        id + " has no reproducer. " + defect->no_reproducer};
   }
   for (TargetArguments& target : targets) {
@@ -171,6 +172,7 @@ verdict::ExitCode ReplayDefect(const std::string& id, std::vector<TargetArgument
     verdict::RunSummary summary =
         DefectTrial(*defect, suite, files, target, RunOptionsFor(target, root, options)).Run();
     NameDefectsInReports(summary, options.keep, rules, files);
+    SaveResults(options.keep, summary);
     events.starting(summary);
     // One failure is enough evidence.
     const auto shown = std::ranges::find(summary.verdicts, id, DefectOfVerdict);
@@ -182,7 +184,8 @@ verdict::ExitCode ReplayDefect(const std::string& id, std::vector<TargetArgument
   files_only.quiet = true;
   const auto runs = RunSideBySide(targets, files_only, rules, run);
   printer.Answers(runs);
-  if (policy::ExitCodeOf(runs) == verdict::ExitCode::kConformanceFailed) printer.Advise(*defect);
+  if (!policy::ConclusionOf(runs, rules).failures.empty()) printer.Advise(*defect);
+  printer.End(runs, rules);
   return ExitCodeOrSignal(runs);
 }
 

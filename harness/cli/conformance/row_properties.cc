@@ -46,14 +46,14 @@ std::optional<std::vector<std::string>> PropertyPatternsOf(const std::vector<std
   return patterns;
 }
 
-verdict::ExitCode ListProperties(const std::vector<std::string>& words, const std::string& root) {
+ExitCode ListProperties(const std::vector<std::string>& words, const std::string& root) {
   std::vector<std::string> patterns = {"*"};
   if (!words.empty()) {
     env::PosixFileSystem files;
     const auto selected = PropertyPatternsOf(
         words,
-        ValueOr(suite::Suite::Open(files, FindRoot(root)), verdict::ExitCode::kHarnessFailed));
-    if (!selected) return verdict::ExitCode::kNothingRun;
+        ValueOr(suite::Suite::Open(files, FindRoot(root)), ExitCode::kHarnessFailed));
+    if (!selected) return ExitCode::kNothingRun;
     patterns = *selected;
   }
   std::cout << generate::PropertiesText([&](const generate::Property& property) {
@@ -61,7 +61,7 @@ verdict::ExitCode ListProperties(const std::vector<std::string>& words, const st
       return suite::MatchesPattern(pattern, property.id);
     });
   });
-  return verdict::ExitCode::kAsExpected;
+  return ExitCode::kAsExpected;
 }
 
 }  // namespace atrest::cli

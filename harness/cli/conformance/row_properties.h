@@ -16,6 +16,6 @@ std::optional<std::vector<std::string>> PropertyPatternsOf(const std::vector<std
                                                            const suite::Suite& suite);
 
 // Prints the properties that the words select, or all if there are no words.
-verdict::ExitCode ListProperties(const std::vector<std::string>& words, const std::string& root);
+ExitCode ListProperties(const std::vector<std::string>& words, const std::string& root);
 
 }  // namespace atrest::cli

@@ -34,7 +34,6 @@
 namespace atrest::cli {
 namespace {
 
-using verdict::ExitCode;
 
 using Scenarios = std::vector<scenario::Scenario>;
 
@@ -45,6 +44,7 @@ struct RunArguments {
   std::vector<std::string> given_patterns;  // These may name variants, which have no files.
   bool names_scenarios = false;             // Otherwise, whole rows or all of them are asked for.
   std::vector<std::string> suites;
+  bool ci = false;  // It is also set by --gate.
   bool gate = false;
   bool quick = false;
   bool slow = false;
@@ -71,13 +71,13 @@ bool IsWholeSuite(const RunArguments& arguments) {
 // A CI job updates the entries of its own scenarios. Any other update without a selection also
 // takes those that otherwise run only on request.
 bool RunsEverything(const RunArguments& arguments) {
-  return arguments.update && !arguments.options.is_ci && IsWholeSuite(arguments);
+  return arguments.update && !arguments.ci && IsWholeSuite(arguments);
 }
 
 std::string SelectionOf(const RunArguments& arguments) {
   std::string text;
   for (const std::string& pattern : arguments.patterns) text += " " + runner::Quoted(pattern);
-  if (arguments.options.is_ci) text += arguments.gate ? " --gate" : " --ci";
+  if (arguments.ci) text += arguments.gate ? " --gate" : " --ci";
   if (arguments.options.strict) text += " --strict";
   if (arguments.quick) text += " --quick";
   if (arguments.slow) text += " --slow";
@@ -93,11 +93,8 @@ runner::RunOptions OptionsFor(const RunArguments& arguments, const TargetArgumen
   options.make_reference = ReferenceFactory(root);
   if (arguments.jobs != 0) options.jobs = arguments.jobs;
   options.tries_controls = true;
-  if (options.is_ci) {
-    if (options.strict) options.configuration["exact"] = "yes";
-    options.strict = true;
-    options.configuration["ci"] = "yes";
-  }
+  options.confirms_alone = true;
+  if (arguments.ci) options.configuration["ci"] = "yes";
   return options;
 }
 
@@ -114,7 +111,7 @@ void CheckUsage(const RunArguments& arguments) {
   if (arguments.update && arguments.known == "none")
     throw CommandError{ExitCode::kUsage,
                        "--update needs a list, so --known-failures cannot be none"};
-  if (arguments.update && arguments.options.is_ci && arguments.known.empty())
+  if (arguments.update && arguments.ci && arguments.known.empty())
     throw CommandError{ExitCode::kUsage, "with --ci, --update needs --known-failures FILE"};
   if (arguments.update && !arguments.baseline.empty())
     throw CommandError{ExitCode::kUsage, "--update lists every failure, so it takes no --baseline"};
@@ -189,7 +186,7 @@ void CheckPatterns(const RunArguments& arguments, const suite::Suite& suite,
                    const suite::ScorecardRules& rules, const Scenarios& matching) {
   env::PosixFileSystem files;
   const auto with_workloads = [&](std::vector<std::string> ids) {
-    if (arguments.options.is_ci && !arguments.patterns.empty())
+    if (arguments.ci && !arguments.patterns.empty())
       std::ranges::move(WorkloadIds(suite, files), std::back_inserter(ids));
     if (HasShortHistories(arguments, suite, rules))
       std::ranges::move(enumeration::TrialIds(), std::back_inserter(ids));
@@ -231,7 +228,7 @@ void ResolveRows(const suite::Suite& suite, RunArguments& arguments, suite::Scor
                          word + ": only a scenario has variants, and not a category"};
   }
   const auto of_workloads = rules.RowOfRequirement(crash::kAckedSurvives);
-  if (arguments.options.is_ci && of_workloads) available["crash/*"] = *of_workloads;
+  if (arguments.ci && of_workloads) available["crash/*"] = *of_workloads;
   if (HasShortHistories(arguments, suite, rules)) {
     for (const std::string& id : enumeration::TrialIds())
       available[id] = rules.RowOfScenario(id, {});
@@ -274,7 +271,7 @@ std::vector<std::string> VariantPatterns(const RunArguments& arguments, const su
                                          const driver::TargetInfo& target) {
   std::vector<std::string> patterns = arguments.given_patterns;
   const verdict::SuiteProfile profile = suite.ProfileOf(arguments.options.suite_version);
-  if (!arguments.options.is_ci || arguments.quick || arguments.gate ||
+  if (!arguments.ci || arguments.quick || arguments.gate ||
       !profile.Has(verdict::SuiteFeature::kVariantsOfHistories))
     return patterns;
   const bool is_own =
@@ -340,7 +337,7 @@ TargetArguments AddBaseline(const RunArguments& arguments, const TargetArguments
   runner::RunOptions other = OptionsFor(arguments, baseline.target, suite.root());
   other.keep.clear();
   SettleFormat(scenarios, baseline.target, other);
-  if (other.is_ci) AddCiWorkloads(arguments, baseline.target, suite, files, other, scenarios);
+  if (arguments.ci) AddCiWorkloads(arguments, baseline.target, suite, files, other, scenarios);
   ExamineTrials(depths, suite, files, other);
   options.baseline = std::make_shared<const runner::RunOptions>(std::move(other));
   options.configuration["baseline"] = baseline.release;
@@ -402,7 +399,7 @@ void Conclude(const RunArguments& arguments, const runner::RunOptions& options, 
 
 ExitCode RunScenarios(RunArguments arguments) {
   if (arguments.gate) {
-    arguments.options.is_ci = true;
+    arguments.ci = true;
     arguments.options.configuration["gate"] = "yes";
   }
   arguments.selection = SelectionOf(arguments);
@@ -427,7 +424,7 @@ ExitCode RunScenarios(RunArguments arguments) {
     const runner::Recognition recognition = SettleFormat(chosen, target, options);
     driver::TargetInfo info;
     Scenarios scenarios = FittedToTarget(arguments, suite, rules, chosen, options, info);
-    if (options.is_ci) AddCiWorkloads(arguments, target, suite, files, options, scenarios);
+    if (arguments.ci) AddCiWorkloads(arguments, target, suite, files, options, scenarios);
     if (HasShortHistories(arguments, suite, rules))
       AddShortHistories(arguments, suite, options, scenarios);
     std::erase_if(scenarios, [&](const auto& each) {
@@ -443,7 +440,7 @@ ExitCode RunScenarios(RunArguments arguments) {
     const auto describe = [&] { return info; };
     RunLists lists(suite, ListNameOf(target.name, target.store), describe, arguments.known,
                    arguments.update,
-                   options.is_ci ? RunLists::Of::kBoth : RunLists::Of::kScenarios);
+                   arguments.ci ? RunLists::Of::kBoth : RunLists::Of::kScenarios);
     options.settle = [&](verdict::Verdict& verdict) { lists.Settle(verdict); };
     options.known_failures = lists.name();
     if (arguments.profile) options.profile = profile.get();
@@ -478,15 +475,13 @@ void AddSelectionOptions(options::Verb verb, RunArguments& arguments) {
             "(default: all scenarios). Name jetstream/old to run the JetStream scenarios on old "
             "stores, whose closed blocks a start does not load; by default only some run so. "
             "Append +kill, +cold or +cluster to run a variant");
-  verb.Flag("--ci", arguments.options.is_ci,
-            "Run the whole CI job: all scenarios and crash tests, with every failure counted. "
-            "Each new failure is tried again alone. Exit with 0 if nothing is new, 1 if something "
-            "is, and 2 if the run is inconclusive");
+  verb.Flag("--ci", arguments.ci,
+            "Run the whole CI job, which adds the crash tests and the variants of scenarios");
   verb.Flag(
       "--gate", arguments.gate,
       "Run the short job for a pull request. It has the categories about encryption, the "
-      "tests of known encryption bugs, and a cluster for each change. Failures count as with --ci, "
-      "usually against --baseline");
+      "tests of known encryption bugs, and a cluster for each change. Use it with "
+      "--baseline");
   AddSavingOptions(verb, arguments.saving);
   verb.Take("--suite", arguments.suites, "Run only the scenarios of this suite; may be repeated")
       .OneOf({"conformance", "compatibility", "hardening"})
@@ -536,14 +531,12 @@ void AddRunCommand(options::Verb program, RunVerb& chosen) {
   verb.Flag("--update", arguments->update,
             "Make the list of known defects match this run. The entries of other scenarios stay");
   verb.Take("--keep", arguments->options.keep,
-            "Save the run in DIR, including the store of each scenario. `atrest judge` can check "
+            "Save the run in DIR, including the store of each scenario. `atrest judge` can report "
             "it again later");
   verb.Take("--seed", arguments->options.seed,
             "Seed for the target's random number generator, if the target accepts one")
       .ShowDefault();
-  verb.Flag("--strict", arguments->options.strict,
-            "Also fail if a compatibility or hardening check fails, or if JetStream's files differ "
-            "harmlessly");
+  AddStrictOption(verb, arguments->options.strict);
   verb.Take("--root", arguments->root,
             "Directory that contains scenarios/ and fixtures/ (default: the enclosing atrest "
             "checkout, or else the installed files)");

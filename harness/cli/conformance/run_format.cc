@@ -34,7 +34,7 @@ runner::Recognition SettleFormat(const std::vector<scenario::Scenario>& scenario
       !verdict::SuiteProfile::Of(options.suite_version).Has(verdict::SuiteFeature::kOwnFormats);
   // An adapter is never a JetStream server, and one that hangs must not be waited for twice.
   if (!is_older && options.target.starts_with("stdio:")) return runner::Recognition::kRecognised;
-  const auto target = ValueOr(options.make_driver({}), verdict::ExitCode::kUsage);
+  const auto target = ValueOr(options.make_driver({}), ExitCode::kUsage);
   const std::vector<std::string> can = target->Info().capabilities;
   if (is_older && scenario::HasOwnFormat(can) &&
       std::ranges::count(can, scenario::kNeedsJetstream) == 0) {
@@ -43,7 +43,7 @@ runner::Recognition SettleFormat(const std::vector<scenario::Scenario>& scenario
     options.configuration["format"] = "own";
   }
   // The commands that `prove` prints must run their scenario, whatever the fault does to the files.
-  const bool shows_fault = !given.fault.empty() && !options.is_ci;
+  const bool shows_fault = !given.fault.empty() && !options.configuration.contains("ci");
   const bool is_stan = !shows_fault && ProbesStanFormat(scenarios, target->Info(), options);
   if (!is_stan && (is_older || std::ranges::count(can, kJetstreamFiles) == 0 ||
                    std::ranges::none_of(scenarios, scenario::IsOfJetstream)))

@@ -20,8 +20,6 @@
 
 namespace atrest::cli {
 
-using verdict::ExitCode;
-
 namespace {
 
 suite::ScorecardRules RegisterOf(const suite::Suite& suite) {
@@ -99,9 +97,14 @@ Result<std::vector<std::string>> RunLists::Update(verdict::RunSummary& summary, 
 void RunLists::UpdateAndTell(verdict::RunSummary& summary, bool is_whole,
                              const std::string& suite_version, bool is_quiet) {
   const auto changes = Update(summary, is_whole, suite_version);
-  if (changes.ok()) return TellOfUpdate(changes, is_quiet);
-  summary.late_error = changes.status().message();
-  std::cerr << "atrest: " << summary.late_error << '\n';
+  if (!changes.ok()) {
+    summary.late_error = changes.status().message();
+    std::cerr << "atrest: " << summary.late_error << '\n';
+    return;
+  }
+  if (is_quiet) return;
+  for (const std::string& line : changes.value()) std::cout << report::Printable(line) << '\n';
+  if (changes.value().empty()) std::cout << "The list of known defects is unchanged.\n";
 }
 
 std::string AdviceToRecordList(const std::string& command) {
@@ -120,13 +123,6 @@ void AdviseOnRegressions(const std::string& command, const std::string& known,
   summary.notices.push_back("If the change is intended, give this job" + list +
                             ", and record the failures in that file with: " + command + list +
                             " --update");
-}
-
-void TellOfUpdate(const Result<std::vector<std::string>>& changes, bool is_quiet) {
-  Must(changes.status(), ExitCode::kHarnessFailed);
-  if (is_quiet) return;
-  for (const std::string& line : changes.value()) std::cout << report::Printable(line) << '\n';
-  if (changes.value().empty()) std::cout << "The list of known defects is unchanged.\n";
 }
 
 }  // namespace atrest::cli

@@ -67,7 +67,4 @@ std::string AdviceToRecordList(const std::string& command);
 void AdviseOnRegressions(const std::string& command, const std::string& known,
                          verdict::RunSummary& summary);
 
-// Prints CHANGES, the result of RunLists::Update. Throws CommandError if the update has failed.
-void TellOfUpdate(const Result<std::vector<std::string>>& changes, bool is_quiet);
-
 }  // namespace atrest::cli

@@ -30,8 +30,6 @@
 namespace atrest::cli {
 namespace {
 
-using verdict::ExitCode;
-
 constexpr int64_t kAnswerMsMax = 3'600'000;
 constexpr size_t kColumnsMin = 40;  // of a terminal, to be believed
 constexpr size_t kTokenSize = 16;
@@ -395,12 +393,17 @@ void AddReportOptions(options::Verb verb, ReportArguments& reports) {
   verb.Flag("--quiet", reports.quiet, "Print only errors");
 }
 
+void AddStrictOption(options::Verb verb, bool& is_strict) {
+  verb.Flag("--strict", is_strict,
+            "Count harmless differences from the NATS servers too, to demand an exact imitation");
+}
+
 void RequireTarget(const std::string& name, const driver::DriverOptions& options,
                    const client::LoginSettings& login, bool must_start) {
   const auto start = must_start ? driver::FirstStart::kRequired : driver::FirstStart::kLeftToCaller;
   const Status known = driver::CheckTarget(name, options, login, start);
   if (known.ok()) return;
-  throw CommandError{known.is_io_error() ? ExitCode::kHarnessFailed : ExitCode::kUsage,
+  throw CommandError{known.is_io_error() ? ExitCode::kUndecided : ExitCode::kUsage,
                      known.message()};
 }
 

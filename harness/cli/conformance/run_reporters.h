@@ -98,6 +98,7 @@ void AddStoreOption(options::Verb verb, std::string& store);
 void AddJobsOption(options::Verb verb, uint64_t& jobs, const std::string& what);
 void AddAttemptsOption(options::Verb verb, uint64_t& attempts, const std::string& what);
 void AddReportOptions(options::Verb verb, ReportArguments& reports);
+void AddStrictOption(options::Verb verb, bool& is_strict);
 // Throws CommandError for a target that nobody knows, or whose program cannot be run. With
 // MUST_START, it also does so for a JetStream server that does not start.
 void RequireTarget(const std::string& name, const driver::DriverOptions& options,

@@ -89,6 +89,14 @@ std::string FingerprintOfBuild(const TargetArguments& target, const std::string&
   return suite::HashOf(Join(words));
 }
 
+void SaveResults(const std::string& keep, const verdict::RunSummary& summary) {
+  env::PosixFileSystem files;
+  if (keep.empty() || summary.interrupted != 0) return;
+  const auto head = ValueOr(runner::ReadHead(files, keep), ExitCode::kHarnessFailed);
+  const std::string text = runner::PrintResults(runner::ResultsOfWholeRun(head, summary));
+  Must(env::ReplaceWhole(files, runner::ResultsIn(keep), AsBytes(text)), ExitCode::kHarnessFailed);
+}
+
 RunSaving::RunSaving(const SavingArguments& arguments)
     : is_shard_(!arguments.shard.empty()),
       results_{.shard = is_shard_ ? ValueOr(suite::Shard::Parse(arguments.shard)) : suite::Shard()},
@@ -100,8 +108,7 @@ void RunSaving::TakePart(const suite::Suite& suite, const driver::TargetInfo& ta
   keep_ = options.keep;
   if (location_.empty()) location_ = keep_;
   options.keeps_surveys = options.keeps_surveys || !location_.empty();
-  results_.head = {options.target, options.server, options.seed, target, {}, options.requirements};
-  results_.head.suite_version = options.suite_version;
+  results_.head = runner::HeadOf(options, target);
   const suite::Shard& shard = results_.shard;
   const std::vector<uint64_t> shards =
       is_shard_ ? suite::DivideAmongShards(scenarios, target.capabilities, depth, shard.count)

@@ -24,6 +24,9 @@ void AddSavingOptions(options::Verb verb, SavingArguments& arguments);
 // Changes with every file that makes the target what it is, but not with their paths.
 std::string FingerprintOfBuild(const TargetArguments& target, const std::string& root);
 
+// For the commands without shards: adds the results to the saved run in `keep`, unless that is "".
+void SaveResults(const std::string& keep, const verdict::RunSummary& summary);
+
 class RunSaving {
  public:
   // It empties the file of --results, so that an earlier run cannot pass for this one.

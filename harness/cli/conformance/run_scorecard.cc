@@ -45,7 +45,7 @@ const suite::LoadedRules& LoadedRulesOf(const suite::Suite& suite) {
   if (!by_root.contains(suite.root())) {
     env::PosixFileSystem files;
     by_root.emplace(suite.root(), ValueOr(suite::LoadRulesOfRoot(files, suite.root()),
-                                          verdict::ExitCode::kHarnessFailed));
+                                          ExitCode::kHarnessFailed));
   }
   return by_root.at(suite.root());
 }
@@ -60,7 +60,7 @@ suite::ScorecardRules ScorecardRulesOf(const suite::Suite& suite, verdict::Suite
   suite::ScorecardRules rules = RowRulesOf(suite);
   rules.LimitTo(profile);
   rules.scenario_rows =
-      ValueOr(suite::RowsOfScenarios(suite, rules), verdict::ExitCode::kHarnessFailed);
+      ValueOr(suite::RowsOfScenarios(suite, rules), ExitCode::kHarnessFailed);
   return rules;
 }
 

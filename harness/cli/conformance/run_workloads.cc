@@ -41,7 +41,7 @@ std::optional<verdict::Verdict> CrashObstacleOf(driver::Driver& probe,
 std::vector<std::string> WorkloadIds(const suite::Suite& suite, env::FileSystem& files) {
   std::vector<std::string> ids;
   for (const scenario::Scenario& workload :
-       ValueOr(crash::ShippedWorkloads(suite, files), verdict::ExitCode::kHarnessFailed))
+       ValueOr(crash::ShippedWorkloads(suite, files), ExitCode::kHarnessFailed))
     ids.push_back(workload.id);
   return ids;
 }
@@ -85,7 +85,7 @@ std::vector<scenario::Scenario> AddWorkloads(const TargetArguments& target,
   const driver::TargetInfo info = probe->Info();
   probe.reset();
   auto workloads =
-      ValueOr(crash::ShippedWorkloads(suite, files), verdict::ExitCode::kHarnessFailed);
+      ValueOr(crash::ShippedWorkloads(suite, files), ExitCode::kHarnessFailed);
   std::erase_if(workloads, [&](const scenario::Scenario& workload) {
     const auto matches = [&](const auto& it) { return suite::MatchesPattern(it, workload.id); };
     return !scenario::IsForKindOfServer(workload, info.capabilities) ||

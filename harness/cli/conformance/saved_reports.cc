@@ -23,13 +23,13 @@ void NameDefectInReport(const std::string& path, const std::string& id,
   const auto defect = std::ranges::find(rules.defects, id, &suite::Defect::id);
   if (defect == rules.defects.end() || path.empty() || !files.Exists(path)) return;
   const Bytes saved =
-      ValueOr(env::ReadWhole(files, path, kReportMax), verdict::ExitCode::kHarnessFailed);
+      ValueOr(env::ReadWhole(files, path, kReportMax), ExitCode::kHarnessFailed);
   std::string page(AsText(saved));
   page.insert(std::min(page.find("\n## "), page.size()),
               "- **Known defect:** " + id + " in atrest's list. " + defect->summary +
                   "\n- **Recorded for:** " + defect->affects + "\n- **Details:** " +
                   LinkToDefect(id, rules) + "\n");
-  Must(env::WriteWhole(files, path, AsBytes(page)), verdict::ExitCode::kHarnessFailed);
+  Must(env::WriteWhole(files, path, AsBytes(page)), ExitCode::kHarnessFailed);
 }
 
 void NameDefectsInReports(const verdict::RunSummary& summary, const std::string& keep,

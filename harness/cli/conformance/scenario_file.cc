@@ -7,8 +7,6 @@
 namespace atrest::cli {
 namespace {
 
-using verdict::ExitCode;
-
 constexpr uint64_t kFileMax = 64u << 20;
 constexpr char kJson[] = ".json";
 

@@ -7,6 +7,7 @@
 
 #include "harness/base/parse_json.h"
 #include "harness/base/print_json.h"
+#include "harness/base/text.h"
 #include "harness/cli/command.h"
 #include "harness/cli/conformance/run_reporters.h"
 #include "harness/cli/number_values.h"
@@ -24,7 +25,6 @@ namespace atrest::cli {
 namespace {
 
 using nlohmann::json;
-using verdict::ExitCode;
 
 constexpr int64_t kNsPerSecond = 1'000'000'000;
 constexpr char kSwarm[] = "swarm";
@@ -46,7 +46,6 @@ struct SimulateArguments {
   int64_t time_s = 0;
   int64_t idle_s = 0;
   int64_t gap_us = 0;
-  bool exits_with_answer = false;
   bool trace = false;
   bool no_checks = false;
   bool lists_faults = false;
@@ -213,7 +212,7 @@ class SimulateRun {
     answers_.resize(range_.count);
     Must(runner::DoInJobs(jobs), ExitCode::kHarnessFailed);
     Report(static_cast<double>(clock_.NowNs() - began) / static_cast<double>(kNsPerSecond));
-    return code_;
+    return EndWith(ConclusionOfSeeds());
   }
 
  private:
@@ -236,7 +235,7 @@ class SimulateRun {
   void Done(uint64_t seed, const std::optional<std::string>& answer, const std::string& how) {
     if (!answer) {
       ++failed_;
-      Raise(ExitCode::kSimulatorCrash);
+      conclusion_.error = "a simulation ended by itself";
       std::cout << "seed " << seed << ": the simulation ended by itself: " << how << '\n';
       std::cout << "  again: " << ReplayOf(arguments_, seed) << '\n' << std::flush;
       return;
@@ -248,7 +247,7 @@ class SimulateRun {
     json result = ParseJsonMessage(*answer).value();
     ++run_;
     if (!result["is_whole"].get<bool>()) {
-      if (code_ == ExitCode::kAsExpected) code_ = ExitCode::kUndecided;
+      conclusion_.doubts.emplace_back("a simulation did not finish its workload");
       std::cout << "seed " << seed << ": not all of it could be done in the time of a run\n";
     }
     ShowFindings(seed, result["findings"]);
@@ -270,13 +269,8 @@ class SimulateRun {
   void ShowViolations(uint64_t seed, const json& result) {
     ++failed_;
     const json& violations = result["violations"];
-    for (size_t i = 0; i < violations.size(); ++i) {
+    for (size_t i = 0; i < std::min(violations.size(), kViolationsShown); ++i) {
       const json& violation = violations[i];
-      const bool is_liveness = violation["checker"] == sim::kLivenessChecker;
-      Raise(!result["survivable"].get<bool>() ? ExitCode::kSimulatorDivergence
-            : is_liveness                     ? ExitCode::kSimulatorLiveness
-                                              : ExitCode::kSimulatorSafety);
-      if (i >= kViolationsShown) continue;
       const std::string node = violation["node"];
       std::cout << "seed " << seed << ": " << violation["checker"].get<std::string>()
                 << (node.empty() ? "" : " node " + node) << " ["
@@ -289,17 +283,18 @@ class SimulateRun {
     std::cout << "  again: " << ReplayOf(arguments_, seed) << '\n' << std::flush;
   }
 
-  // The gravest of all seeds counts.
-  void Raise(ExitCode code) {
-    constexpr ExitCode kOrder[] = {ExitCode::kSimulatorCrash, ExitCode::kSimulatorSafety,
-                                   ExitCode::kSimulatorDivergence, ExitCode::kSimulatorLiveness};
-    for (const ExitCode graver : kOrder) {
-      if (code_ == graver) return;
-      if (code == graver) {
-        code_ = code;
-        return;
-      }
+  Conclusion ConclusionOfSeeds() const {
+    Conclusion conclusion = conclusion_;
+    if (failed_ > 0) conclusion.failures.push_back(Counted(failed_, "seed") + " failed");
+    if (arguments_.no_checks) conclusion.doubts.emplace_back("--no-checks judges nothing");
+    if (run_ == 0) conclusion.nothing = "no simulation was run";
+    conclusion.scope = std::to_string(run_) + " of " + Counted(answers_.size(), "seed") + " run" +
+                       (is_cut_ ? " in the time of --time" : "");
+    if (!findings_.empty()) {
+      conclusion.accepted.push_back("damaging faults had " +
+                                    Counted(findings_.size(), "documented outcome"));
     }
+    return conclusion;
   }
 
   void Report(double seconds) {
@@ -311,10 +306,6 @@ class SimulateRun {
       shares[mark] = run_ == 0 ? 0 : reached * 100 / run_;
     }
     if (!IsOne()) PrintShares(shares);
-    std::printf("%zu of %zu seeds run%s, %zu failed\n", run_, answers_.size(),
-                is_cut_ ? " in the time of --time" : "", failed_);
-    std::fflush(stdout);
-    if (run_ == 0 && failed_ == 0) code_ = ExitCode::kNothingRun;
     WriteJson(shares, seconds);
     std::cout << "hash " << HashText() << '\n';
   }
@@ -328,7 +319,7 @@ class SimulateRun {
       const bool counts = arguments_.faults == kSwarm && run_ >= kSeedsForShares;
       if (counts && share.get<uint64_t>() < kShareMin) {
         std::cout << " (too few)";
-        if (code_ == ExitCode::kAsExpected) code_ = ExitCode::kUndecided;
+        conclusion_.doubts.push_back("too few seeds saw a " + text);
       }
     }
     std::cout << '\n' << std::flush;
@@ -371,18 +362,10 @@ class SimulateRun {
   size_t run_ = 0;
   size_t failed_ = 0;
   bool is_cut_ = false;  // seeds were left for want of time
-  ExitCode code_ = ExitCode::kAsExpected;
+  Conclusion conclusion_;
 };
 
 // The fault atlas: a fault a line, and what the real server makes of a damaging one in the next.
-ExitCode CommonExitCodeOf(ExitCode code) {
-  if (code == ExitCode::kSimulatorCrash) return ExitCode::kHarnessFailed;
-  const bool has_failed = code == ExitCode::kSimulatorSafety ||
-                          code == ExitCode::kSimulatorLiveness ||
-                          code == ExitCode::kSimulatorDivergence;
-  return has_failed ? ExitCode::kConformanceFailed : code;
-}
-
 ExitCode ListFaults() {
   for (const sim::AtlasEntry& entry : sim::FaultAtlas()) {
     std::printf("%-18s %-10s %.*s\n", std::string(entry.name).c_str(),
@@ -439,15 +422,12 @@ void AddSimulateCommand(options::Verb program, RunVerb& chosen) {
   verb.Take("--json-file,--json", arguments->json_file, "Write a JSON report to FILE");
   verb.Flag("--no-checks", arguments->no_checks,
             "Run without checking the results, to measure how much time the checks take");
-  verb.Flag("--exit-code", arguments->exits_with_answer, kExitCodeHelp);
   verb.Flag("--trace", arguments->trace, "Print one line per event (see below)");
   verb.Flag("--list-faults", arguments->lists_faults,
             "List the faults that --inject accepts and exit");
   verb.WhenChosen([arguments, &chosen] {
     chosen = [arguments] {
-      if (arguments->lists_faults) return ListFaults();
-      const ExitCode code = SimulateRun(*arguments).Run();
-      return arguments->exits_with_answer ? CommonExitCodeOf(code) : code;
+      return arguments->lists_faults ? ListFaults() : SimulateRun(*arguments).Run();
     };
   });
 }

@@ -22,7 +22,6 @@ namespace atrest::cli {
 namespace {
 
 using driver::Driver;
-using verdict::ExitCode;
 using verdict::Observation;
 
 // Enough for what is asked here, and little enough to be told soon.
@@ -502,10 +501,8 @@ ExitCode SmokeTarget(const SmokeArguments& arguments) {
   } catch (const Over&) {
     std::cout << "       the remaining checks were skipped\n";
   }
-  if (checks.failures() > 0) {
-    std::cout << Counted(checks.failures(), "check") << " failed.\n";
-    return ExitCode::kConformanceFailed;
-  }
+  if (checks.failures() > 0)
+    return EndWith({.failures = {Counted(checks.failures(), "check") + " failed"}});
   driver.reset();
   if (suite::EvidenceFor(can, {}) == verdict::Evidence::kOwnFormat) {
     // Recording slows the target down, so it gets the time that a run gives it.
@@ -513,8 +510,7 @@ ExitCode SmokeTarget(const SmokeArguments& arguments) {
     recorded.answer_ms = std::max(recorded.answer_ms, driver::DriverOptions().answer_ms);
     PrintUntestableRows(FactoryFor(recorded, root), root);
   }
-  std::cout << "All checks passed. The target is ready for `atrest run`.\n";
-  return ExitCode::kAsExpected;
+  return EndWith({.scope = "all checks passed, so the target is ready for `atrest run`"});
 }
 
 }  // namespace

@@ -43,7 +43,7 @@ void TryForRow(const std::string& id, bool executes, const driver::DriverFactory
 
 void PrintUntestableRows(const driver::DriverFactory& make, const std::string& root) {
   env::PosixFileSystem files;
-  const auto suite = ValueOr(suite::Suite::Open(files, root), verdict::ExitCode::kHarnessFailed);
+  const auto suite = ValueOr(suite::Suite::Open(files, root), ExitCode::kHarnessFailed);
   const suite::ScorecardRules rules = RowRulesOf(suite);
   std::vector<verdict::Verdict> verdicts;
   for (const suite::ScorecardRow& row : rules.rows) {

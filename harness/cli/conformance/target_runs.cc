@@ -9,7 +9,6 @@
 #include "harness/conformance/policy/exit_code.h"
 #include "harness/conformance/report/comparison.h"
 #include "harness/conformance/report/console_scorecard.h"
-#include "harness/conformance/report/explanation.h"
 #include "harness/conformance/report/html_reporter.h"
 #include "harness/conformance/report/markdown_reporter.h"
 #include "harness/conformance/runner/summary.h"
@@ -92,22 +91,16 @@ void PrintSideBySide(const std::vector<verdict::RunSummary>& runs, const ReportA
   report::PrintComparison(runs, std::cout);
   report::PrintScorecards(report::ScorecardsOf(runs, rules), rules, ConsoleStyleFor(reports),
                           std::cout);
-  const verdict::ExitCode code = policy::ExitCodeOf(runs);
-  const auto gravest =
-      std::ranges::find(runs, code, [](const auto& run) { return policy::ExitCodeOf(run); });
-  std::cout << '\n' << report::HeadlineOf(*gravest).word << ", exit " << static_cast<int>(code);
-  if (code == verdict::ExitCode::kAsExpected &&
-      std::ranges::any_of(runs, report::HasUncountedFailure))
-    std::cout << "; " << report::kUncountedRowsText;
   std::cout << '\n';
+  report::PrintLastLine(policy::ConclusionOf(runs, rules), ConsoleStyleFor(reports), std::cout);
 }
 
-verdict::ExitCode ExitCodeOrSignal(const std::vector<verdict::RunSummary>& runs) {
+ExitCode ExitCodeOrSignal(const std::vector<verdict::RunSummary>& runs) {
   if (runs.back().interrupted != 0) {
     std::cout.flush();
     runner::Interruption::EndBy(runs.back().interrupted);
   }
-  return policy::ExitCodeOf(runs);
+  return Conclude(policy::ConclusionOf(runs, {})).code;
 }
 
 }  // namespace atrest::cli

@@ -32,6 +32,6 @@ void PrintSideBySide(const std::vector<verdict::RunSummary>& runs, const ReportA
 
 // The gravest exit code of the runs. If a signal has ended the last one early, it ends this process
 // too, so that a shell script that waits for it stops as well.
-verdict::ExitCode ExitCodeOrSignal(const std::vector<verdict::RunSummary>& runs);
+ExitCode ExitCodeOrSignal(const std::vector<verdict::RunSummary>& runs);
 
 }  // namespace atrest::cli

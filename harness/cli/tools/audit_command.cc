@@ -15,19 +15,19 @@ struct AuditArguments {
   tasks::AuditTask task;
 };
 
-verdict::ExitCode AuditSources(AuditArguments& arguments) {
+ExitCode AuditSources(AuditArguments& arguments) {
   tasks::AuditTask& task = arguments.task;
   arguments.words.SplitInto(task.source);
   task.policy.cipher = CipherCalled(arguments.cipher);
   task.on_report = WriteMetrics;
-  return RunTask(task.source, false,
+  return RunTask(task.source, FormOf(task.json),
                  [&](const tasks::Console& console) { return tasks::Audit(task, console); });
 }
 
 // WithMetricsFile has already taken the value from the command line, unless it is one of these.
 void CheckMetricsPath(const std::string& path) {
   if (path.empty() || path.starts_with('-'))
-    throw CommandError{verdict::ExitCode::kUsage, "--prometheus needs the name of a file"};
+    throw CommandError{ExitCode::kUsage, "--prometheus needs the name of a file"};
 }
 
 }  // namespace

@@ -19,24 +19,17 @@ constexpr char kBackupFooter[] =
     "A selection needs either --drop or --only.\n"
     "\n"
     "Each stream gets the folder OUT/STREAM, or OUT/ACCOUNT/STREAM if the streams\n"
-    "belong to several accounts.\n"
-    "\n"
-    "Exit codes:\n"
-    "  0   Everything was recovered, written and read back.\n"
-    "  1   Something was lost or needs checking; see LOST and CHECK in the report.\n"
-    "  2   The answer is unknown, because a server is changing the store.\n"
-    "  3   Nothing could be recovered, and nothing was written.\n"
-    "  64  The input is not a store, or the output directory cannot be used.\n"
-    "  70  Writing the backup failed.";
+    "belong to several accounts.\n";
 
 struct BackupArguments {
   SourceArguments source;
   tasks::NewStore output;
 };
 
-verdict::ExitCode BackUpStores(const BackupArguments& arguments) {
+ExitCode BackUpStores(const BackupArguments& arguments) {
   tasks::StreamChoice choice = arguments.source.Read();
-  return RunWritingTask(choice.source, false, [&](const tasks::Console& console) {
+  const ReportForm form = FormOf(arguments.output.has_json_report);
+  return RunWritingTask(choice.source, form, [&](const tasks::Console& console) {
     return tasks::BackUp(choice, arguments.output, console);
   });
 }

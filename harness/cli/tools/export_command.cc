@@ -15,18 +15,7 @@ constexpr char kExportFooter[] =
     "  atrest export volume.tar.gz --stream ORDERS --subject 'orders.eu.>' --since 2h\n"
     "  atrest export /data/nats --key-file nats.key --kv settings\n"
     "  atrest export backup --objects images --files out\n"
-    "  atrest export stan.sql.gz --key-file stan.key --out messages.jsonl\n"
-    "\n"
-    "Exit codes:\n"
-    "  0   The whole store was read. Messages that a server would not serve, such\n"
-    "      as expired ones, or that seem to be removed are marked with \"doubt\".\n"
-    "  1   Some data is missing, could not be read or may be damaged. The summary\n"
-    "      names each problem. Affected messages have an \"error\" or \"doubt\" member\n"
-    "      in the output. Or a merge has left messages out without a proof.\n"
-    "  2   The answer is unknown, because a server is changing the store.\n"
-    "  3   The store contains no messages, or none that is selected.\n"
-    "  64  The arguments are wrong: there is no store, or the output already exists.\n"
-    "  70  The output could not be written.";
+    "  atrest export stan.sql.gz --key-file stan.key --out messages.jsonl\n";
 
 struct ExportArguments {
   std::string raft_log;
@@ -34,12 +23,14 @@ struct ExportArguments {
   tasks::ExportTask task;
 };
 
-verdict::ExitCode ExportStore(ExportArguments& arguments) {
+ExitCode ExportStore(ExportArguments& arguments) {
   tasks::ExportTask& task = arguments.task;
   if (!arguments.raft_log.empty()) task.source.raft_logs = {arguments.raft_log};
   task.options.selection = SelectionToRead(arguments.selection);
-  return RunWritingTask(task.source, (task.out + task.folder).empty(),
-                        [&](const auto& console) { return tasks::Export(task, console); });
+  return RunWritingTask(
+      task.source, task.has_json_report ? ReportForm::kJson : ReportForm::kTextOnErr,
+      [&](const auto& console) { return tasks::Export(task, console); },
+      /*is_streamed=*/(task.out + task.folder).empty());
 }
 
 // STREAMS is the option that names streams, which these exclude.

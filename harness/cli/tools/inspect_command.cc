@@ -14,15 +14,16 @@ struct InspectArguments {
   tasks::Inspection task;
 };
 
-verdict::ExitCode InspectDirectory(InspectArguments& arguments) {
+ExitCode InspectDirectory(InspectArguments& arguments) {
   crypto::LockLittleMemory();
   tasks::Inspection& task = arguments.task;
   arguments.words.SplitInto(task.source);
-  task.check |= task.exits_with_answer;
   task.messages |= task.payloads;
   task.is_verbose |= task.messages;
-  return RunTask(task.source, task.json,
-                 [&](const tasks::Console& console) { return tasks::Inspect(task, console); });
+  return RunTask(
+      task.source, FormOf(task.json),
+      [&](const tasks::Console& console) { return tasks::Inspect(task, console); },
+      /*is_streamed=*/task.json);
 }
 
 }  // namespace
@@ -64,10 +65,6 @@ void AddInspectCommand(options::Verb program, RunVerb& chosen) {
   verb.Flag("--messages", arguments->task.messages, "Also list each message and subscription");
   verb.Flag("--payloads", arguments->task.payloads,
             "Like --messages, and also show the decrypted payloads");
-  verb.Flag("--exit-code", arguments->task.exits_with_answer, kExitCodeHelp);
-  verb.Flag("--check", arguments->task.check,
-            "Like --exit-code, but 2 means that the server would not start (see below)")
-      .Excludes(verb.Of("--exit-code"));
   verb.Flag("--json", arguments->task.json,
             "Print the report as JSON (described in docs/reference/json.md)");
   verb.WhenChosen(

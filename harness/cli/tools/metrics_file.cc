@@ -90,7 +90,7 @@ std::string ReplaceablePath(const std::string& given) {
       (fs::is_regular_file(status) &&
        (given.ends_with(".prom") || fs::is_empty(path, error) || HoldsAuditMetrics(path))))
     return path;
-  throw CommandError{verdict::ExitCode::kUsage,
+  throw CommandError{ExitCode::kUsage,
                      given + " exists and is not a file of metrics, so it is not replaced"};
 }
 
@@ -140,7 +140,7 @@ MetricsFile::~MetricsFile() {
 
 void MetricsFile::Write(const audit::Report& report) {
   if (!Replace(AsMetrics(report, name_)))
-    throw CommandError{verdict::ExitCode::kHarnessFailed, "cannot write " + path_};
+    throw CommandError{ExitCode::kHarnessFailed, "cannot write " + path_};
   pending_metrics_file = nullptr;
 }
 

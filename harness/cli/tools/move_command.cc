@@ -27,8 +27,6 @@
 namespace atrest::cli {
 namespace {
 
-using verdict::ExitCode;
-
 constexpr char kMoveUsage[] =
     "Examples:\n"
     "  atrest move /var/lib/stan --to nats://localhost:4222 --key-file stan.key\n"
@@ -48,14 +46,6 @@ constexpr char kMoveUsage[] =
     "Each message is published to the subject that has its channel's name, so plain\n"
     "NATS subscribers of that subject receive the old messages. Stop them first.\n"
     "\n";
-
-constexpr char kMoveExitCodes[] =
-    "Exit codes:\n"
-    "  0   All messages are in JetStream, as verified by counting them there.\n"
-    "  1   Some messages were not moved. The lines marked NOT MOVED say why.\n"
-    "  2   The answer is unknown, because a server is changing the store.\n"
-    "  64  The store, an option or the JetStream server's setup must be fixed first.\n"
-    "  70  The move was interrupted. Run the same command again.";
 
 struct MoveArguments {
   ServerWords words;
@@ -165,13 +155,12 @@ ExitCode MoveStore(MoveArguments& arguments) {
                                  : std::string(". The messages moved so far are kept; ") +
                                        (is_refused ? "remove the cause and " : "") +
                                        "run the same command again to resume";
-    return ExitCodeOf(tasks::BlameChanges(
-        arguments.source, {is_refused ? tasks::Outcome::kBadInput : tasks::Outcome::kFailed,
-                           report::Printable(moved.message()) + next}));
+    Conclusion ended;
+    (is_refused ? ended.invalid : ended.error) = report::Printable(moved.message()) + next;
+    return Finish(tasks::BlameChanges(arguments.source, ended), ReportForm::kText);
   }
   Must(losses.status());
-  return ExitCodeOf(result.is_unknown() ? tasks::Outcome::kUndecided
-                                        : tasks::CompleteIf(result.is_complete()));
+  return Finish(result.conclusion(), ReportForm::kText);
 }
 
 }  // namespace
@@ -221,7 +210,7 @@ void AddMoveCommand(options::Verb program, RunVerb& chosen) {
             "Seconds to wait for a JetStream server that has gone away or is electing a leader")
       .ShowDefault();
   AddArchiveOptions(verb);
-  verb.Footer(std::string(kMoveUsage) + kLoginHelp + kMoveExitCodes);
+  verb.Footer(std::string(kMoveUsage) + kLoginHelp);
   verb.WhenChosen([arguments, &chosen] { chosen = [arguments] { return MoveStore(*arguments); }; });
 }
 

@@ -22,28 +22,18 @@ constexpr char kRehearseFooter[] =
     "other than STORE.\n"
     "\n"
     "If you plan to change the key, pass the current key with --key-file. atrest\n"
-    "needs it to count the messages that would be lost and to confirm the cause.\n"
-    "\n"
-    "Exit codes:\n"
-    "  0   All messages and consumers are preserved.\n"
-    "  1   Data would be lost, delivered incorrectly or stored in plaintext, or the\n"
-    "      outcome is unknown.\n"
-    "  2   The server does not start on the copy.\n"
-    "  64  The input is not a store, atrest cannot test this configuration, or there\n"
-    "      is not enough space for a copy.\n"
-    "  70  The rehearsal itself failed.\n"
-    "With --exit-code, an unknown outcome is 2, and a failed start is 1.";
+    "needs it to count the messages that would be lost and to confirm the cause.\n";
 
 struct RehearseArguments {
   ServerWords words;
   tasks::RehearseTask task;
 };
 
-verdict::ExitCode RehearseStart(RehearseArguments& arguments) {
+ExitCode RehearseStart(RehearseArguments& arguments) {
   tasks::RehearseTask& task = arguments.task;
   arguments.words.SplitInto(task.source);
   for (const std::string& config : arguments.task.configs) CheckIsNoDirectory(config);
-  return RunTask(task.source, false,
+  return RunTask(task.source, FormOf(task.json),
                  [&](const tasks::Console& console) { return tasks::Rehearse(task, console); });
 }
 
@@ -85,7 +75,6 @@ void AddRehearseCommand(options::Verb program, RunVerb& chosen) {
   AddKeyOptions(verb, source.keys);
   AddSqlOptions(verb, source);
   AddArchiveOptions(verb);
-  verb.Flag("--exit-code", arguments->task.exits_with_answer, kExitCodeHelp);
   verb.Flag("--json", arguments->task.json, "Print the report as JSON");
   verb.Footer(kRehearseFooter);
   verb.WhenChosen(

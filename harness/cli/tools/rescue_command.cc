@@ -30,15 +30,7 @@ constexpr char kRescueFooter[] =
     "back, and add --undelete for those that are still in the present files.\n"
     "\n"
     "To repair a NATS Streaming cluster, name the stores and Raft directories of all\n"
-    "nodes in one command. The output has NODE/store and NODE/raft for each node.\n"
-    "\n"
-    "Exit codes:\n"
-    "  0   Everything was recovered, and a server would deliver all of it.\n"
-    "  1   Something was lost or needs checking; see LOST and CHECK in the report.\n"
-    "  2   The answer is unknown, because a server is changing the store.\n"
-    "  3   Nothing could be recovered, and nothing was written.\n"
-    "  64  The input is not a store, or the output directory cannot be used.\n"
-    "  70  Writing the new store failed.";
+    "nodes in one command. The output has NODE/store and NODE/raft for each node.\n";
 
 struct RescueArguments {
   tasks::RescueTask task;
@@ -46,11 +38,11 @@ struct RescueArguments {
   SelectionArguments selection;
 };
 
-verdict::ExitCode RescueStores(RescueArguments& arguments) {
+ExitCode RescueStores(RescueArguments& arguments) {
   tasks::RescueTask& task = arguments.task;
   task.output = arguments.output.Read();
   task.selection = SelectionToWrite(arguments.selection);
-  return RunWritingTask(task.source, false,
+  return RunWritingTask(task.source, FormOf(task.output.has_json_report),
                         [&](const auto& console) { return tasks::Rescue(task, console); });
 }
 

@@ -16,15 +16,7 @@ constexpr char kResealFooter[] =
     "  atrest reseal stan.sql --new-key-file new.key --out encrypted.sql\n"
     "\n"
     "The input is never modified. Stop the server first. For a cluster, run the\n"
-    "command once for each node.\n"
-    "\n"
-    "Exit codes:\n"
-    "  0   The copy is complete, and a server would deliver all of it.\n"
-    "  1   The copy was written, but something needs checking; see CHECK.\n"
-    "  2   The answer is unknown, because a server is changing the store.\n"
-    "  64  The input is not a store, it is damaged, or a key is missing.\n"
-    "  70  Writing the copy failed.\n"
-    "After exit code 2, 64 or 70, no copy is left behind.";
+    "command once for each node. After exit code 2, 64 or 70, no copy is left behind.\n";
 
 struct ResealArguments {
   ServerWords words;
@@ -33,17 +25,18 @@ struct ResealArguments {
   bool decrypt = false;
 };
 
-verdict::ExitCode ResealStore(ResealArguments& arguments) {
+ExitCode ResealStore(ResealArguments& arguments) {
   if (!arguments.decrypt && arguments.output.key_file.empty()) {
     throw CommandError{
-        verdict::ExitCode::kUsage,
+        ExitCode::kUsage,
         "use --new-key-file FILE to encrypt the copy, or --decrypt to write it in "
         "plaintext. To change only the cipher, pass the current key to --new-key-file"};
   }
   tasks::ResealTask& task = arguments.task;
   arguments.words.SplitInto(task.source);
   task.output = arguments.output.Read();
-  return RunWritingTask(task.source, false, [&](const tasks::Console& console) {
+  const ReportForm form = FormOf(task.output.has_json_report);
+  return RunWritingTask(task.source, form, [&](const tasks::Console& console) {
     return tasks::Reseal(task, console);
   });
 }

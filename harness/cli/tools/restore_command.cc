@@ -23,8 +23,6 @@
 namespace atrest::cli {
 namespace {
 
-using verdict::ExitCode;
-
 constexpr char kRestoreUsage[] =
     "Examples:\n"
     "  atrest restore backup --to nats://localhost:4222\n"
@@ -41,15 +39,6 @@ constexpr char kRestoreUsage[] =
     "A stream that the server already has is never changed, only compared with the\n"
     "source, so you can run an interrupted command again.\n"
     "\n";
-
-constexpr char kRestoreExitCodes[] =
-    "Exit codes:\n"
-    "  0   Every stream is on the server and was compared with the source.\n"
-    "  1   A stream was not restored or differs from the source, or data was already\n"
-    "      missing from the source.\n"
-    "  3   Nothing could be recovered from the source.\n"
-    "  64  The source, an option or the login must be fixed first.\n"
-    "  70  The restore was interrupted. Run the same command again.";
 
 constexpr char kRestoreAgain[] =
     "The source is unchanged, and finished streams are kept. Run the same command again to go on";
@@ -167,8 +156,9 @@ ExitCode RestoreStreams(const RestoreArguments& arguments) {
   };
   const Status connected = restorer.Connect();
   Must(connected, exit_code(connected));
+  const ReportForm form = FormOf(arguments.json);
   if (const tasks::Ending ending = source.Recover(); !ending.is_complete())
-    return ExitCodeOf(ending);
+    return Finish(ending, form);
   RefuseAmbiguousSource(arguments, source);
   SaveSetAside(arguments.lost_and_found, source, guard);
   restore::RestoreReport report{options.server.Shown(), source.report()};
@@ -181,8 +171,7 @@ ExitCode RestoreStreams(const RestoreArguments& arguments) {
   }
   std::cout.flush();
   if (!restored.ok()) throw CommandError{exit_code(restored), report.error + ". " + kRestoreAgain};
-  return ExitCodeOf(report.streams.empty() ? tasks::Outcome::kNothing
-                                           : tasks::CompleteIf(report.is_complete()));
+  return Finish(report.conclusion(), form);
 }
 
 }  // namespace
@@ -215,7 +204,7 @@ void AddRestoreCommand(options::Verb program, RunVerb& chosen) {
   verb.Flag("--verbose", arguments->is_verbose,
             "List every stream and consumer, and not only those with findings");
   verb.Flag("--json", arguments->json, "Print the report as JSON");
-  verb.Footer(std::string(kRestoreUsage) + kLoginHelp + kRestoreExitCodes);
+  verb.Footer(std::string(kRestoreUsage) + kLoginHelp);
   verb.WhenChosen(
       [arguments, &chosen] { chosen = [arguments] { return RestoreStreams(*arguments); }; });
 }

@@ -2,10 +2,8 @@
 
 #include <unistd.h>
 
-#include <array>
 #include <iostream>
 #include <memory>
-#include <utility>
 
 #include "harness/cli/quick_build.h"
 #include "harness/cli/tools/private_output.h"
@@ -14,29 +12,14 @@
 #include "harness/tools/tasks/store_in_use.h"
 
 namespace atrest::cli {
-namespace {
 
-using verdict::ExitCode;
-
-// Scripts rely on these, for every store command and every format.
-constexpr std::array<std::pair<tasks::Outcome, ExitCode>, 7> kExitCodes = {{
-    {tasks::Outcome::kComplete, ExitCode::kAsExpected},
-    {tasks::Outcome::kUndecided, ExitCode::kUndecided},
-    {tasks::Outcome::kIncomplete, ExitCode::kConformanceFailed},
-    {tasks::Outcome::kNoStart, ExitCode::kUndecided},
-    {tasks::Outcome::kNothing, ExitCode::kNothingRun},
-    {tasks::Outcome::kBadInput, ExitCode::kUsage},
-    {tasks::Outcome::kFailed, ExitCode::kHarnessFailed},
-}};
-
-}  // namespace
-
-ExitCode ExitCodeOf(const tasks::Ending& ending) {
-  ExitCode code = ExitCode::kHarnessFailed;
-  for (const auto& [outcome, its_code] : kExitCodes) {
-    if (outcome == ending.outcome) code = its_code;
-  }
+ExitCode Finish(const tasks::Ending& ending, ReportForm form) {
+  const ExitCode code = Conclude(ending.conclusion).code;
   std::cout.flush();
+  if (form != ReportForm::kJson && code < ExitCode::kUsage) {
+    std::ostream& out = form == ReportForm::kText ? std::cout : std::cerr;
+    out << '\n' << terminal::Wrap(Conclude(ending.conclusion).Text(), 0, 0) << std::endl;
+  }
   if (!ending.error.empty()) throw CommandError{code, ending.error};
   return code;
 }
@@ -60,18 +43,19 @@ tasks::Console StandardConsole() {
   return console;
 }
 
-ExitCode RunTask(source::Request& request, bool is_streamed, const Task& task) {
+ExitCode RunTask(source::Request& request, ReportForm form, const Task& task, bool is_streamed) {
   ProgressLine line;
   PrepareReading(request, line, is_streamed);
-  return ExitCodeOf(tasks::BlameChanges(request, task(StandardConsole())));
+  return Finish(tasks::BlameChanges(request, task(StandardConsole())), form);
 }
 
-ExitCode RunWritingTask(source::Request& request, bool is_streamed, const Task& task) {
+ExitCode RunWritingTask(source::Request& request, ReportForm form, const Task& task, bool is_streamed) {
   PrivateOutput guard;
-  return RunTask(request, is_streamed, [&](tasks::Console console) {
+  const auto guarded = [&](tasks::Console console) {
     console.on_output = [&guard](const std::string& path) { guard.NameOnInterrupt(path); };
     return task(console);
-  });
+  };
+  return RunTask(request, form, guarded, is_streamed);
 }
 
 }  // namespace atrest::cli

@@ -1,4 +1,4 @@
-// How a store command runs its task, and the exit code that follows from the task's outcome.
+// How a store command runs its task, and how it ends.
 // Errors: CommandError. Threads: one.
 #pragma once
 
@@ -11,8 +11,12 @@
 
 namespace atrest::cli {
 
-// Throws CommandError if ENDING has an error to print.
-verdict::ExitCode ExitCodeOf(const tasks::Ending& ending);
+// Only a report for people ends with the last line.
+enum class ReportForm { kText, kTextOnErr, kJson };
+inline ReportForm FormOf(bool is_json) { return is_json ? ReportForm::kJson : ReportForm::kText; }
+
+// Prints the last line, and returns the exit code. Throws CommandError if ENDING has an error.
+ExitCode Finish(const tasks::Ending& ending, ReportForm form);
 
 // Lets REQUEST notice changing files, and show progress on LINE, which is borrowed. If IS_STREAMED,
 // results go to stdout as they come, so that they take the place of the line on a terminal.
@@ -24,8 +28,8 @@ tasks::Console StandardConsole();
 using Task = std::function<tasks::Ending(const tasks::Console&)>;
 
 // Runs TASK, which reads REQUEST, on the standard streams.
-verdict::ExitCode RunTask(source::Request& request, bool is_streamed, const Task& task);
+ExitCode RunTask(source::Request& request, ReportForm form, const Task& task, bool is_streamed = false);
 // The same for a task that may write decrypted messages; see PrivateOutput.
-verdict::ExitCode RunWritingTask(source::Request& request, bool is_streamed, const Task& task);
+ExitCode RunWritingTask(source::Request& request, ReportForm form, const Task& task, bool is_streamed = false);
 
 }  // namespace atrest::cli

@@ -15,7 +15,7 @@ int64_t TimeOfOption(const std::string& option, const std::string& text) {
 }
 
 [[noreturn]] void RefuseSelection(const char* why) {
-  throw CommandError{verdict::ExitCode::kUsage, why};
+  throw CommandError{ExitCode::kUsage, why};
 }
 
 }  // namespace

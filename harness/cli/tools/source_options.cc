@@ -31,7 +31,7 @@ uint64_t ParseByteCount(const std::string& text) {
       return count << shift;
     shift += 10;
   }
-  throw CommandError{verdict::ExitCode::kUsage,
+  throw CommandError{ExitCode::kUsage,
                      "--max-expanded: \"" + text + "\" is not a size such as 500M or 20G"};
 }
 
@@ -49,12 +49,12 @@ std::string ValueToRepeat(const std::string& option, std::string value) {
 // Of several files, the first becomes the server's option.
 void TakeConfig(const std::string& file, ConfigUse use, source::Request& request,
                 std::string* resolver) {
-  if (file.empty()) throw CommandError{verdict::ExitCode::kUsage, "--config: the value is empty"};
+  if (file.empty()) throw CommandError{ExitCode::kUsage, "--config: the value is empty"};
   CheckIsNoDirectory(file);
   if (use == ConfigUse::kServer) {
     // NATS Streaming would refuse to start, which is no answer to a mistyped path.
     if (::access(file.c_str(), R_OK) != 0)
-      throw CommandError{verdict::ExitCode::kUsage, "--config: cannot read " + file};
+      throw CommandError{ExitCode::kUsage, "--config: cannot read " + file};
     if (!request.config_file.empty()) return;
     request.server_options = {"-c", file};  // Both servers have this option.
     request.config_file = file;
@@ -73,7 +73,7 @@ std::optional<stores::Cipher> CipherCalled(const std::string& given) {
   if (name.empty()) return std::nullopt;
   if (name == "aes") return stores::Cipher::kAes;
   if (name == "chacha" || name == "chachapoly") return stores::Cipher::kChaCha;
-  throw CommandError{verdict::ExitCode::kUsage, "--cipher must be AES or CHACHA"};
+  throw CommandError{ExitCode::kUsage, "--cipher must be AES or CHACHA"};
 }
 
 void AddArchiveOptions(options::Verb verb) {
@@ -152,7 +152,7 @@ void AddServerVersionOption(options::Verb verb, source::Request& request) {
 void CheckIsNoDirectory(const std::string& config) {
   std::error_code error;
   if (std::filesystem::is_directory(config, error))
-    throw CommandError{verdict::ExitCode::kUsage, "--config: " + config + " is a directory"};
+    throw CommandError{ExitCode::kUsage, "--config: " + config + " is a directory"};
 }
 
 void AddConfigOption(options::Verb verb, source::Request& request, ConfigUse use,
@@ -178,7 +178,7 @@ void ServerWords::SplitInto(source::Request& request) const {
                                     [](const std::string& word) { return word.starts_with('-'); });
   request.paths = {all.begin(), options};
   if (!request.server_options.empty() && std::any_of(options, all.end(), source::NamesConfigFile)) {
-    throw CommandError{verdict::ExitCode::kUsage,
+    throw CommandError{ExitCode::kUsage,
                        "name the configuration file either with --config or after --, not both"};
   }
   request.server_options.insert(request.server_options.end(), options, all.end());

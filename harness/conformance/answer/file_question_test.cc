@@ -13,12 +13,11 @@ class FileQuestionTest : public testing::Test {
  protected:
   FileQuestionTest() { scenario_.requirements = {"H-secret-in-log"}; }
 
-  int Answer(bool is_strict = false) {
+  int Answer() {
     verdict::RunSummary summary;
     policy::ExitWithAnswer(summary);
     const policy::Question question{.kind = policy::Question::Kind::kBug,
-                                    .cited = scenario_.requirements,
-                                    .is_strict = is_strict};
+                                    .cited = scenario_.requirements};
     summary.verdicts = {policy::Decide(verdict_, {}, question)};
     return static_cast<int>(policy::ExitCodeOf(summary));
   }
@@ -50,12 +49,26 @@ TEST_F(FileQuestionTest, AHangCountsIfItIsOnRecord) {
   EXPECT_EQ(Answer(), 1);
 }
 
-TEST_F(FileQuestionTest, AWeaknessInPassingCountsOnlyIfItIsNewAndTheRunIsStrict) {
+TEST_F(FileQuestionTest, AWeaknessInPassingCountsOnlyIfItIsNew) {
   verdict_.findings = {{.oracle = verdict::Oracle::kDisk, .requirement = "H-js-keystream"}};
-  EXPECT_EQ(Answer(), 0);
-  EXPECT_EQ(Answer(/*is_strict=*/true), 1);
+  EXPECT_EQ(Answer(), 1);
   verdict_.findings.front().defect = "js-30";
-  EXPECT_EQ(Answer(/*is_strict=*/true), 0);
+  EXPECT_EQ(Answer(), 0);
+}
+
+TEST_F(FileQuestionTest, AFailedExpectationIsNeverAHarmlessDifference) {
+  const verdict::Finding difference{.oracle = verdict::Oracle::kExpectation,
+                                    .requirement = "H-secret-in-log",
+                                    .suite = verdict::Suite::kCompatibility,
+                                    .is_harmless = true};
+  verdict_.suite = verdict::Suite::kCompatibility;
+  verdict_.kind = verdict::Kind::kFail;
+  verdict_.primary = difference;
+  EXPECT_EQ(Answer(), 1);
+  verdict_.primary.oracle = verdict::Oracle::kDisk;
+  EXPECT_EQ(Answer(), 0) << "nobody has asked for that layout";
+  verdict_.findings = {difference};
+  EXPECT_EQ(Answer(), 1);
 }
 
 TEST_F(FileQuestionTest, HarmInPassingCountsInEverySuite) {

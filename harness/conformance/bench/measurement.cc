@@ -121,7 +121,7 @@ Status CheckFiles(const std::string& directory, const Workload& workload) {
     }
   }
   if (bytes >= workload.messages) return {};
-  return {Code::kCorrupt, "no store was measured, because the messages are not in its directory"};
+  return {Code::kNotFound, "no store was measured, because the messages are not in its directory"};
 }
 
 }  // namespace

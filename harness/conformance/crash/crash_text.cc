@@ -103,7 +103,7 @@ reproduction::Failure FailureOf(const SymptomGroup& group,
                                          violation.text.substr(0, violation.text.find(": ")),
                                 .found_by = "crash test " + group.simplest.workload.id,
                                 .cause = example.summary,
-                                .command = "atrest replay . --exit-code",
+                                .command = "atrest replay .",
                                 .keys = group.simplest.workload.keys,
                                 .transcript = group.transcript,
                                 .first_store = "store"};

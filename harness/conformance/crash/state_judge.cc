@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <optional>
 
+#include "harness/base/conclusion.h"
 #include "harness/conformance/crash/requirements.h"
 #include "harness/conformance/crash/workloads.h"
 #include "harness/scenario/needs.h"
@@ -113,7 +114,7 @@ std::string LossOf(const Recovery& recovery, const Owed& held, const Owed& candi
 
 bool IsAbnormal(int exit_code) {
   return exit_code == ToolWorker::kAbnormalEnd ||
-         exit_code == static_cast<int>(verdict::ExitCode::kHarnessFailed);
+         exit_code == static_cast<int>(ExitCode::kHarnessFailed);
 }
 
 verdict::Check CheckOf(const Symptom& symptom) {

@@ -42,7 +42,7 @@ class ToolBench {
   std::string output() const { return folder_.path() + "/out/result"; }
 
   // The command lines, without the program. Rescue writes to output().
-  std::vector<std::string> Inspect() const { return Arguments({"inspect", "--check"}); }
+  std::vector<std::string> Inspect() const { return Arguments({"inspect"}); }
   std::vector<std::string> Rescue() const { return Arguments({"rescue", "--out", output()}); }
 
   // Records `rescue`, `reseal` and `export` on the store. Returns a sentence for each of them that

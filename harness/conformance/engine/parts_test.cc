@@ -16,7 +16,6 @@ namespace {
 
 using policy::Retry;
 using verdict::Effect;
-using verdict::ExitCode;
 using verdict::Finding;
 using verdict::Rule;
 using verdict::Verdict;
@@ -103,13 +102,13 @@ TEST_F(PartsTest, HarmThatNeedsAnotherCaseKeepsExactlyThatOne) {
                ? std::vector{Harm(Effect::kMessagesBack, "c", members)}
                : std::vector<Finding>();
   });
-  ASSERT_EQ(CodeOf(verdict), ExitCode::kConformanceFailed);
+  ASSERT_EQ(CodeOf(verdict), ExitCode::kFailed);
   EXPECT_EQ(verdict.primary.failed_case->members, (Members{"g", "c"}));
 }
 
 TEST_F(PartsTest, ALossThatIsSeenOnceCountsWithAllItsCases) {
   const Verdict verdict = Settled(Once(Effect::kMessagesLost));
-  ASSERT_EQ(CodeOf(verdict), ExitCode::kConformanceFailed);
+  ASSERT_EQ(CodeOf(verdict), ExitCode::kFailed);
   EXPECT_EQ(verdict.primary.failed_case->members, all_);
   EXPECT_TRUE(verdict.primary.recurrence.is_race());
 }
@@ -130,7 +129,7 @@ TEST_F(PartsTest, ADisturbedLossCountsOnceItHasBeenSeenTwice) {
                ? std::vector{Harm(Effect::kMessagesLost, "c", members, "a timer")}
                : std::vector<Finding>();
   });
-  EXPECT_EQ(CodeOf(verdict), ExitCode::kConformanceFailed);
+  EXPECT_EQ(CodeOf(verdict), ExitCode::kFailed);
 }
 
 TEST_F(PartsTest, HarmThatOnlyARepetitionMeetsCountsToo) {
@@ -140,7 +139,7 @@ TEST_F(PartsTest, HarmThatOnlyARepetitionMeetsCountsToo) {
     return std::vector{
         Harm(executions == 1 ? Effect::kMessagesBack : Effect::kMessagesLost, "c", members)};
   });
-  ASSERT_EQ(CodeOf(verdict), ExitCode::kConformanceFailed);
+  ASSERT_EQ(CodeOf(verdict), ExitCode::kFailed);
   EXPECT_EQ(verdict::HarmOf(verdict.primary), verdict::Harm::kLoss);
 }
 
@@ -172,7 +171,7 @@ TEST_F(PartsTest, AnUnfinishedVerdictDoesNotPassThoughAllItsHarmIsAccepted) {
     return std::vector{Harm(Effect::kMessagesLost, "c", members)};
   };
   EXPECT_EQ(CodeOf(Settled(fault, fault)), ExitCode::kUndecided);
-  EXPECT_EQ(CodeOf(Settled(fault, correct_)), ExitCode::kConformanceFailed);
+  EXPECT_EQ(CodeOf(Settled(fault, correct_)), ExitCode::kFailed);
 }
 
 }  // namespace

@@ -150,7 +150,7 @@ Retry RetryForDisturbance(std::span<const Attempt> attempts, const Mode& mode) {
   const Failure leading = LeadingFailure(verdict, mode);
   if (leading.kind() != Kind::kFail && leading.kind() != Kind::kUndecided) return Retry::kNone;
   // The saved run then keeps the evidence.
-  if (mode.is_ci && std::ranges::any_of(NewFailuresOf(verdict), IsExposure)) return Retry::kNone;
+  if (std::ranges::any_of(NewFailuresOf(verdict), IsExposure)) return Retry::kNone;
   if (leading.is_new() && IsLastingLoss(last, leading)) return Retry::kNone;
   size_t repeats = 0;
   bool was_seen = false;
@@ -257,8 +257,7 @@ Retry NextAttempt(std::span<const Attempt> attempts, const AttemptRules& rules) 
   };
   const verdict::Verdict& last = attempts.back().verdict;
   if (last.kind == Kind::kTimeout) {
-    const bool is_harmed =
-        rules.mode.is_ci && ResultOfAttempt(last, rules.mode) == AttemptResult::kHarmed;
+    const bool is_harmed = ResultOfAttempt(last, rules.mode) == AttemptResult::kHarmed;
     const bool is_believed = rules.trusts_timeouts || !last.primary.known.empty() || is_harmed ||
                              made(Retry::kMorePatiently) > 0;
     return is_believed ? Retry::kNone : Retry::kMorePatiently;
@@ -276,7 +275,7 @@ verdict::Verdict VerdictOfAttempts(std::span<const Attempt> attempts, const Atte
   verdict.attempts = counted.Sentence();
   if (verdict::IsPass(verdict)) verdict.primary.recurrence = counted.Outvoted();
   // A list that is made from this run must not demand the failure.
-  if (rules.mode.is_ci && verdict::IsFailure(verdict) && verdict.primary.recurrence.attempts == 0 &&
+  if (verdict::IsFailure(verdict) && verdict.primary.recurrence.attempts == 0 &&
       verdict.primary.known.empty())
     verdict.primary.recurrence = counted.Unsteady();
   for (size_t at = deciding; at > 0 && WasReplaced(attempts, at - 1); --at) {

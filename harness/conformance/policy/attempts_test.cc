@@ -44,7 +44,6 @@ class AttemptsTest : public testing::Test {
 
   // Returns the exit code. The repetitions must use up `later` exactly.
   int Confirmed(std::vector<verdict::Verdict> first, std::deque<verdict::Verdict> later) {
-    summary_.is_ci = summary_.strict = true;
     summary_.verdicts = std::move(first);
     summary_.notices.clear();
     const AttemptRules rules{.mode = ModeOf(summary_), .is_alone = true};
@@ -71,7 +70,6 @@ TEST_F(AttemptsTest, TheLastAttemptAndThoseItReplacedDecideTheNext) {
   verdict::Verdict exact = Fail();
   exact.suite = verdict::Suite::kCompatibility;
   const Attempt election{exact, kAfterElection, true};
-  const AttemptRules in_ci{.mode = {.is_ci = true}};
   const struct {
     const char* name;
     std::vector<Attempt> attempts;
@@ -79,7 +77,7 @@ TEST_F(AttemptsTest, TheLastAttemptAndThoseItReplacedDecideTheNext) {
     Retry next;
   } cases[] = {
       {"a pass", {{Pass()}}, {}, kNone},
-      {"a failure", {{Fail()}}, in_ci, kNone},
+      {"a failure", {{Fail()}}, {}, kNone},
       {"disturbed", {disturbed(Fail())}, {}, kAfterDisturbance},
       {"disturbed and known", {disturbed(Known(Fail()))}, {}, kNone},
       {"the same twice", {disturbed(Fail()), disturbed(Fail(), kAfterDisturbance)}, {}, kNone},
@@ -88,7 +86,7 @@ TEST_F(AttemptsTest, TheLastAttemptAndThoseItReplacedDecideTheNext) {
         disturbed(Fail("c"), kAfterDisturbance)},
        {},
        kNone},
-      {"disturbed with a leak", {disturbed(With(Fail(), "H-key-on-disk"))}, in_ci, kNone},
+      {"disturbed with a leak", {disturbed(With(Fail(), "H-key-on-disk"))}, {}, kNone},
       {"an election in conformance", {{Fail(), kNone, true}}, {}, kNone},
       {"four elections", std::vector(4, election), {}, kAfterElection},
       {"five elections", std::vector(5, election), {}, kNone},
@@ -96,7 +94,7 @@ TEST_F(AttemptsTest, TheLastAttemptAndThoseItReplacedDecideTheNext) {
       {"two timeouts", {{Timeout()}, {Timeout(), kMorePatiently}}, {}, kNone},
       {"a known timeout", {{Known(Timeout())}}, {}, kNone},
       {"a trusted timeout", {{Timeout()}}, {.trusts_timeouts = true}, kNone},
-      {"a timeout after a loss", {{With(Timeout(), "J-acked-stored")}}, in_ci, kNone},
+      {"a timeout after a loss", {{With(Timeout(), "J-acked-stored")}}, {}, kNone},
       {"a race that was won", {{Pass()}, {Pass(), kForRace}}, {.race_attempts = 3}, kForRace},
       {"a race that was lost", {{Fail()}}, {.race_attempts = 3}, kNone},
       {"three races",
@@ -125,7 +123,7 @@ TEST_F(AttemptsTest, AReplacedAttemptLeavesOnlyItsExposures) {
   EXPECT_THAT(verdict.trace, testing::ElementsAre("a first attempt timed out: no answer"));
   ASSERT_EQ(verdict.findings.size(), 1U);
   EXPECT_EQ(verdict.findings.front().requirement, "D-01");
-  EXPECT_EQ(ExitCodeOf(summary_), verdict::ExitCode::kConformanceFailed);
+  EXPECT_EQ(ExitCodeOf(summary_), ExitCode::kFailed);
 }
 
 TEST_F(AttemptsTest, AFailureThatDoesNotRecurIsReportedButDoesNotCount) {

@@ -63,10 +63,8 @@ bool HasReached(const Verdict& baseline, const verdict::Finding& loss) {
 std::vector<Failure> AcceptedByAtrest(const Verdict& verdict, const Mode& mode) {
   std::vector<Failure> accepted = FailuresOf(verdict);
   std::erase_if(accepted, [&](const Failure& failure) {
-    const bool would_count =
-        mode.is_strict || mode.is_ci || failure.suite() == verdict::Suite::kConformance;
     const verdict::Rule rule = RuleOf(failure, mode);
-    return !would_count || !failure.is_violation() ||
+    return !failure.is_violation() ||
            !(rule == verdict::Rule::kKnownDefect ||
              (rule == verdict::Rule::kListed && failure.finding().listing.is_supplied));
   });

@@ -165,7 +165,7 @@ TEST_F(BaselineTest, AFixNeedsFiveAttemptsOnEachSide) {
 }
 
 TEST_F(BaselineTest, ADefectThatHasReturnedIsNotProvedAgain) {
-  rules_ = {.mode = {.is_ci = true}};
+  rules_ = {};
   const Verdict known = Accepted(Lost({2}));
   EXPECT_EQ(Outcome({known}, {pass_}),
             "regression, seen in 3 of 3 attempts, and in 0 of 5 on the baseline");

@@ -28,9 +28,9 @@ Verdict AtStep(const std::string& step, const std::string& expected, const std::
 
 TEST(CausesTest, AnAcceptedDifferenceOrATimeoutIsNotCountedAsFailed) {
   Verdict verdict = Failed(Suite::kCompatibility, "another text", "K-overhead");
-  EXPECT_TRUE(CountsAsFailed(verdict, {.is_strict = true, .is_ci = true}));
+  EXPECT_TRUE(CountsAsFailed(verdict, {}));
   verdict.primary.is_harmless = true;
-  EXPECT_FALSE(CountsAsFailed(verdict, {.is_strict = true, .is_ci = true}));
+  EXPECT_FALSE(CountsAsFailed(verdict, {}));
   EXPECT_TRUE(CountsAsFailed(verdict, {.is_strict = true}));
   verdict.kind = Kind::kTimeout;
   EXPECT_FALSE(CountsAsFailed(verdict, {.is_strict = true}));

@@ -40,45 +40,11 @@ std::string ReasonOfDefect(const Failure& failure, const Grounds& grounds) {
   const Question& question = grounds.question;
   const suite::Defect* const defect =
       finding.has_signature ? grounds.record.Find(finding.defect) : nullptr;
-  if (defect != nullptr)
-    return question.accepts_defects ? defect->summary + " " + page + defect->id : "";
+  if (defect != nullptr) return defect->summary + " " + page + defect->id;
   // A recorded weakness that shows in passing has nothing to do with the user's scenario.
-  const bool is_of_user =
-      question.kind == Question::Kind::kFile || question.kind == Question::Kind::kBug;
-  const bool is_weakness = CountsOnlyIfStrict(finding) && !finding.defect.empty();
+  const bool is_of_user = question.kind == Question::Kind::kBug;
+  const bool is_weakness = IsIncidental(finding) && !finding.defect.empty();
   return is_of_user && is_weakness && IsInPassing(failure, question) ? page + finding.defect : "";
-}
-
-// Whoever lists a failure also accepts its consequences. A readable payload is a consequence only
-// of a failure of the same requirement.
-bool AdditionalNeedsStrict(const Failure& failure) {
-  const Finding& finding = failure.finding();
-  const Finding& primary = failure.verdict().primary;
-  const bool is_listed = !primary.known.empty() && primary.accepted_by != Rule::kBaseline;
-  const bool is_consequence = (is_listed || failure.verdict().kind == Kind::kDisputed) &&
-                              primary.requirement == finding.requirement;
-  return CountsOnlyIfStrict(finding) && (is_consequence || !verdict::IsReadablePayload(finding));
-}
-
-bool NeedsStrict(const Failure& failure, const Mode& mode) {
-  if (mode.is_ci || mode.is_strict || !failure.is_violation()) return false;
-  // It would have been the scenario's own failure, had no tolerated difference preceded it.
-  if (failure.finding().check == verdict::Check::kAfterDifference &&
-      IsTolerated(Failure(failure.verdict()), mode))
-    return false;
-  if (!failure.is_primary()) return AdditionalNeedsStrict(failure);
-  if (mode.has_list) return false;
-  return failure.kind() == Kind::kCrashed ? failure.suite() == verdict::Suite::kHardening
-                                          : failure.suite() != verdict::Suite::kConformance;
-}
-
-std::string ReasonOfQuestion(const Failure& failure, const Grounds& grounds) {
-  const Question& question = grounds.question;
-  if (question.kind != Question::Kind::kBug || !IsInPassing(failure, question)) return "";
-  const std::string& requirement = failure.finding().requirement;
-  // The rule about refusals adds steps of its own, so even a strict run does not ask about it.
-  const Mode mode{.is_strict = question.is_strict && requirement != "H-refusal"};
-  return NeedsStrict(failure, mode) ? "The scenario does not ask about " + requirement : "";
 }
 
 std::string ReasonOfBaseline(const Failure& failure, const Grounds& /*grounds*/) {
@@ -104,7 +70,7 @@ std::string ReasonOfRelease(const Failure& /*failure*/, const Grounds& grounds) 
 }
 
 bool IsAllowedDifference(const Failure& failure, const Mode& mode) {
-  return mode.is_ci && mode.has_own_format && IsDifference(failure, mode);
+  return mode.has_own_format && IsDifference(failure, mode);
 }
 
 bool IsUnanswered(const Failure& failure, const Mode& /*mode*/) { return !failure.is_violation(); }
@@ -129,14 +95,12 @@ constexpr RuleRow kRuleTable[] = {
     {Rule::kDisputed, false, "disputed", nullptr, IsDisputed},
     {Rule::kListed, false, "listed", ReasonOfList, nullptr},
     {Rule::kKnownDefect, false, "known-defect", ReasonOfDefect, nullptr},
-    {Rule::kNotAsked, false, "not-asked", ReasonOfQuestion, nullptr},
     {Rule::kBaseline, false, "baseline", ReasonOfBaseline, nullptr},
     {Rule::kFlaky, false, "flaky", nullptr, IsOutvoted},
     {Rule::kImprovement, false, "improvement", ReasonOfImprovement, nullptr},
     {Rule::kOtherRelease, false, "other-release", ReasonOfRelease, nullptr},
     {Rule::kOwnFormat, false, "own-format", nullptr, IsAllowedDifference},
     {Rule::kHarmless, false, "harmless", nullptr, IsTolerated},
-    {Rule::kNeedsStrict, false, "needs-strict", nullptr, NeedsStrict},
     {Rule::kUnanswered, true, "unanswered", nullptr, IsUnanswered},
     {Rule::kRegression, true, "regression", nullptr, HasMetBaseline},
     {Rule::kNew, true, "new", nullptr, IsAnyFailure},
@@ -172,7 +136,7 @@ Verdict Relisted(Verdict verdict, const Lists& lists) {
         MayAcceptBySignature({verdict, finding}, lists))
       return;
     finding.known.clear();
-    finding.has_signature = finding.is_consequence = false;
+    finding.has_signature = false;
     if (verdict.history) finding.defect.clear();
   });
   for (Finding& seen : verdict.survey) seen.defect.clear();

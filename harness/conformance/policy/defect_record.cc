@@ -125,7 +125,7 @@ bool IsExplained(const Finding& finding) {
 // Such a finding decides the run, and the repetition after a timeout would discard it.
 bool HasNewFailure(const Verdict& verdict) {
   return std::ranges::any_of(verdict.findings, [](const Finding& finding) {
-    return !IsExplained(finding) && !CountsOnlyIfStrict(finding);
+    return !IsExplained(finding) && !IsIncidental(finding);
   });
 }
 

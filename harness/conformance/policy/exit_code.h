@@ -3,10 +3,10 @@
 #pragma once
 
 #include <cstddef>
-#include <set>
 #include <vector>
 
-#include "harness/conformance/policy/failure.h"
+#include "harness/base/conclusion.h"
+#include "harness/conformance/suite/scorecard_rules.h"
 #include "harness/scenario/verdict/verdict.h"
 
 namespace atrest::policy {
@@ -25,23 +25,15 @@ struct Counts {
 };
 Counts CountsOf(const verdict::RunSummary& summary);
 
-// All that the exit code depends on, besides the mode.
-struct Totals {
-  std::set<verdict::Suite> failing = {};  // The suites of the violations that fail the run.
-  bool has_departures = false;
-  bool has_errors = false;
-  bool has_unanswered = false;
-  bool has_run_nothing = false;
-};
-verdict::ExitCode ExitCodeOf(const Totals& totals, const Mode& mode);
+// `rules` say what each known defect costs. They do not affect the exit code.
+Conclusion ConclusionOf(const verdict::RunSummary& summary, const suite::ScorecardRules& rules);
+// The result of several targets together.
+Conclusion ConclusionOf(const std::vector<verdict::RunSummary>& runs,
+                        const suite::ScorecardRules& rules);
 
-// An interrupted run has the code of its signal. Under --ci, any failure that fails the run gives
-// 1, and otherwise any scenario without an answer gives 2. Without --ci the gravest wins: an error
-// of the harness, a conformance failure or a departure from the list, an undecided scenario, a run
-// of nothing, and then compatibility and hardening.
-verdict::ExitCode ExitCodeOf(const verdict::RunSummary& summary);
+ExitCode ExitCodeOf(const verdict::RunSummary& summary);
 
-// The gravest code of several runs.
-verdict::ExitCode ExitCodeOf(const std::vector<verdict::RunSummary>& runs);
+// A clause for the known defects of each cost that loses or exposes data, if there are any.
+std::vector<std::string> ClausesOfDefects(const std::vector<suite::DefectCost>& costs);
 
 }  // namespace atrest::policy

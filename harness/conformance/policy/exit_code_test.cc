@@ -7,7 +7,6 @@
 namespace atrest::policy {
 namespace {
 
-using verdict::ExitCode;
 using verdict::Kind;
 using verdict::RunSummary;
 using verdict::Suite;
@@ -33,17 +32,27 @@ TEST(ExitCodeTest, TheGravestWins) {
   EXPECT_EQ(ExitCodeOf(SummaryOf({{kConf, Kind::kPass}})), ExitCode::kAsExpected);
   EXPECT_EQ(ExitCodeOf(SummaryOf({{kConf, Kind::kRejectedAsExpected}})), ExitCode::kAsExpected);
   EXPECT_EQ(ExitCodeOf(SummaryOf({{kConf, Kind::kPass}, {kConf, Kind::kFail}})),
-            ExitCode::kConformanceFailed);
-  EXPECT_EQ(ExitCodeOf(SummaryOf({{kConf, Kind::kCrashed}})), ExitCode::kConformanceFailed);
-  EXPECT_EQ(ExitCodeOf(SummaryOf({{kComp, Kind::kCrashed}})), ExitCode::kConformanceFailed);
+            ExitCode::kFailed);
+  EXPECT_EQ(ExitCodeOf(SummaryOf({{kConf, Kind::kCrashed}})), ExitCode::kFailed);
+  EXPECT_EQ(ExitCodeOf(SummaryOf({{kComp, Kind::kCrashed}})), ExitCode::kFailed);
   EXPECT_EQ(ExitCodeOf(SummaryOf({{kConf, Kind::kFail}, {kConf, Kind::kTimeout}})),
-            ExitCode::kConformanceFailed);
+            ExitCode::kFailed);
   EXPECT_EQ(ExitCodeOf(SummaryOf({{kConf, Kind::kPass}, {kConf, Kind::kTimeout}})),
             ExitCode::kUndecided);
   EXPECT_EQ(ExitCodeOf(SummaryOf({{kConf, Kind::kPass}, {kComp, Kind::kUndecided}})),
             ExitCode::kUndecided);
   EXPECT_EQ(ExitCodeOf(SummaryOf({{kConf, Kind::kFail}, {kConf, Kind::kHarnessError}})),
-            ExitCode::kHarnessFailed);
+            ExitCode::kFailed);
+}
+
+TEST(ExitCodeTest, OnlyAFaultOfAtrestItselfGives70) {
+  RunSummary summary = SummaryOf({{kConf, Kind::kPass}, {kConf, Kind::kHarnessError}});
+  EXPECT_EQ(ExitCodeOf(summary), ExitCode::kUndecided);
+  summary.verdicts.back().obstacle = verdict::Obstacle::kOwnFault;
+  summary.verdicts.back().primary.message = "its process has died";
+  EXPECT_EQ(ExitCodeOf(summary), ExitCode::kHarnessFailed);
+  summary.verdicts.front().kind = Kind::kFail;
+  EXPECT_EQ(ExitCodeOf(summary), ExitCode::kFailed);
 }
 
 TEST(ExitCodeTest, NothingRunIsNotSuccess) {
@@ -53,13 +62,32 @@ TEST(ExitCodeTest, NothingRunIsNotSuccess) {
             ExitCode::kAsExpected);
 }
 
-TEST(ExitCodeTest, OtherSuitesCountOnlyWhenStrict) {
-  EXPECT_EQ(ExitCodeOf(SummaryOf({{kComp, Kind::kFail}})), ExitCode::kAsExpected);
-  EXPECT_EQ(ExitCodeOf(SummaryOf({{kHard, Kind::kFail}})), ExitCode::kAsExpected);
-  EXPECT_EQ(ExitCodeOf(SummaryOf({{kComp, Kind::kFail}}, true)), ExitCode::kCompatibilityDiffers);
-  EXPECT_EQ(ExitCodeOf(SummaryOf({{kHard, Kind::kFail}}, true)), ExitCode::kHardeningFindings);
-  EXPECT_EQ(ExitCodeOf(SummaryOf({{kHard, Kind::kFail}, {kComp, Kind::kFail}}, true)),
-            ExitCode::kCompatibilityDiffers);
+TEST(ExitCodeTest, EverySuiteCountsAndStrictAddsOnlyHarmlessDifferences) {
+  EXPECT_EQ(ExitCodeOf(SummaryOf({{kComp, Kind::kFail}})), ExitCode::kFailed);
+  EXPECT_EQ(ExitCodeOf(SummaryOf({{kHard, Kind::kFail}})), ExitCode::kFailed);
+  for (const auto kind : {&verdict::Finding::is_harmless, &verdict::Finding::is_layout}) {
+    RunSummary summary = SummaryOf({{kComp, Kind::kFail}});
+    summary.verdicts.front().primary.*kind = true;
+    EXPECT_EQ(ExitCodeOf(summary), ExitCode::kAsExpected);
+    summary.strict = true;
+    EXPECT_EQ(ExitCodeOf(summary), ExitCode::kFailed);
+  }
+}
+
+TEST(ExitCodeTest, TheLastLineOfAPassCountsTheHarmThatItAccepts) {
+  suite::ScorecardRules rules;
+  rules.defects = {{"js-1", suite::DefectCost::kDataLost},
+                   {"js-2", suite::DefectCost::kExposed},
+                   {"js-3", suite::DefectCost::kOther}};
+  RunSummary summary;
+  for (const char* id : {"js-1", "js-1", "js-2", "js-3", ""}) {
+    Verdict& verdict = summary.verdicts.emplace_back();
+    verdict.kind = Kind::kFail;
+    verdict.primary = {.harm = verdict::Harm::kLoss, .listing = {"why", id}, .known = "why"};
+  }
+  EXPECT_EQ(Conclude(ConclusionOf(summary, rules)).Text(),
+            "passed, exit 0: 5 scenarios ran in 0.00 s; 1 known defect loses data; 1 known defect "
+            "exposes data; a list or the baseline accepts lost or exposed data in 1 scenario");
 }
 
 TEST(ExitCodeTest, ADisputeIsNeverAFailure) {
@@ -88,19 +116,17 @@ TEST(ExitCodeTest, ARunThatWasEndedEarlySaysWhatAShellShows) {
 TEST(ExitCodeTest, ADepartureFromTheListFailsTheRun) {
   RunSummary summary = SummaryOf({{kHard, Kind::kPass}});
   summary.departures = {{"a", "a: listed, but its verdict is pass"}};
-  EXPECT_EQ(ExitCodeOf(summary), ExitCode::kConformanceFailed);
-  summary.verdicts.front().kind = Kind::kHarnessError;
-  EXPECT_EQ(ExitCodeOf(summary), ExitCode::kHarnessFailed);
+  EXPECT_EQ(ExitCodeOf(summary), ExitCode::kFailed);
 }
 
-TEST(ExitCodeTest, AReadablePayloadCountsUnlessItIsPartOfAKnownDefect) {
+TEST(ExitCodeTest, AReadablePayloadCountsUnlessItIsListedItself) {
   const struct {
     const char* listed_requirement;
     const char* reason_for_payload;
     ExitCode code;
-  } cases[] = {{"H-swap", "", ExitCode::kConformanceFailed},
+  } cases[] = {{"H-swap", "", ExitCode::kFailed},
                {"H-swap", "it is listed too", ExitCode::kAsExpected},
-               {"D-01", "", ExitCode::kAsExpected}};
+               {"D-01", "", ExitCode::kFailed}};
   for (const auto& each : cases) {
     RunSummary summary = SummaryOf({{kHard, Kind::kFail}});
     Verdict& verdict = summary.verdicts.front();
@@ -112,15 +138,15 @@ TEST(ExitCodeTest, AReadablePayloadCountsUnlessItIsPartOfAKnownDefect) {
   }
 }
 
-TEST(ExitCodeTest, ADifferenceOfAnOwnFormatCountsWithStrictButNotUnderCi) {
+TEST(ExitCodeTest, ADifferenceOfAnOwnFormatCountsOnlyWithStrict) {
   RunSummary summary = SummaryOf({{kComp, Kind::kFail}}, true);
   summary.verdicts.front().primary.requirement = "K-start-silent";
   summary.has_own_format = true;
-  EXPECT_EQ(ExitCodeOf(summary), ExitCode::kCompatibilityDiffers);
-  summary.is_ci = true;
+  EXPECT_EQ(ExitCodeOf(summary), ExitCode::kFailed);
+  summary.strict = false;
   EXPECT_EQ(ExitCodeOf(summary), ExitCode::kAsExpected);
   summary.has_own_format = false;
-  EXPECT_EQ(ExitCodeOf(summary), ExitCode::kConformanceFailed);
+  EXPECT_EQ(ExitCodeOf(summary), ExitCode::kFailed);
 }
 
 TEST(CountsTest, AFailureIsCountedByItsSuite) {

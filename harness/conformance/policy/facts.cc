@@ -75,26 +75,11 @@ void RestoreListedLayout(const Lists& lists, Verdict& verdict) {
     verdict.findings.erase(listed);
 }
 
-// Whether an additional finding may follow from a failure that is disputed, or listed by its name.
-bool MayBeConsequence(const Failure& additional, const Lists& lists) {
-  const Verdict& verdict = additional.verdict();
-  if (suite::IsEnumeration(verdict.scenario)) return false;  // Its histories are independent.
-  const KnownFailures* const workloads = WorkloadListFor(verdict, lists);
-  if (verdict.kind == verdict::Kind::kDisputed ||
-      (workloads != nullptr && workloads->Names(verdict)))
-    return true;
-  if (lists.known && !lists.known->ListingOf(Failure(verdict)).reason.empty())
-    return lists.known->Names(verdict);
-  return lists.supplement && lists.supplement->NamesCauseOf(additional);
-}
-
-void NoteDisputeAndConsequences(const Lists& lists, Verdict& verdict) {
+void NoteDispute(const Lists& lists, Verdict& verdict) {
   if (std::string dispute = lists.disputes.Explaining(verdict); !dispute.empty()) {
     verdict.kind = verdict::Kind::kDisputed;
     verdict.dispute = std::move(dispute);
   }
-  for (Finding& finding : verdict.findings)
-    finding.is_consequence = finding.is_consequence || MayBeConsequence({verdict, finding}, lists);
 }
 
 // These checks see known defects in passing, in scenarios that are about something else.
@@ -207,7 +192,7 @@ bool MayAcceptBySignature(const Failure& failure, const Lists& lists) {
 Verdict WithFacts(Verdict verdict, const Lists& lists, const Question& question) {
   const bool is_run = question.kind == Question::Kind::kRun;
   if (is_run) RestoreListedLayout(lists, verdict);
-  if (is_run) NoteDisputeAndConsequences(lists, verdict);
+  if (is_run) NoteDispute(lists, verdict);
   NoteListing(lists, verdict, verdict.primary);
   for (Finding& finding : verdict.findings) NoteListing(lists, verdict, finding);
   NoteSignatures(lists, question, verdict);

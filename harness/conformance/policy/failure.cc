@@ -12,11 +12,7 @@ namespace atrest::policy {
 using verdict::Kind;
 
 Mode ModeOf(const verdict::RunSummary& summary) {
-  return {.is_strict = summary.strict,
-          .is_ci = summary.is_ci,
-          .has_list = !summary.known_failures.empty(),
-          .has_own_format = summary.has_own_format,
-          .is_exact = summary.configuration.contains("exact")};
+  return {.is_strict = summary.strict, .has_own_format = summary.has_own_format};
 }
 
 verdict::Suite Failure::suite() const {
@@ -47,25 +43,21 @@ std::vector<Failure> NewFailuresOf(const verdict::Verdict& verdict) {
   return failures;
 }
 
-// Without a list, a run that is not strict counts no compatibility failure anyway.
 bool IsTolerated(const Failure& failure, const Mode& mode) {
-  if (failure.finding().is_layout)
-    return failure.is_new() && !mode.is_exact && (mode.is_ci || !mode.is_strict);
-  return failure.finding().is_harmless && failure.is_new() && !failure.verdict().self &&
-         !mode.has_own_format && failure.kind() == Kind::kFail &&
-         (mode.is_ci || (mode.has_list && !mode.is_strict));
+  if (mode.is_strict || !failure.is_new()) return false;
+  return failure.finding().is_layout || (failure.finding().is_harmless && !failure.verdict().self &&
+                                         !mode.has_own_format && failure.kind() == Kind::kFail);
 }
 
 // The requirement decides, because a compatibility scenario can also find plaintext on disk.
 bool IsDifference(const Failure& failure, const Mode& mode) {
   if (IsTolerated(failure, mode)) return true;
-  return mode.has_own_format && failure.kind() == Kind::kFail &&
+  return !mode.is_strict && mode.has_own_format && failure.kind() == Kind::kFail &&
          verdict::SuiteOf(failure.finding().requirement) == verdict::Suite::kCompatibility;
 }
 
-bool CountsOnlyIfStrict(const verdict::Finding& additional) {
-  return additional.beyond_defect.empty() &&
-         (additional.is_consequence || additional.suite != verdict::Suite::kConformance);
+bool IsIncidental(const verdict::Finding& additional) {
+  return additional.beyond_defect.empty() && additional.suite != verdict::Suite::kConformance;
 }
 
 bool IsDefectOfControl(const verdict::Finding& finding) {

@@ -14,12 +14,9 @@ namespace atrest::policy {
 
 // What decides, besides the failures themselves, which of them count.
 struct Mode {
-  bool is_strict = false;
-  bool is_ci = false;
-  bool has_list = false;
+  bool is_strict = false;  // Harmless differences count too.
   bool has_own_format = false;
   bool is_campaign = false;  // The scenarios are the generated cases of `fuzz`.
-  bool is_exact = false;     // The user has given --strict beside --ci.
   // Whether this run has already seen that the baseline lacks the known defect. It may be empty.
   std::function<bool(const std::string& defect)> has_returned = {};
 };
@@ -59,13 +56,13 @@ std::vector<Failure> FailuresOf(const verdict::Verdict& verdict);
 // Those that no list, signature or baseline accepts, and that are not flaky.
 std::vector<Failure> NewFailuresOf(const verdict::Verdict& verdict);
 
-// Whether it is a harmless difference from a NATS server, in a run that asks for no imitation.
+// Whether it is a harmless difference from a NATS server, in a run that is not strict.
 bool IsTolerated(const Failure& failure, const Mode& mode);
-// Whether it is that, or shows only that a target with its own format differs from NATS Streaming.
+// The same, but a target with an opaque format may differ from NATS Streaming in any such check.
 bool IsDifference(const Failure& failure, const Mode& mode);
 
-// Whether an additional finding fails a run only with --strict, unless it is a readable payload.
-bool CountsOnlyIfStrict(const verdict::Finding& additional);
+// Whether an additional finding is about hardening or compatibility, and exceeds no known defect.
+bool IsIncidental(const verdict::Finding& additional);
 // Whether it is a known defect that has shown without the change which its scenario is about.
 bool IsDefectOfControl(const verdict::Finding& finding);
 // The id of the defect as which a finding is accepted; empty if its reason is another.

@@ -118,7 +118,7 @@ TEST(KnownFindingsTest, AListedFailureDoesNotHideAnotherFinding) {
   verdict = Marked(List("# Why: x.md\na # lost\n"), verdict);
   EXPECT_EQ(verdict.primary.known, "Why: x.md");
   EXPECT_EQ(verdict.findings[0].known, "");
-  EXPECT_TRUE(CountsOnlyIfStrict(verdict.findings[0]));
+  EXPECT_TRUE(FailsRun({verdict, verdict.findings[0]}, {}));
 }
 
 TEST(KnownFindingsTest, MalformedAndStaleEntriesAreReported) {
@@ -226,7 +226,7 @@ TEST(KnownRaceTest, APassExcusesNoFurtherFinding) {
   verdict.findings[0].suite = verdict::Suite::kConformance;
   Mark(List(kRaceList), verdict);
   EXPECT_EQ(verdict.findings[0].known, "");
-  EXPECT_FALSE(CountsOnlyIfStrict(verdict.findings[0]));
+  EXPECT_FALSE(IsIncidental(verdict.findings[0]));
 }
 
 TEST(KnownRaceTest, AnUpdateKeepsTheMarkAndTakesItFromARelatedList) {

@@ -59,9 +59,4 @@ verdict::Listing ListSupplement::ListingOf(const Failure& failure) const {
   return applies ? shipped_.ListingOf(failure) : verdict::Listing();
 }
 
-bool ListSupplement::NamesCauseOf(const Failure& additional) const {
-  const verdict::Verdict& verdict = additional.verdict();
-  return IsNewer(Failure(verdict)) && IsNewer(additional) && shipped_.Names(verdict);
-}
-
 }  // namespace atrest::policy

@@ -31,8 +31,6 @@ class ListSupplement {
   // The entry of the shipped list for such a failure.
   verdict::Listing ListingOf(const Failure& failure) const;
   const std::string& version() const { return version_; }
-  // Whether the finding is newer, and the shipped list names a newer failure of its scenario.
-  bool NamesCauseOf(const Failure& additional) const;
   // Whether VERDICT is of a newer scenario that has run, or has a result of a newer check.
   bool Concerns(const verdict::Verdict& verdict) const;
 

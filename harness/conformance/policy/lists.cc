@@ -22,7 +22,8 @@ void NoteFixedDefects(const KnownFailures& known, verdict::RunSummary& summary) 
   }
 }
 
-bool IsComparedInCi(const verdict::Verdict& verdict, bool is_users_list, const Mode& mode) {
+// A build may have fixed a defect of the list that comes with atrest.
+bool IsCompared(const verdict::Verdict& verdict, bool is_users_list, const Mode& mode) {
   const Failure primary(verdict);
   if (!verdict::IsFailure(verdict)) return is_users_list;
   return primary.is_violation() && !IsDifference(primary, mode);
@@ -69,14 +70,13 @@ void CompareWithLists(const Lists& lists, verdict::RunSummary& summary) {
     summary.notices.push_back(lists.supplement_notice);
   summary.known_failures = lists.name;
   // A baseline shows what was fixed, and a list only suggests it.
-  if (summary.is_ci && !summary.configuration.contains("baseline"))
-    NoteFixedDefects(known, summary);
+  if (!summary.configuration.contains("baseline")) NoteFixedDefects(known, summary);
   const bool is_users = known.origin() == KnownFailures::Origin::kUser;
   summary.departures.clear();
-  if (lists.scenario_ids && (is_users || !summary.is_ci))
+  if (lists.scenario_ids && is_users)
     summary.departures = known.UnknownScenarios(*lists.scenario_ids);
   for (const verdict::Verdict& verdict : summary.verdicts) {
-    if (summary.is_ci && !IsComparedInCi(verdict, is_users, ModeOf(summary))) continue;
+    if (!IsCompared(verdict, is_users, ModeOf(summary))) continue;
     if (OnlyDiffers(verdict, ModeOf(summary))) continue;
     if (const auto departure = known.DepartureOf(verdict)) summary.departures.push_back(*departure);
   }

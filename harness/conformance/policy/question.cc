@@ -70,8 +70,18 @@ void CountHarmInPassing(verdict::Verdict& verdict) {
   }
 }
 
+// The user has written down what must happen, so no departure from that is harmless.
+void CountExpectations(verdict::Verdict& verdict) {
+  const auto count = [](verdict::Finding& finding) {
+    finding.is_harmless = finding.is_harmless && finding.oracle == verdict::Oracle::kDisk;
+  };
+  count(verdict.primary);
+  std::ranges::for_each(verdict.findings, count);
+}
+
 void NarrowToBug(verdict::Verdict& verdict) {
   CountHarmInPassing(verdict);
+  CountExpectations(verdict);
   if (verdict.obstacle == verdict::Obstacle::kUnjudged && verdict.kind == verdict::Kind::kPass) {
     Restate(verdict, verdict::Kind::kUndecided,
             "the model promises nothing about one of the last reads, so \"expect\" has to list "
@@ -93,9 +103,9 @@ void NarrowToQuestion(const Question& question, verdict::Verdict& verdict) {
   if (question.kind == Question::Kind::kBug) NarrowToBug(verdict);
 }
 
-// The three codes are those of --ci, but a bug is present even if it is a mere difference.
+// The bug is present even if a store with an opaque format might differ in that way.
 void ExitWithAnswer(verdict::RunSummary& summary) {
-  summary.is_ci = true;
+  summary.is_question = true;
   summary.has_own_format = false;
 }
 

@@ -18,22 +18,17 @@ struct Question {
   enum class Kind {
     kRun,         // Is anything new? This is asked by `run`, `crash` and `judge`.
     kCase,        // The same for a generated case, which no list can know.
-    kFile,        // The same for the scenario of a user.
-    kBug,         // Does the server have the bug that such a scenario describes?
+    kBug,         // Does the server have the bug that the scenario of a user describes?
     kDefect,      // Does it have a certain known defect?
     kRepetition,  // What remains of a decided verdict, now that its recurrences are known?
   };
   Kind kind = Kind::kRun;
 
-  // For kCase. On the targets inside atrest, the weaknesses of NATS Streaming count.
-  bool accepts_defects = true;
-  // For a defect whose match needs shrinking, the one that the smaller case has shown, or null.
+  // For kCase: for a defect whose match needs shrinking, the one that the smaller case has shown,
+  // or null.
   std::map<std::string, const suite::Defect*> when_shrunk = {};
 
-  // For kBug.
-  std::vector<std::string> cited = {};
-  bool is_strict = false;
-
+  std::vector<std::string> cited = {};    // For kBug.
   const suite::Defect* defect = nullptr;  // For kDefect.
   const Sides* sides = nullptr;           // For kRepetition, if two servers have differed.
 };

@@ -17,7 +17,6 @@
 namespace atrest::policy {
 namespace {
 
-using verdict::ExitCode;
 using verdict::Kind;
 using verdict::Oracle;
 using Origin = KnownFailures::Origin;
@@ -40,8 +39,7 @@ verdict::Finding AnyFinding() {
   return {.oracle = AnyOf({Oracle::kDisk, Oracle::kModel, Oracle::kExpectation}),
           .requirement = AnyOf({"D-01", "D-14", "J-acked-stored", "K-retry", "H-key-on-disk"}),
           .message = AnyOf<const char*>({kOnDisk, kListedMessage, "it is new"}),
-          .suite = AnySuite(),
-          .is_consequence = AnyTruth()};
+          .suite = AnySuite()};
 }
 
 verdict::Verdict AnyVerdict(int number) {
@@ -69,11 +67,10 @@ struct RandomRun {
   Lists lists = {};
   verdict::RunSummary raw = {};  // The lists have not been applied yet.
 
-  explicit RandomRun(bool is_ci) {
+  RandomRun() {
     if (AnyTruth())
       lists = ListsFrom(static_cast<Origin>(Below(3)), AnyTruth() ? kOnDisk : kListedMessage);
-    raw.is_ci = is_ci;
-    raw.strict = is_ci || AnyTruth();
+    raw.strict = AnyTruth();
     raw.has_own_format = AnyTruth();
     for (int number = 0; number < kRandomScenarios; ++number)
       raw.verdicts.push_back(AnyVerdict(number));
@@ -98,15 +95,15 @@ struct RandomRun {
   }
 };
 
-RC_GTEST_PROP(PolicyRules, UnderCiTheCodeIs1ExactlyIfARowFailsOrTheUsersListDoesNotMatch, ()) {
-  const RandomRun run(/*is_ci=*/true);
+RC_GTEST_PROP(PolicyRules, TheCodeIs1ExactlyIfARowFailsOrTheUsersListDoesNotMatch, ()) {
+  const RandomRun run;
   const bool is_mismatch = run.HasUsersList() && !run.Judged().departures.empty();
   RC_ASSERT((run.Exit() == 1) == (run.HasFailingRow() || is_mismatch));
-  RC_ASSERT(run.Exit() <= 2);
+  RC_ASSERT(run.Exit() <= 3);
 }
 
-RC_GTEST_PROP(PolicyRules, UnderCiANewLossOrExposureCountsEvenIfItIsSeenOnce, ()) {
-  RandomRun run(/*is_ci=*/true);
+RC_GTEST_PROP(PolicyRules, ANewLossOrExposureCountsEvenIfItIsSeenOnce, ()) {
+  RandomRun run;
   const AttemptRules rules{.mode = ModeOf(run.raw), .is_alone = true};
   std::vector<Attempt> attempts;
   for (size_t count = 1 + Below(3); attempts.size() < count;)
@@ -118,7 +115,7 @@ RC_GTEST_PROP(PolicyRules, UnderCiANewLossOrExposureCountsEvenIfItIsSeenOnce, ()
 }
 
 RC_GTEST_PROP(PolicyRules, AReadablePayloadFailsAnyRun, ()) {
-  RandomRun run(AnyTruth());
+  RandomRun run;
   verdict::Verdict& verdict = run.Unlisted();
   const verdict::Finding leak{Oracle::kDisk, {}, AnyOf({"D-10", "J-encrypted"})};
   if (AnyTruth()) {
@@ -127,13 +124,13 @@ RC_GTEST_PROP(PolicyRules, AReadablePayloadFailsAnyRun, ()) {
   } else {
     verdict.findings.push_back(leak);
   }
-  const bool has_harness_failed = !run.raw.is_ci && CountsOf(run.raw).errors > 0;
-  RC_ASSERT(run.Exit() == (has_harness_failed ? 70 : 1));
+  RC_ASSERT(run.Exit() == 1);
 }
 
-RC_GTEST_PROP(PolicyRules, ADifferenceOfAnOwnFormatChangesNothingUnderCi, ()) {
-  RandomRun run(/*is_ci=*/true);
+RC_GTEST_PROP(PolicyRules, ADifferenceOfAnOwnFormatChangesNothing, ()) {
+  RandomRun run;
   run.raw.has_own_format = true;
+  run.raw.strict = false;
   verdict::Verdict& verdict = run.Unlisted();
   verdict.kind = Kind::kPass;
   const int without = run.Exit();
@@ -144,7 +141,7 @@ RC_GTEST_PROP(PolicyRules, ADifferenceOfAnOwnFormatChangesNothingUnderCi, ()) {
 }
 
 RC_GTEST_PROP(PolicyRules, SeeingLessNeverCreatesAFailure, ()) {
-  RandomRun run(AnyTruth());
+  RandomRun run;
   run.lists = ListsFrom(static_cast<Origin>(Below(3)), kOnDisk);
   run.raw.verdicts.front().kind = Kind::kFail;
   run.raw.verdicts.front().primary = {Oracle::kDisk, {}, "D-01", verdict::Level::kMust, kOnDisk};
@@ -163,7 +160,7 @@ RC_GTEST_PROP(PolicyRules, SeeingLessNeverCreatesAFailure, ()) {
 }
 
 RC_GTEST_PROP(PolicyRules, WhatIsNotTheServersDoingIsUndecided, ()) {
-  RandomRun run(AnyTruth());
+  RandomRun run;
   for (verdict::Verdict& verdict : run.raw.verdicts) {
     verdict.kind = Kind::kUndecided;
     verdict.obstacle = verdict::Obstacle::kSetup;
@@ -175,12 +172,6 @@ RC_GTEST_PROP(PolicyRules, WhatIsNotTheServersDoingIsUndecided, ()) {
   RC_ASSERT(run.Judged().notices.empty());
   run.raw.interrupted = SIGINT;
   RC_ASSERT(run.Exit() == static_cast<int>(ExitCode::kInterrupted));
-}
-
-RC_GTEST_PROP(PolicyRules, ARowThatFailsCountsWithStrict, ()) {
-  RandomRun run(/*is_ci=*/false);
-  run.raw.strict = true;
-  RC_ASSERT(!run.HasFailingRow() || run.Exit() != 0);
 }
 
 TEST(RuleTableTest, TheManualShowsTheRulesInTheirOrder) {

@@ -144,7 +144,7 @@ void PrintComparison(const std::vector<RunSummary>& runs, std::ostream& out) {
 void WriteComparison(const std::vector<RunSummary>& runs, const suite::ScorecardRules& rules,
                      std::ostream& out) {
   Json document = {{"format", "atrest-comparison-1"},
-                   {"exit", static_cast<int>(policy::ExitCodeOf(runs))},
+                   {"exit", static_cast<int>(Conclude(policy::ConclusionOf(runs, rules)).code)},
                    {"targets", Json::array()},
                    {"scenarios", Json::array()}};
   for (const RunSummary& run : runs) document["targets"].push_back(ToDocument(run, rules));

@@ -181,12 +181,15 @@ void PrintList(const std::vector<std::string>& lines, size_t lines_max, std::ost
   if (lines.size() > lines_max) out << "  and " << lines.size() - lines_max << " more\n";
 }
 
+Colour ColourOf(ExitCode code) {
+  if (code == ExitCode::kAsExpected) return Colour::kGreen;
+  const bool is_open = code == ExitCode::kUndecided || code == ExitCode::kNothingRun;
+  return is_open ? Colour::kYellow : Colour::kRed;
+}
+
 std::string WordOf(const RunSummary& summary, const ConsoleStyle& style) {
-  const Headline headline = HeadlineOf(summary);
-  const Colour colour = headline.mood == Headline::Mood::kGood     ? Colour::kGreen
-                        : headline.mood == Headline::Mood::kUnsure ? Colour::kYellow
-                                                                   : Colour::kRed;
-  return Painted(headline.word, colour, style.has_colours);
+  return Painted(HeadlineOf(summary).word, ColourOf(policy::ExitCodeOf(summary)),
+                 style.has_colours);
 }
 
 void PrintDepartures(const RunSummary& summary, std::ostream& out) {
@@ -227,20 +230,10 @@ void PrintRemarks(const RunSummary& summary, const ConsoleStyle& style, std::ost
   PrintNotices(NoticesOf(summary), width, out);
 }
 
-void PrintExit(const RunSummary& summary, const ConsoleStyle& style, bool has_rows,
-               std::ostream& out) {
-  out << WordOf(summary, style) << ", exit " << static_cast<int>(policy::ExitCodeOf(summary))
-      << " in " << std::fixed << std::setprecision(2) << summary.seconds << " s";
-  if (HeadlineOf(summary).mood != Headline::Mood::kBad && HasUncountedFailure(summary))
-    out << "; " << (has_rows ? kUncountedRowsText : "--strict counts the failures above");
-  out << '\n';
-}
-
-void PrintNumbers(const RunSummary& summary, const ConsoleStyle& style, bool has_rows,
+void PrintNumbers(const RunSummary& summary, const ScorecardRules& rules, const ConsoleStyle& style,
                   std::ostream& out) {
   out << Paragraph("\n", CountsLine(summary), 0, style.is_terminal ? style.width : 0);
-  // Again, since the first line may have left the screen.
-  PrintExit(summary, style, has_rows, out);
+  PrintLastLine(policy::ConclusionOf(summary, rules), style, out);
 }
 
 // Such a report has only what is new, and a line for each row.
@@ -250,6 +243,14 @@ bool IsBrief(const RunSummary& summary, const ConsoleStyle& style) {
 }
 
 }  // namespace
+
+ExitCode PrintLastLine(const Conclusion& conclusion, const ConsoleStyle& style, std::ostream& out) {
+  const LastLine line = Conclude(conclusion);
+  const std::string text = Paragraph("", line.Text(), 0, style.is_terminal ? style.width : 0);
+  out << Painted(line.word, ColourOf(line.code), style.has_colours) << text.substr(line.word.size())
+      << std::flush;
+  return line.code;
+}
 
 void PrintRules(const RunSummary& summary, std::ostream& out) {
   constexpr int kRuleWidth = 14;
@@ -305,6 +306,7 @@ void ConsoleReporter::RunStarting(const RunSummary& summary) {
   logs_progress_ = !is_brief_ || !summary.configuration.contains("gate");
   tells_each_ = style_.each || (summary.planned <= kFew && summary.trouble.empty() && !is_brief_);
   mode_ = policy::ModeOf(summary);
+  is_ci_job_ = summary.configuration.contains("ci");
   if (is_brief_) return;
   const std::string circumstances = CircumstancesOfRun(summary);
   out_ << Paragraph(
@@ -329,7 +331,7 @@ void ConsoleReporter::ScenarioEnded(const Verdict& verdict) {
 // with crash workloads, which take far longer than the scenarios before them.
 std::string ConsoleReporter::TimeLeft(const verdict::Progress& progress) const {
   const size_t left = progress.planned - progress.done;
-  if (mode_.is_ci || progress.done < std::max(left, kEstimateAfterScenarios) ||
+  if (is_ci_job_ || progress.done < std::max(left, kEstimateAfterScenarios) ||
       progress.seconds < kEstimateAfterSeconds)
     return "";
   const size_t recent = progress.done / 2;
@@ -387,25 +389,25 @@ void ConsoleReporter::EndBriefly(const RunSummary& summary) {
                     CountsLine(summary) + "; --verbose shows the details" +
                         (hidden > 0 ? ", and " + Counted(hidden, "more notice") : ""),
                     0, width);
-  PrintExit(summary, style_, !rules().rows.empty(), out_);
+  PrintLastLine(policy::ConclusionOf(summary, rules()), style_, out_);
 }
 
 void ConsoleReporter::RunEnded(const RunSummary& summary) {
   ClearProgress();
   if (is_brief_) return EndBriefly(summary);
+  // All scenarios then have the cause that the last line gives.
+  if (!summary.trouble.empty() && policy::ExitCodeOf(summary) == ExitCode::kUndecided)
+    return PrintNumbers(summary, rules(), style_, out_);
   const Headline headline = HeadlineOf(summary);
   out_ << '\n'
        << Paragraph(WordOf(summary, style_) + ": ", headline.text, headline.word.size() + 2,
                     style_.is_terminal ? style_.width : 0);
-  // All scenarios then have the cause that the headline gives.
-  if (!summary.trouble.empty() && policy::ExitCodeOf(summary) == verdict::ExitCode::kUndecided)
-    return PrintNumbers(summary, style_, /*has_rows=*/false, out_);
   PrintCauses(summary, style_, out_);
   if (style_.each) PrintRules(summary, out_);
   PrintRemarks(summary, style_, out_);
   if (style_.has_scorecard && !summary.verdicts.empty())
     PrintScorecards({ScorecardOf(summary, rules())}, rules(), style_, out_);
-  PrintNumbers(summary, style_, style_.has_scorecard && !rules().rows.empty(), out_);
+  PrintNumbers(summary, rules(), style_, out_);
 }
 
 }  // namespace atrest::report

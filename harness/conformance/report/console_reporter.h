@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/base/conclusion.h"
 #include "harness/conformance/policy/failure.h"
 #include "harness/conformance/report/reporter.h"
 
@@ -43,11 +44,15 @@ class ConsoleReporter : public Reporter {
   bool tells_each_ = false;
   bool is_brief_ = false;      // The run is a gate or has a baseline, and --verbose is not given.
   bool logs_progress_ = true;  // A gate is too short for that.
+  bool is_ci_job_ = false;
   bool has_progress_ = false;  // the line that the cursor is in is one of progress
   double told_at_ = 0;  // seconds of the run
   policy::Mode mode_;
   std::vector<double> done_at_ = {0};  // When each number of finished scenarios was reached.
 };
+
+// Returns the exit code that the line states.
+ExitCode PrintLastLine(const Conclusion& conclusion, const ConsoleStyle& style, std::ostream& out);
 
 // Names the rule that has decided each failure (policy/decision.h).
 void PrintRules(const verdict::RunSummary& summary, std::ostream& out);

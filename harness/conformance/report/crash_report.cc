@@ -116,7 +116,7 @@ std::vector<std::string> CrashNotices(const verdict::RunSummary& summary) {
     notices.push_back("The bound --max-states left out " + Counted(total.left_out, "state") +
                       " of " + Counted(bounded, "workload") + ".");
   }
-  if (summary.is_ci) return notices;  // Its scorecard names the known defects.
+  if (summary.configuration.contains("ci")) return notices;  // Its scorecard names the defects.
   for (const auto& [reason, example] : KnownCrashExamples(summary)) {
     notices.push_back("Known defect: " + example->summary +
                       (example->report.empty() ? "" : " Report: " + example->report));

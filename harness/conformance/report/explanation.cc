@@ -21,7 +21,6 @@ namespace atrest::report {
 namespace {
 
 using policy::Counts;
-using verdict::ExitCode;
 using verdict::RunSummary;
 using Mood = Headline::Mood;
 
@@ -45,14 +44,10 @@ std::string WithKnownDefects(size_t count) {
   return std::to_string(count) + Verb(count, " with a known defect", " with known defects");
 }
 
-template <typename Predicate>
-size_t CountCauses(const RunSummary& summary, Predicate holds) {
-  return static_cast<size_t>(std::ranges::count_if(policy::CausesOf(summary), holds));
-}
-
 // How many distinct further findings are new.
 size_t NewFindings(const RunSummary& summary) {
-  return CountCauses(summary, [](const policy::Cause& cause) { return cause.has_findings; });
+  return static_cast<size_t>(
+      std::ranges::count_if(policy::CausesOf(summary), &policy::Cause::has_findings));
 }
 
 std::vector<std::pair<std::string, size_t>> MostFrequentFirst(
@@ -61,22 +56,6 @@ std::vector<std::pair<std::string, size_t>> MostFrequentFirst(
   std::ranges::stable_sort(
       ordered, [](const auto& left, const auto& right) { return left.second > right.second; });
   return ordered;
-}
-
-Headline Failed(const RunSummary& summary) {
-  const size_t failures = CountCauses(summary, [](const policy::Cause& cause) {
-    return cause.example.is_violation() && cause.fails_run;
-  });
-  if (summary.configuration.contains("baseline") && failures > 0)
-    return {Mood::kBad, "FAILED", "the run found " + Counted(failures, "regression")};
-  if (failures > 0) {
-    const char* const noun = summary.known_failures.empty() ? "failure" : "new failure";
-    return {Mood::kBad, "FAILED", "the run found " + Counted(failures, noun)};
-  }
-  return {Mood::kBad, "FAILED",
-          Counted(summary.departures.size(), "result") +
-              Verb(summary.departures.size(), " does", " do") +
-              " not match the list of known defects"};
 }
 
 // How many scenarios have each outcome. Every count that people see comes from here.
@@ -131,11 +110,8 @@ void AddHarmlessNotices(const RunSummary& summary, std::vector<std::string>& not
   }
 }
 
-Headline Passed(const RunSummary& summary, const Counts& counts) {
-  if (HasUncountedFailure(summary)) {
-    return {Mood::kUnsure, "FAILURES NOT COUNTED",
-            "the server fails checks that are stricter than its documentation"};
-  }
+std::string TextOfPass(const RunSummary& summary) {
+  const Counts counts = policy::CountsOf(summary);
   std::map<std::string, size_t> outcomes = OutcomeCounts(summary);
   const size_t accepted = outcomes["accepted"];
   const size_t known = std::min(counts.known, accepted);
@@ -149,7 +125,7 @@ Headline Passed(const RunSummary& summary, const Counts& counts) {
   if (counts.differs + counts.findings + NewFindings(summary) > 0 &&
       summary.evidence != verdict::Evidence::kJetstream)
     text += "; the differences from NATS Streaming below do not count";
-  return {Mood::kGood, "passed", text};
+  return text;
 }
 
 }  // namespace
@@ -186,7 +162,7 @@ std::string TargetTitle(const RunSummary& summary) {
 
 std::string CircumstancesOfRun(const RunSummary& summary) {
   constexpr std::pair<const char*, const char*> kWithValue[] = {
-      {"judged again from", "as saved in "}, {"suite version", "with suite version "},
+      {"suite version", "with suite version "},
       {"store", "with the backend "},        {"model", "under the crash model "},
       {"shuffle", "in the random order "},   {"seed", "with the seed "},
       {"baseline", "against the baseline "}, {"shard", "as shard "}};
@@ -194,8 +170,9 @@ std::string CircumstancesOfRun(const RunSummary& summary) {
   if (settings["seed"] == "1") settings["seed"].clear();
   std::vector<std::string> parts;
   if (summary.has_own_format) parts.emplace_back("which has an opaque file format");
-  const char* const job = settings.contains("gate") ? "as a gate" : "as a CI job";
-  if (summary.strict) parts.emplace_back(summary.is_ci ? job : "with --strict");
+  if (settings.contains("ci"))
+    parts.emplace_back(settings.contains("gate") ? "as a gate" : "as a CI job");
+  if (summary.strict) parts.emplace_back("with --strict");
   if (settings.contains("shards")) parts.push_back("in " + settings["shards"] + " shards");
   if (settings.contains("quick")) parts.emplace_back("with a sample of the scenarios");
   for (const auto& [name, words] : kWithValue) {
@@ -204,53 +181,16 @@ std::string CircumstancesOfRun(const RunSummary& summary) {
   return Join(parts);
 }
 
-bool HasUncountedFailure(const RunSummary& summary) {
-  return CountCauses(summary, [&](const policy::Cause& cause) {
-           return !cause.fails_run && !policy::IsDifference(cause.example, policy::ModeOf(summary));
-         }) > 0;
-}
-
 Headline HeadlineOf(const RunSummary& summary) {
-  const Counts counts = policy::CountsOf(summary);
-  switch (policy::ExitCodeOf(summary)) {
-    case ExitCode::kHungUp:
-    case ExitCode::kInterrupted:
-    case ExitCode::kTerminated:
-      return {Mood::kBad, "INTERRUPTED",
-              std::to_string(std::ranges::count(summary.verdicts, false,
-                                                &verdict::Verdict::is_for_other_server)) +
-                  " of " + Counted(summary.planned, "scenario") + " completed, " +
-                  std::to_string(counts.failed) + " failed"};
-    case ExitCode::kHarnessFailed:
-      if (!summary.late_error.empty()) return {Mood::kBad, "ERROR", summary.late_error};
-      return {
-          Mood::kBad, "ERROR",
-          Counted(counts.errors, "scenario") + " could not be run because atrest itself failed"};
-    case ExitCode::kConformanceFailed:
-    case ExitCode::kCompatibilityDiffers:
-    case ExitCode::kHardeningFindings:
-      return Failed(summary);
-    case ExitCode::kUndecided:
-      if (!summary.trouble.empty())
-        return {Mood::kUnsure, "INCONCLUSIVE", "nothing was tested: " + summary.trouble};
-      if (const size_t open = counts.undecided + counts.errors; open > 0) {
-        return {Mood::kUnsure, "INCONCLUSIVE",
-                "nothing failed, but " + Counted(open, "scenario") + " could not be decided"};
-      }
-      [[fallthrough]];
-    case ExitCode::kNothingRun:
-      return {Mood::kUnsure, "NOTHING RUN",
-              summary.verdicts.empty() ? "no scenario was selected"
-                                       : "each scenario needs something that the target lacks"};
-    default:
-      if (!summary.is_ci && !KnownCrashExamples(summary).empty() &&
-          NewFindings(summary) == 0) {
-        return {Mood::kUnsure, "KNOWN DEFECTS",
-                "the server does not survive every crash, but nothing is new; with "
-                "--known-failures none, these defects fail the run"};
-      }
-      return Passed(summary, counts);
-  }
+  Conclusion conclusion = policy::ConclusionOf(summary, {});
+  // The reports have more room for these below their headline.
+  conclusion.accepted.clear();
+  conclusion.unchecked.clear();
+  if (summary.interrupted == 0) conclusion.scope.clear();
+  const LastLine line = Conclude(conclusion);
+  if (line.code == ExitCode::kAsExpected) return {Mood::kGood, line.word, TextOfPass(summary)};
+  const bool is_open = line.code == ExitCode::kUndecided || line.code == ExitCode::kNothingRun;
+  return {is_open ? Mood::kUnsure : Mood::kBad, line.word, line.reasons};
 }
 
 std::string CountsLine(const RunSummary& summary) {

@@ -22,12 +22,7 @@ std::string TargetTitle(const verdict::RunSummary& summary);
 // How the run was made, such as "as a CI job, with the seed 7"; empty if nothing was unusual.
 std::string CircumstancesOfRun(const verdict::RunSummary& summary);
 
-// Whether the run has a failure that fails a row of its scorecard, but does not fail the run.
-bool HasUncountedFailure(const verdict::RunSummary& summary);
-inline constexpr char kUncountedRowsText[] =
-    "the failures break no documented promise, so only --ci counts them";
-
-// What a run came to in one line: "FAILED: 2 scenarios failed a conformance check".
+// What a run came to in one line: "FAILED: the run found 2 failures".
 struct Headline {
   enum class Mood { kGood, kUnsure, kBad };
   Mood mood = Mood::kGood;

@@ -19,7 +19,6 @@ namespace {
 using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::Not;
-using verdict::ExitCode;
 using verdict::RunSummary;
 
 // Eighty scenarios that pass, each with the same defect in another stream.
@@ -44,24 +43,16 @@ std::string Written(const RunSummary& summary) {
   return out.str();
 }
 
-TEST(FindingsTest, AHardeningFindingFailsOnlyAStrictRun) {
+TEST(FindingsTest, AHardeningFindingFailsTheRun) {
   RunSummary summary = RunWithOneDefect();
-  EXPECT_EQ(policy::ExitCodeOf(summary), ExitCode::kAsExpected);
-  summary.strict = true;
-  EXPECT_EQ(policy::ExitCodeOf(summary), ExitCode::kHardeningFindings);
+  EXPECT_EQ(policy::ExitCodeOf(summary), ExitCode::kFailed);
   summary.known_failures = "list.txt";
-  EXPECT_EQ(policy::ExitCodeOf(summary), ExitCode::kConformanceFailed);
-  summary.strict = false;
-  EXPECT_EQ(policy::ExitCodeOf(summary), ExitCode::kAsExpected);
-  summary.verdicts[7].findings.push_back(
-      {.oracle = verdict::Oracle::kDisk, .requirement = "J-encrypted", .message = "plaintext"});
-  EXPECT_EQ(policy::ExitCodeOf(summary), ExitCode::kConformanceFailed);
+  EXPECT_EQ(policy::ExitCodeOf(summary), ExitCode::kFailed);
   EXPECT_THAT(HeadlineOf(summary).text, HasSubstr("found 1 new failure"));
 }
 
 TEST(FindingsTest, ANewDefectIsShownOnceWithACount) {
   RunSummary summary = RunWithOneDefect();
-  summary.strict = true;
   EXPECT_EQ(policy::CausesOf(summary).size(), 1u);
   EXPECT_THAT(Written<ConsoleReporter>(summary), HasSubstr("failed  s0, and in 79 more"));
   EXPECT_THAT(Written<HtmlReporter>(summary), HasSubstr("80 scenarios</span>"));
@@ -73,7 +64,6 @@ TEST(FindingsTest, ANewDefectIsShownOnceWithACount) {
 
 TEST(FindingsTest, AKnownDefectFailsNothingAndHasOneLine) {
   RunSummary summary = RunWithOneDefect("Why");
-  summary.strict = true;
   EXPECT_EQ(policy::ExitCodeOf(summary), ExitCode::kAsExpected);
   EXPECT_THAT(Written<ConsoleReporter>(summary), HasSubstr("baseline has\n  - Why\n\n"));
 }

@@ -115,9 +115,6 @@ void WriteMarkdown(const std::vector<verdict::RunSummary>& runs, const Scorecard
     const bool has_defects = headline.mood == Headline::Mood::kGood && !cards[i].defects.empty();
     out << "\n**" << headline.word << (has_defects ? " with known defects" : "") << "** on "
         << ShortMarkdown(cards[i].target);
-    if (headline.mood != Headline::Mood::kBad && !rules.rows.empty() &&
-        HasUncountedFailure(runs[i]))
-      out << "; " << kUncountedRowsText;
     out << ". " << CountsLine(runs[i]) << ".\n";
   }
   WriteMarkdownDifferences(DifferencesOf(runs), cards, out);

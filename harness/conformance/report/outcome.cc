@@ -13,8 +13,6 @@ Outcome OutcomeOf(verdict::Rule rule) {
     case kListed:
     case kKnownDefect:
       return {"accepted", "known defect"};
-    case kNotAsked:
-      return {"accepted", "not what the scenario asks about"};
     case kBaseline:
       return {"accepted", "also in the baseline"};
     case kFlaky:
@@ -26,8 +24,6 @@ Outcome OutcomeOf(verdict::Rule rule) {
     case kOwnFormat:
     case kHarmless:
       return {"accepted", "a harmless difference"};
-    case kNeedsStrict:
-      return {"failed", "not counted"};
     case kUnanswered:
       return {"inconclusive"};
     case kRegression:
@@ -45,10 +41,7 @@ Outcome OutcomeOf(const policy::Failure& failure, const policy::Mode& mode) {
     if (failure.is_new()) return {"passed"};
     if (!verdict::PassedWithDefect(failure.verdict())) return {"accepted", "known race"};
   }
-  const verdict::Rule rule = policy::RuleOf(failure, mode);
-  if (rule == verdict::Rule::kNeedsStrict && policy::IsDifference(failure, mode))
-    return OutcomeOf(verdict::Rule::kHarmless);
-  Outcome outcome = OutcomeOf(rule);
+  Outcome outcome = OutcomeOf(policy::RuleOf(failure, mode));
   if (!outcome.reason.empty()) return outcome;
   if (failure.kind() == Kind::kCrashed) outcome.reason = "the server crashed";
   if (failure.kind() == Kind::kTimeout) outcome.reason = "timeout";

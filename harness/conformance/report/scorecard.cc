@@ -217,7 +217,6 @@ Scorecard ScorecardOf(const RunSummary& summary, const ScorecardRules& rules) {
                     .suite = cause.example.suite(),
                     .fails_run = cause.fails_run,
                     .defect = finding.defect,
-                    .needs_strict = !cause.fails_run && !summary.strict && !is_difference,
                     .on_baseline = finding.on_baseline});
     for (const size_t member : cause.members)
       list.back().scenarios.push_back(summary.verdicts[member].scenario);
@@ -289,7 +288,7 @@ std::string PlaceText(const ScoredFailure& failure) {
   if (failure.scenarios.size() > 1)
     text += " and " + std::to_string(failure.scenarios.size() - 1) + " more";
   if (!failure.defect.empty()) text += "; known defect " + failure.defect;
-  return failure.needs_strict ? text + "; only --ci counts it" : text;
+  return text;
 }
 
 std::string TargetsText(const ScoredDefect& defect, const std::vector<Scorecard>& cards) {

@@ -39,8 +39,7 @@ struct ScoredFailure {
   verdict::Suite suite = verdict::Suite::kConformance;
   bool fails_run = true;
   std::vector<std::string> scenarios = {};  // Never empty.
-  std::string defect = {};    // Its id, if it is on record although the list in use lacks it.
-  bool needs_strict = false;  // It would fail the run with --strict.
+  std::string defect = {};  // Its id, if it is on record although the list in use lacks it.
   std::string on_baseline = {};
 };
 

@@ -240,13 +240,12 @@ TEST_F(ScorecardTest, PlaintextInAnyScenarioFailsThePayloads) {
   EXPECT_EQ(TextOf("key-rotation"), "FAILS (see payloads)");
 }
 
-TEST_F(ScorecardTest, ARowThatFailsBesidePassesIsExplainedAndTheLastLineNamesTheOption) {
+TEST_F(ScorecardTest, ARowThatFailsBesidePassesIsExplainedAndFailsTheRun) {
   Add("jetstream/disk/encrypted", "J-encrypted");
-  EXPECT_THAT(Rendered("console"), testing::EndsWith("\npassed, exit 0 in 0.00 s\n"));
+  EXPECT_THAT(Rendered("console"), testing::EndsWith("\npassed, exit 0: 1 scenario ran in 0.00 s\n"));
   run.verdicts.back().findings = {{verdict::Oracle::kDisk, {}, "H-key-on-disk"}};
   EXPECT_THAT(Rendered("console"),
-              testing::EndsWith("\nFAILURES NOT COUNTED, exit 0 in 0.00 s; the failures break no "
-                                "documented promise, so only --ci counts them\n"));
+              testing::HasSubstr("\nFAILED, exit 1: the run found 1 failure; 1 scenario ran"));
   for (const char* format : {"console", "html", "markdown"})
     EXPECT_THAT(Rendered(format), HasSubstr("that happened in jetstream/disk/encrypted")) << format;
 }

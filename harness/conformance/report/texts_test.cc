@@ -49,7 +49,7 @@ TEST(ExplanationTest, TheHeadlineSaysWhyTheRunFailed) {
   summary.verdicts.emplace_back(Of("c", Kind::kSkipped)).is_for_other_server = true;
   summary.planned = 7;
   summary.interrupted = 2;
-  EXPECT_EQ(headline(summary), "INTERRUPTED: 2 of 7 scenarios completed, 1 failed");
+  EXPECT_EQ(headline(summary), "INTERRUPTED: the run found 1 failure; 2 of 7 scenarios completed");
 }
 
 TEST(ExplanationTest, AFailureThatIsNotListedIsToldOnce) {
@@ -97,7 +97,7 @@ std::string ProgressAfter(size_t done, size_t planned, double pace, bool is_ci =
   std::ostringstream out;
   ConsoleReporter reporter(out, {.is_terminal = true});
   verdict::RunSummary summary;
-  summary.is_ci = is_ci;
+  if (is_ci) summary.configuration["ci"] = "yes";
   reporter.RunStarting(summary);
   double seconds = 0;
   for (size_t count = 1; count <= done; ++count) {
@@ -130,8 +130,7 @@ TEST(ConsoleTest, TheHeadingNamesOnlyWhatIsUnusual) {
     return out.str();
   };
   EXPECT_EQ(heading(), "atrest 0.6.0 tests nats-server 2.14.5\n");
-  summary.is_ci = summary.strict = true;
-  summary.configuration = {{"seed", "7"}, {"strict", "yes"}, {"ci", "yes"}};
+  summary.configuration = {{"seed", "7"}, {"strict", "no"}, {"ci", "yes"}};
   EXPECT_EQ(heading(), "atrest 0.6.0 tests nats-server 2.14.5, as a CI job, with the seed 7\n");
 }
 

@@ -1,5 +1,5 @@
 atrest_library(harness_conformance_runner
-  SOURCES calibrate.cc disk.cc execute.cc kept_judge.cc kept_run.cc observation_json.cc perform.cc
+  SOURCES calibrate.cc disk.cc execute.cc kept_run.cc observation_json.cc older_run.cc perform.cc
           profile.cc record_evidence.cc recording_file.cc run.cc summary.cc verdict_json.cc
           failure_recorder.cc failure_text.cc saved_secrets.cc scenario_attempts.cc
           workspace.cc served.cc jetstream/account_paths.cc

@@ -95,8 +95,8 @@ void DescribeFailure(const verdict::Verdict& verdict, const scenario::Requiremen
   failure.found_by =
       "scenario " + verdict.scenario + ", " + NameOf(blamed.front().suite()) + " suite";
   failure.cause = CauseSentence(finding, failure.transcript);
-  const char* const own_file = blamed.front().is_primary() ? "scenario.json --exit-code"
-                                                           : "scenario.json --exit-code --strict";
+  const bool is_difference = policy::IsTolerated(blamed.front(), {});
+  const char* const own_file = is_difference ? "scenario.json --strict" : "scenario.json";
   failure.command = "atrest replay " + (finding.defect.empty() ? own_file : finding.defect);
 
   const scenario::Requirement* required = requirements.Find(finding.requirement);

@@ -7,8 +7,8 @@
 #include "harness/base/version.h"
 #include "harness/conformance/judge/condensed_file.h"
 #include "harness/conformance/runner/observation_json.h"
-#include "harness/conformance/runner/perform.h"
 #include "harness/conformance/runner/recording_file.h"
+#include "harness/conformance/runner/run.h"
 #include "harness/conformance/runner/verdict_json.h"
 #include "harness/conformance/suite/suite_version.h"
 #include "harness/scenario/needs.h"
@@ -39,6 +39,11 @@ std::string ParentOf(const std::string& path) { return path.substr(0, path.rfind
 
 }  // namespace
 
+KeptHead HeadOf(const RunOptions& options, const driver::TargetInfo& info) {
+  return {options.target, options.server, options.seed, info, options.suite_version,
+          options.left_out};
+}
+
 Status MayKeepIn(env::FileSystem& files, const std::string& directory) {
   if (!files.Exists(directory) || files.Exists(directory + "/run.json")) return {};
   ATREST_ASSIGN(const auto listed, files.List(directory));
@@ -59,13 +64,8 @@ Json ToJson(const KeptHead& head) {
           {"is_reference", head.info.is_reference},
           {"platform", head.info.platform},
           {"lacks", head.info.lacks},
-          {"requirements", head.requirements},
           {"suite_version", head.suite_version},
-          {"left_out", head.left_out},
-          {"is_users_file", head.is_users_file},
-          {"is_shard", head.is_shard},
-          {"has_trials", head.has_trials},
-          {"scenarios", head.scenarios}};
+          {"left_out", head.left_out}};
 }
 
 Status WriteHead(env::FileSystem& files, const std::string& directory, const KeptHead& head) {
@@ -95,15 +95,11 @@ KeptHead HeadFrom(const Json& json) {
   // Runs that are kept without it were made and judged on one machine.
   head.info.platform = json.value("platform", head.info.platform);
   head.info.lacks = json.at("lacks").get<std::map<std::string, std::string>>();
-  head.requirements = json.at("requirements").get<std::set<std::string>>();
   // Earlier releases saved only the requirements, and their suite versions have the same checks.
-  head.suite_version = json.value("suite_version", head.requirements.empty() ? "" : "0.2");
+  head.suite_version =
+      json.value("suite_version", json.value("requirements", Json()).empty() ? "" : "0.2");
   head.release = json.value("harness", "");
   head.left_out = json.value("left_out", std::set<std::string>());
-  head.is_users_file = json.value("is_users_file", false);
-  head.is_shard = json.value("is_shard", false);
-  head.has_trials = json.value("has_trials", false);
-  head.scenarios = json.at("scenarios").get<std::vector<std::string>>();
   return head;
 }
 
@@ -188,16 +184,8 @@ Status KeepObserver::After(size_t index, const scenario::Step&,
   return {};
 }
 
-Status KeepObserver::End(const std::string& scenario, const verdict::Verdict& verdict,
-                         driver::Driver& driver, const ExperimentResult& experiments) {
-  Json kept = {{"steps", steps_},
-               {"barrier_channel", driver.barrier_channel()},
-               {"verdict", ToJson(verdict)},
-               {"experiments", ToJson(experiments)}};
-  if (auto trouble = driver.Trouble(); trouble && steps_.empty()) {
-    NameTheStore(driver, *trouble);
-    kept["trouble"] = ToJson(*trouble);
-  }
+Status KeepObserver::End(const std::string& scenario, const verdict::Verdict& verdict) {
+  const Json kept = {{"steps", steps_}, {"verdict", ToJson(verdict)}};
   ATREST_TRY(files_.MakeDirectories(folder_));
   ATREST_TRY(WriteJson(files_, folder_ + "/kept.json", kept));
   return env::WriteWhole(files_, folder_ + "/scenario.json", AsBytes(scenario));

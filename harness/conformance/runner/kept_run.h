@@ -1,5 +1,5 @@
-// A run that is kept on disk, so that it can be judged again without the target (kept_judge.h). One
-// folder a scenario, and a head; docs/test-a-server.md has the layout.
+// A run that is kept on disk, as evidence for people and for the property library. It has a head,
+// and one folder for each scenario; docs/reference/runs.md has the layout.
 // Errors: kIo where the disk refuses; kInvalid "PATH: why" for a head that is not one of ours.
 // Threads: none shared.
 #pragma once
@@ -14,7 +14,6 @@
 #include <vector>
 
 #include "harness/conformance/runner/execute.h"
-#include "harness/conformance/runner/own_format/experiment.h"
 #include "harness/conformance/runner/saved_secrets.h"
 #include "harness/drivers/server/driver.h"
 #include "harness/scenario/scenario.h"
@@ -23,29 +22,26 @@
 
 namespace atrest::runner {
 
+struct RunOptions;  // See run.h.
+
 // What is the same for all scenarios of a kept run.
 struct KeptHead {
   std::string target;
   std::string server;
   uint64_t seed = 1;
   driver::TargetInfo info;
-  std::vector<std::string> scenarios;  // ids, in the order run
-  // Those that counted, of the suite version that was asked for; empty: all did.
-  std::set<std::string> requirements = {};
   std::string suite_version = {};  // that was asked for; "" for none
   std::set<std::string> left_out = {};  // As in verdict::RunSummary.
-  bool is_users_file = false;           // As in judge::Options.
-  bool is_shard = false;                // It is only a part of a run.
-  bool has_trials = false;              // Only the results have their verdicts.
   std::string release = {};             // Of the atrest that has saved it. Only reading sets it.
 };
+KeptHead HeadOf(const RunOptions& options, const driver::TargetInfo& info);
 // DIRECTORY may hold an earlier kept run, and nothing else. kInvalid "DIRECTORY: why".
 Status MayKeepIn(env::FileSystem& files, const std::string& directory);
 Status WriteHead(env::FileSystem& files, const std::string& directory, const KeptHead& head);
 Result<KeptHead> ReadHead(env::FileSystem& files, const std::string& directory);
 nlohmann::json ToJson(const KeptHead& head);
 KeptHead HeadFrom(const nlohmann::json& json);  // Throws nlohmann::json::exception.
-// The file in which `atrest run` saves its results (run_results.h). Other commands save none.
+// The file in which a command saves its results when it ends (run_results.h).
 inline std::string ResultsIn(const std::string& directory) { return directory + "/results.json"; }
 
 // A JSON file of a kept run.
@@ -61,10 +57,8 @@ class KeepObserver : public StepObserver {
 
   Status After(size_t index, const scenario::Step& step,
                const std::vector<verdict::Observation>& seen, driver::Driver& driver) override;
-  // After the last step. SCENARIO: its file's text. DRIVER is asked for what kept it from being
-  // ready.
-  Status End(const std::string& scenario, const verdict::Verdict& verdict, driver::Driver& driver,
-             const ExperimentResult& experiments = {});
+  // After the last step. SCENARIO: its file's text.
+  Status End(const std::string& scenario, const verdict::Verdict& verdict);
 
  private:
   struct Tree {

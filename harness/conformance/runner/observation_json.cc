@@ -1,7 +1,5 @@
 #include "harness/conformance/runner/observation_json.h"
 
-#include <stdexcept>
-
 #include "harness/scenario/verdict/server_state.h"
 #include "reference/base/bytes.h"
 #include "reference/base/utf8.h"
@@ -16,16 +14,15 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ConsumerReading, name, filters, start_sequenc
                                    holds_back, delivered, ack_floor, consumer_sequence, pending,
                                    unacknowledged, redelivered)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(PendingCount, filters, from, is_direct, count)
-// The runs of earlier releases lack the last members of the types that have defaults.
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(WriteProbe, consumer, origin, error, sequence,
-                                                has_arrived, is_behind_copy, subject)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(WriteProbe, consumer, origin, error, sequence,
+                                   has_arrived, is_behind_copy, subject)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ReplicaNumber, consumer, bound, by_node)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(StreamReading, stream, error, counters,
-                                                consumer_count, consumers, has_deleted, deleted,
-                                                is_whole, messages, subjects, has_all_subjects,
-                                                counts, works_alone, probes, overdue, replicas,
-                                                unchecked, settings, withheld)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(ServerState, streams, outlines, confirmed)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(StreamReading, stream, error, counters,
+                                   consumer_count, consumers, has_deleted, deleted,
+                                   is_whole, messages, subjects, has_all_subjects,
+                                   counts, works_alone, probes, overdue, replicas,
+                                   unchecked, settings, withheld)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ServerState, streams, outlines, confirmed)
 
 }  // namespace atrest::verdict
 
@@ -34,24 +31,10 @@ namespace {
 
 using Json = nlohmann::json;
 
-// Throws, as all that reads here.
-std::string BytesFrom(const Json& value) {
-  if (value.is_string()) return value;
-  const auto bytes = FromHex(value.at("hex").get<std::string>());
-  if (!bytes) throw std::invalid_argument("not hexadecimal");
-  return std::string(AsText(*bytes));
-}
-
 Json AcksToJson(const std::vector<verdict::Overlapped::Ack>& acks) {
   Json list = Json::array();
   for (const auto& ack : acks) list.push_back(Json::array({ack.sequence, BytesToJson(ack.error)}));
   return list;
-}
-
-std::vector<verdict::Overlapped::Ack> AcksFrom(const Json& list) {
-  std::vector<verdict::Overlapped::Ack> acks;
-  for (const Json& ack : list) acks.push_back({ack.at(0), BytesFrom(ack.at(1))});
-  return acks;
 }
 
 struct Shower {
@@ -133,77 +116,6 @@ struct Shower {
   }
 };
 
-verdict::Read ReadFrom(const Json& json) {
-  verdict::Read read;
-  for (const Json& item : json.at("deliveries")) {
-    read.deliveries.push_back({item.at("sequence"), BytesFrom(item.at("payload")),
-                               BytesFrom(item.at("subject")), item.at("redelivered")});
-    if (item.contains("numbers"))
-      item.at("numbers").get_to(read.deliveries.back().numbers.emplace());
-    for (const Json& header : item.value("headers", Json::array()))
-      read.deliveries.back().headers[BytesFrom(header.at(0))] = BytesFrom(header.at(1));
-  }
-  if (json.contains("batch_end")) json.at("batch_end").get_to(read.batch_end.emplace());
-  read.error = BytesFrom(json.at("error"));
-  return read;
-}
-
-verdict::Replicas ReplicasFrom(const Json& json) {
-  verdict::Replicas replicas;
-  for (const Json& start : json.at("starts")) {
-    auto& readings = replicas.starts.emplace_back();
-    for (const Json& item : start) {
-      verdict::Read read = ReadFrom(item.at("read"));
-      readings.push_back({item.at("node"), BytesFrom(item.at("channel")),
-                          BytesFrom(item.at("consumer")), std::move(read.error),
-                          std::move(read.deliveries), item.at("ack_floor")});
-    }
-  }
-  return replicas;
-}
-
-verdict::Overlapped OverlappedFrom(const Json& json) {
-  verdict::Overlapped seen;
-  for (const Json& one : json.at("publishers"))
-    seen.publishers.push_back({one.at("sent"), AcksFrom(one.at("acks"))});
-  for (const Json& one : json.at("removers"))
-    seen.removers.push_back({AcksFrom(one.at("acks")), one.at("unanswered")});
-  for (const Json& one : json.at("readers")) seen.readers.push_back(ReadFrom(one));
-  return seen;
-}
-
-verdict::Started StartedFrom(const Json& json) {
-  verdict::Started started{json.at("ok"), BytesFrom(json.at("refusal"))};
-  if (json.contains("exit")) started.exit_code = json.at("exit").get<int>();
-  if (json.contains("refused_switch"))
-    started.refused_switch = BytesFrom(json.at("refused_switch"));
-  return started;
-}
-
-verdict::Published PublishedFrom(const Json& json) {
-  return {json.at("acked"), BytesFrom(json.at("error")),
-          json.value("sequences", std::vector<uint64_t>()), json.value("duplicates", uint64_t{0})};
-}
-
-verdict::Outcome OutcomeFrom(const Json& json) {
-  const std::string kind = json.at("kind");
-  if (kind == "done" || kind == "disk") return verdict::Done{};
-  if (kind == "started") return StartedFrom(json);
-  if (kind == "published") return PublishedFrom(json);
-  if (kind == "read") return ReadFrom(json);
-  if (kind == "replicas") return ReplicasFrom(json);
-  if (kind == "overlapped") return OverlappedFrom(json);
-  if (kind == "answered") return verdict::Answered{BytesFrom(json.at("error"))};
-  if (kind == "reply")
-    return verdict::Reply{BytesFrom(json.at("bytes")), json.at("answered"), json.at("closed")};
-  const std::string why = BytesFrom(json.at("why"));
-  if (kind == "crashed") return verdict::Crashed{why};
-  if (kind == "undecided") return verdict::Undecided{why, json.value("is_of_setup", false)};
-  if (kind == "timed-out") return verdict::TimedOut{why};
-  if (kind == "violated") return verdict::Violated{why};
-  return verdict::Unimplemented{why};
-}
-
 }  // namespace
 
 Json BytesToJson(const std::string& bytes) {
@@ -219,25 +131,6 @@ Json ToJson(const verdict::Observation& seen) {
   if (!seen.cipher.empty()) json["cipher"] = BytesToJson(seen.cipher);
   if (seen.state) json["state"] = *seen.state;
   return json;
-}
-
-Result<verdict::Observation> ObservationFrom(const Json& document) {
-  try {
-    verdict::Observation seen;
-    seen.outcome = OutcomeFrom(document.at("outcome"));
-    for (const Json& line : document.at("log"))
-      seen.log.push_back({BytesFrom(line.at(0)), BytesFrom(line.at(1))});
-    for (const Json& key : document.value("derived_keys", Json::array()))
-      seen.derived_keys.push_back(BytesFrom(key));
-    if (document.contains("cipher")) seen.cipher = BytesFrom(document.at("cipher"));
-    if (document.contains("state")) {
-      seen.state = std::make_shared<const verdict::ServerState>(
-          document.at("state").get<verdict::ServerState>());
-    }
-    return seen;
-  } catch (const std::exception& error) {
-    return Status(Code::kInvalid, std::string("not an observation: ") + error.what());
-  }
 }
 
 }  // namespace atrest::runner

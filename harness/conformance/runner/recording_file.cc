@@ -1,13 +1,11 @@
 #include "harness/conformance/runner/recording_file.h"
 
-#include <algorithm>
 #include <array>
 #include <nlohmann/json.hpp>
+#include <string_view>
 #include <utility>
 
-#include "harness/base/parse_json.h"
 #include "harness/base/print_json.h"
-#include "reference/base/assign.h"
 
 namespace atrest::runner {
 namespace {
@@ -28,24 +26,6 @@ constexpr std::pair<const char*, bool FileCall::*> kCallFlags[] = {
     {"temporary", &FileCall::is_temporary},
     {"synced", &FileCall::is_synced},
     {"cut_off", &FileCall::is_cut_off}};
-
-// Takes the call's bytes from the beginning of REST.
-Result<FileCall> DecodeCall(const nlohmann::json& entry, std::string_view& rest) {
-  FileCall call;
-  const auto* const name = std::ranges::find(kCallNames, entry.at("call").get<std::string>());
-  if (name == kCallNames.end()) return Status(Code::kInvalid, "a call is of an unknown kind");
-  call.kind = static_cast<FileCall::Kind>(name - kCallNames.begin());
-  call.error = entry.value("error", 0);
-  for (const auto& [key, member] : kCallNumbers) call.*member = entry.value(key, uint64_t{0});
-  for (const auto& [key, member] : kCallFlags) call.*member = entry.value(key, false);
-  for (const auto& [key, member] : kCallBytes) {
-    const size_t size = entry.value(key, size_t{0});
-    if (size > rest.size()) return Status(Code::kInvalid, "the data of a call is missing");
-    call.*member = rest.substr(0, size);
-    rest.remove_prefix(size);
-  }
-  return call;
-}
 
 }  // namespace
 
@@ -69,24 +49,6 @@ std::string EncodeRecording(const verdict::Recording& recording) {
   }
   return JsonText(nlohmann::json{{"calls", std::move(calls)}, {"gaps", recording.gaps}}) + "\n" +
          bytes;
-}
-
-Result<verdict::Recording> DecodeRecording(std::string_view contents) {
-  const size_t end = contents.find('\n');
-  if (end == std::string_view::npos) return Status(Code::kInvalid, "it has no list of calls");
-  ATREST_ASSIGN(const nlohmann::json head, ParseJsonMessage(contents.substr(0, end)));
-  std::string_view rest = contents.substr(end + 1);
-  verdict::Recording recording;
-  try {
-    recording.gaps = head.at("gaps").get<std::vector<std::string>>();
-    for (const nlohmann::json& entry : head.at("calls")) {
-      ATREST_ASSIGN(FileCall call, DecodeCall(entry, rest));
-      recording.calls.push_back(std::move(call));
-    }
-  } catch (const nlohmann::json::exception& error) {
-    return Status(Code::kInvalid, error.what());
-  }
-  return recording;
 }
 
 }  // namespace atrest::runner

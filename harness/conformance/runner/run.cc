@@ -64,30 +64,6 @@ verdict::Observation NeverStarted(const std::string& why) {
   return {verdict::Undecided{why, /*is_of_setup=*/true}, {}};
 }
 
-KeptHead HeadOf(const RunOptions& options, const driver::TargetInfo& info,
-                const std::vector<Scenario>& scenarios) {
-  KeptHead head{options.target, options.server, options.seed, info, {}, options.requirements};
-  head.suite_version = options.suite_version;
-  head.left_out = options.left_out;
-  head.is_users_file = options.is_users_file;
-  head.is_shard = options.configuration.contains("shard");
-  for (const Scenario& scenario : scenarios) {
-    if (!IsExamined(scenario, options)) head.scenarios.push_back(scenario.id);
-    head.has_trials = head.has_trials || suite::IsEnumeration(scenario.id);
-  }
-  return head;
-}
-
-// A scenario that has passed in a shared cluster has left nothing that could be judged again.
-Status DropUnsaved(KeptHead head, const verdict::RunSummary& summary, const std::string& keep,
-                   env::FileSystem& files) {
-  for (const Verdict& verdict : summary.verdicts) {
-    if (verdict::IsPass(verdict) && !files.Exists(keep + "/" + verdict.scenario))
-      std::erase(head.scenarios, verdict.scenario);
-  }
-  return WriteHead(files, keep, head);
-}
-
 // `take` gets each settled verdict with the index of its scenario.
 using TakeVerdict = std::function<void(size_t index, Verdict verdict)>;
 
@@ -153,7 +129,7 @@ Status RunAndConfirm(const std::vector<Scenario>& scenarios, const RunContext& c
       verdicts.Announce(kNoClusterNotice);
   }));
   summary.verdicts = verdicts.Take();
-  if (!ConfirmsAlone(context.options) || summary.verdicts.size() < scenarios.size()) return {};
+  if (!context.options.confirms_alone || summary.verdicts.size() < scenarios.size()) return {};
   const auto confirm = [&](size_t index) {
     verdicts.Announce("Trying " + scenarios[index].id + " again, alone.");
     auto confirmed = ConfirmAlone(scenarios[index], summary.verdicts[index], context);
@@ -271,7 +247,7 @@ Result<verdict::RunSummary> Run(const Suite& suite, const std::vector<Scenario>&
   if (!options.keep.empty()) {
     ATREST_TRY(MayKeepIn(files, options.keep));
     ATREST_TRY(files.RemoveAll(ResultsIn(options.keep)));
-    ATREST_TRY(WriteHead(files, options.keep, HeadOf(options, info, scenarios)));
+    ATREST_TRY(WriteHead(files, options.keep, HeadOf(options, info)));
   }
   const auto applicable = std::ranges::count_if(scenarios, [&](const Scenario& each) {
     return scenario::IsForKindOfServer(each, info.capabilities);
@@ -300,9 +276,6 @@ Result<verdict::RunSummary> Run(const Suite& suite, const std::vector<Scenario>&
   } else {
     ATREST_TRY(RunAndConfirm(scenarios, context, verdicts, summary));
   }
-  if (!options.keep.empty())
-    summary.late_error =
-        DropUnsaved(HeadOf(options, info, scenarios), summary, options.keep, files).message();
   AddBrokenClaims(suite, summary);
   if (options.launcher && !options.keep.empty()) NoteSavedReports(options, files, summary);
   if (summary.verdicts.size() < scenarios.size()) summary.interrupted = Interruption::Signal();

@@ -49,8 +49,8 @@ struct RunOptions {
   // The least time for an answer that make_driver gives the target.
   int64_t answer_ms = driver::DriverOptions().answer_ms;
   Profile* profile = nullptr;  // where times are added up, shared with the jobs; null for none
-  bool strict = false;
-  std::string keep;  // directory that keeps the run, to be judged again; "": nothing is kept
+  bool strict = false;  // Harmless differences count too.
+  std::string keep;  // directory that keeps the run; "": nothing is kept
   bool keeps_surveys = false;  // The verdicts come with all that is needed to decide them again.
   // If it is set, each failure in a saved run gets a report for the server's maintainers.
   std::shared_ptr<const reproduction::Launcher> launcher;
@@ -72,8 +72,7 @@ struct RunOptions {
   std::function<void(verdict::Verdict&)> report_parts;
   // It is told of the examined scenarios that one process is about to take in a row. May be empty.
   std::function<void(const std::vector<const scenario::Scenario*>&)> expect_group;
-  // New failures are tried again alone (policy/attempts.h), and the summary is marked `is_ci`.
-  bool is_ci = false;
+  bool confirms_alone = false;  // New failures are tried again alone (policy/attempts.h).
   // If it is set, a scenario with a new failure also runs under these options, for comparison.
   std::shared_ptr<const RunOptions> baseline;
   bool tries_controls = false;  // A new failure is tried without its change of encryption too.

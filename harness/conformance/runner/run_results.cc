@@ -15,9 +15,9 @@ namespace atrest::verdict {
 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Departure, scenario, text)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(RunSummary, target, target_version, harness_version,
-                                   configuration, started_at, seconds, strict, trouble, calibration,
+                                   configuration, started_at, seconds, trouble, calibration,
                                    known_failures, departures, claims, planned, interrupted,
-                                   notices, own_name, is_ci, has_own_format, left_out, late_error)
+                                   notices, own_name, has_own_format, left_out, late_error)
 
 }  // namespace atrest::verdict
 
@@ -55,6 +55,12 @@ void DecodeTexts(nlohmann::json& value) {
   for (nlohmann::json& part : value) DecodeTexts(part);
 }
 
+// Up to 0.11, the member `strict` was also set in every CI job, which had `exact` in its place.
+bool WasStrict(const nlohmann::json& summary) {
+  return summary.at("is_ci").get<bool>() ? summary.at("configuration").contains("exact")
+                                         : summary.at("strict").get<bool>();
+}
+
 // Throws nlohmann::json::exception.
 Result<RunResults> ResultsFrom(const nlohmann::json& json) {
   RunResults results;
@@ -66,6 +72,9 @@ Result<RunResults> ResultsFrom(const nlohmann::json& json) {
   json.at("needs_own_list").get_to(results.needs_own_list);
   json.at("asked_rows").get_to(results.asked_rows);
   json.at("summary").get_to(results.summary);
+  results.summary.strict =
+      json.contains("is_strict") ? json.at("is_strict").get<bool>() : WasStrict(json.at("summary"));
+  results.summary.is_question = json.value("is_question", false);
   json.at("list_notices").get_to(results.list_notices);
   if (!verdict::FindIn(kEvidenceNames, json.at("evidence").get<std::string>(),
                        results.summary.evidence))
@@ -79,6 +88,13 @@ Result<RunResults> ResultsFrom(const nlohmann::json& json) {
 
 }  // namespace
 
+RunResults ResultsOfWholeRun(const KeptHead& head, verdict::RunSummary summary) {
+  RunResults results{.head = head, .summary = std::move(summary)};
+  for (const verdict::Verdict& verdict : results.summary.verdicts)
+    results.pieces.push_back({verdict.scenario, 0, verdict.requirements, verdict.is_for_other_server});
+  return results;
+}
+
 std::string PrintResults(const RunResults& results) {
   nlohmann::json json = {
       {"format", kResultsFormat},
@@ -90,6 +106,8 @@ std::string PrintResults(const RunResults& results) {
       {"needs_own_list", results.needs_own_list},
       {"asked_rows", results.asked_rows},
       {"summary", results.summary},
+      {"is_strict", results.summary.strict},
+      {"is_question", results.summary.is_question},
       {"evidence", verdict::NameIn(kEvidenceNames, results.summary.evidence)},
       {"list_notices", results.list_notices},
       {"verdicts", nlohmann::json::array()}};

@@ -30,7 +30,7 @@ struct Piece {
 
 struct RunResults {
   std::string path = {};  // From which they were read.
-  KeptHead head = {};     // It names no scenarios.
+  KeptHead head = {};
   suite::Shard shard = {};
   // What the shards of a run must agree on, by a name for people such as "build".
   std::map<std::string, std::string> identity = {};
@@ -41,7 +41,11 @@ struct RunResults {
   verdict::RunSummary summary = {};  // Its verdicts are decided, and have their histories.
   // What the lists have added to the notices. It does not hold under other lists.
   std::vector<std::string> list_notices = {};
+  bool is_decided = true;  // It is false only for those of older_run.h.
 };
+
+// For a run without shards that has ended, and so has all its verdicts.
+RunResults ResultsOfWholeRun(const KeptHead& head, verdict::RunSummary summary);
 
 std::string PrintResults(const RunResults& results);
 Result<RunResults> ReadResults(env::FileSystem& files, const std::string& path);

@@ -14,7 +14,6 @@ namespace atrest::runner {
 namespace {
 
 using testing::HasSubstr;
-using verdict::ExitCode;
 
 // Three shards that have passed, with the pieces a and d, b, and c.
 std::vector<RunResults> PassedShards() {
@@ -25,7 +24,6 @@ std::vector<RunResults> PassedShards() {
     shard.shard = {index, shards.size()};
     shard.identity = {{"build", "1"}, {"suite", "1"}};
     shard.pieces = {{"a", 0}, {"b", 1}, {"c", 2}, {"d", 0}};
-    shard.summary.is_ci = true;
     for (const Piece& piece : shard.pieces) {
       if (piece.shard == index) shard.summary.verdicts.emplace_back().scenario = piece.id;
     }
@@ -53,7 +51,7 @@ TEST(RunResultsTest, WhatIsMissingIsNeverAPass) {
   shards[0].summary.interrupted = SIGTERM;
   EXPECT_EQ(JoinedCode(shards), ExitCode::kUndecided);
   shards[2].summary.verdicts[0].kind = verdict::Kind::kFail;
-  EXPECT_EQ(JoinedCode(shards), ExitCode::kConformanceFailed);
+  EXPECT_EQ(JoinedCode(shards), ExitCode::kFailed);
   shards = PassedShards();
   for (RunResults& shard : shards) shard.shard.count = 4;
   EXPECT_THAT(JoinShards(shards).status().message(), HasSubstr("only 3 of the 4 shards"));

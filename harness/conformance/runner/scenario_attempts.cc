@@ -64,7 +64,7 @@ size_t AttemptsToShow(const Verdict& settled, const RunOptions& options) {
 // Whether a failure counts in this run, but would not in a plain one.
 bool NeedsStrictToRepeat(const Verdict& settled, const policy::Mode& mode) {
   policy::Mode plain = mode;
-  plain.is_ci = plain.is_strict = plain.is_exact = false;
+  plain.is_strict = false;
   return std::ranges::any_of(policy::NewFailuresOf(settled), [&](const policy::Failure& failure) {
     return policy::FailsRun(failure, mode) && !policy::FailsRun(failure, plain);
   });
@@ -162,7 +162,7 @@ Attempt JudgeOn(driver::Driver& driver, const Scenario& written, const RunContex
   const Verdict settled = keeper ? Settled(verdict, context) : Verdict();
   if (keeper) {
     const std::string text = TextOf(written, context.suite, AttemptsToShow(settled, options));
-    const Status kept = keeper->End(text, verdict, driver, executed.experiments);
+    const Status kept = keeper->End(text, verdict);
     if (!kept.ok()) return {HarnessError(scenario, kept.message())};
   }
   if (recorder) {
@@ -262,7 +262,7 @@ Attempt MakeAttempt(const Scenario& scenario, const RunContext& context, int pat
   if (const size_t attempts = AttemptsToShow(attempt.verdict, options); attempts > 1)
     attempt.verdict.replay = CommandFor(scenario, options, attempts);
   if (options.command.empty() && NeedsStrictToRepeat(attempt.verdict, context.mode))
-    attempt.verdict.replay += options.is_ci && !context.mode.is_exact ? " --ci" : " --strict";
+    attempt.verdict.replay += " --strict";
   if (options.baseline) CompleteSurvey(scenario, context, patience, attempt.verdict);
   return attempt;
 }
@@ -344,7 +344,7 @@ engine::Parts PartsOf(const Scenario& trial, const RunContext& context, double& 
           .decide = [&](Verdict& verdict) { verdict = Settled(std::move(verdict), context); },
           .report = options.report_parts,
           .saves = !options.keep.empty(),
-          .confirms_later = ConfirmsAlone(options) && context.doubtful == nullptr};
+          .confirms_later = options.confirms_alone && context.doubtful == nullptr};
 }
 
 }  // namespace
@@ -361,8 +361,6 @@ bool Lessons::HasReturned(const std::string& defect) const {
   const size_t hash = std::hash<std::string>()(defect);
   return std::ranges::any_of(returns_, [&](const auto& slot) { return slot.load() == hash; });
 }
-
-bool ConfirmsAlone(const RunOptions& options) { return options.is_ci || options.baseline; }
 
 bool IsExamined(const Scenario& scenario, const RunOptions& options) {
   return options.examine && (!options.is_examined || options.is_examined(scenario));
@@ -421,6 +419,7 @@ Verdict JudgeTrouble(driver::Driver& target, const Scenario& scenario, const Run
 Verdict LostVerdict(const Scenario& scenario, const std::string& why, const RunOptions& options) {
   Verdict lost =
       HarnessError(scenario, "the process that ran the scenario gave no verdict: " + why);
+  lost.obstacle = verdict::Obstacle::kOwnFault;
   if (!IsExamined(scenario, options)) lost.replay = CommandFor(scenario, options);
   if (options.settle) options.settle(lost);
   return lost;

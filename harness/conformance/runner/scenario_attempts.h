@@ -59,9 +59,6 @@ verdict::Verdict JudgeTrouble(driver::Driver& target, const scenario::Scenario& 
 verdict::Verdict LostVerdict(const scenario::Scenario& scenario, const std::string& why,
                              const RunOptions& options);
 
-// Whether a run tries its failures again once all scenarios have run.
-bool ConfirmsAlone(const RunOptions& options);
-
 // Whether RunOptions::examine gives its verdict.
 bool IsExamined(const scenario::Scenario& scenario, const RunOptions& options);
 

@@ -82,7 +82,6 @@ verdict::RunSummary BeginSummary(const RunOptions& options, const driver::Target
   summary.started_at = Rfc3339(clock.NowNs() / kNsPerSecondInt);
   summary.strict = options.strict;
   summary.known_failures = options.known_failures;
-  summary.is_ci = options.is_ci;
   summary.evidence =
       suite::EvidenceFor(info.capabilities, verdict::SuiteProfile::Of(options.suite_version));
   summary.left_out = options.left_out;

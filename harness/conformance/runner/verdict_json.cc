@@ -103,7 +103,8 @@ constexpr verdict::Named<verdict::Obstacle> kObstacleNames[] = {
     {verdict::Obstacle::kMissingFeature, "missing-feature"},
     {verdict::Obstacle::kUnimplemented, "unimplemented"},
     {verdict::Obstacle::kSetup, "setup"},
-    {verdict::Obstacle::kUnjudged, "unjudged"}};
+    {verdict::Obstacle::kUnjudged, "unjudged"},
+    {verdict::Obstacle::kOwnFault, "own-fault"}};
 
 Json ToJson(const verdict::Impact& impact) {
   Json json = impact;
@@ -153,7 +154,6 @@ Json CommonMembersOf(const verdict::Finding& finding) {
   if (!finding.beyond_baseline.empty()) json["beyond_baseline"] = finding.beyond_baseline;
   if (!finding.listing.reason.empty()) json["listing"] = finding.listing;
   if (!finding.beyond_defect.empty()) json["beyond_defect"] = finding.beyond_defect;
-  if (finding.is_consequence) json["is_consequence"] = true;
   if (finding.is_disputed) json["is_disputed"] = true;
   if (finding.is_harmless) json["is_harmless"] = true;
   if (finding.is_layout) json["is_layout"] = true;
@@ -177,7 +177,6 @@ bool ReadCommonMembers(const Json& json, verdict::Finding& finding) {
   finding.beyond_baseline = json.value("beyond_baseline", "");
   finding.listing = json.value("listing", verdict::Listing());
   finding.beyond_defect = json.value("beyond_defect", "");
-  finding.is_consequence = json.value("is_consequence", false);
   finding.is_disputed = json.value("is_disputed", false);
   finding.is_harmless = json.value("is_harmless", false);
   finding.is_layout = json.value("is_layout", false);
@@ -212,7 +211,6 @@ Json ToJson(const std::vector<verdict::Finding>& findings) {
     Json& item = items.emplace_back(CommonMembersOf(finding));
     item["level"] = verdict::NameOf(finding.level);
     item["suite"] = verdict::NameOf(finding.suite);
-    item["needs_strict"] = policy::CountsOnlyIfStrict(finding);
   }
   return items;
 }
@@ -311,26 +309,6 @@ Result<verdict::Verdict> VerdictFrom(const Json& document) {
     return Status(Code::kInvalid, std::string("not a verdict: ") + error.what());
   }
   return Status(Code::kInvalid, "not a verdict: an unknown suite, level, kind or oracle");
-}
-
-Json ToJson(const ExperimentResult& result) {
-  return {{"findings", ToJson(result.findings)},
-          {"unchecked", result.unchecked},
-          {"is_inconclusive", result.is_inconclusive},
-          {"unanswered", result.unanswered}};
-}
-
-Result<ExperimentResult> ExperimentsFrom(const Json& document) {
-  ExperimentResult result;
-  try {
-    result.unchecked = document.at("unchecked").get<std::vector<std::string>>();
-    result.is_inconclusive = document.at("is_inconclusive");
-    result.unanswered = document.value("unanswered", "");
-    if (ReadFindings(document, result.findings)) return result;
-  } catch (const Json::exception& error) {
-    return Status(Code::kInvalid, std::string("not the result of experiments: ") + error.what());
-  }
-  return Status(Code::kInvalid, "not the result of experiments: an unknown suite or oracle");
 }
 
 Json ToJsonWithSurvey(const verdict::Verdict& verdict) {

@@ -7,7 +7,6 @@
 #include <nlohmann/json.hpp>
 #include <string>
 
-#include "harness/conformance/runner/own_format/experiment.h"
 #include "harness/scenario/verdict/verdict.h"
 #include "reference/base/status.h"
 
@@ -19,9 +18,6 @@ nlohmann::json ToJson(const verdict::Verdict& verdict);
 // With all that is needed to decide the verdict or to compare it with another.
 nlohmann::json ToJsonWithSurvey(const verdict::Verdict& verdict);
 Result<verdict::Verdict> VerdictFrom(const nlohmann::json& document);
-
-nlohmann::json ToJson(const ExperimentResult& result);
-Result<ExperimentResult> ExperimentsFrom(const nlohmann::json& document);
 
 // As bytes, for a pipe.
 std::string Packed(const verdict::Verdict& verdict, bool has_survey = false);

@@ -391,11 +391,11 @@ Status CheckTarget(const std::string& target, const DriverOptions& options,
   if (can.ok() && IsJetstream(file.value()) && first_start == FirstStart::kRequired)
     return CheckJetstreamServer(file.value(), path == target || !file.value().hooks.start.empty());
   if (can.ok()) return {};
-  return Status(Code::kIo, "the target " + target + " cannot be started: " + file.value().program +
-                               ": " + can.message() +
-                               (options.server.empty() && path != target
-                                    ? "; give the path of its program as the target"
-                                    : ""));
+  const char* const advice = options.server.empty() && path != target
+                                 ? "; give the path of its program as the target"
+                                 : "";
+  return Status(Code::kInvalid, "the target " + target + " cannot be started: " +
+                                    file.value().program + ": " + can.message() + advice);
 }
 
 }  // namespace atrest::driver

@@ -84,7 +84,6 @@ struct Finding {
   // The policy gathers these facts before it applies its rules.
   Listing listing = {};
   bool has_signature = false;      // That of `defect` explains it, where no list can know it.
-  bool is_consequence = false;     // It may follow from a failure that is listed or disputed.
   std::string beyond_defect = {};  // The id of the known defect whose bound it exceeds.
 
   // The policy sets the members of this group.

@@ -1,7 +1,6 @@
 // The judgement on one scenario and on a run: the data all reports are made from.
 // A verdict names the oracle that spoke and the requirement it spoke for. Only kFail blames the
-// target; in the suites compatibility and hardening it is shown as "differs" and "finding", since
-// neither breaks a documented promise.
+// target; JSON calls it "differs" in the suite compatibility, and "finding" in hardening.
 // Threads: values.
 #pragma once
 
@@ -38,6 +37,7 @@ enum class Obstacle {
   kUnimplemented,   // It cannot perform one of the steps.
   kSetup,           // It is not the server's doing: tracing is forbidden, or a hook cannot run.
   kUnjudged,        // It has passed, but the model promises nothing about one of its last reads.
+  kOwnFault,        // The process of atrest that ran it has died.
 };
 
 struct CrashTimeline;  // See crash.h.
@@ -115,7 +115,7 @@ struct RunSummary {
   std::map<std::string, std::string> configuration;  // redacted: names of keys, never keys
   std::string started_at;                            // RFC 3339, UTC
   double seconds = 0;
-  bool strict = false;
+  bool strict = false;         // Harmless differences count too.
   std::string trouble;         // what kept the target from being ready at all; "" for nothing
   std::string calibration;     // how fast the target answered, and how long it is waited for
   std::string known_failures;  // the list that is in force; "" for none
@@ -128,7 +128,8 @@ struct RunSummary {
   // Sentences that every report shows, such as what the run could not check. They fail nothing.
   std::vector<std::string> notices = {};
   std::string own_name = {};  // What the target calls itself.
-  bool is_ci = false;         // The run has only the exit codes 0, 1 and 2.
+  // It asks whether the target has a bug, so a test that cannot run leaves the answer open.
+  bool is_question = false;
   bool has_own_format = false;  // The target may differ from NATS Streaming.
   Evidence evidence = Evidence::kAnyScenario;
   std::set<std::string> left_out = {};  // Scenarios that do not apply, and so have no verdict.
@@ -147,26 +148,6 @@ void NoteUnobserved(const std::string& why, Verdict& verdict);
 
 // Removes from the survey what does not count in this version of the suite.
 void LimitSurvey(SuiteProfile profile, Verdict& verdict);
-
-// Process exit codes of every verb of atrest. Documented in docs/test-a-server.md; do not renumber.
-enum class ExitCode {
-  kAsExpected = 0,
-  kConformanceFailed = 1,
-  kUndecided = 2,
-  kNothingRun = 3,
-  kCompatibilityDiffers = 4,  // only with --strict
-  kHardeningFindings = 5,     // only with --strict
-  kSimulatorSafety = 10,
-  kSimulatorLiveness = 11,
-  kSimulatorDivergence = 12,
-  kSimulatorCrash = 13,
-  kUsage = 64,
-  kHarnessFailed = 70,
-  // Ended early by SIGHUP, SIGINT or SIGTERM, as a shell shows it.
-  kHungUp = 129,
-  kInterrupted = 130,
-  kTerminated = 143,
-};
 
 // Lower-case names as they stand in files and reports: "conformance", "MUST",
 // "rejected-as-expected".

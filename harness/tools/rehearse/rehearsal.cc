@@ -4,6 +4,7 @@
 #include <limits>
 #include <utility>
 
+#include "harness/tools/analysis/conclusion.h"
 #include "harness/tools/analysis/finding_kinds.h"
 #include "reference/base/assign.h"
 
@@ -116,12 +117,26 @@ uint64_t Rehearsal::unread() const {
   return sum;
 }
 
+Conclusion Rehearsal::conclusion() const {
+  Conclusion result = analysis::ConclusionOf(findings);
+  const auto add = [](bool holds, const char* clause, std::vector<std::string>& clauses) {
+    if (holds) clauses.emplace_back(clause);
+  };
+  add(!outcome.refusal.empty(), "the server does not start", result.failures);
+  add(outcome.refusal.empty() && outcome.IsBad(), "clients would not get what the store holds",
+      result.failures);
+  add(!use.in_clear.empty(), "data would be stored in plaintext", result.failures);
+  add(!use.destroyed.empty(), "the server could delete messages", result.failures);
+  add(!was_started, "no server was started", result.doubts);
+  add(unread() > 0, "parts of the store could not be read", result.doubts);
+  add(outcome.HasUnanswered(), "the server left a question unanswered", result.doubts);
+  return result;
+}
+
 analysis::Answer Rehearsal::answer() const {
-  using analysis::Answer;
-  if (outcome.IsBad() || !use.in_clear.empty() || !use.destroyed.empty()) return Answer::kNotSafe;
-  const Answer found = analysis::AnswerOf(findings);
-  const bool is_incomplete = !was_started || unread() > 0 || outcome.HasUnanswered();
-  return found == Answer::kSafe && is_incomplete ? Answer::kUnknown : found;
+  const Conclusion result = conclusion();
+  if (!result.failures.empty()) return analysis::Answer::kNotSafe;
+  return result.doubts.empty() ? analysis::Answer::kSafe : analysis::Answer::kUnknown;
 }
 
 Result<Rehearsal> Rehearse(const Copier& copy, Plan& plan) {

@@ -12,6 +12,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/base/conclusion.h"
 #include "harness/tools/rehearse/plan.h"
 #include "harness/tools/rehearse/stream_difference.h"
 
@@ -57,6 +58,7 @@ struct Rehearsal {
   // Safe means that all that was stored is served as it was, that nothing more is in plaintext than
   // before, and that no finding raises a doubt.
   analysis::Answer answer() const;
+  Conclusion conclusion() const;  // The same answer, with its reasons.
   bool IsSafe() const { return answer() == analysis::Answer::kSafe; }
 };
 

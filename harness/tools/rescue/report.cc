@@ -169,12 +169,24 @@ bool IsUnknown(const Report& report) {
                                                 &analysis::Finding::id) > 0;
 }
 
-std::string VerdictOf(const Report& report) {
-  if (IsUnknown(report)) return "UNKNOWN. ";
-  if (!report.has_any()) return "FAILED. ";
-  if (report.is_all()) return "COMPLETE. ";
-  return HasLoss(report) ? "INCOMPLETE. " : "NEEDS CHECKING. ";
+Conclusion ConclusionOf(const Report& report) {
+  Conclusion conclusion{.words = kCopyWords};
+  if (IsUnknown(report)) {
+    conclusion.doubts.emplace_back("the store changed while it was read");
+  } else if (!report.has_any()) {
+    conclusion.nothing = "nothing could be recovered";
+  } else if (!report.is_all()) {
+    conclusion.failures.emplace_back(HasLoss(report) ? "something was lost; see LOST" : "see CHECK");
+    if (!HasLoss(report)) conclusion.words.bad = kNeedsChecking;
+  }
+  if (report.has_any()) {
+    conclusion.scope = Counted(report.messages(), "message") + " in " +
+                       Counted(report.streams.size(), "stream") + " recovered";
+  }
+  return conclusion;
 }
+
+std::string VerdictOf(const Report& report) { return Conclude(ConclusionOf(report)).word + ". "; }
 
 std::string PrintReport(const Report& report, const std::string& out, bool is_verbose) {
   diagnosis::Paragraphs text;

@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/base/conclusion.h"
 #include "harness/stores/format.h"
 #include "harness/tools/analysis/judgement.h"
 #include "harness/tools/common/older_account.h"
@@ -79,6 +80,7 @@ std::vector<KeyUse> UsesOf(const stores::NamedKeys& keys,
 
 // Whether the source has changed while it was read, and nothing is known to be lost.
 bool IsUnknown(const Report& report);
+Conclusion ConclusionOf(const Report& report);
 // The words with which the answer begins, such as "COMPLETE. ".
 std::string VerdictOf(const Report& report);
 // The paragraphs that follow the answer: problems, streams, keys and what to do next.

@@ -14,6 +14,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/base/conclusion.h"
 #include "harness/stores/checksum.h"
 #include "harness/stores/format.h"
 #include "harness/tools/analysis/judgement.h"
@@ -47,6 +48,7 @@ struct Summary {
   std::optional<rescue::RecordAccount> records = {};  // Of the streams of JetStream.
 
   bool is_complete() const { return to_check.empty() && judgement.is_safe(); }
+  Conclusion conclusion() const;
 };
 
 // What the part for each kind of store works with.

@@ -21,12 +21,19 @@ uint64_t Total(const std::map<std::string, uint64_t>& counts) {
 
 }  // namespace
 
+Conclusion Summary::conclusion() const {
+  Conclusion result{.words = kCopyWords, .scope = Counted(Total(messages), "message") + " copied"};
+  result.words.bad = kNeedsChecking;
+  if (!is_complete()) result.failures.emplace_back("see CHECK");
+  return result;
+}
+
 std::string PrintSummary(const Request& request, const Summary& summary, const std::string& out) {
   std::string what = Counted(Total(summary.messages), "message", "messages");
   if (!summary.log_entries.empty())
     what += " and " + Counted(Total(summary.log_entries), "Raft entry", "Raft entries");
   diagnosis::Paragraphs text;
-  const std::string verdict = summary.is_complete() ? "COMPLETE. " : "NEEDS CHECKING. ";
+  const std::string verdict = Conclude(summary.conclusion()).word + ". ";
   text.Add("Answer", verdict + "Copied " + what + " and verified the copy against the original.");
   text.Add("Answer", "New store: " + out);
   for (size_t i = 0; i < std::min(summary.to_check.size(), kChecksMax); ++i)

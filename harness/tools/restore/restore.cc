@@ -350,6 +350,7 @@ Status Restorer::AwaitCatchUp(const std::vector<Job>& jobs,
       job.outcome->problems.emplace_back(
           "it is unknown whether every replica has the messages, because the account is too busy "
           "to measure that. Keep the source until `nats server stream-check` shows them in sync");
+      ++job.outcome->doubts;
     }
   }
   return {};
@@ -511,8 +512,10 @@ Status Restorer::Verify(Connection& connection, Job& job) {
     outcome.problems.push_back("the stream has " + Counted(outcome.replicas, "replica") +
                                "; change that with `nats stream edit --replicas`");
   }
-  if (const std::string behind = ReplicasBehind(info.body); !behind.empty())
+  if (const std::string behind = ReplicasBehind(info.body); !behind.empty()) {
     outcome.problems.push_back("the stream " + behind + ". Run the command again to check later");
+    ++outcome.doubts;
+  }
   ATREST_TRY(CheckConsumers(connection, job, found.identical, outcome));
   if (std::string risk = RiskAtNextStart(job.image, server_); !risk.empty())
     outcome.problems.push_back(std::move(risk));

@@ -72,8 +72,12 @@ struct StreamOutcome {
   uint64_t verified_consumers = 0;
   bool needs_merge = false;  // It was there before this run, without some messages or consumers.
   std::vector<std::string> problems = {};  // Sentences without their full stop, like the notes.
+  size_t doubts = 0;  // So many of the problems say only that something could not be checked.
   std::vector<std::string> notes = {};
 
+  bool is_unknown() const {
+    return result == Result::kUnverified && doubts > 0 && doubts == problems.size();
+  }
   bool is_verified() const {
     return result == Result::kRestored || result == Result::kAlreadyThere;
   }

@@ -97,7 +97,7 @@ void AddRemarksOfStreams(const RestoreReport& report, const char* label,
     text.Add(label, analysis::UnlistedText(count - analysis::kBriefRowsMax, "more remark"));
 }
 
-std::string Conclusion(const RestoreReport& report) {
+std::string AnswerText(const RestoreReport& report) {
   if (report.streams.empty())
     return "FAILED. Nothing could be recovered, and the server was not changed.";
   uint64_t streams = 0;
@@ -111,8 +111,7 @@ std::string Conclusion(const RestoreReport& report) {
     consumers += stream.verified_consumers;
     expired += stream.expired_messages;
   }
-  const bool has_all = report.error.empty() && streams == report.streams.size();
-  std::string text = has_all ? VerdictOf(report.source) : "INCOMPLETE. ";
+  std::string text = Conclude(report.conclusion()).word + ". ";
   if (streams > 0) {
     text += "Verified " + Counted(streams, "stream") + " with " + Counted(messages, "message") +
             " and " + Counted(consumers, "consumer") + " on " + report.server + ". ";
@@ -134,9 +133,26 @@ bool RestoreReport::is_complete() const {
          std::ranges::all_of(streams, &StreamOutcome::is_verified);
 }
 
+Conclusion RestoreReport::conclusion() const {
+  Conclusion result = ConclusionOf(source);
+  result.scope.clear();
+  if (streams.empty()) return {.words = result.words, .nothing = "nothing could be recovered"};
+  size_t failed = 0;
+  size_t unknown = 0;
+  for (const StreamOutcome& stream : streams) {
+    if (!stream.is_verified()) ++(stream.is_unknown() ? unknown : failed);
+  }
+  if (unknown > 0) result.doubts.push_back(Counted(unknown, "stream") + " could not be verified");
+  if (failed > 0 || !error.empty()) {
+    result.words.bad = kCopyWords.bad;
+    result.failures.push_back(Counted(failed, "stream") + " not restored as in the source");
+  }
+  return result;
+}
+
 std::string RestoreReportText(const RestoreReport& report, bool is_verbose) {
   diagnosis::Paragraphs head;
-  head.Add("Answer", Conclusion(report));
+  head.Add("Answer", AnswerText(report));
   diagnosis::Paragraphs notes;
   if (const auto records = report.source.records()) notes.Add("Records", records->Text());
   AddRemarksOfStreams(report, "CHECK", &StreamOutcome::problems, is_verbose, head);

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/base/conclusion.h"
 #include "harness/tools/rescue/report.h"
 #include "harness/tools/restore/restore.h"
 
@@ -19,6 +20,7 @@ struct RestoreReport {
 
   // Whether everything in the source was recovered, and is verified on the server.
   bool is_complete() const;
+  Conclusion conclusion() const;
 };
 
 std::string RestoreReportText(const RestoreReport& report, bool is_verbose);

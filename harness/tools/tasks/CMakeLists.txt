@@ -3,7 +3,7 @@ atrest_library(harness_tools_tasks
           move_report.cc move_source.cc new_store.cc
           raft_inspection.cc recovered_source.cc rehearse.cc rescue.cc reseal.cc store_in_use.cc
           sql/copy.cc sql/inspection.cc
-  TESTS conservation_test.cc inspect_test.cc
+  TESTS conservation_test.cc
   DEPS harness_base harness_stores harness_stores_archive harness_stores_jetstream
        harness_stores_keys harness_stores_raftlog harness_stores_sql harness_tools_analysis
        harness_tools_analysis_jetstream harness_tools_analysis_jetstream_config

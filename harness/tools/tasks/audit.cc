@@ -9,6 +9,7 @@
 #include <set>
 #include <utility>
 
+#include "harness/base/text.h"
 #include "harness/stores/archive/mounts.h"
 #include "harness/stores/keys/known_key.h"
 #include "harness/stores/raftlog/node_log.h"
@@ -229,9 +230,18 @@ bool RetireKnownKeys(const std::vector<Source>& stores, const audit::Ledger& led
   return known.keys.size() > before;
 }
 
-Outcome OutcomeOfAudit(audit::Answer answer) {
-  return answer == audit::Answer::kUnknown ? Outcome::kUndecided
-                                           : CompleteIf(answer == audit::Answer::kPass);
+Conclusion ConclusionOfAudit(const audit::Report& report) {
+  Conclusion conclusion{.words = {"PASS", "FAIL", "UNKNOWN", "NOTHING"},
+                        .scope = Counted(report.files, "file") + " examined"};
+  if (report.answer == audit::Answer::kFail)
+    conclusion.failures.emplace_back("the store is not protected as required");
+  if (report.answer == audit::Answer::kUnknown)
+    conclusion.doubts.emplace_back("encryption is not proved");
+  if (!report.gaps.empty())
+    conclusion.unchecked.push_back("the coverage has " + Counted(report.gaps.size(), "gap"));
+  if (!report.excluded.empty())
+    conclusion.unchecked.push_back(Counted(report.excluded.size(), "file") + " excluded");
+  return conclusion;
 }
 
 // The page must not replace a key or a configuration, or become a stray file in the store.
@@ -327,8 +337,8 @@ Ending Audit(AuditTask task, const Console& console) {
     console.Print(AsConsoleText(report));
   }
   if (page.is_open() && !(page << AsHtml(report) << std::flush))
-    return {Outcome::kFailed, "cannot write " + task.html_file};
-  return OutcomeOfAudit(report.answer);
+    return Failed("cannot write " + task.html_file);
+  return ConclusionOfAudit(report);
 }
 
 std::string EncryptionStatement(const Source& store, const source::Request& request,

@@ -207,7 +207,7 @@ class RewriteAdvice {
   }
 
   std::string InspectNode(const std::string& store) const {
-    return analysis::Commands(store, keys_).Of("inspect", "--check") + reading_;
+    return analysis::Commands(store, keys_).Of("inspect") + reading_;
   }
 
   std::string ForStan(const std::string& store, bool needs_rescue) {

@@ -34,12 +34,11 @@ void AddBackupAdvice(const std::vector<rescue::RecoveredStream>& streams, const 
 }
 
 Ending BackupNotWritten(const Status& failure) {
-  return {Outcome::kFailed,
-          "the backup could not be written and was removed: " + failure.message() +
+  return Failed("the backup could not be written and was removed: " + failure.message() +
               ". The input is unchanged. " +
               (failure.code() == Code::kCorrupt ? "Make sure that no server uses it"
                                                 : "Free some disk space or choose another --out") +
-              ", then try again"};
+              ", then try again");
 }
 
 }  // namespace
@@ -72,7 +71,7 @@ Ending BackUp(const StreamChoice& choice, const NewStore& output, const Console&
   } else {
     console.Print(backup::BackupReportText(report, output.path, output.is_verbose));
   }
-  return OutcomeOfRescue(report);
+  return ConclusionOf(report);
 }
 
 }  // namespace atrest::tasks

@@ -113,8 +113,10 @@ void MarkUnserved(const analysis::Analysis& analyzed, exporting::ExportOptions& 
 }
 
 Ending FailedExport(const Status& status) {
-  return {Outcome::kFailed, "the export failed: " + status.message()};
+  return Failed("the export failed: " + status.message());
 }
+
+constexpr char kNothingToExport[] = "the store has no such message";
 
 class ExportRun {
  public:
@@ -158,7 +160,7 @@ class ExportRun {
     if (Ending recovered = merged_->Recover(); !recovered.is_complete()) return recovered;
     source_.name = task_.source.paths.front();
     store_ = std::make_unique<RecoveredStore>(merged_->streams(), merged_->workers());
-    return Outcome::kComplete;
+    return {};
   }
 
   Ending ReportMerge() {
@@ -174,7 +176,13 @@ class ExportRun {
       head.Add("Answer", VerdictOf(report) + written_.front());
       console_.OnErr().Print(head.text() + PrintDetails(report, false));
     }
-    return report.is_all() && summary_.written == 0 ? Outcome::kNothing : OutcomeOfRescue(report);
+    Conclusion conclusion = ConclusionOf(report);
+    conclusion.scope.clear();  // The selection may have left some of the recovered messages out.
+    if (report.is_all() && summary_.written == 0) {
+      conclusion.words = kCopyWords;
+      conclusion.nothing = kNothingToExport;
+    }
+    return conclusion;
   }
 
   Status OpenSource() {
@@ -229,7 +237,7 @@ class ExportRun {
     if (!exported.ok()) return FailedExport(exported.status());
     summary_ = std::move(exported).value();
     written_ = exporting::ExportedSentences(summary_, task_.out + task_.folder);
-    return Outcome::kComplete;
+    return {};
   }
 
   // In the summary, keys or objects take the place of messages.
@@ -250,7 +258,7 @@ class ExportRun {
     summary_.written = exported.value().written + exported.value().links;
     summary_.unreadable += summary_.doubtful;
     summary_.doubtful = exported.value().failed;
-    return Outcome::kComplete;
+    return {};
   }
 
   void PrintJson(bool is_complete, const analysis::Findings& findings,
@@ -285,15 +293,20 @@ class ExportRun {
     const bool is_read = unread == 0 && links.empty() &&
                          analysis::AnswerAboutFiles(findings) == analysis::Answer::kSafe;
     const bool has_all = is_read && !merge.HasUnprovenLoss();
-    const bool is_empty = has_all && summary_.written == 0;
     const bool is_unknown = source::HasChangedWhileRead(findings) &&
                             analysis::AnswerAboutFiles(findings) == analysis::Answer::kUnknown;
-    const char* const verdict = has_all      ? "COMPLETE. "
-                                : is_read    ? "NEEDS CHECKING. "
-                                : is_unknown ? "UNKNOWN. "
-                                             : "INCOMPLETE. ";
+    Conclusion conclusion{.words = kCopyWords};
+    if (is_unknown) {
+      conclusion.doubts.emplace_back("the store changed while it was read");
+    } else if (!has_all) {
+      conclusion.failures.emplace_back(is_read ? "the merge has left messages out without a proof"
+                                               : "some data is missing, or could not be read");
+      if (is_read) conclusion.words.bad = kNeedsChecking;
+    } else if (summary_.written == 0) {
+      conclusion.nothing = kNothingToExport;
+    }
     diagnosis::Paragraphs head;
-    head.Add("Answer", (is_empty ? "NOTHING. " : verdict) + written_.front());
+    head.Add("Answer", Conclude(conclusion).word + ". " + written_.front());
     if (!merge.Summary().empty()) head.Add("Answer", merge.Summary());
     exporting::AddNotExported(summary_, head);
     for (const std::string& link : links) head.Add("NOT READ", link);
@@ -305,8 +318,7 @@ class ExportRun {
       console_.OnErr().Print(head.text() + analysis::FindingsText(findings, false) + merge.Text() +
                              details.text() + ExportStepText(summary_, findings));
     }
-    if (is_unknown) return Outcome::kUndecided;
-    return is_empty ? Outcome::kNothing : CompleteIf(has_all);
+    return conclusion;
   }
 
   ExportTask task_;

@@ -6,6 +6,7 @@
 #include "harness/base/paragraphs.h"
 #include "harness/base/print_json.h"
 #include "harness/stores/archive/mounts.h"
+#include "harness/tools/analysis/conclusion.h"
 #include "harness/tools/analysis/finding_ids.h"
 #include "harness/tools/analysis/finding_kinds.h"
 #include "harness/tools/analysis/jetstream/key_use.h"
@@ -31,20 +32,14 @@ namespace {
 using source::Kind;
 using source::Source;
 
-Outcome CheckedOutcome(const Inspection& inspection, const analysis::Findings& findings) {
-  return inspection.check ? OutcomeOfCheck(findings) : Outcome::kComplete;
-}
-
 // The report stands, but the caller cannot have meant to give keys that decrypt nothing. A
 // configured key that does not fit is a finding about the server, not a mistake of the caller.
-Ending EndingOfInspection(const Inspection& inspection, const analysis::Analysis& found) {
-  if (inspection.source.keys.empty() || !AnyHas(found.findings, analysis::kUselessKey))
-    return CheckedOutcome(inspection, found.findings);
+std::string KeyComplaint(const Inspection& inspection, const analysis::Analysis& found) {
+  if (inspection.source.keys.empty() || !AnyHas(found.findings, analysis::kUselessKey)) return "";
   const bool has_other_form =
       std::ranges::count(found.findings, analysis::ids::kNoKeyFits, &analysis::Finding::id) == 0;
-  return {Outcome::kBadInput, has_other_form
-                                  ? "the keys, exactly as given, decrypt nothing in the store"
-                                  : "no given key decrypts anything in the store"};
+  return has_other_form ? "the keys, exactly as given, decrypt nothing in the store"
+                        : "no given key decrypts anything in the store";
 }
 
 // Only the verdict on an intact JetStream store has a line of its own.
@@ -111,42 +106,42 @@ Status PrintStanFiles(const Source& store, const source::Analyzed& found,
 }
 
 // Prints an error that does not end the task, because further nodes may follow.
-Outcome Complain(const std::string& message, const Console& console) {
+void Complain(const std::string& message, const Console& console) {
   console.out.flush();
   console.err << "atrest: " << report::Printable(message) << "\n";
-  return Outcome::kBadInput;
 }
 
 Ending EndingOfStanFiles(const Source& store, const diagnosis::Diagnosis& found,
                          const Inspection& inspection, const Console& console) {
+  Conclusion conclusion = ConclusionOf(found.analysis);
   const uint64_t sealed = found.summary.sealed();
   const bool has_useless_keys =
       inspection.json ? !inspection.source.keys.empty() && sealed > 0 && found.summary.opened() == 0
                       : found.no_key_fits();
   if (has_useless_keys) {
-    return Complain("the keys, exactly as given, decrypt 0 of " + std::to_string(sealed) +
-                        " encrypted messages",
-                    console);
+    conclusion.doubts.push_back("the keys, exactly as given, decrypt 0 of " +
+                                std::to_string(sealed) + " encrypted messages");
+    Complain(conclusion.doubts.back(), console);
+    return conclusion;
   }
   ATREST_ASSIGN(const auto access, source::StoreAccess::Of(store.name));
   for (const std::string& link : access.SkippedLinks()) Complain("not checked: " + link, console);
-  return CheckedOutcome(inspection, found.analysis.findings);
+  return conclusion;
 }
 
 // Without the server's options, a forgotten or wrong key proves nothing about the server.
-analysis::Answer AnswerForExitCode(const source::Analyzed& found, const source::Request& request) {
-  if (!request.server_options.empty()) return found.analysis.answer();
+void DoubtAssumedKeys(const source::Request& request, source::Analyzed& found) {
+  if (!request.server_options.empty()) return;
   const auto decrypts = [](const auto& key) { return key.best_opens() > 0; };
   const bool has_wrong_keys = found.diagnosis && found.diagnosis->no_key_fits() &&
                               !found.diagnosis->is_damaged() &&
                               std::ranges::none_of(found.diagnosis->keys, decrypts);
-  analysis::Findings findings = found.analysis.findings;
-  for (analysis::Finding& finding : findings) {
+  for (analysis::Finding& finding : found.analysis.findings) {
     if ((request.keys.empty() && finding.id == analysis::ids::kDeliveredAsCiphertext) ||
         (has_wrong_keys && finding.id == analysis::ids::kUndeliverableMessages))
       finding.effect = analysis::Effect::kUnpredictable;
   }
-  return analysis::AnswerOf(findings);
+  if (found.diagnosis) found.diagnosis->analysis.findings = found.analysis.findings;
 }
 
 Ending InspectStore(const Source& store, const Inspection& inspection, const Console& console) {
@@ -160,6 +155,7 @@ Ending InspectStore(const Source& store, const Inspection& inspection, const Con
                          store.kind != Kind::kOtherStore && store.kind != Kind::kRaftLog;
   if (!is_store && !is_listed) return store.Refusal();
   ATREST_ASSIGN(auto found, Analyze(store, inspection.source, source::Purpose::kServer));
+  DoubtAssumedKeys(inspection.source, found);
   if (!inspection.json) {
     analysis::Analysis& printed = found.diagnosis ? found.diagnosis->analysis : found.analysis;
     printed.remarks.push_back({"At rest", EncryptionStatement(store, inspection.source, found)});
@@ -173,14 +169,14 @@ Ending InspectStore(const Source& store, const Inspection& inspection, const Con
   if (!inspection.json) console.Print("\n" + NextStepText(NextStepOf(found.analysis)));
   console.out.flush();
   if (!is_store) return store.Refusal();
-  Ending ending = found.diagnosis ? EndingOfStanFiles(store, *found.diagnosis, inspection, console)
-                                  : EndingOfInspection(inspection, found.analysis);
-  if (inspection.exits_with_answer)
-    ending.outcome = OutcomeOfAnswer(AnswerForExitCode(found, inspection.source), ending.outcome);
-  return ending;
+  if (found.diagnosis) return EndingOfStanFiles(store, *found.diagnosis, inspection, console);
+  Conclusion conclusion = ConclusionOf(found.analysis);
+  const std::string complaint = KeyComplaint(inspection, found.analysis);
+  if (!complaint.empty()) conclusion.doubts.push_back(complaint);
+  return {conclusion, complaint};
 }
 
-// Reports on each node of a NATS Streaming cluster in turn. The worst outcome prevails.
+// Reports on each node of a NATS Streaming cluster in turn. The worst answer prevails.
 Ending InspectNodes(const std::vector<Source>& nodes, const Inspection& inspection,
                     const Console& console) {
   if (nodes.size() > 1 && inspection.json)
@@ -189,7 +185,7 @@ Ending InspectNodes(const std::vector<Source>& nodes, const Inspection& inspecti
   directories.reserve(nodes.size());
   for (const Source& node : nodes) directories.push_back(node.name);
   ATREST_ASSIGN(const auto requests, ForEachNode(inspection.source, directories));
-  Outcome worst = Outcome::kComplete;
+  Conclusion all{.words = kSafetyWords};
   for (size_t i = 0; i < nodes.size(); ++i) {
     if (i > 0) console.out << "\n";
     Inspection own = inspection;
@@ -201,25 +197,12 @@ Ending InspectNodes(const std::vector<Source>& nodes, const Inspection& inspecti
     }
     Ending ending = InspectStore(nodes[i], own, console);
     if (!ending.error.empty()) return ending;
-    worst = std::max(worst, ending.outcome);
+    all.Add(ending.conclusion);
   }
-  return worst;
+  return all;
 }
 
 }  // namespace
-
-Outcome OutcomeOfCheck(const analysis::Findings& findings) {
-  const bool fails_to_start = std::ranges::any_of(findings, [](const analysis::Finding& it) {
-    return it.effect == analysis::Effect::kNoStart && it.start == 1 && !it.depends_on_release;
-  });
-  if (fails_to_start) return Outcome::kNoStart;
-  return CompleteIf(analysis::AnswerOf(findings) == analysis::Answer::kSafe);
-}
-
-Outcome OutcomeOfAnswer(analysis::Answer answer, Outcome checked) {
-  if (checked == Outcome::kComplete) return checked;
-  return answer == analysis::Answer::kNotSafe ? Outcome::kIncomplete : Outcome::kUndecided;
-}
 
 Ending Inspect(const Inspection& inspection, const Console& console) {
   ATREST_ASSIGN(const auto sources, Open(inspection.source, source::Reach::kNodesWithLostLog));

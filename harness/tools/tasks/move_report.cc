@@ -56,10 +56,19 @@ bool LacksData(const analysis::Findings& losses) {
   });
 }
 
+// Whether the only doubts are due to a server that is using the source.
+bool IsOnlyInDoubt(const MoveReport& it) {
+  return it.is_finished && source::HasChangedWhileRead(it.losses) && !LacksData(it.losses);
+}
+
+bool HasAll(const MoveReport& it) {
+  return it.is_finished && it.summary.is_complete() && !LacksData(it.losses) && !IsOnlyInDoubt(it);
+}
+
 std::string AnswerOfMove(const MoveReport& result) {
   if (!result.is_finished) return "INCOMPLETE. The move ended with the error below.";
-  if (result.is_unknown()) return "UNKNOWN. The store is in use, so JetStream may lack something.";
-  if (!result.is_complete()) return "INCOMPLETE. JetStream does not have everything.";
+  if (IsOnlyInDoubt(result)) return "UNKNOWN. The store is in use, so JetStream may lack something.";
+  if (!HasAll(result)) return "INCOMPLETE. JetStream does not have everything.";
   const std::string verified = "COMPLETE. Verified that JetStream has every message from ";
   if (result.node.empty()) return verified + "the store.";
   return verified + "node " + report::Printable(result.node) +
@@ -138,12 +147,15 @@ analysis::NextStep StepAfterMove(const MoveReport& result) {
 
 }  // namespace
 
-bool MoveReport::is_complete() const {
-  return is_finished && summary.is_complete() && !LacksData(losses) && !is_unknown();
-}
-
-bool MoveReport::is_unknown() const {
-  return is_finished && source::HasChangedWhileRead(losses) && !LacksData(losses);
+Conclusion MoveReport::conclusion() const {
+  Conclusion result{.words = kCopyWords};
+  if (IsOnlyInDoubt(*this)) {
+    result.doubts.emplace_back("the store is in use");
+  } else if (!HasAll(*this)) {
+    result.failures.emplace_back("JetStream does not have everything");
+  }
+  if (!node.empty() && raft_logs < 2) result.unchecked.emplace_back("no other node was checked");
+  return result;
 }
 
 std::string MoveReportText(const MoveReport& result) {

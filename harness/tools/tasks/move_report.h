@@ -3,6 +3,7 @@
 
 #include <string>
 
+#include "harness/base/conclusion.h"
 #include "harness/tools/analysis/finding.h"
 #include "harness/tools/move/move.h"
 
@@ -15,9 +16,7 @@ struct MoveReport {
   std::string node;           // Empty unless the store is that of a cluster node.
   size_t raft_logs = 0;       // Including the node's own.
 
-  bool is_complete() const;
-  // Whether the only doubts are due to a server that is using the source.
-  bool is_unknown() const;
+  Conclusion conclusion() const;
 };
 
 std::string MoveReportText(const MoveReport& result);

@@ -139,34 +139,28 @@ void WarnOfNewKey(const NewStore& output, std::vector<std::string>& notes) {
 }
 
 Ending NotWritten(const Status& failure) {
-  return {Outcome::kFailed,
-          "the new store could not be written and was removed: " + failure.message() +
+  return Failed("the new store could not be written and was removed: " + failure.message() +
               ". The input is unchanged. Free some disk space or choose another --out, then try "
-              "again"};
+              "again");
 }
 
-Outcome OutcomeOfRescue(const rescue::Report& report) {
-  if (rescue::IsUnknown(report)) return Outcome::kUndecided;
-  return report.has_any() ? CompleteIf(report.is_all()) : Outcome::kNothing;
-}
-
-Outcome PrintRescue(const rescue::Report& report, const NewStore& output, const Console& console) {
+Conclusion PrintRescue(const rescue::Report& report, const NewStore& output, const Console& console) {
   if (output.has_json_report) {
     console.out << rescue::ReportJson(report, output.path);
   } else {
     console.Print(rescue::PrintReport(report, output.path, output.is_verbose));
   }
-  return OutcomeOfRescue(report);
+  return ConclusionOf(report);
 }
 
-Outcome PrintReseal(const reseal::Request& request, const reseal::Summary& summary,
+Conclusion PrintReseal(const reseal::Request& request, const reseal::Summary& summary,
                     const NewStore& output, const Console& console) {
   if (output.has_json_report) {
     console.out << reseal::SummaryJson(request, summary, output.path);
   } else {
     console.Print(reseal::PrintSummary(request, summary, output.path));
   }
-  return CompleteIf(summary.is_complete());
+  return summary.conclusion();
 }
 
 }  // namespace atrest::tasks

@@ -7,6 +7,7 @@
 #include "harness/stores/archive/mounts.h"
 #include "harness/stores/keys/key_readings.h"
 #include "harness/stores/raftlog/inspect.h"
+#include "harness/tools/analysis/conclusion.h"
 #include "harness/tools/analysis/next_step.h"
 #include "harness/tools/analysis/report.h"
 #include "harness/tools/inspect/raftlog/json.h"
@@ -35,21 +36,22 @@ std::string RaftHead(const inspect::NamedLog& node, bool has_keys, uint64_t decr
   return head.text() + "\n";
 }
 
-// A log that its server is writing can look damaged.
-bool IsUnsafe(const analysis::Findings& findings, bool is_intact) {
-  return analysis::AnswerOf(findings) == analysis::Answer::kNotSafe ||
-         (!is_intact && !source::HasChangedWhileRead(findings));
+// Without its store, a Raft directory is either intact or not, and is never called safe. A log that
+// its server is writing can look damaged.
+Conclusion ConclusionOfLogs(const analysis::Findings& findings, bool is_intact) {
+  Conclusion conclusion = analysis::ConclusionOf(findings);
+  conclusion.words.good = "INTACT";
+  if (!is_intact && !source::HasChangedWhileRead(findings) && conclusion.failures.empty())
+    conclusion.failures.emplace_back("a log is damaged, or the logs differ");
+  conclusion.unchecked.emplace_back("no store was checked");
+  return conclusion;
 }
 
-// The answer, which ends with SCOPE, and the findings. A log alone is never called safe.
-std::string RaftAnswerText(const analysis::Findings& findings, bool is_intact, bool is_locked,
-                           const char* scope) {
-  const analysis::Answer answer = analysis::AnswerOf(findings);
-  std::string verdict = answer == analysis::Answer::kSafe ? "INTACT. " : "UNKNOWN. ";
-  if (is_locked) verdict = "UNKNOWN. Some entries were not decrypted. ";
-  if (IsUnsafe(findings, is_intact)) verdict = "NOT SAFE. ";
+// The answer, which ends with SCOPE, and the findings.
+std::string RaftAnswerText(const analysis::Findings& findings, const Conclusion& conclusion,
+                           const std::string& scope) {
   diagnosis::Paragraphs text;
-  text.Add("Answer", verdict + scope);
+  text.Add("Answer", Conclude(conclusion).word + ". " + scope);
   return text.text() + analysis::FindingsText(findings, false);
 }
 
@@ -85,13 +87,6 @@ Ending InspectRaftLogs(const std::vector<std::string>& directories, const Inspec
                 Analyze({directories.front(), source::Kind::kRaftLog, directories},
                         inspection.source, source::Purpose::kServer));
   const analysis::Findings& findings = found.analysis.findings;
-  // Without its store, a Raft directory is either intact or not.
-  const auto outcome = [&](bool is_intact) {
-    const analysis::Answer answer =
-        IsUnsafe(findings, is_intact) ? analysis::Answer::kNotSafe : found.analysis.answer();
-    const Outcome checked = CompleteIf(!inspection.check || answer == analysis::Answer::kSafe);
-    return inspection.exits_with_answer ? OutcomeOfAnswer(answer, checked) : checked;
-  };
   stores::archive::SourceFileSystem files;
   const std::vector<stores::Secret> keys = source::ExactKeys(inspection.source.keys);
   std::vector<inspect::NamedLog> nodes;
@@ -101,32 +96,33 @@ Ending InspectRaftLogs(const std::vector<std::string>& directories, const Inspec
   }
   if (nodes.size() > 1) {
     const std::string differences = inspect::RaftDifferences(nodes);
-    console.Print(RaftAnswerText(findings, differences.empty(), false,
+    const Conclusion conclusion = ConclusionOfLogs(findings, differences.empty());
+    console.Print(RaftAnswerText(findings, conclusion,
                                  differences.empty()
                                      ? "The nodes' logs agree on the entries that they share."
                                      : "The nodes' logs DIFFER.") +
                   differences + RaftStepText(findings));
-    return outcome(differences.empty());
+    return conclusion;
   }
   inspect::RaftReader& log = nodes[0].log;
   const uint64_t decrypted = log.CountDecrypted(keys);
+  Conclusion conclusion = ConclusionOfLogs(findings, log.summary().damage.empty());
+  const bool is_locked = decrypted < log.encrypted_count();
+  if (is_locked) conclusion.doubts.emplace_back("some entries were not decrypted");
   if (inspection.json) {
     inspect::PrintRaftJson(log, console.out);
   } else {
-    console.Print(RaftAnswerText(findings, log.summary().damage.empty(),
-                                 decrypted < log.encrypted_count(),
-                                 "Only the Raft log was checked, without its store.") +
+    const std::string scope = "Only the Raft log was checked, without its store.";
+    console.Print(RaftAnswerText(findings, conclusion,
+                                 (is_locked ? "Some entries were not decrypted. " : "") + scope) +
                   RaftHead(nodes[0], !keys.empty(), decrypted));
     inspect::PrintRaftText(log, console.out, inspection.messages);
     console.Print(RaftStepText(findings));
   }
   ATREST_TRY(log.status());
   if (!keys.empty() && log.encrypted_count() > 0 && decrypted == 0)
-    return {inspection.exits_with_answer ? Outcome::kUndecided : Outcome::kBadInput,
-            RaftKeyComplaint(inspection.source.keys, nodes[0])};
-  const Outcome checked = outcome(log.summary().damage.empty());
-  const bool is_locked = inspection.exits_with_answer && decrypted < log.encrypted_count();
-  return is_locked ? std::max(checked, Outcome::kUndecided) : checked;
+    return {conclusion, RaftKeyComplaint(inspection.source.keys, nodes[0])};
+  return conclusion;
 }
 
 }  // namespace atrest::tasks

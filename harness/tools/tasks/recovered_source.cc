@@ -80,7 +80,7 @@ Ending RecoveredSource::Recover() {
   ATREST_TRY(ChooseStreams());
   auto report = rescue_.emplace(request_).Plan(streams_);
   if (report.status().code() == Code::kUnsupported) return report.status();
-  if (!report.ok()) return {Outcome::kFailed, report.status().message()};
+  if (!report.ok()) return Failed(report.status().message());
   report_ = std::move(report).value();
   report_.notes.insert(report_.notes.end(), notes_.begin(), notes_.end());
   for (const source::Source& store : stores_)
@@ -88,7 +88,7 @@ Ending RecoveredSource::Recover() {
   ATREST_TRY(CheckChoice());
   KeepChosenStreams();
   NoteUseOfSource(choice_.source, report_);
-  return Outcome::kComplete;
+  return {};
 }
 
 std::set<std::string> RecoveredSource::ShownAccounts() const {

@@ -163,7 +163,7 @@ void AddKeyNotes(const RehearseTask& task, bool is_jetstream, Result<rehearse::R
 Ending PrintRehearsal(const Result<rehearse::Rehearsal>& done, const analysis::Commands& commands,
                       const RehearseTask& task, const Console& console) {
   if (done.status().code() == Code::kInvalid) return done.status();
-  if (!done.ok()) return {Outcome::kFailed, done.status().message()};
+  if (!done.ok()) return Failed(done.status().message());
   const rehearse::Rehearsal& rehearsal = done.value();
   const rehearse::Context context{commands, task.source.paths.size()};
   if (task.json) {
@@ -171,8 +171,7 @@ Ending PrintRehearsal(const Result<rehearse::Rehearsal>& done, const analysis::C
   } else {
     console.Print(rehearse::PrintReport(rehearsal, context));
   }
-  const Outcome checked = rehearsal.Starts() ? CompleteIf(rehearsal.IsSafe()) : Outcome::kNoStart;
-  return task.exits_with_answer ? OutcomeOfAnswer(rehearsal.answer(), checked) : checked;
+  return rehearsal.conclusion();
 }
 
 Ending RehearseSql(const source::Source& sql, const RehearseTask& task, const Console& console) {
@@ -197,7 +196,7 @@ Ending RehearseSql(const source::Source& sql, const RehearseTask& task, const Co
   Ending ending = PrintRehearsal(done, QuestionAbout(sql, asked).commands, task, console);
   // The copy has a standard schema, so a server can start on it although it would not on the store.
   if (done.ok() && analysis::PreventsStart(done.value().findings))
-    return task.exits_with_answer ? Outcome::kIncomplete : Outcome::kNoStart;
+    ending.conclusion.failures.emplace_back("the server would not start on the original");
   return ending;
 }
 
@@ -237,10 +236,7 @@ Ending RehearseFiles(const std::vector<source::Source>& stores, const RehearseTa
     return made;
   };
   auto done = rehearse::Rehearse(copy, *plan);
-  if (HasSourceChanged(task.source) && !is_copied) {
-    const Ending unknown = RefuseChangingStore(task.json, console);
-    return task.exits_with_answer ? unknown : Ending(Outcome::kIncomplete);
-  }
+  if (HasSourceChanged(task.source) && !is_copied) return RefuseChangingStore(task.json, console);
   if (done.ok() && task.source.view && task.source.view->is_in_use())
     done.value().findings.push_back(source::StoreInUse());
   AddKeyNotes(task, is_jetstream, done);

@@ -16,7 +16,6 @@ struct RehearseTask {
   std::vector<std::string> configs = {};  // One for all nodes, or one for each.
   std::vector<std::string> nodes = {};    // The server_name of each JetStream node.
   bool json = false;
-  bool exits_with_answer = false;  // See OutcomeOfAnswer.
 };
 
 Ending Rehearse(const RehearseTask& task, const Console& console);

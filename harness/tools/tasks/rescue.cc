@@ -86,7 +86,7 @@ class FileRescue {
           "The store is in use, and the new store lacks what its server has written meanwhile."));
     }
     const Status finished = report_.has_any() ? out->Finish() : Status();
-    if (!finished.ok()) return {Outcome::kFailed, finished.message()};
+    if (!finished.ok()) return Failed(finished.message());
     return PrintRescue(report_, task_.output, console_);
   }
 
@@ -149,7 +149,7 @@ class FileRescue {
     if (report.status().code() == Code::kUnsupported) return report.status();
     if (!report.ok()) return NotWritten(report.status());
     report_ = std::move(report).value();
-    return Outcome::kComplete;
+    return {};
   }
 
   Ending RescueJetStream(rescue::OutFolder& out, rescue::LostAndFound& lost) {

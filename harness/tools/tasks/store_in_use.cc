@@ -9,6 +9,11 @@
 #include "harness/tools/source/store_in_use.h"
 
 namespace atrest::tasks {
+namespace {
+
+Conclusion InUse() { return {.words = kSafetyWords, .doubts = {"the store is in use"}}; }
+
+}  // namespace
 
 bool HasSourceChanged(const source::Request& request) {
   if (!request.view) return false;
@@ -57,13 +62,13 @@ Ending RefuseChangingStore(bool as_json, const Console& console) {
     head.Add("Answer", "UNKNOWN. Nothing was written.");
     console.Print(head.text() + analysis::FindingsText(findings, true));
   }
-  return Outcome::kUndecided;
+  return InUse();
 }
 
 Ending BlameChanges(const source::Request& request, Ending ending) {
   if (ending.error.empty() || !HasSourceChanged(request) || !request.view->is_broken())
     return ending;
-  return {Outcome::kUndecided,
+  return {InUse(),
           "the answer is unknown, because the store is in use and changed while it was read. Run "
           "the command again, or stop the server first. The error was: " +
               ending.error};

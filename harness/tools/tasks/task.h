@@ -1,5 +1,5 @@
 // A task is the work of one store command, from its opened source to its report. This header has
-// what all tasks share. The command turns a task's Outcome into its exit code.
+// what all tasks share. The command derives its exit code and its last line from a task's Ending.
 // Threads: values.
 #pragma once
 
@@ -8,39 +8,30 @@
 #include <string>
 #include <utility>
 
+#include "harness/base/conclusion.h"
 #include "harness/base/printable.h"
 #include "harness/base/terminal.h"
 #include "reference/base/status.h"
 
 namespace atrest::tasks {
 
-// Of several outcomes, the later one in this list prevails.
-enum class Outcome {
-  kComplete,    // The store is safe, or the output has everything.
-  kUndecided,   // The answer is unknown, and the caller wants to tell that from kIncomplete.
-  kIncomplete,  // Something is lost, at risk or unknown.
-  kNoStart,     // The server does not start.
-  kNothing,     // There was nothing to work on.
-  kBadInput,
-  kFailed,  // The task itself failed, for example on a full disk.
-};
-
 struct [[nodiscard]] Ending {
+  Ending() = default;
   // NOLINTNEXTLINE(google-explicit-constructor): a task returns either of these.
-  Ending(Outcome how, std::string why = {}) : outcome(how), error(std::move(why)) {}
+  Ending(Conclusion result, std::string why = {})
+      : conclusion(std::move(result)),
+        error(why.empty() ? conclusion.invalid + conclusion.error : std::move(why)) {}
   // NOLINTNEXTLINE(google-explicit-constructor): ATREST_TRY and ATREST_ASSIGN return a Status.
-  Ending(const Status& refusal)
-      : outcome(refusal.ok() ? Outcome::kComplete : Outcome::kBadInput), error(refusal.message()) {}
+  Ending(const Status& refusal) : Ending(Conclusion{.invalid = refusal.message()}) {}
 
-  bool is_complete() const { return outcome == Outcome::kComplete; }
+  bool is_complete() const { return Conclude(conclusion).code == ExitCode::kAsExpected; }
 
-  Outcome outcome;
-  std::string error;  // For the user, if the task has not reported it already.
+  Conclusion conclusion;
+  std::string error;  // For standard error, whichever form the report has.
 };
 
-inline Outcome CompleteIf(bool is_complete) {
-  return is_complete ? Outcome::kComplete : Outcome::kIncomplete;
-}
+// The task itself has failed, for example on a full disk.
+inline Ending Failed(std::string why) { return Conclusion{.error = std::move(why)}; }
 
 struct Console {
   std::ostream& out;

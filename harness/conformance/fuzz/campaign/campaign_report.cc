@@ -1,13 +1,11 @@
 #include "harness/conformance/fuzz/campaign/campaign_report.h"
 
 #include <algorithm>
-#include <csignal>
 #include <functional>
 #include <nlohmann/json.hpp>
 
 #include "harness/base/parse_json.h"
 #include "harness/base/print_json.h"
-#include "harness/conformance/policy/exit_code.h"
 #include "harness/conformance/report/json_reporter.h"
 #include "harness/conformance/runner/summary.h"
 
@@ -164,7 +162,7 @@ std::string JsonOf(const Report& report) {
         ToJson(report, {failure, PropertyOf(failure).id, AgainCommand(report, failure), reduced}));
   }
   Json json = {{"options", options},
-               {"exit", static_cast<int>(ExitCodeOf(report))},
+               {"exit", static_cast<int>(Conclude(ConclusionOf(report)).code)},
                {"cases", tally.cases},
                {"steps", tally.steps},
                {"undecided", tally.undecided},
@@ -184,36 +182,6 @@ std::string JsonOf(const Report& report) {
                {"coverage", CoverageOf(report)}};
   if (!report.compared.json.empty()) json["comparison"] = ParseOrderedJson(report.compared.json);
   return JsonText(json, 2) + '\n';
-}
-
-verdict::ExitCode ExitCodeOf(const Report& report) {
-  const Tally& tally = report.outcome->tally;
-  if (report.signal == SIGHUP) return verdict::ExitCode::kHungUp;
-  if (report.signal == SIGTERM) return verdict::ExitCode::kTerminated;
-  if (!report.outcome->failed.ok()) return verdict::ExitCode::kHarnessFailed;
-  policy::Totals totals{.has_run_nothing =
-                            tally.cases == tally.skipped && report.compared.totals.empty()};
-  // Nobody knows of which suite those are for which there was no room: the gravest.
-  if (tally.dropped > 0) totals.failing.insert(verdict::Suite::kConformance);
-  std::vector<Report::Further> all = FurtherFailuresOf(report);
-  for (size_t i = 0; i < tally.failure_count(); ++i) all.push_back({tally.failure(i)});
-  for (const Report::Further& entry : all) {
-    const Failure& failure = entry.failure;
-    if (!failure.fails_run()) continue;
-    totals.has_run_nothing = false;
-    if (failure.kind == verdict::NameOf(Kind::kHarnessError)) {
-      totals.has_errors = true;
-    } else if (failure.rule == verdict::Rule::kUnanswered) {
-      totals.has_unanswered = true;
-    } else {
-      totals.failing.insert(failure.suite);
-    }
-  }
-  // A case without an answer casts no doubt on the failure of another.
-  if (!totals.failing.empty()) totals.has_unanswered = false;
-  // Ctrl-C keeps a failure that has been found, but an unfinished campaign has not passed.
-  if (report.signal != 0 && totals.failing.empty()) return verdict::ExitCode::kInterrupted;
-  return policy::ExitCodeOf(totals, {});
 }
 
 }  // namespace atrest::campaign

@@ -12,6 +12,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/base/conclusion.h"
 #include "harness/conformance/fuzz/campaign/campaign_jobs.h"
 #include "harness/conformance/fuzz/campaign/reduce_failure.h"
 #include "harness/scenario/verdict/verdict.h"
@@ -28,13 +29,14 @@ struct Report {
   const JobsOutcome* outcome = nullptr;
   std::set<std::string> capabilities;
   bool has_baseline = false;
+  bool has_oracles = true;
   int signal = 0;           // The one that has interrupted the campaign or its reductions.
   bool is_verbose = false;  // Otherwise only what fails the run is shown in full.
   size_t steps = 20;
   size_t history_steps = 0;
   generate::Features features;  // Those that the campaign's histories can use.
   std::map<std::string, std::string> summaries;  // Of the known defects, by id.
-  std::set<std::string> losing_defects;          // Those of them that lose data.
+  std::map<std::string, suite::DefectCost> costs;  // The same.
   // By the index of the failure in the tally.
   std::map<size_t, std::vector<std::string>> whole_cases;  // Their steps, as generated.
   std::map<size_t, Reduced> reduced;
@@ -54,6 +56,7 @@ struct Report {
     std::string totals;
     std::string json;
     std::string error;  // Why it has broken off.
+    std::vector<std::string> accepted = {};  // As in Conclusion.
   } compared;
 };
 
@@ -71,9 +74,9 @@ std::string ReplayCommand(const Report& report, const Reduced& reduced);
 // The command that runs the case as it was generated.
 std::string AgainCommand(const Report& report, const Failure& failure);
 
-// Prints each failure once, and then one line of totals (campaign_text.cc).
+// Prints each failure once, and then the last line (campaign_text.cc).
 void PrintReport(const Report& report, std::ostream& out);
 std::string JsonOf(const Report& report);
-verdict::ExitCode ExitCodeOf(const Report& report);
+Conclusion ConclusionOf(const Report& report);
 
 }  // namespace atrest::campaign

@@ -285,35 +285,37 @@ class CampaignReportTest : public testing::Test {
     outcome_.tally.Note(Failure::Of({suite, kind, verdict::Oracle::kIdeal, requirement, ""}, rule,
                                     "what was seen", 4));
   }
+  ExitCode Exit() const { return Conclude(ConclusionOf(report_)).code; }
 
   JobsOutcome outcome_;
   Report report_;
 };
 
-TEST_F(CampaignReportTest, TheGravestFailureThatCountsGivesTheExitCode) {
-  EXPECT_EQ(ExitCodeOf(report_), verdict::ExitCode::kAsExpected);
-  Fail(Suite::kHardening, "H-swap", Rule::kNeedsStrict);
-  EXPECT_EQ(ExitCodeOf(report_), verdict::ExitCode::kAsExpected);
-  Fail(Suite::kHardening, "H-swap");
-  EXPECT_EQ(ExitCodeOf(report_), verdict::ExitCode::kHardeningFindings);
+TEST_F(CampaignReportTest, AFailureOfAnySuiteCounts) {
+  Fail(Suite::kCompatibility, "K-overhead", Rule::kHarmless);
   Fail(Suite::kConformance, "D-14", Rule::kDisputed);
-  EXPECT_EQ(ExitCodeOf(report_), verdict::ExitCode::kHardeningFindings) << "a dispute";
-  Fail(Suite::kConformance, "D-14");
-  EXPECT_EQ(ExitCodeOf(report_), verdict::ExitCode::kConformanceFailed);
+  EXPECT_EQ(Exit(), ExitCode::kAsExpected);
   Fail(Suite::kConformance, "", Rule::kUnanswered, "harness-error");
-  EXPECT_EQ(ExitCodeOf(report_), verdict::ExitCode::kHarnessFailed);
+  EXPECT_EQ(Exit(), ExitCode::kUndecided);
+  Fail(Suite::kHardening, "H-swap");
+  EXPECT_EQ(Exit(), ExitCode::kFailed);
+}
+
+TEST_F(CampaignReportTest, CasesWithoutOraclesProveNothing) {
+  report_.has_oracles = false;
+  EXPECT_EQ(Exit(), ExitCode::kUndecided);
 }
 
 TEST_F(CampaignReportTest, ACaseWithoutAnAnswerDoesNotHideARegression) {
   Fail(Suite::kConformance, "", Rule::kUnanswered, "timeout");
-  EXPECT_EQ(ExitCodeOf(report_), verdict::ExitCode::kUndecided);
+  EXPECT_EQ(Exit(), ExitCode::kUndecided);
   Fail(Suite::kCompatibility, "K-overhead", Rule::kRegression);
-  EXPECT_EQ(ExitCodeOf(report_), verdict::ExitCode::kCompatibilityDiffers);
+  EXPECT_EQ(Exit(), ExitCode::kFailed);
 }
 
 TEST_F(CampaignReportTest, FailuresWithoutRoomFailToo) {
   outcome_.tally.dropped = 1;
-  EXPECT_EQ(ExitCodeOf(report_), verdict::ExitCode::kConformanceFailed);
+  EXPECT_EQ(Exit(), ExitCode::kFailed);
 }
 
 TEST_F(CampaignReportTest, WhatEndedEarlyIsTheHarnessesFailureAndIsReported) {
@@ -323,28 +325,28 @@ TEST_F(CampaignReportTest, WhatEndedEarlyIsTheHarnessesFailureAndIsReported) {
   PrintReport(report_, text);
   EXPECT_NE(text.str().find("what was seen"), std::string::npos) << text.str();
   EXPECT_NE(text.str().find("\nended early: no more targets\n"), std::string::npos) << text.str();
-  EXPECT_EQ(ExitCodeOf(report_), verdict::ExitCode::kHarnessFailed);
+  EXPECT_EQ(Exit(), ExitCode::kHarnessFailed);
 }
 
 TEST_F(CampaignReportTest, NothingRunAndNothingDecidedAreSaid) {
   outcome_.tally.undecided = 10;
-  EXPECT_EQ(ExitCodeOf(report_), verdict::ExitCode::kUndecided);
+  EXPECT_EQ(Exit(), ExitCode::kUndecided);
   outcome_.tally.cases = outcome_.tally.undecided = 0;
-  EXPECT_EQ(ExitCodeOf(report_), verdict::ExitCode::kNothingRun);
+  EXPECT_EQ(Exit(), ExitCode::kNothingRun);
 }
 
 TEST_F(CampaignReportTest, MostlyUndecidedCasesAreTooLittleEvidence) {
   outcome_.tally.undecided = 5;
-  EXPECT_EQ(ExitCodeOf(report_), verdict::ExitCode::kAsExpected);
+  EXPECT_EQ(Exit(), ExitCode::kAsExpected);
   outcome_.tally.skipped = 1;
-  EXPECT_EQ(ExitCodeOf(report_), verdict::ExitCode::kUndecided);
+  EXPECT_EQ(Exit(), ExitCode::kUndecided);
   EXPECT_EQ(nlohmann::json::parse(JsonOf(report_))["failures"][0]["rule"], "unanswered");
 }
 
 TEST_F(CampaignReportTest, PassedCasesDoNotHideWhatTheComparisonHasLeftOpen) {
   report_.compared.totals = "40 operation sequences";
   report_.compared.failures = {{LackOfEvidence("too little was compared", 1)}};
-  EXPECT_EQ(ExitCodeOf(report_), verdict::ExitCode::kUndecided);
+  EXPECT_EQ(Exit(), ExitCode::kUndecided);
   const auto json = nlohmann::json::parse(JsonOf(report_));
   EXPECT_EQ(json["exit"], 2);
   EXPECT_EQ(json["failures"][0]["fails_run"], true);

@@ -1,14 +1,17 @@
 // The report of a campaign for people.
 #include <algorithm>
+#include <csignal>
 #include <map>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "harness/base/printable.h"
 #include "harness/base/text.h"
 #include "harness/conformance/fuzz/campaign/campaign_report.h"
 #include "harness/conformance/policy/baseline.h"
+#include "harness/conformance/policy/exit_code.h"
 #include "harness/conformance/report/counterexample.h"
 #include "harness/conformance/report/outcome.h"
 
@@ -102,6 +105,11 @@ bool HasUnrecordedFailure(const Report& report) {
          });
 }
 
+suite::DefectCost CostOf(const Report& report, const std::string& defect) {
+  const auto found = report.costs.find(defect);
+  return found == report.costs.end() ? suite::DefectCost::kUnrated : found->second;
+}
+
 std::vector<std::string> RemarksOf(const Report& report) {
   const Tally& tally = report.outcome->tally;
   std::vector<std::string> remarks;
@@ -115,7 +123,9 @@ std::vector<std::string> RemarksOf(const Report& report) {
   }
   for (const bool loses : {true, false}) {
     std::vector<std::string> ids(defects.begin(), defects.end());
-    std::erase_if(ids, [&](const auto& id) { return report.losing_defects.contains(id) != loses; });
+    std::erase_if(ids, [&](const std::string& id) {
+      return (CostOf(report, id) == suite::DefectCost::kDataLost) != loses;
+    });
     std::ranges::stable_sort(ids, {}, [](const std::string& id) { return id.size(); });
     if (ids.empty()) continue;
     remarks.push_back(std::string("accepted (known defects") + (loses ? " that lose data" : "") +
@@ -136,43 +146,36 @@ std::vector<std::string> RemarksOf(const Report& report) {
   return remarks;
 }
 
-std::string TotalsLine(const Report& report) {
-  using verdict::ExitCode;
+std::string ScopeOf(const Report& report) {
   const Tally& tally = report.outcome->tally;
-  const ExitCode code = ExitCodeOf(report);
-  const bool is_open = code == ExitCode::kUndecided || code == ExitCode::kNothingRun ||
-                       code == ExitCode::kHarnessFailed;
-  std::map<Rule, size_t> kinds;
-  for (size_t i = 0; i < tally.failure_count(); ++i) ++kinds[tally.failure(i).rule];
-  for (const Report::Further& further : report.compared.failures) ++kinds[further.failure.rule];
-  std::string word = is_open ? "INCONCLUSIVE" : "FAILED";
-  if (code == ExitCode::kAsExpected)
-    word = kinds[Rule::kNeedsStrict] > 0 ? "FAILURES NOT COUNTED" : "passed";
-  if (code >= ExitCode::kHungUp) word = "INTERRUPTED";
-  std::string line = word + ", exit " + std::to_string(static_cast<int>(code)) + ": ";
-  if (is_open && tally.cases == tally.undecided + tally.skipped && report.compared.totals.empty())
-    line += "no case was decided; ";
-  if (code == ExitCode::kHarnessFailed) line += "the harness failed; ";
-  const size_t counted = kinds[Rule::kNew] + kinds[Rule::kRegression];
-  const size_t uncounted = kinds[Rule::kNeedsStrict];
-  const bool are_all_uncounted = code == ExitCode::kAsExpected && counted == 0 && uncounted > 0;
-  line += are_all_uncounted ? Counted(uncounted, "failure")
-                            : Counted(counted, report.has_baseline ? "regression" : "failure");
-  line += " in ";
-  if (tally.cases > 0 || report.compared.totals.empty()) line += Counted(tally.cases, "case");
+  std::string text;
+  if (tally.cases > 0 || report.compared.totals.empty()) text = Counted(tally.cases, "case");
   uint64_t undecided = tally.undecided;
   for (const Tally::OfProperty& property : tally.properties) undecided += property.unanswered;
   if (undecided > 0)
-    line += ", " + std::to_string(std::min(undecided, tally.cases)) + " inconclusive";
-  if (tally.skipped > 0) line += ", " + std::to_string(tally.skipped) + " skipped";
+    text += ", " + std::to_string(std::min(undecided, tally.cases)) + " inconclusive";
+  if (tally.skipped > 0) text += ", " + std::to_string(tally.skipped) + " skipped";
   if (!report.compared.totals.empty())
-    line += (tally.cases > 0 ? " and " : "") + report.compared.totals;
-  if (uncounted > 0) {
-    const std::string all = uncounted == 1 ? "it" : "them";
-    line += "; --strict shows and counts " +
-            (are_all_uncounted ? all : std::to_string(uncounted) + " more");
+    text += (tally.cases > 0 ? " and " : "") + report.compared.totals;
+  return text;
+}
+
+std::vector<std::string> AcceptedHarmOf(const Report& report) {
+  const Tally& tally = report.outcome->tally;
+  std::set<std::string> defects;
+  size_t shared = 0;
+  for (size_t i = 0; i < tally.failure_count(); ++i) {
+    const Failure& failure = tally.failure(i);
+    if (failure.rule == Rule::kKnownDefect) defects.insert(failure.defect.str());
+    if (failure.rule == Rule::kBaseline) ++shared;
   }
-  return report.signal != 0 ? line + "; interrupted" : line;
+  std::vector<suite::DefectCost> costs;
+  costs.reserve(defects.size());
+  for (const std::string& id : defects) costs.push_back(CostOf(report, id));
+  std::vector<std::string> clauses = policy::ClausesOfDefects(costs);
+  if (shared > 0) clauses.push_back("the baseline shares " + Counted(shared, "failure"));
+  clauses.insert(clauses.end(), report.compared.accepted.begin(), report.compared.accepted.end());
+  return clauses;
 }
 
 }  // namespace
@@ -186,6 +189,35 @@ std::string ProgressText(const Tally& tally) {
                        : "cases (seed " + std::to_string(*seeds.begin()) + " has not passed)";
 }
 
+Conclusion ConclusionOf(const Report& report) {
+  const Tally& tally = report.outcome->tally;
+  Conclusion conclusion{.error = report.outcome->failed.message(),
+                        .scope = ScopeOf(report),
+                        .accepted = AcceptedHarmOf(report)};
+  std::vector<Report::Further> all = FurtherFailuresOf(report);
+  for (size_t i = 0; i < tally.failure_count(); ++i) all.push_back({tally.failure(i)});
+  // Nobody knows the rule of those for which there was no room, so they count.
+  uint64_t failures = tally.dropped;
+  for (const Report::Further& entry : all) {
+    if (!entry.failure.fails_run()) continue;
+    if (entry.failure.rule != Rule::kUnanswered) {
+      ++failures;
+    } else if (conclusion.doubts.empty()) {
+      conclusion.doubts.push_back(entry.failure.message.str());
+    }
+  }
+  const std::string found = Counted(failures, report.has_baseline ? "regression" : "failure");
+  if (failures > 0) conclusion.failures.push_back(found + " in " + std::exchange(conclusion.scope, ""));
+  if (failures == 0) conclusion.scope.insert(0, found + " in ");
+  if (!report.has_oracles) conclusion.doubts.emplace_back("--no-oracles judges no answer or file");
+  if (tally.cases == tally.skipped && report.compared.totals.empty() && report.signal == 0)
+    conclusion.nothing = "no case was decided";
+  // Ctrl-C keeps a failure that has been found, but an unfinished campaign has not passed.
+  if (report.signal != SIGINT || failures == 0) conclusion.signal = report.signal;
+  if (report.signal != conclusion.signal) conclusion.unchecked.emplace_back("interrupted");
+  return conclusion;
+}
+
 void PrintReport(const Report& report, std::ostream& out) {
   const Tally& tally = report.outcome->tally;
   PrintFailures(report, out);
@@ -194,7 +226,7 @@ void PrintReport(const Report& report, std::ostream& out) {
   if (report.is_verbose && !pairs.empty() && !HasOnlyNodeFaults(tally))
     out << generate::CoverageText(pairs);
   for (const std::string& remark : RemarksOf(report)) out << report::Printable(remark) << '\n';
-  out << TotalsLine(report) << '\n';
+  out << Conclude(ConclusionOf(report)).Text() << '\n';
 }
 
 }  // namespace atrest::campaign

@@ -178,7 +178,7 @@ class CaseAttempts {
   const CaseOptions& options_;
   const uint64_t seed_;
   const scenario::Scenario& scenario_;
-  policy::Question question_ = cases_.question();
+  policy::Question question_ = {policy::Question::Kind::kCase};
   std::optional<Verdict> gravest_;  // The first attempt with a failure, or else the latest.
 };
 

@@ -34,8 +34,7 @@ struct CaseOptions {
   std::vector<size_t> properties;  // PropertiesFor, at least one
   generate::GenerateOptions generate;
   policy::Lists known = {};     // Only its record applies. By default, every failure is new.
-  bool accepts_defects = true;  // As in policy::Question.
-  bool is_strict = false;
+  bool is_strict = false;       // Harmless differences count too.
   driver::DriverFactory make_baseline = {};  // Null if there is no baseline.
   int64_t case_ms = 60'000;                  // For each execution.
   int64_t end_ns = 0;     // On the system's clock. No execution goes on after it, unless it is 0.
@@ -80,9 +79,6 @@ class Cases {
   env::FileSystem& fixtures() const { return fixtures_; }
   const CaseOptions& options() const { return options_; }
   policy::Mode mode() const { return {.is_strict = options_.is_strict, .is_campaign = true}; }
-  policy::Question question() const {
-    return {policy::Question::Kind::kCase, options_.accepts_defects};
-  }
   std::string StoreOf(uint64_t seed) const { return options_.stores + "/" + std::to_string(seed); }
   bool HasReference(const scenario::Scenario& scenario) const;
   // The generator cannot promise that a case is decidable, so only a baseline makes it a failure

@@ -61,6 +61,9 @@ verdict::Verdict VerdictOfCase(const runner::Executed& executed) {
     verdict::Finding& finding = verdict.findings.emplace_back(found.finding);
     finding.suite = found.suite;
     finding.is_disputed = found.disputed;
+    finding.is_harmless =
+        policy::Failure(verdict, finding).suite() == verdict::Suite::kCompatibility &&
+        verdict::HarmOf(finding) == verdict::Harm::kNone && !verdict::HasEffect(finding);
   }
   return verdict;
 }

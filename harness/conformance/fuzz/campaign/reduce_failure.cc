@@ -54,8 +54,7 @@ std::string TextOfCase(const Failure& failure, const scenario::Scenario& scenari
                        const Cases& cases, bool is_minimal) {
   std::string text = scenario::PrintScenario(scenario);
   const CaseOptions& options = cases.options();
-  if (is_minimal || !(failure.defect == "") || !options.accepts_defects ||
-      options.known.record.Present().empty())
+  if (is_minimal || !(failure.defect == "") || options.known.record.Present().empty())
     return text;
   nlohmann::ordered_json json = ParseOrderedJson(text);
   json[kAcceptKnownDefects] = true;

@@ -13,6 +13,7 @@
 #include "harness/conformance/fuzz/compare/dense/arguments.h"
 #include "harness/conformance/fuzz/compare/dense/round.h"
 #include "harness/conformance/fuzz/compare/findings.h"
+#include "harness/conformance/policy/decision.h"
 #include "harness/drivers/process/interruption.h"
 #include "harness/drivers/process/jobs.h"
 #include "harness/scenario/needs.h"
@@ -459,6 +460,20 @@ size_t Comparison::CountFailures() const {
 }
 
 // An early end leaves out the same steps of every round: the damage, the faults and the last reads.
+std::vector<std::string> Comparison::AcceptedHarm() const {
+  std::map<std::string, uint64_t> by_kind;
+  for (const Divergence& it : divergences) {
+    if (it.difference.fault.is_harm && !policy::FailsRun(it.rule))
+      by_kind[it.difference.fault.kind] += it.count;
+  }
+  std::vector<std::string> counts;
+  counts.reserve(by_kind.size());
+  for (const auto& [kind, count] : by_kind)
+    counts.push_back(Counted(count, kind, kind + (kind.ends_with('s') || kind.ends_with('h') ? "es" : "s")));
+  if (counts.empty()) return {};
+  return {"accepted, but only on one server: " + Join(counts)};
+}
+
 std::string Comparison::WhyUndecided() const {
   if (inconclusive > 0 || (equal > 0 && idle == equal)) return doubt;
   if (steps == 0 && unfinished > 0) return "no round had ended when the time was over";

@@ -59,6 +59,8 @@ struct Comparison {
   std::string error = {};                    // Why a job was lost, which has ended the comparison.
 
   size_t CountFailures() const;
+  // A clause for the losses, leaks and crashes that do not count, if there are any.
+  std::vector<std::string> AcceptedHarm() const;
   // Why it cannot pass even without a failure; empty if it can.
   std::string WhyUndecided() const;
 };

@@ -55,7 +55,6 @@ IdealMode ModeOf(const Settings& settings, const std::map<std::string, std::stri
   };
   const std::string variable = bytes_of(settings.key_variable);
   const std::string option = bytes_of(settings.key_option);
-  const bool given = settings.key_variable || settings.key_option;
   const bool none = variable.empty() && option.empty();
   if (settings.encrypt == true) {
     mode.encryption = IdealMode::Encryption::kOn;
@@ -67,7 +66,8 @@ IdealMode ModeOf(const Settings& settings, const std::map<std::string, std::stri
   }
   // A key option is taken for the switch by some: left open.
   if (!option.empty()) mode.encryption = IdealMode::Encryption::kUnknown;
-  mode.lacks_key = !settings.encrypt && given && none;
+  // The variable alone switches nothing on, so an empty one is like none.
+  mode.lacks_key = !settings.encrypt && settings.key_option && none;
   mode.unused_key = !settings.encrypt && option.empty() && !variable.empty();
   return mode;
 }

@@ -51,6 +51,9 @@ TEST(IdealModeTest, WithoutTheSwitch) {
   EXPECT_EQ(Mode({}).encryption, Encryption::kOff);
   EXPECT_FALSE(Mode({}).lacks_key);
   Settings settings;
+  settings.key_variable = "empty";
+  EXPECT_FALSE(Mode(settings).lacks_key);
+  settings = {};
   settings.key_option = "k";
   EXPECT_EQ(Mode(settings).encryption, Encryption::kUnknown);
   EXPECT_FALSE(Mode(settings).unused_key);

@@ -17,7 +17,7 @@ class ExperimentResultTest : public testing::Test {
   static verdict::Verdict PassWith(const ExperimentResult& result) {
     verdict::Verdict verdict;
     verdict.requirements = {"H-nonce-reuse"};
-    ApplyExperiments(ExperimentsFrom(ToJson(result)).value(), verdict);
+    ApplyExperiments(result, verdict);
     return Unpacked(Packed(verdict)).value();
   }
 };

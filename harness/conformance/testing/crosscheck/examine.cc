@@ -241,7 +241,7 @@ class Examiner {
   }
 
   Result<Disagreements> Inspect() {
-    Words options = {"--check"};
+    Words options;
     // The options are those of the server's last start, which its files cannot show.
     if (is_stan_ && tool_.has_same_limits) options.emplace_back("--same-limits");
     if (is_stan_) Append(options, ServerOptionsOf(setup_));

@@ -26,6 +26,11 @@ def truncation_option_left_in_place(bench: Bench) -> Arguments:
 
 @sample_for_files_and_sql("delivered-as-ciphertext:served_wrongly")
 def server_without_encryption(bench: Bench) -> Arguments:
+    return inspect(AES, "--", "-max_msgs", "0")
+
+
+@sample_for_files_and_sql("delivered-as-ciphertext:unpredictable")
+def key_not_given(bench: Bench) -> Arguments:
     return inspect(AES)
 
 

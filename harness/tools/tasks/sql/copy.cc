@@ -129,7 +129,7 @@ class SqlCopier {
     if (copied.status().code() == Code::kInvalid) return copied.status();
     if (!copied.ok()) return NotWritten(copied.status());
     written_.copied = std::move(copied).value();
-    return Outcome::kComplete;
+    return {};
   }
 
   // Reads COPY back, and analyses it.
@@ -166,7 +166,7 @@ class SqlCopier {
     written_.install = std::string("Load the dump into a new, empty database with `") +
                        (is_mysql ? "mysql DATABASE < " : "psql -d DATABASE -f ") +
                        report::ShellWord(output_.path) + "`.";
-    return Outcome::kComplete;
+    return {};
   }
 
   Ending WriteFileStore(const Console& console) {
@@ -180,7 +180,7 @@ class SqlCopier {
     if (!finished.ok()) return NotWritten(finished);
     written_.start = "-store file -dir " + report::ShellWord(output_.path);
     written_.install = "Make the server's user the owner of the new store.";
-    return Outcome::kComplete;
+    return {};
   }
 
   const source::Source& input_;

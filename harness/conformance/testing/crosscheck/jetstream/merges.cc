@@ -150,7 +150,7 @@ class MergeCheck : MergeCommands {
   // No message leaves the damaged stream, so blocks that have shrunk show a gap that is still open.
   Status Inspect(const Words& nodes, const Words& older) {
     Answer answer;
-    ATREST_TRY(call_(Command({"inspect", "--check"}, {trial_.folder + "/store"}),
+    ATREST_TRY(call_(Command({"inspect"}, {trial_.folder + "/store"}),
                      [&](const Printed& printed) {
                        AddAnswer(printed, answer);
                        return Status();

@@ -22,7 +22,7 @@ namespace atrest::properties::internal {
 
 // The CMake target defines the two macros.
 inline std::vector<std::string> ReplayCommand(const std::string& file, const Target& target) {
-  std::vector<std::string> command = {ATREST_PROPERTIES_PROGRAM, "replay", file, "--exit-code"};
+  std::vector<std::string> command = {ATREST_PROPERTIES_PROGRAM, "replay", file};
   command.insert(command.end(), {"--target", target.name, "--root", ATREST_PROPERTIES_ROOT});
   command.insert(command.end(), target.options.begin(), target.options.end());
   return command;
