@@ -96,7 +96,7 @@ class Rows(unittest.TestCase):
         done = run("error-has-key", "crypto/tampering/detect_tag", "--ci")
         [scenario] = done.scenarios.values()
         self.assertRegex(scenario["trace"][-1], r"refused: .*<\w+>")
-        self.assertRegex(done.output, r"repeat .* --ci\n")
+        self.assertRegex(done.output, r"repeat +atrest run crypto/tampering/detect_tag ")
 
     def test_a_harmless_refusal_is_not_supported_and_no_failure(self) -> None:
         done = run("fixed two-ciphers no-kill", *runs.evidence_of("plaintext-store"), NEXT)
@@ -112,8 +112,8 @@ class Rows(unittest.TestCase):
         self.assertRegex(done.output, "No secrets in logs .*partly tested")
 
     def test_a_store_that_always_encrypts_passes_smoke_if_it_says_so(self) -> None:
-        for traits, code, text in (("needs-key declares-key", 0, "All checks passed"),
-                                   ("keyed-only", 0, "All checks passed"),
+        for traits, code, text in (("needs-key declares-key", 0, "all checks passed"),
+                                   ("keyed-only", 0, "all checks passed"),
                                    ("needs-key", 1, 'declare the capability "always_encrypts"'),
                                    ("declares-key", 1, "leave out the capability")):
             done = runs.call(ATREST, "smoke", "--answer-ms", "60000", "--target", TARGET + traits)

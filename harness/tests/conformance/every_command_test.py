@@ -6,6 +6,7 @@ import re
 import shutil
 import unittest
 
+from support import ROOT
 from support.faulty_builds import damaging, editing, every
 from support.jetstream_client import SERVER
 from support.program import ProgramTest, atrest, shell
@@ -20,7 +21,7 @@ COMPARED = {"twin": ("payloads", "--seed", 6, "--cases", 1)}
 USUALLY_COMPARED = ("cipher-switch", "--cases", 1)
 FEW_STATES = "--max-states 3 --no-tools --no-unencrypted"
 CRASHES = ("--model", "kill", *FEW_STATES.split())
-TRIAL = ("short/encrypted/after_stop", "--ci", "--depth")
+TRIAL = ("short/encrypted/after_stop", "--depth")
 
 LOSE = "rm -f */msgs/*"
 HAS_MESSAGES = "[ -n \"$(find . -name '*.blk' -size +32c)\" ]"
@@ -68,6 +69,8 @@ class Table(ProgramTest):
         self.first_build_of_case = {}
         self.root = self.root_with()
         (self.root / "scenarios/jetstream").mkdir()
+        shutil.copytree(ROOT / "scenarios/known_failures", self.root / "scenarios/known_failures")
+        shutil.copy(ROOT / "scenarios/defects.json", self.root / "scenarios")
         self.files = {key: self.write(f"root/scenarios/jetstream/{name}.json", scenario(key))
                       for key, name in ((True, "encrypted"), (False, "plain"))}
 
@@ -94,7 +97,7 @@ class Table(ProgramTest):
             self.assertEqual(done.returncode, code, f"{command} on {server}:\n{done.stdout}")
 
     def assert_replays(self, build, file):
-        self.assert_repeats(build, f"atrest replay {file} --exit-code --server {build}")
+        self.assert_repeats(build, f"atrest replay {file} --server {build}")
 
     def assert_printed_repeats(self, build, log):
         self.assert_repeats(build, re.search(r"(?m)^ +repeat +(atrest .*)", log)[1])
@@ -145,7 +148,7 @@ class Table(ProgramTest):
 
     def through_files(self, build, kept, shape):
         file, small = self.files[shape != "twin"], kept.with_suffix(".json")
-        log = self.fails(build, "replay", file, "--exit-code", "--server", build)
+        log = self.fails(build, "replay", file, "--server", build)
         self.assertIn("PRESENT", log)
         arm(build)
         # What never happens again cannot be reduced.
@@ -178,7 +181,7 @@ class SampleTest(Table):
         self.ended(0, "fuzz", *CASES, *USUAL_SEED, "--server", SERVER, "--baseline", SERVER)
         self.ended(0, "fuzz", *ROUND, "--server", SERVER, "--baseline", SERVER)
         self.ended(0, "compare", SERVER, SERVER, *USUALLY_COMPARED)
-        self.ended(0, "replay", file, "--exit-code", "--server", SERVER)
+        self.ended(0, "replay", file, "--server", SERVER)
         self.ended(3, "minimise", file, "--server", SERVER, "--out", self.folder / "small.json")
 
     def test_no_source_is_missing_from_the_table(self):

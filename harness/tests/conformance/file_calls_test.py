@@ -72,7 +72,7 @@ class FileCallsTest(ProgramTest):
         self.assertEqual(again["scenarios"][0]["message"], message)
         calls, = kept.rglob("calls/1")
         calls.write_bytes(calls.read_bytes()[:-1])
-        self.assertIn("calls/1: is not as it was kept", self.ended(64, "judge", kept).stderr)
+        self.assertIn("calls/1: is not as it was kept", self.ended(1, "judge", kept).stderr)
 
     def test_plaintext_is_allowed_while_encryption_is_off(self):
         _, report = self.run_reported(0, "run", self.scenario(encrypt=False),
@@ -82,7 +82,7 @@ class FileCallsTest(ProgramTest):
     def test_a_key_that_a_wrapper_writes_is_found_and_not_printed(self):
         target = self.wrapper('file=$(mktemp); echo "$@" >"$file"; rm "$file"')
         scenario = self.scenario(requirement="H-key-on-disk", suite="hardening")
-        output, report = self.run_reported(5, "run", scenario, *target, "--strict")
+        output, report = self.run_reported(1, "run", scenario, *target, "--strict")
         self.assertIn("key K, as it is: it was written in plaintext to <tmp>/tmp.*, which was "
                       "later removed", report["scenarios"][0]["message"])
         self.assertNotIn(KEY, output)

@@ -67,7 +67,7 @@ class FindingsTest(ProgramTest):
         output = self.run_on(0, logs_key=True)
         self.assertEqual(output.count("required    H-secret-in-log: "), 1)
         self.assertIn("and in 1 more", output)
-        self.run_on(5, PASSES, "--strict", "--known-failures", "none", logs_key=True)
+        self.run_on(1, PASSES, "--strict", "--known-failures", "none", logs_key=True)
 
     def test_update_makes_a_finding_known_and_it_need_not_show_again(self):
         self.assertIn(f"added: {PASSES} H-secret-in-log # ",

@@ -65,7 +65,7 @@ class ConnectionTest(ForeignServerTest):
 
     def test_a_server_that_does_not_start_is_not_blamed_for_each_scenario(self):
         target = self.target(extends="nats-server", arguments=["--no-such-option"])
-        done = self.ended(70, "run", "jetstream/disk/encrypted", "--target", target)
+        done = self.ended(2, "run", "jetstream/disk/encrypted", "--target", target)
         self.assertIn("no-such-option", done.stderr)
 
 

@@ -11,7 +11,6 @@ import unittest
 
 from support.program import ATREST, ROOT, ProgramTest, atrest, is_alive, wait_until
 
-HARDENING_FINDINGS = 5
 NOTHING_RUN = 3
 CONFORMANCE_FAILED = 1
 USAGE = 64
@@ -62,8 +61,9 @@ class FuzzTest(ProgramTest):
 
     def test_a_failure_is_minimised_saved_and_replayed(self):
         done = fuzz("--target", "inproc", "--property", "property/tamper/replay", "--cases", 1,
-                    "--strict", "--keep", "kept", "--json", "report.json", cwd=self.folder)
-        self.assertEqual(done.returncode, HARDENING_FINDINGS, done.stdout + done.stderr)
+                    "--known-failures", "none", "--keep", "kept", "--json", "report.json",
+                    cwd=self.folder)
+        self.assertEqual(done.returncode, CONFORMANCE_FAILED, done.stdout + done.stderr)
         report = json.loads((self.folder / "report.json").read_text())
         [found] = [f for f in report["failures"] if f["requirement"] == "H-replay"]
         self.assertTrue(found["minimal"])
@@ -105,7 +105,7 @@ class FuzzTest(ProgramTest):
 
     def test_an_adapters_ciphertexts_are_checked(self):
         store = f"stdio:{sys.executable} -BS {ROOT}/adapters/testing/planted_store.py"
-        job = ("payloads", "--strict", "--cases", 8, "--shrink-time", 0, "--target")
+        job = ("payloads", "--cases", 8, "--shrink-time", 0, "--target")
         self.assertNotIn("equal ciphertexts", fuzz(*job, store).stdout)
         self.assertRegex(fuzz(*job, store + " fixed-iv").stdout, "(?s)equal ciphertexts.*FAILED")
 
@@ -126,17 +126,18 @@ class FuzzTest(ProgramTest):
         done = fuzz("--target", "inproc", "--property", "nothing")
         self.assertEqual(done.returncode, NOTHING_RUN)
         self.assertIn("no scenario matches nothing\n", done.stderr)
-        done = fuzz("--property", "nothing", "--property", "property/tamper/*")
+        done = fuzz("--target", "inproc", "--property", "nothing", "--property", "*/tamper/*")
         self.assertEqual(done.returncode, USAGE)
         self.assertIn("no scenario matches nothing\n", done.stderr)
-        self.assertEqual(fuzz("--seed", "-1", "--cases", "1").returncode, USAGE)
+        self.assertEqual(fuzz("--cases", "1").returncode, USAGE)
+        self.assertEqual(fuzz("--target", "inproc", "--seed", "-1").returncode, USAGE)
         self.assertEqual(fuzz("--target", "inproc", "--shard", "2/2").returncode, USAGE)
         self.assertEqual(fuzz("--target", "inproc", "--shard", "x").returncode, USAGE)
         self.assertEqual(fuzz("--target", "nowhere").returncode, USAGE)
 
     def test_a_target_that_does_not_get_ready_is_no_empty_campaign(self):
         done = fuzz("--target", "stdio:false", "--cases", "1")
-        self.assertEqual(done.returncode, CONFORMANCE_FAILED, done.stdout + done.stderr)
+        self.assertEqual(done.returncode, 2, done.stdout + done.stderr)
         self.assertIn("exit 1", done.stderr)
 
     def test_an_interrupt_leaves_what_was_found(self):
@@ -147,8 +148,7 @@ class FuzzTest(ProgramTest):
             self.assertTrue(head.startswith("Testing "), head)
             running.send_signal(signal.SIGINT)
             rest = running.stdout.read()
-        self.assertIn("; interrupted", rest)
-        self.assertRegex(rest, r"INTERRUPTED, .* in \d+ case")
+        self.assertRegex(rest, r"INTERRUPTED, exit 130: .* in \d+ case")
 
     def test_no_job_outlives_atrest(self):
         for number in (signal.SIGTERM, signal.SIGKILL):

@@ -49,7 +49,7 @@ class JetstreamTest(ProgramTest):
         done = self.ended(1, "run", "jetstream/state/removal_with_ack_all", "--target", "jetstream",
                           "--known-failures", "none", "--keep", saved)
         self.assertIn("the number of unacknowledged messages is 1", done.stdout)
-        self.assertIn("1 of 1 verdicts are as they were", atrest("judge", saved).stdout)
+        self.assertIn("unacknowledged messages is 1", self.ended(1, "judge", saved).stdout)
 
     def test_only_a_run_that_is_not_pinned_reads_the_state_and_publishes_at_the_end(self):
         scenario = "jetstream/purges/keep"

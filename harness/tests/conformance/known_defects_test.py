@@ -93,23 +93,6 @@ class KnownDefectsTest(ProgramTest):
                       json.dumps(document["scenarios"][0]["findings"]))
         self.assertEqual(code, 1)
 
-    def test_a_timeout_after_the_last_step_is_not_accepted_with_the_defect(self):
-        # A server that really hangs would take minutes, so the timeout is put into a saved run.
-        name, kept = "jetstream/bystanders/update", self.folder / "kept"
-        self.ended(0, "run", "--ci", name, "--server", SERVER, "--keep", kept)
-        self.ended(0, "judge", kept)
-        saved = json.loads((kept / name / "kept.json").read_text())
-        saved["steps"][-1]["observation"]["outcome"] = {"kind": "timed-out", "why": "no answer"}
-        (kept / name / "kept.json").write_text(json.dumps(saved))
-        code, document = self.report("judge", kept)
-        [scenario] = document["scenarios"]
-        self.assertEqual((code, scenario["verdict"], scenario["message"]),
-                         (2, "timeout", "after the known defect js-3, the store could not be read: "
-                                        "no answer"))
-        saved["steps"][-1]["observation"]["outcome"] = {"kind": "undecided", "why": "no hook"}
-        (kept / name / "kept.json").write_text(json.dumps(saved))
-        self.assertEqual(self.report("judge", kept)[1]["scenarios"][0]["verdict"], "undecided")
-
     def test_a_lookup_that_misses_a_message_is_a_loss_only_if_a_read_misses_it_too(self):
         arguments = ("run", "jetstream/lookups/last_in_earlier_block", "--server")
         code, document = self.report(*arguments, self.wrapper(1, "rm STATE/msgs/1.*"))

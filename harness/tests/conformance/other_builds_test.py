@@ -68,7 +68,7 @@ class DifferenceTest(BuildTest):
         for fault in ("sealing/empty-too", "config/number-as-key"):
             code, text = self.run_on(fault, "--suite", "compatibility", "--strict",
                                      HARMLESS[fault][0])
-            self.assertEqual(code, 4, text)
+            self.assertEqual(code, 1, text)
 
 
 class FormatTest(BuildTest):

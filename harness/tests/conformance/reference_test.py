@@ -42,10 +42,10 @@ class Case(ProgramTest):
 
     def keep_and_judge(self, *options):
         kept = self.folder / "kept"
-        self.ended(0, "run", "crypto/tampering", "stan", "--target", "reference", "--keep", kept,
-                   "--jobs", 2, *options)
-        self.assertRegex(self.ended(0, "judge", kept).stdout,
-                         r"\n(\d+) of \1 verdicts are as they were")
+        run = self.ended(0, "run", "crypto/tampering", "stan", "--target", "reference", "--keep",
+                         kept, "--jobs", 2, *options)
+        self.assertEqual(self.ended(0, "judge", kept).stdout.splitlines()[-1],
+                         run.stdout.splitlines()[-1])
 
 
 class LongTest(Case):
@@ -87,9 +87,9 @@ class TargetFileTest(ProgramTest):
             code, output = self.refusal_of("--target", path)
             self.assertEqual((code, output), (64, f"atrest: {path}: {why}\n"))
 
-    def test_a_program_that_is_not_there_is_a_harness_error(self):
+    def test_a_program_that_is_not_there_is_an_invalid_input(self):
         code, output = self.refusal_of("--target", "reference", "--server", "/nonexistent/server")
-        self.assertEqual(code, 70)
+        self.assertEqual(code, 64)
         self.assertIn("/nonexistent/server: No such file or directory", output)
 
 

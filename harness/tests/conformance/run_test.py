@@ -382,8 +382,6 @@ class KeepTest(RunTest):
             names = ("id", "verdict", "oracle", "requirement", "message", "trace", "log")
             self.assertEqual([{name: each[name] for name in names} for each in run["scenarios"]],
                              [{name: each[name] for name in names} for each in again["scenarios"]])
-            count = run["scorecard"]["counts"]["scenarios"]
-            self.assertIn(f"{count} of {count} verdicts are as they were", done.stdout)
 
     def test_the_advised_command_repeats_a_users_scenario(self):
         own, kept, judged = (self.folder / name for name in ("bug.json", "kept", "judged.json"))
@@ -393,42 +391,34 @@ class KeepTest(RunTest):
         advised = json.loads(judged.read_text())["scenarios"][0]["replay"]
         self.assertEqual(atrest(*advised.split()[1:]).returncode, 1, advised)
 
-    def test_a_cluster_that_0_1_0_has_kept_is_undecided(self):
-        name = "cluster/nodes/keys/same"
-        kept = self.folder / "kept"
-        self.report(name, "crypto/options/no_key", "--target", "sim", "--keep", kept)
-        path = kept / name / "kept.json"
-        document = json.loads(path.read_text())
-        # It kept nothing of what is done to nodes.
-        document["steps"] = [step for step in document["steps"] if "node" not in step]
-        path.write_text(json.dumps(document))
-        done = atrest("judge", kept)
-        self.assertEqual((done.returncode, done.stderr), (2, ""))
-        self.assertIn(f"{name}: inconclusive, it was pass", done.stdout)
+    def test_it_keeps_the_list_and_the_strictness_of_its_run(self):
+        own, kept = self.write("own.txt", "# No known defect.\n"), self.folder / "kept"
+        self.ended(0, "run", "crypto/tampering/detect_swap", "--target", "inproc")
+        self.ended(1, "run", "crypto/tampering/detect_swap", "--target", "inproc", "--strict",
+                   "--known-failures", own, "--keep", kept)
+        for path in (kept, kept / "results.json"):
+            self.assertIn("with --strict", self.ended(1, "judge", path).stdout)
 
-    def test_a_damaged_one_is_told(self):
-        name = "crypto/round_trip/aes_restart"
+    def test_a_run_that_has_not_ended_is_refused(self):
         kept = self.folder / "kept"
-        self.report(name, "--target", "inproc", "--keep", kept)
-        (kept / name / "files/0/server.dat").write_bytes(b"other")
-        done = atrest("judge", kept)
-        self.assertEqual((done.returncode, done.stderr), (
-            64, f"atrest: {kept}/{name}/files/0/server.dat: is not as it was kept\n"))
-        (kept / "run.json").write_text("{")
-        self.assertEqual(atrest("judge", kept).stderr, f"atrest: {kept}/run.json: is not JSON\n")
-        self.assertEqual(atrest("judge", self.folder / "none").returncode, 64)
+        self.report("crypto/round_trip/aes_restart", "--target", "inproc", "--keep", kept)
+        (kept / "results.json").write_text("{")
+        self.assertIn("is not JSON", self.ended(64, "judge", kept).stderr)
+        (kept / "results.json").unlink()
+        self.assertIn("has not ended", self.ended(64, "judge", kept).stderr)
+        self.ended(64, "judge", self.folder / "none")
 
-    def test_other_expectations_can_be_put_to_it(self):
-        name = "crypto/tampering/detect_swap"
-        kept = self.folder / "kept"
-        self.report(name, "--target", "inproc", "--keep", kept)
+    def test_an_edited_scenario_is_replayed_and_changes_no_saved_result(self):
+        name, kept = "crypto/tampering/detect_swap", self.folder / "kept"
+        self.ended(1, "run", name, "--target", "inproc", "--keep", kept, "--known-failures", "none")
         path = kept / name / "scenario.json"
+        self.ended(1, "replay", path, "--target", "inproc")
         scenario = json.loads(path.read_text())
+        scenario["requirement"] = ["H-truncate-tail"]
         scenario["expect"] = [{"step": scenario["expect"][0]["step"], "errors": []}]
         path.write_text(json.dumps(scenario))
-        done = atrest("judge", kept, "--known-failures", "none")
-        self.assertIn("0 of 1 verdicts are as they were", done.stdout)
-        self.assertIn(f"{name}: passed, it was failed", done.stdout)
+        self.ended(0, "replay", path, "--target", "inproc")
+        self.ended(1, "judge", kept)
 
 
 if __name__ == "__main__":

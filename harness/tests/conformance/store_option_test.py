@@ -72,7 +72,7 @@ class StoreOptionTest(ProgramTest):
                 (("run", "--target", "inproc", "--store", "mysql"), "needs a NATS Streaming"),
                 (("run", *on("oracle")), "file, postgres and mysql")):
             self.assertIn(text, self.ended(64, *arguments).stderr)
-        done = self.ended(70, "run", KNOWN, *on("postgres"), ATREST_DATABASE_PATH="")
+        done = self.ended(2, "run", KNOWN, *on("postgres"), ATREST_DATABASE_PATH="")
         self.assertIn("install the package postgresql", done.stderr)
 
 

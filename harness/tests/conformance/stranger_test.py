@@ -71,7 +71,7 @@ class StrangerTest(ProgramTest):
 
     def test_a_difference_after_a_start_by_file_is_found_and_replayed(self):
         target = ("--server", self.server_with("-max_msgs 1"))
-        report = self.fuzz(4, *target, "--strict", "--property", "property/crypto/config_file",
+        report = self.fuzz(1, *target, "--strict", "--property", "property/crypto/config_file",
                            "--cases", 1, "--keep", self.folder / "kept", "--shrink-time", 0)
         (failure,) = [each for each in report["failures"] if each["oracle"] == "reference"]
         self.assertNotIn("refused", failure["message"])

@@ -54,7 +54,7 @@ class KeyTest(ProgramTest):
                 "extracted from its encryption_key setting",
         }
         for content, expected in cases.items():
-            output = self.atrest("inspect", store, "--key-file", self.key_file(content), code=64)
+            output = self.atrest("inspect", store, "--key-file", self.key_file(content), code=2)
             self.assertIn("decrypts none of", output)
             self.assertIn(f"The same key {expected} decrypts all of them.", output)
             self.assertIn("exactly as given, decrypt 0 of 19", output)
@@ -69,7 +69,7 @@ class KeyTest(ProgramTest):
 
     def test_an_empty_and_a_wrong_key(self):
         store = self.store()
-        output = self.atrest("inspect", store, "--key-file", self.key_file(""), code=64)
+        output = self.atrest("inspect", store, "--key-file", self.key_file(""), code=1)
         self.assertIn("is empty", output)
         output = self.atrest("inspect", store, "--key", "wrong", code=64)
         self.assertIn("decrypts none of", output)
@@ -82,7 +82,7 @@ class KeyTest(ProgramTest):
         key = expected["keys"]["a"]
         output = self.atrest("inspect", raft, "--key", key)
         self.assertIn("of one node of a NATS Streaming cluster", output)
-        output = self.atrest("inspect", raft, "--key", key + "\n", code=64)
+        output = self.atrest("inspect", raft, "--key", key + "\n", code=2)
         self.assertIn("without its trailing newline decrypts", output)
 
 
@@ -107,7 +107,7 @@ class CheckTest(ProgramTest):
     def test_codes_for_scripts(self):
         store = self.store()
         self.atrest("inspect", store, "--key", KEY, "--check")
-        self.atrest("inspect", store, "--check", code=1)
+        self.atrest("inspect", store, "--check", code=2)
         data = store / "foo/msgs.1.dat"
         data.write_bytes(data.read_bytes()[:-10])
         self.atrest("inspect", store, "--key", KEY)
@@ -131,7 +131,7 @@ class CheckTest(ProgramTest):
         store = self.store()
         given = ("inspect", store, "--key", KEY, "--check", "--")
         self.atrest(*given, "-store", "file", "-dir", "/elsewhere", "-encrypt", "-p", "4222")
-        output = self.atrest(*given, "-encrypt", "-cid", "other", code=2)
+        output = self.atrest(*given, "-encrypt", "-cid", "other", code=1)
         self.assertIn('cluster ID "other" does not match', output)
         (self.folder / "stan.conf").write_text(f'streaming {{ encryption_key: "{KEY}" }}')
         self.assertIn("deliver all",
@@ -224,7 +224,7 @@ class JetStreamTest(ProgramTest):
             shutil.copytree(self.ORDERS, account.parent / "$SYS/_js_/S-R3F-x")
         streams = {f"{node}/jetstream/$G/streams/ORDERS" for node in ("a", "b")}
         # The nodes lack the cluster's metadata, so the answer is "unknown".
-        self.assertEqual(set(self.sequences("all", 1)), streams)
+        self.assertEqual(set(self.sequences("all", 2)), streams)
         self.assertEqual(set(self.sequences("all/a", 1)), {"$G/ORDERS"})
         self.assertEqual(set(self.sequences("all/a/jetstream/$SYS/_js_/S-R3F-x")), {"ORDERS"})
         self.atrest("export", "all", "--files", "out", code=1)

@@ -32,9 +32,9 @@ class LargeStoreTest(ProgramTest):
 
     def test_all_is_given_but_what_limits_remove_or_no_key_opens(self):
         self.assertIn("all 24000 messages", self.said(0, "--key", "one"))
-        self.assertIn("20000 of 24000", self.said(1, "--key", "one", "--", "-encrypt", "-mm=20000",
+        self.assertIn("20000 of 24000", self.said(2, "--key", "one", "--", "-encrypt", "-mm=20000",
                                                   "-cid=cluster"))
-        self.said(1)
+        self.said(2)
 
     def test_a_changed_byte_near_the_end(self):
         data = bytearray(self.last.read_bytes())
@@ -75,7 +75,7 @@ class LargeStoreTest(ProgramTest):
     def test_a_missing_slice(self):
         for path in self.store.glob("foo/msgs.2.*"):
             path.unlink()
-        self.assertRegex(self.ended(0, "inspect", self.store, "--key", "one").stdout,
+        self.assertRegex(self.ended(1, "inspect", self.store, "--key", "one").stdout,
                          r"all\s+16,?000\s+messages")
 
 

@@ -205,8 +205,8 @@ class OperatorTest(program.ProgramTest):
             for resolver in (f"URL({url})", f'{{ type: full, dir: "{self.folder}/absent" }}'):
                 config = self.configuration(f"operator: {self.operator.jwt()}\n"
                                             f"resolver: {resolver}")
-                self.assertEqual("unknown", self.inspected(1, config)["answer"])
-                self.assertEqual("unknown", self.rehearsed(1, config)["answer"])
+                self.assertEqual("unknown", self.inspected(2, config)["answer"])
+                self.assertEqual("unknown", self.rehearsed(2, config)["answer"])
             listener.setblocking(False)
             self.assertRaises(BlockingIOError, listener.accept)
         self.assertFalse((self.folder / "absent").exists())
@@ -223,7 +223,7 @@ class OperatorTest(program.ProgramTest):
         self.backed_up(0, self.store, "--account", "APP", "--resolver", config)
         self.operator.full_resolver(self.folder / "beside", jwt)
         self.assertIn(f"APP ({key})", self.backed_up(64, self.store, "--account", "NO").stderr)
-        self.assertIn("The account APP", self.ended(0, "inspect", self.store).stdout)
+        self.assertIn("The account APP", self.ended(2, "inspect", self.store).stdout)
         self.backed_up(0, self.store, "--account", key)
         self.backed_up(0, self.store, "--stream", "APP/ORDERS")
         self.assertEqual(["ORDERS"], [it.parent.name for it in self.folder.glob("out/**/*.json")])

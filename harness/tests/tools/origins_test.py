@@ -111,12 +111,12 @@ class OriginsTest(program.ProgramTest):
 
     def test_the_external_origin_of_a_mirror_is_recognised_by_its_messages(self):
         again = self.with_origin_created_again(mirror=linked_streams.EV_OF_HUB)
-        self.assertEqual(self.findings(1, again), [("copy-may-be-ahead-of-origin", 27)])
+        self.assertEqual(self.findings(2, again), [("copy-may-be-ahead-of-origin", 27)])
 
     def test_the_external_origin_of_a_source_is_recognised_by_its_messages(self):
         again = self.with_origin_created_again(sources=[linked_streams.EV_OF_HUB])
         if server_series() < (2, 15):
-            self.assertEqual(self.findings(1, again), [("copy-may-be-ahead-of-origin", 27)])
+            self.assertEqual(self.findings(2, again), [("copy-may-be-ahead-of-origin", 27)])
             return
         # From 2.15 on, a source notices the new origin, and copies it from its beginning.
         self.assertEqual(self.findings(0, again), [])

@@ -105,17 +105,17 @@ class JetstreamTest(RehearsalTest):
         self.assertEqual("", report["cause"]["setting"])
 
     def test_a_configuration_that_the_server_refuses(self):
-        report = self.planned(2, "plain", "key: k, cipher: rot13")
+        report = self.planned(1, "plain", "key: k, cipher: rot13")
         self.assertIn('Unknown cipher type: "rot13"', report["refusal"])
 
     def test_a_refused_configuration_is_not_blamed_on_the_key(self):
         config = self.configured(f"jetstream {{ key: {KEY} }}\nmax_payload: 8MB\nmax_pending: 2MB")
-        report = self.rehearsed(2, golden_stores() / "aes/store", NATS_SERVER, "--config", config)
+        report = self.rehearsed(1, golden_stores() / "aes/store", NATS_SERVER, "--config", config)
         self.assertIn("max_pending", report["refusal"])
         self.assertIn("rejects its configuration", report["cause"]["evidence"])
 
     def test_another_store_directory_is_unknown(self):
-        report = self.planned(1, "plain", "store_dir: /elsewhere")
+        report = self.planned(2, "plain", "store_dir: /elsewhere")
         self.assertEqual("unknown", report["answer"])
 
     def test_a_linked_stream_is_rehearsed_on_a_copy_of_its_target(self):
@@ -160,7 +160,7 @@ class JetstreamTest(RehearsalTest):
         store, warned = golden_stores() / "plain/store", "jetstream {}\nping_interval: 30\n"
         self.assertTrue(self.rehearsed(0, store, NATS_SERVER, "--config",
                                        self.configured(warned))["safe"])
-        report = self.rehearsed(2, store, NATS_SERVER, "--config",
+        report = self.rehearsed(1, store, NATS_SERVER, "--config",
                                 self.configured(warned + "websocket { prot: 1 }"))
         self.assertIn("unknown field", json.dumps(report))
 
@@ -387,7 +387,7 @@ class StanTest(RehearsalTest):
 
     def test_a_short_limit_on_inactivity_is_unknown_unless_it_is_the_same(self):
         plan = ("--", "-encrypt", "-encryption_key", "correct horse battery staple", "-mi", "59s")
-        report = self.rehearsed(1, STAN / "aes/store", STAN_SERVER, *plan)
+        report = self.rehearsed(2, STAN / "aes/store", STAN_SERVER, *plan)
         self.assertEqual({"inactive-channel"}, {it["id"] for it in report["findings"]})
         self.rehearsed(0, STAN / "aes/store", STAN_SERVER, "--same-limits", *plan)
 
@@ -398,7 +398,7 @@ class StanTest(RehearsalTest):
         self.assertEqual("the key", report["cause"]["setting"])
 
     def test_a_single_server_that_is_planned_to_be_clustered(self):
-        report = self.rehearsed(2, STAN / "plaintext/store", STAN_SERVER, "--", "-clustered")
+        report = self.rehearsed(1, STAN / "plaintext/store", STAN_SERVER, "--", "-clustered")
         self.assertIn("not previously clustered", report["refusal"])
         self.assertEqual("the cluster", report["cause"]["setting"])
 
@@ -439,7 +439,7 @@ class StanTest(RehearsalTest):
         for node, key in zip("abc", ("first", "wrong", "third")):
             config = self.write(node, f"id: gold, encrypt: true, encryption_key: {key}")
             rest += ["--raft-log", nodes / node / "raft/gold", "--config", config]
-        report = self.rehearsed(2, nodes / "a/store", STAN_SERVER, *rest, "--key", "second")
+        report = self.rehearsed(1, nodes / "a/store", STAN_SERVER, *rest, "--key", "second")
         self.assertRegex(report["refusal"], "^node b: .*authentication failed")
         self.assertEqual("the key", report["cause"]["setting"])
         self.assertTrue(report["cause"]["explains_all"])

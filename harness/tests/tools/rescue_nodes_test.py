@@ -89,7 +89,7 @@ class ServedTest(NodesTest):
         self.assertEqual(cluster.read("foo", b"one"), SNAPSHOT)
         cluster.kill()
         self.new.rename(self.old / "single")
-        self.assertIn("not-a-cluster-store", self.findings(2, "single", "--raft-log", "none"))
+        self.assertIn("not-a-cluster-store", self.findings(1, "single", "--raft-log", "none"))
         report = self.rescue(0, "single", "--nodes", "x,y")
         self.assertEqual(report["streams"][0]["consumers"], consumers)
         for name in "xy":
@@ -103,13 +103,13 @@ class FilesTest(NodesTest):
         self.use("three-nodes-snapshot", "snapshot key")
         self.keep_messages("a", 3)
         for paths in (["a"], ["a/store", "a/raft"], ["a/raft/gold", "a/store"]):
-            self.assertIn("store-behind-snapshot", self.findings(2, *paths))
+            self.assertIn("store-behind-snapshot", self.findings(1, *paths))
         self.log_of("b").unlink()
         self.assertIn("raft-log-lost", self.findings(1, "b"))
         shutil.rmtree(self.old / "c/raft/gold")
-        self.assertIn("raft-log-empty", self.findings(2, "c/store", "c/raft"))
-        self.assertIn("raft-log-empty", self.findings(2, "c/store", "c/gone"))
-        said = self.ended(2, "inspect", self.old / "a", self.old / "b", *self.keys, "--check")
+        self.assertIn("raft-log-empty", self.findings(1, "c/store", "c/raft"))
+        self.assertIn("raft-log-empty", self.findings(1, "c/store", "c/gone"))
+        said = self.ended(1, "inspect", self.old / "a", self.old / "b", *self.keys, "--check")
         self.assertEqual(said.stdout.count("Answer "), 2)
         self.assertIn("atrest rescue ", said.stdout)
 

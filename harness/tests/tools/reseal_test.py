@@ -77,7 +77,7 @@ class StanTest(ResealTest):
                       self.reseal(64, store, "--key", keys[0], *self.seal))
         self.reseal(0, store, *key_options(*keys), *self.seal, "--cipher", "ChaCha")
         self.assertEqual(self.messages(store, *keys), self.messages(self.out, NEW_KEY))
-        found = json.loads(self.ended(64, "inspect", self.out, "--json",
+        found = json.loads(self.ended(2, "inspect", self.out, "--json",
                                       *key_options(*keys)).stdout)
         self.assertEqual([], found["nonce_reuse"])
         self.assertEqual({"CHACHA"}, {one["cipher"] for one in found["channels"][0]["messages"]})
@@ -94,7 +94,7 @@ class StanTest(ResealTest):
         nodes = self.copied(ROOT / "fixtures/cluster/three-nodes-own-keys")
         (nodes / "expect.json").unlink()
         self.reseal(0, nodes, *key_options("first", "second", "third"), *self.seal)
-        self.ended(64, "inspect", self.out / "a/raft/gold", "--key", "first")
+        self.ended(2, "inspect", self.out / "a/raft/gold", "--key", "first")
         logs = [part for node in "abc" for part in ("--raft-log", self.out / node / "raft/gold")]
         done = self.ended(0, "rehearse", *(self.out / node / "store" for node in "abc"), *logs,
                           "--server", STAN_SERVER, "--", "-cid", "gold", "-encryption_key", NEW_KEY)

@@ -232,7 +232,7 @@ class RestoreTest(program.ProgramTest):
             (backup / "KV_cache" / name).touch()
         for command in (("restore", "--to", self.url), ("inspect", "--check"),
                         ("backup", "--out", self.folder / "again")):
-            said = " ".join(self.ended(1, command[0], backup, *command[1:]).stdout.split())
+            said = " ".join(self.ended(2, command[0], backup, *command[1:]).stdout.split())
             self.assertRegex(said, "memory storage.*KV_cache")
         self.assertEqual([path.name for path in (self.folder / "again").iterdir()], ["S"])
         self.restore(0, backup, "--stream", "S")

@@ -116,7 +116,7 @@ class RaftBlockWithoutKeyTest(program.ProgramTest):
         block = "jetstream/$SYS/_js_/_meta_/msgs/5.blk"
         (store / block).touch()
         options = ("--key", "case key", "--server-version", "2.14.5")
-        self.ended(2, "inspect", store, *options, "--check")
+        self.ended(1, "inspect", store, *options, "--check")
         self.ended(0, "rescue", store, *options, "--out", out)
         self.assertFalse((out / block).exists())
         self.ended(0, "inspect", out, *options, "--check")

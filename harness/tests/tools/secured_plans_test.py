@@ -122,13 +122,13 @@ class WipedKeyTest(program.ProgramTest):
 
     def test_the_key_is_found_without_the_real_one(self):
         self.store_under("x" * 10)
-        self.assertIn("--key xxxxxxxxxx ", self.output(0, "inspect store"))
+        self.assertIn("--key xxxxxxxxxx ", self.output(2, "inspect store"))
         self.assertIn("wiped-key", self.output(0, "inspect store --check --json --key xxxxxxxxxx"))
         self.assertIn("wiped-key", self.output(2, "audit store --json --key xxxxxxxxxx"))
 
     def test_another_wrong_key_is_not_called_wiped(self):
         self.store_under(KEY, "xxxxxxxxxy")
-        self.assertNotIn("wiped", self.output(0, "inspect store --json --key-file REAL_KEY_FILE"))
+        self.assertNotIn("wiped", self.output(1, "inspect store --json --key-file REAL_KEY_FILE"))
         self.output(2, "audit store --key-file REAL_KEY_FILE")
 
 

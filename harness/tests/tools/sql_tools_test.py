@@ -83,7 +83,7 @@ class SqlTest(program.ProgramTest):
                 for line in map(json.loads, lines) if "error" not in line}
 
     def findings(self, code: int, store: object, *arguments: object) -> set[str]:
-        done = self.ended(code, "inspect", store, "--check", "--json", *arguments)
+        done = self.ended(code, "inspect", store, "--json", *arguments)
         return {finding["id"] for finding in json.loads(done.stdout)["analysis"]["findings"]}
 
     def edited(self, name: str, old: bytes, new: bytes) -> pathlib.Path:
@@ -121,8 +121,8 @@ class DumpTest(SqlTest):
         self.assertEqual(self.findings(0, aes, *KEY), set())
         self.assertEqual(self.findings(0, golden("pg-clear-copy")), set())
         self.assertEqual(self.findings(0, golden("mysql-deleted-raw"), *KEY), {"deleted-channel"})
-        self.assertEqual(self.findings(1, aes), {"delivered-as-ciphertext"})
-        self.assertIn("undeliverable-messages", self.findings(64, aes, "--key", "another"))
+        self.assertEqual(self.findings(2, aes), {"delivered-as-ciphertext"})
+        self.assertIn("undeliverable-messages", self.findings(2, aes, "--key", "another"))
         self.assertIn("plaintext-like-ciphertext", self.findings(1, golden("pg-clear-copy"), *KEY))
         self.assertEqual(self.findings(1, golden("pg-subscriptions-inserts"), *KEY),
                          {"acks-before-pending"})
@@ -133,7 +133,7 @@ class DumpTest(SqlTest):
 
     def test_rows_that_were_changed_by_hand_are_not_safe(self) -> None:
         for name, old, new, code, found in (
-                ("pg-aes-inserts", b"serverinfo VALUES (1,", b"serverinfo VALUES (2,", 2,
+                ("pg-aes-inserts", b"serverinfo VALUES (1,", b"serverinfo VALUES (2,", 1,
                  "server-info-damaged"),
                 ("pg-aes-inserts", b"messages VALUES (1, 3, 17", b"messages VALUES (1, 3, 7", 1,
                  "columns-differ-from-blob"),
@@ -163,7 +163,7 @@ class DumpTest(SqlTest):
         for name, old, new in edits:
             with self.subTest(new=new):
                 store = self.edited(name, old, new)
-                self.assertIn("unknown-statement", self.findings(1, store, *KEY))
+                self.assertIn("unknown-statement", self.findings(2, store, *KEY))
                 self.ended(1, "export", store, *KEY)
         self.ended(1, "rescue", self.edited(*edits[0]), *KEY, "--out", self.folder / "new.sql")
 
@@ -180,7 +180,7 @@ class DumpTest(SqlTest):
                 (b"messages VALUES (1, 3, 17", b"messages VALUES (1, 3, 16",
                  "columns-differ-from-blob"))):
             store = self.edited("pg-aes-inserts", old, new)
-            self.assertEqual(self.findings(1, store, *KEY), {finding})
+            self.assertEqual(self.findings(2, store, *KEY), {finding})
             lines = map(json.loads, self.ended(1, "export", store, *KEY).stdout.split("\n")[:-1])
             self.assertEqual([line["sequence"] for line in lines if "doubt" in line], [3])
             self.ended(1, "rescue", store, *KEY, "--out", self.folder / f"{number}.sql")
@@ -208,8 +208,8 @@ class DumpTest(SqlTest):
                 (1, ["-sql_no_caching", "-mm", "2"], {"beyond-limits"}),
                 (1, ["-sql_no_caching", "-mm", "3000000000"], {"count-limit-too-high"}),
                 (1, ["-sql_no_caching", "-sql_source", source], {"never-committed"}),
-                (2, ["-sql_no_caching", "-cid", "other"], {"start-refused"}),
-                (2, ["-sql_no_caching", "-sql_max_open_conns", "2"], {"too-few-connections"})):
+                (1, ["-sql_no_caching", "-cid", "other"], {"start-refused"}),
+                (1, ["-sql_no_caching", "-sql_max_open_conns", "2"], {"too-few-connections"})):
             self.assertEqual(self.findings(code, store, *KEY, "--", "-encrypt", *options), found)
 
     def test_same_limits_does_not_excuse_limits_below_the_stored_ones(self) -> None:
@@ -232,7 +232,7 @@ class DumpTest(SqlTest):
         self.assertEqual(self.findings(0, golden("mariadb-aes-hex"), *KEY), set())
         for name in (b"`StoreLock`", b"`Messages`"):  # The first one has no rows.
             store = self.edited("mariadb-aes-hex", name, name.lower())
-            self.assertEqual(self.findings(1, store, *KEY), {"table-name-case"})
+            self.assertEqual(self.findings(2, store, *KEY), {"table-name-case"})
         self.ended(0, "rescue", store, *KEY, "--out", self.folder / "new.sql")
         self.assertEqual(self.findings(0, self.folder / "new.sql", *KEY), set())
         self.assertEqual(self.exported(0, self.folder / "new.sql", *KEY),
@@ -325,7 +325,7 @@ class DumpTest(SqlTest):
         store = self.edited("pg-aes-inserts", b"SET row_sec", commands.encode())
         config = self.write("conf", "streaming { store: SQL, encrypt: true, encryption_key: mykey\n"
                             f'sql {{ driver: postgres, source: "host={self.folder}" }} }}')
-        done = self.ended(1, "rehearse", store, "--server", SERVER, "--config", config, "--json")
+        done = self.ended(2, "rehearse", store, "--server", SERVER, "--config", config, "--json")
         self.assertIn("unknown-statement", done.stdout)
         self.assertFalse(mark.exists())
 
@@ -340,10 +340,10 @@ class MoveTest(SqlTest):
         node = program.ROOT / "fixtures/sql-node"
         store, own = (node / "c.sql", "--key", "k"), ("--raft-log", node / "c")
         both = (*own, "--raft-log", node / "a")
-        self.assertEqual(self.findings(1, *store), {"cluster-node"})
+        self.assertEqual(self.findings(2, *store), {"cluster-node"})
         self.assertEqual(self.findings(0, *store, *own), {"other-nodes-not-checked"})
         self.assertIn("node-behind", self.findings(1, *store, *both))
-        self.assertIn("raft-log-empty", self.findings(2, *store, "--raft-log", self.folder))
+        self.assertIn("raft-log-empty", self.findings(1, *store, "--raft-log", self.folder))
         server = jetstream_client.Server(self.folder)
         self.addCleanup(server.stop)
         done = self.ended(1, "move", *store, *both, "--to", f"nats://127.0.0.1:{server.port}")

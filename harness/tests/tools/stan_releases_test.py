@@ -74,7 +74,7 @@ class Release12Test(ProgramTest):
     def test_a_damaged_field_name_is_still_damage(self):
         log = self.raft / "gold/raft.log"
         log.write_bytes(log.read_bytes().replace(b"\xa4Data", b"\xa4Dbta"))
-        self.assertIn("NOT SAFE", self.ended(2, "inspect", *self.node, "--check").stdout)
+        self.assertIn("NOT SAFE", self.ended(1, "inspect", *self.node, "--check").stdout)
 
 
 class SnapshotTest(Release12Test):

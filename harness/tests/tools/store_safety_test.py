@@ -49,7 +49,7 @@ class StoreSafetyTest(program.ProgramTest):
         for target, cause in ((self.folder / "unmounted", "cannot be reached"), ("..", "a loop")):
             link.symlink_to(target)
             for words in (("inspect", "--check"), ("export",)):
-                done = self.ended(1, *words, self.js, *KEY)
+                done = self.ended(2, *words, self.js, *KEY)
                 self.assertIn(cause, " ".join((done.stdout + done.stderr).split()))
             for words in (("rescue",), ("reseal", "--decrypt")):
                 shutil.rmtree(self.out, ignore_errors=True)
@@ -142,7 +142,7 @@ class StoreSafetyTest(program.ProgramTest):
             config.write_text(
                 f'jetstream {{ store_dir: "{store_dir}", cipher: aes, key: "{key}" }}')
             self.ended(code, "inspect", self.js, "--check", "--", "-c", config)
-        self.ended(2, "inspect", self.js, "--check", *KEY, "--", "--nonsense")
+        self.ended(1, "inspect", self.js, "--check", *KEY, "--", "--nonsense")
         self.ended(64, "inspect", self.js, "--check", *KEY, "--", "-c", "absent.conf")
 
     def test_the_limit_of_open_files_is_not_blamed_on_the_store(self):

@@ -46,11 +46,11 @@ class UnsetVariablesTest(program.ProgramTest):
                      JETSTREAM + f"cluster {{ listen: ${UNSET} }}",
                      JETSTREAM + f"operator: ${UNSET}\nresolver: MEMORY"):
             with self.subTest(text):
-                self.assert_is_requested(self.inspected(1, text))
+                self.assert_is_requested(self.inspected(2, text))
 
     def test_the_request_for_the_variable_is_the_next_step(self):
         config = self.write("nats.conf", f"jetstream {{ key: ${UNSET} }}")
-        done = self.ended(1, "inspect", STORES / "aes/store", "--check", "--", "-c", config)
+        done = self.ended(2, "inspect", STORES / "aes/store", "--check", "--", "-c", config)
         self.assertRegex(done.stdout, f"Next +Set {UNSET} ")
 
     def test_a_variable_that_does_not_matter_is_only_named(self):
@@ -63,19 +63,19 @@ class UnsetVariablesTest(program.ProgramTest):
 
     def test_the_name_of_a_node_matters(self):
         text = JETSTREAM + f"server_name: ${UNSET}\ncluster {{ name: GOLD, port: 6222 }}"
-        self.assert_is_requested(self.inspected(1, text, store="cluster-aes/store/n1"))
+        self.assert_is_requested(self.inspected(2, text, store="cluster-aes/store/n1"))
         self.inspected(0, text, store="cluster-aes/store/n1", **{UNSET: "n1"})
 
     def test_other_faults_are_still_found(self):
         self.assertEqual("not_safe", self.inspected(
             1, f"jetstream {{ key: wrong }}\nserver_name: ${UNSET}")["answer"])
-        self.inspected(2, f"jetstream {{ key: ${UNSET}, cipher: rot13 }}")
-        self.inspected(2, JETSTREAM + "authorization { default_permissions { publish: $JS.API.> }}")
+        self.inspected(1, f"jetstream {{ key: ${UNSET}, cipher: rot13 }}")
+        self.inspected(1, JETSTREAM + "authorization { default_permissions { publish: $JS.API.> }}")
 
     def test_a_rehearsal_requests_what_it_needs(self):
-        self.assert_is_requested(self.rehearsed(1, f"jetstream {{ key: ${UNSET} }}"))
+        self.assert_is_requested(self.rehearsed(2, f"jetstream {{ key: ${UNSET} }}"))
         # The server's own check of the file needs a number here.
-        self.assert_is_requested(self.rehearsed(1, JETSTREAM + f"port: ${UNSET}"))
+        self.assert_is_requested(self.rehearsed(2, JETSTREAM + f"port: ${UNSET}"))
         self.assertEqual(13, self.rehearsed(0, JETSTREAM + f"server_name: ${UNSET}")["messages"])
 
     def test_a_key_from_a_tpm_is_unknown(self):

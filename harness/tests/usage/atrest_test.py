@@ -51,10 +51,10 @@ class ReferenceTest(ProgramTest):
         self.assertEqual(*({name for each in run["scenarios"] for name in each["requirements"]}
                            for run in (quick, document)))
 
-    def test_hardening_findings_count_when_strict(self):
-        strict = ("--target", "inproc", "--strict", "--known-failures", "none")
-        self.assertEqual(self.report("run", "crypto/tampering/detect_swap", *strict)[0], 5)
-        self.assertEqual(self.report("run", "crypto/round_trip/aes_restart", *strict)[0], 0)
+    def test_hardening_findings_count(self):
+        unlisted = ("--target", "inproc", "--known-failures", "none")
+        self.assertEqual(self.report("run", "crypto/tampering/detect_swap", *unlisted)[0], 1)
+        self.assertEqual(self.report("run", "crypto/round_trip/aes_restart", *unlisted)[0], 0)
 
 
 class CanaryTest(ProgramTest):
@@ -142,12 +142,12 @@ class UsageTest(ProgramTest):
     def test_times_have_units(self):
         self.check("a number of s, or one with its unit", "fuzz", "--time", "soon")
         for time in ("1s", "0.02m", "1", "1000ms"):
-            done = atrest("fuzz", "--time", time, "--cases", 1, "--shrink-time", 0, "--verbose")
+            done = atrest("fuzz", "--target", "inproc", "--time", time, "--cases", 1, "--verbose")
             self.assertIn(" time: 1\n", done.stdout, done.stderr)
 
     def test_numbers_are_decimal(self):
         for seed, taken in (("010", 10), ("08", 8), ("0x10", 16), ("000", 0)):
-            done = atrest("fuzz", "--seed", seed, "--cases", 1, "--shrink-time", 0, "--verbose")
+            done = atrest("fuzz", "--target", "inproc", "--seed", seed, "--cases", 1, "--verbose")
             self.assertIn(f"  seed: {taken}\n", done.stdout, done.stderr)
         self.check("18446744073709551615 at most", "fuzz", "--seed", "18446744073709551616")
         self.check("must not be negative", "fuzz", "--seed", "-1")

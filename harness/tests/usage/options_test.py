@@ -158,7 +158,7 @@ class ConfigTest(ProgramTest):
         copy = shutil.copytree(JETSTREAM, self.folder / "copy")
         next(copy.glob("**/ORDERS/meta.sum")).unlink()
         config = self.jetstream(f'key: "{JETSTREAM_KEY}"')
-        done = self.ended(0, "inspect", copy, "--config", config, "--key", "other", "--json")
+        done = self.ended(1, "inspect", copy, "--config", config, "--key", "other", "--json")
         self.assertIn(f"rescue {copy} --key KEY --config {config} --out", done.stdout)
         self.assertIn(f"inspect {copy} --key KEY --config {config} -- -sd ", done.stdout)
 
