@@ -1,6 +1,7 @@
 atrest_library(harness_conformance_judge_model
   SOURCES expectation.cc ideal.cc ideal_damage.cc ideal_mode.cc ideal_read.cc log_wording.cc
-          model.cc model_disk.cc model_doubt.cc model_owed.cc model_read.cc show.cc
+          model.cc model_deletion.cc model_disk.cc model_doubt.cc model_owed.cc model_read.cc
+          show.cc
           jetstream/consumer.cc jetstream/definitions.cc jetstream/model_definitions.cc
           jetstream/admission.cc jetstream/message.cc
           jetstream/message_log.cc jetstream/model.cc jetstream/model_clients.cc
@@ -10,7 +11,7 @@ atrest_library(harness_conformance_judge_model
           jetstream/stream_impacts.cc jetstream/consumer_numbers.cc jetstream/model_state.cc
           jetstream/state_rules.cc jetstream/stream_numbers.cc jetstream/model_listed.cc
   TESTS expectation_test.cc ideal_mode_test.cc ideal_test.cc model_doubt_test.cc model_test.cc
-        log_wording_test.cc show_test.cc jetstream/consumer_test.cc
+        model_deletion_test.cc log_wording_test.cc show_test.cc jetstream/consumer_test.cc
         jetstream/model_clients_test.cc jetstream/lookups_test.cc jetstream/known_server_test.cc
         jetstream/model_test.cc jetstream/stream_arrivals_test.cc jetstream/stream_test.cc
         jetstream/stream_impacts_test.cc jetstream/model_state_test.cc

@@ -35,6 +35,7 @@ std::vector<Finding> Ideal::Observe(const scenario::Action& action,
                                     const verdict::Observation& seen) {
   Findings findings;
   NoteReports(action, seen);
+  inactivity_.Follow(action);
   if (const auto* start = std::get_if<scenario::Start>(&action)) {
     Follow(*start, seen, findings);
   } else if (const auto* publish = std::get_if<scenario::Publish>(&action)) {
@@ -48,6 +49,7 @@ std::vector<Finding> Ideal::Observe(const scenario::Action& action,
   } else if (scenario::Is<scenario::Stop, scenario::Kill>(action)) {
     End();
   }
+  NoteInactivity();
   return findings;
 }
 
@@ -76,6 +78,16 @@ void Ideal::Limit(Channel& channel) const {
 void Ideal::Loosen(Channel& channel) const {
   channel.loose = true;
   channel.simple = false;
+}
+
+// After a deletion, any of a channel's messages may be the first of the new channel.
+void Ideal::NoteInactivity() {
+  if (!inactivity_.MayDeleteChannels()) return;
+  for (auto& [name, channel] : *channels_) {
+    if (channel.loose || channel.messages.empty()) continue;
+    for (const auto& [sequence, kept] : channel.messages) channel.floating.insert(kept.payload);
+    Loosen(channel);
+  }
 }
 
 void Ideal::End() {

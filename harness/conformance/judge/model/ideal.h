@@ -24,6 +24,7 @@
 #include "harness/conformance/judge/model/finding.h"
 #include "harness/conformance/judge/model/ideal_damage.h"
 #include "harness/conformance/judge/model/ideal_mode.h"
+#include "harness/conformance/judge/model/inactivity.h"
 #include "harness/scenario/known_store.h"
 #include "harness/scenario/scenario.h"
 #include "harness/scenario/verdict/observation.h"
@@ -75,6 +76,7 @@ class Ideal {
   void NoteReports(const scenario::Action& action, const verdict::Observation& seen);
   void Limit(Channel& channel) const;
   void Loosen(Channel& channel) const;
+  void NoteInactivity();
   Kept KeptOf(const scenario::Publish& publish, const std::string& payload) const;
 
   void Follow(const scenario::Start& start, const verdict::Observation& seen, Findings& findings);
@@ -107,6 +109,7 @@ class Ideal {
   Channels in_memory_;  // of a memory store; empty once it stops
   Channels* channels_ = &on_disk_;
   IdealMode mode_;
+  Inactivity inactivity_;
   uint64_t run_ = 0;
   bool reported_ = false;      // since the last start or tampering
   bool key_judged_ = false;    // a run under another key is blamed once

@@ -69,17 +69,23 @@ void Model::Adopt(const std::vector<scenario::KnownMessage>& messages) {
 std::vector<Finding> Model::Observe(const scenario::Action& action,
                                     const verdict::Observation& seen) {
   Findings findings;
+  inactivity_.Follow(action);
   if (const auto* start = std::get_if<scenario::Start>(&action)) {
     Follow(*start, std::get<verdict::Started>(seen.outcome), findings);
   } else if (const auto* publish = std::get_if<scenario::Publish>(&action)) {
     Follow(*publish, std::get<verdict::Published>(seen.outcome), findings);
   } else if (const auto* read = std::get_if<scenario::Read>(&action)) {
-    JudgeRead(*read, std::get<verdict::Read>(seen.outcome), findings);
-    FollowDeletion(*read, std::get<verdict::Read>(seen.outcome));
+    const auto& got = std::get<verdict::Read>(seen.outcome);
+    InferDeletion(read->channel, got, [&](Findings& found) { JudgeRead(*read, got, found); });
+    JudgeRead(*read, got, findings);
+    FollowDeletion(*read, got);
   } else if (const auto* step = std::get_if<scenario::ClientStep>(&action)) {
     Follow(*step, seen, findings);
   } else if (const auto* inspect = std::get_if<scenario::Inspect>(&action)) {
-    if (!has_own_format_) JudgeDisk(*inspect, std::get<verdict::Disk>(seen.outcome), findings);
+    if (!has_own_format_) {
+      InferDeletions(*inspect, std::get<verdict::Disk>(seen.outcome));
+      JudgeDisk(*inspect, std::get<verdict::Disk>(seen.outcome), findings);
+    }
   } else if (std::holds_alternative<scenario::Tamper>(action)) {
     tampered_ = true;
   } else if (std::holds_alternative<scenario::Interrupt>(action)) {
@@ -93,6 +99,7 @@ std::vector<Finding> Model::Observe(const scenario::Action& action,
   } else if (scenario::Is<scenario::Stop, scenario::Kill>(action)) {
     End();
   }
+  NoteInactivity();
   return findings;
 }
 
@@ -137,6 +144,7 @@ Entry Model::EntryFor(const std::string& payload) const {
   entry.cipher = mode_.cipher;
   entry.cipher_chosen = mode_.cipher_chosen;
   entry.default_cipher = mode_.default_cipher;
+  entry.may_precede_deletion = inactivity_.MayDeleteChannels();
   switch (mode_.encryption) {
     case Mode::Encryption::kOff:
       entry.storage = Entry::Storage::kPlain;
@@ -318,13 +326,6 @@ bool Model::FollowMaking(const scenario::Settings& settings) {
   return making_->cluster_id == making.cluster_id && !tampered_;
 }
 
-// The sequences of a deleted channel begin again.
-void Model::FollowDeletion(const scenario::Read& read, const verdict::Read& seen) {
-  if (deletes_channels_ && read.from == scenario::From::kFirst && seen.error.empty() &&
-      seen.deliveries.empty() && !may_refuse_ && !was_interrupted_ && !SomethingCannotBeRead())
-    history_->erase(read.channel);
-}
-
 // This judges what a subscription delivers, and stan/kept_state.h where it stands.
 void Model::Follow(const scenario::ClientStep& step, const verdict::Observation& seen,
                    Findings& findings) {
@@ -333,8 +334,13 @@ void Model::Follow(const scenario::ClientStep& step, const verdict::Observation&
   } else if (const auto* receive = std::get_if<scenario::Receive>(&step)) {
     const auto channel = subscribed_to_.find(receive->subscription);
     if (channel == subscribed_to_.end() || !IsJudged(channel->second)) return;
-    for (const verdict::Delivery& delivery : std::get<verdict::Read>(seen.outcome).deliveries)
-      JudgeDelivery(channel->second, delivery, findings);
+    const auto& got = std::get<verdict::Read>(seen.outcome);
+    const auto judge = [&](Findings& found) {
+      for (const verdict::Delivery& delivery : got.deliveries)
+        JudgeDelivery(channel->second, delivery, found);
+    };
+    InferDeletion(channel->second, got, judge);
+    judge(findings);
   }
 }
 

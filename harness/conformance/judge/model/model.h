@@ -12,6 +12,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -19,6 +20,7 @@
 #include <vector>
 
 #include "harness/conformance/judge/model/finding.h"
+#include "harness/conformance/judge/model/inactivity.h"
 #include "harness/scenario/known_store.h"
 #include "harness/scenario/scenario.h"
 #include "harness/scenario/verdict/observation.h"
@@ -41,6 +43,8 @@ struct Entry {
   std::string offered_key = {};  // That of the server that has accepted it; see Mode.
   bool is_waived = false;        // The scenario has listed a read that rightly lacks it.
   bool fits = true;              // No limit can have removed it, even if it is not `certain`.
+  // The channel may have been deleted for inactivity while this was its last message.
+  bool may_precede_deletion = false;
 };
 
 using Messages = std::map<uint64_t, Entry>;       // by sequence
@@ -144,6 +148,15 @@ class Model {
   void Follow(const scenario::ClientStep& step, const verdict::Observation& seen,
               Findings& findings);
 
+  // Judges one observation against the history as it is when this is called.
+  using Judgement = std::function<void(Findings&)>;
+  void NoteInactivity();
+  // Renumbers the channel if a deletion explains the observation better than none does. `highest`
+  // is the highest sequence that was observed.
+  void InferDeletion(History& history, const std::string& channel, uint64_t highest,
+                     const Judgement& judge);
+  void InferDeletion(const std::string& channel, const verdict::Read& seen, const Judgement& judge);
+  void InferDeletions(const scenario::Inspect& inspect, const verdict::Disk& disk);
   void FollowDeletion(const scenario::Read& read, const verdict::Read& seen);
 
   bool ExceedsColumns(const std::string& channel, const std::string& payload) const;
@@ -173,6 +186,8 @@ class Model {
 
   void JudgeDisk(const scenario::Inspect& inspect, const verdict::Disk& disk,
                  Findings& findings) const;
+  void JudgeStored(const std::string& channel, const scenario::Inspect& inspect,
+                   const verdict::Disk& disk, Findings& findings) const;
   void JudgeCopies(const std::string& channel, uint64_t sequence, const Entry& entry,
                    const scenario::Inspect& inspect,
                    const std::vector<const verdict::DiskMessage*>& copies,
@@ -191,6 +206,7 @@ class Model {
   uint64_t room_ = 0;  // With `other_limits_`, the bytes that a channel may certainly keep.
   bool has_unknown_limits_ = false;
   bool deletes_channels_ = false;  // Only the deletion of an inactive channel can empty one.
+  Inactivity inactivity_;
   std::optional<std::string> partition_;
   bool may_refuse_ = false;  // channels, subscriptions, or a start with arguments of any kind
   std::optional<Making> making_;

@@ -80,23 +80,7 @@ std::vector<std::string> Model::Canaries() const {
 void Model::JudgeDisk(const scenario::Inspect& inspect, const verdict::Disk& disk,
                       Findings& findings) const {
   if (tampered_) return;
-  std::map<std::pair<std::string, uint64_t>, std::vector<const verdict::DiskMessage*>> stored;
-  for (const verdict::DiskMessage& message : disk.messages) {
-    stored[{message.channel, message.sequence}].push_back(&message);
-  }
-  for (const auto& [channel, messages] : on_disk_) {
-    if (!IsJudged(channel)) continue;
-    for (const auto& [sequence, entry] : messages) {
-      const auto found = stored.find({channel, sequence});
-      if (found != stored.end()) {
-        JudgeCopies(channel, sequence, entry, inspect, found->second, findings);
-      } else if (entry.certain) {
-        findings.push_back(AboutStored(channel + ":" + std::to_string(sequence), "",
-                                       "was acked, but is not on disk", Harm::kLoss,
-                                       "is not on disk"));
-      }
-    }
-  }
+  for (const auto& [channel, messages] : on_disk_) JudgeStored(channel, inspect, disk, findings);
   const auto canaries = Canaries();
   for (const verdict::ScanHit& hit : disk.hits) {
     if (hit.contents.empty() || !std::ranges::binary_search(canaries, hit.text)) continue;
@@ -104,6 +88,25 @@ void Model::JudgeDisk(const scenario::Inspect& inspect, const verdict::Disk& dis
                         "the payload " + Show(hit.text) +
                             " was published with encryption on, but stands in " +
                             Join(hit.contents)});
+  }
+}
+
+void Model::JudgeStored(const std::string& channel, const scenario::Inspect& inspect,
+                        const verdict::Disk& disk, Findings& findings) const {
+  if (!IsJudged(channel)) return;
+  std::map<uint64_t, std::vector<const verdict::DiskMessage*>> stored;
+  for (const verdict::DiskMessage& message : disk.messages) {
+    if (message.channel == channel) stored[message.sequence].push_back(&message);
+  }
+  for (const auto& [sequence, entry] : on_disk_.at(channel)) {
+    const auto found = stored.find(sequence);
+    if (found != stored.end()) {
+      JudgeCopies(channel, sequence, entry, inspect, found->second, findings);
+    } else if (entry.certain) {
+      findings.push_back(AboutStored(channel + ":" + std::to_string(sequence), "",
+                                     "was acked, but is not on disk", Harm::kLoss,
+                                     "is not on disk"));
+    }
   }
 }
 

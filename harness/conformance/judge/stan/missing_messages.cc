@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "harness/conformance/judge/model/inactivity.h"
 #include "harness/conformance/judge/stan/channel_survey.h"
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/overlap.h"
@@ -14,9 +15,8 @@ using scenario::As;
 
 scenario::Start WithoutIdleLimits(scenario::Start start, const scenario::Scenario& scenario) {
   constexpr uint64_t kRecordOverheadMax = 2'000;
-  constexpr int64_t kRunMsMax = 1'800'000;  // The steps themselves never take this long.
   uint64_t bytes = 0;
-  int64_t ms = kRunMsMax;
+  int64_t ms = oracle::kStepsMsMax;
   for (const scenario::Step& step : scenario.steps) {
     if (scenario::Is<scenario::UseGolden>(step.action) || scenario::IsRaw(step.action))
       return start;
