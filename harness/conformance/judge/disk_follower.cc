@@ -122,6 +122,7 @@ disktruth::Mode DiskFollower::ModeOf(const scenario::Settings& settings) const {
   mode.limits = settings.max_messages || settings.max_bytes || settings.max_age_ms ||
                 settings.max_inactivity_ms || !settings.channels.empty() ||
                 !settings.arguments.empty();
+  mode.deletes_channels = settings.max_inactivity_ms.value_or(0) > 0;
   mode.encrypt = settings.encrypt.value_or(false);
   const auto& name = settings.key_variable ? settings.key_variable : settings.key_option;
   if (mode.encrypt && name) mode.key = scenario_.keys.at(*name);

@@ -249,6 +249,10 @@ bool DiskTruth::MayRewrite(const ChannelState& channel) const {
          std::ranges::any_of(modes_, &Mode::limits);
 }
 
+bool DiskTruth::MayDeleteChannels() const {
+  return std::ranges::any_of(modes_since_look_, &Mode::deletes_channels);
+}
+
 ByteView DiskTruth::BytesOf(const std::string& path) const {
   const auto found = files_.find(path);
   return found != files_.end() ? ByteView(found->second.bytes) : ByteView();
@@ -303,6 +307,8 @@ void DiskTruth::ReadChannel(const std::string& name, ChannelState& channel, Why 
   std::erase_if(channel.slices, [&](const auto& item) {
     return !item.second.has_data && !item.second.has_index && channel.states.erase(item.first) > 0;
   });
+  // A deletion during this scan leaves files that do not match. They are checked after the stop.
+  if (is_running_ && MayDeleteChannels()) return;
   CheckChannel(name, channel, findings);
 }
 
@@ -360,6 +366,10 @@ void DiskTruth::SeeRecord(const std::string& channel, const Slice& slice,
     if (why == Why::kLook) record.modes = modes_since_look_;
     Publication* publication = PublicationOf(record, data);
     if (why == Why::kAdopt) publication = nullptr;
+    // A channel can be deleted and created again between two scans, so its folder is never missed.
+    const bool begins_channel = publication != nullptr && stored.sequence == 1 && records.empty();
+    if (begins_channel && MayDeleteChannels() && history_.HasRecords(channel))
+      ChannelIsGone(channel);
     record.publication = publication;
     if (publication != nullptr && !record.by_order) record.modes = {publication->mode};
     KnownRecord added;

@@ -116,6 +116,7 @@ class DiskTruth {
   Status ReadChanges(stores::Tree& tree, Findings& findings);
   Status ReadFile(stores::Tree& tree, const stores::TreeEntry& entry, Findings& findings);
   bool MayRewrite(const ChannelState& channel) const;
+  bool MayDeleteChannels() const;
   void CheckJournal(stores::Journal which, FileState& file, bool tampered, Findings& findings);
   void Changed(FileState& file, bool only_grew, bool is_new, Findings& findings);
   void ChangedInChannel(const std::string& channel, const std::string& file_name, FileState& file,

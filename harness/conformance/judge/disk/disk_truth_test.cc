@@ -540,6 +540,38 @@ TEST_F(DiskTruthTest, ChannelThatComesAgainBeginsAgain) {
   EXPECT_THAT(LookFully(), IsEmpty());
 }
 
+TEST_F(DiskTruthTest, OnlyInactivityReplacesAChannelBetweenTwoScans) {
+  const auto store_as_first = [&](const std::string& payload, uint32_t prefix) {
+    for (const char* path : {"foo/msgs.1.dat", "foo/msgs.1.idx"}) tree.Remove(path);
+    StoreChanged(payload, [&](RecordParts& parts) {
+      parts.sequence = 1;
+      parts.data = Sealed(payload, {1, prefix});
+    });
+  };
+  Mode limited = Encrypted();
+  limited.limits = limited.deletes_channels = true;
+  Start(limited);
+  Store("foo", "first");
+  EXPECT_THAT(LookFully(), IsEmpty());
+  Start(limited);
+  store_as_first("second", 0xB7);
+  EXPECT_THAT(LookFully(), IsEmpty());
+  limited.deletes_channels = false;
+  Start(limited);
+  store_as_first("third", 0xB8);
+  EXPECT_THAT(Look(), ElementsAre("history K-sequence-once"));
+}
+
+TEST_F(DiskTruthTest, AChannelMayBeHalfDeletedOnlyWhileTheServerRuns) {
+  Mode limited = Encrypted();
+  limited.limits = limited.deletes_channels = true;
+  Start(limited);
+  Store("foo", "first");
+  tree.Put("foo/msgs.1.dat", Header());
+  EXPECT_THAT(truth.Look(tree, "", Target::kRunning).value(), IsEmpty());
+  EXPECT_THAT(Look(), testing::Not(IsEmpty()));
+}
+
 TEST_F(DiskTruthTest, MemoryStoreWritesNothing) {
   Mode memory = Encrypted();
   memory.in_memory = true;

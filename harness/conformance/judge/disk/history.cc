@@ -181,6 +181,13 @@ void History::Excuse(const std::string& name) {
   }
 }
 
+bool History::HasRecords(const std::string& name) const {
+  const auto found = channels_.find(name);
+  return found != channels_.end() &&
+         std::ranges::any_of(found->second.by_sequence,
+                             [](const auto& sequence) { return !sequence.second.empty(); });
+}
+
 void History::Restart(const std::string& name) {
   Channel& channel = channels_[name];
   channel.by_sequence.clear();

@@ -30,6 +30,7 @@ struct Mode {
   bool cipher_chosen = false;  // by an option, rather than by the platform
   bool in_memory = false;      // the store keeps nothing on disk
   bool limits = false;         // messages or channels may be removed
+  bool deletes_channels = false;  // An inactive channel may be deleted, and then created again.
 };
 
 struct Publication {
@@ -95,6 +96,8 @@ class History {
   // The harness changed the files: what is missing now is not asked for again, and sequences may be
   // given twice.
   void Excuse(const std::string& channel);
+  // Whether a record has been seen since the channel was created.
+  bool HasRecords(const std::string& channel) const;
   // The channel was removed and begins again.
   void Restart(const std::string& channel);
 
