@@ -124,6 +124,16 @@ void DurableLedger::NoteRecovery() {
   }
 }
 
+void DurableLedger::NoteSnapshot() {
+  for (const auto& [name, member] : members_) {
+    Durable& durable = durables_[IdOf(member.request)];
+    for (uint64_t sequence = durable.first; sequence <= member.unseen; ++sequence) {
+      if (!durable.saved.contains(sequence) && !durable.confirmed.contains(sequence))
+        durable.in_snapshot.insert(sequence);
+    }
+  }
+}
+
 void DurableLedger::NoteEnd(bool is_orderly) {
   for (auto& [id, durable] : durables_) {
     if (is_orderly) durable.saved.merge(durable.confirmed);
@@ -138,7 +148,10 @@ std::optional<uint64_t> DurableLedger::FirstMissing(const Durable& durable, cons
   // Any message whose acknowledgement the server may lack can take a place in the window.
   uint64_t in_flight = 0;
   for (uint64_t sequence = durable.first; sequence <= member.unseen; ++sequence) {
-    if (durable.saved.contains(sequence) || durable.confirmed.contains(sequence)) continue;
+    if (durable.saved.contains(sequence) || durable.confirmed.contains(sequence)) {
+      if (durable.in_snapshot.contains(sequence) && member.received.contains(sequence)) ++in_flight;
+      continue;
+    }
     const bool is_stalled =
         member.request.manual_acks && ++in_flight > member.request.max_in_flight;
     if (member.received.contains(sequence)) continue;
@@ -161,7 +174,9 @@ std::optional<verdict::Impact> DurableLedger::Receive(const std::string& subscri
   std::set<uint64_t> again;
   for (const verdict::Delivery& delivery : seen.deliveries) {
     const uint64_t sequence = delivery.sequence;
-    if (sequence < durable.first || durable.saved.contains(sequence)) again.insert(sequence);
+    const bool may_return = delivery.redelivered && durable.in_snapshot.contains(sequence);
+    if (sequence < durable.first || (durable.saved.contains(sequence) && !may_return))
+      again.insert(sequence);
     member.received.insert(sequence);
     if (member.request.manual_acks) continue;
     durable.sent.insert(sequence);

@@ -45,6 +45,10 @@ class DurableLedger {
   void Follow(const scenario::ClientStep& step, bool is_accepted);
   // A node has started, ended or come to lead, so open subscriptions may get their messages late.
   void NoteRecovery();
+  // A node has taken a snapshot, which lists the unacknowledged deliveries as pending. The leader
+  // does not replicate an acknowledgement that closely follows its delivery, so a node that
+  // restores the snapshot may redeliver these messages (cluster.md 2).
+  void NoteSnapshot();
   // No node runs any more.
   void NoteEnd(bool is_orderly);
 
@@ -70,6 +74,8 @@ class DurableLedger {
     std::set<uint64_t> sent = {};       // The acknowledgements that a client may have sent,
     std::set<uint64_t> confirmed = {};  // those that the server has processed,
     std::set<uint64_t> saved = {};      // and those that it must not forget.
+    // The messages that a snapshot may list as pending, whatever was acknowledged afterwards.
+    std::set<uint64_t> in_snapshot = {};
   };
   struct Member {
     scenario::Subscribe request;

@@ -1,6 +1,7 @@
 #include "harness/conformance/judge/stan/kept_state.h"
 
 #include <algorithm>
+#include <iterator>
 #include <tuple>
 #include <utility>
 
@@ -9,6 +10,7 @@
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/needs.h"
 #include "harness/scenario/sql.h"
+#include "reference/env/folders.h"
 
 namespace atrest::judge {
 namespace {
@@ -112,7 +114,11 @@ void KeptState::Observe(size_t index, const scenario::Step& step,
                         const std::vector<verdict::Observation>& seen,
                         oracle::ListedAnswer listed) {
   step_ = index;
+  // The snapshot may precede this step's acknowledgements, or follow its deliveries.
+  const bool has_new_snapshot = FindNewSnapshot();
+  if (has_new_snapshot) durables_.NoteSnapshot();
   Follow(step, seen);
+  if (has_new_snapshot) durables_.NoteSnapshot();
   if (listed == oracle::ListedAnswer::kNone || !harm_ || harm_->step != index) return;
   harm_.reset();
   if (listed != oracle::ListedAnswer::kDeliveries) return;
@@ -298,6 +304,22 @@ std::string KeptState::SnapshotsOf(const NodeKey& node) const {
   if (!entries.ok()) return names;
   for (const env::DirectoryEntry& entry : entries.value()) names += entry.name + '/';
   return names;
+}
+
+// Only the names are used, so that this works for any format.
+bool KeptState::FindNewSnapshot() {
+  constexpr int kListingsMax = 10;  // A listing fails if a node removes a folder meanwhile.
+  if (!scenario_.cluster || is_silent_) return false;
+  auto contents = env::ContentsOf(target_.files(), target_.directory());
+  for (int i = 1; i < kListingsMax && !contents.ok(); ++i)
+    contents = env::ContentsOf(target_.files(), target_.directory());
+  if (!contents.ok()) return false;
+  std::set<std::string> paths;
+  for (const auto* found : {&contents.value().directories, &contents.value().files})
+    std::ranges::copy_if(*found, std::inserter(paths, paths.end()), driver::NamesSnapshot);
+  const bool has_new = !std::ranges::includes(snapshot_paths_, paths);
+  snapshot_paths_ = std::move(paths);
+  return has_new;
 }
 
 void KeptState::ApplyLimits(Channel& channel) const {

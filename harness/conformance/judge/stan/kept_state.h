@@ -83,6 +83,7 @@ class KeptState {
   void NoteWrite(NodeKey& node) const;
   void NoteWrite();
   std::string SnapshotsOf(const NodeKey& node) const;
+  bool FindNewSnapshot();
   void ApplyLimits(Channel& channel) const;
   void Publish(const scenario::Publish& publish, const verdict::Published& published);
   void Act(const scenario::ClientStep& step, const verdict::Outcome& outcome);
@@ -113,6 +114,7 @@ class KeptState {
   std::set<std::string> durable_;  // Both are by the scenario's names for its subscriptions.
   // For each durable name, whether all nodes have had a key whenever they could store it.
   std::map<std::string, bool> is_secret_name_;
+  std::set<std::string> snapshot_paths_;  // Those of all nodes, after the previous step.
   size_t changes_ = 0;  // The starts with a key, and with another key or cipher than before.
   uint64_t max_messages_ = 0;
   bool deletes_channels_ = false;
