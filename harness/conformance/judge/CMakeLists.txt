@@ -12,7 +12,7 @@ atrest_library(harness_conformance_judge
   TESTS jetstream/state_findings_test.cc stan/overlap_order_test.cc stan/kept_state_test.cc
         disk_follower_test.cc disk_speed_test.cc trace_test.cc jetstream/follower_test.cc
         jetstream/sent_texts_test.cc replica_oracle_test.cc stan/channel_ledger_test.cc
-        condensed_file_test.cc random_bytes_test.cc
+        stan/channel_survey_test.cc condensed_file_test.cc random_bytes_test.cc
   DEPS harness_base harness_conformance_judge_cluster harness_conformance_judge_disk
        harness_conformance_judge_model harness_drivers_server harness_scenario
        harness_scenario_verdict harness_stores harness_stores_stan reference_base reference_env

@@ -128,6 +128,8 @@ void ChannelSurvey::Follow(const scenario::ClientStep& step, const verdict::Outc
   if (const auto* durable = durable_of(std::get_if<scenario::Unsubscribe>(&step)))
     acks_.erase({durable->channel, DurableName(*durable)});
   if (const auto* durable = durable_of(std::get_if<scenario::Ack>(&step))) {
+    // A client cannot acknowledge what it has not received, as under a wrong key.
+    if (!std::get<verdict::Answered>(outcome).error.empty()) return;
     for (const uint64_t sequence : std::get<scenario::Ack>(step).sequences)
       acks_[{durable->channel, DurableName(*durable)}].in_this_run.insert(sequence);
   }
