@@ -239,8 +239,8 @@ Status Oracles::AskClients(size_t index, const scenario::Action& action, const O
   if (!overlaps_.Concerns(action)) return AskChannels(index, action, seen, found);
   auto released = overlaps_.Follow({index, action, seen}, index + 1 == scenario_.steps.size());
   for (oracle::Finding& finding : released.findings) {
-    if (!tampered_)
-      found.push_back({index, verdict::Suite::kConformance, std::move(finding), false, true});
+    const verdict::Suite asks = verdict::SuiteOf(finding.requirement);
+    if (!tampered_) found.push_back({index, asks, std::move(finding), false, true});
   }
   for (const OverlapOrder::Step& step : released.steps) {
     std::vector<Found> late;

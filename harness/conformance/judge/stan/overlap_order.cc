@@ -12,6 +12,8 @@
 namespace atrest::judge {
 namespace {
 
+using MessageSet = OverlapOrder::MessageSet;
+
 // What an overlap has sent to one channel, compared with a later read of that channel.
 class ChannelTraffic {
  public:
@@ -54,15 +56,20 @@ class ChannelTraffic {
   }
 
   // Without a kill, a reader has waited for all messages.
-  void CheckReader(const verdict::Read& seen, bool is_complete) {
+  void CheckReader(const verdict::Read& seen, bool is_complete, const MessageSet& in_doubt) {
     std::set<uint64_t> received;
+    std::vector<uint64_t> displaced;
     for (const verdict::Delivery& each : seen.deliveries) {
       const auto sequence = sequences_.find(each.payload);
       const auto payload = payloads_.find(each.sequence);
+      const bool has_other = payload != payloads_.end() && payload->second != each.payload;
+      const bool is_displaced =
+          has_other && in_doubt.contains({channel_, std::string(payload->second)});
       if (!sent_.contains(each.payload) || each.subject != channel_ ||
           (sequence != sequences_.end() && sequence->second != each.sequence) ||
-          (payload != payloads_.end() && payload->second != each.payload))
+          (has_other && !is_displaced))
         Report("delivered otherwise than stored", each.sequence, each.payload);
+      if (is_displaced && !received.contains(each.sequence)) displaced.push_back(each.sequence);
       if (!each.redelivered && !received.empty() && each.sequence <= *received.rbegin())
         Report("delivered out of order", each.sequence, each.payload);
       received.insert(each.sequence);
@@ -72,6 +79,7 @@ class ChannelTraffic {
       if (is_due && !received.contains(sequence))
         Report("not delivered to a reader", sequence, payload);
     }
+    if (!displaced.empty()) ReportDisplaced(std::move(displaced));
   }
 
   // A missing message goes into a gap if there is one, so that the others keep their sequences.
@@ -109,6 +117,26 @@ class ChannelTraffic {
                          .record = record});
   }
 
+  // The reader was served rightly. After a later start, what an earlier kill had left of
+  // unanswered messages has taken these sequences, as it does in 0.25.6 (stan-1).
+  void ReportDisplaced(std::vector<uint64_t> sequences) {
+    if (std::exchange(has_displaced_, true)) return;
+    std::ranges::sort(sequences);
+    const std::string record = channel_ + ":" + std::to_string(sequences.front());
+    findings_.push_back(
+        {.oracle = verdict::Oracle::kModel,
+         .check = verdict::Check::kOverlap,
+         .requirement = "H-sequence-once",
+         .level = verdict::Level::kShould,
+         .message = record + " was delivered, and now holds a message from before the kill",
+         .symptom = "now holds a message from before the kill",
+         .record = record,
+         .impacts = {{.effect = verdict::Effect::kSequenceReused,
+                      .stream = channel_,
+                      .sequences = std::move(sequences),
+                      .bounds = {verdict::Bound::kDisplaced}}}});
+  }
+
   const std::string channel_;
   const bool is_trimmed_;
   std::vector<verdict::Finding>& findings_;
@@ -117,10 +145,11 @@ class ChannelTraffic {
   std::set<std::string_view> sent_;
   std::multimap<uint64_t, std::string> placed_;
   bool has_reported_ = false;
+  bool has_displaced_ = false;
 };
 
 ChannelTraffic TrafficOf(const OverlapOrder::Step& step, const std::string& channel,
-                         const std::vector<verdict::Delivery>& read,
+                         const std::vector<verdict::Delivery>& read, const MessageSet& in_doubt,
                          std::vector<verdict::Finding>& findings) {
   const auto& overlap = std::get<scenario::Overlap>(step.action);
   const auto& seen = std::get<verdict::Overlapped>(step.seen.outcome);
@@ -131,7 +160,7 @@ ChannelTraffic TrafficOf(const OverlapOrder::Step& step, const std::string& chan
   }
   for (size_t i = 0; i < overlap.readers.size(); ++i) {
     if (overlap.readers[i].channel == channel && seen.readers[i].error.empty())
-      traffic.CheckReader(seen.readers[i], overlap.kill_after == 0);
+      traffic.CheckReader(seen.readers[i], overlap.kill_after == 0, in_doubt);
   }
   return traffic;
 }
@@ -207,14 +236,17 @@ void OverlapOrder::Serialise(Held& held, Released& released) {
   }
   std::vector<scenario::Publish> unanswered;
   for (const auto& [channel, read] : held.reads) {
-    const ChannelTraffic traffic = TrafficOf(held.step, channel, read, released.findings);
+    const ChannelTraffic traffic =
+        TrafficOf(held.step, channel, read, unanswered_, released.findings);
     const std::vector<std::string> stored = traffic.InStoredOrder();
     if (!stored.empty())
       add(scenario::Publish{channel, stored}, verdict::Published{stored.size(), ""});
     for (const auto& [payload, error] : traffic.refused)
       add(scenario::Publish{channel, {payload}}, verdict::Published{0, error});
-    for (const std::string& payload : traffic.unanswered)
+    for (const std::string& payload : traffic.unanswered) {
       unanswered.push_back({channel, {payload}});
+      unanswered_.emplace(channel, payload);
+    }
     for (const auto* guessed : {traffic.is_count_known ? &traffic.trimmed : &stored,
                                 &traffic.missing, &traffic.unanswered}) {
       for (const std::string& payload : *guessed) unplaced_.emplace(channel, payload);

@@ -22,6 +22,7 @@ namespace atrest::judge {
 
 class OverlapOrder {
  public:
+  using MessageSet = std::set<std::pair<std::string, std::string>>;  // Channels and payloads.
   struct Step {
     size_t index = 0;
     scenario::Action action;
@@ -54,8 +55,8 @@ class OverlapOrder {
   bool ShowsUnplaced(const Step& step) const;
 
   std::vector<Held> held_;
-  // The channels and payloads of the messages whose sequences had to be guessed.
-  std::set<std::pair<std::string, std::string>> unplaced_;
+  MessageSet unplaced_;    // The messages whose sequences had to be guessed.
+  MessageSet unanswered_;  // Those of them that a kill has left without an answer.
   bool has_missed_ = false;
 };
 

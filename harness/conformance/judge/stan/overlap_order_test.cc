@@ -84,6 +84,27 @@ TEST_F(OverlapOrderTest, AReaderGetsWhatIsStored) {
   EXPECT_TRUE(Judged("axby").starts_with("not delivered to a reader: foo:4"));
 }
 
+TEST_F(OverlapOrderTest, AnUnansweredMessageThatReturnsHasDisplacedWhatAReaderGot) {
+  const auto finding_for = [&](const std::string& stored) {
+    order_ = {};
+    scenario::Overlap killed{{{"foo", {"a", "b"}}}};
+    killed.kill_after = 1;
+    order_.Follow({0, killed, {verdict::Overlapped{{{2, {{}}}}}, {}}}, false);
+    order_.Follow({1, read_, {Shown("a"), {}}}, false);
+    scenario::Overlap later{{{"foo", {"x", "y"}}}};
+    later.readers = {{"foo"}};
+    verdict::Overlapped seen{{{2, {{}, {}}}}};
+    seen.readers = {Shown(" xy")};
+    order_.Follow({2, later, {seen, {}}}, false);
+    return order_.Follow({3, read_, {Shown(stored), {}}}, true).findings.at(0);
+  };
+  const verdict::Finding displaced = finding_for("aby");
+  EXPECT_EQ(displaced.requirement, "H-sequence-once");
+  ASSERT_EQ(displaced.impacts.size(), 1U);
+  EXPECT_EQ(displaced.impacts[0].bounds, verdict::Bounds{verdict::Bound::kDisplaced});
+  EXPECT_TRUE(finding_for("aqy").message.starts_with("delivered otherwise than stored"));
+}
+
 TEST_F(OverlapOrderTest, APartOfTheChannelDecidesNothing) {
   read_.max = 2;
   EXPECT_EQ(Judged("xa"), "");
