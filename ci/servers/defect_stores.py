@@ -77,7 +77,10 @@ NOT_TRIED = {
     "limits/per_subject_after_newest_deleted",  # The running server evicts the message.
     "mqtt/qos2_restart",  # MQTT acknowledges no sequences.
     "purges/keep_after_last_deleted",  # The purge itself does the harm, and not a start.
+    "purges/keep_after_newest_deleted",  # The purge itself does the harm, and not a start.
     "purges/one_of_two_filters",  # The purge has already moved the consumer.
+    "purges/rollup_after_newest_deleted",  # The rollup itself does the harm, and not a start.
+    "purges/subject_after_newest_deleted",  # The purge itself does the harm, and not a start.
     "retention/dead_letter_beside_other_consumer",  # An acknowledgement does the harm.
     "retention/interest_after_purge_and_restart",  # The purge has already moved the consumer.
     "state/position_after_rollup",  # The rollup has already moved the consumer.

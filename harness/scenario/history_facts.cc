@@ -22,6 +22,7 @@ constexpr std::string_view kFactWords[] = {
     "damaged_block", "damaged_block_key", "damaged_index", "damaged_configuration",
     "damaged_consumer", "damaged_raft", "damaged_key", "damaged_state", "missing_file",
     "last_of_subject", "up_to_sequence", "rollup", "nak", "early_removal", "before_first", "direct",
+    "keep",
     // A refusal trial or a crash state.
     "undone", "created_again", "second_start", "torn", "power_loss", "xfs", "unsynced_block",
     "unsynced_block_key", "unsynced_configuration", "unsynced_consumer",
@@ -335,6 +336,7 @@ class FactCollector {
       stream->is_purged |= purge.subject.empty() && purge.keep == 0 && purge.before == 0;
     if (!purge.subject.empty()) Touch(purge.stream, {"purge_subject"});
     if (purge.before == 1) Touch(purge.stream, {"before_first"});
+    if (purge.keep != 0) Touch(purge.stream, {"keep"});
   }
 
   void ApplyToStream(const PutObject& put) {
