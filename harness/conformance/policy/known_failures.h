@@ -92,6 +92,8 @@ class KnownFailures {
                         const std::map<std::string, std::string>& reasons = {}) const;
   // Drops the entries of the scenarios that are not among ALL, and of their variants.
   void DropUnknown(const std::set<std::string>& all);
+  // Drops the entries that cite one of these defects.
+  void DropDefects(const std::set<std::string>& defects);
   // Takes those entries of OTHER that may or may not show, and that `wants`. It is given the
   // entry's pattern of scenarios, the id of its defect, and whether it is marked may-pass.
   using Wants = std::function<bool(const std::string&, const std::string&, bool)>;

@@ -238,6 +238,15 @@ Status KnownFailures::MayUpdateFrom(const verdict::RunSummary& summary, bool nee
                               report::Printable(open->primary.message)};
 }
 
+void KnownFailures::DropDefects(const std::set<std::string>& defects) {
+  const auto cites_one = [&](const auto& item) {
+    return defects.contains(ListingFor(item.second.reason).defect);
+  };
+  std::erase_if(entries_, cites_one);
+  std::erase_if(findings_, cites_one);
+  std::erase_if(defects_, [&](const auto& item) { return defects.contains(item.second); });
+}
+
 void KnownFailures::DropUnknown(const std::set<std::string>& all) {
   const auto is_unknown = [&](const std::string& id) {
     return id.find_first_of("*?") == std::string::npos && !suite::IsWorkload(id) &&
