@@ -364,7 +364,7 @@ TEST_F(DefectMatchTest, ACipherChangeCostsOnlyTheMqttSessionsOfAnUnwrittenStream
   lose(0, after);
   lose(0, 0);
   lose(after, after);
-  EXPECT_EQ(Matched("2.14.4"), "js-21 new new");
+  EXPECT_EQ(Matched("2.14.5"), "js-21 new new");
   EXPECT_EQ(Matched("2.12.16"), "new new new");
 }
 

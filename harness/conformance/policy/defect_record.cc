@@ -129,36 +129,42 @@ bool HasNewFailure(const Verdict& verdict) {
   });
 }
 
-// The parts of `ranges` that lie within one of `limits`.
-std::vector<suite::ReleaseRange> Intersection(const std::vector<suite::ReleaseRange>& ranges,
-                                              const std::vector<suite::ReleaseRange>& limits) {
-  std::vector<suite::ReleaseRange> common;
-  for (const suite::ReleaseRange& range : ranges) {
-    for (const suite::ReleaseRange& limit : limits) {
-      const nats::Release first = std::max(range.first, limit.first);
-      if (!range.Contains(first) || !limit.Contains(first)) continue;
-      const bool ends_first = range.last && limit.Contains(*range.last);
-      common.push_back({first, ends_first ? range.last : limit.last});
-    }
-  }
-  return common;
-}
-
 }  // namespace
 
-void DefectRecord::Inherit(const suite::ReleaseRange& releases, const std::set<std::string>* only) {
-  const auto own = releases_.empty() ? std::nullopt : suite::ReleaseIn(releases_.front());
-  if (!own) return;
-  const suite::ReleaseRange itself{own->numbers, own->numbers};
+void DefectRecord::Inherit(const std::vector<nats::Release>& measured,
+                           const std::set<std::string>* only) {
+  measured_ = measured;
+  if (!releases_.empty()) inherited_.merge(ExtendRangesTo(releases_.front(), only));
+}
+
+void DefectRecord::AddRelease(const std::string& release) {
+  releases_.push_back(release);
+  ExtendRangesTo(release, nullptr);
+}
+
+std::set<std::string> DefectRecord::ExtendRangesTo(const std::string& release,
+                                                   const std::set<std::string>* only) {
+  const auto build = suite::ReleaseIn(release);
+  if (!build || measured_.empty()) return {};
+  const suite::PlaceOfBuild place(*build, measured_);
+  const suite::ReleaseRange itself{build->numbers, build->numbers};
+  std::vector<suite::Release> others;
+  others.reserve(measured_.size());
+  for (const nats::Release& other : measured_) others.push_back({other.ToString(), other});
+  suite::SortByDistance(*build, others);
+  std::set<std::string> doubtful;
   for (suite::Defect& defect : rules_.defects) {
-    const auto affected = Intersection(defect.releases, {releases});
-    if (affected.empty() || (only != nullptr && !only->contains(defect.id))) continue;
-    if (!defect.Affects(own->name)) inherited_.insert(defect.id);
+    if (!place.CanHave(defect.releases)) continue;
+    if (!defect.Affects(build->name) && !defect.Affects(others.front().name)) {
+      if (only != nullptr && !only->contains(defect.id)) continue;
+      doubtful.insert(defect.id);
+    }
     defect.releases.push_back(itself);
     for (suite::DefectForm& form : defect.signature) {
-      if (!Intersection(form.releases, affected).empty()) form.releases.push_back(itself);
+      if (place.CanShow(form.releases)) form.releases.push_back(itself);
     }
   }
+  return doubtful;
 }
 
 const suite::Defect* DefectRecord::Find(const std::string& id) const {

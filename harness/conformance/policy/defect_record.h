@@ -25,13 +25,15 @@ class DefectRecord {
                const std::string& release = "")
       : rules_(std::move(rules)), lists_(std::move(lists)), releases_{release} {}
 
-  // Another release takes part in the histories, as the older server of an upgrade.
-  void AddRelease(const std::string& release) { releases_.push_back(release); }
-
-  // The server is a build that nobody has measured, so it may have any defect of these releases,
-  // in the forms that they have. With `only`, that holds just for the defects with these ids.
-  void Inherit(const suite::ReleaseRange& releases, const std::set<std::string>* only = nullptr);
-  // Whether nothing but Inherit says that the server has this defect.
+  // The server inherits each defect that it can have by its place among these releases, in the
+  // forms that its neighbours have. A defect is doubtful if its ranges have neither the server's
+  // release nor the nearest measured one. With `only`, a doubtful one must have one of these ids.
+  void Inherit(const std::vector<nats::Release>& measured,
+               const std::set<std::string>* only = nullptr);
+  // Another release takes part in the histories, as the older server of an upgrade. If Inherit has
+  // named the measured releases, this one inherits too.
+  void AddRelease(const std::string& release);
+  // Whether the server has inherited this defect although it is doubtful.
   bool IsInherited(const std::string& id) const { return inherited_.contains(id); }
 
   // Sets the member `defect` of the verdict's failure and of its findings, where it is on record.
@@ -55,10 +57,14 @@ class DefectRecord {
 
  private:
   void NameFromLists(verdict::Verdict& verdict) const;
+  // Returns the ids of the doubtful defects that the release has inherited.
+  std::set<std::string> ExtendRangesTo(const std::string& release,
+                                       const std::set<std::string>* only);
 
   suite::ScorecardRules rules_;
   std::vector<KnownFailures> lists_;
   std::vector<std::string> releases_;
+  std::vector<nats::Release> measured_;
   std::set<std::string> inherited_;
 };
 

@@ -22,6 +22,7 @@ using Origin = KnownFailures::Origin;
 constexpr char kListFolder[] = "scenarios/known_failures/";
 constexpr std::string_view kListEnding = ".txt";
 constexpr uint64_t kListBytesMax = uint64_t{16} << 20;
+constexpr nats::Release kMeasuredStreaming = {0, 25, 6};
 
 // The lists of a target that has one for each release.
 struct ReleaseLists {
@@ -30,29 +31,6 @@ struct ReleaseLists {
   std::vector<std::string> files;  // Those that exist, the nearest release first.
   std::vector<nats::Release> numbers = {};  // Of the same.
 };
-
-// From the newest measured series before that of `own` to the end of its own. A build that is older
-// than all measured ones gets the oldest series.
-suite::ReleaseRange InheritedSeries(const nats::Release& own,
-                                    const std::vector<nats::Release>& measured) {
-  const auto start = [](const nats::Release& one) {
-    return nats::Release(one.major, one.minor, 0);
-  };
-  const nats::Release last = start(std::max(own, std::ranges::min(measured)));
-  std::optional<nats::Release> preceding;
-  for (const nats::Release& other : measured) {
-    if (other < last) preceding = std::max(preceding.value_or(start(other)), start(other));
-  }
-  return {preceding.value_or(last), nats::Release(last.major, last.minor, INT_MAX)};
-}
-
-std::string SeriesInWords(const suite::ReleaseRange& range) {
-  const auto name = [](const nats::Release& one) {
-    return std::to_string(one.major) + "." + std::to_string(one.minor);
-  };
-  const std::string last = name(range.last.value_or(range.first));
-  return name(range.first) == last ? last : name(range.first) + " or " + last;
-}
 
 class ListChooser {
  public:
@@ -76,27 +54,71 @@ class ListChooser {
 
   bool is_adapter() const { return request_.target.starts_with("stdio:"); }
 
-  // It has inherited nothing yet.
+  // It has inherited nothing yet. Its lists only name defects, so it has those of all releases.
   Result<DefectRecord> Record() {
-    ATREST_ASSIGN(auto lists, Supplied(ListsOf::kScenarios));
-    ATREST_ASSIGN(auto of_crashes, Supplied(ListsOf::kCrashes));
+    ATREST_ASSIGN(auto lists, Supplied(ListsOf::kScenarios, Scope::kAllReleases));
+    ATREST_ASSIGN(auto of_crashes, Supplied(ListsOf::kCrashes, Scope::kAllReleases));
     std::ranges::move(of_crashes, std::back_inserter(lists));
     DefectRecord record(rules_, std::move(lists), Release());
     // NATS Streaming has one list for all its builds, whatever number a fork gives itself.
-    if (info().version.starts_with("nats-streaming-server version "))
-      record.Inherit({{0, 0, 0}, nats::Release(0, INT_MAX, INT_MAX)});
+    const suite::ReleaseRange streaming{{0, 25, 0}, nats::Release(0, INT_MAX, INT_MAX)};
+    const auto own = suite::ReleaseIn(Release());
+    if (info().version.starts_with("nats-streaming-server version ") ||
+        (own && streaming.Contains(own->numbers)))
+      record.Inherit({kMeasuredStreaming});
     return record;
   }
 
-  // The releases whose defects the server may have. There are none if it was measured.
-  std::optional<suite::ReleaseRange> Inherited() {
-    const ReleaseLists releases = ByRelease(FileOf(ShippedTarget(), ListsOf::kScenarios));
-    const auto own = suite::ReleaseIn(releases.release);
-    if (!own || releases.files.empty() || releases.files.front() == releases.own) return {};
-    return InheritedSeries(own->numbers, releases.numbers);
-  }
+  // There are none if the server has one list for all its releases, or reports no version.
+  std::vector<nats::Release> Measured() { return ByShippedRelease().numbers; }
 
  private:
+  enum class Scope { kBuild, kAllReleases };
+
+  ReleaseLists ByShippedRelease() {
+    return ByRelease(FileOf(ShippedTarget(), ListsOf::kScenarios));
+  }
+
+  // Only an unmeasured build has one.
+  std::optional<suite::PlaceOfBuild> Place() {
+    const ReleaseLists releases = ByShippedRelease();
+    const auto own = suite::ReleaseIn(releases.release);
+    if (!own || releases.files.empty() || releases.files.front() == releases.own) return {};
+    return suite::PlaceOfBuild(*own, releases.numbers);
+  }
+
+  // The list of a neighbour loses the defects of its release that the build cannot have. Its other
+  // entries are for what an older server leaves behind in an upgrade. The list of any other release
+  // keeps only the defects that the build can have although no nearer list has them.
+  std::set<std::string> ForeignDefects(const suite::PlaceOfBuild& place,
+                                       const nats::Release& release,
+                                       std::vector<nats::Release> nearer) const {
+    const bool is_neighbour = std::ranges::count(place.neighbours(), release) > 0;
+    std::ranges::copy(place.neighbours(), std::back_inserter(nearer));
+    std::set<std::string> foreign;
+    for (const suite::Defect& defect : rules_.defects) {
+      const auto has_it = [&](const nats::Release& one) { return defect.Affects(one.ToString()); };
+      const bool is_possible = defect.releases.empty() || place.CanHave(defect.releases);
+      const bool is_kept =
+          is_neighbour ? is_possible || !has_it(release)
+                       : is_possible && has_it(release) && std::ranges::none_of(nearer, has_it);
+      if (!is_kept) foreign.insert(defect.id);
+    }
+    if (!is_neighbour) foreign.insert("");
+    return foreign;
+  }
+
+  // The list with this index, as it applies to the build.
+  Result<KnownFailures> Borrow(const ReleaseLists& releases, size_t index) {
+    const std::string& name = releases.files[index];
+    ATREST_ASSIGN(auto list, Read(InRoot(name), name, Origin::kOtherRelease));
+    std::vector<nats::Release> nearer = releases.numbers;
+    nearer.resize(index);
+    if (const auto place = Place())
+      list.DropDefects(ForeignDefects(*place, releases.numbers[index], nearer));
+    return list;
+  }
+
   // The version of a reference in this process ends with the release of which it is a model.
   // That of the program ends with the release of its NATS server.
   std::string Release() {
@@ -105,21 +127,25 @@ class ListChooser {
     return is_model ? version.substr(version.rfind(' ') + 1) : version;
   }
 
-  // The supplied lists of one kind for the target's server, the nearest release first.
-  Result<std::vector<KnownFailures>> Supplied(ListsOf of, const suite::ReleaseRange& within = {}) {
+  // The supplied lists of one kind for the target's server, the nearest release first. A measured
+  // release has only its own.
+  Result<std::vector<KnownFailures>> Supplied(ListsOf of, Scope scope = Scope::kBuild) {
     const std::string plain = FileOf(ShippedTarget(), of);
     const auto version = [&] {
       return suite::ReleaseIn(info().version) ? info().version : std::string("0.0.0");
     };
     const ReleaseLists releases = ByRelease(plain, version);
-    std::vector<std::string> names;
-    for (size_t i = 0; i < releases.files.size(); ++i) {
-      if (within.Contains(releases.numbers[i])) names.push_back(releases.files[i]);
-    }
-    if (releases.files.empty() && IsSupplied(plain)) names = {plain};
+    const bool is_borrowed = scope == Scope::kBuild && Place();
     std::vector<KnownFailures> lists;
-    for (const std::string& name : names) {
-      ATREST_ASSIGN(auto list, Read(InRoot(name), name, Origin::kOtherRelease));
+    for (size_t i = 0; i < releases.files.size(); ++i) {
+      const std::string& name = releases.files[i];
+      ATREST_ASSIGN(auto list, is_borrowed ? Borrow(releases, i)
+                                           : Read(InRoot(name), name, Origin::kOtherRelease));
+      lists.push_back(std::move(list));
+      if (scope == Scope::kBuild && !is_borrowed) break;
+    }
+    if (releases.files.empty() && IsSupplied(plain)) {
+      ATREST_ASSIGN(auto list, Read(InRoot(plain), plain, Origin::kOtherRelease));
       lists.push_back(std::move(list));
     }
     return lists;
@@ -260,19 +286,17 @@ class ListChooser {
   // Under the user's list, the build inherits only the defects that this list cites.
   Status ChooseRecord() {
     ATREST_ASSIGN(lists_.record, Record());
-    const auto series = Inherited();
-    if (!series) return {};
+    if (!Place()) return {};
     UnmeasuredBuild& build = lists_.unmeasured.emplace();
-    build.series = SeriesInWords(*series);
     build.record = lists_.record;
-    build.record.Inherit(*series);
+    build.record.Inherit(Measured());
     for (const ListsOf kind : Kinds()) {
-      ATREST_ASSIGN(auto supplied, Supplied(kind, *series));
+      ATREST_ASSIGN(auto supplied, Supplied(kind));
       std::ranges::move(supplied, std::back_inserter(build.lists));
     }
     if (lists_.known && lists_.known->origin() == Origin::kUser && !request_.is_update) {
       const std::set<std::string> cited = lists_.known->CitedDefects();
-      lists_.record.Inherit(*series, &cited);
+      lists_.record.Inherit(Measured(), &cited);
     } else {
       lists_.record = build.record;
     }
@@ -289,7 +313,8 @@ class ListChooser {
     for (const ListsOf kind : Kinds()) {
       ATREST_ASSIGN(auto supplied, Supplied(kind));
       if (!supplied.empty()) lists_.nearest.push_back(supplied.front());
-      std::ranges::move(supplied, std::back_inserter(lists_.related));
+      ATREST_ASSIGN(auto all, Supplied(kind, Scope::kAllReleases));
+      std::ranges::move(all, std::back_inserter(lists_.related));
     }
     return {};
   }
@@ -306,7 +331,7 @@ class ListChooser {
       lists_.notice = "The server reports no version number, so no list of known defects was used.";
     } else {
       lists_.name = releases.files.front();
-      ATREST_ASSIGN(lists_.known, Read(InRoot(lists_.name), lists_.name, Origin::kOtherRelease));
+      ATREST_ASSIGN(lists_.known, Borrow(releases, 0));
       lists_.notice = "There is no list of known defects for release " + releases.release +
                       ", so the results were compared with that of the nearest release, " +
                       lists_.name + ".";
@@ -334,7 +359,7 @@ class ListChooser {
     }
     const bool is_own = releases.files.empty() || file == releases.own;
     ATREST_ASSIGN(auto shipped,
-                  Read(InRoot(file), file, is_own ? Origin::kShipped : Origin::kOtherRelease));
+                  is_own ? Read(InRoot(file), file, Origin::kShipped) : Borrow(releases, 0));
     lists_.supplement.emplace(users, *version, std::move(shipped));
     lists_.supplement_notice =
         lists_.name + " was written for suite version " + version->version +
@@ -363,7 +388,7 @@ Result<DefectRecord> RecordOf(const ListRequest& request, const suite::Scorecard
   ListChooser chooser(request, rules, suite, files);
   if (chooser.is_adapter()) return DefectRecord();
   ATREST_ASSIGN(DefectRecord record, chooser.Record());
-  if (const auto series = chooser.Inherited()) record.Inherit(*series);
+  if (const auto measured = chooser.Measured(); !measured.empty()) record.Inherit(measured);
   return record;
 }
 

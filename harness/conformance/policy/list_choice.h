@@ -37,7 +37,7 @@ Result<Lists> ChooseLists(const ListRequest& request, const suite::ScorecardRule
                           const suite::Suite& suite, env::FileSystem& files);
 
 // All that the supplied lists say about the target's kind of server. An adapter has none. An
-// unmeasured build inherits the defects of its own and of the preceding series.
+// unmeasured build inherits the defects whose recorded range can include its version.
 Result<DefectRecord> RecordOf(const ListRequest& request, const suite::ScorecardRules& rules,
                               const suite::Suite& suite, env::FileSystem& files);
 

@@ -39,11 +39,12 @@ bool OnlyDiffers(const verdict::Verdict& verdict, const Mode& mode) {
 // A baseline has tried every failure that the register accepts, so nothing remains in doubt.
 std::string NoticeOfList(const Lists& lists, const verdict::RunSummary& summary) {
   if (!IsLeftToRegister(lists)) return lists.notice;
-  const std::string text = lists.notice + " Any recorded defect of series " +
-                           lists.unmeasured->series + " is accepted within its bounds";
-  if (summary.configuration.contains("baseline")) return text + ", if the baseline has it too.";
+  const std::string text = lists.notice +
+                           " A known defect is accepted within its bounds, and only if its "
+                           "recorded range of releases can include this version";
+  if (summary.configuration.contains("baseline")) return text + " and the baseline has it too.";
   return text +
-         ", so this run cannot tell whether such a defect has returned after a fix. A run can tell "
+         ". This run cannot tell whether such a defect has returned after a fix. A run can tell "
          "that with `--baseline` and your last good build, or with a list of your own.";
 }
 

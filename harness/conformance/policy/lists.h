@@ -16,12 +16,11 @@
 
 namespace atrest::policy {
 
-// A build of a server that has supplied lists only for other releases. Nobody knows which defects
-// of its own and of the preceding series it has, so any of them is accepted.
+// A build of a server that has supplied lists only for other releases. It inherits the defects
+// whose recorded range can include its version (suite::PlaceOfBuild).
 struct UnmeasuredBuild {
-  std::string series;                // In words, such as "2.11 or 2.12".
   DefectRecord record;               // It has inherited all those defects.
-  std::vector<KnownFailures> lists;  // Of these series, the nearest release first.
+  std::vector<KnownFailures> lists;  // The supplied entries for them, the nearest list first.
 };
 
 struct Lists {

@@ -2,6 +2,7 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <set>
 #include <string>
 
 #include "harness/conformance/policy/decision.h"
@@ -13,14 +14,18 @@ namespace {
 
 class UnmeasuredTest : public testing::Test {
  protected:
-  Lists ListsOfBuild(const std::string& version, const std::string& file = "") {
+  static ListRequest RequestFor(const std::string& version, const std::string& file = "") {
     driver::TargetInfo info;
     info.version = "nats-server: v" + version;
     info.capabilities = {"jetstream"};
     const auto is_file = [](const std::string& /*target*/) { return false; };
-    return ChooseLists({"jetstream", [info] { return info; }, is_file, file}, rules_, suite_,
-                       files_)
-        .value();
+    return {"jetstream", [info] { return info; }, is_file, file};
+  }
+  Lists Chosen(const ListRequest& request) {
+    return ChooseLists(request, rules_, suite_, files_).value();
+  }
+  Lists ListsOfBuild(const std::string& version, const std::string& file = "") {
+    return Chosen(RequestFor(version, file));
   }
   static bool MayHave(const Lists& lists, const std::string& id) {
     return std::ranges::count(lists.record.Present(), id, &suite::Defect::id) > 0;
@@ -37,26 +42,68 @@ class UnmeasuredTest : public testing::Test {
 
   env::PosixFileSystem files_;
   const suite::Suite suite_ = suite::Suite::Open(files_, ".").value();
-  const suite::ScorecardRules rules_ = suite::ScorecardRules::Load(files_, ".").value();
+  suite::ScorecardRules rules_ = suite::ScorecardRules::Load(files_, ".").value();
 };
 
-TEST_F(UnmeasuredTest, ABuildInheritsFromItsOwnAndThePrecedingSeries) {
-  for (const auto& [version, series] :
-       {std::pair("2.12.3", "2.11 or 2.12"), std::pair("2.14.0-dev", "2.12 or 2.14"),
-        std::pair("2.15.1-fork", "2.14 or 2.15"), std::pair("2.8.4", "2.9")}) {
-    const Lists lists = ListsOfBuild(version);
-    EXPECT_EQ(lists.unmeasured ? lists.unmeasured->series : "", series) << version;
-  }
+TEST_F(UnmeasuredTest, ABuildInheritsWhatARangeCanInclude) {
   const Lists lists = ListsOfBuild("2.12.3");
   EXPECT_TRUE(MayHave(lists, "js-54") && lists.record.IsInherited("js-54"));
   EXPECT_TRUE(MayHave(lists, "js-22") && !lists.record.IsInherited("js-22"));
   EXPECT_FALSE(MayHave(lists, "js-20"));  // It ended with 2.10.
   EXPECT_FALSE(MayHave(lists, "js-21"));  // It began with 2.14.
   EXPECT_FALSE(MayHave(lists, "stan-1"));
+  EXPECT_FALSE(MayHave(ListsOfBuild("2.12.4"), "js-22"));
+  EXPECT_FALSE(MayHave(ListsOfBuild("2.12.16"), "js-54"));
 }
 
-TEST_F(UnmeasuredTest, TheListsOfThoseSeriesAcceptAndNoOthers) {
+TEST_F(UnmeasuredTest, ANeighboursEntryNeedsTheRangeOfItsDefect) {
+  // The list of 2.10.29 has both defects, of which 2.11.12 has fixed the first.
+  const Lists fixed = ListsOfBuild("2.11.12");
+  ASSERT_TRUE(fixed.unmeasured);
+  std::set<std::string> cited;
+  for (const KnownFailures& list : fixed.unmeasured->lists) cited.merge(list.CitedDefects());
+  EXPECT_FALSE(cited.contains("js-22"));
+  EXPECT_TRUE(cited.contains("js-20"));
+}
+
+TEST_F(UnmeasuredTest, ADefectThatNoNeighbourHasComesFromAnotherList) {
+  const Lists lists = ListsOfBuild("2.12.3");
+  ASSERT_TRUE(lists.unmeasured);
+  std::set<std::string> cited;
+  for (const KnownFailures& list : lists.unmeasured->lists) cited.merge(list.CitedDefects());
+  EXPECT_TRUE(cited.contains("js-22"));
+  EXPECT_FALSE(cited.contains("js-23") || cited.contains("js-21"));
+}
+
+TEST_F(UnmeasuredTest, TheNearestListsLoseWhatIsOutOfRange) {
+  ListRequest request = RequestFor("2.12.10");
+  EXPECT_FALSE(Chosen(request).known.value().CitedDefects().contains("js-163"));
+  EXPECT_TRUE(ListsOfBuild("2.12.11").known.value().CitedDefects().contains("js-163"));
+  // Crash workloads have lists of their own.
+  const auto js_8 = std::ranges::find(rules_.defects, "js-8", &suite::Defect::id);
+  js_8->releases = {suite::ReleaseRange::Parse("2.12.11..").value()};
+  request.of = ListsOf::kBoth;
+  EXPECT_FALSE(Chosen(request).of_workloads.value().CitedDefects().contains("js-8"));
+  request.of = ListsOf::kCrashes;
+  const std::set<std::string> cited = Chosen(request).known.value().CitedDefects();
+  EXPECT_TRUE(cited.contains("js-2") && !cited.contains("js-8"));
+}
+
+TEST_F(UnmeasuredTest, GeneratedCasesFollowTheSameRanges) {
+  const auto has = [&](const std::string& version, const std::string& older, const char* id) {
+    DefectRecord record = policy::RecordOf(RequestFor(version), rules_, suite_, files_).value();
+    if (!older.empty()) record.AddRelease(older);
+    return std::ranges::count(record.Present(), id, &suite::Defect::id) > 0;
+  };
+  EXPECT_TRUE(has("2.11.11", "", "js-22"));
+  EXPECT_FALSE(has("2.11.18", "", "js-22"));
+  EXPECT_TRUE(has("2.12.15", "2.11.8", "js-20"));
+  EXPECT_FALSE(has("2.12.15", "2.11.17", "js-20"));
+}
+
+TEST_F(UnmeasuredTest, TheListsOfItsNeighboursAcceptAndNoOthers) {
   EXPECT_TRUE(AcceptsLossInCluster(ListsOfBuild("2.11.6")));
+  EXPECT_FALSE(AcceptsLossInCluster(ListsOfBuild("2.11.18")));
   EXPECT_FALSE(AcceptsLossInCluster(ListsOfBuild("2.12.3")));
 }
 

@@ -1,5 +1,5 @@
 // The releases of a server, as its version output and the names of known-failure lists give them,
-// which of them is nearest to another, and ranges of them.
+// which of them is nearest to another, ranges of them, and the place of a build among them.
 // Threads: values.
 #pragma once
 
@@ -36,6 +36,32 @@ struct ReleaseRange {
 
   nats::Release first = {};
   std::optional<nats::Release> last = {};
+};
+
+// Where a build without a list of its own lies among the measured releases, and so what it can have
+// (docs/reference/known-defects.md#unmeasured-builds).
+class PlaceOfBuild {
+ public:
+  // REQUIRES: `measured` is not empty.
+  PlaceOfBuild(const Release& build, const std::vector<nats::Release>& measured);
+
+  // Whether it can have a defect that is recorded for these ranges. A range that begins or ends at
+  // a measured release may go on towards the next one. Any other limit is exact.
+  bool CanHave(const std::vector<ReleaseRange>& ranges) const;
+  // The measured releases in which its defects may take the same forms, the oldest first.
+  const std::vector<nats::Release>& neighbours() const { return neighbours_; }
+  // Whether it can show a form that its defect takes in these ranges.
+  bool CanShow(const std::vector<ReleaseRange>& ranges) const;
+
+ private:
+  bool IsIn(const ReleaseRange& range) const;
+
+  // A pre-release lies between two releases. For any other build, these are the same.
+  nats::Release oldest_;
+  nats::Release newest_;
+  std::optional<nats::Release> before_;  // The next measured release on either side.
+  std::optional<nats::Release> after_;
+  std::vector<nats::Release> neighbours_;
 };
 
 }  // namespace atrest::suite

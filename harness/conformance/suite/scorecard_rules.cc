@@ -1,9 +1,7 @@
 #include "harness/conformance/suite/scorecard_rules.h"
 
 #include <algorithm>
-#include <climits>
 #include <functional>
-#include <numeric>
 #include <set>
 #include <utility>
 
@@ -20,7 +18,6 @@ namespace {
 using scenario::JsonCursor;
 
 constexpr uint64_t kRulesFileMax = 16u << 20;
-constexpr nats::Release kMeasuredStreamingRelease = {0, 25, 6};
 constexpr char kAnchorCharacters[] = "abcdefghijklmnopqrstuvwxyz0123456789-";
 constexpr verdict::Named<DefectCost> kDefectCosts[] = {
     {DefectCost::kDataLost, "data-lost"},
@@ -195,57 +192,6 @@ Status LoadEntries(env::FileSystem& files, const std::string& path,
   }
 }
 
-// The releases of nats-server that have a list of known defects, in ascending order.
-std::vector<nats::Release> MeasuredReleases(env::FileSystem& files, const std::string& root) {
-  std::set<nats::Release> measured;
-  const auto entries = files.List(root + "/scenarios/known_failures");
-  if (!entries.ok()) return {};
-  for (const auto& entry : entries.value()) {
-    const auto release = ReleaseIn(entry.name);
-    if (release && entry.name == "jetstream-" + release->numbers.ToString() + ".txt")
-      measured.insert(release->numbers);
-  }
-  return {measured.begin(), measured.end()};
-}
-
-// The last release that SortByDistance puts nearer to `older`, and the first nearer to `newer`.
-std::pair<nats::Release, nats::Release> BorderBetween(nats::Release older, nats::Release newer) {
-  if (older.major != newer.major) {
-    const int middle = std::midpoint(older.major, newer.major);
-    return {{middle, INT_MAX, INT_MAX}, {middle + 1, 0, 0}};
-  }
-  if (older.minor != newer.minor) {
-    const int middle = std::midpoint(older.minor, newer.minor);
-    return {{older.major, middle, INT_MAX}, {older.major, middle + 1, 0}};
-  }
-  const int middle = std::midpoint(older.patch, newer.patch);
-  return {{older.major, older.minor, middle}, {older.major, older.minor, middle + 1}};
-}
-
-// An end at a measured release says only that the next measured release differs, so it moves to
-// the border between the two. Any other end is known from the server's history, and stays.
-void ExtendToNearest(const std::vector<nats::Release>& measured, ReleaseRange& range) {
-  const ReleaseRange given = range;
-  for (size_t i = 0; i < measured.size(); ++i) {
-    const nats::Release own = measured[i];
-    if (given.first == own)
-      range.first = i == 0 ? nats::Release(own.major, own.minor, 0)
-                           : BorderBetween(measured[i - 1], own).second;
-    if (given.last == own)
-      range.last = i + 1 == measured.size() ? nats::Release(own.major, INT_MAX, INT_MAX)
-                                            : BorderBetween(own, measured[i + 1]).first;
-  }
-}
-
-void CoverUnmeasured(const std::vector<nats::Release>& measured, std::vector<Defect>& defects) {
-  for (Defect& defect : defects) {
-    for (ReleaseRange& range : defect.releases) ExtendToNearest(measured, range);
-    for (DefectForm& form : defect.signature) {
-      for (ReleaseRange& range : form.releases) ExtendToNearest(measured, range);
-    }
-  }
-}
-
 // A user's own entry may have an id that a later release has given to another defect.
 bool IsSameEntry(const Defect& one, const Defect& other) {
   const auto share = [](const auto& these, const auto& those) {
@@ -290,8 +236,6 @@ Result<LoadedRules> LoadRulesOfRoot(env::FileSystem& files, const std::string& r
   };
   ATREST_TRY(LoadEntries(files, root + "/scenarios/scorecard.json", parse_rows));
   ATREST_TRY(LoadEntries(files, root + "/scenarios/defects.json", parse_defects));
-  CoverUnmeasured(MeasuredReleases(files, root), loaded.rules.defects);
-  CoverUnmeasured({kMeasuredStreamingRelease}, loaded.rules.defects);
   return loaded;
 }
 

@@ -4,7 +4,6 @@
 #include <gtest/gtest.h>
 
 #include <string>
-#include <vector>
 
 #include "reference/env/mem_file_system.h"
 
@@ -12,13 +11,10 @@ namespace atrest::suite {
 namespace {
 
 // Loads a register whose only defect has these further members.
-Result<ScorecardRules> RegisterWith(const std::string& members,
-                                    const std::vector<std::string>& lists = {}) {
+Result<ScorecardRules> RegisterWith(const std::string& members) {
   env::MemFileSystem files;
   const std::string text = R"([{"id": "my-1", "cost": "other", "summary": "A")" + members + "}]";
-  EXPECT_TRUE(files.MakeDirectories("/tree/scenarios/known_failures").ok());
-  for (const std::string& list : lists)
-    EXPECT_TRUE(env::WriteWhole(files, "/tree/scenarios/known_failures/" + list, {}).ok());
+  EXPECT_TRUE(files.MakeDirectories("/tree/scenarios").ok());
   EXPECT_TRUE(env::WriteWhole(files, "/tree/scenarios/defects.json", AsBytes(text)).ok());
   return ScorecardRules::Load(files, "/tree");
 }
@@ -61,41 +57,6 @@ TEST(DefectRegisterTest, AListThatWasCopiedBeforeItCitedIdsStillFindsItsDefect) 
   EXPECT_NE(rules.DefectOf("Anything: " + rules.page + "#my-1"), nullptr);
   EXPECT_NE(rules.DefectOf("It loses data: " + rules.page), nullptr);
   EXPECT_EQ(rules.DefectOf("Anything: " + rules.page + "#my-10"), nullptr);
-}
-
-// Loads a defect with this range from a root in which these releases have lists.
-Defect DefectAmong(const std::vector<Release>& measured, const std::string& range) {
-  std::vector<std::string> lists;
-  lists.reserve(measured.size());
-  for (const Release& release : measured) lists.push_back("jetstream-" + release.name + ".txt");
-  return RegisterWith(R"(, "releases": [")" + range + "\"]", lists).value().defects[0];
-}
-
-TEST(DefectRegisterTest, AnUnmeasuredReleaseHasTheDefectsOfTheReleaseWhoseListItGets) {
-  const std::vector<Release> measured = {{"2.9.3", {2, 9, 3}},
-                                         {"2.10.2", {2, 10, 2}},
-                                         {"2.10.6", {2, 10, 6}},
-                                         {"2.12.5", {2, 12, 5}},
-                                         {"2.15.1", {2, 15, 1}}};
-  for (const Release& affected : measured) {
-    const Defect defect = DefectAmong(measured, affected.name);
-    for (int number = 90; number < 170; ++number) {
-      const nats::Release own(2, number / 10, number % 10);
-      std::vector<Release> sorted = measured;
-      SortByDistance({own.ToString(), own}, sorted);
-      EXPECT_EQ(defect.Affects(own.ToString()), sorted.front().name == affected.name)
-          << own.ToString() << " and a defect of " << affected.name;
-    }
-    EXPECT_FALSE(defect.Affects("0.25.6"));
-  }
-}
-
-TEST(DefectRegisterTest, AKnownFixAndTheKindOfServerLimitWhatAReleaseInherits) {
-  const std::vector<Release> measured = {{"2.9.10", {2, 9, 10}}};
-  EXPECT_FALSE(DefectAmong(measured, "2.9.9..2.9.14").Affects("2.9.8"));
-  EXPECT_FALSE(DefectAmong(measured, "2.9.9..2.9.14").Affects("2.9.15"));
-  EXPECT_TRUE(DefectAmong(measured, "0.25.6").Affects("0.25.7"));
-  EXPECT_FALSE(DefectAmong(measured, "0.25.6").Affects("2.9.0"));
 }
 
 }  // namespace

@@ -101,9 +101,9 @@ class UnmeasuredTest(ProgramTest):
     # It shows js-19 on every release.
     KNOWN = "jetstream/bystanders/wrong_key"
 
-    def build(self, fault=""):
+    def build(self, fault="", version=""):
         minor = {12: 14}.get(server_series()[1], server_series()[1] + 1)
-        text = WRAPPER.format(version=f"2.{minor}.0-dev", fault=fault,
+        text = WRAPPER.format(version=version or f"2.{minor}.0-dev", fault=fault,
                               server=shlex.quote(str(SERVER)))
         return "--ci", "--server", self.write("build", text, True)
 
@@ -119,6 +119,16 @@ class UnmeasuredTest(ProgramTest):
         self.assertIn("cannot tell whether such a defect has returned", str(document["notices"]))
         known = self.write("known.txt", "# Suite version: 0.9\n")
         self.ended(1, "run", *self.build(), fixed, "--known-failures", known)
+
+    def test_a_defect_fails_a_version_that_is_beyond_its_range(self):
+        # These are js-45 and js-22.
+        known = {(2, 9): ("jetstream/retention/interest_idle_consumer", "2.9.15", "2.9.16"),
+                 (2, 10): ("jetstream/kill/before_first_index", "2.11.11", "2.11.12")}
+        if server_series() not in known:
+            self.skipTest("the test knows no defect of this series with an exact end")
+        scenario, last, fixed = known[server_series()]
+        for code, version in ((0, last), (0, fixed + "-RC.1"), (1, fixed), (1, fixed + "-fork")):
+            self.ended(code, "run", *self.build(version=version), scenario)
 
     def test_more_harm_fails_and_the_printed_command_accepts_it(self):
         self.ended(0, "run", *self.build(), self.KNOWN)
