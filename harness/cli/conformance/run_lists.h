@@ -35,6 +35,7 @@ class RunLists {
   std::string Fingerprint() const;
   // The name of the list in use; empty if there is none.
   std::string name() const { return lists_.known ? lists_.name : ""; }
+  const std::vector<verdict::ListedFailure>& listed() const { return lists_.listed; }
   void Conclude(verdict::RunSummary& summary) const { policy::CompareWithLists(lists_, summary); }
   void NoteNewerChecks(verdict::RunSummary& summary) const;
   // Writes the list that SUMMARY agrees with, and takes it from now on. The other arguments are

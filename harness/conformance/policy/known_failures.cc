@@ -425,6 +425,17 @@ std::set<std::string> KnownFailures::NamedScenarios() const {
   return named;
 }
 
+std::vector<verdict::ListedFailure> KnownFailures::Entries() const {
+  std::vector<verdict::ListedFailure> all;
+  for (const auto& [id, entry] : entries_)
+    all.push_back({id, "", ListingFor(entry.reason).defect, true});
+  for (const auto& [line, entry] : findings_) {
+    all.push_back({entry.scenarios, entry.requirement == kMayPass ? "" : entry.requirement,
+                   ListingFor(entry.reason).defect, false});
+  }
+  return all;
+}
+
 bool KnownFailures::HasWorkloads() const {
   return std::ranges::any_of(entries_, [](const auto& item) { return IsWorkload(item.first); }) ||
          std::ranges::any_of(findings_, [](const auto& item) { return IsWorkload(item.first); });

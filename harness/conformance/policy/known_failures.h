@@ -52,6 +52,7 @@ class KnownFailures {
   void set_suite_version(const std::string& version) { suite_version_ = version; }
   // The scenarios that entries name by their id, and not by a pattern.
   std::set<std::string> NamedScenarios() const;
+  std::vector<verdict::ListedFailure> Entries() const;
   // Whether an entry is for crash workloads. Runs without any leave these entries alone.
   bool HasWorkloads() const;
   Origin origin() const { return origin_; }

@@ -60,6 +60,7 @@ bool IsLeftToRegister(const Failure& failure, const Lists& lists) {
 }
 
 void CompareWithLists(const Lists& lists, verdict::RunSummary& summary) {
+  summary.listed = lists.listed;
   if (!lists.notice.empty()) summary.notices.push_back(NoticeOfList(lists, summary));
   if (!lists.known) return;
   const KnownFailures& known = *lists.known;

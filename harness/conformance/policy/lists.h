@@ -38,6 +38,7 @@ struct Lists {
   std::set<std::string> rejected = {};
   std::optional<KnownFailures> of_workloads = {};  // A supplied list, beside the one in use.
   std::optional<UnmeasuredBuild> unmeasured = {};
+  std::vector<verdict::ListedFailure> listed = {};  // All that is on record for the build.
   // Only for --update: where it looks for reasons, and the supplied lists of the nearest release.
   std::vector<KnownFailures> related = {};
   std::vector<KnownFailures> nearest = {};

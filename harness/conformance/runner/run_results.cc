@@ -14,6 +14,7 @@
 namespace atrest::verdict {
 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Departure, scenario, text)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ListedFailure, scenarios, requirement, defect, is_certain)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(RunSummary, target, target_version, harness_version,
                                    configuration, started_at, seconds, trouble, calibration,
                                    known_failures, departures, claims, planned, interrupted,
@@ -75,6 +76,7 @@ Result<RunResults> ResultsFrom(const nlohmann::json& json) {
   results.summary.strict =
       json.contains("is_strict") ? json.at("is_strict").get<bool>() : WasStrict(json.at("summary"));
   results.summary.is_question = json.value("is_question", false);
+  if (json.contains("listed")) json.at("listed").get_to(results.summary.listed);
   json.at("list_notices").get_to(results.list_notices);
   if (!verdict::FindIn(kEvidenceNames, json.at("evidence").get<std::string>(),
                        results.summary.evidence))
@@ -109,6 +111,7 @@ std::string PrintResults(const RunResults& results) {
       {"is_strict", results.summary.strict},
       {"is_question", results.summary.is_question},
       {"evidence", verdict::NameIn(kEvidenceNames, results.summary.evidence)},
+      {"listed", results.summary.listed},
       {"list_notices", results.list_notices},
       {"verdicts", nlohmann::json::array()}};
   for (const verdict::Verdict& verdict : results.summary.verdicts)

@@ -105,6 +105,16 @@ struct Departure {
   bool operator==(const Departure&) const = default;
 };
 
+// A failure that is on record for the target, whether or not a run has its scenario.
+struct ListedFailure {
+  std::string scenarios;    // An id, a folder or a pattern.
+  std::string requirement;  // It is empty for the failure of the scenario itself.
+  std::string defect;       // Its id in the register, if it has one.
+  bool is_certain = false;  // It shows in every run of the scenario.
+
+  auto operator<=>(const ListedFailure&) const = default;
+};
+
 // Which of the needs that the rows declare apply to a run (conformance/suite/evidence.h).
 enum class Evidence { kAnyScenario, kOwnFormat, kStreaming, kJetstream };
 
@@ -135,6 +145,7 @@ struct RunSummary {
   std::set<std::string> left_out = {};  // Scenarios that do not apply, and so have no verdict.
   // What atrest could not do once the scenarios had run, such as to write a list.
   std::string late_error = {};
+  std::vector<ListedFailure> listed = {};
 };
 
 // Whether a verdict is one that a list of known failures can hold.
