@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "harness/base/parse_json.h"
+#include "harness/conformance/policy/listed_failures.h"
 #include "harness/conformance/suite/release.h"
 #include "harness/conformance/suite/variants.h"
 #include "harness/scenario/needs.h"
@@ -40,9 +41,9 @@ class ListChooser {
 
   Result<Lists> Choose() {
     if (request_.file != "none") ATREST_TRY(ChooseListInUse());
-    if (is_adapter()) return std::move(lists_);
-    ATREST_TRY(ChooseRecord());
-    if (!lists_.known) return std::move(lists_);
+    if (!is_adapter()) ATREST_TRY(ChooseRecord());
+    ATREST_TRY(CollectListedFailures());
+    if (is_adapter() || !lists_.known) return std::move(lists_);
     if (request_.is_update) {
       ATREST_TRY(ChooseSourcesOfUpdate());
     } else if (request_.of == ListsOf::kBoth && !lists_.known->HasWorkloads()) {
@@ -300,6 +301,31 @@ class ListChooser {
     } else {
       lists_.record = build.record;
     }
+    return {};
+  }
+
+  // The supplied lists say what the build has even where they accept nothing, as the list of the
+  // crash workloads does in a run without any.
+  Status CollectListedFailures() {
+    ListedFailures entries = lists_.known ? lists_.known->Entries() : ListedFailures();
+    std::vector<const suite::Defect*> present = lists_.record.Present();
+    std::erase_if(present, [&](const auto* one) { return lists_.rejected.contains(one->id); });
+    const auto is_absent = [&](const verdict::ListedFailure& entry) {
+      return std::ranges::count(present, entry.defect, &suite::Defect::id) == 0;
+    };
+    // A supplied list also has what an older server leaves behind in an upgrade.
+    if (lists_.known && lists_.known->origin() != Origin::kUser) {
+      std::erase_if(entries, [&](const auto& it) { return !it.defect.empty() && is_absent(it); });
+    }
+    for (const ListsOf kind : {ListsOf::kScenarios, ListsOf::kCrashes}) {
+      if (present.empty()) break;
+      ATREST_ASSIGN(const auto supplied, Supplied(kind));
+      for (const KnownFailures& list : supplied)
+        std::ranges::remove_copy_if(list.Entries(), std::back_inserter(entries), is_absent);
+    }
+    // The lists of a measured release have every defect that shows in its kind of store.
+    if (!lists_.unmeasured) present.clear();
+    lists_.listed = WithReproducers(entries, present, rules_);
     return {};
   }
 

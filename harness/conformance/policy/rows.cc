@@ -6,8 +6,10 @@
 #include <tuple>
 #include <utility>
 
+#include "harness/base/text.h"
 #include "harness/conformance/policy/failure.h"
 #include "harness/conformance/policy/known_failures.h"
+#include "harness/conformance/policy/listed_failures.h"
 #include "harness/conformance/policy/row_needs.h"
 #include "harness/conformance/suite/glob.h"
 #include "harness/conformance/suite/variants.h"
@@ -79,11 +81,24 @@ struct RowEvidence {
   bool lacks_feature = false;
   bool lacks_experiment = false;
   std::set<DefectKey> defects;
+  // The listed defects that the run has neither seen nor ruled out, and a scenario of the first.
+  std::vector<std::string> omitted;
+  std::string omitted_scenario;
 
   bool Costs(DefectCost cost) const {
     return std::ranges::any_of(defects, [&](const auto& key) { return std::get<0>(key) == cost; });
   }
 };
+
+std::string TextOfOmissions(const RowEvidence& evidence) {
+  constexpr size_t kNamedMax = 5;
+  std::vector<std::string> names = evidence.omitted;
+  names.resize(std::min(names.size(), kNamedMax));
+  const size_t more = evidence.omitted.size() - names.size();
+  return "The run has not decided " + Counted(evidence.omitted.size(), "known defect") + " (" +
+         Join(names) + (more > 0 ? " and " + std::to_string(more) + " more" : "") +
+         "). For example, it has no result for " + evidence.omitted_scenario + ".";
+}
 
 RowResult ResultOfRow(const Row& row, const RowEvidence& evidence, bool is_shown) {
   if (!row.failing.empty()) return RowResult::kFails;
@@ -129,6 +144,8 @@ class Scorer {
       if (const auto row = rules_.RowNamed(RowOfMissingFeature(verdict, summary_)))
         evidence_[*row].lacks_feature = true;
     }
+    for (const ListedDefect& defect : ListedDefectsOf(summary_.listed, rules_))
+      NoteOmission(defect);
     for (size_t row = 0; row < score_.rows.size(); ++row) Conclude(row);
     for (auto& [key, defect] : defects_) score_.defects.push_back(std::move(defect));
     return std::move(score_);
@@ -253,6 +270,15 @@ class Scorer {
     return key;
   }
 
+  void NoteOmission(const ListedDefect& defect) {
+    if (score_.rows[defect.row].defects.contains(defect.id)) return;
+    const std::string scenario = OmittedScenarioOf(defect, summary_);
+    if (scenario.empty()) return;
+    RowEvidence& evidence = evidence_[defect.row];
+    if (evidence.omitted.empty()) evidence.omitted_scenario = scenario;
+    evidence.omitted.push_back(defect.id.empty() ? "that of " + scenario : defect.id);
+  }
+
   void Conclude(size_t index) {
     const suite::ScorecardRow& rule = rules_.rows[index];
     const RowEvidence& evidence = evidence_[index];
@@ -264,7 +290,13 @@ class Scorer {
       row.has_skipped_evidence =
           row.has_skipped_evidence || gap.why <= EvidenceGap::Why::kNotObservable;
     }
-    const bool is_shown = support.is_shown && !evidence.lacks_experiment;
+    // What the target cannot show is more informative than what was not selected.
+    if (!evidence.omitted.empty() && row.counts.run() > 0) {
+      row.missing.insert(row.has_skipped_evidence ? row.missing.end() : row.missing.begin(),
+                         TextOfOmissions(evidence));
+    }
+    const bool is_shown =
+        support.is_shown && !evidence.lacks_experiment && evidence.omitted.empty();
     row.result = ResultOfRow(row, evidence, is_shown);
     const bool is_refused = rule.is_feature && summary_.target.starts_with("stdio:") &&
                             !support.gaps.empty() &&

@@ -161,6 +161,30 @@ std::vector<Scenario> QuickOnServers(const std::vector<Scenario>& scenarios,
   return quick;
 }
 
+std::vector<Scenario> WithOneOfEach(const std::vector<std::set<std::string>>& choices,
+                                    const std::vector<Scenario>& sample,
+                                    const std::vector<Scenario>& scenarios) {
+  std::set<std::string> chosen;
+  for (const Scenario& scenario : sample) chosen.insert(scenario.id);
+  std::map<std::string, const Scenario*> by_id;
+  for (const Scenario& scenario : scenarios) by_id[scenario.id] = &scenario;
+  for (const std::set<std::string>& ids : choices) {
+    if (std::ranges::any_of(ids, [&](const std::string& id) { return chosen.contains(id); }))
+      continue;
+    std::set<std::pair<uint64_t, std::string>> by_cost;
+    for (const std::string& id : ids) {
+      if (by_id.contains(id)) by_cost.emplace(CostOnServersOf(*by_id.at(id)), id);
+    }
+    if (!by_cost.empty() && by_cost.begin()->first < kLongCost)
+      chosen.insert(by_cost.begin()->second);
+  }
+  std::vector<Scenario> result;
+  for (const Scenario& scenario : scenarios) {
+    if (chosen.contains(scenario.id)) result.push_back(scenario);
+  }
+  return result;
+}
+
 std::vector<size_t> StartingOrder(const std::vector<Scenario>& scenarios, uint64_t jobs) {
   std::vector<size_t> order(scenarios.size());
   std::iota(order.begin(), order.end(), size_t{0});

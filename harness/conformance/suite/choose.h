@@ -37,6 +37,12 @@ std::vector<scenario::Scenario> QuickOf(const std::vector<scenario::Scenario>& s
 std::vector<scenario::Scenario> QuickOnServers(const std::vector<scenario::Scenario>& scenarios,
                                                const std::set<std::string>& also);
 
+// Adds to `sample` the cheapest scenario of each of the `choices` of which it has none, unless that
+// takes seconds on a server. The result has the order of `scenarios`.
+std::vector<scenario::Scenario> WithOneOfEach(const std::vector<std::set<std::string>>& choices,
+                                              const std::vector<scenario::Scenario>& sample,
+                                              const std::vector<scenario::Scenario>& scenarios);
+
 // Returns the indexes of the scenarios in the order in which `jobs` processes should start them.
 // With several jobs, those that take seconds come first, the longest of them before the others, so
 // that no job is left waiting for one of them at the end. The rest keep their order.
