@@ -17,6 +17,7 @@
 #include "harness/cli/conformance/target_runs.h"
 #include "harness/conformance/crash/requirements.h"
 #include "harness/conformance/enumeration/enumerate.h"
+#include "harness/conformance/policy/listed_failures.h"
 #include "harness/conformance/runner/own_format/selection.h"
 #include "harness/conformance/runner/recognition.h"
 #include "harness/conformance/runner/run.h"
@@ -124,8 +125,22 @@ void CheckUsage(const RunArguments& arguments) {
   }
 }
 
+// Several targets share one sample, so that their results can be compared.
+policy::ListedFailures ListedForTargets(const RunArguments& arguments, const suite::Suite& suite) {
+  policy::ListedFailures listed;
+  for (const TargetArguments& target : arguments.targets) {
+    const runner::RunOptions options = OptionsFor(arguments, target, suite.root());
+    const auto describe = [&] { return ValueOr(runner::Probe(options))->Info(); };
+    const RunLists lists(suite, ListNameOf(target.name, target.store), describe, arguments.known,
+                         arguments.update);
+    std::ranges::copy(lists.listed(), std::back_inserter(listed));
+  }
+  return listed;
+}
+
 // What of ALL is run, in the order it is run in; CONFIGURATION says so in reports.
-Scenarios Chosen(const RunArguments& arguments, const suite::Suite& suite, Scenarios all,
+Scenarios Chosen(const RunArguments& arguments, const suite::Suite& suite,
+                 const suite::ScorecardRules& rules, Scenarios all,
                  std::map<std::string, std::string>& configuration) {
   if (!arguments.suites.empty()) {
     std::erase_if(all, [&](const scenario::Scenario& scenario) {
@@ -142,7 +157,9 @@ Scenarios Chosen(const RunArguments& arguments, const suite::Suite& suite, Scena
     const bool is_simulated = std::ranges::all_of(arguments.targets, [](const auto& target) {
       return target.name == "inproc" || target.name == "sim";
     });
-    all = is_simulated ? suite::QuickOf(all, also) : suite::QuickOnServers(all, also);
+    all = suite::WithOneOfEach(
+        policy::ChoicesOfSample(ListedForTargets(arguments, suite), rules),
+        is_simulated ? suite::QuickOf(all, also) : suite::QuickOnServers(all, also), all);
     configuration["quick"] = "yes";
   }
   if (arguments.shuffle) {
@@ -352,13 +369,13 @@ Scenarios Load(const RunArguments& arguments, const suite::Suite& suite,
     auto all = ValueOr(suite.Load(RunsEverything(arguments) ? everything : arguments.patterns),
                        ExitCode::kHarnessFailed);
     CheckPatterns(arguments, suite, rules, all);
-    return Chosen(arguments, suite, std::move(all), options.configuration);
+    return Chosen(arguments, suite, rules, std::move(all), options.configuration);
   }
   const auto version = ValueOr(suite.Version(arguments.version), ExitCode::kUsage);
   options.requirements = version.requirements;
   auto all = ValueOr(suite.LoadFrozen(version, arguments.patterns), ExitCode::kHarnessFailed);
   CheckPatterns(arguments, suite, rules, all);
-  return Chosen(arguments, suite, std::move(all), options.configuration);
+  return Chosen(arguments, suite, rules, std::move(all), options.configuration);
 }
 
 // Adds what only this command knows to the results that are saved.
@@ -487,8 +504,8 @@ void AddSelectionOptions(options::Verb verb, RunArguments& arguments) {
       .OneOf({"conformance", "compatibility", "hardening"})
       .OneEach();
   verb.Flag("--quick", arguments.quick,
-            "Run a small subset of the selected scenarios that covers all of their folders and "
-            "requirements. On server programs, only a sample of the cluster scenarios runs");
+            "Run a small subset of the selected scenarios that covers their folders, "
+            "requirements and known defects. On server programs, only a sample of the cluster scenarios runs");
   verb.Take(
           "--depth", arguments.depth,
           "The bound of exhaustive testing: try every operation sequence of up to N steps with "
