@@ -34,6 +34,20 @@ class RowsTest(program.ProgramTest):
         _, report = self.report("run", "cipher-switch", "--target", "inproc", "--quick")
         self.assertEqual(text_of("cipher-switch", report), "holds so far")
 
+    def test_a_partial_run_does_not_hold_without_a_listed_failure(self):
+        listed = "crypto/cipher_switch/chacha_to_aes"
+        known = self.write("known.txt", f"# See README.md\n{listed} # it has failed\n")
+        job = ("run", "--target", "inproc", "--known-failures", known)
+        results = self.folder / "results.json"
+        code, report = self.report(*job, "crypto/cipher_switch/back_and_forth",
+                                   "--results", results)
+        self.assertEqual((code, text_of("cipher-switch", report)), (0, "partly tested"))
+        self.assertIn(f"no result for {listed}", str(report["scorecard"]["rows"]))
+        self.assertEqual(text_of("cipher-switch", self.report("judge", results)[1]),
+                         "partly tested")
+        _, report = self.report(*job, "cipher-switch", "--quick", "--depth", 0)
+        self.assertIn(listed, [one["id"] for one in report["scenarios"]])
+
     def test_the_row_of_an_adapter_has_its_variants(self):
         code, report = self.report("run", "key-rotation", "--target", JOURNAL, "--depth", 1)
         self.assertEqual((code, text_of("key-rotation", report)), (0, "holds"))
@@ -116,6 +130,13 @@ class ProgramsTest(program.ProgramTest):
 case "$*" in *--seed*) echo "flag provided but not defined: -seed"; exit 2;; esac
 exec {REFERENCE} "$@"
 """, is_program=True)
+
+    @unittest.skipUnless(NATS_SERVER, "there is no nats-server")
+    def test_a_sample_shows_the_known_defects_of_its_category(self):
+        _, report = self.report("run", "wrong-key", "--quick", "--depth", 0,
+                                "--server", NATS_SERVER)
+        [row] = [one for one in report["scorecard"]["rows"] if one["id"] == "wrong-key"]
+        self.assertIn("js-19", row["defects"])
 
     def test_a_program_is_a_target(self):
         self.assertIn(" 1 of 1", self.ended(0, "compare", "reference", self.stranger,
