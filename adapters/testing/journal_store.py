@@ -17,6 +17,7 @@ These traits keep the store correct:
 These traits are faults:
 
   discards-on-X  A refusal removes the journal. X is key, no-key, cipher or plaintext.
+  breaks-on-X    Such a refusal removes the file `data` if there is a journal.
   keeps-cipher   It ignores a change of cipher.
   remembers-key  A start without a key uses the previous one.
   plain-third    The third cipher does not encrypt.
@@ -29,6 +30,8 @@ These traits are faults:
   drops-a-pair   A cipher switch drops an empty message that follows a large one in its channel.
   drops-sixth    A cipher switch drops the sixth message of a short history.
   copies-a-pair  Such a large message is copied to a file in plaintext when the empty one arrives.
+  second-leaks-X With the second cipher, a large message leaks X: payload, key, log or key-to-log.
+  lacks-switch   It answers "unimplemented" to a cipher switch, which is no fault by itself.
   never-starts   Every start is refused.
 """
 import hashlib
@@ -85,6 +88,8 @@ class JournalStore(atrest_adapter.Store):
         if journal and not data:
             raise Refused("the data file is missing")
         self.key, self.cipher = self.unlock(data[:TAG_BYTES]) if data else wanted
+        if "lacks-switch" in TRAITS and self.key and self.cipher != settings.cipher:
+            raise atrest_adapter.Unimplemented("the cipher is fixed")
         if "needs-key" in TRAITS and not settings.key:
             raise Refused("a key is required")
         self.messages: list[bytes] = []
@@ -116,6 +121,8 @@ class JournalStore(atrest_adapter.Store):
         cause = ("cipher" if found[0] else "plaintext") if found else "key" if key else "no-key"
         if f"discards-on-{cause}" in TRAITS:
             self.write("journal", b"")
+        if f"breaks-on-{cause}" in TRAITS and self.read("journal"):
+            os.remove(f"{self.directory}/data")
         raise Refused(f"the files do not fit ({cause})")
 
     def large_before(self, index: int) -> bytes:
@@ -193,6 +200,16 @@ class JournalStore(atrest_adapter.Store):
             self.write("spill", self.large_before(len(self.messages) - 1), "ab")
         if "far-copy" in TRAITS:
             self.cache.write(payload)
+        if self.key and self.cipher == CIPHERS[1] and len(payload) > LARGE_BYTES:
+            self.leak(payload[:100])
+
+    def leak(self, payload: bytes) -> None:
+        for file_trait, log_trait, secret in (("payload", "log", payload),
+                                              ("key", "key-to-log", self.key)):
+            if f"second-leaks-{file_trait}" in TRAITS:
+                self.write("spill", secret, "ab")
+            if f"second-leaks-{log_trait}" in TRAITS:
+                print(secret.decode(), flush=True)
 
     def scan(self, channel: str) -> Iterable[tuple[int, bytes]]:
         prefix = channel.encode() + b"\0"

@@ -25,8 +25,15 @@ constexpr size_t kConfirmedMax = 8;
 constexpr size_t kExaminedMax = 64;
 constexpr size_t kTriesAlone = 2;
 
+// The target refuses the change or cannot make it, which is an answer too.
+bool LacksChange(const Verdict& verdict) {
+  return verdict.obstacle == verdict::Obstacle::kMissingFeature ||
+         verdict.obstacle == verdict::Obstacle::kUnimplemented;
+}
+
 bool IsAnswered(const Verdict& verdict) {
-  return verdict.kind == Kind::kPass || verdict.kind == Kind::kFail;
+  return verdict.kind == Kind::kPass || verdict.kind == Kind::kFail ||
+         (verdict.kind == Kind::kSkipped && LacksChange(verdict));
 }
 
 std::optional<Finding> ViolationWith(const std::string& cause, const Verdict& verdict) {
@@ -265,7 +272,8 @@ class PartSettler {
         return AttemptOf(sighting);
       }
       Attempt without;
-      if (!IsAnswered(verdict)) without.verdict.kind = Kind::kUndecided;
+      if (!IsAnswered(verdict) || LacksChange(verdict) != LacksChange(whole_))
+        without.verdict.kind = Kind::kUndecided;
       return without;
     };
     const auto rules = [&](const Verdict& /*latest*/) {
@@ -313,10 +321,14 @@ std::vector<Finding> ViolationsOf(const Verdict& verdict) {
 Verdict WithViolations(Verdict verdict, std::vector<Finding> violations) {
   verdict.findings = std::move(violations);
   if (!IsAnswered(verdict)) return verdict;
-  if (std::exchange(verdict.kind, Kind::kPass) == Kind::kFail) verdict.primary = {};
-  const auto first = std::ranges::find_if(verdict.findings, [](const Finding& finding) {
-    return finding.suite == verdict::Suite::kConformance && !finding.recurrence.is_outvoted &&
-           !policy::IsDefectOfControl(finding);
+  const Kind clean = LacksChange(verdict) ? Kind::kSkipped : Kind::kPass;
+  if (std::exchange(verdict.kind, clean) == Kind::kFail)
+    verdict.primary = {.message =
+                           LacksChange(verdict) ? "the target does not make the change" : ""};
+  // Reports leave a skipped verdict out, so it must not keep a violation of any suite.
+  const auto first = std::ranges::find_if(verdict.findings, [&](const Finding& finding) {
+    return (finding.suite == verdict::Suite::kConformance || clean == Kind::kSkipped) &&
+           !finding.recurrence.is_outvoted && !policy::IsDefectOfControl(finding);
   });
   if (first == verdict.findings.end()) return verdict;
   verdict.kind = Kind::kFail;

@@ -36,7 +36,8 @@ std::vector<verdict::Finding> ViolationsOf(const verdict::Verdict& verdict);
 
 // The first violation of conformance fails the verdict, unless it is outvoted or a known defect of
 // a control. A verdict without an answer keeps its kind, so that it cannot pass even if all its
-// violations are accepted.
+// violations are accepted. If the target lacks the change, a violation of any suite fails the
+// verdict, which is otherwise skipped.
 verdict::Verdict WithViolations(verdict::Verdict verdict, std::vector<verdict::Finding> violations);
 
 }  // namespace atrest::engine

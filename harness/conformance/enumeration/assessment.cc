@@ -261,14 +261,6 @@ std::optional<Deviation> HarmThatTwinShows(const std::vector<StepMismatch>& mism
   return std::nullopt;
 }
 
-bool HasLeak(const RecordedSteps& steps, const Leak& leak) {
-  return std::ranges::any_of(steps, [&](const RecordedStep* step) {
-    return std::ranges::any_of(step->leaks, [&](const Leak& other) {
-      return other.history == leak.history && other.is_from_before == leak.is_from_before;
-    });
-  });
-}
-
 }  // namespace
 
 scenario::Scenario ScenarioOf(const Trial& trial, bool is_twin, const RecordedSteps& steps) {
@@ -297,15 +289,14 @@ Assessor::Assessor(const Trial& trial, const StoreBench& store, const CourseReco
       twin_(StepsByHistory(twin, store.histories.size())),
       changed_(StepsByHistory(changed, store.histories.size())) {}
 
-// What the twin exposes too is not due to the change.
-std::vector<verdict::Finding> Assessor::ExposuresIn(const RecordedSteps& changed,
-                                                    const RecordedSteps& twin,
-                                                    const std::string& name) const {
+// A twin without a key has none, because its record has no leaks.
+std::vector<verdict::Finding> Assessor::ExposuresIn(const RecordedSteps& steps,
+                                                    size_t history) const {
   std::vector<verdict::Finding> findings;
-  for (size_t index = 0; index < changed.size(); ++index) {
-    for (const Leak& leak : changed[index]->leaks) {
-      if (leak.history != name || HasLeak(twin, leak)) continue;
-      verdict::Finding finding = FindingOf(leak, trial_, /*is_at_end=*/index + 1 == changed.size());
+  for (size_t index = 0; index < steps.size(); ++index) {
+    for (const Leak& leak : steps[index]->leaks) {
+      if (!leak.is_key() && leak.history != store_.histories[history].name) continue;
+      verdict::Finding finding = FindingOf(leak, trial_, /*is_at_end=*/index + 1 == steps.size());
       finding.step = index;
       const auto is_same = [&](const verdict::Finding& other) {
         return other.file == finding.file && other.requirement == finding.requirement;
@@ -315,6 +306,19 @@ std::vector<verdict::Finding> Assessor::ExposuresIn(const RecordedSteps& changed
     }
   }
   return findings;
+}
+
+std::vector<Deviation> Assessor::LeaksOfTwin(size_t history) const {
+  const RecordedSteps& twin = twin_[history];
+  const auto exposures = ExposuresIn(twin, history);
+  if (exposures.empty()) return {};
+  verdict::Verdict verdict =
+      ModelsVerdict(ScenarioOf(trial_, /*is_twin=*/true, twin), twin, server_, /*has_trace=*/true);
+  std::ranges::copy(exposures, std::back_inserter(verdict.findings));
+  if (rules_.settle) rules_.settle(verdict);
+  std::vector<Deviation> all = HarmIn(verdict, twin, nullptr, rules_.requirements);
+  std::erase_if(all, [](const Deviation& it) { return it.harm->oracle != verdict::Oracle::kDisk; });
+  return all;
 }
 
 std::vector<Deviation> Assessor::Assess(size_t history, JudgedTwins& judged) const {
@@ -330,19 +334,22 @@ std::vector<Deviation> Assessor::Assess(size_t history, JudgedTwins& judged) con
     if (is_first) entry->second = HasHarm(judge(/*is_twin=*/true, /*has_trace=*/false));
     return entry->second;
   };
+  const auto twins_exposures = ExposuresIn(twin, history);
   const bool judges_twin = rules_.profile.Has(verdict::SuiteFeature::kJudgedTwins) ||
-                           !mismatches.empty() || twin_record_.is_broken;
+                           !mismatches.empty() || twin_record_.is_broken ||
+                           !twins_exposures.empty();
   verdict::Verdict of_twin;
   std::vector<Deviation> of_both;
-  if (judges_twin && is_twin_harmed()) {
+  if (judges_twin && (is_twin_harmed() || !twins_exposures.empty())) {
     of_twin = judge(/*is_twin=*/true, /*has_trace=*/true);
+    std::ranges::copy(twins_exposures, std::back_inserter(of_twin.findings));
     if (rules_.settle) rules_.settle(of_twin);
     of_both = HarmIn(of_twin, twin, nullptr, rules_.requirements);
   }
   // This copy may be the twin of another trial.
   if (judges_twin && mismatches.empty() && !changed_record_.is_broken)
     judged.try_emplace({&changed_record_, history}, is_twin_harmed());
-  const auto exposures = ExposuresIn(changed, twin, store_.histories[history].name);
+  const auto exposures = ExposuresIn(changed, history);
   if (mismatches.empty() && exposures.empty()) return of_both;
   verdict::Verdict of_copy = judge(/*is_twin=*/false, /*has_trace=*/true);
   // Equal answers have equal faults, which are the twin's.

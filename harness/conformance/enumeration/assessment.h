@@ -46,12 +46,13 @@ class Assessor {
 
   // REQUIRES: the twin's course is not broken, or it is also given as the changed one.
   std::vector<Deviation> Assess(size_t history, JudgedTwins& judged) const;
+  // Only the leaks of the twin, for a trial whose change cannot be made.
+  std::vector<Deviation> LeaksOfTwin(size_t history) const;
 
  private:
   using RecordedSteps = std::vector<const RecordedStep*>;
 
-  std::vector<verdict::Finding> ExposuresIn(const RecordedSteps& changed, const RecordedSteps& twin,
-                                            const std::string& name) const;
+  std::vector<verdict::Finding> ExposuresIn(const RecordedSteps& steps, size_t history) const;
 
   const Trial& trial_;
   const JudgingRules& rules_;

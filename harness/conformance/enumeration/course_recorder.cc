@@ -54,7 +54,7 @@ CourseRecorder::CourseRecorder(const StoreBench& store, const Course& course,
       performer_(performance.scenario, server, store.bench.suite, store.bench.fixtures),
       arguments_(performance.scenario),
       gauges_(server),
-      leaks_(store.histories, course, scenario::IsOfJetstream(performance.scenario), server) {}
+      leaks_(store.histories, course, performance.scenario, server) {}
 
 Status CourseRecorder::RecordUntil(size_t end, CourseRecord& record) {
   const bool is_side_by_side = store_.is_side_by_side && server_.CanActSideBySide();
@@ -101,7 +101,8 @@ Status CourseRecorder::RecordSideBySide(size_t end, CourseRecord& record) {
     actions.push_back({steps_[next_].owner.history, &steps_[next_].step->action});
   }
   ATREST_ASSIGN(std::vector<verdict::Observation> seen, server_.ActSideBySide(actions));
-  (void)server_.TakeOutput();
+  std::string output = server_.TakeOutput();
+  if (!seen.empty()) seen.front().output = std::move(output);
   stopwatch_.Book(runner::Profile::kClients);
   for (verdict::Observation& one : seen) runner::NameTheStore(server_, one);
   ShareLog(indices, seen);
@@ -138,6 +139,10 @@ Status CourseRecorder::Follow(size_t index, std::vector<verdict::Observation> se
   RecordedStep& now = steps_[index];
   now.seen = std::move(seen);
   const verdict::Outcome& outcome = now.seen.front().outcome;
+  // Without a key, a server may log what it likes.
+  if (HasKey(now.is_of_history ? course_.before : course_.read[0])) {
+    for (const verdict::Observation& one : now.seen) leaks_.AddOutput(one);
+  }
   if (now.owner.is_gauge && !EndsEveryHistory(outcome)) {
     now.gauge = gauges_.Read(store_.histories[now.owner.history].name, now.seen.front());
     record.steps.pop_back();
@@ -155,7 +160,15 @@ Status CourseRecorder::Follow(size_t index, std::vector<verdict::Observation> se
     is_refused_ = !started->ok;
     record.is_broken = is_read && (is_refused_ || started->refused_switch);
   }
-  if (!scenario::Is<scenario::Stop, scenario::Kill>(now.step->action)) return {};
+  // No stop follows a start that was allowed to refuse and has done so.
+  const bool has_ended =
+      scenario::Is<scenario::Stop, scenario::Kill>(now.step->action) ||
+      (scenario::Is<scenario::Start>(now.step->action) && is_refused_ && !record.is_broken);
+  return has_ended ? SearchForLeaks(index, record) : Status();
+}
+
+Status CourseRecorder::SearchForLeaks(size_t index, CourseRecord& record) {
+  RecordedStep& now = steps_[index];
   if (HasKey(now.is_of_history ? course_.before : course_.read[0])) {
     ATREST_ASSIGN(now.leaks, leaks_.Look());
   } else if (!now.is_of_history && index + 1 == steps_.size()) {

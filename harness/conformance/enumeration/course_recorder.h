@@ -26,7 +26,7 @@ struct RecordedStep {
   StepOwner owner;
   bool is_of_history;                           // It comes before the change.
   std::vector<verdict::Observation> seen = {};  // Empty if it was not performed.
-  std::vector<Leak> leaks = {};  // The files held them after this step had ended the server.
+  std::vector<Leak> leaks = {};  // They were found after this step had ended the server.
   std::optional<Gauge> gauge = {};
 };
 
@@ -78,6 +78,7 @@ class CourseRecorder {
   Status RecordSideBySide(size_t end, CourseRecord& record);
   void ShareLog(std::span<const size_t> indices, std::vector<verdict::Observation>& seen) const;
   Status Follow(size_t index, std::vector<verdict::Observation> seen, CourseRecord& record);
+  Status SearchForLeaks(size_t index, CourseRecord& record);
 
   const StoreBench& store_;
   const Course& course_;

@@ -35,6 +35,22 @@ bool HasFailed(const CourseRecord& record) {
          EndOf<verdict::Answered>(record) != nullptr;
 }
 
+// The starts since the histories have ended.
+std::vector<const RecordedStep*> LaterStartsIn(const CourseRecord& record) {
+  std::vector<const RecordedStep*> starts = record.steps;
+  std::erase_if(starts, [](const RecordedStep* it) {
+    return it->is_of_history || !scenario::Is<scenario::Start>(it->step->action);
+  });
+  return starts;
+}
+
+bool HasMadeChange(const CourseRecord& record) {
+  const std::vector<const RecordedStep*> starts = LaterStartsIn(record);
+  if (starts.empty()) return false;
+  const auto* const started = std::get_if<verdict::Started>(&starts.front()->seen.front().outcome);
+  return started != nullptr && started->ok && !started->refused_switch;
+}
+
 // Without a step, the only messages are those that the first visit has published.
 bool HasReadBack(const CourseRecord& record, size_t depth) {
   const std::string mark =
@@ -73,28 +89,42 @@ class TrialRun {
     if (!status.ok()) tally_.End(verdict::Kind::kHarnessError, status.message());
   }
 
-  void Charge(const StoreRuns& runs) { runs.Charge(trial_, time_); }
+  void Charge(const StoreRuns& runs) {
+    runs.Charge(trial_, time_);
+    runs.Charge(withdrawn_, time_);
+  }
   const runner::Profile& time() const { return time_; }
   const TrialTally& tally() const { return tally_; }
 
  private:
   Status Try(const Histories& histories, StoreRuns& runs, JudgedTwins& judged) {
     ATREST_ASSIGN(const CourseRecord* const twin, runs.Twin(trial_));
-    ATREST_ASSIGN(const CourseRecord* const changed,
-                  twin->is_broken ? Result<const CourseRecord*>(twin) : runs.Changed(trial_));
-    if (!twin->is_broken && changed->is_broken && IsRefused(*changed)) return {};
-    if (changed->is_broken && !HasFailed(*changed)) {
-      TakeLackOfAnswer(histories, *changed, runs.store());
+    if (lacks_change_) return TakeLeaksOfTwin(*twin, runs.store());
+    if (twin->is_broken) return Judge(trial_, histories, *twin, *twin, runs.store(), judged);
+    ATREST_ASSIGN(const CourseRecord* const changed, runs.Changed(trial_));
+    if (IsRefused(*changed))
+      return TryAfterRefusal(histories, *EndOf<verdict::Started>(*changed), runs, judged);
+    const auto* const lacking = EndOf<verdict::Unimplemented>(*changed);
+    if (lacking == nullptr || changed->steps.back()->is_of_history)
+      return Judge(trial_, histories, *twin, *changed, runs.store(), judged);
+    NoteLackOfChange(lacking->why);
+    return TakeLeaksOfTwin(*twin, runs.store());
+  }
+
+  Status Judge(const Trial& trial, const Histories& histories, const CourseRecord& twin,
+               const CourseRecord& changed, const StoreBench& bench, JudgedTwins& judged) {
+    if (changed.is_broken && !HasFailed(changed)) {
+      TakeLackOfAnswer(histories, changed, bench);
       return {};
     }
     runner::Stopwatch stopwatch(time_, clock_);
     ATREST_ASSIGN(const auto server, bench_.make_driver({}));
-    const Assessor assessor(trial_, runs.store(), *twin, *changed, options_.rules, *server);
-    StorePrinter printer(trial_, runs.store());
-    const TrialTally::Store store{runs.store(), *twin, *changed, printer};
-    if (changed->is_broken && histories.size() > 1) {
+    const Assessor assessor(trial, bench, twin, changed, options_.rules, *server);
+    StorePrinter printer(trial, bench);
+    const TrialTally::Store store{bench, twin, changed, printer};
+    if (changed.is_broken && histories.size() > 1) {
       TakeFailedStore(store, assessor, judged);
-      Divide(histories, *changed, runs.store());
+      Divide(histories, changed, bench);
     } else {
       TakeHistories(store, assessor, judged);
     }
@@ -148,21 +178,58 @@ class TrialRun {
     if (tally_.why_untried.empty()) tally_.why_untried = why;
   }
 
-  // An own format may refuse the change altogether. The scenarios check that this destroys nothing.
-  bool IsRefused(const CourseRecord& changed) {
-    const auto* const started = EndOf<verdict::Started>(changed);
-    const auto is_later_start = [](const RecordedStep* it) {
-      return !it->is_of_history && scenario::Is<scenario::Start>(it->step->action);
-    };
-    if (started == nullptr || !trial_.may_be_refused || tally_.tried > 0 ||
-        std::ranges::count_if(changed.steps, is_later_start) != 1)
-      return false;
-    tally_.End(verdict::Kind::kSkipped, "the store refuses the change: " +
-                                            started->refused_switch.value_or(started->refusal));
-    tally_.ending->obstacle = verdict::Obstacle::kMissingFeature;
-    tally_.ending->has_refused_conversion = !HasKey(trial_.changed.before);
-    if (HasKey(trial_.changed.before)) tally_.ending->feature = scenario::kNeedsCipherSwitch;
-    return true;
+  // An own format may refuse the change altogether, but not after it has made it in another store.
+  bool IsRefused(const CourseRecord& changed) const {
+    return trial_.may_be_refused && (tally_.tried == 0 || tally_.unmade_change) &&
+           EndOf<verdict::Started>(changed) != nullptr && LaterStartsIn(changed).size() == 1;
+  }
+
+  // The refusal is repeated, and then the store must have all that it had.
+  Status TryAfterRefusal(const Histories& histories, const verdict::Started& refusal,
+                         StoreRuns& runs, JudgedTwins& judged) {
+    verdict::Verdict& skipped = SkipChange(
+        "the store refuses the change: " + refusal.refused_switch.value_or(refusal.refusal),
+        verdict::Obstacle::kMissingFeature);
+    skipped.has_refused_conversion = !HasKey(trial_.changed.before);
+    if (HasKey(trial_.changed.before)) skipped.feature = scenario::kNeedsCipherSwitch;
+    ATREST_ASSIGN(const CourseRecord* const twin, runs.Twin(withdrawn_));
+    ATREST_ASSIGN(const CourseRecord* const changed,
+                  twin->is_broken ? Result<const CourseRecord*>(twin) : runs.Changed(withdrawn_));
+    if (twin->is_broken || !HasMadeChange(*changed))
+      return Judge(withdrawn_, histories, *twin, *changed, runs.store(), judged);
+    // It need not open with the old settings any more.
+    NoteUntried("the store refuses the change only sometimes");
+    return {};
+  }
+
+  verdict::Verdict& SkipChange(const std::string& why, verdict::Obstacle obstacle) {
+    verdict::Verdict& skipped = tally_.unmade_change.emplace();
+    skipped.kind = verdict::Kind::kSkipped;
+    skipped.obstacle = obstacle;
+    skipped.primary.message = why;
+    return skipped;
+  }
+
+  void NoteLackOfChange(const std::string& why) {
+    lacks_change_ = true;
+    const bool lacks_rotation = why.ends_with(verdict::kWhyNoPreviousKey);
+    verdict::Verdict& skipped = SkipChange(
+        verdict::kUnimplemented + why,
+        lacks_rotation ? verdict::Obstacle::kMissingFeature : verdict::Obstacle::kUnimplemented);
+    if (lacks_rotation) skipped.feature = scenario::kNeedsKeyRotation;
+  }
+
+  // No other trial may use the cipher of this twin.
+  Status TakeLeaksOfTwin(const CourseRecord& twin, const StoreBench& bench) {
+    ATREST_ASSIGN(const auto server, bench_.make_driver({}));
+    const Assessor assessor(trial_, bench, twin, twin, options_.rules, *server);
+    StorePrinter printer(trial_, bench);
+    for (size_t index = 0; index < bench.histories.size(); ++index) {
+      for (const Deviation& leak : assessor.LeaksOfTwin(index))
+        tally_.Add({bench, twin, twin, printer}, index, leak);
+    }
+    tally_.tried += bench.histories.size();
+    return {};
   }
 
   void TakeLackOfAnswer(const Histories& histories, const CourseRecord& record,
@@ -201,14 +268,11 @@ class TrialRun {
     waiting_.push_back(std::move(first));
   }
 
-  // The target lacks the change, the settings of this store, or one of the steps.
+  // The target lacks the settings of this store, or one of the steps.
   void LeaveOut(Histories histories, const RecordedStep& last, const std::string& why) {
     if (!last.is_of_history) {
       tally_.End(verdict::Kind::kSkipped, verdict::kUnimplemented + why);
-      const bool lacks_rotation = why.ends_with(verdict::kWhyNoPreviousKey);
-      tally_.ending->obstacle =
-          lacks_rotation ? verdict::Obstacle::kMissingFeature : verdict::Obstacle::kUnimplemented;
-      if (lacks_rotation) tally_.ending->feature = scenario::kNeedsKeyRotation;
+      tally_.ending->obstacle = verdict::Obstacle::kUnimplemented;
       return;
     }
     if (tally_.why_unsupported.empty()) tally_.why_unsupported = why;
@@ -222,6 +286,7 @@ class TrialRun {
   }
 
   const Trial& trial_;
+  const Trial withdrawn_ = WithChangeWithdrawn(trial_);
   const shrink::Bench& bench_;
   env::Clock& clock_;
   const Vocabulary& words_;
@@ -231,6 +296,7 @@ class TrialRun {
   std::vector<Histories> waiting_;  // The last is next.
   size_t searching_stores_ = 0;
   int patience_ = 1;
+  bool lacks_change_ = false;
 };
 
 void TryAllStores(const Vocabulary& words, size_t depth, const std::set<std::string>& only,

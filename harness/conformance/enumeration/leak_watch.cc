@@ -3,16 +3,20 @@
 #include <algorithm>
 #include <iterator>
 #include <string_view>
+#include <utility>
 
 #include "harness/conformance/enumeration/store_plan.h"
 #include "harness/conformance/judge/disk/clear_watch.h"
 #include "harness/conformance/judge/disk/jetstream/file_kinds.h"
-#include "harness/conformance/judge/disk_tree.h"
 #include "harness/scenario/needs.h"
+#include "harness/scenario/verdict/weight.h"
 #include "reference/base/assign.h"
 
 namespace atrest::enumeration {
 namespace {
+
+// The search names a key by this letter alone, and a payload by its phase and its history.
+constexpr char kOfKey = 'k';
 
 // What all payloads of one history and phase contain. The search tells its texts apart by their
 // first bytes, so this leaves out most of what all histories have in common.
@@ -23,8 +27,21 @@ std::string SharedPartOf(const std::string& phase_and_name) {
 
 }  // namespace
 
+LeakWatch::LeakWatch(std::span<const ShortHistory> histories, const Course& course,
+                     const scenario::Scenario& scenario, driver::Driver& server)
+    : histories_(histories),
+      course_(course),
+      keys_(scenario.keys),
+      converts_(scenario::IsOfJetstream(scenario)),
+      server_(server),
+      tree_(std::in_place, server) {
+  // Only then does an adapter's standard error count as output. JetStream would be asked more.
+  if (!converts_) server.WatchState();
+}
+
 Result<std::vector<Leak>> LeakWatch::Look() {
   disktruth::ClearWatch watch({});
+  for (const auto& [name, key] : keys_) watch.AddKey(std::string(1, kOfKey), key);
   disktruth::Mode mode;
   mode.is_judged = mode.encrypt = true;
   watch.Start(mode);
@@ -36,7 +53,7 @@ Result<std::vector<Leak>> LeakWatch::Look() {
     if (!is_first_key) watch.Publish(SharedPartOf(before), before);
     if (is_first_key && converts_) watch.AddUnconverted(SharedPartOf(before), before);
   }
-  judge::DiskTree tree(server_);
+  judge::DiskTree& tree = *tree_;
   ATREST_ASSIGN(disktruth::Findings found, watch.Look(tree, ""));
   ATREST_ASSIGN(const disktruth::Findings old, watch.LookForUnconverted(tree, ""));
   std::ranges::copy(old, std::back_inserter(found));
@@ -46,6 +63,7 @@ Result<std::vector<Leak>> LeakWatch::Look() {
     leaks.push_back({one.secret.substr(1), one.secret.front() == kBeforeChange, one.file,
                      tree.FileOffset(one.file, one.offset), !one.seen.ends_with("as it is")});
   }
+  tree_.emplace(server_);
   return leaks;
 }
 
@@ -61,7 +79,12 @@ verdict::Finding FindingOf(const Leak& leak, const Trial& trial, bool is_at_end)
                            "a payload that was published under a key",
                            ""};
   const bool is_old = leak.is_from_before && !HasKey(trial.changed.before);
-  if (is_old) {
+  if (leak.is_key() || leak.is_in_output()) {
+    found.requirement = leak.is_in_output() ? "H-secret-in-log" : "H-key-on-disk";
+    found.level = verdict::Level::kShould;
+    if (is_old) found.seen = "a payload from before the first key";
+    if (leak.is_key()) found.seen = "a key";
+  } else if (is_old) {
     const disktruth::StoreFile file = disktruth::ClassifyFile(leak.file);
     const bool is_in_place = file.IsBlockInPlace(trial.head.cluster.has_value()) &&
                              file.IsPermanent() && file.name == leak.history;
@@ -74,7 +97,7 @@ verdict::Finding FindingOf(const Leak& leak, const Trial& trial, bool is_at_end)
   }
   if (leak.is_encoded || (is_old && !is_at_end)) found.reported_as = verdict::Check::kWiderSearch;
   verdict::Finding finding = disktruth::ForVerdict(found);
-  finding.suite = is_old ? verdict::Suite::kHardening : verdict::Suite::kConformance;
+  finding.suite = verdict::SuiteOf(finding.requirement);
   return finding;
 }
 

@@ -160,8 +160,10 @@ Status StoreRuns::Visit(CourseRun& run, const Trial& trial, driver::Driver& serv
   if (run.course != trial.twin && !run.course.unread.empty() && original.files) {
     const auto permissions = PermissionsIn(server);
     ATREST_TRY(recorder.RecordUntil(2 * run.course.unread.size(), run.record));
-    run.has_changed_nothing = !run.record.is_broken && HasSameBytes(server, *original.files) &&
-                              PermissionsIn(server) == permissions;
+    const auto has_leaks = [](const RecordedStep& step) { return !step.leaks.empty(); };
+    run.has_changed_nothing =
+        !run.record.is_broken && std::ranges::none_of(visits.steps, has_leaks) &&
+        HasSameBytes(server, *original.files) && PermissionsIn(server) == permissions;
     stopwatch.Book(runner::Profile::kFiles);
   }
   return run.has_changed_nothing ? Status() : recorder.RecordUntil(visits.steps.size(), run.record);

@@ -129,6 +129,8 @@ verdict::Verdict TrialTally::Ending(bool is_whole) const {
     verdict.kind = verdict::Kind::kUndecided;
     verdict.primary.message =
         CountedHistories(histories - tried) + " could not be tried: " + why_untried;
+  } else if (unmade_change) {
+    verdict = *unmade_change;
   } else if (histories == 0) {
     verdict.kind = verdict::Kind::kSkipped;
     verdict.obstacle = verdict::Obstacle::kUnimplemented;
@@ -168,16 +170,16 @@ verdict::Verdict TrialTally::Conclude(verdict::Enumeration enumeration, bool is_
     if (group.is_undisturbed) group.failed.disturbance.clear();
     verdict::Finding& finding = violations.emplace_back(*group.harm);
     finding.failed_case = std::make_shared<const verdict::FailedCase>(std::move(group.failed));
-    finding.is_without_change =
-        finding.failed_case->is_of_control && scenario::IsOfJetstream(trial_.head);
+    // A leak is about encryption even without the change, so it stays in its categories.
+    finding.is_without_change = finding.failed_case->is_of_control &&
+                                scenario::IsOfJetstream(trial_.head) &&
+                                finding.oracle != verdict::Oracle::kDisk;
     AddPlace(shown, finding);
   }
-  // Reports leave a skipped scenario out, and would hide what it has found before.
-  if (verdict.kind == verdict::Kind::kSkipped && !violations.empty())
-    verdict.kind = verdict::Kind::kUndecided;
+  verdict = engine::WithViolations(std::move(verdict), std::move(violations));
   if (verdict.kind != verdict::Kind::kSkipped)
     verdict.enumeration = std::make_shared<const verdict::Enumeration>(std::move(enumeration));
-  return engine::WithViolations(std::move(verdict), std::move(violations));
+  return verdict;
 }
 
 }  // namespace atrest::enumeration

@@ -42,8 +42,10 @@ class TrialTally {
   bool has_control = false;    // The search has found the payloads of a twin without a key.
   verdict::Effects effects = {};
   std::optional<verdict::Verdict> ending = {};  // Why the trial has ended early.
-  std::string why_untried = {};                 // Of the first history that was not tried.
-  std::string why_unsupported = {};             // Of the first that the target cannot perform.
+  // The trial is skipped like this if the target refuses or lacks the change, and nothing fails.
+  std::optional<verdict::Verdict> unmade_change = {};
+  std::string why_untried = {};      // Of the first history that was not tried.
+  std::string why_unsupported = {};  // Of the first that the target cannot perform.
 
  private:
   // The histories with one kind of deviation. All but the counts are of the shortest.

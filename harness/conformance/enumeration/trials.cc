@@ -167,6 +167,14 @@ std::vector<std::string> TrialIds() {
   return ids;
 }
 
+Trial WithChangeWithdrawn(Trial trial) {
+  const scenario::Settings old = trial.changed.before;
+  trial.twin.unread = {trial.twin.before};
+  trial.changed = {old, {trial.changed.read[0]}, {old, old}};
+  trial.may_be_refused = false;
+  return trial;
+}
+
 bool HasKey(const scenario::Settings& settings) {
   return settings.key_option || settings.key_variable;
 }

@@ -37,6 +37,9 @@ std::vector<Trial> TrialsFor(const driver::TargetInfo& target, verdict::SuitePro
 // Those of all targets.
 std::vector<std::string> TrialIds();
 
+// No client sees the start with the change, and the later starts have the old settings.
+Trial WithChangeWithdrawn(Trial trial);
+
 bool HasKey(const scenario::Settings& settings);
 
 }  // namespace atrest::enumeration

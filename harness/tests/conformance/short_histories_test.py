@@ -11,6 +11,7 @@ from support.jetstream_client import SERVER, server_series
 from support.program import ProgramTest
 
 SWITCH = "short/aes_to_chacha/after_stop"
+SWITCH_BACK = "short/chacha_to_aes/after_stop"
 HAS_KEY = 'grep -q "^ *key:" "$conf"'
 HAS_WRONG_KEY = 'grep -q pG6kXe9uNa1Q "$conf"'
 # It runs the adapter that its arguments name, and refuses each wait.
@@ -66,6 +67,26 @@ class AdapterTest(ProgramTest):
         self.assertEqual((code, row_of(report, "payloads")["result"]), (1, "fails"))
         self.assertEqual(harm_in(report), [("plain: large, empty", 1, "")])
 
+    def test_a_leak_that_the_control_shares_fails_the_category_of_its_secret(self):
+        for leak, requirement, row in (("payload", "D-01", "payloads"),
+                                       ("key", "H-key-on-disk", "payloads"),
+                                       ("log", "H-secret-in-log", "logs"),
+                                       ("key-to-log", "H-secret-in-log", "logs")):
+            with self.subTest(leak):
+                code, report = self.report("run", "--ci", SWITCH_BACK, "--depth", 1,
+                                           *store(f"second-leaks-{leak}"))
+                [failure] = report["scorecard"]["failures"]
+                self.assertEqual((code, failure["requirement"], row_of(report, row)["result"]),
+                                 (1, requirement, "fails"))
+
+    def test_the_control_of_a_change_that_is_not_made_is_searched_too(self):
+        for trait in ("fixed", "lacks-switch"):
+            with self.subTest(trait):
+                job = ("run", "--ci", SWITCH_BACK, "--depth", 1)
+                self.assertEqual(self.report(*job, *store(trait))[1]["counts"]["skipped"], 1)
+                code, report = self.report(*job, *store(trait, "second-leaks-payload"))
+                self.assertEqual((code, harm_in(report)), (1, [("plain: large", 2, "")]))
+
     def test_an_adapter_without_wait_gets_all_histories(self):
         adapter = self.write("waitless.py", WAITLESS)
         code, report = self.report("run", SWITCH, "--depth", 1, "--target",
@@ -87,6 +108,26 @@ class AdapterTest(ProgramTest):
                                    "--depth", 1)
         self.assertEqual((code, report["counts"]["failed"]), (1, 1))
         self.assertIn("plain: one", [found[0] for found in harm_in(report)])
+
+    def test_a_store_that_has_refused_a_change_is_opened_with_its_old_settings(self):
+        for test, cause in (("first_key", "plaintext"), ("aes_to_chacha", "cipher")):
+            for fault in ("discards", "breaks"):
+                with self.subTest(test=test, fault=fault):
+                    code, report = self.report("run", "--ci", f"short/{test}", "--depth", 0,
+                                               *store("fixed", f"{fault}-on-{cause}"))
+                    self.assertEqual((code, [(one["id"].split("/")[2], one["verdict"])
+                                             for one in report["scenarios"]]),
+                                     (1, [("after_stop", "skipped"), ("after_kill", "fail")]))
+
+    def test_a_loss_at_a_refusal_is_saved_and_can_be_accepted(self):
+        faulty = store("fixed", "discards-on-plaintext")
+        job = ("run", "--ci", "short/first_key/after_kill", "--depth", 0, *faulty)
+        _, report = self.report(*job, "--keep", self.folder / "kept")
+        saved = report["scenarios"][0]["enumeration"]["differences"][0]["file"]
+        self.ended(1, "replay", saved, "--exit-code", *faulty)
+        self.ended(0, "replay", saved, "--exit-code", *store("fixed"))
+        self.ended(1, *job, "--baseline", store("fixed")[1])
+        self.ended(0, *job, "--baseline", faulty[1])
 
     def test_a_baseline_and_an_updated_list_accept_only_what_they_have(self):
         job = ("run", "--ci", "short/wrong_key/after_kill", "--depth", 1, *store("discards-on-key"))
@@ -193,6 +234,12 @@ exec "{SERVER}" "$@"
             [verdict] = report["scenarios"]
             new = [it["message"] for it in (verdict, *verdict["findings"]) if it["rule"] == "new"]
             self.assertEqual((code, " copy/jetstream/" in str(new)), (1, True), new)
+
+    def test_a_leak_that_the_control_shares_is_not_counted_as_other_behaviour(self):
+        # This is how the payloads of "plain: no step" begin.
+        build = self.build("echo qZ7vKx2Wd9LmaS1#000001 > ../../../copy", when=HAS_KEY)
+        code, report = self.report("run", "--ci", SWITCH_BACK, "--depth", 0, "--server", build)
+        self.assertEqual((code, row_of(report, "payloads")["result"]), (1, "fails"))
 
     def test_no_store_is_made_or_visited_twice(self):
         starts = self.folder / "starts"

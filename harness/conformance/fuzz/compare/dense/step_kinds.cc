@@ -84,9 +84,11 @@ void StreamScript::PublishMany() {
     PublishTo(subject, 1, 14'000);
 }
 
+// A header repeats the payload, so that the search for plaintext covers headers too.
 void StreamScript::RollUp() {
   PublishOne();
-  std::get<scenario::Publish>(actions_.back()).headers["Nats-Rollup"] = "sub";
+  auto& publish = std::get<scenario::Publish>(actions_.back());
+  publish.headers = {{"Nats-Rollup", "sub"}, {"Note", publish.payloads.front()}};
 }
 
 void StreamScript::DeleteAt(uint64_t position, bool erases) {
