@@ -17,6 +17,20 @@ constexpr int64_t kBackgroundMs = 50;
 // place (js-10), and do not wait for that write at a stop.
 constexpr int64_t kConsumerWriteMs = 350;
 constexpr uint64_t kLowerLimit = 2;
+// The step `compact` writes megabytes and removes them again. Such steps follow each other in
+// groups, so that the disk need not hold all of them at once.
+constexpr size_t kBulkyStepBytes = size_t{1} << 20;
+constexpr size_t kBulkyStepsAtOnce = 2;
+
+bool IsBulky(const HistoryScript::Actions& actions) {
+  size_t bytes = 0;
+  for (const scenario::Action& action : actions) {
+    if (const auto* publish = std::get_if<scenario::Publish>(&action)) {
+      for (const std::string& payload : publish->payloads) bytes += payload.size();
+    }
+  }
+  return bytes >= kBulkyStepBytes;
+}
 
 scenario::Settings WithEncryption(scenario::Settings limits, const scenario::Settings& encryption) {
   limits.encrypt = encryption.encrypt;
@@ -89,8 +103,14 @@ class StoreWriter {
 
   // The histories take turns, so that their waits overlap. Returns whether any did something.
   bool AddEach(const std::function<Actions(Member&, StepOwner&)>& actions_of) {
-    std::vector<std::pair<Actions, StepOwner>> all;
+    struct Part {
+      Actions actions;
+      StepOwner owner;
+      size_t first_turn;
+    };
+    std::vector<Part> all;
     size_t turns = 0;
+    size_t bulky = 0;
     for (size_t index = 0; index < members_.size(); ++index) {
       Member& member = members_[index];
       if (member.restarts < restarts_left_ ||
@@ -100,12 +120,14 @@ class StoreWriter {
       Actions actions = actions_of(member, owner);
       owner.taken = member.next;
       if (!actions.empty()) member.is_gauged = owner.is_gauge;
-      turns = std::max(turns, actions.size());
-      all.emplace_back(std::move(actions), owner);
+      const size_t first_turn = IsBulky(actions) ? bulky++ / kBulkyStepsAtOnce * actions.size() : 0;
+      turns = std::max(turns, first_turn + actions.size());
+      all.push_back({std::move(actions), owner, first_turn});
     }
     for (size_t turn = 0; turn < turns; ++turn) {
-      for (auto& [actions, owner] : all) {
-        if (turn < actions.size()) out_.Add(std::move(actions[turn]), owner);
+      for (auto& [actions, owner, first_turn] : all) {
+        if (turn >= first_turn && turn - first_turn < actions.size())
+          out_.Add(std::move(actions[turn - first_turn]), owner);
       }
     }
     return turns > 0;
