@@ -11,6 +11,7 @@
 #include "harness/conformance/crash/requirements.h"
 #include "harness/conformance/crash/workloads.h"
 #include "harness/conformance/policy/defect_match.h"
+#include "harness/drivers/process/disk_watch.h"
 #include "harness/scenario/history_facts.h"
 #include "harness/scenario/needs.h"
 #include "harness/scenario/own_cipher.h"
@@ -195,6 +196,7 @@ class Examination {
         options_.keep + "/" + workload_.id + "/state-" + std::to_string(++saved_);
     state.example.replay =
         "atrest crash --state " + report::ShellWord(folder) + options_.target_arguments;
+    ATREST_TRY(driver::WatchDisk(options_.keep));
     ATREST_TRY(SaveState(state, files_, folder));
     // A failure of atrest's own tools is nothing for the server's maintainers.
     if (group.violation.requirement == kToolsCope)

@@ -100,8 +100,12 @@ Status RunInJobs(const std::vector<Scenario>& scenarios, const RunContext& conte
 Status RunAll(const std::vector<Scenario>& scenarios, const RunContext& context,
               const TakeVerdict& take) {
   if (context.options.jobs > 1 || context.options.apart) return RunInJobs(scenarios, context, take);
-  for (size_t i = 0; i < scenarios.size(); ++i) take(i, RunScenario(scenarios[i], context));
-  return driver::SetupError();
+  for (size_t i = 0; i < scenarios.size(); ++i) {
+    Verdict verdict = RunScenario(scenarios[i], context);
+    ATREST_TRY(driver::SetupError());
+    take(i, std::move(verdict));
+  }
+  return {};
 }
 
 // The saved run keeps the first attempt, which is the evidence.
@@ -264,6 +268,7 @@ Result<verdict::RunSummary> Run(const Suite& suite, const std::vector<Scenario>&
   const bool has_described_itself = !probe.value()->Trouble();
   ATREST_ASSIGN(const auto troubled,
                 TryTarget(std::move(probe).value(), !are_all_examined, context, summary));
+  ATREST_TRY(driver::SetupError());
   if (events.starting) events.starting(summary);
   if (troubled) {
     for (size_t i = 0; i < scenarios.size() && Interruption::Signal() == 0; ++i) {

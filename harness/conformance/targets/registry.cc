@@ -16,7 +16,9 @@
 #include "harness/drivers/jetstream/version.h"
 #include "harness/drivers/process/absolute_path.h"
 #include "harness/drivers/process/call_log.h"
+#include "harness/drivers/process/disk_watch.h"
 #include "harness/drivers/process/setup_error.h"
+#include "harness/drivers/process/temporary_folder.h"
 #include "harness/drivers/server/fill_in.h"
 #include "harness/drivers/server/server_or_cluster.h"
 #include "harness/drivers/server/target_file.h"
@@ -84,6 +86,8 @@ Status AddHooks(const DriverOptions::Hooks& given, TargetFile& target) {
 // The target file at PATH, with the program that OPTIONS ask for.
 Result<TargetFile> ReadTargetFile(const std::string& path, const DriverOptions& options,
                                   const client::LoginSettings& login) {
+  // The program may be started at once, to find out what it is.
+  ATREST_TRY(WatchDisk(TemporaryParent()));
   env::PosixFileSystem files;
   const auto json = env::ReadWhole(files, path, kTargetFileMax);
   auto target = json.ok() ? ParseDerivedTargetFile(path, AsText(json.value()), options.targets)
@@ -293,6 +297,9 @@ Result<std::unique_ptr<Driver>> MakeDriver(const std::string& target, const Driv
                                            const client::LoginSettings& login) {
   ATREST_TRY(SetupError());
   if (auto inproc = MakeInprocTarget(target, options)) return std::move(*inproc);
+  for (const std::string& path : {TemporaryParent(), options.directory, options.hooks.directory}) {
+    if (!path.empty()) ATREST_TRY(WatchDisk(path));
+  }
   const std::string file = TargetFileOf(target, options);
   if (!options.fault.empty() && file.empty()) return NoFaults(target);
   DriverOptions resolved = options;

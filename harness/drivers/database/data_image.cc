@@ -11,6 +11,7 @@
 #include <system_error>
 
 #include "harness/drivers/process/descriptor.h"
+#include "harness/drivers/process/disk_watch.h"
 #include "harness/drivers/process/process_guardian.h"
 #include "harness/drivers/process/temporary_folder.h"
 #include "reference/base/assign.h"
@@ -122,6 +123,7 @@ Result<Bytes> WrittenBlocks(const std::string& path, ByteView original) {
 
 Result<DatabaseFolder> DatabaseFolder::Make() {
   ATREST_TRY(StartGuardian());
+  ATREST_TRY(WatchDisk(DatabaseParent()));
   ATREST_ASSIGN(std::string path, MakeTemporaryFolder(DatabaseParent()));
   GuardFolder(path);
   return DatabaseFolder(std::move(path));

@@ -478,6 +478,8 @@ Result<verdict::Observation> JetstreamClusterDriver::Read(const scenario::Read& 
 
 Result<verdict::Observation> JetstreamClusterDriver::ActOnStream(
     const scenario::JetstreamStep& step) {
+  demand_.Add(step);
+  for (const auto& member : members_) CheckQuotaOf(*member->node, demand_);
   const auto* step_down = std::get_if<scenario::StepDown>(&step);
   if (step_down != nullptr && step_down->stream.empty()) return MoveMetadataLeader();
   if (const auto* removal = std::get_if<scenario::RemovePeer>(&step))

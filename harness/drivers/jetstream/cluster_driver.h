@@ -26,6 +26,7 @@
 #include "harness/drivers/jetstream/leader_probe.h"
 #include "harness/drivers/process/reserved_port.h"
 #include "harness/drivers/process/temporary_folder.h"
+#include "harness/drivers/jetstream/quota.h"
 #include "harness/drivers/server/server_nodes.h"
 #include "harness/scenario/verdict/server_state.h"
 
@@ -119,6 +120,7 @@ class JetstreamClusterDriver : public ServerNodes {
   JetstreamClients clients_;
   ClusterPoller poller_;
   LeaderProbe leader_probe_;
+  QuotaDemand demand_;
   bool is_watching_ = false;
   bool logs_elections_ = false;
   bool is_in_client_step_ = false;  // Only the account of that step is then polled.

@@ -99,6 +99,8 @@ std::vector<KeyMember> KeyMembersOf(const Settings& settings, const Keys& keys,
 Status AddJetstreamSection(const Settings& settings, const Keys& keys,
                            const ServerResources& resources, Configuration& made) {
   std::string text = "jetstream {\n";
+  // This is what a server assumes if it cannot ask the disk. A tuning below may replace it.
+  if (resources.sets_quota) text += " max_file_store: 1TB\n";
   if (!resources.store.empty()) text += " store_dir: " + QuotedForNats(resources.store) + "\n";
   if (settings.cipher) text += " cipher: " + QuotedForNats(*settings.cipher) + "\n";
   for (const KeyMember& key : KeyMembersOf(settings, keys, resources)) {
@@ -190,6 +192,7 @@ Result<Configuration> ConfigurationOf(const Settings& settings, const Keys& keys
   if (settings.mqtt.value_or(false)) made.text += "server_name: atrest\n";
   made.text += own;
   if (!own.empty() && !own.ends_with('\n')) made.text += '\n';
+  made.has_quota = made.text.find("max_file") != std::string::npos;
   made.text += AccountSections(settings) + ListenersAndLogging(settings, resources);
   return made;
 }

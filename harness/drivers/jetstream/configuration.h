@@ -22,6 +22,7 @@ struct ServerResources {
   std::string key_variable = {};  // The environment variable that supplies the key.
   uint16_t mqtt_port = 0;
   uint16_t monitoring_port = 0;
+  bool sets_quota = false;  // See quota.h.
 };
 
 struct Configuration {
@@ -29,6 +30,7 @@ struct Configuration {
   // The files that the text includes, by name. They belong in the same directory.
   std::map<std::string, std::string> included = {};
   std::map<std::string, std::string> environment = {};
+  bool has_quota = false;  // Otherwise the server derives it from the free space.
 };
 
 // Returns any bytes as a string of the configuration language.

@@ -149,6 +149,8 @@ Result<verdict::Observation> JetstreamDriver::Publish(const scenario::Publish& p
   const auto is_large = [](const std::string& payload) { return payload.size() >= kLargeMessage; };
   if (std::ranges::any_of(publish.payloads, is_large))
     disturbance_ = "the server may have dropped a large block from its cache";
+  demand_.Add(publish);
+  CheckQuotaOf(node_, demand_);
   return Seen(clients_.Do(publish));
 }
 
@@ -166,6 +168,8 @@ Result<verdict::Observation> JetstreamDriver::Read(const scenario::Read& read) {
 Result<verdict::Observation> JetstreamDriver::ActOnStream(const scenario::JetstreamStep& step) {
   if (node_.WasInterrupted() && !std::holds_alternative<scenario::UseAccount>(step))
     return Seen({UnansweredOutcomeOf(step)});
+  demand_.Add(step);
+  CheckQuotaOf(node_, demand_);
   const auto* reload = std::get_if<scenario::Reload>(&step);
   if (reload == nullptr && !std::holds_alternative<scenario::Monitor>(step))
     return Seen(clients_.Do(step));
@@ -180,10 +184,13 @@ Result<std::vector<verdict::Observation>> JetstreamDriver::ActSideBySide(
   constexpr size_t kStepsUnderWayMax = 16;
   std::vector<JetstreamClients*> clients;
   for (const ClientAction& step : steps) {
+    if (const auto* request = std::get_if<scenario::JetstreamStep>(step.action))
+      demand_.Add(*request);
     clients.push_back(&side_clients_.try_emplace(step.client, target_.answer_max).first->second);
     if (const Status lent = clients_.LendConnection(*clients.back()); !lent.ok())
       return std::vector{Seen({verdict::Answered{}, lent})};
   }
+  CheckQuotaOf(node_, demand_);
   std::vector<JetstreamClients::Answer> answers(steps.size());
   std::atomic<size_t> troubled = steps.size();  // No later step begins.
   ParallelFor(steps.size(), kStepsUnderWayMax, [&](size_t index) {

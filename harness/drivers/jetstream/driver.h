@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "harness/drivers/jetstream/clients.h"
+#include "harness/drivers/jetstream/quota.h"
 #include "harness/drivers/server/lone_server.h"
 #include "harness/drivers/server/older_server.h"
 
@@ -60,6 +61,7 @@ class JetstreamDriver : public LoneServer {
   std::map<size_t, JetstreamClients> side_clients_;  // Those of ActSideBySide, by their numbers.
   std::string output_;  // since it was taken
   std::string disturbance_;
+  QuotaDemand demand_;
   bool is_watching_ = false;
   bool is_interrupt_armed_ = false;  // Nothing is watched then, so that the steps set it off.
   Node node_;

@@ -70,7 +70,9 @@ class JetstreamServer : public Server {
     }
     place_.log_file = LogFile();
     (void)files_.RemoveAll(LogFile());
+    if (!launch.configuration.has_quota) quota_.emplace(place_.store);
     ATREST_ASSIGN(process_, ServerProcess::Start(target_, place_, given, keys_));
+    if (quota_) quota_->NoteStart();
     if (is_fips && !refusal() && !FindReach().can_trace)
       return {Code::kUnsupported, "the variable for the FIPS mode may not have reached the server"};
     const bool wants_log = settings_.log.value_or("info") != "info";
@@ -111,6 +113,7 @@ class JetstreamServer : public Server {
                            answers_);
   }
 
+  const std::optional<DerivedQuota>& quota() const { return quota_; }
   const scenario::Settings& settings() const { return settings_; }
   void set_settings(scenario::Settings settings) { settings_ = std::move(settings); }
   client::Duration answer_max() const { return target_.answer_max * place_.patience; }
@@ -183,7 +186,7 @@ class JetstreamServer : public Server {
     ATREST_TRY(ReserveIf(settings.monitoring, monitoring_port_));
     return LaunchOf(target_, settings, keys_,
                     {place_.store, LogFile(), target_.key_variable, mqtt_port_.number(),
-                     monitoring_port_.number()});
+                     monitoring_port_.number(), sets_quota_});
   }
 
   Status Write(const Configuration& configuration) {
@@ -199,6 +202,8 @@ class JetstreamServer : public Server {
   scenario::Settings options_;   // Those that went on the command line.
   const Keys keys_;
   std::string more_;
+  const bool sets_quota_ = NeedsExplicitQuota(place_.store);  // A reload must not change it.
+  std::optional<DerivedQuota> quota_;
   LeafHub hub_;
   std::map<std::string, std::string> environment_;
   env::PosixFileSystem files_;
@@ -238,6 +243,12 @@ ServerStarter JetstreamStarter(std::function<std::string()> more) {
         return std::unique_ptr<Server>(std::move(server));
     }
   };
+}
+
+void CheckQuotaOf(const Node& node, const QuotaDemand& demand) {
+  if (!node.runs()) return;
+  const auto& quota = dynamic_cast<const JetstreamServer&>(node.server()).quota();
+  if (quota) quota->Check(demand.bytes());
 }
 
 uint16_t MonitoringPortOf(const Node& node) {

@@ -10,6 +10,7 @@
 #include <map>
 #include <string>
 
+#include "harness/drivers/jetstream/quota.h"
 #include "harness/drivers/server/node.h"
 #include "harness/drivers/server/server_process.h"
 #include "harness/drivers/server/target_file.h"
@@ -20,7 +21,10 @@ namespace atrest::driver {
 // `more` returns text to append to the configuration; it is called for each attempt to start.
 ServerStarter JetstreamStarter(std::function<std::string()> more);
 
-// The next four functions require a node that uses a JetstreamStarter.
+// The next five functions require a node that uses a JetstreamStarter.
+
+// Notes a shortage if the node runs with a quota that its disk makes too small for `demand`.
+void CheckQuotaOf(const Node& node, const QuotaDemand& demand);
 
 // Returns 0 if the node does not run or has no MQTT listener.
 uint16_t MqttPortOf(const Node& node);

@@ -3,7 +3,7 @@ atrest_library(harness_drivers_process
           child_process.cc interruption.cc jobs.cc launcher.cc open_descriptors.cc orphans.cc
           platform.cc process_guardian.cc process_usage.cc reserved_port.cc scratch_folder.cc
           suspension.cc syscall_refusal.cc syscall_tracer.cc temporary_folder.cc tracee.cc
-          setup_error.cc listener.cc
+          setup_error.cc listener.cc disk_watch.cc
   TESTS call_recorder_test.cc child_process_test.cc jobs_test.cc platform_test.cc
         reserved_port_test.cc syscall_tracer_test.cc temporary_folder_test.cc
   DEPS harness_scenario reference_base atrest::boost_process Threads::Threads

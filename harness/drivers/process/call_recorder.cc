@@ -4,6 +4,7 @@
 
 #include <cerrno>
 
+#include "harness/drivers/process/disk_watch.h"
 #include "harness/drivers/process/syscall_refusal.h"
 
 namespace atrest::driver {
@@ -31,8 +32,11 @@ void CallRecorder::Begin(const SystemCall& call) {
 
 void CallRecorder::End(pid_t thread, std::optional<int64_t> result) {
   std::erase_if(waiting_, [&](const SystemCall& call) { return call.thread == thread; });
-  if (auto found = running_.extract(thread))
+  if (auto found = running_.extract(thread)) {
+    // A call with an injected failure never runs, so this error is the system's.
+    if (result && *result < 0) NoteFileError(found.mapped().call.path, static_cast<int>(-*result));
     EndCall(thread, std::move(found.mapped()), result, *log_);
+  }
   if (exclusive_ == thread) exclusive_ = 0;
   while (exclusive_ == 0 && !waiting_.empty()) {
     const SystemCall next = waiting_.front();

@@ -19,6 +19,7 @@
 #include <set>
 #include <vector>
 
+#include "harness/drivers/process/disk_watch.h"
 #include "harness/drivers/process/orphans.h"
 #include "harness/drivers/process/setup_error.h"
 
@@ -357,8 +358,10 @@ void* MapShared(size_t size) {
 
 void UnmapShared(void* memory, size_t size) { ::munmap(memory, size); }
 
-Status DoInJobs(const Jobs& jobs) {
+Status DoInJobs(const Jobs& wanted) {
   ATREST_TRY(driver::SetupError());
+  Jobs jobs = wanted;
+  jobs.jobs = driver::JobsWithRoom(wanted.jobs);
   Shared<Board> board;
   if (board.get() == nullptr) return {Code::kIo, "no memory that jobs can share"};
   // Those of workers that are killed in the middle of their work.

@@ -29,7 +29,7 @@ inline constexpr char kThrew[] = "exception: ";
 inline constexpr char kSignalled[] = "signal ";  // The signal's number follows.
 
 struct Jobs {
-  uint64_t jobs = 1;  // at most kJobsMax
+  uint64_t jobs = 1;  // at most kJobsMax; a small disk gets fewer (disk_watch.h)
   size_t pieces = 0;
   // Does a piece, in a worker: its answer.
   std::function<std::string(size_t piece)> work;
@@ -53,7 +53,7 @@ struct Jobs {
   // Called here about once a second, or more often, while workers are busy. May be empty.
   std::function<void()> waiting = {};
 };
-Status DoInJobs(const Jobs& jobs);
+Status DoInJobs(const Jobs& wanted);
 
 // Does one piece of work in a process of its own, within `limit_ms`. If there is no answer, the
 // error says how the process has ended. A worker that calls this is not timed meanwhile.

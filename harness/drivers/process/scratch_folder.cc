@@ -1,6 +1,7 @@
 #include "harness/drivers/process/scratch_folder.h"
 
 #include <fcntl.h>
+#include <poll.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -13,6 +14,7 @@
 #include <system_error>
 #include <vector>
 
+#include "harness/drivers/process/disk_watch.h"
 #include "harness/drivers/process/open_descriptors.h"
 #include "harness/drivers/process/temporary_folder.h"
 
@@ -21,6 +23,7 @@ namespace {
 
 constexpr int kTriesMax = 200;
 constexpr useconds_t kBetweenTries = 50'000;
+constexpr int kBetweenLooksMs = 10;
 
 // What is being killed may still write for a moment.
 void Remove(const std::string& path) {
@@ -45,6 +48,9 @@ void CloseAllBut(int kept) {
   ::prctl(PR_SET_NAME, "atrest-cleaner");
   for (const int signal : {SIGINT, SIGTERM, SIGHUP, SIGQUIT, SIGPIPE}) ::signal(signal, SIG_IGN);
   CloseAllBut(alive);
+  // A disk may be full for only a part of a step, and the other processes look only between steps.
+  pollfd end{alive, POLLIN, 0};
+  while (::poll(&end, 1, kBetweenLooksMs) == 0) (void)driver::DiskShortage();
   char byte;
   while (::read(alive, &byte, 1) < 0 && errno == EINTR) {
   }

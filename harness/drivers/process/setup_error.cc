@@ -2,6 +2,8 @@
 
 #include <mutex>
 
+#include "harness/drivers/process/disk_watch.h"
+
 namespace atrest::driver {
 namespace {
 
@@ -37,6 +39,7 @@ void NoteSetupError(const std::string& message) {
 }
 
 Status SetupError() {
+  ATREST_TRY(DiskShortage());
   KeptSetupError& kept = TheKeptSetupError();
   const std::lock_guard lock(kept.mutex);
   return kept.first;

@@ -22,7 +22,8 @@ class SetupErrorScope {
 
 void NoteSetupError(const std::string& message);
 
-// Returns kInvalid with the first message that was noted, or ok.
+// Returns kIo if a disk has been full (disk_watch.h), kInvalid with the first message that was
+// noted, or ok.
 Status SetupError();
 
 }  // namespace atrest::driver

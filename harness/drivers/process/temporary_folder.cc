@@ -7,6 +7,7 @@
 #include <system_error>
 
 #include "harness/drivers/process/absolute_path.h"
+#include "harness/drivers/process/disk_watch.h"
 
 namespace atrest::driver {
 
@@ -17,9 +18,10 @@ std::string TemporaryParent() {
 
 Result<std::string> MakeTemporaryFolder(const std::string& parent) {
   std::string path = AsAbsolutePath(parent) + "/atrest-XXXXXX";
-  if (::mkdtemp(path.data()) == nullptr)
-    return Status(Code::kIo, "cannot make a directory " + path + ": " + std::strerror(errno));
-  return path;
+  if (::mkdtemp(path.data()) != nullptr) return path;
+  const int error = errno;
+  NoteFileError(parent, error);
+  return Status(Code::kIo, "cannot make a directory " + path + ": " + std::strerror(error));
 }
 
 Result<TemporaryFolder> TemporaryFolder::Make(const std::string& parent) {
@@ -31,8 +33,10 @@ Result<TemporaryFolder> TemporaryFolder::Make(const std::string& parent) {
 }
 
 TemporaryFolder::~TemporaryFolder() {
+  if (path_.empty()) return;
+  (void)ProbeDisks();
   std::error_code ignored;
-  if (!path_.empty()) std::filesystem::remove_all(path_, ignored);
+  std::filesystem::remove_all(path_, ignored);
 }
 
 }  // namespace atrest::driver
