@@ -16,6 +16,7 @@
 #include "harness/base/tool_worker_argument.h"
 #include "harness/cli/command.h"
 #include "harness/cli/parser.h"
+#include "harness/drivers/process/disk_watch.h"
 #include "harness/drivers/process/scratch_folder.h"
 #include "harness/drivers/process/setup_error.h"
 
@@ -36,15 +37,22 @@ void HearSignals() {
 }
 
 // A set-up error takes precedence, because whatever else has gone wrong may follow from it.
-ExitCode RunOnTargets(const atrest::cli::RunVerb& run) {
+void CheckSetup() {
+  atrest::cli::Must(atrest::driver::ProbeDisks(), ExitCode::kUndecided);
+  atrest::cli::Must(atrest::driver::SetupError());
+}
+
+ExitCode RunOnTargets(const atrest::cli::Chosen& chosen) {
+  atrest::driver::StartDiskWatch();
   const atrest::cli::ScratchFolder scratch;
   const atrest::driver::SetupErrorScope scope;
   try {
-    const ExitCode code = run();
-    atrest::cli::Must(atrest::driver::SetupError());
+    if (!chosen.keep.empty()) atrest::cli::Must(atrest::driver::WatchDisk(chosen.keep));
+    const ExitCode code = chosen.run();
+    CheckSetup();
     return code;
-  } catch (const atrest::cli::CommandError&) {
-    atrest::cli::Must(atrest::driver::SetupError());
+  } catch (...) {
+    CheckSetup();
     throw;
   }
 }
@@ -53,7 +61,7 @@ int Main(int argc, char** argv) {
   HearSignals();
   atrest::cli::Chosen chosen;
   if (const std::optional<int> done = atrest::cli::Parse(argc, argv, chosen)) return *done;
-  const ExitCode code = chosen.starts_targets ? RunOnTargets(chosen.run) : chosen.run();
+  const ExitCode code = chosen.starts_targets ? RunOnTargets(chosen) : chosen.run();
   std::cout.flush();
   if (!std::cout) {
     std::fprintf(stderr, "atrest: cannot write the standard output\n");

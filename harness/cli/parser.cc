@@ -195,6 +195,9 @@ std::optional<int> Parse(int argc, char** argv, Chosen& chosen) {
       !why.empty())
     throw CommandError{ExitCode::kUsage, why};
   chosen.starts_targets = StartsTargets(*parser);
+  const CLI::Option* keep = parser->get_subcommands().front()->get_option_no_throw("--keep");
+  if (keep != nullptr && !keep->results().empty() && keep->results().back() != "none")
+    chosen.keep = keep->results().back();
   return std::nullopt;
 }
 

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <optional>
+#include <string>
 
 #include "harness/cli/command.h"
 
@@ -12,6 +13,7 @@ namespace atrest::cli {
 struct Chosen {
   RunVerb run;
   bool starts_targets = false;  // which leave temporary files where they are killed
+  std::string keep;             // The directory that --keep names, if any.
 };
 
 // Nothing if CHOSEN is to be run; else the program is done, with this exit code: help was asked for
