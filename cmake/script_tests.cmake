@@ -196,6 +196,8 @@ atrest_python_test(file_calls SCRIPT harness/tests/conformance/file_calls_test.p
 set(crash_test SCRIPT harness/tests/conformance/crash_test.py ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(crash_program ${crash_test} CrashTest)
 atrest_python_test(crash_jetstream ${crash_test} JetstreamTest LABELS nats-server)
+atrest_python_test(disk_space SCRIPT harness/tests/conformance/disk_space_test.py
+  ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
 atrest_python_test(saved_failures SCRIPT harness/tests/conformance/saved_failure_test.py
   ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
 set(ci_job_test SCRIPT harness/tests/conformance/ci_job_test.py ARGS "$<TARGET_FILE:atrest>")

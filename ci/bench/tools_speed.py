@@ -36,8 +36,8 @@ with AES encryption. Each figure is from a single run of {atrest} on {cores} cor
 
     ci/run.py tools-speed --server NATS_SERVER --against PROGRAM --scale {scale:g}
 
-Each cell has the elapsed seconds and the peak anonymous memory of `atrest` in MB. `inspect` runs
-with `--check`, `export` writes to `/dev/null`, and `reseal` changes the key and the cipher.
+Each cell has the elapsed seconds and the peak anonymous memory of `atrest` in MB. `export`
+writes to `/dev/null`, and `reseal` changes the key and the cipher.
 
 | Store | Size | {verbs} |
 |---|---:|{alignment}
@@ -162,7 +162,7 @@ class Bench:
                 stack.enter_context(jetstream_server.running(server, self.copy, KEY, "chacha"))
         shutil.rmtree(self.copy, ignore_errors=True)
         release = ("--server-version", run(server, "-v").split(" v")[-1].strip())
-        self.tool("inspect", self.store, "--check", *release)
+        self.tool("inspect", self.store, *release)
         self.tool("audit", self.store)
         self.tool("export", self.store, *release)
         self.tool("rescue", self.store, "--out", self.copy, *release)
@@ -192,11 +192,11 @@ class Bench:
         self.size_and_copy(raft if has_raft_log else self.store)
         shutil.rmtree(self.copy, ignore_errors=True)
         if has_raft_log:
-            self.tool("inspect", raft, "--check")
+            self.tool("inspect", raft)
             self.tool("audit", raft)
             self.reseal(raft)
         else:
-            self.tool("inspect", self.store, "--check", "--", *options)
+            self.tool("inspect", self.store, "--", *options)
             self.tool("audit", self.store)
             self.tool("export", self.store)
             self.tool("rescue", self.store, "--out", self.copy)

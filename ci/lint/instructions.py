@@ -51,7 +51,7 @@ def count_all(programs: pathlib.Path, folder: pathlib.Path) -> dict[str, int]:
     run(atrest, "reseal", folder / "clear", "--seal-with", key, "--out", sealed)
     commands: dict[str, list[object]] = {
         **{part: [programs / "atrest-workloads", part] for part in PARTS},
-        "inspect": [atrest, "inspect", sealed, "--key-file", key, "--check"],
+        "inspect": [atrest, "inspect", sealed, "--key-file", key],
         "scenario": [atrest, "replay", "scenarios/crypto/round_trip/aes_restart.json", "--target",
                      "inproc"]}
     with concurrent.futures.ThreadPoolExecutor(cores()) as pool:

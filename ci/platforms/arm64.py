@@ -28,9 +28,12 @@ def execute(*command: object) -> None:
     subprocess.run(words, cwd=ROOT, check=True)
 
 
-def printed(*command: object) -> str:
-    return subprocess.run([str(word) for word in command], cwd=ROOT, check=True,
-                          stdout=subprocess.PIPE, text=True, timeout=600).stdout
+def printed(*command: object, codes: tuple[int, ...] = (0,)) -> str:
+    done = subprocess.run([str(word) for word in command], cwd=ROOT, check=False,
+                          stdout=subprocess.PIPE, text=True, timeout=600)
+    if done.returncode not in codes:
+        done.check_returncode()
+    return done.stdout
 
 
 def make_sysroot() -> None:
@@ -68,7 +71,7 @@ def main(native: str) -> None:
     stores = sorted(path for path in STORES.iterdir() if path.is_dir())
     for store in stores:
         inspect = ["inspect", store.relative_to(ROOT) / "store", "--json"]
-        if printed(atrest, *inspect) != printed(native, *inspect):
+        if printed(atrest, *inspect, codes=(0, 1, 2)) != printed(native, *inspect, codes=(0, 1, 2)):
             sys.exit(f"arm64.py: `atrest {shlex.join(map(str, inspect))}` differs on arm64")
     print(f"\ninspect prints the same of {len(stores)} stores")
 

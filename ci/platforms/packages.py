@@ -50,7 +50,7 @@ USE = f"""\
 cd /home
 printf "correct horse battery staple" > key
 atrest run --target reference --jobs 2 --quiet
-atrest inspect {STORE} --key-file key
+atrest inspect {STORE} --key-file key -- --encrypt
 atrest export {STORE} --key-file key > messages.jsonl
 wc -l messages.jsonl
 test -s messages.jsonl

@@ -28,8 +28,8 @@ KEYRING = "/usr/share/keyrings/debian-archive-keyring.gpg"
 # From old to new. Testing and unstable have the same program most of the time.
 SUITES = ("bookworm", "trixie", "forky", "sid")
 UPGRADES = "jetstream/upgrade/*"
-# Of atrest run: as expected, a conformance failure, undecided, nothing run, differences, findings.
-RESULTS = (0, 1, 2, 3, 4, 5)
+# Of atrest run: passed, failed, inconclusive, nothing run.
+RESULTS = (0, 1, 2, 3)
 
 Servers = dict[str, pathlib.Path]  # by version, from old to new
 
@@ -120,12 +120,15 @@ class Judge:
                    self.servers[version], "--jobs", self.options.jobs, "--json", report, "--quiet"]
         command += ["--slow"]
         command += ["--older-server", self.servers[older]] if older else []
+        known = LISTS / f"jetstream-{version}.txt"
+        has_list = is_listed and known.exists()
         command += ["--strict"] if is_listed else ["--known-failures", "none"]
+        # Only a list that is named fails the run if it has a stale entry.
+        command += ["--known-failures", known] if has_list else []
         say(f"\n$ {' '.join(map(str, command))}")
         code = subprocess.run([str(part) for part in command], cwd=ROOT, check=False).returncode
         if code not in RESULTS:
             sys.exit(f"ci/servers/jetstream_versions.py: atrest ended with {code}")
-        has_list = is_listed and (LISTS / f"jetstream-{version}.txt").exists()
         self.failed |= code != 0 and has_list
         scenarios = json.loads(report.read_text(encoding="utf-8"))["scenarios"]
         return {"version": version, "scenarios": scenarios}

@@ -15,7 +15,7 @@ from jetstream_versions import predecessor
 KINDS = (("", ("run", "--strict", "--update"), "Known failures"),
          ("crash", ("crash", "--add-known"), "Known crash findings"))
 # With any other exit code, atrest has left the list as it was.
-UPDATED = (0, 1, 4, 5)
+UPDATED = (0, 1)
 
 Command = Callable[[list[str]], int]
 

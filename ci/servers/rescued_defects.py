@@ -4,7 +4,7 @@
     ci/servers/rescued_defects.py ATREST SERVER... [--defects ID...] [--every-release] [--keep DIR]
 
 Each reproducer in scenarios/defects.json runs on the latest SERVER that has its defect, and the
-store is saved before the start that destroys it. `inspect --check` must not call that store safe.
+store is saved before the start that destroys it. `inspect` must not call that store safe.
 `rescue` then runs as the entry's `recover` says, and the real server must serve the result through
 two starts. For the defects in damaged_stores.py, this is repeated after the harmful start, where
 `rescue` also gets a backup and must recover everything.
@@ -224,7 +224,7 @@ class Trial:
         nodes = self.saved.nodes
         if self.saved.of_backup:
             backup = make_backup(self.servers[self.version], self.saved, self.folder)
-            return self.tool("inspect", "--check", backup)
+            return self.tool("inspect", backup)
         store = nodes[0] / "store"
         if len(nodes) > 1:
             store = self.folder / "nodes"
@@ -238,7 +238,7 @@ class Trial:
                                  (nodes[0] / "server.conf").read_text()))
         # Its peers may run with other settings than a node that starts alone.
         more = [] if self.saved.restarted else ["--config", config]
-        return self.tool("inspect", "--check", store, *more, "--server-version", self.version)
+        return self.tool("inspect", store, *more, "--server-version", self.version)
 
     def rescue(self, node: pathlib.Path, others: list[pathlib.Path], version: str) -> int:
         """Writes the rescued store of NODE, under the key of its next start or else the first."""

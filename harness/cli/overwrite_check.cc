@@ -30,7 +30,8 @@ bool IsSameFile(const fs::path& one, const fs::path& other, bool may_be_new) {
   if (fs::exists(one, error))
     return fs::is_regular_file(one, error) && fs::equivalent(one, other, error);
   const fs::path resolved = fs::weakly_canonical(fs::absolute(one, error), error);
-  return may_be_new && !error && resolved == fs::weakly_canonical(fs::absolute(other, error), error);
+  return may_be_new && !error &&
+         resolved == fs::weakly_canonical(fs::absolute(other, error), error);
 }
 
 std::vector<fs::path> FilesNamedBy(const std::string& value) {

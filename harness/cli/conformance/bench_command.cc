@@ -64,9 +64,9 @@ bench::Samples Measure(bench::Plan plan, const std::string& store) {
   instance.reset();
   if (const int signal = runner::Interruption::Signal()) runner::Interruption::EndBy(signal);
   if (samples.status().code() == Code::kNotFound) Must(samples.status(), ExitCode::kUndecided);
-  const bool is_of_server = samples.status().is_io_error() || samples.status().code() == Code::kCorrupt;
-  return ValueOr(std::move(samples),
-                 is_of_server ? ExitCode::kFailed : ExitCode::kUsage);
+  const bool is_of_server =
+      samples.status().is_io_error() || samples.status().code() == Code::kCorrupt;
+  return ValueOr(std::move(samples), is_of_server ? ExitCode::kFailed : ExitCode::kUsage);
 }
 
 std::string CommandOf(const BenchArguments& arguments, const bench::Plan& plan) {

@@ -126,8 +126,7 @@ void CompareWithBaseline(const FuzzArguments& arguments, const Rounds& rounds,
         progress.Update(done, is_endless ? 0 : all, "rounds of differential testing");
       },
       [&](const auto& it) { progress.Say(compare::NewsOf(it, /*has_baseline=*/true, repeat)); }};
-  const auto result =
-      ValueOr(compare::RunComparison(plan, events), ExitCode::kHarnessFailed);
+  const auto result = ValueOr(compare::RunComparison(plan, events), ExitCode::kHarnessFailed);
   // The other cases keep a quarter of the time, however long the examinations have taken.
   const int64_t spent_ms = (clock.NowNs() - began_ns) / 1'000'000 - result.shrink_ms;
   if (left.time_ms > 0) left.time_ms = std::max(left.time_ms - spent_ms, left.time_ms / 4);

@@ -320,7 +320,8 @@ ExitCode ProveAll(ProveArguments arguments) {
   markdown.Finish(prove::MarkdownOf(matrix));
   const prove::Figures figures = prove::FiguresOf(matrix);
   Conclusion conclusion;
-  if (figures.trouble > 0) conclusion.error = Counted(figures.trouble, "trial") + " could not be run";
+  if (figures.trouble > 0)
+    conclusion.error = Counted(figures.trouble, "trial") + " could not be run";
   if (!figures.gate() && figures.trouble == 0)
     conclusion.failures.emplace_back("a fault was missed, or a conforming variant was rejected");
   return EndWith(conclusion);

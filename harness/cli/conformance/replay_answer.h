@@ -1,4 +1,4 @@
-// `atrest replay FILE --exit-code`: answers only whether a server has the bug that a scenario, a
+// `atrest replay FILE`: answers only whether a server has the bug that a scenario, a
 // crash workload or a saved crash state shows.
 // Errors: CommandError (command.h).
 // Threads: one.

@@ -95,8 +95,8 @@ verdict::RunSummary ReplayFileOn(const TargetArguments& target, const ReplayArgu
     const bool is_judged = verdict.obstacle != verdict::Obstacle::kUnjudged;
     if (verdict.kind == verdict::Kind::kPass && verdict.findings.empty() && is_judged) return;
     if (!lists) lists = KnownDefectsOf(target, file.suite(), options.make_driver);
-    verdict = policy::Decide(verdict, *lists,
-                             {.kind = policy::Question::Kind::kBug, .cited = scenario.requirements});
+    verdict = policy::Decide(
+        verdict, *lists, {.kind = policy::Question::Kind::kBug, .cited = scenario.requirements});
   };
   env::SystemClock clock;
   if (const AskSaved ask = QuestionOfSaved(file, given, options.make_driver)) {

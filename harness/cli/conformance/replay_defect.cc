@@ -147,22 +147,20 @@ std::string DefectIdIn(const std::string& word) {
 }
 
 ExitCode ReplayDefect(const std::string& id, std::vector<TargetArguments> targets,
-                               const std::string& root, const runner::RunOptions& options,
-                               const ReportArguments& reports) {
+                      const std::string& root, const runner::RunOptions& options,
+                      const ReportArguments& reports) {
   env::PosixFileSystem files;
-  const auto suite =
-      ValueOr(suite::Suite::Open(files, FindRoot(root)), ExitCode::kHarnessFailed);
+  const auto suite = ValueOr(suite::Suite::Open(files, FindRoot(root)), ExitCode::kHarnessFailed);
   const suite::ScorecardRules rules = DefectRulesOf(suite);
   const auto defect = std::ranges::find(rules.defects, id, &suite::Defect::id);
   if (defect == rules.defects.end()) {
-    throw CommandError{ExitCode::kUsage, "there is no file and no known defect " + id +
-                                                      "; " + rules.page + " lists the defects"};
+    throw CommandError{ExitCode::kUsage, "there is no file and no known defect " + id + "; " +
+                                             rules.page + " lists the defects"};
   }
   const AnswerPrinter printer(id, reports);
   printer.Describe(*defect);
   if (defect->scenarios.empty() && defect->workloads.empty()) {
-    throw CommandError{ExitCode::kUndecided,
-                       id + " has no reproducer. " + defect->no_reproducer};
+    throw CommandError{ExitCode::kUndecided, id + " has no reproducer. " + defect->no_reproducer};
   }
   for (TargetArguments& target : targets) {
     if (target.store.empty()) target.store = defect->backend;

@@ -17,7 +17,7 @@ std::string DefectIdIn(const std::string& word);
 // Returns 1 if one of the targets has the defect, 0 if none has, and 2 if that is undecided.
 // `root` is as it was given.
 ExitCode ReplayDefect(const std::string& id, std::vector<TargetArguments> targets,
-                               const std::string& root, const runner::RunOptions& options,
-                               const ReportArguments& reports);
+                      const std::string& root, const runner::RunOptions& options,
+                      const ReportArguments& reports);
 
 }  // namespace atrest::cli

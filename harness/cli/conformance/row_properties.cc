@@ -51,8 +51,7 @@ ExitCode ListProperties(const std::vector<std::string>& words, const std::string
   if (!words.empty()) {
     env::PosixFileSystem files;
     const auto selected = PropertyPatternsOf(
-        words,
-        ValueOr(suite::Suite::Open(files, FindRoot(root)), ExitCode::kHarnessFailed));
+        words, ValueOr(suite::Suite::Open(files, FindRoot(root)), ExitCode::kHarnessFailed));
     if (!selected) return ExitCode::kNothingRun;
     patterns = *selected;
   }

@@ -505,7 +505,8 @@ void AddSelectionOptions(options::Verb verb, RunArguments& arguments) {
       .OneEach();
   verb.Flag("--quick", arguments.quick,
             "Run a small subset of the selected scenarios that covers their folders, "
-            "requirements and known defects. On server programs, only a sample of the cluster scenarios runs");
+            "requirements and known defects. On server programs, only a sample of the cluster "
+            "scenarios runs");
   verb.Take(
           "--depth", arguments.depth,
           "The bound of exhaustive testing: try every operation sequence of up to N steps with "

@@ -44,8 +44,8 @@ const suite::LoadedRules& LoadedRulesOf(const suite::Suite& suite) {
   static std::map<std::string, suite::LoadedRules> by_root;
   if (!by_root.contains(suite.root())) {
     env::PosixFileSystem files;
-    by_root.emplace(suite.root(), ValueOr(suite::LoadRulesOfRoot(files, suite.root()),
-                                          ExitCode::kHarnessFailed));
+    by_root.emplace(suite.root(),
+                    ValueOr(suite::LoadRulesOfRoot(files, suite.root()), ExitCode::kHarnessFailed));
   }
   return by_root.at(suite.root());
 }
@@ -59,8 +59,7 @@ suite::ScorecardRules RowRulesOf(const suite::Suite& suite) {
 suite::ScorecardRules ScorecardRulesOf(const suite::Suite& suite, verdict::SuiteProfile profile) {
   suite::ScorecardRules rules = RowRulesOf(suite);
   rules.LimitTo(profile);
-  rules.scenario_rows =
-      ValueOr(suite::RowsOfScenarios(suite, rules), ExitCode::kHarnessFailed);
+  rules.scenario_rows = ValueOr(suite::RowsOfScenarios(suite, rules), ExitCode::kHarnessFailed);
   return rules;
 }
 

@@ -84,8 +84,7 @@ std::vector<scenario::Scenario> AddWorkloads(const TargetArguments& target,
   if (probe->Trouble()) return {};  // The run reports it.
   const driver::TargetInfo info = probe->Info();
   probe.reset();
-  auto workloads =
-      ValueOr(crash::ShippedWorkloads(suite, files), ExitCode::kHarnessFailed);
+  auto workloads = ValueOr(crash::ShippedWorkloads(suite, files), ExitCode::kHarnessFailed);
   std::erase_if(workloads, [&](const scenario::Scenario& workload) {
     const auto matches = [&](const auto& it) { return suite::MatchesPattern(it, workload.id); };
     return !scenario::IsForKindOfServer(workload, info.capabilities) ||

@@ -22,8 +22,7 @@ void NameDefectInReport(const std::string& path, const std::string& id,
   constexpr uint64_t kReportMax = uint64_t{16} << 20;
   const auto defect = std::ranges::find(rules.defects, id, &suite::Defect::id);
   if (defect == rules.defects.end() || path.empty() || !files.Exists(path)) return;
-  const Bytes saved =
-      ValueOr(env::ReadWhole(files, path, kReportMax), ExitCode::kHarnessFailed);
+  const Bytes saved = ValueOr(env::ReadWhole(files, path, kReportMax), ExitCode::kHarnessFailed);
   std::string page(AsText(saved));
   page.insert(std::min(page.find("\n## "), page.size()),
               "- **Known defect:** " + id + " in atrest's list. " + defect->summary +

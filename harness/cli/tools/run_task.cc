@@ -49,7 +49,8 @@ ExitCode RunTask(source::Request& request, ReportForm form, const Task& task, bo
   return Finish(tasks::BlameChanges(request, task(StandardConsole())), form);
 }
 
-ExitCode RunWritingTask(source::Request& request, ReportForm form, const Task& task, bool is_streamed) {
+ExitCode RunWritingTask(source::Request& request, ReportForm form, const Task& task,
+                        bool is_streamed) {
   PrivateOutput guard;
   const auto guarded = [&](tasks::Console console) {
     console.on_output = [&guard](const std::string& path) { guard.NameOnInterrupt(path); };

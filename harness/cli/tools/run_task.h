@@ -28,8 +28,10 @@ tasks::Console StandardConsole();
 using Task = std::function<tasks::Ending(const tasks::Console&)>;
 
 // Runs TASK, which reads REQUEST, on the standard streams.
-ExitCode RunTask(source::Request& request, ReportForm form, const Task& task, bool is_streamed = false);
+ExitCode RunTask(source::Request& request, ReportForm form, const Task& task,
+                 bool is_streamed = false);
 // The same for a task that may write decrypted messages; see PrivateOutput.
-ExitCode RunWritingTask(source::Request& request, ReportForm form, const Task& task, bool is_streamed = false);
+ExitCode RunWritingTask(source::Request& request, ReportForm form, const Task& task,
+                        bool is_streamed = false);
 
 }  // namespace atrest::cli

@@ -14,9 +14,7 @@ int64_t TimeOfOption(const std::string& option, const std::string& text) {
   return time.value();
 }
 
-[[noreturn]] void RefuseSelection(const char* why) {
-  throw CommandError{ExitCode::kUsage, why};
-}
+[[noreturn]] void RefuseSelection(const char* why) { throw CommandError{ExitCode::kUsage, why}; }
 
 }  // namespace
 

@@ -1,4 +1,4 @@
-// What `replay --exit-code` needs to know about a scenario file, besides the policy's decision.
+// What `replay FILE` needs to know about a scenario file, besides the policy's decision.
 // Threads: pure functions.
 #pragma once
 

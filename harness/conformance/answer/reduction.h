@@ -1,6 +1,6 @@
-// What `minimise` must preserve of a user's scenario file. A candidate is judged as by `replay
-// --exit-code`. It must show every harm of the file, and must still be right about a correct
-// server. docs/reference/runs.md gives the rules.
+// What `minimise` must preserve of a user's scenario file. A candidate is judged as by `replay`. It
+// must show every harm of the file, and must still be right about a correct server.
+// docs/reference/runs.md gives the rules.
 // Ownership: the arguments are borrowed.
 // Errors: those of the target and of the harness are in the verdicts.
 // Threads: one.

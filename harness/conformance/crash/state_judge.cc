@@ -266,7 +266,7 @@ Status StateJudge::CheckInspect(const ToolBench& bench, size_t moment, StateVerd
     verdict.violations.push_back({kToolsCope, "`atrest inspect` crashes or hangs", "", moment});
   } else if (code == 0 && !loss.empty()) {
     verdict.violations.push_back(
-        {kToolsCope, "`atrest inspect --check` passes a state in which " + loss, "", moment});
+        {kToolsCope, "`atrest inspect` passes a state in which " + loss, "", moment});
   }
   return Status();
 }

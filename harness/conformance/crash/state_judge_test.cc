@@ -51,7 +51,7 @@ TEST(CrashToolsTest, ToolsThatSucceedWithoutDoingAnythingAreFound) {
   const std::vector<std::string> findings = ToolFindingsWith("echo 0", "foo/subs.dat");
   ASSERT_EQ(findings.size(), 2u);
   EXPECT_TRUE(findings[0].starts_with(
-      "`atrest inspect --check` passes a state in which the server refuses to start"));
+      "`atrest inspect` passes a state in which the server refuses to start"));
   EXPECT_EQ(findings[1], "`atrest rescue` does not recover all that the files hold (exit code 0)");
 }
 

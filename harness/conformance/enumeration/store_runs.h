@@ -20,8 +20,8 @@ class StoreRuns {
  public:
   explicit StoreRuns(const StoreBench& store) : store_(store) {}
 
-  // If the starts that nobody reads have changed no byte and leaked nothing, these two give the same
-  // record, which lacks those starts. It lasts as long as this object.
+  // If the starts that nobody reads have changed no byte and leaked nothing, these two give the
+  // same record, which lacks those starts. It lasts as long as this object.
   // REQUIRES: all trials have one ending.
   Result<const CourseRecord*> Twin(const Trial& trial);
   Result<const CourseRecord*> Changed(const Trial& trial);

@@ -50,8 +50,10 @@ std::string CountedWithVerb(size_t count, const char* noun, const char* one, con
 }
 
 void AddFailures(const verdict::RunSummary& summary, Conclusion& conclusion) {
-  const auto count = static_cast<size_t>(std::ranges::count_if(
-      CausesOf(summary), [](const Cause& it) { return it.fails_run && it.example.is_violation(); }));
+  const auto count =
+      static_cast<size_t>(std::ranges::count_if(CausesOf(summary), [](const Cause& it) {
+        return it.fails_run && it.example.is_violation();
+      }));
   if (count > 0) {
     const char* noun = summary.known_failures.empty() ? "failure" : "new failure";
     if (summary.configuration.contains("baseline")) noun = "regression";
@@ -67,7 +69,8 @@ void AddDoubts(const verdict::RunSummary& summary, const Counts& counts, Conclus
   if (counts.undecided + counts.errors == 0) return;
   if (!summary.trouble.empty())
     return conclusion.doubts.push_back("nothing was tested: " + summary.trouble);
-  std::string doubt = Counted(counts.undecided + counts.errors, "scenario") + " could not be decided";
+  std::string doubt =
+      Counted(counts.undecided + counts.errors, "scenario") + " could not be decided";
   // Such a cause is one that the user can remove.
   const auto of_setup = std::ranges::find_if(summary.verdicts, [](const verdict::Verdict& it) {
     return it.obstacle == verdict::Obstacle::kSetup && it.kind != Kind::kSkipped;
@@ -150,9 +153,11 @@ void AddCoverage(const verdict::RunSummary& summary, Conclusion& conclusion) {
     conclusion.scope = Counted(run, "scenario") + " ran in " + seconds;
   }
   if (run > 0 && skipped > 0)
-    conclusion.unchecked.push_back(CountedWithVerb(skipped, "scenario", "was", "were") + " skipped");
+    conclusion.unchecked.push_back(CountedWithVerb(skipped, "scenario", "was", "were") +
+                                   " skipped");
   if (partly_checked > 0)
-    conclusion.unchecked.push_back("a check was not made in " + Counted(partly_checked, "scenario"));
+    conclusion.unchecked.push_back("a check was not made in " +
+                                   Counted(partly_checked, "scenario"));
 }
 
 }  // namespace

@@ -242,7 +242,8 @@ TEST_F(ScorecardTest, PlaintextInAnyScenarioFailsThePayloads) {
 
 TEST_F(ScorecardTest, ARowThatFailsBesidePassesIsExplainedAndFailsTheRun) {
   Add("jetstream/disk/encrypted", "J-encrypted");
-  EXPECT_THAT(Rendered("console"), testing::EndsWith("\npassed, exit 0: 1 scenario ran in 0.00 s\n"));
+  EXPECT_THAT(Rendered("console"),
+              testing::EndsWith("\npassed, exit 0: 1 scenario ran in 0.00 s\n"));
   run.verdicts.back().findings = {{verdict::Oracle::kDisk, {}, "H-key-on-disk"}};
   EXPECT_THAT(Rendered("console"),
               testing::HasSubstr("\nFAILED, exit 1: the run found 1 failure; 1 scenario ran"));

@@ -93,7 +93,8 @@ Result<RunResults> ResultsFrom(const nlohmann::json& json) {
 RunResults ResultsOfWholeRun(const KeptHead& head, verdict::RunSummary summary) {
   RunResults results{.head = head, .summary = std::move(summary)};
   for (const verdict::Verdict& verdict : results.summary.verdicts)
-    results.pieces.push_back({verdict.scenario, 0, verdict.requirements, verdict.is_for_other_server});
+    results.pieces.push_back(
+        {verdict.scenario, 0, verdict.requirements, verdict.is_for_other_server});
   return results;
 }
 

@@ -1,7 +1,7 @@
 // Unless it is configured, a nats-server takes three quarters of the free space for its quota, and
 // counts each stream's max_bytes against that, however little is stored. On a small disk, atrest
-// therefore sets the quota. Where it cannot, it notes a shortage (process/disk_watch.h) once its own
-// steps have asked for too much. What the server answers plays no part.
+// therefore sets the quota. Where it cannot, it notes a shortage (process/disk_watch.h) once its
+// own steps have asked for too much. What the server answers plays no part.
 // Threads: one for each object.
 #pragma once
 

@@ -32,7 +32,7 @@ Status ProbeDisks();
 // Returns `wanted`, or fewer jobs if a watched disk is too small for so many, but at least one.
 uint64_t JobsWithRoom(uint64_t wanted);
 
-// Takes the errno of an operation on `path`. It matters only if it says that a watched disk is full.
+// Takes the errno of an operation on `path`. It matters only if a watched disk is full.
 void NoteFileError(const std::string& path, int error);
 
 // For a limit that follows from the free space. `problem` continues "the disk of DIRECTORY ".

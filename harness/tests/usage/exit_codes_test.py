@@ -280,7 +280,8 @@ class ExitCodesTest(program.ProgramTest):
     def test_no_output_replaces_an_input(self):
         saved, scenario = self.path(), shutil.copy(FILE, self.folder / "scenario.json")
         self.ended(GOOD, "replay", scenario, "--target", "inproc", "--keep", saved)
-        results, known, link = saved / "results.json", self.write("known.txt", "# None.\n"), self.path()
+        results, link = saved / "results.json", self.path()
+        known = self.write("known.txt", "# None.\n")
         link.symlink_to(results)
         before = program.contents(self.folder)
         for call in (("judge", results, "--json-file", results),

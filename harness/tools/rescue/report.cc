@@ -176,7 +176,8 @@ Conclusion ConclusionOf(const Report& report) {
   } else if (!report.has_any()) {
     conclusion.nothing = "nothing could be recovered";
   } else if (!report.is_all()) {
-    conclusion.failures.emplace_back(HasLoss(report) ? "something was lost; see LOST" : "see CHECK");
+    conclusion.failures.emplace_back(HasLoss(report) ? "something was lost; see LOST"
+                                                     : "see CHECK");
     if (!HasLoss(report)) conclusion.words.bad = kNeedsChecking;
   }
   if (report.has_any()) {

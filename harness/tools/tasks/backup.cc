@@ -35,10 +35,11 @@ void AddBackupAdvice(const std::vector<rescue::RecoveredStream>& streams, const 
 
 Ending BackupNotWritten(const Status& failure) {
   return Failed("the backup could not be written and was removed: " + failure.message() +
-              ". The input is unchanged. " +
-              (failure.code() == Code::kCorrupt ? "Make sure that no server uses it"
-                                                : "Free some disk space or choose another --out") +
-              ", then try again");
+                ". The input is unchanged. " +
+                (failure.code() == Code::kCorrupt
+                     ? "Make sure that no server uses it"
+                     : "Free some disk space or choose another --out") +
+                ", then try again");
 }
 
 }  // namespace

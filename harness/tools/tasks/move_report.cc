@@ -67,7 +67,8 @@ bool HasAll(const MoveReport& it) {
 
 std::string AnswerOfMove(const MoveReport& result) {
   if (!result.is_finished) return "INCOMPLETE. The move ended with the error below.";
-  if (IsOnlyInDoubt(result)) return "UNKNOWN. The store is in use, so JetStream may lack something.";
+  if (IsOnlyInDoubt(result))
+    return "UNKNOWN. The store is in use, so JetStream may lack something.";
   if (!HasAll(result)) return "INCOMPLETE. JetStream does not have everything.";
   const std::string verified = "COMPLETE. Verified that JetStream has every message from ";
   if (result.node.empty()) return verified + "the store.";

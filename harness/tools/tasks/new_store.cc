@@ -140,11 +140,12 @@ void WarnOfNewKey(const NewStore& output, std::vector<std::string>& notes) {
 
 Ending NotWritten(const Status& failure) {
   return Failed("the new store could not be written and was removed: " + failure.message() +
-              ". The input is unchanged. Free some disk space or choose another --out, then try "
-              "again");
+                ". The input is unchanged. Free some disk space or choose another --out, then try "
+                "again");
 }
 
-Conclusion PrintRescue(const rescue::Report& report, const NewStore& output, const Console& console) {
+Conclusion PrintRescue(const rescue::Report& report, const NewStore& output,
+                       const Console& console) {
   if (output.has_json_report) {
     console.out << rescue::ReportJson(report, output.path);
   } else {
@@ -154,7 +155,7 @@ Conclusion PrintRescue(const rescue::Report& report, const NewStore& output, con
 }
 
 Conclusion PrintReseal(const reseal::Request& request, const reseal::Summary& summary,
-                    const NewStore& output, const Console& console) {
+                       const NewStore& output, const Console& console) {
   if (output.has_json_report) {
     console.out << reseal::SummaryJson(request, summary, output.path);
   } else {

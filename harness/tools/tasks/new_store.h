@@ -62,8 +62,9 @@ Result<std::string> WithoutLink(std::string out);
 
 // How a task ends after FAILURE has kept it from writing the new store.
 Ending NotWritten(const Status& failure);
-Conclusion PrintRescue(const rescue::Report& report, const NewStore& output, const Console& console);
+Conclusion PrintRescue(const rescue::Report& report, const NewStore& output,
+                       const Console& console);
 Conclusion PrintReseal(const reseal::Request& request, const reseal::Summary& summary,
-                    const NewStore& output, const Console& console);
+                       const NewStore& output, const Console& console);
 
 }  // namespace atrest::tasks

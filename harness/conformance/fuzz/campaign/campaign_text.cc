@@ -207,7 +207,8 @@ Conclusion ConclusionOf(const Report& report) {
     }
   }
   const std::string found = Counted(failures, report.has_baseline ? "regression" : "failure");
-  if (failures > 0) conclusion.failures.push_back(found + " in " + std::exchange(conclusion.scope, ""));
+  if (failures > 0)
+    conclusion.failures.push_back(found + " in " + std::exchange(conclusion.scope, ""));
   if (failures == 0) conclusion.scope.insert(0, found + " in ");
   if (!report.has_oracles) conclusion.doubts.emplace_back("--no-oracles judges no answer or file");
   if (tally.cases == tally.skipped && report.compared.totals.empty() && report.signal == 0)

@@ -469,7 +469,8 @@ std::vector<std::string> Comparison::AcceptedHarm() const {
   std::vector<std::string> counts;
   counts.reserve(by_kind.size());
   for (const auto& [kind, count] : by_kind)
-    counts.push_back(Counted(count, kind, kind + (kind.ends_with('s') || kind.ends_with('h') ? "es" : "s")));
+    counts.push_back(
+        Counted(count, kind, kind + (kind.ends_with('s') || kind.ends_with('h') ? "es" : "s")));
   if (counts.empty()) return {};
   return {"accepted, but only on one server: " + Join(counts)};
 }

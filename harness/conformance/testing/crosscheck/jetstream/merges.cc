@@ -150,11 +150,10 @@ class MergeCheck : MergeCommands {
   // No message leaves the damaged stream, so blocks that have shrunk show a gap that is still open.
   Status Inspect(const Words& nodes, const Words& older) {
     Answer answer;
-    ATREST_TRY(call_(Command({"inspect"}, {trial_.folder + "/store"}),
-                     [&](const Printed& printed) {
-                       AddAnswer(printed, answer);
-                       return Status();
-                     }));
+    ATREST_TRY(call_(Command({"inspect"}, {trial_.folder + "/store"}), [&](const Printed& printed) {
+      AddAnswer(printed, answer);
+      return Status();
+    }));
     NoteAlarm("inspect", answer);
     for (size_t i = 0; i < nodes.size() && trial_.is_damaged && answer.exit_code == 0; ++i) {
       if (BytesOfEndingBlocks(nodes[i]) < BytesOfEndingBlocks(older[i]))
