@@ -92,6 +92,13 @@ class FuzzTest(ProgramTest):
         done = fuzz("--target", "canary:plain", "--cases", "30", "--shrink-time", "0")
         self.assertEqual(done.returncode, CONFORMANCE_FAILED, done.stdout)
 
+    def test_the_reference_is_not_blamed_for_what_the_real_server_does_too(self):
+        for name, seed in (("store/full_disk", 226), ("tamper/lost_tail_nonces", 989),
+                           ("everything", 4550)):
+            done = fuzz("--target", "inproc", "--property", f"property/{name}", "--seed", seed,
+                        "--cases", 2)
+            self.assertEqual(done.returncode, 0, done.stdout)
+
     def test_the_coverage_is_told(self):
         done = fuzz("--target", "inproc", "--cases", "3", "--shrink-time", "0", "--verbose")
         self.assertRegex(done.stdout, r"coverage: \d+ of \d+ pairs\n  not seen: ")

@@ -50,13 +50,17 @@ Result<Attempt> UnpackedAttempt(const std::string& packed) {
 }
 
 // The generator cannot know which files and records exist, for example after a refused start. The
-// disk oracle reports those that a server should have written.
+// disk oracle reports those that a server should have written. A target that refuses every message
+// stays untested, unless the case itself has interrupted it.
 bool EndsAtMisfit(const scenario::Scenario& scenario, const runner::Executed& executed) {
   const Verdict& verdict = executed.verdict;
+  const auto interrupts = [](const scenario::Step& step) {
+    return std::holds_alternative<scenario::Interrupt>(step.action);
+  };
   return verdict.kind == Kind::kUndecided && verdict.obstacle != verdict::Obstacle::kSetup &&
          executed.last < scenario.steps.size() &&
          std::holds_alternative<scenario::Tamper>(scenario.steps[executed.last].action) &&
-         !executed.publishes.is_all_refused();
+         (!executed.publishes.is_all_refused() || std::ranges::any_of(scenario.steps, interrupts));
 }
 
 class CaseAttempts {

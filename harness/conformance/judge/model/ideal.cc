@@ -106,7 +106,11 @@ void Ideal::Follow(const scenario::Start& start, const verdict::Observation& see
   sliced_ = settings.slice_max_messages || settings.slice_max_bytes || settings.config ||
             !settings.arguments.empty();
   if (!std::get<verdict::Started>(seen.outcome).ok) return;
+  const bool rotates = settings.previous_key && mode_.encryption == Encryption::kOn;
   for (auto& [name, channel] : *channels_) {
+    for (auto& [sequence, kept] : channel.messages) {
+      if (rotates && kept.key == keys_.at(*settings.previous_key)) kept.key = mode_.key;
+    }
     if (sliced_) channel.simple = false;
     if (settings.max_inactivity_ms) Loosen(channel);
     Limit(channel);

@@ -164,6 +164,15 @@ TEST_F(IdealTest, AnotherKeyIsNoticedBeforeAnythingIsStoredUnderIt) {
   EXPECT_EQ(Publish({"seven"}), "ok") << "the store has this key too";
 }
 
+TEST_F(IdealTest, ARotationMakesTheNewKeyThatOfTheStore) {
+  Store();
+  scenario::Settings rotation = On("wrong");
+  rotation.previous_key = "right";
+  Run(rotation, {"four"});
+  Restart(On("right"));
+  EXPECT_EQ(Publish({"five"}), "H-wrong-key-noticed H-mixed-keys");
+}
+
 TEST_F(IdealTest, AnotherKeyThatIsReportedMayStillNotBeMixedIn) {
   Store();
   EXPECT_EQ(Start(On("wrong"), "this is not the key"), "ok");

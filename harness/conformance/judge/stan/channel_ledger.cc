@@ -49,17 +49,24 @@ class ChannelLedger::Comparison {
   void Deliver(const verdict::Delivery& delivery) {
     const uint64_t sequence = delivery.sequence;
     const bool is_tampered = ledger_.has_forged_end_ || ledger_.tampered_.contains(sequence);
+    const uint64_t digest = disktruth::ContentDigest(AsBytes(delivery.payload));
     if (!sequences_.insert(sequence).second) {
       if (delivery.redelivered) return;
+      // A subscription that begins at a displaced message is sent back to it again and again.
+      if (!is_tampered && unacked_ > 0 && delivered_unplaced_.contains({sequence, digest}))
+        return Note(Effect::kSequenceReused, Bound::kDisplaced, {.sequence = sequence});
+      if (is_tampered) ++tampered_repeats_;
       const auto displaced =
           !is_tampered && ++repeats_ <= unacked_ ? Bound::kDisplaced : MaybeBound();
       Note(Effect::kSequenceReused, is_tampered ? Bound::kTampered : displaced,
            {.sequence = sequence});
     }
-    const uint64_t digest = disktruth::ContentDigest(AsBytes(delivery.payload));
     const std::optional<size_t> placed = PlaceOf(sequence);
     if (placed && entries_[*placed].digest == digest) return Accept(*placed);
-    if (const auto unplaced = TakeUnplaced(digest)) return Accept(*unplaced);
+    if (const auto unplaced = TakeUnplaced(digest)) {
+      delivered_unplaced_.emplace(sequence, digest);
+      return Accept(*unplaced);
+    }
     if (const auto renumbered = is_tampered ? std::nullopt : Renumbered(sequence, digest)) {
       Note(Effect::kSequenceReused, Bound::kEmpty, {.sequence = sequence});
       return Accept(*renumbered);
@@ -148,7 +155,8 @@ class ChannelLedger::Comparison {
     return read.from == From::kFirst;
   }
 
-  // Each unacknowledged message can take the place of one later message.
+  // Each unacknowledged message can take the place of one later message. So can each record that
+  // tampering has cut from the index, if its sequence was then delivered twice.
   void NoteMissing(const LedgerEntry& entry, MaybeBound blocked, size_t& displacing) {
     const MaybeBound obstacle = DecryptionObstacle(entry, key_);
     if (entry.is_tampered) return Note(Effect::kMessagesLost, Bound::kTampered, entry);
@@ -156,6 +164,10 @@ class ChannelLedger::Comparison {
       return Note(Effect::kMessagesUndelivered, obstacle ? obstacle : blocked, entry);
     if (entry.has_sequence && entry.sequence > forged_from_ && entry.sequence < forged_)
       return Note(Effect::kMessagesUndelivered, Bound::kBelowForged, entry);
+    if (displacing == 0 && tampered_repeats_ > 0 && !entry.has_sequence) {
+      --tampered_repeats_;
+      return Note(Effect::kMessagesLost, Bound::kTampered, entry);
+    }
     Note(Effect::kMessagesLost, displacing > 0 ? Bound::kDisplaced : MaybeBound(), entry);
     if (displacing > 0) --displacing;
   }
@@ -180,6 +192,8 @@ class ChannelLedger::Comparison {
   size_t end_ = 0;                            // No entry from this one on was delivered.
   size_t unacked_ = 0;
   size_t repeats_ = 0;
+  size_t tampered_repeats_ = 0;
+  std::set<std::pair<uint64_t, uint64_t>> delivered_unplaced_;  // Sequences with their digests.
   // A message was delivered under the second sequence instead of the first.
   uint64_t forged_from_ = UINT64_MAX;
   uint64_t forged_ = 0;

@@ -69,6 +69,26 @@ TEST_F(ChannelLedgerTest, AnUnacknowledgedMessageDisplacesOneLaterMessage) {
   EXPECT_EQ(Read({{2, "c"}, {3, "d"}}), "messages_lost 1;");
 }
 
+TEST_F(ChannelLedgerTest, ADisplacedMessageThatComesAgainIsNotAltered) {
+  Publish({"a"});
+  ledger_.Add({.key = "K", .is_acked = false, .is_owed = false}, "b");
+  Publish({"c", "d"});
+  const scenario::Read last{"foo", scenario::From::kLast};
+  EXPECT_EQ(Read({{2, "c"}, {2, "c"}, {2, "c"}}, last), "sequence_reused displaced 2 2;");
+  EXPECT_EQ(Read({{2, "c"}, {2, "x"}}, last), "messages_altered 2;sequence_reused displaced 2;");
+}
+
+TEST_F(ChannelLedgerTest, ARecordThatIsCutFromTheIndexDisplacesOneLaterMessage) {
+  Publish({"a", "b"});
+  ledger_.NoteTampering({{{1, 1}, {2, 2}}, {1, 2}, 2}, {{{1, 1}}, {1}, 1});
+  Publish({"c", "d", "e"});
+  EXPECT_EQ(Read({{1, "a"}, {2, "b"}, {2, "c"}, {3, "d"}}),
+            "sequence_reused tampered 2;messages_lost tampered 5;");
+  EXPECT_EQ(Read({{1, "a"}, {2, "b"}, {2, "c"}}),
+            "sequence_reused tampered 2;messages_lost 5;messages_lost tampered 4;");
+  EXPECT_EQ(Read({{1, "a"}, {2, "c"}, {3, "d"}}), "messages_lost 5;messages_lost tampered 2;");
+}
+
 TEST_F(ChannelLedgerTest, AnUnreadableMessageHoldsUpOnlyLaterOnes) {
   Publish({"a", "\x01z", "c"}, "");
   EXPECT_EQ(Read({}),
