@@ -99,7 +99,7 @@ class Suites(unittest.TestCase):
         self.assertEqual(verdicts.get(("compatibility", "differs"), []), PYTHON_DIFFERS)
 
 
-SMOKE_PASSED = "All checks passed. The target is ready for `atrest run`."
+SMOKE_PASSED = "passed, exit 0: all checks passed, so the target is ready for `atrest run`"
 
 
 def smoke(target, *options):
@@ -124,7 +124,7 @@ class Smoke(unittest.TestCase):
         self.assertEqual(lines[at + 1], "         expected: no messages")
         self.assertTrue(lines[at + 2].startswith('         seen:     1 "a text", 2 an empty'))
         self.assertTrue(lines[at + 3].startswith("         change:   "))
-        self.assertRegex(lines[-1], r"^\d+ checks? failed\.$")
+        self.assertRegex(lines[-1], r"^FAILED, exit 1: \d+ checks? failed$")
 
     def test_one_that_ends_is_asked_no_more(self):
         code, lines = smoke("stdio:python3 fixtures/adapters/misbehaving.py exit-3")

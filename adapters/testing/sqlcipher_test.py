@@ -12,20 +12,19 @@ import runs
 ATREST = sys.argv[1]
 CORRECT = f"stdio:{sys.executable} -S adapters/sqlcipher/adapter.py"
 FAULTY = f"stdio:{sys.executable} -S adapters/testing/faulty_sqlcipher.py "
-# Each fault has its row, scenarios that show it, the broken requirement, and the exit code with
-# --strict.
+# Each fault has its row, scenarios that show it, and the broken requirement.
 FAULTS = {
-    "SearchIndex": ("payloads", "crypto/any_format/payloads_are_sealed", "D-01", 1),
-    "StaysPlaintext": ("plaintext-store", "crypto/plaintext_store/detected_*", "D-01", 1),
-    "KeepsBackup": ("plaintext-store", "crypto/plaintext_store/may_*", "H-plaintext-copy", 5),
-    "BuiltInKey": ("wrong-key", "crypto/wrong_key/aes_not_delivered", "D-14", 1),
+    "SearchIndex": ("payloads", "crypto/any_format/payloads_are_sealed", "D-01"),
+    "StaysPlaintext": ("plaintext-store", "crypto/plaintext_store/detected_*", "D-01"),
+    "KeepsBackup": ("plaintext-store", "crypto/plaintext_store/may_*", "H-plaintext-copy"),
+    "BuiltInKey": ("wrong-key", "crypto/wrong_key/aes_not_delivered", "D-14"),
     "ResetsOnWrongKey": ("wrong-key", "crypto/wrong_key/nothing_is_deleted",
-                         "A-kept-after-wrong-key", 1),
-    "NeverRotates": ("key-rotation", "crypto/key_rotation/new_key_alone", "A-key-rotation", 1),
-    "CommitsAtStop": ("crashes", "crypto/round_trip/after_kill", "A-kept-after-kill", 1),
-    "NoAuthentication": ("tampering", "crypto/tampering/detect_tag*", "H-ciphertext", 5),
-    "LogsSettings": ("logs", "crypto/secrets/wrong_key", "H-secret-in-log", 5),
-    "AcceptsAnyCipher": ("other", "crypto/ideal/unknown_cipher", "H-cipher-refused", 5),
+                         "A-kept-after-wrong-key"),
+    "NeverRotates": ("key-rotation", "crypto/key_rotation/new_key_alone", "A-key-rotation"),
+    "CommitsAtStop": ("crashes", "crypto/round_trip/after_kill", "A-kept-after-kill"),
+    "NoAuthentication": ("tampering", "crypto/tampering/detect_tag*", "H-ciphertext"),
+    "LogsSettings": ("logs", "crypto/secrets/wrong_key", "H-secret-in-log"),
+    "AcceptsAnyCipher": ("other", "crypto/ideal/unknown_cipher", "H-cipher-refused"),
 }
 
 
@@ -104,10 +103,10 @@ class Commands(unittest.TestCase):
 
 class Faulty(unittest.TestCase):
     def test_each_fault_fails_its_row(self):
-        for fault, (row, scenarios, requirement, code) in FAULTS.items():
+        for fault, (row, scenarios, requirement) in FAULTS.items():
             with self.subTest(fault):
-                done = run(FAULTY + fault, scenarios, "--strict")
-                self.assertEqual((done.code, done.rows[row]), (code, "fails"), done.output)
+                done = run(FAULTY + fault, scenarios)
+                self.assertEqual((done.code, done.rows[row]), (1, "fails"), done.output)
                 self.assertIn(requirement, done.broken)
 
     def test_a_saved_run_is_judged_the_same_again(self):

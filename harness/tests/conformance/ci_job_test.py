@@ -95,7 +95,7 @@ class JetstreamTest(ProgramTest):
         text = WRAPPER.replace("SERVER", shlex.quote(str(SERVER))).replace("FAULT", fault)
         return self.write("wrapper", text, True)
 
-    def test_a_key_in_the_log_counts_even_once_and_only_with_ci(self):
+    def test_a_key_in_the_log_counts_even_once_and_also_without_ci(self):
         mark = self.folder / "has logged"
         server = self.wrapper('ls "$store"/jetstream/*/streams/* &>/dev/null &&\n'
                               f'  mkdir "{mark}" 2>/dev/null && echo "[INF] $(setting key)" >&2')
@@ -103,7 +103,7 @@ class JetstreamTest(ProgramTest):
         self.assertEqual((code, rows_of(document)["logs"]["result"]), (1, "fails"))
         self.assertIn(f"{STARTS} failed in 1 of 2 attempts.", " ".join(document["notices"]))
         mark.rmdir()
-        self.assertIn("H-secret-in-log", self.ended(0, "run", "--server", server, STARTS).stdout)
+        self.assertIn("H-secret-in-log", self.ended(1, "run", "--server", server, STARTS).stdout)
 
     def test_a_known_crash_defect_does_not_hide_the_same_loss_in_another_workload(self):
         workload = "crash/jetstream/consumer"
@@ -116,7 +116,7 @@ class JetstreamTest(ProgramTest):
     def test_two_builds_begin_with_their_difference(self):
         server = self.wrapper('echo "[INF] Store key: $(setting key)" >&2')
         paths = {suffix: self.folder / f"report.{suffix}" for suffix in ("md", "json", "html")}
-        output = self.ended(0, "run", "--server", SERVER, "--server", server, STARTS, "--markdown",
+        output = self.ended(1, "run", "--server", SERVER, "--server", server, STARTS, "--markdown",
                             paths["md"], "--json", paths["json"], "--html", paths["html"]).stdout
         self.assertRegex(output, rf"(?s)\npassed +passed \+ H-[^\n]*{STARTS}  <>\n.*\nScorecard ")
         self.assertRegex(paths["md"].read_text(), r"(?s)Scenario that differs.*\| Question")

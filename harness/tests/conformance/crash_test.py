@@ -79,7 +79,7 @@ class CrashTest(Case):
         known = self.write("known.txt", "# Known: https://example.org/1\n"
                            "crash/* P6-recovers # kill, after * subs.dat: *\n")
         self.assertRegex(self.ended(0, *run, known).stdout,
-                         "(?s)Known defect: A kill .* subs.dat.*KNOWN DEFECTS, exit 0")
+                         "(?s)Known defect: A kill .* subs.dat.*1 accepted\npassed, exit 0")
 
     def test_the_bound_is_reported(self):
         _, document = self.crash("crash/stan/publish", "--target", "reference", "--no-tools",

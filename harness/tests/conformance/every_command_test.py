@@ -70,7 +70,8 @@ class Table(ProgramTest):
         self.root = self.root_with()
         (self.root / "scenarios/jetstream").mkdir()
         shutil.copytree(ROOT / "scenarios/known_failures", self.root / "scenarios/known_failures")
-        shutil.copy(ROOT / "scenarios/defects.json", self.root / "scenarios")
+        for name in ("defects.json", "scorecard.json"):
+            shutil.copy(ROOT / "scenarios" / name, self.root / "scenarios")
         self.files = {key: self.write(f"root/scenarios/jetstream/{name}.json", scenario(key))
                       for key, name in ((True, "encrypted"), (False, "plain"))}
 

@@ -29,7 +29,7 @@ class ReferenceTest(ProgramTest):
         self.assertIn("not on record", output)
 
     def test_the_report_of_what_no_script_can_check_gives_a_command_that_can(self):
-        self.ended(0, "replay", ROOT / "scenarios/crypto/ideal/empty_key.json", "--target",
+        self.ended(1, "replay", ROOT / "scenarios/crypto/ideal/empty_key.json", "--target",
                    "inproc", "--keep", self.folder / "kept")
         folder = self.folder / "kept/empty_key"
         self.assertFalse((folder / "reproduce.sh").exists())

@@ -63,7 +63,7 @@ class RowsTest(program.ProgramTest):
         self.assertIn("jetstream/cluster/restart", self.listed("raft-logs"))
 
     def test_a_mistyped_name_suggests_the_nearest(self):
-        for command in (["run", "--target", "inproc"], ["list"], ["fuzz"],
+        for command in (["run", "--target", "inproc"], ["list"], ["fuzz", "--target", "inproc"],
                         ["compare", "inproc", "inproc"]):
             self.assertIn('did you mean "wrong-key"?', self.ended(3, *command, "Wrong_key").stderr)
 

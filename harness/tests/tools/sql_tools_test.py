@@ -122,7 +122,7 @@ class DumpTest(SqlTest):
         self.assertEqual(self.findings(0, golden("pg-clear-copy")), set())
         self.assertEqual(self.findings(0, golden("mysql-deleted-raw"), *KEY), {"deleted-channel"})
         self.assertEqual(self.findings(2, aes), {"delivered-as-ciphertext"})
-        self.assertIn("undeliverable-messages", self.findings(2, aes, "--key", "another"))
+        self.assertIn("undeliverable-messages", self.findings(1, aes, "--key", "another"))
         self.assertIn("plaintext-like-ciphertext", self.findings(1, golden("pg-clear-copy"), *KEY))
         self.assertEqual(self.findings(1, golden("pg-subscriptions-inserts"), *KEY),
                          {"acks-before-pending"})
@@ -216,13 +216,13 @@ class DumpTest(SqlTest):
         self.assertEqual(self.findings(1, golden("pg-aes-inserts"), *KEY, "--same-limits", "--",
                                        "-encrypt", "-mm", "2"), {"beyond-limits"})
 
-    def test_a_new_limit_on_inactivity_is_not_safe(self) -> None:
-        for code, same in ((1, []), (0, ["--same-limits"])):
+    def test_a_new_limit_on_inactivity_is_unknown(self) -> None:
+        for code, same in ((2, []), (0, ["--same-limits"])):
             self.assertEqual(self.findings(code, golden("pg-aes-inserts"), *KEY, *same, "--",
                                            "-encrypt", "-mi", "1s"), {"inactive-channel"})
 
     def test_rehearse_doubts_a_new_limit_on_inactivity(self) -> None:
-        for code, same in ((1, []), (0, ["--same-limits"])):
+        for code, same in ((2, []), (0, ["--same-limits"])):
             done = self.ended(code, "rehearse", golden("pg-aes-inserts"), "--server", SERVER, *same,
                               "--json", "--", "-encrypt", "-encryption_key", KEY[1], "-mi", "59s")
             self.assertEqual({finding["id"] for finding in json.loads(done.stdout)["findings"]},
