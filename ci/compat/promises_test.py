@@ -3,7 +3,7 @@
 
 fixtures/promises/VERSION holds calls with their exit codes and documents, and files that were made
 by the programs of that release. A failure here means that somebody's script, list or kept run
-breaks: repair the program, not the fixture.
+breaks: repair the program, unless the changelog lists that result as changed.
 """
 import concurrent.futures
 import contextlib
@@ -24,11 +24,6 @@ PROGRAMS = calls.Programs(*map(os.path.abspath, sys.argv[1:4]))
 del sys.argv[1:4]
 RELEASES = sorted(path for path in promises.PROMISES.iterdir() if path.is_dir())
 
-# A release refused these calls as wrong usage. They now work, and end with this code.
-LIFTED_REFUSALS = {
-    "atrest run crypto/round_trip --target inproc --update --known-failures {tmp}/list.txt": "0",
-}
-
 
 def numbers_in(version):
     return tuple(map(int, re.findall(r"\d+", version)))
@@ -45,7 +40,7 @@ def broken_promise(session, here, documents, programs=PROGRAMS):
     """How the first call of a session that does not behave as recorded differs; "" if none does."""
     with contextlib.closing(calls.perform(session, programs, here)) as results:
         for call, done in zip(session, results):
-            if str(done.exit) != LIFTED_REFUSALS.get(call.words, call.exit):
+            if str(done.exit) != call.exit:
                 return f"{call.words}: exit {done.exit}, not {call.exit}\n{done.output[-3000:]}"
             if call.key in documents and (
                     lost := promises.loss(documents[call.key], done.document)):

@@ -387,7 +387,8 @@ def write_manifest(here: pathlib.Path, version: str, commit: str) -> None:
     how["saved runs"] = "In each kept.json, temporary folders were replaced by the word TMPDIR."
     how["other files"] = "Inputs of the calls, as a user of this release would write them."
     manifest = {"what": "What the programs of one release did and wrote: later ones keep to it. "
-                        "These files are never written anew; ci/compat reads them.",
+                        "Only a result that the changelog lists as changed is recorded again; "
+                        "ci/compat reads them.",
                 "writer": {"program": "atrest", "version": version, "commit": commit},
                 "how": how, "files": promises.checksums(here)}
     (here / "MANIFEST.json").write_text(json.dumps(manifest, indent=1) + "\n", encoding="utf-8")

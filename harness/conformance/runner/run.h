@@ -26,8 +26,7 @@ namespace atrest::runner {
 
 using suite::Suite;
 
-// Asks more of a scenario than its expectations can say. What it finds is not judged again from a
-// run that was kept.
+// Asks more of a scenario than its expectations can say.
 class AnotherJudge : public StepObserver {
  public:
   // The first thing that is not as it should be; "" for none. Behind the last step.
