@@ -14,11 +14,12 @@
 namespace atrest::cli {
 
 ExitCode Finish(const tasks::Ending& ending, ReportForm form) {
-  const ExitCode code = Conclude(ending.conclusion).code;
+  const LastLine line = Conclude(ending.conclusion);
+  const ExitCode code = line.code;
   std::cout.flush();
   if (form != ReportForm::kJson && code < ExitCode::kUsage) {
     std::ostream& out = form == ReportForm::kText ? std::cout : std::cerr;
-    out << '\n' << terminal::Wrap(Conclude(ending.conclusion).Text(), 0, 0) << std::endl;
+    out << '\n' << line.Text() << std::endl;  // Never wrapped, so that `tail -n 1` shows it.
   }
   if (!ending.error.empty()) throw CommandError{code, ending.error};
   return code;

@@ -122,7 +122,7 @@ class DumpTest(SqlTest):
         self.assertEqual(self.findings(0, golden("pg-clear-copy")), set())
         self.assertEqual(self.findings(0, golden("mysql-deleted-raw"), *KEY), {"deleted-channel"})
         self.assertEqual(self.findings(2, aes), {"delivered-as-ciphertext"})
-        self.assertIn("undeliverable-messages", self.findings(1, aes, "--key", "another"))
+        self.assertIn("undeliverable-messages", self.findings(2, aes, "--key", "another"))
         self.assertIn("plaintext-like-ciphertext", self.findings(1, golden("pg-clear-copy"), *KEY))
         self.assertEqual(self.findings(1, golden("pg-subscriptions-inserts"), *KEY),
                          {"acks-before-pending"})
@@ -206,7 +206,7 @@ class DumpTest(SqlTest):
                 (0, ["-sql_no_caching"], set()),
                 (1, [], {"caching-switched"}),
                 (1, ["-sql_no_caching", "-mm", "2"], {"beyond-limits"}),
-                (1, ["-sql_no_caching", "-mm", "3000000000"], {"count-limit-too-high"}),
+                (2, ["-sql_no_caching", "-mm", "3000000000"], {"count-limit-too-high"}),
                 (1, ["-sql_no_caching", "-sql_source", source], {"never-committed"}),
                 (1, ["-sql_no_caching", "-cid", "other"], {"start-refused"}),
                 (1, ["-sql_no_caching", "-sql_max_open_conns", "2"], {"too-few-connections"})):
@@ -390,8 +390,8 @@ class LiveTest(SqlTest):
             source = f"host=127.0.0.1 port={port} user=stan password={PASSWORD} dbname=copy"
             if driver == "mysql":
                 source = f"stan:{PASSWORD}@tcp(127.0.0.1:{port})/copy"
-            for code, words in ((1, ["inspect", source, "--check"]),
-                                (0, ["inspect", source, "--json"]),
+            for code, words in ((2, ["inspect", source]),
+                                (2, ["inspect", source, "--json"]),
                                 (1, ["export", source]),
                                 (64, ["export", source, "--channel", "none"]),
                                 (64, ["export", source.replace("copy", "none")]),

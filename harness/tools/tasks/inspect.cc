@@ -32,14 +32,16 @@ namespace {
 using source::Kind;
 using source::Source;
 
+bool NoKeyFits(const analysis::Analysis& found) {
+  return std::ranges::count(found.findings, analysis::ids::kNoKeyFits, &analysis::Finding::id) > 0;
+}
+
 // The report stands, but the caller cannot have meant to give keys that decrypt nothing. A
 // configured key that does not fit is a finding about the server, not a mistake of the caller.
 std::string KeyComplaint(const Inspection& inspection, const analysis::Analysis& found) {
   if (inspection.source.keys.empty() || !AnyHas(found.findings, analysis::kUselessKey)) return "";
-  const bool has_other_form =
-      std::ranges::count(found.findings, analysis::ids::kNoKeyFits, &analysis::Finding::id) == 0;
-  return has_other_form ? "the keys, exactly as given, decrypt nothing in the store"
-                        : "no given key decrypts anything in the store";
+  return NoKeyFits(found) ? "no given key decrypts anything in the store"
+                          : "the keys, exactly as given, decrypt nothing in the store";
 }
 
 // Only the verdict on an intact JetStream store has a line of its own.
@@ -133,9 +135,10 @@ Ending EndingOfStanFiles(const Source& store, const diagnosis::Diagnosis& found,
 void DoubtAssumedKeys(const source::Request& request, source::Analyzed& found) {
   if (!request.server_options.empty()) return;
   const auto decrypts = [](const auto& key) { return key.best_opens() > 0; };
-  const bool has_wrong_keys = found.diagnosis && found.diagnosis->no_key_fits() &&
-                              !found.diagnosis->is_damaged() &&
-                              std::ranges::none_of(found.diagnosis->keys, decrypts);
+  const bool has_wrong_keys =
+      found.diagnosis ? found.diagnosis->no_key_fits() && !found.diagnosis->is_damaged() &&
+                            std::ranges::none_of(found.diagnosis->keys, decrypts)
+                      : NoKeyFits(found.analysis);
   for (analysis::Finding& finding : found.analysis.findings) {
     if ((request.keys.empty() && finding.id == analysis::ids::kDeliveredAsCiphertext) ||
         (has_wrong_keys && finding.id == analysis::ids::kUndeliverableMessages))
