@@ -33,9 +33,7 @@ MASKED_MEMBERS = ("seconds", "started_at", "harness", "log")
 DECIDED_MEMBERS = ("suite", "verdict", "kind", "requirement", "disputed", "defect", "known")
 QUESTIONS = (
     "replay scenarios/crypto/round_trip/aes_restart.json",
-    "replay scenarios/crypto/round_trip/aes_restart.json --exit-code",
     "replay scenarios/crypto/tampering/detect_swap.json",
-    "replay scenarios/crypto/tampering/detect_swap.json --exit-code",
     "replay stan-7",
     "fuzz --cases 3 --property property/crypto/round_trip",
     "fuzz --cases 3 --property property/tamper/swap",

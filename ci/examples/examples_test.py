@@ -104,7 +104,7 @@ class GithubTest(Fixture):
         self.merge(WORKS, WORKS)
         summary = (self.job("github.yml").folder / "summary").read_text()
         self.assertIn("nats-server", summary)
-        self.assertRegex(summary, r"(?i)\|.*payloads encrypted.*holds")
+        self.assertRegex(summary, r"(?i)\|.*payloads encrypted.*3 of 3 passed")
         self.assert_reports(self.artifacts / "atrest")
         self.assertEqual(sorted(os.listdir(self.artifacts / "atrest")),
                          ["atrest.html", "atrest.json", "atrest.xml", "results.json"])

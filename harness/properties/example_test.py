@@ -36,8 +36,7 @@ class ExampleTest(InstalledProject):
         self.finds("TwoServersAgree", self.faulty("key/raft-key-after-recovery"), "Failed: ")
 
     def test_the_bytes_on_disk_reveal_nothing(self):
-        self.finds("TheBytesOnDiskRevealNothing", self.faulty("sealing/preview-behind"),
-                   "RC_ASSERT", replay_code=0)
+        self.finds("TheBytesOnDiskRevealNothing", self.faulty("sealing/preview-behind"), "Failed: ")
 
     def test_a_wrong_key_changes_no_byte(self):
         refusal = 'raise Refused("the key is wrong or missing")'

@@ -9,6 +9,7 @@
 #include "harness/conformance/answer/controls.h"
 #include "harness/conformance/answer/file_question.h"
 #include "harness/conformance/crash/examine.h"
+#include "harness/conformance/fuzz/shrink/reproduce.h"
 #include "harness/conformance/policy/attempts.h"
 #include "harness/conformance/policy/exit_code.h"
 #include "harness/conformance/policy/question.h"
@@ -159,6 +160,9 @@ void PrintFileAnswers(const std::string& file, const std::vector<verdict::RunSum
       if (failure.is_violation()) recognised.insert(failure.finding().defect);
     }
   }
+  const std::string before = shrink::StoreBeforeOf(file);
+  if (shows_steps && env::PosixFileSystem().Exists(before))
+    printer.Line("The store before the last step: ", before);
   printer.Answers(runs);
   for (const suite::Defect& defect : rules.defects) {
     if (!recognised.contains(defect.id)) continue;

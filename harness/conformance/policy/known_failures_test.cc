@@ -101,8 +101,9 @@ TEST(KnownFailuresTest, DocumentsThatMovedMayBeCited) {
 }
 
 TEST(KnownFailuresTest, EverythingElseDeparts) {
-  EXPECT_THAT(DeparturesOf({Of("c", Kind::kTimeout, "late")}),
-              ElementsAre("c: timeout, but not listed: late"));
+  EXPECT_THAT(DeparturesOf({Of("c", Kind::kFail, "lost")}),
+              ElementsAre("c: fail, but not listed: lost"));
+  EXPECT_THAT(DeparturesOf({Of("c", Kind::kTimeout, "late")}), IsEmpty()) << "it is a doubt";
   verdict::Verdict unasked = Of("b/two", Kind::kSkipped);
   unasked.obstacle = verdict::Obstacle::kSetup;
   EXPECT_THAT(DeparturesOf({unasked}), IsEmpty());

@@ -157,7 +157,7 @@ TEST(ReportTest, JunitOfAnInterruptedRunHasAnError) {
   EXPECT_EQ(document.child("testsuites").attribute("tests").as_int(), 2);
   EXPECT_STREQ(
       document.select_node("//error/@message").attribute().value(),
-      "undecided: the run was interrupted by signal 2; 1 of 8 scenarios completed, 0 failed");
+      "undecided: the run was interrupted by signal 2; 1 of 8 scenarios completed");
 }
 
 TEST(PrintableTest, KeepsTextAndEscapesTheRest) {

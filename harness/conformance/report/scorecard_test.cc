@@ -247,6 +247,7 @@ TEST_F(ScorecardTest, ARowThatFailsBesidePassesIsExplainedAndFailsTheRun) {
   run.verdicts.back().findings = {{verdict::Oracle::kDisk, {}, "H-key-on-disk"}};
   EXPECT_THAT(Rendered("console"),
               testing::HasSubstr("\nFAILED, exit 1: the run found 1 failure; 1 scenario ran"));
+  run.verdicts.back().findings = {{verdict::Oracle::kDisk, {}, "H-secret-in-log"}};
   for (const char* format : {"console", "html", "markdown"})
     EXPECT_THAT(Rendered(format), HasSubstr("that happened in jetstream/disk/encrypted")) << format;
 }

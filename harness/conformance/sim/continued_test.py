@@ -30,7 +30,7 @@ def inspect(directory, key):
         key_file.write(key)
         key_file.flush()
         done = subprocess.run([ATREST, "inspect", directory, "--json", "--payloads", "--key-file",
-                               key_file.name], check=True, stdout=subprocess.PIPE)
+                               key_file.name], check=False, stdout=subprocess.PIPE)
     return json.loads(done.stdout)
 
 

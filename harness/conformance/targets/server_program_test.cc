@@ -65,7 +65,7 @@ TEST(RegistryTest, TellsWhetherATargetCanBeStarted) {
   EXPECT_EQ(CheckTarget("inprco", options).message(),
             "no target is named \"inprco\"; did you mean \"inproc\"?");
   const Status missing = CheckTarget("reference", options);
-  EXPECT_EQ(missing.code(), Code::kIo);
+  EXPECT_EQ(missing.code(), Code::kInvalid);
   EXPECT_EQ(missing.message(),
             "the target reference cannot be started: /nonexistent/atrest-server: No such file or "
             "directory; give the path of its program as the target");

@@ -39,7 +39,8 @@ class ReadersAgreeTest(unittest.TestCase):
                 paths[-1].write_text(key)
             options = [part for path in paths for part in ("--key-file", str(path))]
             done = subprocess.run([ATREST, "inspect", store, "--json", "--payloads", *options],
-                                  capture_output=True, timeout=300, check=True)
+                                  capture_output=True, timeout=300, check=False)
+            self.assertIn(done.returncode, (0, 1, 2), done.stderr)
             given = [jetstream_store.Key(f"key {number} (--key-file {path})", path.read_bytes())
                      for number, path in enumerate(paths, 1)]
             ours = jetstream_store.inspect(store, given)

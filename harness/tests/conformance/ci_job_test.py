@@ -35,7 +35,7 @@ class ReferenceTest(ProgramTest):
         self.assertEqual((code, document["exit"]), (0, 0))
         self.assertEqual([one["id"] for one in document["scenarios"]],
                          ["crypto/round_trip/aes_restart", "crash/stan/new_store"])
-        self.assertEqual(rows_of(document)["payloads"]["result"], "holds")
+        self.assertEqual(rows_of(document)["payloads"]["result"], "partly-tested")
         self.assertEqual(rows_of(document)["crashes"]["defects"], ["stan-9"])
 
     def test_a_new_loss_in_a_crash_is_repeated_and_saved(self):
@@ -50,9 +50,9 @@ class ReferenceTest(ProgramTest):
         self.assertEqual(code, 1)
         self.assertEqual([one["defect"] for one in document["scorecard"]["failures"]], ["stan-7"])
 
-    def test_a_run_that_tests_nothing_is_undecided(self):
-        self.assertEqual(self.ci(STARTS)[0], 2)
-        self.assertEqual(self.ci("crash/stan/publish", "--no-recording")[0], 2)
+    def test_a_run_that_tests_nothing_says_so(self):
+        self.assertEqual(self.ci(STARTS)[0], 3)
+        self.assertEqual(self.ci("crash/stan/publish", "--no-recording")[0], 3)
         self.assertIn("no scenario matches crash/stan/publsh", self.ended(
             64, "run", "--ci", "--target", "reference", "crypto/ideal", "crash/stan/publsh").stderr)
 
@@ -69,7 +69,7 @@ class ReferenceTest(ProgramTest):
         self.assertEqual(code, 0)
         self.assertIn(f"stan-3 no longer shows in {scenario}", " ".join(document["notices"]))
         self.assertEqual(self.ci(scenario, "--known-failures", self.write("own", entry))[0], 1)
-        self.ended(1, "run", "--target", "reference", scenario, "--root", root)
+        self.ended(0, "run", "--target", "reference", scenario, "--root", root)
 
     def test_crash_entries_of_a_user_replace_the_supplied_ones(self):
         reason = "# Known: https://example.org/1\n"

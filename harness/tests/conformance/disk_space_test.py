@@ -7,6 +7,7 @@ from support.faulty_builds import damaging
 from support.jetstream_client import SERVER
 
 ENCRYPTED = "jetstream/disk/encrypted"
+RESTARTS = "jetstream/restart/three_starts"
 PRIVATE_MOUNTS = ("unshare", "--map-root-user", "--mount")
 
 
@@ -56,13 +57,13 @@ class DiskSpaceTest(program.ProgramTest):
     def test_a_disk_that_fills_up_during_a_scenario_is_inconclusive(self):
         # The server loses its messages as well, which would be a failure on any other disk.
         losing = "rm -f */msgs/*"
-        self.on_disk("size=64m", 1, "run", ENCRYPTED, "--server", damaging(self, "losing", losing))
+        self.on_disk("size=64m", 1, "run", RESTARTS, "--server", damaging(self, "losing", losing))
         filling = damaging(self, "filling", f"{losing}; cat /dev/zero >{self.disk}/filler")
-        self.on_disk("size=64m", 2, "run", ENCRYPTED, "--server", filling)
+        self.on_disk("size=64m", 2, "run", RESTARTS, "--server", filling)
 
     def test_a_server_cannot_excuse_itself_with_a_message(self):
         liar = damaging(self, "liar", "rm -f */msgs/*; echo 'write: no space left on device' >&2")
-        self.on_disk("size=64m", 1, "run", ENCRYPTED, "--server", liar)
+        self.on_disk("size=64m", 1, "run", RESTARTS, "--server", liar)
 
 
 if __name__ == "__main__":

@@ -68,7 +68,7 @@ class RefusedWorkloadTest(program.ProgramTest):
                       {"publish": {"channel": "a", "payloads": ["the first order"]}}, *steps]}))
         return self.ended(code, "crash", workload, "--target", "jetstream", "--server", SERVER,
                           "--model", "kill", "--known-failures", "none", "--keep", "none",
-                          "--no-tools", "--max-states", 2).stdout
+                          "--no-tools", "--max-states", 2)
 
     @staticmethod
     def publish(subject):
@@ -76,28 +76,29 @@ class RefusedWorkloadTest(program.ProgramTest):
 
     def test_a_stream_that_does_not_fit_on_the_disk(self):
         stream = {"stream": "B", "subjects": ["b"], "max_bytes": 1 << 50}
-        self.assertIn("10047", self.crash(UNDECIDED, {"make_stream": stream}, self.publish("a")))
+        done = self.crash(UNDECIDED, {"make_stream": stream}, self.publish("a"))
+        self.assertIn("the disk of ", done.stderr)
 
     def test_tested_messages_that_no_stream_takes(self):
         self.crash(0, self.publish("a"))
-        self.assertIn("accepted no message", self.crash(UNDECIDED, self.publish("mistyped")))
+        self.assertIn("accepted no message", self.crash(UNDECIDED, self.publish("mistyped")).stdout)
 
 
 class BenchTest(program.ProgramTest):
-    def bench(self, change):
+    def bench(self, code, change):
         target = json.loads((program.ROOT / "harness/targets/reference.json").read_text())
         change(target)
         path = self.write("target.json", json.dumps(target))
-        return self.ended(UNDECIDED, "bench", "--target", path, "--server", REFERENCE, "--size", 24,
+        return self.ended(code, "bench", "--target", path, "--server", REFERENCE, "--size", 24,
                           "--rounds", 1, "--messages", 5).stderr
 
     def test_a_server_that_does_not_encrypt(self):
         self.assertIn("plaintext", self.bench(
-            lambda target: target["options"].update(encrypt=["-encrypt=false"])))
+            1, lambda target: target["options"].update(encrypt=["-encrypt=false"])))
 
     def test_a_server_that_keeps_its_messages_in_memory(self):
         self.assertIn("not in its directory", self.bench(
-            lambda target: target.update(file_store=["-store", "memory"])))
+            UNDECIDED, lambda target: target.update(file_store=["-store", "memory"])))
 
 
 class PlaintextTest(program.ProgramTest):

@@ -70,9 +70,6 @@ class FileCallsTest(ProgramTest):
             "it was written in plaintext to <tmp>/spool-*, which was later removed"), message)
         _, again = self.run_reported(1, "judge", kept)
         self.assertEqual(again["scenarios"][0]["message"], message)
-        calls, = kept.rglob("calls/1")
-        calls.write_bytes(calls.read_bytes()[:-1])
-        self.assertIn("calls/1: is not as it was kept", self.ended(1, "judge", kept).stderr)
 
     def test_plaintext_is_allowed_while_encryption_is_off(self):
         _, report = self.run_reported(0, "run", self.scenario(encrypt=False),

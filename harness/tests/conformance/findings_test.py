@@ -64,7 +64,7 @@ class FindingsTest(ProgramTest):
         for scenario in document["scenarios"]:
             new = [one["requirement"] for one in scenario["findings"] if not one["known"]]
             self.assertEqual(new, ["H-secret-in-log"])
-        output = self.run_on(0, logs_key=True)
+        output = self.run_on(1, logs_key=True)
         self.assertEqual(output.count("required    H-secret-in-log: "), 1)
         self.assertIn("and in 1 more", output)
         self.run_on(1, PASSES, "--strict", "--known-failures", "none", logs_key=True)
@@ -87,12 +87,12 @@ class FindingsTest(ProgramTest):
         (self.lists / "jetstream-1.0.0.txt").touch()
         with self.list.open("a") as file:
             file.write(f"\n# Fixed since: README.md\n{PASSES} # something else\n")
-        self.run_on(1)
+        self.assertIn("may have fixed it", self.run_on(0))
         output = self.run_on(0, "--strict", suffix="-dev")
         self.assertIn(f"no list of known defects for release {self.release}-dev", output)
         self.assertIn(self.list.name, output)
         self.assertIn("--update", output)
-        self.run_on(5, "--strict", "--known-failures", "none", suffix="-dev")
+        self.run_on(1, "--known-failures", "none", suffix="-dev")
         self.list.write_text("")
         self.run_on(1, suffix="-dev")
 

@@ -36,7 +36,7 @@ class ChoiceTest(ProgramTest):
         results = self.folder / "results.json"
         ids = set()
         for target in (("--server", SERVER), ("--target", "reference")):
-            self.ended(2, "run", "--gate", *target, *more, "--shard", "999/1000",
+            self.ended(3, "run", "--gate", *target, *more, "--shard", "999/1000",
                        "--results", results)
             ids |= {piece["id"] for piece in json.loads(results.read_text())["pieces"]
                     if not piece["is_for_other_server"]}

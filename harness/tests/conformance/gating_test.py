@@ -121,8 +121,8 @@ class UnmeasuredTest(ProgramTest):
         self.ended(1, "run", *self.build(), fixed, "--known-failures", known)
 
     def test_a_defect_fails_a_version_that_is_beyond_its_range(self):
-        # These are js-45 and js-22.
-        known = {(2, 9): ("jetstream/retention/interest_idle_consumer", "2.9.15", "2.9.16"),
+        # These are js-49 and js-22.
+        known = {(2, 9): ("jetstream/cluster/slow/subject_purge_replayed", "2.9.17", "2.9.18"),
                  (2, 10): ("jetstream/kill/before_first_index", "2.11.11", "2.11.12")}
         if server_series() not in known:
             self.skipTest("the test knows no defect of this series with an exact end")

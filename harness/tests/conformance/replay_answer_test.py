@@ -22,23 +22,20 @@ HAS_STREAM = """for a; do [ "$before" = -c ] && conf=$a; before=$a; done
 
 
 class AnyServerTest(ProgramTest):
-    def test_a_hardening_failure_is_present_only_with_the_option(self):
+    def test_a_hardening_failure_is_present(self):
         arguments = ("replay", ROOT / "scenarios/crypto/ideal/empty_key.json", "--target", "inproc")
-        self.ended(0, *arguments)
-        self.assertIn("\nPRESENT ", self.ended(1, *arguments, "--exit-code").stdout)
+        self.assertIn("\nPRESENT ", self.ended(1, *arguments).stdout)
 
     def test_a_scenario_for_another_server_is_undecided(self):
         arguments = ("replay", ROOT / "scenarios/jetstream/disk/reload.json", "--target", "inproc")
-        self.ended(3, *arguments)
-        self.assertIn("\nUNDECIDED ", self.ended(2, *arguments, "--exit-code").stdout)
+        self.assertIn("\nUNDECIDED ", self.ended(2, *arguments).stdout)
 
     def test_the_steps_are_shown_once_for_several_failures(self):
         file = ROOT / "scenarios/crypto/round_trip/aes_restart.json"
-        for code, option in ((4, ()), (1, ("--exit-code",))):
-            output = self.ended(code, "replay", file, "--target", "inproc", "--strict", "--fault",
-                                "nonce/begins-again", *option).stdout
-            self.assertGreater(output.count("\n  required "), 1, output)
-            self.assertEqual(output.count("\n  step 1 "), 1, output)
+        output = self.ended(1, "replay", file, "--target", "inproc", "--fault",
+                            "nonce/begins-again").stdout
+        self.assertGreater(output.count("\n  required "), 1, output)
+        self.assertEqual(output.count("\n  step 1 "), 1, output)
 
 
 @unittest.skipUnless(SERVER, "there is no nats-server")

@@ -189,12 +189,12 @@ def processes():
 
 
 class ChoiceTest(RunTest):
-    def test_quick_proves_the_raft_logs_of_the_reference_and_names_its_missing_feature(self):
+    def test_quick_claims_nothing_beyond_its_sample_and_names_a_missing_feature(self):
         code, document = self.report("--target", "reference", "--quick", "cluster/nodes/keys",
                                      "crypto/key_rotation")
         rows = {row["id"]: (row["result"], row["unsupported"], row["text"])
                 for row in document["scorecard"]["rows"]}
-        self.assertEqual((code, rows["cluster"]), (0, ("holds", False, "holds so far")))
+        self.assertEqual((code, rows["cluster"]), (0, ("partly-tested", False, "partly tested")))
         self.assertEqual(rows["key-rotation"], ("not-tested", True, "not supported"))
         self.assertEqual(rows["cipher-switch"], ("not-tested", False, "not tested"))
 

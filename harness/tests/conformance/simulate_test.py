@@ -23,14 +23,14 @@ def files_below(folder):
 
 
 class SimulateTest(unittest.TestCase):
-    def test_options_come_first_and_the_hash_last(self):
+    def test_options_come_first_and_the_answer_last(self):
         done = simulate("--seed", 3, "--ops", 100)
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
         lines = done.stdout.splitlines()
         self.assertTrue(lines[0].startswith("simulate: seed 3; nodes 3; ops 100; idle 0s; faults "))
         self.assertIn("raft timeout", lines[0])
-        self.assertEqual(lines[1], "1 of 1 seeds run, 0 failed")
-        self.assertRegex(lines[-1], "^hash [0-9a-f]{16}$")
+        self.assertRegex(lines[1], "^hash [0-9a-f]{16}$")
+        self.assertEqual(lines[2], "passed, exit 0: 1 of 1 seed run")
         self.assertEqual(len(lines), 3)
 
     def test_a_seed_gives_the_same_files_and_hash_again(self):
@@ -42,13 +42,13 @@ class SimulateTest(unittest.TestCase):
             self.assertEqual(kept, files_below(other))
             self.assertIn("seed-11/a/raft/tc/raft.log", kept)
             self.assertIn("seed-11/c/store/server.dat", kept)
-        self.assertNotEqual(simulate("--seed", 12, "--ops", 200).stdout.splitlines()[-1],
-                            runs[0].splitlines()[-1])
+        self.assertNotEqual(simulate("--seed", 12, "--ops", 200).stdout.splitlines()[-2],
+                            runs[0].splitlines()[-2])
 
     def test_trace_is_a_line_an_event_and_changes_nothing(self):
         plain = simulate("--seed", 4, "--ops", 50, "--faults", "kill,loss")
         traced = simulate("--seed", 4, "--ops", 50, "--faults", "kill,loss", "--trace")
-        self.assertEqual(plain.stdout.splitlines()[-1], traced.stdout.splitlines()[-1])
+        self.assertEqual(plain.stdout.splitlines()[-2], traced.stdout.splitlines()[-2])
         events = traced.stdout.splitlines()[1:-2]
         self.assertGreater(len(events), 500)
         column = re.compile(r" *\d+ +\d+\.\d{6} \S+ +\S+ +\d+ +\d+ +\d+ ")
@@ -61,15 +61,15 @@ class SimulateTest(unittest.TestCase):
             report = pathlib.Path(folder, "report.json")
             done = simulate("--seeds", "1..8", "--jobs", 2, "--ops", 100, "--json", report)
             self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
-            self.assertIn("8 of 8 seeds run, 0 failed", done.stdout)
+            self.assertIn("passed, exit 0: 8 of 8 seeds run", done.stdout)
             self.assertRegex(done.stdout, r"seeds that saw a cipher switch \d+ %;")
-            self.assertEqual(done.stdout.splitlines()[-1],
-                             simulate("--seeds", "1..8", "--ops", 100).stdout.splitlines()[-1],
+            self.assertEqual(done.stdout.splitlines()[-2],
+                             simulate("--seeds", "1..8", "--ops", 100).stdout.splitlines()[-2],
                              "however many jobs")
             read = json.loads(report.read_text())
             self.assertEqual([one["seed"] for one in read["seeds"]], list(range(1, 9)))
-            self.assertEqual(f"hash {read['hash']}", done.stdout.splitlines()[-1])
-            alone = simulate("--seed", 5, "--ops", 100).stdout.splitlines()[-1]
+            self.assertEqual(f"hash {read['hash']}", done.stdout.splitlines()[-2])
+            alone = simulate("--seed", 5, "--ops", 100).stdout.splitlines()[-2]
             self.assertEqual(f"hash {read['seeds'][4]['hash']}", alone)
 
     def test_the_fault_atlas_can_be_read(self):
@@ -80,7 +80,7 @@ class SimulateTest(unittest.TestCase):
 
     def test_seeds_that_time_did_not_suffice_for_are_told(self):
         done = simulate("--seeds", "1..100000", "--time", 1, "--ops", 20, "--faults", "none")
-        self.assertRegex(done.stdout, r"(?m)^\d+ of 100000 seeds run in the time of --time, 0 fail")
+        self.assertRegex(done.stdout, r"exit 0: \d+ of 100000 seeds run in the time of --time")
         self.assertEqual(done.returncode, 0)
 
     def test_damage_is_documented_and_has_names(self):

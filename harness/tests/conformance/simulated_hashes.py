@@ -13,6 +13,7 @@ import concurrent.futures
 import hashlib
 import json
 import pathlib
+import re
 import subprocess
 import sys
 import tempfile
@@ -31,14 +32,14 @@ def files_hash(root: pathlib.Path) -> str:
 
 
 def outcome(atrest: str, arguments: list[str]) -> dict[str, str]:
-    """What one run printed last and what it left; the text of a run that failed."""
+    """The hash of one run and what it left; the text of a run that failed."""
     with tempfile.TemporaryDirectory() as folder:
         done = subprocess.run([atrest, "simulate", *arguments, "--keep", folder], check=False,
                               capture_output=True, text=True)
-        last = done.stdout.splitlines()[-1:] or [""]
-        if done.returncode != 0 or not last[0].startswith("hash "):
+        found = re.search(r"(?m)^hash (\w+)$", done.stdout)
+        if done.returncode != 0 or not found:
             return {"failed": f"exit {done.returncode}: {done.stdout}{done.stderr}"}
-        return {"hash": last[0].removeprefix("hash "), "files": files_hash(pathlib.Path(folder))}
+        return {"hash": found[1], "files": files_hash(pathlib.Path(folder))}
 
 
 def all_of(pool: concurrent.futures.Executor, atrest: str,

@@ -56,7 +56,7 @@ class StoreOptionTest(ProgramTest):
             "steps": [{"start": {}}, {"publish": {"channel": "foo", "payloads": ["text"]}},
                       {"stop": {}},
                       {"tamper": [{"op": "flip", "file": "foo/msgs.1.dat", "at": -1, "xor": 1}]}]}))
-        done = self.ended(3, "replay", scenario, *on("mysql"))
+        done = self.ended(2, "replay", scenario, *on("mysql"))
         self.assertIn("a wrong checksum", done.stdout)
 
     def test_fuzz_and_compare(self):

@@ -32,9 +32,8 @@ class StrangerTest(ProgramTest):
         path = self.folder / "fuzz.json"
         log = self.ended(code, "fuzz", *arguments, "--json-file", path).stdout
         self.assertEqual("\nfailed" in log, code != 0, log)
-        accepted = "^passed, exit 0: 0 |^FAILURES NOT COUNTED, exit 0: [1-9]"
         self.assertRegex(log.splitlines()[-1],
-                         f"^FAILED, exit {code}: [1-9]" if code else accepted)
+                         f"^FAILED, exit {code}: [1-9]" if code else "^passed, exit 0: 0 ")
         return json.loads(path.read_text())
 
     def test_a_sample_of_the_suite_passes(self):
@@ -76,13 +75,13 @@ class StrangerTest(ProgramTest):
         (failure,) = [each for each in report["failures"] if each["oracle"] == "reference"]
         self.assertNotIn("refused", failure["message"])
         replayed = shell(failure["replay"])
-        self.assertEqual(replayed.returncode, 4, replayed.stdout)
+        self.assertEqual(replayed.returncode, 1, replayed.stdout)
         self.assertIn("K-same-answers", replayed.stdout)
 
     def test_the_summary_counts_a_finding_only_if_the_exit_code_does(self):
-        cases = ("--known-failures", "none", *CODE_BYTE)
+        cases = ("--target", "inproc", *CODE_BYTE)
         self.fuzz(0, *cases)
-        self.fuzz(5, *cases, "--strict")
+        self.fuzz(1, *cases, "--known-failures", "none")
 
 
 if __name__ == "__main__":

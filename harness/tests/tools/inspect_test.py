@@ -63,17 +63,16 @@ class KeyTest(ProgramTest):
         jetstream = ROOT / "fixtures/jetstream/2.15.1/aes"
         keys = {self.store(): KEY, jetstream / "store": "golden-key-1"}
         for store, key in keys.items():
-            self.atrest("inspect", store, "--key-file", self.key_file(key + "\n"), "--json",
-                        code=64)
+            self.atrest("inspect", store, "--key-file", self.key_file(key + "\n"), "--json", code=2)
             self.assertEqual(json.loads(self.stdout)["analysis"]["answer"], "unknown")
 
     def test_an_empty_and_a_wrong_key(self):
         store = self.store()
         output = self.atrest("inspect", store, "--key-file", self.key_file(""), code=1)
         self.assertIn("is empty", output)
-        output = self.atrest("inspect", store, "--key", "wrong", code=64)
+        output = self.atrest("inspect", store, "--key", "wrong", code=2)
         self.assertIn("decrypts none of", output)
-        self.atrest("inspect", store, "--key", "wrong", "--json", code=64)
+        self.atrest("inspect", store, "--key", "wrong", "--json", code=2)
         self.assertEqual(json.loads(self.stdout)["format"], "atrest-inspect-1")
 
     def test_a_raft_log_too(self):
@@ -99,7 +98,7 @@ class FolderTest(ProgramTest):
     def test_nothing_is_written(self):
         store = self.store()
         before = {path: path.stat().st_mtime_ns for path in store.rglob("*")}
-        self.atrest("inspect", store, "--key", KEY, "--", "-file_truncate_bad_eof")
+        self.atrest("inspect", store, "--key", KEY, "--", "-file_truncate_bad_eof", code=1)
         self.assertEqual({path: path.stat().st_mtime_ns for path in store.rglob("*")}, before)
 
 
@@ -110,15 +109,14 @@ class CheckTest(ProgramTest):
         self.atrest("inspect", store, "--check", code=2)
         data = store / "foo/msgs.1.dat"
         data.write_bytes(data.read_bytes()[:-10])
-        self.atrest("inspect", store, "--key", KEY)
-        output = self.atrest("inspect", store, "--key", KEY, "--check", code=2)
+        output = self.atrest("inspect", store, "--key", KEY, code=1)
         self.assertIn("would fail to start", output)
         self.assertIn("with -file_truncate_bad_eof.", output)
 
     def test_a_snapshot_with_a_wrong_checksum(self):
         raft = self.folder / "raft"
         shutil.copytree(ROOT / "fixtures/cluster/three-nodes-snapshot/a/raft/gold", raft)
-        self.assertIn("No damage found.", self.atrest("inspect", raft, "--check"))
+        self.assertIn("No damage found.", self.atrest("inspect", raft, code=2))
         state = next(raft.glob("snapshots/*/state.bin"))
         content = state.read_bytes()
         for damaged in (content[:-1] + b"x", content + b"x"):
@@ -225,7 +223,7 @@ class JetStreamTest(ProgramTest):
         streams = {f"{node}/jetstream/$G/streams/ORDERS" for node in ("a", "b")}
         # The nodes lack the cluster's metadata, so the answer is "unknown".
         self.assertEqual(set(self.sequences("all", 2)), streams)
-        self.assertEqual(set(self.sequences("all/a", 1)), {"$G/ORDERS"})
+        self.assertEqual(set(self.sequences("all/a", 2)), {"$G/ORDERS"})
         self.assertEqual(set(self.sequences("all/a/jetstream/$SYS/_js_/S-R3F-x")), {"ORDERS"})
         self.atrest("export", "all", "--files", "out", code=1)
         lines = (self.folder / "out/messages.jsonl").read_text().splitlines()
@@ -249,32 +247,33 @@ class JetStreamTest(ProgramTest):
         store = ROOT / "fixtures/jetstream/2.10.27/rotated/store"
         old, new = "golden-key-1", "golden-key-2 with a longer text, 48 bytes in all!!"
         for keys, code, expected in (
-                ([], 0, "No key was given"),
-                (["other"], 64, "decrypts none of the key files"),
-                ([new], 0, "No given key decrypts the consumer"),
-                ([new + "\n"], 64, "Key 1 (--key), without its trailing newline, decrypts"),
-                ([old, new], 0, "unlike its stream")):
+                ([], 2, "No key was given"),
+                (["other"], 2, "decrypts none of the key files"),
+                ([new], 2, "No given key decrypts the consumer"),
+                ([new + "\n"], 2, "Key 1 (--key), without its trailing newline, decrypts"),
+                ([old, new], 1, "unlike its stream")):
             given = [part for key in keys for part in ("--key", key)]
             self.assertIn(expected, self.atrest("inspect", store, *given, code=code))
-        output = self.atrest("inspect", store, "--key", old, "--key", new)
+        output = self.atrest("inspect", store, "--key", old, "--key", new, code=1)
         self.assertRegex(output, r"PEND +1 +6 +3")
         self.atrest("export", store, "--key", new, "--out", "all.jsonl")
         self.assertIn("canary-rotated-1", (self.folder / "all.jsonl").read_text())
 
     def test_what_a_server_will_do(self):
         golden = ROOT / "fixtures/jetstream"
-        for store, expected in (("2.9.10/aes", "streams of 2.9 only ONCE"),
-                                ("2.10.27/upgraded-aes", "configuration is lost"),
-                                ("2.10.27/aes", "Answer SAFE"),
-                                ("2.15.1/plain-to-aes", "nats-server 2.14 to 2.15")):
-            output = self.atrest("inspect", golden / store / "store", "--key", "golden-key-1")
+        for store, code, expected in (("2.9.10/aes", 0, "streams of 2.9 only ONCE"),
+                                      ("2.10.27/upgraded-aes", 1, "configuration is lost"),
+                                      ("2.10.27/aes", 0, "Answer SAFE"),
+                                      ("2.15.1/plain-to-aes", 0, "nats-server 2.14 to 2.15")):
+            output = self.atrest("inspect", golden / store / "store", "--key", "golden-key-1",
+                                 code=code)
             self.assertIn(expected, output)
 
     def test_the_exit_code_of_check_follows_the_release(self):
         crashes = ROOT / "fixtures/jetstream/crashes"
         for store, release, code in (("new-block-without-key", "2.12.15", 0),
                                      ("new-block-without-key", "2.14", 1),
-                                     ("key-beside-clear-consumer", "2.15.1", 2),
+                                     ("key-beside-clear-consumer", "2.15.1", 1),
                                      ("keys-never-synced", "2.15.1", 1),
                                      ("keys-never-synced", "latest", 64)):
             self.atrest("inspect", crashes / store / "store", "--key", "crash-key-one", "--check",

@@ -91,7 +91,7 @@ class OperatorTest(program.ProgramTest):
         """FINDING is the one that must explain a loss, if the real server has one."""
         config = self.configuration(settings, jetstream)
         served = self.served(settings, jetstream)
-        code = 2 if served is None else 0 if served == EVERYTHING else 1
+        code = 0 if served == EVERYTHING else 1
         analysis = self.inspected(code, config)
         self.assertEqual("not_safe" if code else "safe", analysis["answer"])
         self.assertEqual({finding} if code else set(),

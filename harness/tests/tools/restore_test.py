@@ -230,9 +230,9 @@ class RestoreTest(program.ProgramTest):
         (backup / "KV_cache").mkdir()
         for name in ("backup.json", "stream.tar.s2"):
             (backup / "KV_cache" / name).touch()
-        for command in (("restore", "--to", self.url), ("inspect", "--check"),
-                        ("backup", "--out", self.folder / "again")):
-            said = " ".join(self.ended(2, command[0], backup, *command[1:]).stdout.split())
+        for code, verb, *words in ((1, "restore", "--to", self.url), (2, "inspect"),
+                                   (1, "backup", "--out", self.folder / "again")):
+            said = " ".join(self.ended(code, verb, backup, *words).stdout.split())
             self.assertRegex(said, "memory storage.*KV_cache")
         self.assertEqual([path.name for path in (self.folder / "again").iterdir()], ["S"])
         self.restore(0, backup, "--stream", "S")

@@ -30,7 +30,7 @@ class PlansTest(program.ProgramTest):
 
     def judged(self, plan, verb, *options):
         """Relative paths start at the working directory, and not beside the configuration."""
-        code = 2 if plan.finding.endswith("no_start") else 1 if plan.finding else 0
+        code = 2 if plan.finding.endswith("unpredictable") else 1 if plan.finding else 0
         done = self.ended(code, verb, STORE, "--key", KEY, "--json", *options, "--", *plan.flags,
                           "-c", self.write("etc/stan.conf", plan.text()), cwd=self.folder,
                           NATS_STREAMING_ENCRYPTION_KEY=KEY)
@@ -41,14 +41,14 @@ class PlansTest(program.ProgramTest):
     def test_plans_with_an_embedded_nats_server(self):
         for plan in secured_plans.embedded_plans(self.pki, operator_setup.Operator()):
             with self.subTest(plan.name):
-                self.judged(plan, "inspect", "--check")
+                self.judged(plan, "inspect")
                 if plan.name in ("mutual", "no login", "operator", "partition", "small partition"):
                     self.judged(plan, "rehearse", "--server", SERVER)
 
     def test_settings_that_the_streaming_part_does_not_use(self):
         for plan in unrelated_plans.all_plans(self.pki, operator_setup.Operator()):
             with self.subTest(plan.name):
-                self.judged(plan, "inspect", "--check")
+                self.judged(plan, "inspect")
                 if plan.name in ("MQTT by flags", "TLS 1.3 suite", "other limits { max_subs: 3 }",
                                  "own limits { max_subs: 3 }"):
                     self.judged(plan, "rehearse", "--server", SERVER)
@@ -56,8 +56,8 @@ class PlansTest(program.ProgramTest):
     def test_a_warning_prevents_the_start_unless_the_file_is_given_with_c(self):
         config = self.write("stan.conf", "accounts { A {} }\nping_interval: 30\n"
                             "streaming { encrypt: true }")
-        for code, option in ((0, "-c"), (2, "-sc")):
-            self.ended(code, "inspect", STORE, "--key", KEY, "--check", "--", option, config,
+        for code, option in ((0, "-c"), (1, "-sc")):
+            self.ended(code, "inspect", STORE, "--key", KEY, "--", option, config,
                        NATS_STREAMING_ENCRYPTION_KEY=KEY)
 
     def test_an_external_nats_server_is_never_contacted(self):
@@ -65,7 +65,7 @@ class PlansTest(program.ProgramTest):
             url = f"nats://127.0.0.1:{listener.getsockname()[1]}"
             for plan in secured_plans.external_plans(self.pki, url):
                 with self.subTest(plan.name):
-                    self.assertIn("was not contacted", self.judged(plan, "inspect", "--check"))
+                    self.assertIn("was not contacted", self.judged(plan, "inspect"))
                     if plan.name == "-ns, mutual TLS":
                         self.assertIn("was not contacted",
                                       self.judged(plan, "rehearse", "--server", SERVER))
@@ -80,14 +80,14 @@ class PlansTest(program.ProgramTest):
         for code, text, *flags in (
                 (0, self.pki.tls_block() + secured_plans.users(f"nkey: {key.public}")),
                 (0, self.pki.tls_block("cert_file: absent")),
-                (2, self.pki.tls_block("key_file: client.key")),
-                (2, self.pki.tls_block("ca_file: marked.pem")),
-                (2, self.pki.tls_block(server=foreign)),
-                (2, secured_plans.users(f"nkey: {key.seed}")),
+                (1, self.pki.tls_block("key_file: client.key")),
+                (1, self.pki.tls_block("ca_file: marked.pem")),
+                (1, self.pki.tls_block(server=foreign)),
+                (1, secured_plans.users(f"nkey: {key.seed}")),
                 (0, "", "--tls", "--tlscert", "server.pem", "--tlskey", "server.key"),
                 (0, "", "--tls", "--tlscert", "absent", "--tlskey", "server.key")):
             config = self.write("nats.conf", "jetstream {}\n" + text)
-            done = self.ended(code, "inspect", store, "--check", "--", "-c", config, *flags,
+            done = self.ended(code, "inspect", store, "--", "-c", config, *flags,
                               cwd=self.folder)
             self.assertNotIn(key.seed, done.stdout)
             self.assertEqual("cannot be read here" in " ".join(done.stdout.split()),

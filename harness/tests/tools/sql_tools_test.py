@@ -138,9 +138,9 @@ class DumpTest(SqlTest):
                 ("pg-aes-inserts", b"messages VALUES (1, 3, 17", b"messages VALUES (1, 3, 7", 1,
                  "columns-differ-from-blob"),
                 ("pg-subscriptions-inserts", b"INSERT INTO public.subscriptions",
-                 b"INSERT INTO public.other", 1, "subscription-row-lost"),
+                 b"INSERT INTO public.other", 2, "subscription-row-lost"),
                 ("pg-subscriptions-inserts", b"INSERT INTO public.messages",
-                 b"INSERT INTO public.other", 1, "messages-removed")):
+                 b"INSERT INTO public.other", 2, "messages-removed")):
             self.assertIn(found, self.findings(code, self.edited(name, old, new), *KEY))
         self.ended(1, "rescue", self.folder / "edited.sql", *KEY, "--out", self.folder / "new.sql")
 

@@ -93,7 +93,7 @@ class BinaryTimeTest(Release12Test):
     FIXTURE = "binary-time"
 
     def test_the_answer_depends_on_the_release(self):
-        codes = {"0.21.2": 0, "0.22.0": 2, "0.25.3": 2, "0.25": 1, "0.25.4": 0}
+        codes = {"0.21.2": 0, "0.22.0": 1, "0.25.3": 1, "0.25": 2, "0.25.4": 0}
         for release, code in codes.items():
             with self.subTest(release):
                 self.ended(code, "inspect", *self.node, "--check", "--server-version", release)

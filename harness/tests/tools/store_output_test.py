@@ -43,6 +43,8 @@ class OutputTest(ProgramTest):
         done = atrest(*words, cwd=self.folder)
         text = done.stderr if words[0] == "export" else done.stdout
         self.assertRegex(text, r"\AAnswer    [A-Z]{4}|\AAnswer    NOT ", done.stderr)
+        text, _, last_line = text.rstrip("\n").rpartition("\n")
+        self.assertRegex(last_line, rf"^[A-Z ]+, exit {done.returncode}\b")
         self.assertEqual([line for line in text.splitlines() if len(line) > 80], [])
         labels = re.findall(r"^[A-Z]\w+", text, re.M)
         self.assertNotIn("Answer", labels[1:], text)
@@ -76,7 +78,7 @@ class OutputTest(ProgramTest):
         (self.folder / "js").rename(self.folder / name)
         words = ("inspect", name, "--key", SOURCES["js"][1])
         text = atrest(*words, cwd=self.folder).stdout
-        printed = text[text.rindex("  atrest "):]
+        printed = text[text.rindex("  atrest "):].partition("\n\n")[0]
         self.assertIn("\\\n", printed)
         step = json.loads(atrest(*words, "--json", cwd=self.folder).stdout)["analysis"]["next_step"]
         self.assertEqual(*(subprocess.check_output(["sh", "-c", f"printf '[%s]' {command}"])

@@ -48,8 +48,8 @@ class StoreSafetyTest(program.ProgramTest):
         link = self.js / STREAMS / "ELSEWHERE"
         for target, cause in ((self.folder / "unmounted", "cannot be reached"), ("..", "a loop")):
             link.symlink_to(target)
-            for words in (("inspect", "--check"), ("export",)):
-                done = self.ended(2, *words, self.js, *KEY)
+            for code, verb in ((2, "inspect"), (1, "export")):
+                done = self.ended(code, verb, self.js, *KEY)
                 self.assertIn(cause, " ".join((done.stdout + done.stderr).split()))
             for words in (("rescue",), ("reseal", "--decrypt")):
                 shutil.rmtree(self.out, ignore_errors=True)
@@ -64,7 +64,7 @@ class StoreSafetyTest(program.ProgramTest):
 
     def test_a_linked_channel_is_named(self):
         self.link_away(self.stan / "audit")
-        for code, *words in ((1, "inspect", "--check"), (1, "inspect", "--check", "--json"),
+        for code, *words in ((2, "inspect"), (2, "inspect", "--json"),
                              (1, "export"), (64, "rescue", "--out", self.out),
                              (64, "move", "--to", "nats://127.0.0.1:1")):
             self.assertIn("audit is a symbolic link", self.ended(code, *words, self.stan).stderr)
@@ -138,7 +138,7 @@ class StoreSafetyTest(program.ProgramTest):
     def test_the_configuration_of_the_server_decides_what_is_safe(self):
         config = self.folder / "nats.conf"
         for key, store_dir, code in (("golden-key-1", self.js, 0), ("another", self.js, 1),
-                                     ("golden-key-1", self.js / "jetstream", 1)):
+                                     ("golden-key-1", self.js / "jetstream", 2)):
             config.write_text(
                 f'jetstream {{ store_dir: "{store_dir}", cipher: aes, key: "{key}" }}')
             self.ended(code, "inspect", self.js, "--check", "--", "-c", config)

@@ -79,13 +79,13 @@ class UnsetVariablesTest(program.ProgramTest):
         self.assertEqual(13, self.rehearsed(0, JETSTREAM + f"server_name: ${UNSET}")["messages"])
 
     def test_a_key_from_a_tpm_is_unknown(self):
-        def answer(settings):
+        def answer(code, settings):
             config = self.write("nats.conf", f"jetstream {{ tpm {{ keys_file: k }}\n{settings} }}")
-            done = self.ended(0, "inspect", STORES / "aes/store", "--key", KEY, "--json",
+            done = self.ended(code, "inspect", STORES / "aes/store", "--key", KEY, "--json",
                               "--server-version", "2.12", "--", "-c", config)
             return json.loads(done.stdout)["analysis"]["answer"]
-        self.assertEqual("unknown", answer(""))
-        self.assertEqual("not_safe", answer(f"key: {KEY}"))
+        self.assertEqual("unknown", answer(2, ""))
+        self.assertEqual("not_safe", answer(1, f"key: {KEY}"))
 
     def test_nats_streaming_requests_a_variable_too(self):
         config = self.write("stan.conf", f"streaming {{ encrypt: true, encryption_key: ${UNSET} }}")

@@ -102,7 +102,7 @@ class ExitCodesTest(program.ProgramTest):
     def inputs_of_fuzz(self):
         cases = "payloads", "--cases", 3, "--shrink-time", 0
         yield GOOD, *cases, *adapter()
-        yield HARMFUL, *cases, *adapter("fixed-iv")
+        yield HARMFUL, *cases, "--target", "canary:plain"
         yield INCONCLUSIVE, *cases, *self.dead_server()
         yield INVALID, *cases
 
@@ -251,9 +251,9 @@ class ExitCodesTest(program.ProgramTest):
         done = self.ended(code, verb, *arguments, XDG_STATE_HOME=str(self.folder))
         report = done.stderr if verb == "export" else done.stdout
         if code == INVALID or not report:
-            self.assertRegex(done.stderr, r"^atrest: \S")
+            self.assertRegex(done.stderr, r"(?m)^atrest: \S")
         elif verb not in WITHOUT_LAST_LINE:
-            self.assertRegex(report, rf"(?m)^[A-Za-z ]+, exit {code}\b[^\n]*(\n[^\n]+)?\n\Z")
+            self.assertRegex(report, rf"(?m)^[A-Za-z ]+, exit {code}\b.*\n\Z")
 
     def test_each_command_has_the_same_codes(self):
         for verb in json.loads(self.ended(0, "--options-json").stdout)["verbs"]:

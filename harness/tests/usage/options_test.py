@@ -173,17 +173,17 @@ class ConfigTest(ProgramTest):
 
 
 class ExitCodeTest(ProgramTest):
-    def test_it_is_the_answer_if_asked(self):
-        for words, checked, answered in (((STAN, "--key", STAN_KEY), 0, 0),
-                                         ((STAN, "--key", STAN_KEY, "--", "-no_such"), 2, 1),
-                                         ((STAN,), 1, 2),
-                                         ((STAN, "--key", "wrong"), 64, 2),
-                                         ((STAN, "--key", "wrong", "--", "-encrypt"), 64, 1),
-                                         ((JETSTREAM,), 1, 2),
-                                         ((JETSTREAM, "--key", "wrong"), 64, 2),
-                                         ((self.folder / "missing",), 64, 64)):
-            self.ended(checked, "inspect", "--check", *words)
-            self.ended(answered, "inspect", "--exit-code", *words)
+    def test_it_is_the_answer_whether_or_not_it_is_asked_for(self):
+        for code, *words in ((0, STAN, "--key", STAN_KEY),
+                             (1, STAN, "--key", STAN_KEY, "--", "-no_such"),
+                             (2, STAN),
+                             (2, STAN, "--key", "wrong"),
+                             (1, STAN, "--key", "wrong", "--", "-encrypt"),
+                             (2, JETSTREAM),
+                             (2, JETSTREAM, "--key", "wrong"),
+                             (64, self.folder / "missing")):
+            for option in ((), ("--check",), ("--exit-code",)):
+                self.ended(code, "inspect", *option, *words)
 
 
 class SplitKeyTest(ProgramTest):

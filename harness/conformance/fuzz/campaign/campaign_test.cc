@@ -214,7 +214,7 @@ TEST_F(CampaignTest, WhatWasFoundBeforeNoTargetCouldBeMadeIsKept) {
       };
   const JobsOutcome outcome = Jobs(options_, Of(10));
   EXPECT_EQ(outcome.failed.message(), "no more targets");
-  EXPECT_EQ(outcome.tally.cases, 3u);
+  EXPECT_EQ(outcome.tally.cases, 2u) << "one target has confirmed a failure";
   EXPECT_GT(outcome.tally.failure_count(), 0u);
 }
 

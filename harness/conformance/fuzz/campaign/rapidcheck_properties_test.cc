@@ -49,16 +49,24 @@ struct Counterexample {
 // Decides whether the findings of one scenario fail a check.
 using FailsCheck = bool (*)(const Tally&);
 
-bool BreaksTheProperty(const Tally& tally) {
-  return std::ranges::any_of(tally.properties, [](const auto& one) { return one.broken > 0; });
-}
-
 bool BreaksConformance(const Tally& tally) {
   for (size_t i = 0; i < tally.failure_count(); ++i) {
     const Failure& failure = tally.failure(i);
     if (failure.suite == verdict::Suite::kConformance && !failure.disputed()) return true;
   }
   return false;
+}
+
+// No list accepts known defects here, so a weakness that another property is about does not count.
+bool BreaksTheProperty(const Tally& tally) {
+  for (size_t i = 0; i < tally.failure_count(); ++i) {
+    const Failure& failure = tally.failure(i);
+    const generate::Property& property = generate::Properties()[failure.property];
+    const bool is_own = property.is_mixed ||
+                        std::ranges::count(property.requirements, failure.requirement.str()) > 0;
+    if (is_own && !failure.disputed()) return true;
+  }
+  return BreaksConformance(tally);
 }
 
 class RapidCheckPropertiesTest : public testing::Test, protected CampaignFixture {

@@ -53,8 +53,11 @@ class ChannelLedger::Comparison {
     if (!sequences_.insert(sequence).second) {
       if (delivery.redelivered) return;
       // A subscription that begins at a displaced message is sent back to it again and again.
-      if (!is_tampered && unacked_ > 0 && delivered_unplaced_.contains({sequence, digest}))
-        return Note(Effect::kSequenceReused, Bound::kDisplaced, {.sequence = sequence});
+      if (!is_tampered && delivered_unplaced_.contains({sequence, digest})) {
+        const auto tampered = ledger_.tampered_.empty() ? MaybeBound() : Bound::kTampered;
+        return Note(Effect::kSequenceReused, unacked_ > 0 ? Bound::kDisplaced : tampered,
+                    {.sequence = sequence});
+      }
       if (is_tampered) ++tampered_repeats_;
       const auto displaced =
           !is_tampered && ++repeats_ <= unacked_ ? Bound::kDisplaced : MaybeBound();

@@ -75,7 +75,7 @@ TEST_F(ChannelLedgerTest, ADisplacedMessageThatComesAgainIsNotAltered) {
   Publish({"c", "d"});
   const scenario::Read last{"foo", scenario::From::kLast};
   EXPECT_EQ(Read({{2, "c"}, {2, "c"}, {2, "c"}}, last), "sequence_reused displaced 2 2;");
-  EXPECT_EQ(Read({{2, "c"}, {2, "x"}}, last), "messages_altered 2;sequence_reused displaced 2;");
+  EXPECT_EQ(Read({{2, "c"}, {2, "x"}}, last), "sequence_reused displaced 2;messages_altered 2;");
 }
 
 TEST_F(ChannelLedgerTest, ARecordThatIsCutFromTheIndexDisplacesOneLaterMessage) {
@@ -87,6 +87,8 @@ TEST_F(ChannelLedgerTest, ARecordThatIsCutFromTheIndexDisplacesOneLaterMessage) 
   EXPECT_EQ(Read({{1, "a"}, {2, "b"}, {2, "c"}}),
             "sequence_reused tampered 2;messages_lost 5;messages_lost tampered 4;");
   EXPECT_EQ(Read({{1, "a"}, {2, "c"}, {3, "d"}}), "messages_lost 5;messages_lost tampered 2;");
+  EXPECT_EQ(Read({{3, "d"}, {3, "d"}}, {"foo", scenario::From::kLast}),
+            "sequence_reused tampered 3;");
 }
 
 TEST_F(ChannelLedgerTest, AnUnreadableMessageHoldsUpOnlyLaterOnes) {

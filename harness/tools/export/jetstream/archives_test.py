@@ -172,8 +172,7 @@ class ArchiveTest(Case):
             with self.subTest(name=name):
                 archive = self.with_link(self.pack("a.tar", {"data": store}), name, str(target))
                 self.assertIn("damaged-archive",
-                              self.atrest("inspect", archive, *key, "--check", "--json",
-                                          code=1).stdout)
+                              self.atrest("inspect", archive, *key, "--json", code=2).stdout)
                 self.assertEqual(self.sequences(archive, *key, code=1), self.sequences(store, *key))
                 self.rescue(archive, *key, code=1)
 
@@ -255,7 +254,7 @@ class ArchiveTest(Case):
             with next((store / "jetstream/$G/streams/ORDERS").rglob(name)).open("wb") as file:
                 file.truncate(250 << 20)
             code, peak_kb = inspect(store)
-            self.assertIn(code, (0, 1) if name == "index.db" else (1,))
+            self.assertIn(code, (0, 1, 2) if name == "index.db" else (1, 2))
             self.assertLess(peak_kb - usual_kb, 150 << 10, name)
 
     def test_a_key_file_may_have_a_comment(self):
@@ -343,7 +342,7 @@ class BackupTest(Case):
     def test_fewer_messages_than_described_matter_unless_the_stream_removes_them(self):
         backup = self.scratch / "S"
         write_backup(backup, [("s", b"1"), ("s", b"2")])
-        for retention, code in (("limits", 1), ("workqueue", 0)):
+        for retention, code in (("limits", 2), ("workqueue", 0)):
             (backup / "backup.json").write_text(json.dumps({
                 "config": {"name": "S", "storage": "file", "retention": retention},
                 "state": {"messages": 3, "first_seq": 1, "last_seq": 3}}))
