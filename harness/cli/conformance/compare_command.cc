@@ -193,6 +193,16 @@ uint64_t JobsFor(const compare::Pair& pair, uint64_t wanted) {
   return wanted > 1 && (runs_only_once(pair.left) || runs_only_once(pair.right)) ? 1 : wanted;
 }
 
+// A server that never starts differs from any other, but it has not been compared.
+std::optional<std::string> WhyASideNeverStarts(const compare::Pair& pair) {
+  for (const compare::Target* target : {&pair.left, &pair.right}) {
+    const auto make = [&](const driver::DriverOptions&) { return target->make(target->options); };
+    if (const auto why = runner::WhyItNeverStarts(make, /*has_tried_plain=*/false))
+      return (target == &pair.left ? "on the left, " : "on the right, ") + *why;
+  }
+  return std::nullopt;
+}
+
 ExitCode RunCompare(const CompareArguments& arguments) {
   if (!arguments.replay.empty() && !arguments.rows.empty())
     throw CommandError{ExitCode::kUsage, "--case-file has its own steps, so it takes no category"};
@@ -222,6 +232,8 @@ ExitCode RunCompare(const CompareArguments& arguments) {
   if (arguments.replay.empty()) interruption.emplace();
   const compare::Comparison result =
       interruption ? CompareInJobs(arguments, plan) : Replay(arguments, plan);
+  if (const auto why = result.CountFailures() > 0 ? WhyASideNeverStarts(pair) : std::nullopt)
+    return EndWith({.doubts = {*why}});
   const auto repeat = [&](const auto& divergence) { return CommandFor(divergence, arguments); };
   compare::PrintDifferences(result, plan, repeat, std::cout);
   if (!result.error.empty()) throw CommandError{ExitCode::kHarnessFailed, result.error};

@@ -154,7 +154,8 @@ std::optional<std::string> WhyItNeverStarts(const driver::DriverFactory& make,
       return std::nullopt;
     if (std::holds_alternative<verdict::Unimplemented>(seen.value().outcome)) continue;
     NameTheStore(target, seen.value());
-    why = "the target does not start: " + WhyNotDone(seen.value());
+    const std::string reason = WhyNotDone(seen.value());
+    why = "the target does not start: " + (reason.empty() ? "it ends without a message" : reason);
     if (has_tried_plain && std::holds_alternative<verdict::TimedOut>(seen.value().outcome)) break;
   }
   return why;

@@ -135,12 +135,12 @@ class DumpTest(SqlTest):
         for name, old, new, code, found in (
                 ("pg-aes-inserts", b"serverinfo VALUES (1,", b"serverinfo VALUES (2,", 1,
                  "server-info-damaged"),
-                ("pg-aes-inserts", b"messages VALUES (1, 3, 17", b"messages VALUES (1, 3, 7", 1,
+                ("pg-aes-inserts", b"messages VALUES (1, 3, 17", b"messages VALUES (1, 3, 7", 2,
                  "columns-differ-from-blob"),
                 ("pg-subscriptions-inserts", b"INSERT INTO public.subscriptions",
                  b"INSERT INTO public.other", 2, "subscription-row-lost"),
                 ("pg-subscriptions-inserts", b"INSERT INTO public.messages",
-                 b"INSERT INTO public.other", 2, "messages-removed")):
+                 b"INSERT INTO public.other", 1, "messages-removed")):
             self.assertIn(found, self.findings(code, self.edited(name, old, new), *KEY))
         self.ended(1, "rescue", self.folder / "edited.sql", *KEY, "--out", self.folder / "new.sql")
 

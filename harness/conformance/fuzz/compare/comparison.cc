@@ -459,7 +459,6 @@ size_t Comparison::CountFailures() const {
   return static_cast<size_t>(std::ranges::count_if(divergences, &Divergence::counts));
 }
 
-// An early end leaves out the same steps of every round: the damage, the faults and the last reads.
 std::vector<std::string> Comparison::AcceptedHarm() const {
   std::map<std::string, uint64_t> by_kind;
   for (const Divergence& it : divergences) {
@@ -475,6 +474,7 @@ std::vector<std::string> Comparison::AcceptedHarm() const {
   return {"accepted, but only on one server: " + Join(counts)};
 }
 
+// An early end leaves out the same steps of every round: the damage, the faults and the last reads.
 std::string Comparison::WhyUndecided() const {
   if (inconclusive > 0 || (equal > 0 && idle == equal)) return doubt;
   if (steps == 0 && unfinished > 0) return "no round had ended when the time was over";
