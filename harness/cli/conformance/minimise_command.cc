@@ -79,6 +79,7 @@ class MinimiseRun {
   }
 
   ExitCode Run() {
+    file_.RequireThatTargetStarts();
     const answer::Show target = ShowOn(bench_.make_driver, lists_);
     const answer::Showing seen = FirstFailure(
         target, file_.scenario(), std::max<size_t>(limits_.confirm_of, file_.scenario().attempts));

@@ -16,6 +16,7 @@ struct RecordArguments {
 
 ExitCode RecordFile(const RecordArguments& arguments) {
   ScenarioFile file(arguments.file);
+  file.RequireThatTargetStarts();
   const shrink::Bench bench = file.bench();
   const auto recorded =
       ValueOr(capture::Record(file.scenario(), bench.make_driver, bench.suite, file.files()),

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "harness/conformance/runner/calibrate.h"
 #include "harness/scenario/loader.h"
 
 namespace atrest::cli {
@@ -57,6 +58,12 @@ shrink::Bench ScenarioFile::bench() {
   if (!reference.store.empty()) reference.name = "reference";
   return {suite_, files_, FactoryFor(arguments_.target, root_), FactoryFor(reference, root_),
           arguments_.seed};
+}
+
+void ScenarioFile::RequireThatTargetStarts() const {
+  const auto why =
+      runner::WhyItNeverStarts(FactoryFor(arguments_.target, root_), /*has_tried_plain=*/false);
+  if (why) throw CommandError{ExitCode::kUndecided, *why};
 }
 
 std::string Beside(const std::string& file, const std::string& ending) {

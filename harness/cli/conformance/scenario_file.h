@@ -37,6 +37,8 @@ class ScenarioFile {
   // Fresh targets as asked for, and fresh references: the simulator's nodes for a cluster, a server
   // program where the scenario needs what only one can do, else a store in this process.
   shrink::Bench bench();
+  // Ends the command as inconclusive if the target starts under no settings.
+  void RequireThatTargetStarts() const;
   const suite::Suite& suite() const { return suite_; }
   env::FileSystem& files() { return files_; }
 

@@ -23,7 +23,8 @@ using verdict::FileCall;
 // The reason that the server gave for not doing a step, or "". A failed read is no refusal, but a
 // loss, which the judges of the states deal with.
 std::string RefusalIn(const verdict::Outcome& outcome) {
-  if (const auto* started = std::get_if<verdict::Started>(&outcome)) return started->refusal;
+  if (const auto* started = std::get_if<verdict::Started>(&outcome))
+    return started->ok || !started->refusal.empty() ? started->refusal : "it gives no reason";
   if (const auto* published = std::get_if<verdict::Published>(&outcome)) return published->error;
   const auto* answered = std::get_if<verdict::Answered>(&outcome);
   return answered == nullptr ? "" : answered->error;

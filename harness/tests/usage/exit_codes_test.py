@@ -65,24 +65,23 @@ class ExitCodesTest(program.ProgramTest):
         block.write_bytes(data)
         return store
 
-    def changed_while_read(self, store, file, configuration):
-        """A command reads its configuration after it has listed the store."""
-        pipe = self.path()
-        os.mkfifo(pipe)
+    def in_use(self, store, file):
+        """A server that is still writing the file may explain its damage."""
+        for path in store.rglob("*"):
+            os.utime(path)
+        stop = threading.Event()
 
-        def serve():
-            with open(pipe, "w") as out, open(store / file, "ab") as changed:
-                changed.write(b"\x40\0")
-                changed.flush()
-                out.write(configuration)
-        threading.Thread(target=serve, daemon=True).start()
-        return store, "--config", pipe
+        def write():
+            while not stop.wait(0.001):
+                os.utime(store / file)
+        writer = threading.Thread(target=write)
+        writer.start()
+        self.addCleanup(writer.join)
+        self.addCleanup(stop.set)
+        return store
 
     def store_in_use(self):
-        store = self.store()
-        return self.changed_while_read(
-            store, f"{STREAMS}/ORDERS/msgs/1.blk",
-            f'jetstream {{ key: "{KEY[1]}", cipher: aes, store_dir: "{store}" }}')
+        return self.in_use(self.damaged_store(), f"{STREAMS}/ORDERS/msgs/1.blk"), *KEY
 
     def empty_server(self):
         folder = self.path()
@@ -94,7 +93,7 @@ class ExitCodesTest(program.ProgramTest):
     def inputs_of_run(self):
         yield GOOD, NONCES, TAMPERING, *adapter()
         yield HARMFUL, NONCES, *adapter("fixed-iv")
-        yield HARMFUL, TAMPERING, *adapter("unauthenticated")
+        yield HARMFUL, TAMPERING, "--target", "inproc", "--fault", "cipher/tag-unchecked"
         yield INCONCLUSIVE, ROUND_TRIP, *self.dead_server()
         yield NOTHING, ROUND_TRIP, "--server", SERVER
         yield INVALID, ROUND_TRIP, "--target", "no-such-target"
@@ -113,9 +112,9 @@ class ExitCodesTest(program.ProgramTest):
         yield INVALID, "inproc", "no-such-target"
 
     def inputs_of_replay(self):
-        tampering = ROOT / f"scenarios/{TAMPERING}.json"
-        yield GOOD, tampering, *adapter()
-        yield HARMFUL, tampering, *adapter("unauthenticated")
+        nonces = ROOT / f"scenarios/{NONCES}.json"
+        yield GOOD, nonces, *adapter()
+        yield HARMFUL, nonces, *adapter("fixed-iv")
         yield INCONCLUSIVE, FILE, "--server", SERVER
         yield INVALID, self.write("no-scenario.json", "{}"), "--target", "inproc"
 
@@ -203,8 +202,10 @@ class ExitCodesTest(program.ProgramTest):
         data.write_bytes(data.read_bytes().replace(stan_store.payload_of(2), b"x" * len(
             stan_store.payload_of(2))))
         yield HARMFUL, damaged, *self.empty_server()
-        yield INCONCLUSIVE, *self.changed_while_read(
-            store(1, 2, 3), "foo/msgs.1.dat", "streaming {}"), *self.empty_server()
+        gap = stan_store.Store(self.path())
+        gap.append("foo", (1, 2, 3))
+        gap.append("foo", (7, 8), 3)
+        yield INCONCLUSIVE, self.in_use(gap.folder, "foo/msgs.3.dat"), *self.empty_server()
         yield INVALID, self.path(), *self.empty_server()
 
     def inputs_of_judge(self):
@@ -233,7 +234,7 @@ class ExitCodesTest(program.ProgramTest):
 
     def inputs_of_measured(self):
         yield GOOD, "stores/aes/1", "--target", "inproc"
-        yield HARMFUL, "stores/aes/1", "--target", "inproc", "--fault", "key/without-channel"
+        yield HARMFUL, "stores/aes", "--target", "inproc", "--fault", "key/without-channel"
         yield INCONCLUSIVE, "stores/aes/1", *self.dead_server()
         yield INVALID, "--target", "no-such-target"
 
@@ -243,7 +244,7 @@ class ExitCodesTest(program.ProgramTest):
 
     def inputs_of_simulate(self):
         yield GOOD, "--ops", 50
-        yield HARMFUL, "--inject", "plain_log"
+        yield HARMFUL, "--seed", 3, "--ops", 20, "--fault", "role/follower-stores-in-clear"
         yield INVALID, "--inject", "no-such-fault"
 
     def check(self, verb, code, arguments):
