@@ -79,7 +79,7 @@ class Rows(unittest.TestCase):
             "logs": ("partly tested", "standard error"),
         }
         done = run("fixed silent no-kill keyed-only elsewhere", *runs.evidence_of(*expected))
-        self.assertEqual(done.code, 0, done.output)
+        self.assertEqual(done.code, 2, done.output)
         rows = {row["id"]: row for row in done.report["scorecard"]["rows"]}
         for name, (text, advice) in expected.items():
             self.assertEqual(rows[name]["text"], text, done.output)

@@ -2,6 +2,7 @@
 
 #include <CLI/CLI.hpp>
 #include <filesystem>
+#include <fstream>
 #include <sstream>
 #include <string_view>
 #include <system_error>
@@ -47,6 +48,23 @@ std::vector<fs::path> FilesNamedBy(const std::string& value) {
   return files;
 }
 
+// A target file can name a program, and every test command reads the suite.
+bool IsImpliedInput(const NamedPath& output) {
+  std::error_code error;
+  const fs::path file = fs::canonical(output.path, error);
+  if (error || !fs::is_regular_file(file, error)) return false;
+  std::string head(4, '\0');
+  std::ifstream(file).read(head.data(), std::ssize(head));
+  if (head.starts_with("#!") || head == "\177ELF") return true;
+  if (output.option == "--out") return false;  // It may be a new version of a scenario.
+  for (fs::path folder = file.parent_path(); folder.has_relative_path();
+       folder = folder.parent_path()) {
+    if (folder.filename() == "scenarios" && fs::exists(folder / "requirements.json", error))
+      return true;
+  }
+  return false;
+}
+
 }  // namespace
 
 std::string WhyOutputIsUnsafe(const CLI::App& verb) {
@@ -67,9 +85,11 @@ std::string WhyOutputIsUnsafe(const CLI::App& verb) {
   }
   for (const NamedPath& output : outputs) {
     const std::string what = output.option + " " + output.path.string();
+    if (IsImpliedInput(output))
+      return what + " would overwrite a program or a file of the suite. Choose another file";
     for (const NamedPath& input : inputs) {
-      // With --update, a list is an output too.
-      if (IsSameFile(output.path, input.path, /*may_be_new=*/input.option == "--known-failures"))
+      // A saved run is an output too, and so is a list with --update.
+      if (IsSameFile(output.path, input.path, HasWord("--keep --known-failures", input.option)))
         return what + " would overwrite an input of this command. Choose another file";
     }
     for (const NamedPath& other : outputs) {

@@ -1,4 +1,6 @@
 #include <algorithm>
+#include <filesystem>
+#include <system_error>
 #include <iostream>
 #include <memory>
 #include <optional>
@@ -29,6 +31,7 @@ using compare::Case;
 
 constexpr uint64_t kReplayFileMax = 1u << 24;
 constexpr uint64_t kHistoriesPerCase = 8;
+constexpr uint64_t kUsualCases = 20;
 
 struct CompareArguments {
   std::string left;
@@ -43,7 +46,8 @@ struct CompareArguments {
   std::string root;
   bool verbose = false;
   uint64_t seed = 1;   // of the first case; the next has the next
-  uint64_t cases = 1;  // how many
+  uint64_t cases = 1;
+  bool has_cases = false;  // --cases or --seed says which cases to run.
   uint64_t jobs = 1;
   bool has_jobs = false;
   uint64_t attempts = 1;
@@ -135,6 +139,8 @@ compare::Comparison CompareInJobs(const CompareArguments& arguments, compare::Pl
   if (plan.properties.empty()) return {};
   if (arguments.rows.empty() && options.capabilities.contains(scenario::kNeedsJetstream))
     plan.histories = kHistoriesPerCase * plan.cases;
+  if (!arguments.has_cases && !options.capabilities.contains(scenario::kNeedsJetstream))
+    plan.cases = kUsualCases;
   CampaignProgress progress(0);
   const auto repeat = [&](const auto& divergence) { return CommandFor(divergence, arguments); };
   const compare::Events events{
@@ -154,8 +160,12 @@ compare::Comparison Replay(const CompareArguments& arguments, compare::Plan plan
   for (auto* target : {&pair.left, &pair.right}) {
     if (arguments.keep.empty()) break;
     target->options.directory = arguments.keep + (target == &pair.left ? "/left" : "/right");
-    // A directory kept by an earlier run would be opened as a store.
-    Must(pair.fixtures.RemoveAll(target->options.directory), ExitCode::kHarnessFailed);
+    // Its contents would be opened as a store.
+    std::error_code error;
+    if (!std::filesystem::is_empty(target->options.directory, error) && !error) {
+      throw CommandError{ExitCode::kUsage, "--keep: " + target->options.directory +
+                                               " is not empty. Choose another directory"};
+    }
   }
   return ValueOr(compare::ReplayCase(plan, one));
 }
@@ -176,7 +186,7 @@ Conclusion ConclusionOf(const compare::Comparison& result) {
                          &compare::Divergence::rule) > 0)
     conclusion.doubts.emplace_back("a difference could not be examined");
   if (result.cases == 0) conclusion.nothing = "no case was compared";
-  const size_t accepted = result.divergences.size();
+  const size_t accepted = result.divergences.size() + result.accepted.size();
   if (conclusion.doubts.empty()) {
     conclusion.scope.insert(
         0, Counted(accepted, accepted > 0 ? "accepted difference" : "difference") + "; ");
@@ -257,7 +267,8 @@ void AddCompareCommand(options::Verb program, RunVerb& chosen) {
   verb.Take("row", arguments->rows, "Compare only in these categories, such as wrong-key");
   verb.Take("--seed", arguments->seed, "Seed of the first case; each later case adds 1")
       .ShowDefault();
-  verb.Take("--cases", arguments->cases, "Number of cases to run").ShowDefault();
+  verb.Take("--cases", arguments->cases,
+            "Number of cases to run (default: 20, but 1 with --seed or for JetStream)");
   verb.Take("--steps", arguments->steps, "Approximate number of steps per case")
       .ShowDefault()
       .Within(1, 10'000);
@@ -284,6 +295,7 @@ void AddCompareCommand(options::Verb program, RunVerb& chosen) {
   verb.Flag("--verbose", arguments->verbose, "Print the result of each step");
   verb.WhenChosen([verb, arguments, &chosen] {
     arguments->has_jobs = verb.Of("--jobs").IsGiven();
+    arguments->has_cases = verb.Of("--cases").IsGiven() || verb.Of("--seed").IsGiven();
     chosen = [arguments] { return RunCompare(*arguments); };
   });
 }

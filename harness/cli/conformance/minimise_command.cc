@@ -1,3 +1,5 @@
+#include <filesystem>
+#include <system_error>
 #include <algorithm>
 #include <iostream>
 #include <memory>
@@ -75,6 +77,8 @@ class MinimiseRun {
                              [&] { return ValueOr(bench_.make_driver({}))->Info(); });
     const std::string out =
         arguments.out.empty() ? Beside(arguments.file.file, ".minimal.json") : arguments.out;
+    if (std::error_code error; std::filesystem::equivalent(out, arguments.file.file, error))
+      throw CommandError{ExitCode::kUsage, out + " is the scenario itself. Choose another --out"};
     output_ = {out, shrink::StoreBeforeOf(out)};
   }
 

@@ -52,7 +52,7 @@ Result<std::unique_ptr<driver::Server>> StartTimed(const driver::TargetFile& tar
                                    {{"key", "the key of a benchmark"}}));
   ready_ms = InMs(load::MonotonicNs() - began);
   if (server->refusal())
-    return Status(Code::kInvalid, "it does not start: " + server->RefusalText());
+    return Status(Code::kNotFound, "it does not start: " + server->RefusalText());
   return server;
 }
 

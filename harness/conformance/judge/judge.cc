@@ -1,6 +1,7 @@
 #include "harness/conformance/judge/judge.h"
 
 #include <algorithm>
+#include <span>
 #include <utility>
 
 #include "harness/conformance/judge/loss_requirement.h"
@@ -426,7 +427,19 @@ bool Judge::EndsWithARefusal(const scenario::Step& step, const Observation& seen
     return End(Kind::kUndecided,
                "the target refused a start that nothing speaks against: " + started->refusal);
   }
-  is_unseen_ = !is_expected && IsAwaitedBehind() && !oracles_.FoundReasonToRefuse();
+  // A refusal may be right, and still have destroyed what a user expects after the next start.
+  const auto is_start = [](const scenario::Step& it) {
+    return scenario::Is<scenario::Start>(it.action);
+  };
+  const auto rest = std::span(scenario_.steps).subspan(now_ + 1);
+  const auto restart = static_cast<size_t>(std::ranges::find_if(rest, is_start) - rest.begin());
+  if (options_.is_users_file && !is_expected && IsAwaitedFrom(now_ + 1 + restart)) {
+    return End(Kind::kUndecided,
+               "the target refused a start, so the later expectations were not checked. If that is "
+               "right, expect `refused` of it, and remove its stop: " +
+                   started->refusal);
+  }
+  is_unseen_ = !is_expected && IsAwaitedFrom(now_ + 1) && !oracles_.FoundReasonToRefuse();
   return EndUnseen(started->refusal);
 }
 
@@ -442,9 +455,9 @@ bool Judge::EndUnseen(const std::string& refusal) {
                  refusal);
 }
 
-// Whether an expectation is about a step behind this one.
-bool Judge::IsAwaitedBehind() const {
-  const auto behind = scenario_.steps.begin() + static_cast<std::ptrdiff_t>(now_) + 1;
+// Whether an expectation is about the step with this index, or a later one.
+bool Judge::IsAwaitedFrom(size_t index) const {
+  const auto behind = scenario_.steps.begin() + static_cast<std::ptrdiff_t>(index);
   return std::any_of(behind, scenario_.steps.end(), [&](const scenario::Step& later) {
     return !later.label.empty() &&
            std::ranges::find(scenario_.expectations, later.label, &scenario::Expectation::step) !=

@@ -133,7 +133,7 @@ class Judge {
   bool EndsWithARefusal(const scenario::Step& step, const verdict::Observation& seen,
                         bool is_expected);
   bool EndUnseen(const std::string& refusal);
-  bool IsAwaitedBehind() const;
+  bool IsAwaitedFrom(size_t index) const;
   bool HasTestedNothing() const;
   void NoteFinalCheck(const scenario::Step& step, const verdict::Observation& seen,
                       std::vector<verdict::Finding> findings);

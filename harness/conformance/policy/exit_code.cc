@@ -8,6 +8,7 @@
 #include "harness/base/text.h"
 #include "harness/conformance/policy/causes.h"
 #include "harness/conformance/policy/failure.h"
+#include "harness/conformance/policy/rows.h"
 #include "harness/scenario/verdict/crash.h"
 
 namespace atrest::policy {
@@ -140,9 +141,11 @@ void AddCoverage(const verdict::RunSummary& summary, Conclusion& conclusion) {
   size_t run = 0;
   size_t skipped = 0;
   size_t partly_checked = 0;
+  uint64_t left_out = 0;
   for (const verdict::Verdict* verdict : Applicable(summary)) {
     ++(verdict->kind == Kind::kSkipped ? skipped : run);
     if (verdict->kind != Kind::kSkipped && !verdict->unchecked.empty()) ++partly_checked;
+    if (verdict->timeline) left_out += verdict->timeline->left_out;
   }
   char seconds[32];
   std::snprintf(seconds, sizeof seconds, "%.2f s", summary.seconds);
@@ -158,6 +161,19 @@ void AddCoverage(const verdict::RunSummary& summary, Conclusion& conclusion) {
   if (partly_checked > 0)
     conclusion.unchecked.push_back("a check was not made in " +
                                    Counted(partly_checked, "scenario"));
+  if (left_out > 0)
+    conclusion.unchecked.push_back(CountedWithVerb(left_out, "crash state", "was", "were") +
+                                   " left out");
+}
+
+void AddPartlyTestedRows(const verdict::RunSummary& summary, const suite::ScorecardRules& rules,
+                         Conclusion& conclusion) {
+  if (rules.rows.empty() || summary.is_question) return;
+  const auto count = static_cast<size_t>(
+      std::ranges::count(ScoreOf(summary, rules).rows, RowResult::kPartlyTested, &Row::result));
+  if (count == 0) return;
+  conclusion.unchecked.push_back(Counted(count, "category is", "categories are") +
+                                 " only partly tested");
 }
 
 }  // namespace
@@ -171,6 +187,7 @@ Counts CountsOf(const verdict::RunSummary& summary) {
 Conclusion ConclusionOf(const verdict::RunSummary& summary, const suite::ScorecardRules& rules) {
   Conclusion conclusion = AnswerOf(summary);
   AddCoverage(summary, conclusion);
+  AddPartlyTestedRows(summary, rules, conclusion);
   AcceptedHarm harm(rules);
   harm.Add(summary);
   conclusion.accepted = harm.Clauses();

@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "harness/conformance/runner/verdict_json.h"
 #include "harness/conformance/runner/older_run.h"
 #include "harness/conformance/runner/run.h"
 #include "harness/conformance/targets/registry.h"
@@ -87,6 +88,18 @@ TEST_F(KeptRunTest, AHeadComesBack) {
   EXPECT_TRUE(read.info.is_reference);
   EXPECT_EQ(read.info.lacks, head.info.lacks);
   EXPECT_FALSE(ReadHead(kept_, "/none").ok());
+}
+
+TEST(KeptVerdictTest, AFailureThatAnEarlierReplayDidNotAskAboutIsNew) {
+  verdict::Verdict verdict;
+  verdict.kind = verdict::Kind::kFail;
+  verdict.primary.known = "The scenario does not ask about H-key-on-disk";
+  nlohmann::json saved = ToJson(verdict);
+  ASSERT_EQ(saved.at("accepted_by"), "listed");
+  saved["accepted_by"] = "not-asked";
+  const auto read = VerdictFrom(saved);
+  ASSERT_TRUE(read.ok()) << read.status().message();
+  EXPECT_EQ(read.value().primary.known, "");
 }
 
 }  // namespace

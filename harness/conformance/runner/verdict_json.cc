@@ -170,7 +170,13 @@ bool ReadCommonMembers(const Json& json, verdict::Finding& finding) {
   finding.message = json.at("message");
   finding.known = json.at("known");
   finding.defect = json.value("defect", "");
-  const auto rule = policy::RuleNamed(json.value("accepted_by", "listed"));
+  std::string accepted_by = json.value("accepted_by", "listed");
+  // Up to 0.11, `replay` has saved a failure under this rule, which now counts like any other.
+  if (accepted_by == "not-asked") {
+    finding.known.clear();
+    accepted_by = "listed";
+  }
+  const auto rule = policy::RuleNamed(accepted_by);
   if (!rule) return false;
   finding.accepted_by = *rule;
   finding.recurrence = json.value("recurrence", verdict::Recurrence());

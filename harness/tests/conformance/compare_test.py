@@ -39,6 +39,14 @@ class CompareTest(ProgramTest):
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
         for side in ("left", "right"):
             self.assertTrue((self.folder / side / "server.dat").is_file())
+        inside = case.rename(self.folder / "left/case.json")
+        done = compare("inproc", "inproc", "--replay", inside, "--keep", self.folder)
+        self.assertEqual((done.returncode, inside.exists()), (64, True), done.stderr)
+
+    def test_the_last_line_counts_what_the_user_has_accepted(self):
+        done = compare("inproc", "canary:plain", "--accept-difference", "*")
+        self.assertRegex(done.stdout.splitlines()[-1],
+                         r"exit 0: [1-9]\d* accepted difference.* of 20 cases .* may be lost: \w")
 
     def test_what_cannot_be_done_is_a_usage_error(self):
         for arguments in (["inproc", "nobody"], ["inproc"], ["inproc", "inproc", "--jobs", "0"],

@@ -30,6 +30,20 @@ class AnyServerTest(ProgramTest):
         arguments = ("replay", ROOT / "scenarios/jetstream/disk/reload.json", "--target", "inproc")
         self.assertIn("\nUNDECIDED ", self.ended(2, *arguments).stdout)
 
+    def test_an_expectation_that_a_refusal_has_cut_off_is_not_absent(self):
+        def start(key):
+            return {"start": {"encrypt": True, "key": key}}
+        file = self.write("mine.json", json.dumps({
+            "title": "Mine", "requirement": ["D-01"], "suite": "conformance", "level": "MUST",
+            "needs": ["file"], "keys": {"K": "the key of today", "W": "another key entirely"},
+            "steps": [start("K"), {"publish": {"channel": "foo", "payloads": ["the one payload"]}},
+                      {"stop": {}}, start("W"), {"stop": {}}, start("K"),
+                      {"read": {"channel": "foo", "from": "first"}, "as": "read"}],
+            "expect": [{"step": "read", "receives": [[1, "the one payload"]]}]}))
+        store = f"stdio:python3 {ROOT}/adapters/testing/planted_store.py"
+        self.assertIn("were not checked", self.ended(2, "replay", file, "--target", store).stdout)
+        self.ended(0, "replay", file, "--target", "inproc")
+
     def test_the_steps_are_shown_once_for_several_failures(self):
         file = ROOT / "scenarios/crypto/round_trip/aes_restart.json"
         output = self.ended(1, "replay", file, "--target", "inproc", "--fault",

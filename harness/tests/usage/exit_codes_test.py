@@ -143,6 +143,7 @@ class ExitCodesTest(program.ProgramTest):
         yield HARMFUL, "--server", editing(self, "keyless", "/key: /d"), *few
         elsewhere = f's|store_dir: .*|store_dir: "{self.folder}/elsewhere-\'$$\'"|'
         yield INCONCLUSIVE, "--server", editing(self, "elsewhere.sh", elsewhere), *few
+        yield INCONCLUSIVE, *self.dead_server(), *few
         yield INVALID, "--target", "inproc"
 
     def inputs_of_inspect(self):
@@ -229,6 +230,7 @@ class ExitCodesTest(program.ProgramTest):
 
     def inputs_of_record(self):
         yield GOOD, FILE, "--target", "inproc"
+        yield GOOD, ROOT / "scenarios/jetstream/restart/consumer_goes_on.json", "--server", SERVER
         yield INCONCLUSIVE, FILE, *self.dead_server()
         yield INVALID, self.path(), "--target", "inproc"
 
@@ -284,6 +286,10 @@ class ExitCodesTest(program.ProgramTest):
         results, link = saved / "results.json", self.path()
         known = self.write("known.txt", "# None.\n")
         link.symlink_to(results)
+        (self.folder / "scenario.minimal.json").symlink_to(scenario)
+        server = self.dead_server()[1]
+        (self.folder / "scenarios").mkdir()
+        of_suite = self.write("scenarios/requirements.json", "[]")
         before = program.contents(self.folder)
         for call in (("judge", results, "--json-file", results),
                      ("judge", saved, "--html", link),
@@ -294,6 +300,10 @@ class ExitCodesTest(program.ProgramTest):
                      ("replay", scenario, "--target", "inproc", "--json-file", scenario),
                      ("replay", saved / "scenario", "--target", "inproc", "--keep", saved),
                      ("minimise", scenario, "--target", "canary:plain", "--out", scenario),
+                     ("minimise", scenario, "--target", "canary:plain"),
+                     ("run", "--target", "inproc", "--json-file", server),
+                     ("run", "--target", "inproc", "--json-file", of_suite),
+                     ("run", "--target", "inproc", "--keep", "k", "--html", "k/results.json"),
                      ("record", scenario, "--target", "inproc", "--out", scenario)):
             with self.subTest(call):
                 done = self.ended(INVALID, *call, "--root", ROOT, cwd=self.folder)

@@ -173,7 +173,9 @@ std::vector<std::string> AcceptedHarmOf(const Report& report) {
   costs.reserve(defects.size());
   for (const std::string& id : defects) costs.push_back(CostOf(report, id));
   std::vector<std::string> clauses = policy::ClausesOfDefects(costs);
-  if (shared > 0) clauses.push_back("the baseline shares " + Counted(shared, "failure"));
+  if (shared > 0)
+    clauses.push_back("the baseline shares " + Counted(shared, "failure") +
+                      ", which may lose or expose data");
   clauses.insert(clauses.end(), report.compared.accepted.begin(), report.compared.accepted.end());
   return clauses;
 }

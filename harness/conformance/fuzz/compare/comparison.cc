@@ -42,12 +42,13 @@ struct Discovery {
   std::string inconclusive;
   std::string idle;
   std::set<std::string> notices;
+  std::set<std::string> accepted;
   std::vector<std::string> trace;
   std::vector<Divergence> suspects;
   std::string round;  // As PrintCase writes it, if it has several histories and a suspect.
 };
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Discovery, steps, compared, unreached, histories, inconclusive,
-                                   idle, notices, trace, suspects, round)
+                                   idle, notices, accepted, trace, suspects, round)
 
 // A case or a round, with its executions and their suspects.
 struct Origin {
@@ -389,6 +390,7 @@ class Comparer {
                     .inconclusive = outcome.inconclusive,
                     .idle = outcome.idle,
                     .notices = outcome.notices,
+                    .accepted = outcome.accepted,
                     .trace = plan_.is_verbose ? outcome.trace : std::vector<std::string>(),
                     .suspects = SuspectsOf(one, outcome),
                     .round = ""};
@@ -408,6 +410,7 @@ class Comparer {
     --origin.busy;
     if (!origin.best) ++performed_;
     all_.notices.merge(found.notices);
+    all_.accepted.merge(found.accepted);
     if (!found.inconclusive.empty()) origin.steps_to_repeat = SIZE_MAX;
     Examination::Round round;
     if (!found.round.empty()) round = std::make_shared<const std::string>(std::move(found.round));
@@ -470,8 +473,13 @@ std::vector<std::string> Comparison::AcceptedHarm() const {
   for (const auto& [kind, count] : by_kind)
     counts.push_back(
         Counted(count, kind, kind + (kind.ends_with('s') || kind.ends_with('h') ? "es" : "s")));
-  if (counts.empty()) return {};
-  return {"accepted, but only on one server: " + Join(counts)};
+  std::vector<std::string> clauses;
+  if (!counts.empty()) clauses.push_back("accepted, but only on one server: " + Join(counts));
+  if (!accepted.empty()) {
+    clauses.push_back("accepted on request, although data may be lost: " +
+                      Join(std::vector(accepted.begin(), accepted.end())));
+  }
+  return clauses;
 }
 
 // An early end leaves out the same steps of every round: the damage, the faults and the last reads.

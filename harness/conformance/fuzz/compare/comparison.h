@@ -53,6 +53,7 @@ struct Comparison {
   uint64_t unsteady = 0;    // Differences that were chance.
   std::string doubt = {};   // Why the first inconclusive or idle case is so.
   std::set<std::string> notices = {};
+  std::set<std::string> accepted = {};  // The kinds of differences that the user has accepted.
   std::vector<std::string> trace = {};
   std::vector<Divergence> divergences = {};  // One of each kind and rule; the gravest come first.
   int64_t shrink_ms = 0;                     // The time that shrinking has taken.

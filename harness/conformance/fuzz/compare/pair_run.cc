@@ -413,8 +413,10 @@ class SecondServer : public runner::Peer {
   bool IsAccepted(const std::string& kind) {
     const bool is_accepted = std::ranges::any_of(
         pair_.accepted, [&](const auto& pattern) { return suite::MatchesGlob(pattern, kind); });
-    if (is_accepted) outcome_.notices.insert("The difference " + kind + " is accepted.");
-    return is_accepted;
+    if (!is_accepted) return false;
+    outcome_.notices.insert("The difference " + kind + " is accepted.");
+    outcome_.accepted.insert(kind);
+    return true;
   }
 
   void EndAt(Difference difference) {

@@ -65,6 +65,7 @@ struct PairOutcome {
   std::string cut_short = {};
   std::vector<Difference> others = {};  // In each history, the first of each kind.
   std::set<std::string> notices = {};   // Sentences about differences that never count.
+  std::set<std::string> accepted = {};  // The kinds of differences that the user has accepted.
   size_t compared = 0;                  // Steps, without those that follow a wrong result.
   size_t planned = 0;    // Steps, without those after a refused start or after `is_over`.
   size_t unreached = 0;  // Steps after an early end.

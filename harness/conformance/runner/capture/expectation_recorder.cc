@@ -143,6 +143,7 @@ class Writer {
     }
   }
   void Note(const verdict::Answered& answered) {
+    if (!std::holds_alternative<scenario::ClientStep>(step_.action)) return;
     const auto& step = std::get<scenario::ClientStep>(step_.action);
     // The others have no answer that the language speaks of.
     const bool may_be_expected = std::holds_alternative<scenario::Connect>(step) ||

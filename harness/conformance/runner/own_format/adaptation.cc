@@ -243,7 +243,10 @@ void Adaptation::Conclude(verdict::Verdict& verdict) const {
     std::erase_if(verdict.requirements, NeedsFormat);
     return;
   }
-  verdict.kind = verdict::Kind::kSkipped;
+  // A store that keeps its files elsewhere has to be set up properly before it can pass.
+  const bool is_misplaced = has_seen_no_files_ && !needs_parser_;
+  verdict.kind = is_misplaced ? verdict::Kind::kUndecided : verdict::Kind::kSkipped;
+  if (is_misplaced) verdict.obstacle = verdict::Obstacle::kSetup;
   verdict.primary.message = "not checked: the scenario ran without a failure, but " + why;
 }
 
