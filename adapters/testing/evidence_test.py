@@ -68,7 +68,6 @@ class Rows(unittest.TestCase):
 
     def test_a_row_without_evidence_says_what_to_add(self) -> None:
         expected = {
-            "payloads": ("partly tested", "in the directory"),
             "plaintext-store": ("not supported", "migration"),
             "cipher-switch": ("not supported", "only one cipher"),
             "wrong-key": ("partly tested", "without a key"),
@@ -78,8 +77,9 @@ class Rows(unittest.TestCase):
             "tampering": ("not tested", "in the directory"),
             "logs": ("partly tested", "standard error"),
         }
-        done = run("fixed silent no-kill keyed-only elsewhere", *runs.evidence_of(*expected))
-        self.assertEqual(done.code, 2, done.output)
+        done = run("fixed silent no-kill keyed-only elsewhere",
+                   *runs.evidence_of("payloads", *expected))
+        self.assertEqual((done.code, done.rows["payloads"]), (2, "undecided"), done.output)
         rows = {row["id"]: row for row in done.report["scorecard"]["rows"]}
         for name, (text, advice) in expected.items():
             self.assertEqual(rows[name]["text"], text, done.output)

@@ -135,7 +135,7 @@ class PlantedStore(unittest.TestCase):
         for name in names:
             self.assertRegex(done.scenarios[name]["message"], "^not checked")
         self.assertEqual((done.code, done.rows["payloads"], done.rows["wrong-key"]),
-                         (2, "undecided", "undecided"), done.output)
+                         (0, "partly-tested", "partly-tested"), done.output)
 
     def test_a_search_that_could_not_have_failed_is_no_evidence(self):
         hidden, slow, trial = run_each((

@@ -84,7 +84,7 @@ class BenchTest(ProgramTest):
     def test_what_cannot_be_measured(self):
         self.assertIn("no server program", self.ended(64, "bench", "--target", "inproc").stderr)
         self.assertIn("does not start",
-                      self.ended(64, "bench", "--target", "reference", "--server", "false").stderr)
+                      self.ended(2, "bench", "--target", "reference", "--server", "false").stderr)
         self.ended(64, "bench", "--target", "reference", "--size", 1)
 
     def test_a_profile_has_the_phases_that_the_jobs_went_through(self):
