@@ -25,7 +25,7 @@ inline constexpr char kLoginHelp[] =
     "The server and the login are found as by the `nats` command. Options come first,\n"
     "then NATS_URL, NATS_USER, NATS_PASSWORD, NATS_TOKEN, NATS_CREDS, NATS_NKEY,\n"
     "NATS_JWT, NATS_SEED, NATS_CA, NATS_CERT and NATS_KEY, and then the context.\n"
-    "There is no default server.\n"
+    "There is no default server."
     "\n";
 
 struct LoginArguments {
