@@ -140,6 +140,7 @@ exec {REFERENCE} "$@"
 
     def test_a_program_is_a_target(self):
         self.assertIn(" 1 of 1", self.ended(0, "compare", "reference", self.stranger,
+                                            "--cases", 1,
                                             "--steps", 8).stdout)
         self.ended(0, "run", SCENARIO, "--target", self.stranger)
         self.ended(0, "fuzz", "cipher-switch", "--target", self.stranger, "--cases", 1)
