@@ -121,7 +121,8 @@ std::unique_ptr<CLI::App> MakeParser(std::string_view first, bool is_help_short,
     if (!is_named || command.name == first) command.add(program, chosen);
   }
   for (CLI::App* verb : app.get_subcommands({})) {
-    verb->add_flag("--exit-code,--check", "Give the answer as the exit code. This is the default")
+    verb->add_flag("--exit-code,--check")
+        ->description("Give the answer as the exit code. This is the default")
         ->disable_flag_override();
   }
   options::AddOptionsJson(app, ShownNamesOf);
