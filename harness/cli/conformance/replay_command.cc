@@ -113,13 +113,19 @@ verdict::RunSummary ReplayFileOn(const TargetArguments& target, const ReplayArgu
 
 ExitCode ReplayFile(const std::vector<TargetArguments>& targets, const ReplayArguments& arguments,
                     env::FileSystem& files) {
-  const suite::ScorecardRules rules = DefectRulesOf(
-      ValueOr(suite::Suite::Open(files, FindRoot(arguments.file.root)), ExitCode::kHarnessFailed));
+  suite::ScorecardRules rules;  // A scenario that passes does not need the register of defects.
   // A saved crash state is not saved again.
   const std::string keep = arguments.state.empty() ? arguments.options.keep : "";
   const auto run = [&](const TargetArguments& target, const runner::RunEvents& events) {
     verdict::RunSummary summary = ReplayFileOn(target, arguments);
-    NameDefectsInReports(summary, keep, rules, files);
+    const auto has_failures = [](const verdict::Verdict& it) {
+      return it.kind != verdict::Kind::kPass || !it.findings.empty() || !it.primary.known.empty();
+    };
+    if (!keep.empty() || std::ranges::any_of(summary.verdicts, has_failures)) {
+      rules = DefectRulesOf(ValueOr(suite::Suite::Open(files, FindRoot(arguments.file.root)),
+                                    ExitCode::kHarnessFailed));
+      NameDefectsInReports(summary, keep, rules, files);
+    }
     SaveResults(keep, summary);
     events.starting(summary);
     return summary;
