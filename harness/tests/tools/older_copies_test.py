@@ -349,7 +349,7 @@ class OlderCopyTest(MergeTest):
         for number, code in ((3, 0), (2, 1)):
             (self.store / f"jetstream/$G/streams/LOG/msgs/{number}.blk").write_bytes(b"")
             self.ended(code, "rescue", self.store, "--key", KEY, "--out", self.folder / f"{number}")
-        done = self.ended(1, "inspect", self.store, "--key", KEY, "--check")
+        done = self.ended(2, "inspect", self.store, "--key", KEY)
         self.assertIn("A block is empty", done.stdout)
 
 
