@@ -244,9 +244,9 @@ exec "{SERVER}" "$@"
     def test_no_store_is_made_or_visited_twice(self):
         starts = self.folder / "starts"
         build = self.build(f"[ ! -d S1 ] || echo >> {starts}", when="true")
-        _, report = self.report("run", "short/*/after_stop", "--depth", 0, "--server", build,
-                                "--suite-version", "0.10")
-        self.assertEqual(row_of(report, "wrong-key")["bound"]["tried"], empty_kinds())
+        code, report = self.report("run", "short/*/after_stop", "--depth", 0, "--server", build)
+        tried = row_of(report, "wrong-key")["bound"]["tried"]
+        self.assertEqual((code, tried), (0, kinds_of_stream()))
         # Three twins and three conversions take two starts each. So does a rotation, which 2.9
         # refuses at its first. A wrong and a missing key change nothing, so each takes one.
         rotation = 1 if server_series() < (2, 10) else 2
