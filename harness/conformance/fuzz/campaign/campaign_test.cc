@@ -192,6 +192,25 @@ TEST_F(CampaignTest, AJobThatDiesTakesOneCaseWithIt) {
   EXPECT_FALSE(Jobs(options_, Of(5)).failed.ok());
 }
 
+class UndecidedDriver : public driver::NothingDriver {
+ public:
+  UndecidedDriver() : NothingDriver(std::make_unique<env::MemFileSystem>(), "/store") {}
+  Result<verdict::Observation> Publish(const scenario::Publish& /*publish*/) override {
+    return verdict::Observation{verdict::Undecided{"no node comes to lead"}, {}};
+  }
+};
+
+TEST_F(CampaignTest, AnUndecidedCaseLetsNoCampaignPass) {
+  const auto make = [](const driver::DriverOptions&) -> Result<std::unique_ptr<driver::Driver>> {
+    return std::unique_ptr<driver::Driver>(std::make_unique<UndecidedDriver>());
+  };
+  const JobsOutcome outcome = Jobs(On(make, {"property/crypto/round_trip"}), Of(1));
+  EXPECT_EQ(outcome.tally.undecided, 1U);
+  ASSERT_EQ(outcome.tally.failure_count(), 1U);
+  EXPECT_EQ(outcome.tally.failure(0).rule, Rule::kUnanswered);
+  EXPECT_TRUE(outcome.tally.failure(0).fails_run());
+}
+
 TEST_F(CampaignTest, AnExceptionTakesOneCaseWithIt) {
   const auto make = [](const driver::DriverOptions&) -> Result<std::unique_ptr<driver::Driver>> {
     return std::unique_ptr<driver::Driver>(

@@ -61,8 +61,8 @@ bool Cases::HasReference(const scenario::Scenario& scenario) const {
 
 std::vector<policy::Failure> Cases::FailuresOf(const verdict::Verdict& verdict) const {
   std::vector<policy::Failure> failures = policy::FailuresOf(verdict);
-  std::erase_if(failures, [&](const policy::Failure& failure) {
-    return failure.kind() == Kind::kUndecided && !(options_.make_baseline && failure.is_new());
+  std::erase_if(failures, [](const policy::Failure& failure) {
+    return failure.kind() == Kind::kUndecided && !failure.is_new();
   });
   return failures;
 }
@@ -159,7 +159,7 @@ void Cases::Note(uint64_t seed, size_t steps, const std::vector<verdict::Verdict
   ++counts.cases;
   if (is_broken) ++counts.broken;
   if (has_failed) ++counts.failed;
-  if (is_unanswered) ++counts.unanswered;
+  if (is_unanswered && !IsUndecidedCase(verdict)) ++counts.unanswered;
   if (!options_.stores.empty() && !has_race) (void)env::PosixFileSystem().RemoveAll(StoreOf(seed));
 }
 

@@ -81,8 +81,7 @@ class Cases {
   policy::Mode mode() const { return {.is_strict = options_.is_strict, .is_campaign = true}; }
   std::string StoreOf(uint64_t seed) const { return options_.stores + "/" + std::to_string(seed); }
   bool HasReference(const scenario::Scenario& scenario) const;
-  // The generator cannot promise that a case is decidable, so only a baseline makes it a failure
-  // to leave one undecided.
+  // A case that is undecided on the baseline too is not among them.
   std::vector<policy::Failure> FailuresOf(const verdict::Verdict& verdict) const;
 
  private:
