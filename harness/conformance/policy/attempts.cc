@@ -22,6 +22,8 @@ constexpr size_t kConfirmationsMax = 3;
 constexpr size_t kDisturbedRepeatsMax = 2;
 // Test clusters have short Raft timeouts, so a busy machine can spoil several attempts in a row.
 constexpr size_t kElectionRepeatsMax = 4;
+// A random kill may leave a store about which the model knows too little.
+constexpr size_t kUndecidedCaseAttemptsMax = 6;
 
 // The gravest comes last.
 enum class AttemptResult { kClean, kUnanswered, kFailed, kHarmed };
@@ -69,11 +71,16 @@ class CountedAttempts {
     }
   }
 
-  // After the second attempt, only a failure that may yet get its sightings leaves the matter open.
+  // After the second attempt, the matter is open only for a failure that may yet get its sightings,
+  // and for a generated case that no attempt has decided.
   bool AreEnough() const {
     const size_t seen = Count(AttemptResult::kFailed);
     const bool is_open = seen > 0 && !IsSeenEnough() && results_.size() - seen < kMissesMax;
-    return results_.size() > 1 && !is_open;
+    const bool may_be_decided = mode_.is_campaign &&
+                                attempts_.back().verdict.kind == Kind::kUndecided &&
+                                Count(AttemptResult::kUnanswered) == results_.size() &&
+                                results_.size() < kUndecidedCaseAttemptsMax;
+    return results_.size() > 1 && !is_open && !may_be_decided;
   }
 
   // The index of the attempt whose verdict is reported.

@@ -62,6 +62,18 @@ class AttemptsTest : public testing::Test {
   verdict::RunSummary summary_;
 };
 
+TEST_F(AttemptsTest, AGeneratedCaseIsRepeatedAFewTimesUntilItIsDecided) {
+  const AttemptRules rules{.mode = {.is_campaign = true}, .is_alone = true};
+  const Attempt undecided{Of(Kind::kUndecided), Retry::kAlone};
+  std::vector<Attempt> attempts(2, undecided);
+  EXPECT_EQ(NextAttempt(attempts, rules), Retry::kAlone);
+  EXPECT_EQ(NextAttempt(attempts, {.is_alone = true}), Retry::kNone);
+  attempts.push_back({Pass(), Retry::kAlone});
+  EXPECT_EQ(NextAttempt(attempts, rules), Retry::kNone);
+  EXPECT_EQ(VerdictOfAttempts(attempts, rules).kind, Kind::kPass);
+  EXPECT_EQ(NextAttempt(std::vector(6, undecided), rules), Retry::kNone);
+}
+
 TEST_F(AttemptsTest, TheLastAttemptAndThoseItReplacedDecideTheNext) {
   using enum Retry;
   const auto disturbed = [](verdict::Verdict verdict, Retry reason = kNone) {
