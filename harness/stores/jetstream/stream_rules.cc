@@ -95,26 +95,25 @@ bool IsImpossiblePosition(uint64_t position, uint64_t last) {
 }
 
 Acknowledgements::Acknowledgements(const std::vector<ConsumerFiles>& consumers) {
-  for (const ConsumerFiles& consumer : consumers) {
-    const nats::ConsumerSettings settings(consumer.meta.json);
-    Reader reader{consumer.state ? &*consumer.state : nullptr,
-                  settings.ack_policy() == nats::AckPolicy::kExplicit, settings.filters()};
-    if (consumer.state) {
-      last_delivered_ = std::max(
-          {last_delivered_, consumer.state->delivered.stream, consumer.state->acknowledged.stream});
-    }
-    if (std::ranges::any_of(reader.filters, nats::HasWildcardToken) || reader.filters.empty()) {
-      others_.push_back(readers_.size());
-    } else {
-      for (const std::string& filter : reader.filters)
-        by_subject_[filter].push_back(readers_.size());
-    }
-    readers_.push_back(std::move(reader));
-  }
+  std::vector<const ConsumerFiles*> ordered;
+  ordered.reserve(consumers.size());
+  for (const ConsumerFiles& consumer : consumers) ordered.push_back(&consumer);
   // The slowest consumer is the most likely to need a message, which ends the search.
-  std::ranges::stable_sort(others_, {}, [this](size_t i) {
-    return readers_[i].state == nullptr ? 0 : readers_[i].state->acknowledged.stream;
+  std::ranges::stable_sort(ordered, {}, [](const ConsumerFiles* it) {
+    return it->state ? it->state->acknowledged.stream : 0;
   });
+  for (const ConsumerFiles* consumer : ordered) {
+    const nats::ConsumerSettings settings(consumer->meta.json);
+    const ConsumerState* const state = consumer->state ? &*consumer->state : nullptr;
+    if (state != nullptr) {
+      last_delivered_ =
+          std::max({last_delivered_, state->delivered.stream, state->acknowledged.stream});
+    }
+    const std::vector<std::string> filters = settings.filters();
+    if (filters.empty()) filters_.Add(">", readers_.size());
+    for (const std::string& filter : filters) filters_.Add(filter, readers_.size());
+    readers_.push_back({state, settings.ack_policy() == nats::AckPolicy::kExplicit});
+  }
 }
 
 bool Acknowledgements::Reader::Needs(uint64_t sequence) const {
@@ -139,19 +138,14 @@ Acknowledged Acknowledgements::Judge(uint64_t sequence, std::string_view subject
   if (sequence > last_delivered_) return outcome;
   const auto is_needed_by = [&](size_t i) {
     const Reader& reader = readers_[i];
-    const auto matches = [&](const std::string& filter) {
-      return nats::FilterMatches(filter, subject);
-    };
-    if (!reader.filters.empty() && std::ranges::none_of(reader.filters, matches)) return false;
     const bool is_below = reader.state != nullptr && sequence <= reader.state->acknowledged.stream;
     if (!(is_below && trusts_floors) && reader.Needs(sequence)) return true;
     outcome = std::max(outcome, is_below ? Acknowledged::kBelowFloor : Acknowledged::kAboveFloor);
     return false;
   };
-  const auto own = by_subject_.find(subject);
+  // A consumer without a filter also reads a message whose subject is empty or unknown.
   const bool is_needed =
-      std::ranges::any_of(others_, is_needed_by) ||
-      (own != by_subject_.end() && std::ranges::any_of(own->second, is_needed_by));
+      filters_.AnyMatch(subject.empty() ? "." : subject, std::cref(is_needed_by));
   return is_needed ? Acknowledged::kNo : outcome;
 }
 

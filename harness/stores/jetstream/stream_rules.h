@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "harness/nats/filter_index.h"
 #include "harness/nats/settings.h"
 #include "harness/stores/jetstream/stream_files.h"
 
@@ -71,7 +72,6 @@ class Acknowledgements {
   struct Reader {
     const ConsumerState* state = nullptr;  // Null if nothing was delivered, or nobody can tell.
     bool acknowledges_each = true;
-    std::vector<std::string> filters = {};  // Empty if it reads every subject.
 
     bool Needs(uint64_t sequence) const;
   };
@@ -79,9 +79,7 @@ class Acknowledgements {
   Acknowledged Judge(uint64_t sequence, std::string_view subject, bool trusts_floors) const;
 
   std::vector<Reader> readers_;
-  // Positions in readers_. Those without wildcards are looked up, since there may be thousands.
-  std::map<std::string, std::vector<size_t>, std::less<>> by_subject_;
-  std::vector<size_t> others_;
+  nats::FilterIndex filters_;  // Its ids are positions in readers_.
   uint64_t last_delivered_ = 0;
 };
 

@@ -283,8 +283,10 @@ js::Sequences MatchingAny(const std::vector<std::string>& filters, const BySubje
       if (messages.contains(filter)) parts.push_back(&messages.at(filter));
       continue;
     }
-    for (const auto& [subject, own] : messages) {
-      if (nats::FilterMatches(filter, subject)) parts.push_back(&own);
+    const std::string prefix = filter.substr(0, filter.find_first_of("*>"));
+    for (auto it = messages.lower_bound(prefix);
+         it != messages.end() && it->first.starts_with(prefix); ++it) {
+      if (nats::FilterMatches(filter, it->first)) parts.push_back(&it->second);
     }
   }
   return js::Sequences::UnionOf(parts);

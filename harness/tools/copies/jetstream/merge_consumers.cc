@@ -7,8 +7,8 @@
 #include <tuple>
 #include <utility>
 
+#include "harness/nats/filter_index.h"
 #include "harness/nats/settings.h"
-#include "harness/nats/subjects.h"
 #include "harness/stores/jetstream/cluster_nodes.h"
 #include "harness/stores/jetstream/consumer_log.h"
 #include "harness/stores/jetstream/stream_rules.h"
@@ -66,6 +66,11 @@ std::map<std::string, CopiesOfConsumer> CopiesByConsumer(const std::vector<Strea
     }
   }
   return consumers;
+}
+
+bool IsImpossible(const ConsumerCopy& copy) {
+  return stores::jetstream::IsImpossiblePosition(copy.position(),
+                                                 copy.stream->contents.last.sequence);
 }
 
 bool IsFurther(const ConsumerCopy& one, const ConsumerCopy& other) {
@@ -156,12 +161,15 @@ Sequences HeldOrAcknowledged(const StreamCopy& copy) {
 std::map<std::string, Sequences> MatchFilters(StreamCopy copy,
                                               const std::vector<StreamCopy*>& all) {
   std::map<std::string, Sequences> matches;
-  std::set<std::string> wildcards;
+  nats::FilterIndex index;
+  std::vector<Sequences*> by_id;
   for (const StreamCopy* other : all) {
     for (const ConsumerFiles& consumer : other->files.consumers) {
       for (const std::string& filter : nats::ConsumerSettings(consumer.meta.json).filters()) {
-        matches.try_emplace(filter);
-        if (nats::HasWildcardToken(filter)) wildcards.insert(filter);
+        const auto [entry, is_new] = matches.try_emplace(filter);
+        if (!is_new) continue;
+        index.Add(filter, by_id.size());
+        by_id.push_back(&entry->second);
       }
     }
   }
@@ -169,11 +177,10 @@ std::map<std::string, Sequences> MatchFilters(StreamCopy copy,
   const stores::Workers alone;
   for (CopyCursor cursor(copy, alone); cursor.Next();) {
     const stores::FoundMessage& message = cursor.message();
-    const auto literal = matches.find(message.subject);
-    if (literal != matches.end()) literal->second.Add(message.sequence);
-    for (const std::string& filter : wildcards) {
-      if (nats::FilterMatches(filter, message.subject)) matches[filter].Add(message.sequence);
-    }
+    index.AnyMatch(message.subject, [&](size_t id) {
+      by_id[id]->Add(message.sequence);
+      return false;
+    });
   }
   return matches;
 }
@@ -372,11 +379,35 @@ class ConsumerMerge {
     }
   }
 
+  // Once copies have diverged, a later sequence means another message in each of them. A position
+  // in an older copy therefore counts only up to the fork, and not at all if the consumer has
+  // come that far in the latest history too.
+  CopiesOfConsumer InLatestHistory(CopiesOfConsumer copies) {
+    const auto fork_of = [&](const ConsumerCopy& copy) {
+      const auto [known, is_new] = forks_.try_emplace(copy.stream);
+      if (is_new) known->second = ForkFromLatest(*copy.stream, merged_).after;
+      return known->second;
+    };
+    std::optional<uint64_t> reached;
+    for (const ConsumerCopy& copy : copies) {
+      if (fork_of(copy) == UINT64_MAX && !IsImpossible(copy))
+        reached = std::max(reached.value_or(0), copy.position());
+    }
+    std::erase_if(copies, [&](const ConsumerCopy& copy) { return reached >= fork_of(copy); });
+    for (const ConsumerCopy& copy : copies) {
+      if (copy.position() <= fork_of(copy) || IsImpossible(copy)) continue;
+      MoveBack(fork_of(copy), fork_of(copy), *copy.files->state);
+      copy.files->state_bytes = EncodeConsumerState(*copy.files->state);
+    }
+    return copies;
+  }
+
   // Gives all COPIES, which are of one consumer, the position and the configuration that count.
   void Settle(const std::string& name, const CopiesOfConsumer& copies) {
+    const CopiesOfConsumer rivals = InLatestHistory(copies);
     const bool do_differ = !std::ranges::all_of(
-        copies, [&](const ConsumerCopy& it) { return HaveSameState(it, copies.front()); });
-    const ConsumerCopy best = do_differ ? ChoosePosition(name, copies) : copies.front();
+        rivals, [&](const ConsumerCopy& it) { return HaveSameState(it, rivals.front()); });
+    const ConsumerCopy best = do_differ ? ChoosePosition(name, rivals) : rivals.front();
     for (const ConsumerCopy& copy : copies) {
       if (copy.deliveries() == best.deliveries())
         merged_.undelivered[name] = merged_.undelivered[name].With(skipped_[{copy.stream, name}]);
@@ -409,10 +440,8 @@ class ConsumerMerge {
                                ", which its deliveries do not explain; that position was not used");
     };
     ReadLogs(copies);
-    RemoveLosers(copies, [](const ConsumerCopy& copy, const ConsumerCopy&) {
-      return stores::jetstream::IsImpossiblePosition(copy.position(),
-                                                     copy.stream->contents.last.sequence);
-    });
+    RemoveLosers(copies,
+                 [](const ConsumerCopy& copy, const ConsumerCopy&) { return IsImpossible(copy); });
     // 1. A node that missed a reset has more deliveries, but an older log. It must go first,
     // because the next two rounds trust the count of deliveries.
     RemoveLosers(copies, [](const ConsumerCopy& copy, const ConsumerCopy& other) {
@@ -531,7 +560,8 @@ class ConsumerMerge {
   std::vector<std::pair<StreamCopy*, std::string>> outdated_;  // With the name of the consumer.
   std::map<std::pair<const StreamCopy*, std::string>, Sequences> skipped_;  // By copy and consumer.
   std::map<const StreamCopy*, std::map<std::string, Sequences>> matches_;   // Of MatchFilters.
-  std::map<int64_t, uint64_t> last_before_;  // The results of LastStoredBefore.
+  std::map<const StreamCopy*, uint64_t> forks_;  // Fork::after, against the latest copy.
+  std::map<int64_t, uint64_t> last_before_;      // The results of LastStoredBefore.
 };
 
 }  // namespace

@@ -10,6 +10,8 @@
 #include "harness/stores/jetstream/cluster_nodes.h"
 #include "harness/tools/analysis/jetstream/conservation.h"
 #include "harness/tools/common/message_selection.h"
+#include "harness/tools/copies/jetstream/merge.h"
+#include "harness/tools/copies/jetstream/merge_logs.h"
 
 namespace atrest::rescue {
 namespace {
@@ -291,10 +293,14 @@ void MarkWhatLaterStoresLack(std::vector<StreamCopy>& copies) {
   }
 }
 
-Fork ForkOf(const StreamCopy& a, const StreamCopy& b) {
+Fork ForkFromLatest(const StreamCopy& copy, const MergedStream& merged) {
+  const StreamCopy& latest = *merged.copies.front();
+  if (!merged.has_older_copies || &copy == &latest ||
+      (merged.has_only_replicas && AreOfOneGroup(copy, latest)))
+    return {};
   const stores::Workers alone;
-  CopyCursor left(a, alone);
-  CopyCursor right(b, alone);
+  CopyCursor left(copy, alone);
+  CopyCursor right(latest, alone);
   Fork fork;
   uint64_t common = 0;
   for (bool has_more = left.NextRecord() && right.NextRecord(); has_more;) {
@@ -306,7 +312,8 @@ Fork ForkOf(const StreamCopy& a, const StreamCopy& b) {
         common = one.sequence;
       } else {
         fork.after = std::min(fork.after, common);
-        if (a.contents.held.Contains(one.sequence) && b.contents.held.Contains(one.sequence))
+        if (copy.contents.held.Contains(one.sequence) &&
+            latest.contents.held.Contains(one.sequence))
           fork.conflicts.Add(one.sequence);
       }
     }

@@ -37,7 +37,8 @@ struct Fork {
   uint64_t after = UINT64_MAX;  // The last sequence on which they agree; UINT64_MAX if all do.
   stores::jetstream::Sequences conflicts = {};  // Both hold these, with different contents.
 };
-// It reads both copies.
-Fork ForkOf(const StreamCopy& a, const StreamCopy& b);
+struct MergedStream;
+// Compares COPY with the first copy of MERGED, and reads both unless they are replicas.
+Fork ForkFromLatest(const StreamCopy& copy, const MergedStream& merged);
 
 }  // namespace atrest::rescue

@@ -139,11 +139,7 @@ class Settlement {
     const bool has_lines = policy_.destination == Destination::kAllVersions;
     Sequences conflicts;
     for (StreamCopy* copy : merged_.copies) {
-      const StreamCopy& latest = *merged_.copies.front();
-      if (!merged_.has_older_copies || copy == &latest ||
-          (merged_.has_only_replicas && AreOfOneGroup(*copy, latest)))
-        continue;
-      const Fork fork = ForkOf(*copy, latest);
+      const Fork fork = ForkFromLatest(*copy, merged_);
       if (fork.after == UINT64_MAX) continue;
       forks_[copy] = fork.after;
       const Sequences own = copy->contents.held.Within({fork.after + 1, UINT64_MAX});
