@@ -110,7 +110,7 @@ atrest_python_test(volumes SCRIPT harness/tests/tools/volumes_test.py
 atrest_python_test(bench_program SCRIPT harness/tests/conformance/bench_test.py
   ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
 atrest_python_test(key_setups SCRIPT harness/tests/tools/key_setups_test.py
-  ARGS "$<TARGET_FILE:atrest>")
+  ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-server>" LABELS nats-server)
 atrest_python_test(stale_node SCRIPT harness/tests/tools/stale_node_test.py
   ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(changing_stores SCRIPT harness/tests/tools/changing_store_test.py
@@ -137,6 +137,8 @@ atrest_python_test(further_inputs SCRIPT harness/tests/tools/further_inputs_test
   ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
 atrest_python_test(older_copies SCRIPT harness/tests/tools/older_copies_test.py
   ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
+atrest_python_test(safe_defaults SCRIPT harness/tests/tools/safe_defaults_test.py
+  ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-server>" LABELS nats-server)
 atrest_python_test(named_streams SCRIPT harness/tests/tools/named_streams_test.py
   ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
 atrest_python_test(restore_origins SCRIPT harness/tests/tools/origins_test.py

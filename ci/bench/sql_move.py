@@ -101,7 +101,8 @@ def move(options: argparse.Namespace, source: str, store: pathlib.Path) -> tuple
     with jetstream_server.running(options.nats_server, store, KEY, "aes") as port:
         began = time.perf_counter()
         with subprocess.Popen([options.programs / "atrest", "move", source, "--key", KEY, "--to",
-                               f"nats://127.0.0.1:{port}"], stdout=subprocess.DEVNULL) as process:
+                               f"nats://127.0.0.1:{port}", "--decrypt"],
+                              stdout=subprocess.DEVNULL) as process:
             _, status, usage = os.wait4(process.pid, 0)
             process.returncode = os.waitstatus_to_exitcode(status)
         seconds = time.perf_counter() - began

@@ -204,8 +204,8 @@ class Bench:
             self.tool("rehearse", self.store, "--server", self.options.stan_server, "--", *options)
         with jetstream_server.running(self.options.nats_server, self.folder / "moved", KEY,
                                       "aes") as port:
-            self.tool("move", self.store, "--to", f"nats://127.0.0.1:{port}",
-                      *(["--raft-log", raft] if has_raft_log else []))
+            self.tool("move", self.store, "--to", f"nats://127.0.0.1:{port}", "--decrypt",
+                      *(["--raft-log", raft] if has_raft_log else []), "--", "-mm", "0", "-mb", "0")
 
 
 # For each kind of store: its description, its larger size, and how to measure it at a size.

@@ -3,7 +3,7 @@
 # packaging/portable/Containerfile.
 #
 # The node exporter needs --collector.textfile.directory for the host's directory below. If the pod
-# moves to another host, remove its file from the old one. Do not add --complete for a node of a
+# moves to another host, remove its file from the old one. Add --one-node for a node of a
 # cluster, because this audit never sees the other nodes.
 apiVersion: batch/v1
 kind: CronJob

@@ -1,5 +1,6 @@
 #include "reference/options/nats_config.h"
 
+#include <algorithm>
 #include <array>
 #include <filesystem>
 #include <utility>
@@ -17,8 +18,14 @@ using Kind = ConfigToken::Kind;
 // Counted over a file, all that it includes and the environment variables that it names.
 struct Budget {
   int includes = 0;
+  size_t included = 0;
   size_t copied = 0;
+  std::vector<std::string> open_files = {};  // The includes that are being read.
 };
+
+Status BeyondLimit(const std::string& what) {
+  return {Code::kUnsupported, "the configuration exceeds atrest's limit of " + what};
+}
 
 bool IsSecret(std::string_view key) {
   const std::string lower = ToLower(key);
@@ -40,7 +47,7 @@ void Set(ConfigMap& map, ConfigMember member) {
 
 class Parser {
  public:
-  Parser(std::string_view text, const ConfigSource& source, Budget& budget, int level)
+  Parser(std::string_view text, const ConfigSource& source, Budget& budget, size_t level)
       : scanner_(text, source.unit_and_digit_is_text),
         source_(source),
         budget_(budget),
@@ -74,7 +81,7 @@ class Parser {
   void Give(ConfigValue value);
 
   Status Variable(const ConfigToken& token);
-  Status GiveCopy(const ConfigToken& token, const ConfigValue& value);
+  Status GiveCopy(const ConfigValue& value);
   Status EnvironmentVariable(const ConfigToken& token);
   Status Include();
   Status IncludePath(std::string& path);
@@ -83,12 +90,12 @@ class Parser {
   bool CurrentIsSecret() const {
     return hide_integers_ || (!keys_.empty() && IsSecret(keys_.back().text));
   }
-  Status Deep() const { return scanner_.Error("Nesting is too deep."); }
+  static Status Deep() { return BeyondLimit(std::to_string(kMaxDepth) + " levels of nesting"); }
 
   ConfigScanner scanner_;
   const ConfigSource& source_;
   Budget& budget_;
-  int level_;  // of includes and environment variables
+  size_t level_;  // of includes and environment variables
   bool hide_integers_ = false;
   std::vector<ConfigValue> open_;  // maps and arrays, outermost first
   std::vector<Key> keys_;          // that wait for their value
@@ -317,7 +324,7 @@ Status Parser::Variable(const ConfigToken& token) {
     for (auto& member : *members) {
       if (member.key != token.text) continue;
       member.is_variable = true;
-      return GiveCopy(token, ConfigValue(member.value));
+      return GiveCopy(ConfigValue(member.value));
     }
   }
   return EnvironmentVariable(token);
@@ -328,9 +335,10 @@ Status VariableError(const ConfigToken& token, const std::string& why) {
                                     std::to_string(token.at.line) + " " + why);
 }
 
-Status Parser::GiveCopy(const ConfigToken& token, const ConfigValue& value) {
+Status Parser::GiveCopy(const ConfigValue& value) {
   const int depth = WeighConfig(value, budget_.copied);
-  if (budget_.copied > kMaxCopied) return VariableError(token, "copies too much");
+  if (budget_.copied > kMaxCopied)
+    return BeyondLimit(std::to_string(kMaxCopied >> 20) + " MiB that variables copy");
   if (static_cast<int>(open_.size()) + depth > kMaxDepth) return Deep();
   Give(value);
   return Status();
@@ -339,16 +347,18 @@ Status Parser::GiveCopy(const ConfigToken& token, const ConfigValue& value) {
 Status Parser::EnvironmentVariable(const ConfigToken& token) {
   const auto text = source_.environment ? source_.environment(token.text) : std::nullopt;
   if (!text) return VariableError(token, "can not be found");
-  if (level_ >= kMaxIncludeDepth) return VariableError(token, "is a cycle");
+  if (level_ - budget_.open_files.size() >= kMaxIncludeDepth)
+    return VariableError(token, "is a cycle");
   const std::string statement = "pk=" + *text;
   Parser parser(statement, source_, budget_, level_ + 1);
   if (CurrentIsSecret()) parser.HideIntegers();
   const auto parsed = parser.Parse();
+  if (parsed.status().code() == Code::kUnsupported) return parsed.status();
   if (!parsed.ok()) {
     return VariableError(token, "could not be parsed: " + parsed.status().message());
   }
   for (const auto& member : parsed.value()) {
-    if (member.key == "pk") return GiveCopy(token, member.value);
+    if (member.key == "pk") return GiveCopy(member.value);
   }
   return VariableError(token, "can not be found");
 }
@@ -383,16 +393,26 @@ Status Parser::Include() {
   std::string path;
   ATREST_TRY(IncludePath(path));
   const std::string prefix = "error parsing include file '" + path + "', ";
-  if (level_ >= kMaxIncludeDepth || ++budget_.includes > kMaxIncludes) {
-    return Status(Code::kInvalid, prefix + "too many includes");
-  }
+  // The server appends even an absolute path to the directory of the including file.
   const auto folder = std::filesystem::path(source_.file).parent_path();
-  const std::string full = (folder / path).lexically_normal().string();
+  const std::string full =
+      (folder / std::filesystem::path(path).relative_path()).lexically_normal().string();
+  if (std::ranges::count(budget_.open_files, full) > 0)
+    return Status(Code::kInvalid, prefix + "it includes itself");
+  if (budget_.open_files.size() >= kMaxIncludeDepth)
+    return BeyondLimit(std::to_string(kMaxIncludeDepth) + " levels of includes");
+  if (++budget_.includes > kMaxIncludes)
+    return BeyondLimit(std::to_string(kMaxIncludes) + " includes");
   if (!source_.read_file) return Status(Code::kInvalid, prefix + "there are no files");
   const auto text = source_.read_file(full);
   if (!text.ok()) return text.status().WithPrefix(prefix);
+  budget_.included += text.value().size();
+  if (budget_.included > kMaxIncluded)
+    return BeyondLimit(std::to_string(kMaxIncluded >> 20) + " MiB in included files");
+  budget_.open_files.push_back(full);
   const Status merged = Merge(full, text.value());
-  return merged.ok() ? merged : merged.WithPrefix(prefix);
+  budget_.open_files.pop_back();
+  return merged.ok() || merged.code() == Code::kUnsupported ? merged : merged.WithPrefix(prefix);
 }
 
 Status Parser::Merge(const std::string& path, const std::string& text) {
@@ -401,7 +421,8 @@ Status Parser::Merge(const std::string& path, const std::string& text) {
   const auto included = Parser(text, source, budget_, level_ + 1).Parse();
   if (!included.ok()) return included.status();
   for (const auto& member : included.value()) {
-    const int depth = WeighConfig(member.value, budget_.copied);
+    size_t bytes = 0;
+    const int depth = WeighConfig(member.value, bytes);
     if (static_cast<int>(open_.size()) + depth > kMaxDepth) return Deep();
     Set(std::get<ConfigMap>(open_.back().data), member);
   }

@@ -1,8 +1,8 @@
 // The NATS configuration syntax: maps, arrays, blocks, strings, numbers with size suffixes,
 // variables and includes, read into values with their positions. Not for what the keys mean
 // (options.h). Pure: the text, the environment and included files come in as arguments.
-// Section: options.md 2.2. Bounds, which the real server does not have: kMaxDepth levels,
-// kMaxIncludes included files, kMaxCopied bytes that variables copy; each is a parse error.
+// Section: options.md 2.2. The real server does not have the limits below, so input beyond one of
+// them gives kUnsupported.
 // Errors: Status kInvalid with the real server's text. An integer out of range is not repeated in
 // the error where it is the value of a secret (deviation: secrets are never printed).
 // Threads: pure functions.
@@ -21,9 +21,10 @@
 namespace atrest::server {
 
 inline constexpr int kMaxDepth = 100;
-inline constexpr int kMaxIncludes = 100;
-inline constexpr int kMaxIncludeDepth = 10;
-inline constexpr size_t kMaxCopied = size_t{16} << 20;
+inline constexpr int kMaxIncludes = 10'000;
+inline constexpr size_t kMaxIncludeDepth = 32;
+inline constexpr size_t kMaxIncluded = size_t{64} << 20;  // The bytes of all included files.
+inline constexpr size_t kMaxCopied = size_t{16} << 20;    // The bytes that variables copy.
 
 struct ConfigMember;
 struct ConfigValue;

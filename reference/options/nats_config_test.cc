@@ -169,16 +169,16 @@ TEST(NatsConfigTest, CopiesAreBounded) {
     text += "a" + std::to_string(i) + ": [" + old + "," + old + "," + old + "]\n";
     deep += "a" + std::to_string(i) + ": { b: " + old + " }\n";
   }
-  EXPECT_NE(Error(text).find("copies too much"), std::string::npos);
-  EXPECT_NE(Error(deep).find("Nesting is too deep."), std::string::npos);
+  EXPECT_NE(Error(text).find("limit of 16 MiB that variables copy"), std::string::npos);
+  EXPECT_NE(Error(deep).find("limit of 100 levels of nesting"), std::string::npos);
 }
 
 TEST(NatsConfigTest, NestingIsBounded) {
   const auto nested = [](int levels) {
     return "a: " + std::string(static_cast<size_t>(levels), '[');
   };
-  EXPECT_EQ(Error(nested(kMaxDepth + 1)), OnLine(1, "Nesting is too deep."));
-  EXPECT_EQ(Error(nested(1'000'000)), OnLine(1, "Nesting is too deep."));
+  EXPECT_EQ(Parse(nested(kMaxDepth + 1)).status().code(), Code::kUnsupported);
+  EXPECT_EQ(Parse(nested(1'000'000)).status().code(), Code::kUnsupported);
   EXPECT_TRUE(Parse(nested(kMaxDepth) + std::string(kMaxDepth, ']')).ok());
 }
 
@@ -195,8 +195,28 @@ TEST(NatsConfigTest, Includes) {
   EXPECT_EQ(
       Error("include nope.conf"),
       "error parsing include file 'nope.conf', open etc/nope.conf: no such file or directory");
-  EXPECT_NE(Error("include loop.conf", {}, files).find("too many includes"), std::string::npos);
+  EXPECT_NE(Error("include loop.conf", {}, files).find("it includes itself"), std::string::npos);
   EXPECT_EQ(Error("include [x]"), OnLine(1, "Expected include value but found start of an array"));
+}
+
+TEST(NatsConfigTest, AnAbsoluteIncludeIsAppendedToTheDirectory) {
+  const Strings files = {{"/b.conf", "x: 1"}, {"etc/b.conf", "x: 2"}};
+  EXPECT_EQ(Show("include '/b.conf'", {}, files), "x=2 ");
+}
+
+TEST(NatsConfigTest, OnlyItsOwnLimitsRefuseManyIncludes) {
+  Strings files = {{"etc/b.conf", "x: 1"}, {"etc/large.conf", std::string(1 << 20, ' ')}};
+  const auto repeated = [](const std::string& name, int count) {
+    std::string text;
+    for (int i = 0; i < count; ++i) text += "include " + name + "\n";
+    return text;
+  };
+  EXPECT_EQ(Show(repeated("b.conf", kMaxIncludes), {}, files), "x=1 ");
+  for (size_t i = 0; i <= kMaxIncludeDepth; ++i)
+    files["etc/c" + std::to_string(i)] = "include c" + std::to_string(i + 1);
+  for (const std::string& text :
+       {repeated("b.conf", kMaxIncludes + 1), repeated("large.conf", 65), repeated("c0", 1)})
+    EXPECT_EQ(Parse(text, {}, files).status().code(), Code::kUnsupported);
 }
 
 TEST(NatsConfigTest, ErrorTexts) {

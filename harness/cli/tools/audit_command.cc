@@ -12,6 +12,7 @@ namespace {
 struct AuditArguments {
   ServerWords words;
   std::string cipher;
+  bool is_complete = true;
   tasks::AuditTask task;
 };
 
@@ -46,10 +47,15 @@ void AddAuditCommand(options::Verb program, RunVerb& chosen) {
   AddConfigOption(verb, task.source, ConfigUse::kServer);
   AddAuditKeyOptions(verb, task.source.keys, task.retired_keys);
   verb.Take("--cipher", arguments->cipher, "Require this cipher: AES or CHACHA").Called("NAME");
-  verb.Flag("--strict", task.policy.is_strict, "Also fail on plaintext metadata and reused nonces");
-  verb.Flag("--complete", task.policy.must_be_complete,
-            "Answer UNKNOWN if nodes are missing, the store is empty, or the configuration has no "
-            "key");
+  verb.Flag("--strict", task.policy.is_strict, "Also fail on plaintext metadata");
+  const options::Option complete =
+      verb.Flag("--complete", arguments->is_complete,
+                "Answer UNKNOWN if nodes are missing, the store is empty, or the configuration has "
+                "no key. This is the default");
+  verb.Flag("--one-node", task.policy.is_of_one_node,
+            "Declare that the other nodes of the cluster have audits of their own, so that this "
+            "one can pass without them")
+      .Excludes(complete);
   verb.Take("--exclude", task.exclusions,
             "Leave out the files or directories that match this name, path or shell pattern. The "
             "report lists them. May be repeated")

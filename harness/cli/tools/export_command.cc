@@ -18,14 +18,12 @@ constexpr char kExportFooter[] =
     "  atrest export stan.sql.gz --key-file stan.key --out messages.jsonl\n";
 
 struct ExportArguments {
-  std::string raft_log;
   SelectionArguments selection;
   tasks::ExportTask task;
 };
 
 ExitCode ExportStore(ExportArguments& arguments) {
   tasks::ExportTask& task = arguments.task;
-  if (!arguments.raft_log.empty()) task.source.raft_logs = {arguments.raft_log};
   task.options.selection = SelectionToRead(arguments.selection);
   return RunWritingTask(
       task.source, task.has_json_report ? ReportForm::kJson : ReportForm::kTextOnErr,
@@ -80,9 +78,11 @@ void AddExportCommand(options::Verb program, RunVerb& chosen) {
       .OneEach();
   AddBucketOptions(verb, arguments->task.bucket, verb.Of("--channel"));
   AddSelectionOptions(verb, arguments->selection);
-  verb.Take("--raft-log", arguments->raft_log,
+  verb.Take("--raft-log", source.raft_logs,
             "For a NATS Streaming cluster node: the directory that contains its raft.log, which "
-            "may hold messages that the store lacks");
+            "may hold messages that the store lacks. To check that the node is up to date, repeat "
+            "the option for the other nodes")
+      .OneEach();
   verb.Flag("--as-stored", arguments->task.options.as_stored,
             "If a payload cannot be decrypted, export its ciphertext (NATS Streaming only)");
   verb.Take("--crc-poly", source.crc_polynomial,

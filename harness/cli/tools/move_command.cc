@@ -15,10 +15,12 @@
 #include "harness/cli/tools/login_options.h"
 #include "harness/cli/tools/run_task.h"
 #include "harness/cli/tools/source_options.h"
+#include "harness/cli/tools/target_encryption.h"
 #include "harness/stores/archive/mounts.h"
 #include "harness/stores/live/view.h"
 #include "harness/tools/common/opener.h"
 #include "harness/tools/move/move.h"
+#include "harness/tools/source/stan/quorum.h"
 #include "harness/tools/tasks/move_report.h"
 #include "harness/tools/tasks/move_source.h"
 #include "harness/tools/tasks/store_in_use.h"
@@ -29,10 +31,10 @@ namespace {
 
 constexpr char kMoveUsage[] =
     "Examples:\n"
-    "  atrest move /var/lib/stan --to nats://localhost:4222 --key-file stan.key\n"
-    "  atrest move /var/lib/stan --to nats://localhost --config /etc/stan.conf\n"
-    "  atrest move a/store --to nats://localhost --raft-log a/raft/my-cluster \\\n"
-    "      --raft-log b/raft/my-cluster --raft-log c/raft/my-cluster\n"
+    "  atrest move store --config stan.conf --to nats://n1 --target-config n1.conf\n"
+    "  atrest move /var/lib/stan --to nats://localhost -- -max_age 24h\n"
+    "  atrest move a/store --config a.conf --to nats://localhost \\\n"
+    "      --raft-log a/raft/my-cluster --raft-log b/raft/my-cluster\n"
     "  atrest move postgres://stan@db/stan --password-file pw --to nats://localhost\n"
     "\n"
     "The store is never modified, and its server may still be running. Run the\n"
@@ -41,7 +43,7 @@ constexpr char kMoveUsage[] =
     "resumes where it stopped.\n"
     "\n"
     "For a cluster, name the Raft logs of all nodes, beginning with the store's own.\n"
-    "One node alone cannot show that it lacks the newest messages.\n"
+    "Without a majority of them, the result is unknown.\n"
     "\n"
     "Each message is published to the subject that has its channel's name, so plain\n"
     "NATS subscribers of that subject receive the old messages. Stop them first.\n"
@@ -52,6 +54,7 @@ struct MoveArguments {
   source::Request source;
   moving::MoveOptions options;
   LoginArguments login;
+  TargetEncryption target;
   uint32_t patience_s = 60;
 };
 
@@ -124,6 +127,7 @@ ExitCode MoveStore(MoveArguments& arguments) {
   PrepareReading(arguments.source, line);
   const source::Source opened =
       ValueOr(tasks::OpenMoveSource(arguments.source, arguments.options.source));
+  if (!arguments.source.keys.empty()) arguments.target.CheckForEncryptedSource();
   stores::archive::SourceFileSystem files;
   env::SystemClock clock;
   env::SystemEntropy entropy;
@@ -139,11 +143,13 @@ ExitCode MoveStore(MoveArguments& arguments) {
   progress.End();
   Result<analysis::Findings> losses = analysis::Findings();
   if (moved.ok()) losses = tasks::UnnoticedLosses(opened, arguments.source, options.channels);
+  const std::string node = store.ok() ? store.value()->ClusterNodeId() : "";
   const tasks::MoveReport result{.summary = summary,
                                  .is_finished = moved.ok() && losses.ok(),
                                  .losses = losses.ok() ? losses.value() : analysis::Findings(),
-                                 .node = store.ok() ? store.value()->ClusterNodeId() : "",
-                                 .raft_logs = opened.raft_logs.size()};
+                                 .node = node,
+                                 .raft_logs = opened.raft_logs.size(),
+                                 .doubt = source::DoubtAboutNode(opened, node)};
   if (result.is_finished || !summary.channels.empty())
     StandardConsole().Print(tasks::MoveReportText(result));
   std::cout.flush();
@@ -178,8 +184,9 @@ void AddMoveCommand(options::Verb program, RunVerb& chosen) {
   verb.Take(
       "server-options", arguments->words.unfilled,
       "After --: the options of the NATS Streaming server, so that its channel limits are applied. "
-      "Without them, messages that a limit has discarded are also moved if they are still on disk");
+      "A file store needs these or --config, because it keeps messages that a limit has discarded");
   AddLoginOptions(verb, arguments->login);
+  AddTargetEncryptionOptions(verb, arguments->target);
   AddConfigOption(verb, source, ConfigUse::kKeysAndLimits);
   AddKeyOptions(verb, source.keys);
   AddSqlOptions(verb, source);

@@ -32,7 +32,7 @@ struct RehearseArguments {
 ExitCode RehearseStart(RehearseArguments& arguments) {
   tasks::RehearseTask& task = arguments.task;
   arguments.words.SplitInto(task.source);
-  for (const std::string& config : arguments.task.configs) CheckIsNoDirectory(config);
+  for (const std::string& config : arguments.task.configs) CheckConfigFile(config);
   return RunTask(task.source, FormOf(task.json),
                  [&](const tasks::Console& console) { return tasks::Rehearse(task, console); });
 }

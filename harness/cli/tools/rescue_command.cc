@@ -12,7 +12,7 @@ namespace {
 
 constexpr char kRescueFooter[] =
     "Examples:\n"
-    "  atrest rescue /data/nats --key-file old.key --key-file new.key --out rescued\n"
+    "  atrest rescue /data/nats --key-file old.key --config nats.conf --out rescued\n"
     "  atrest rescue node-a node-b backup --key-file nats.key --out rescued\n"
     "  atrest rescue /data/nats --in-stream ORDERS --sequence 17 --drop --out new\n"
     "  atrest rescue a/store b/store --raft-log a/raft --raft-log b/raft --out nodes\n"
@@ -82,9 +82,10 @@ void AddRescueCommand(options::Verb program, RunVerb& chosen) {
   AddConfigOption(verb, source, ConfigUse::kKeys);
   AddKeyOptions(verb, source.keys);
   verb.Take("--new-key-file,--seal-with", arguments->output.key_file,
-            "Re-encrypt an encrypted JetStream store with the key in this file. A trailing newline "
-            "is ignored. The default is the key of --config, or else the last key given. A "
-            "plaintext JetStream store stays in plaintext; use `atrest reseal` to encrypt it");
+            "Re-encrypt an encrypted store with the key in this file. A trailing newline is "
+            "ignored. The default is the key of --config, or else the only key that decrypts "
+            "anything. A plaintext file store stays in plaintext; use `atrest reseal` to encrypt "
+            "it");
   verb.Take("--cipher", arguments->output.cipher,
             "Cipher of the new JetStream store: AES or CHACHA (default: the cipher of --config, "
             "or else that of the input)")
@@ -110,7 +111,8 @@ void AddRescueCommand(options::Verb program, RunVerb& chosen) {
       .Required();
   verb.Take("--lost-and-found", arguments->task.lost_and_found,
             "Directory for damaged bytes and for messages that are set aside (default: "
-            "OUT.lost+found). It is created only if there are any")
+            "OUT.lost+found). It is created only if there are any, and is encrypted like the new "
+            "store. `atrest export` reads it")
       .Called("DIR");
   AddSelectionOptions(verb, arguments->selection);
   verb.Take("--in-stream,--stream,--channel", arguments->selection.selection.streams,

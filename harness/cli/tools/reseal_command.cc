@@ -16,7 +16,7 @@ constexpr char kResealFooter[] =
     "  atrest reseal stan.sql --new-key-file new.key --out encrypted.sql\n"
     "\n"
     "The input is never modified. Stop the server first. For a cluster, run the\n"
-    "command once for each node. After exit code 2, 64 or 70, no copy is left behind.\n";
+    "command once for each node. After exit code 64 or 70, no copy is left behind.\n";
 
 struct ResealArguments {
   ServerWords words;

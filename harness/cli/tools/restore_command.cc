@@ -1,5 +1,6 @@
 #include <unistd.h>
 
+#include <algorithm>
 #include <cstdio>
 #include <cstdlib>
 #include <iostream>
@@ -14,6 +15,7 @@
 #include "harness/cli/tools/private_output.h"
 #include "harness/cli/tools/run_task.h"
 #include "harness/cli/tools/source_options.h"
+#include "harness/cli/tools/target_encryption.h"
 #include "harness/stores/live/view.h"
 #include "harness/tools/rescue/lost_and_found.h"
 #include "harness/tools/restore/restore_report.h"
@@ -27,7 +29,7 @@ constexpr char kRestoreUsage[] =
     "Examples:\n"
     "  atrest restore backup --to nats://localhost:4222\n"
     "  atrest restore backup --context production\n"
-    "  atrest restore /data/nats --key-file nats.key --to nats://n1 --replicas 3\n"
+    "  atrest restore store --key-file old.key --to nats://n1 --target-config n1.conf\n"
     "  atrest restore node-a node-b node-c --account A --to nats://n1 --creds a.creds\n"
     "  atrest restore backup/ORDERS --to nats://n1 --as OLD --set subjects='old.>'\n"
     "\n"
@@ -41,11 +43,13 @@ constexpr char kRestoreUsage[] =
     "\n";
 
 constexpr char kRestoreAgain[] =
-    "The source is unchanged, and finished streams are kept. Run the same command again to go on";
+    "The source is unchanged, and the streams that were sent are kept. Even a server with a key "
+    "may hold them in plaintext until the restore is finished. Run the same command again to go on";
 
 struct RestoreArguments {
   SourceArguments source;
   LoginArguments login;
+  TargetEncryption target;
   std::optional<std::string> name;
   int replicas = 0;
   std::vector<std::string> settings;
@@ -119,9 +123,23 @@ void RefuseAmbiguousSource(const RestoreArguments& arguments,
   }
 }
 
-// This command has no output directory beside which it could leave decrypted messages unasked.
-void SaveSetAside(const std::string& directory, tasks::RecoveredSource& source,
-                  PrivateOutput& guard) {
+// Returns the key for the lost-and-found folder, if that has to be encrypted.
+std::optional<stores::NamedKey> CheckTarget(const RestoreArguments& arguments,
+                                            const rescue::Report& source) {
+  const auto decrypts = [](const rescue::KeyUse& key) { return key.opened > 0; };
+  if (std::ranges::none_of(source.keys, decrypts)) return {};
+  std::optional<stores::NamedKey> key = arguments.target.CheckForEncryptedSource();
+  if (!key && !arguments.target.may_decrypt && !arguments.lost_and_found.empty()) {
+    throw CommandError{ExitCode::kUsage,
+                       "--lost-and-found is encrypted with the target's key, which is not "
+                       "available here; set the variable that --target-config takes it from"};
+  }
+  return key;
+}
+
+// This command has no output directory beside which it could leave messages unasked.
+void SaveSetAside(const std::string& directory, const std::optional<stores::NamedKey>& key,
+                  tasks::RecoveredSource& source, PrivateOutput& guard) {
   if (source.report().records().value_or(rescue::RecordAccount()).set_aside == 0) return;
   if (directory.empty()) {
     source.report().next.emplace_back(
@@ -131,6 +149,7 @@ void SaveSetAside(const std::string& directory, tasks::RecoveredSource& source,
   }
   env::PosixFileSystem files;
   rescue::LostAndFound lost(files, directory, source.selection());
+  lost.EncryptWith(key ? &*key : nullptr);
   guard.NameOnInterrupt(lost.unfinished_path());
   lost.Finish(source.SaveSetAside(lost), source.report());
 }
@@ -160,7 +179,7 @@ ExitCode RestoreStreams(const RestoreArguments& arguments) {
   if (const tasks::Ending ending = source.Recover(); !ending.is_complete())
     return Finish(ending, form);
   RefuseAmbiguousSource(arguments, source);
-  SaveSetAside(arguments.lost_and_found, source, guard);
+  SaveSetAside(arguments.lost_and_found, CheckTarget(arguments, source.report()), source, guard);
   restore::RestoreReport report{options.server.Shown(), source.report()};
   const Status restored = restorer.Run(source.streams(), report.streams);
   report.error = restored.message();
@@ -181,6 +200,7 @@ void AddRestoreCommand(options::Verb program, RunVerb& chosen) {
       program.Add("restore", "Put a JetStream store or backup into a running server or cluster");
   auto arguments = std::make_shared<RestoreArguments>();
   AddLoginOptions(verb, arguments->login);
+  AddTargetEncryptionOptions(verb, arguments->target);
   verb.Take("--replicas", arguments->replicas,
             "Number of replicas of each stream and its consumers. By default, a cluster gets as "
             "many as the source has, and a single server gets one")

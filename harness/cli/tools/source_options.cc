@@ -14,6 +14,7 @@
 #include "harness/cli/key_options.h"
 #include "harness/cli/typed_words.h"
 #include "harness/stores/archive/expansion.h"
+#include "harness/stores/keys/known_key.h"
 #include "harness/tools/source/configuration.h"
 #include "reference/base/utf8.h"
 
@@ -46,12 +47,18 @@ std::string ValueToRepeat(const std::string& option, std::string value) {
   return value + "-kept";
 }
 
+void CheckIsNoDirectory(const std::string& config) {
+  std::error_code error;
+  if (std::filesystem::is_directory(config, error))
+    throw CommandError{ExitCode::kUsage, "--config: " + config + " is a directory"};
+}
+
 // Of several files, the first becomes the server's option.
 void TakeConfig(const std::string& file, ConfigUse use, source::Request& request,
                 std::string* resolver) {
   if (file.empty()) throw CommandError{ExitCode::kUsage, "--config: the value is empty"};
-  CheckIsNoDirectory(file);
   if (use == ConfigUse::kServer) {
+    CheckIsNoDirectory(file);  // The task reads the file, once it has listed the store.
     // NATS Streaming would refuse to start, which is no answer to a mistyped path.
     if (::access(file.c_str(), R_OK) != 0)
       throw CommandError{ExitCode::kUsage, "--config: cannot read " + file};
@@ -60,6 +67,7 @@ void TakeConfig(const std::string& file, ConfigUse use, source::Request& request
     request.config_file = file;
     return;
   }
+  CheckConfigFile(file);
   const source::Configured server = ValueOr(source::ApplyConfiguration(file, request));
   if (use == ConfigUse::kKeysAndLimits && !server.is_jetstream && request.server_options.empty())
     request.server_options = {"-c", file};
@@ -149,10 +157,10 @@ void AddServerVersionOption(options::Verb verb, source::Request& request) {
       .Called("VERSION");
 }
 
-void CheckIsNoDirectory(const std::string& config) {
-  std::error_code error;
-  if (std::filesystem::is_directory(config, error))
-    throw CommandError{ExitCode::kUsage, "--config: " + config + " is a directory"};
+void CheckConfigFile(const std::string& config) {
+  CheckIsNoDirectory(config);
+  if (const auto limit = source::ExceededLimitIn({config}))
+    throw CommandError{ExitCode::kUndecided, "the answer is unknown: " + *limit};
 }
 
 void AddConfigOption(options::Verb verb, source::Request& request, ConfigUse use,
@@ -181,14 +189,17 @@ void ServerWords::SplitInto(source::Request& request) const {
     throw CommandError{ExitCode::kUsage,
                        "name the configuration file either with --config or after --, not both"};
   }
+  for (const std::string& file : source::ConfigFilesOf({.server_options = {options, all.end()}}))
+    CheckConfigFile(file);
   request.server_options.insert(request.server_options.end(), options, all.end());
 }
 
 tasks::NewStore NewStoreArguments::Read() const {
   tasks::NewStore read = store;
   read.cipher = CipherCalled(cipher);
-  if (!key_file.empty())
-    read.key = tasks::NewKey{KeyToSealWith(key_file), key_file, DoubtAboutNewKey(key_file)};
+  if (key_file.empty()) return read;
+  read.key = tasks::NewKey{KeyToSealWith(key_file), key_file, DoubtAboutNewKey(key_file)};
+  Must(keys::CheckIsSecret(read.key->given.key).WithPrefix("--new-key-file: "));
   return read;
 }
 

@@ -23,8 +23,9 @@ void AddOlderCopyOptions(options::Verb verb, source::Request& request);
 std::string CommandToRepeat();
 void AddServerVersionOption(options::Verb verb, source::Request& request);
 
-// Refuses a directory as the value of --config.
-void CheckIsNoDirectory(const std::string& config);
+// Refuses a directory as a configuration file. If the file exceeds one of atrest's own limits, a
+// server may well accept it, so the command ends as inconclusive.
+void CheckConfigFile(const std::string& config);
 
 // What a command does with the file of --config.
 enum class ConfigUse {

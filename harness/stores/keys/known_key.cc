@@ -177,6 +177,14 @@ bool IsWipedKey(const stores::Secret& key) {
   return !key.empty() && AsText(key.view()).find_first_not_of('x') == kNowhere;
 }
 
+Status CheckIsSecret(const stores::Secret& key) {
+  const std::optional<KnownKey> kind = IsWipedKey(key) ? KnownKey::kPlaceholder : WhyKnown(key);
+  if (!kind) return {};
+  return {Code::kInvalid, "the key is " + std::string(Describe(*kind)) +
+                              ", which anybody knows, so the data would fail an audit; use a "
+                              "secret key"};
+}
+
 const char* Describe(KnownKey kind) {
   return kind == KnownKey::kUnexpanded ? "an unexpanded variable or template" : "a placeholder";
 }

@@ -6,6 +6,7 @@
 #include <optional>
 
 #include "harness/stores/sealing.h"
+#include "reference/base/status.h"
 
 namespace atrest::keys {
 
@@ -19,6 +20,9 @@ std::optional<KnownKey> WhyKnown(const stores::Secret& key);
 
 // Whether KEY consists of `x` characters, as the Go library of NATS Streaming leaves it.
 bool IsWipedKey(const stores::Secret& key);
+
+// Fails if anybody knows KEY, which is meant to encrypt new data.
+Status CheckIsSecret(const stores::Secret& key);
 
 // Returns "an unexpanded variable or template" or "a placeholder".
 const char* Describe(KnownKey kind);

@@ -123,13 +123,15 @@ TEST(KnownKeyTest, ReportsNoRandomPassword) {
   }
 }
 
-TEST(KnownKeyTest, WarnsOfANewKeyThatIsKnownOrNeedsQuotesInAVariable) {
+TEST(KnownKeyTest, ANewKeyMustBeSecretAndMayNeedQuotesInAVariable) {
   const auto warning = [](std::string_view text) {
     return WarningAboutNewKey(stores::Secret(AsBytes(text))).value_or("");
   };
   for (const char* text : {"16e4a0c9d2", "123456", "true", "1.5", "two words", "Zq8 #9T", "a;b"})
     EXPECT_NE(warning(text).find("quotes inside"), std::string::npos) << text;
-  EXPECT_NE(warning("changeme").find("anybody knows"), std::string::npos);
+  for (const char* text : {"changeme", "$JS_KEY", "x"})
+    EXPECT_FALSE(CheckIsSecret(stores::Secret(AsBytes(text))).ok()) << text;
+  EXPECT_TRUE(CheckIsSecret(stores::Secret(AsBytes("k3Jq9xT2mZp7"))).ok());
   for (const char* text : {"k3Jq9xT2mZp7", "Zq8Xw+Lm/9Tt0bN4=", "\x01\x02 binary"})
     EXPECT_EQ(warning(text), "") << text;
 }

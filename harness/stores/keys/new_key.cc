@@ -9,7 +9,6 @@
 
 #include "harness/base/text_peeling.h"
 #include "harness/stores/keys/key_readings.h"
-#include "harness/stores/keys/known_key.h"
 #include "reference/options/nats_config.h"
 
 namespace atrest::keys {
@@ -112,10 +111,6 @@ std::string QuotingAdvice(const std::string& name) {
 }
 
 std::optional<std::string> WarningAboutNewKey(const stores::Secret& key) {
-  if (const auto kind = WhyKnown(key)) {
-    return "Warning: the new key is " + std::string(Describe(*kind)) +
-           ", which anybody knows, so the new store fails an audit. Use a secret key.";
-  }
   const std::string text(AsText(key.view()));
   // Nobody puts a binary key into a variable.
   const auto is_control = [](unsigned char c) { return std::iscntrl(c) != 0; };

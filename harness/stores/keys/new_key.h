@@ -32,7 +32,7 @@ std::optional<std::string> StringInVariable(const std::string& value, bool is_re
 // Says how to quote a key so that a server takes it unchanged from the variable NAME.
 std::string QuotingAdvice(const std::string& name);
 
-// Returns whole sentences if anybody knows KEY, or if a server would misread it in a variable.
+// Returns whole sentences if a server would misread KEY in a variable.
 std::optional<std::string> WarningAboutNewKey(const stores::Secret& key);
 
 }  // namespace atrest::keys

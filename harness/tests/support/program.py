@@ -13,6 +13,8 @@ from support import ROOT, waiting
 
 ATREST = os.path.abspath(sys.argv.pop(1)) if len(sys.argv) > 1 else ""
 TIMEOUT_S = 900
+# `move` needs the options of the server that wrote a file store. These go last.
+DEFAULT_LIMITS = ("--", "-store", "file")
 wait_until = waiting.wait_until
 
 
@@ -34,6 +36,15 @@ def shell(command: str) -> subprocess.CompletedProcess[str]:
 def contents(folder: pathlib.Path) -> dict[pathlib.Path, bytes]:
     return {path.relative_to(folder): path.read_bytes()
             for path in sorted(folder.rglob("*")) if path.is_file()}
+
+
+def set_aside_in(folder: pathlib.Path, *key: object) -> str:
+    """Exports the messages of a lost-and-found folder, which need not exist."""
+    if not folder.exists():
+        return ""
+    done = atrest("export", folder, *key)
+    assert done.returncode == 0, done.stderr
+    return "".join(line for line in done.stdout.splitlines(True) if "error" not in json.loads(line))
 
 
 def is_alive(pid: int | str) -> bool:

@@ -52,9 +52,11 @@ class AuditTest(program.ProgramTest):
 
 class CoverageTest(AuditTest):
     def check_gap(self, gap, words, *arguments):
-        """The gap is reported, and changes the answer only with --complete."""
-        self.assertIn(words, " ".join(self.ended(PASS, "audit", *arguments).stdout.split()))
-        report = self.audit(UNKNOWN, "--complete", "--prometheus", self.prom, *arguments)
+        """The gap prevents a pass, unless it is the other nodes of an audit of one node."""
+        done = self.ended(PASS if gap == "missing_nodes" else UNKNOWN, "audit", "--one-node",
+                          *arguments)
+        self.assertIn(words, " ".join(done.stdout.split()))
+        report = self.audit(UNKNOWN, "--prometheus", self.prom, *arguments)
         self.assertEqual([it["id"] for it in report["coverage"]["gaps"]], [gap])
         self.assertEqual((self.answer(), self.metrics()["gap", gap]), ("unknown", 1))
         return report["coverage"]["nodes_seen"], report["coverage"]["nodes_expected"]

@@ -75,7 +75,8 @@ class AuditTest(program.ProgramTest):
 
     def audit(self, code, source, *options, cause=None, keys=None, adds_up=True):
         keys = self.keys if keys is None else keys
-        report = json.loads(self.ended(code, "audit", source, *options, *keys, "--json").stdout)
+        report = json.loads(self.ended(code, "audit", source, "--one-node", *options, *keys,
+                                       "--json").stdout)
         if adds_up:
             files = [source] if source.is_file() else source.rglob("*")
             self.assertEqual(sum(it["bytes"] for it in report["classes"].values()),
@@ -177,7 +178,7 @@ class FileStoreTest(AuditTest):
             store = self.store()
             add_slice(store, 2, 3, [message(3, encrypted(b"x", counters[0])),
                                     message(4, encrypted(b"y", counters[1]))])
-            counts = {it["id"]: it["messages"] for it in self.audit(PASS, store)["exposures"]}
+            counts = {it["id"]: it["messages"] for it in self.audit(FAIL, store)["exposures"]}
             self.assertEqual(counts["stan-reused-nonce"], 1)
 
 

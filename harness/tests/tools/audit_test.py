@@ -56,7 +56,7 @@ class AuditTest(program.ProgramTest):
             done = program.shell(command)
             self.assertIn(done.returncode, (0, 1), done.stderr)
             out = self.folder / shlex.split(command.rpartition("--out ")[2])[0]
-            self.audit(PASS, out, *self.key, *options)
+            self.audit(PASS, out, *self.key, "--one-node", *options)
 
     def plant(self, store, path, contents):
         (store / path).parent.mkdir(parents=True, exist_ok=True)
@@ -156,7 +156,8 @@ class AuditTest(program.ProgramTest):
 
     def test_says_if_nodes_are_left_out(self):
         nodes = self.copy("2.15.1/cluster-aes")
-        self.assertIn("1 of the cluster's 3", self.audit(PASS, nodes / "n2", *self.key)["summary"])
+        report = self.audit(UNKNOWN, nodes / "n2", *self.key)
+        self.assertIn("1 of the cluster's 3", report["summary"])
         self.assertNotIn("nodes", self.audit(PASS, nodes, *self.key)["summary"])
 
     def test_only_one_key_of_a_file_is_current(self):
@@ -186,7 +187,7 @@ class AuditTest(program.ProgramTest):
             self.assertIs(listed[cause]["server_can_encrypt"], can_encrypt)
             self.audit(FAIL, store, *self.key, "--strict")
 
-    def test_reused_nonce_fails_only_a_strict_audit(self):
+    def test_a_reused_nonce_fails(self):
         store = self.copy("2.15.1/aes")
         block = (store / ORDERS / "msgs/1.blk").read_bytes()
         # This rewrites the block without its first record, under the same keystream.
@@ -195,8 +196,7 @@ class AuditTest(program.ProgramTest):
         records = (clear / ORDERS / "msgs/1.blk").read_bytes()
         rewritten = bytes(a ^ b ^ c for a, b, c in zip(block, records, records[records[0]:]))
         self.plant(store, f"{ORDERS}/msgs/1.new", rewritten)
-        self.assertIn("shared-keystream", exposures(self.audit(PASS, store, *self.key)))
-        self.audit(FAIL, store, *self.key, "--strict")
+        self.assertIn("shared-keystream", exposures(self.audit(FAIL, store, *self.key)))
 
     def test_required_cipher(self):
         store = self.copy("2.15.1/aes")

@@ -88,6 +88,7 @@ class MembersTest(program.ProgramTest):
         self.see("RESCUE", "rescue", repeated, "--key", "crash", "--out", out, "--json")
         self.see_lines("LOST_AND_FOUND",
                        out.with_name(f"{out.name}.lost+found").joinpath("index.jsonl").read_text())
+        self.see("MESSAGE_LINE", "export", f"{out}.lost+found", "--key", "crash")
         out = self.out()
         self.see("RESCUE", "rescue", FIXTURES / "jetstream/2.10.27/plain/store",
                  FIXTURES / "jetstream/2.15.1/plain/store", "--out", out, "--json")
@@ -158,7 +159,7 @@ class MembersTest(program.ProgramTest):
         server = jetstream_client.Server(self.folder)
         self.addCleanup(server.stop)
         self.see("RESTORE", "restore", FIXTURES / "jetstream/2.9.10/aes/store", *NATS_KEY, "--to",
-                 f"nats://127.0.0.1:{server.port}", "--json")
+                 f"nats://127.0.0.1:{server.port}", "--decrypt", "--json")
         client = jetstream_client.Client(server.port)
         self.addCleanup(client.close)
         client.ask("STREAM.CREATE.OBJ_o", name="OBJ_o", subjects=["$O.o.C.>", "$O.o.M.>"])

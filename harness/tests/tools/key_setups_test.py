@@ -1,12 +1,20 @@
 #!/usr/bin/env python3
-"""Keys that anybody knows, and clusters with a key for each node: key_setups_test.py ATREST"""
+"""Keys that anybody knows, and clusters with a key for each node.
+
+Usage: key_setups_test.py ATREST SERVER
+"""
+import contextlib
 import json
+import os
 import shlex
 import shutil
+import sys
 import unittest
 
-from support import program
+from support import launcher, program, raw_stan
+from support.jetstream_client import SERVER, Client, Server
 
+STAN_SERVER = os.path.abspath(sys.argv.pop(1)) if len(sys.argv) > 1 else ""
 FIXTURES = program.ROOT / "fixtures"
 GOLDEN_KEY = "golden-key-1"
 SECRET = "k3Jq9xT2mZp7LwV3cT8bN5rY1sD6fG0j"
@@ -52,13 +60,19 @@ class KnownKeyCases:
         self.write("secret", SECRET)
         return self.reseal(self.PLAIN, key, "store")
 
+    def served_under(self, key):
+        """Only a server writes a store under a key that anybody knows."""
+        shutil.rmtree(self.folder / "store", ignore_errors=True)
+        self.write("secret", SECRET)
+        self.publish_under(key)
+
     def config(self, value):
         return "--config", self.write("server.conf", self.CONFIG % value)
 
     def test_a_known_key_fails_the_audit_and_is_explained(self):
         for key, cause in (("$JS_KEY", "unexpanded-key"), ("{{ .Values.key }}", "unexpanded-key"),
                            ("<your-key>", "placeholder-key")):
-            self.assertIn("anybody knows", self.store_under(key))
+            self.served_under(key)
             config = self.config(f'"{key}"')
             self.assertEqual(self.failures("store", *config, JS_KEY=SECRET), {cause})
             self.assertEqual(self.failures("store", "--key", key), {cause})
@@ -67,7 +81,7 @@ class KnownKeyCases:
             self.assertIn("atrest reseal store", text)
 
     def test_the_advice_puts_the_store_under_the_real_secret(self):
-        self.store_under("${MY_SECRET}")
+        self.served_under("${MY_SECRET}")
         config = self.config('"${MY_SECRET}"')
         report = self.json(FAIL, "audit", "store", *config, "--key-file", "secret")
         self.assertIn("js-78", [it["defect"] for it in report["exposures"]])
@@ -75,7 +89,7 @@ class KnownKeyCases:
         self.json(PASS, "audit", out, "--key-file", "secret", "--retired-key", "${MY_SECRET}")
 
     def test_the_text_is_tried_if_only_the_secret_is_given(self):
-        self.store_under("$VAULT_7")
+        self.served_under("$VAULT_7")
         for options in (("--key-env", "VAULT_7"), ("--key-file", "secret"),
                         self.config("$VAULT_7")):
             self.assertIn("unexpanded-key", self.failures("store", *options, VAULT_7=SECRET))
@@ -105,13 +119,24 @@ class KnownKeyCases:
             self.json(PASS, "audit", "store", *config, THE_KEY=f'"{key}"')
 
 
+@unittest.skipUnless(SERVER, "there is no nats-server")
 class JetStreamKnownKeyTest(KnownKeyCases, KeyCase):
     PLAIN = FIXTURES / "jetstream/2.15.1/plain/store"
     CONFIG = "jetstream {\nstore_dir: store\nkey: %s\n}\n"
 
+    def publish_under(self, key):
+        server = Server(self.folder, "", f'key: "{key}"')
+        self.addCleanup(server.stop)
+        with contextlib.closing(Client(server.port)) as client:
+            client.ask("STREAM.CREATE.S", name="S")
+            client.publish("S", b"a payload", "answer")
+            client.next()
+        server.stop()
+        (self.folder / "target").rename(self.folder / "store")
+
     def test_a_known_previous_key_counts_while_it_decrypts_something(self):
+        self.served_under("$JS_KEY")
         config = self.config(f'"{SECRET}"\nprev_key: "$JS_KEY"')
-        self.store_under("$JS_KEY")
         self.assertEqual(self.failures("store", *config), {"unexpanded-key", "retired-key"})
         self.store_under(SECRET)
         self.json(PASS, "audit", "store", *config)
@@ -122,6 +147,15 @@ class JetStreamKnownKeyTest(KnownKeyCases, KeyCase):
 class StanKnownKeyTest(KnownKeyCases, KeyCase):
     PLAIN = FIXTURES / "stores/plaintext/store"
     CONFIG = "streaming {\nstore: file\ndir: store\nencryption_key: %s\n}\n"
+
+    def publish_under(self, key):
+        with launcher.Process(self.folder / "server.log", STAN_SERVER, "-a", "127.0.0.1",
+                              "-p", "-1", "-st", "FILE", "-dir", self.folder / "store",
+                              "-encryption_key", key) as server:
+            port = server.wait_for(launcher.STAN_READY).port
+            with contextlib.closing(raw_stan.Stan(port, "a")) as client:
+                client.publish("foo", b"a payload")
+            server.end()
 
 
 class JetStreamNodesTest(KeyCase):
@@ -152,12 +186,14 @@ class JetStreamNodesTest(KeyCase):
             self.assertEqual(exported.count('"payload'), original.count('"payload'))
             self.assertNotIn('"doubt"', exported)
             self.run_here(0, "backup", "all", *options, "--out", f"backup{number}")
-            self.run_here(0, "rescue", "all", *options, "--single-server", "--out", f"one{number}")
+            self.run_here(0, "rescue", "all", *options, "--single-server", "--out", f"one{number}",
+                          "--new-key-file", "n1.key")
             self.reseal("all", SECRET, f"resealed{number}", *options)
 
     def test_a_rescued_node_keeps_the_key_of_its_configuration(self):
         self.run_here(0, "rescue", "all/n2", *self.configs, "--out", "rescued")
-        self.json(PASS, "audit", "rescued", "--config", "n2.conf", "--cipher", "chacha")
+        self.json(PASS, "audit", "rescued", "--config", "n2.conf", "--cipher", "chacha",
+                  "--one-node")
 
     def test_a_retired_key_fails_on_the_node_that_is_still_configured_with_it(self):
         self.assertEqual(self.failures("all", *self.configs, "--retired-key-file", "n1.key"),
@@ -176,11 +212,13 @@ class JetStreamNodesTest(KeyCase):
         (self.folder / "other" / groups).rename(self.folder / "all/n2" / groups)
         self.assertEqual(self.failures("all", *self.keys), {"key-of-other-node"})
         self.follow(*self.json(FAIL, "audit", "all", *self.keys)["next_steps"][-1]["commands"])
-        self.json(PASS, "audit", "all/n2.resealed", "--key-file", "n2.key")
+        self.json(PASS, "audit", "all/n2.resealed", "--key-file", "n2.key", "--one-node")
         shutil.rmtree(self.folder / "all/n2.resealed")
         for options in (self.keys, self.configs):
             shutil.rmtree(self.folder / "all.n2.rescued", ignore_errors=True)
-            out = self.follow(self.analysis(1, "all", *options)["next_step"]["command"])
+            command = self.analysis(1, "all", *options)["next_step"]["command"]
+            self.follow(command.replace("KEY_FILE", "n2.key"))
+            out = "all.n2.rescued"
             self.assertTrue((self.folder / out / groups).is_dir())
             self.assertEqual(self.analysis(0, out, "--key-file", "n2.key")["answer"], "safe")
 
@@ -216,7 +254,7 @@ class StanNodesTest(KeyCase):
             self.assertEqual(self.text(0, "inspect", "all", *options, "--check").count(" SAFE."), 3)
             self.json(PASS, "audit", "all", *options, "--complete")
         self.run_here(0, "rescue", "all", *configs, "--out", "rescued")
-        self.json(PASS, "audit", "rescued/a", "--key", "first")
+        self.json(PASS, "audit", "rescued/a", "--key", "first", "--one-node")
         configure("a", "second")
         configure("b", "first")
         self.assertIn("NOT SAFE", self.text(1, "inspect", "all", *configs, "--exit-code"))

@@ -59,7 +59,8 @@ class LoginTest(program.ProgramTest):
         store = Store(self.folder / "store")
         store.append("c", [1])
         self.assertIn(f"The target is {self.url}",
-                      self.ended(0, "move", store.folder, NATS_URL=self.url, **login).stderr)
+                      self.ended(0, "move", store.folder, *program.DEFAULT_LIMITS,
+                                 NATS_URL=self.url, **login).stderr)
 
     def test_a_context_is_named_or_selected(self):
         self.serve()
@@ -140,7 +141,8 @@ class LoginTest(program.ProgramTest):
         store = Store(self.folder / "store")
         store.append("c", [1])
         for environment in ({}, {"NATS_CONTEXT": "other"}, {"NATS_CONTEXT": "absent"}):
-            self.ended(0, "move", store.folder, "--to", f"127.0.0.1:{proxy.port}", **environment)
+            self.ended(0, "move", store.folder, "--to", f"127.0.0.1:{proxy.port}",
+                       *program.DEFAULT_LIMITS, **environment)
         self.assertRegex(b"".join(sent), b"^CONNECT")
         self.assertNotIn(b"unrelated", b"".join(sent))
         self.restore(0, "--to", self.url)
@@ -181,7 +183,7 @@ class LoginTest(program.ProgramTest):
         self.restore(64, *to, NATS_CONTEXT="c", NATS_URL="127.0.0.1:1")
         store = Store(self.folder / "store")
         store.append("c", [1])
-        self.ended(64, "move", store.folder, *to, **wrong)
+        self.ended(64, "move", store.folder, *to, *program.DEFAULT_LIMITS, **wrong)
         self.assertEqual(self.accounts_with_streams(), [])
         self.assertIn("without the settings", self.restore(0, *to, NATS_URL="127.0.0.1:1", **wrong))
         self.assertEqual(self.accounts_with_streams(), ["GUEST"])

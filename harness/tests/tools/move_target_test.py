@@ -90,7 +90,8 @@ class MoveTargetTest(program.ProgramTest):
 
     def move(self, code, *arguments, start="nats://", port=0):
         done = self.ended(code, "move", self.store.folder, "--to",
-                          f"{start}127.0.0.1:{port or self.server.port}", *arguments)
+                          f"{start}127.0.0.1:{port or self.server.port}", *arguments,
+                          *program.DEFAULT_LIMITS)
         return done.stdout + done.stderr
 
     def test_a_password_may_be_encoded_or_literal(self):
@@ -122,7 +123,7 @@ class MoveTargetTest(program.ProgramTest):
             identity = self.write("server.pem", certificate_and_key([name]))
             self.serve(f'tls {{ cert_file: "{identity}", key_file: "{identity}" }}', str(number))
             self.ended(code, "move", self.store.folder, "--tls-ca", identity, "--to",
-                       f"tls://localhost:{self.server.port}")
+                       f"tls://localhost:{self.server.port}", *program.DEFAULT_LIMITS)
 
     def test_a_domain_behind_a_leaf_node(self):
         self.serve('leafnodes { listen: "127.0.0.1:-1" }', jetstream="domain: hub")

@@ -48,7 +48,8 @@ class MoveTest(program.ProgramTest):
         """Runs it; the store must be as it was. Returns all that was said."""
         before = fingerprint(store)
         done = self.ended(code, "move", store, "--to", to or f"nats://127.0.0.1:{self.server.port}",
-                          *arguments)
+                          "--decrypt", *arguments,
+                          *(() if "--" in arguments else program.DEFAULT_LIMITS))
         self.assertEqual(before, fingerprint(store))
         return done.stdout + done.stderr
 
@@ -113,7 +114,8 @@ class MoveTest(program.ProgramTest):
         self.serve()
         for reached in (1, 5000):
             moving = subprocess.Popen(
-                [program.ATREST, "move", store.folder, "--to", f"127.0.0.1:{self.server.port}"],
+                [program.ATREST, "move", store.folder, "--to", f"127.0.0.1:{self.server.port}",
+                 *program.DEFAULT_LIMITS],
                 stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
             program.wait_until(lambda: moving.poll() is not None or self.last("orders") > reached,
                                "nothing arrives")
@@ -176,10 +178,12 @@ class MoveTest(program.ProgramTest):
         key = self.key("snapshot key")
         self.serve()
         self.assertIn("--raft-log", self.move(64, node / "store", "--key-file", key))
-        said = self.move(0, node / "store", "--key-file", key, "--raft-log", node / "raft/gold")
+        own = node / "store", "--key-file", key, "--raft-log", node / "raft/gold"
+        self.assertIn("not compared with a majority", " ".join(self.move(2, *own).split()))
+        said = self.move(0, *own, "--raft-log", node.parent / "c/raft/gold")
         consumer = self.client.ask("CONSUMER.NAMES.foo")["consumers"][0]
         self.assertIn(consumer, said)
-        self.assertRegex(said, r"Verified .* node b; the\s+other nodes were not checked")
+        self.assertRegex(said, r"Verified .* node b, which\s+was compared with 1 other node")
         pulled = self.client.pull("foo", consumer, 100)
         self.assertTrue([it for it in pulled if it[1] > 1])
         self.assertEqual(self.last("foo"), pulled[-1][0])
@@ -214,12 +218,13 @@ class MoveTest(program.ProgramTest):
         shutil.copytree(CLUSTERS / "three-nodes-aes/a", node)
         shutil.rmtree(node / "store/foo")
         self.serve()
-        self.move(0, node / "store", "--key", "cluster key", "--raft-log", node / "raft/gold")
-        exported = self.ended(0, "export", CLUSTERS / "three-nodes-aes/a/store", "--channel", "foo",
+        self.move(0, node / "store", "--key", "cluster key", "--raft-log", node / "raft/gold",
+                  "--raft-log", CLUSTERS / "three-nodes-aes/b/raft/gold")
+        exported = self.ended(2, "export", CLUSTERS / "three-nodes-aes/a/store", "--channel", "foo",
                               "--key", "cluster key").stdout.splitlines()
         self.assertEqual([json.loads(it)["sequence"] for it in exported], [*self.messages("foo")])
         self.assertEqual(exported, self.ended(
-            0, "export", node / "store", "--channel", "foo", "--key", "cluster key", "--raft-log",
+            2, "export", node / "store", "--channel", "foo", "--key", "cluster key", "--raft-log",
             node / "raft/gold").stdout.splitlines())
 
     def test_a_store_behind_its_snapshot_is_not_complete(self):
@@ -234,7 +239,7 @@ class MoveTest(program.ProgramTest):
     def test_the_messages_of_a_node_without_its_raft_log(self):
         store = CLUSTERS / "three-nodes-snapshot/b/store"
         self.serve()
-        said = self.move(0, store, "--key", "snapshot key", "--without-raft-log")
+        said = self.move(2, store, "--key", "snapshot key", "--without-raft-log")
         self.assertIn("no durable subscription was moved", said)
         self.assertEqual([], self.client.ask("CONSUMER.NAMES.foo")["consumers"])
         self.assertIn(28, self.messages("foo"))

@@ -23,7 +23,7 @@ class RecoveryTest(MergeTest):
         done = self.ended(code, "rescue", self.store, *arguments, "--config",
                           self.folder / "live/server.conf", "--out", out / "target")
         self.start(out.name)
-        saved = "".join(file.read_text() for file in out.glob("*+found/*-messages.jsonl"))
+        saved = program.set_aside_in(out / "target.lost+found", "--key", KEY)
         return " ".join(done.stdout.split()), payloads_in(saved)
 
     def put(self, subject, payload="", **headers):
@@ -175,7 +175,7 @@ class QueueTest(RecoveryTest):
         self.ask("STREAM.MSG.DELETE.LOG", seq=2)
         self.server.stop()
         self.start("empty")
-        done = self.ended(1, "restore", self.store, self.night, "--key", KEY, "--to",
+        done = self.ended(1, "restore", self.store, self.night, "--key", KEY, "--decrypt", "--to",
                           f"127.0.0.1:{self.server.port}", XDG_STATE_HOME=str(self.folder))
         self.assertRegex(" ".join(done.stdout.split()), "--keep-older-in .*nats stream rm")
 
@@ -242,19 +242,19 @@ accounts { A { users: [{user: a, password: a}],
                                          self.night, "--keep-older-in", "LOG")
                 self.assertIn("max_file leaves no room", report)
 
-    def test_unknown_limits_count_only_against_changed_streams(self):
+    def test_unknown_limits_count_except_against_a_backup_of_unchanged_streams(self):
         self.ask("STREAM.CREATE.LOG", name="LOG", subjects=["LOG.>"], max_bytes=10_000, max_msgs=4)
         self.ask("STREAM.CREATE.OTHER", name="OTHER", max_bytes=10_000)
         self.publish("LOG.old", 4)
         self.copy_at_night()
         self.publish("LOG.new", 2)
         unknown = ("30000", "$ATREST_UNSET")
-        for verb in ("rescue", "backup"):
-            self.assertIn("ATREST_UNSET is not set here", self.configured(0, verb, unknown))
+        for verb, code in (("rescue", 2), ("backup", 0)):
+            self.assertIn("ATREST_UNSET is not set here", self.configured(code, verb, unknown))
             for unrelated in (("no_auth", "max_payload: $ATREST_UNSET\nno_auth"),
                               ("max_file", "max_mem: $ATREST_UNSET, max_file")):
                 self.configured(0, verb, unrelated, self.night)
-            self.assertRegex(self.configured(1, verb, unknown, self.night),
+            self.assertRegex(self.configured(2, verb, unknown, self.night),
                              "CHECK The output was not checked")
         self.configured(0, "backup", unknown, self.night, "--stream", "OTHER")
 
@@ -262,7 +262,7 @@ accounts { A { users: [{user: a, password: a}],
         self.purge_and_refill(10_000)
         for settings in ("key: $ATREST_UNSET }\nsystem_account: A", "max_file_store: 29000 }"):
             change = (f"key: {KEY} }}", settings)
-            self.assertIn("does not start", self.configured(0, "rescue", change))
+            self.assertIn("does not start", self.configured(1, "rescue", change))
             self.assertRegex(self.configured(1, "rescue", change, self.night),
                              r"CHECK .*changed.conf: A server does not start")
 

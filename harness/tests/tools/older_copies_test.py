@@ -94,7 +94,7 @@ class MergeTest(program.ProgramTest):
         out = self.folder / f"out{self.merges}"
         self.start(f"restored{self.merges}")
         out.mkdir()
-        for verb, *more in (["restore", "--to", f"127.0.0.1:{self.server.port}",
+        for verb, *more in (["restore", "--decrypt", "--to", f"127.0.0.1:{self.server.port}",
                              "--lost-and-found", out / "restore.lost+found"],
                             ["backup", "--out", out / "backup"],
                             ["rescue", "--out", out / "target"], ["export"]):
@@ -104,9 +104,8 @@ class MergeTest(program.ProgramTest):
         self.assertEqual(payloads_in(program.atrest("export", out / "backup").stdout), wanted)
         self.assertEqual(self.served(), wanted)
         for name in ("restore", "backup", "target"):
-            files = out.glob(f"{name}.lost+found/*-messages.jsonl")
-            self.assertEqual(payloads_in("".join(file.read_text() for file in files)),
-                             saved | passed)
+            lines = program.set_aside_in(out / f"{name}.lost+found", "--key", KEY)
+            self.assertEqual(payloads_in(lines), saved | passed)
         self.start(out.name)
         self.assertEqual(self.served(), wanted)
 

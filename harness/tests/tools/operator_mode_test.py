@@ -246,7 +246,7 @@ class OperatorTest(program.ProgramTest):
         def restored(code, twin_name, *options):
             jwt = self.operator.account(subject=twin, name=twin_name)
             (self.store / f"jwt/{twin.public}.jwt").write_text(jwt)
-            return self.ended(code, "restore", self.store, "--key", "secret", "--to",
+            return self.ended(code, "restore", self.store, "--key", "secret", "--decrypt", "--to",
                               f"nats://127.0.0.1:{server.port}", *options,
                               XDG_STATE_HOME=str(self.folder)).stderr
         self.assertIn("several accounts have the name", restored(64, "APP", "--account", "APP"))

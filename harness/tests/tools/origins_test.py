@@ -40,7 +40,8 @@ class OriginsTest(program.ProgramTest):
         self.addCleanup(self.client.close)
 
     def restore(self, code, *arguments):
-        done = self.ended(code, "restore", *arguments, "--to", f"127.0.0.1:{self.server.port}")
+        done = self.ended(code, "restore", *arguments, "--decrypt", "--to",
+                          f"127.0.0.1:{self.server.port}")
         return " ".join(done.stdout.split())
 
     def assert_follow(self, *followers):

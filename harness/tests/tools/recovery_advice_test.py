@@ -57,7 +57,7 @@ class RecoveryAdviceTest(program.ProgramTest):
 
     def restore(self, code, *options):
         done = self.ended(code, "restore", self.backup, "--to", f"127.0.0.1:{self.server.port}",
-                          *options)
+                          "--decrypt", *options)
         return " ".join(done.stdout.split())
 
     def merge(self, codes, *options):
@@ -192,8 +192,9 @@ class RecordedStoreTest(program.ProgramTest):
         self.unpack("2.12.15-upgraded-and-killed")
         self.ended(1, "rescue", self.folder / "store", "--key-file", self.folder / "key1.key",
                    "--out", self.folder / "out")
-        saved = b"".join(program.contents(self.folder / "out.lost+found").values())
-        self.assertRegex(saved, rb'"sequence": ?70\b')
+        saved = program.set_aside_in(self.folder / "out.lost+found", "--key-file",
+                                     self.folder / "key1.key")
+        self.assertRegex(saved, r'"sequence": ?70\b')
 
     def test_rescue_repairs_an_index_that_hides_a_subject(self):
         self.unpack("2.12.15-subject-misindexed")

@@ -49,9 +49,9 @@ class JetstreamTest(RehearsalTest):
         return self.write("planned.conf", "port: 4222\nhttp: 8222\n" + text)
 
     def planned(self, code, store, section, *arguments):
-        config = self.configured("jetstream { " + section + " }")
-        return self.rehearsed(code, golden_stores() / store / "store", NATS_SERVER, "--config",
-                              config, *arguments)
+        folder = golden_stores() / store / "store"
+        config = self.configured(f'jetstream {{\nstore_dir: "{folder}"\n{section} }}')
+        return self.rehearsed(code, folder, NATS_SERVER, "--config", config, *arguments)
 
     def only_on(self, version):
         if golden_stores().name != version:
@@ -157,7 +157,8 @@ class JetstreamTest(RehearsalTest):
         self.assertFalse(any(stream["shown"] for stream in report["streams"]))
 
     def test_a_warning_about_the_configuration_does_not_prevent_the_start(self):
-        store, warned = golden_stores() / "plain/store", "jetstream {}\nping_interval: 30\n"
+        store = golden_stores() / "plain/store"
+        warned = f'jetstream {{ store_dir: "{store}" }}\nping_interval: 30\n'
         self.assertTrue(self.rehearsed(0, store, NATS_SERVER, "--config",
                                        self.configured(warned))["safe"])
         report = self.rehearsed(1, store, NATS_SERVER, "--config",
@@ -190,7 +191,7 @@ class JetstreamTest(RehearsalTest):
         command = (sys.executable, "-B", hesitant_server.__file__, mark, NATS_SERVER)
         hesitant = self.write("server", f'#!/bin/sh\nexec {shlex.join(map(str, command))} "$@"\n',
                               True)
-        report = self.rehearsed(0, first, hesitant, *others, *config)
+        report = self.rehearsed(0, first, hesitant, *others, *config, "--", "-sd", first)
         self.assertEqual(10, report["messages"])
         self.assertEqual({"passed"}, set(probes_in(report).values()))
         self.assertTrue(mark.exists() and mark.with_suffix(".consumers").exists())

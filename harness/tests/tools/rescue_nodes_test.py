@@ -43,7 +43,8 @@ class NodesTest(program.ProgramTest):
         return json.loads(done.stdout) if code < 64 else done.stderr
 
     def exported(self, node="a"):
-        done = self.ended(0, "export", self.new / node / "store", *self.keys, "--channel", "foo")
+        """Reads only the node's store, which cannot show that it is up to date."""
+        done = self.ended(2, "export", self.new / node / "store", *self.keys, "--channel", "foo")
         return [json.loads(line)["payload"].encode() for line in done.stdout.splitlines()]
 
     def findings(self, code, *arguments):

@@ -35,7 +35,7 @@ class RescueTest(OperatorTest):
         new_key = json.loads((store / "expect.json").read_text())["setting"]["key"]
         out = self.folder / "rescued"
         said = self.rescue(0, store / "store", "--key-file", self.key_file("old", OLD_KEY),
-                           "--key-file", self.key_file("new", new_key), "--out", out)
+                           "--new-key-file", self.key_file("new", new_key), "--out", out)
         self.assertIn("COMPLETE. All data in the store's files was recovered. Recovered"
                       " 15 messages in 2 streams from a JetStream store.", said)
         self.assertIn("key 1 (--key-file", said)
@@ -127,10 +127,12 @@ class RescueTest(OperatorTest):
                            "--out", self.folder / "rescued")
         self.assertIn("cannot be merged", said)
 
-    def test_a_file_store_with_two_keys_gets_that_of_its_newest_message(self):
+    def test_a_file_store_with_two_keys_gets_the_chosen_one(self):
         store, out = ROOT / "fixtures/stores/two-keys/store", self.folder / "rescued"
         keys = ("--key", "second key", "--key", "first key")
-        self.assertIn("The key to use is key 1", self.rescue(0, store, *keys, "--out", out))
+        chosen = "--new-key-file", self.key_file("chosen", "second key")
+        said = self.rescue(0, store, *keys, *chosen, "--out", out)
+        self.assertIn("The key to use is key 1", said)
         self.ended(0, "inspect", out, "--check", *keys[:2])
         self.assertEqual(self.ended(0, "export", store, *keys).stdout,
                          self.ended(0, "export", out, *keys[:2]).stdout)

@@ -191,7 +191,8 @@ class JetstreamTest(ResealTest):
     def test_a_server_has_all_messages_and_consumers_under_another_key_and_cipher(self):
         self.reseal(0, golden_stores() / "aes/store", "--key", OLD_KEY, *self.seal,
                     "--cipher", "chacha")
-        config = self.write("new.conf", f'jetstream {{ key: "{NEW_KEY}" }}')
+        config = self.write("new.conf",
+                            f'jetstream {{ key: "{NEW_KEY}", store_dir: "{self.out}" }}')
         done = self.ended(0, "rehearse", self.out, "--server", NATS_SERVER, "--config", config)
         self.assertIn("All messages and consumers are preserved (13 messages in 2 streams)",
                       " ".join(done.stdout.split()))

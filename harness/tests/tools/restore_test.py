@@ -84,7 +84,7 @@ class RestoreTest(program.ProgramTest):
         return stores, ["--key", key] if key else [], expected["accounts"]["$G"]
 
     def restore(self, code, *arguments):
-        done = self.ended(code, "restore", *arguments, "--to", self.url, "--json")
+        done = self.ended(code, "restore", *arguments, "--decrypt", "--to", self.url, "--json")
         return {stream["name"]: stream for stream in json.loads(done.stdout)["streams"]}
 
     def messages(self, stream):
@@ -139,11 +139,6 @@ class RestoreTest(program.ProgramTest):
                 self.assert_serves(name, stream)
         self.assertEqual(before, contents(stores[0]))
 
-    def test_an_encrypted_source_is_followed_by_advice_to_audit_the_target(self):
-        stores, key, _ = self.golden("aes")
-        done = self.ended(0, "restore", *stores, *key, "--to", self.url)
-        self.assertRegex(done.stdout, r"(?s)\nNext .*plaintext.*`atrest\s+audit`")
-
     def test_the_nodes_of_a_cluster_go_into_a_single_server(self):
         stores, key, expected = self.golden("cluster-aes")
         report = self.restore(0, *stores, *key)
@@ -187,11 +182,11 @@ class RestoreTest(program.ProgramTest):
         self.assertIn("lacks 1 message, sequence 2", stream["to_check"][0])
         self.assertEqual(stream["to_check"][1], "consumer C is missing")
 
-    def test_expired_messages_are_counted(self):
+    def test_expired_messages_make_a_restore_incomplete(self):
         stores, key, expected = self.golden("aes")
         name = max(expected, key=lambda name: len(expected[name]["messages"]))
         one = (*stores, *key, "--stream", name)
-        stream = self.restore(0, *one, "--set", "max_age=10m")[name]
+        stream = self.restore(1, *one, "--set", "max_age=10m")[name]
         self.assertEqual(stream["messages"], 0)
         self.assertEqual(stream["expired"], len(expected[name]["messages"]))
 

@@ -37,10 +37,7 @@ class ReturnedMessagesTest(program.ProgramTest):
         return plain, doubted
 
     def saved(self):
-        folder = self.folder / "out.lost+found"
-        index = map(json.loads, (folder / "index.jsonl").read_text().splitlines())
-        return self.sorted_lines("".join((folder / line["saved_as"]).read_text()
-                                         for line in index if "messages" in line))[1]
+        return self.sorted_lines(program.set_aside_in(self.folder / "out.lost+found", *KEY))[1]
 
     def assert_output_is(self, messages, *key):
         self.ended(0, "inspect", self.out, *key, "--check")

@@ -87,7 +87,7 @@ class PlansTest(program.ProgramTest):
                 (0, "", "--tls", "--tlscert", "server.pem", "--tlskey", "server.key"),
                 (0, "", "--tls", "--tlscert", "absent", "--tlskey", "server.key")):
             config = self.write("nats.conf", "jetstream {}\n" + text)
-            done = self.ended(code, "inspect", store, "--", "-c", config, *flags,
+            done = self.ended(code, "inspect", store, "--", "-c", config, "-sd", store, *flags,
                               cwd=self.folder)
             self.assertNotIn(key.seed, done.stdout)
             self.assertEqual("cannot be read here" in " ".join(done.stdout.split()),

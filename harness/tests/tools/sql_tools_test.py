@@ -293,7 +293,9 @@ class DumpTest(SqlTest):
                          {**self.exported(1, golden("mariadb-truncated-raw"), *KEY),
                           ("foo", 3): b""})
         keys = ("--key", "first key", "--key", "second key")
-        self.ended(0, "rescue", golden("pg-mixed-copy"), *keys, "--out", f"{self.folder}/files/")
+        rescue = "rescue", golden("pg-mixed-copy"), *keys, "--out", f"{self.folder}/files/"
+        self.assertIn("several keys decrypt", self.ended(64, *rescue).stderr)
+        self.ended(0, *rescue, "--new-key-file", self.write("new.key", "second key"))
         self.assertEqual(self.exported(0, self.folder / "files", *keys[2:]),
                          self.exported(0, golden("pg-mixed-copy"), *keys))
 
@@ -346,7 +348,8 @@ class MoveTest(SqlTest):
         self.assertIn("raft-log-empty", self.findings(1, *store, "--raft-log", self.folder))
         server = jetstream_client.Server(self.folder)
         self.addCleanup(server.stop)
-        done = self.ended(1, "move", *store, *both, "--to", f"nats://127.0.0.1:{server.port}")
+        done = self.ended(1, "move", *store, *both, "--decrypt", "--to",
+                          f"nats://127.0.0.1:{server.port}")
         self.assertIn("is behind", " ".join(done.stdout.split()))
         done = self.ended(64, "rescue", *store, *own, "--out", self.folder / "new.sql")
         self.assertIn("--format files", done.stderr)
@@ -356,7 +359,7 @@ class MoveTest(SqlTest):
     def test_move_takes_the_true_positions(self) -> None:
         server = jetstream_client.Server(self.folder)
         self.addCleanup(server.stop)
-        done = self.ended(0, "move", golden("pg-subscriptions-inserts"), *KEY, "--to",
+        done = self.ended(0, "move", golden("pg-subscriptions-inserts"), *KEY, "--decrypt", "--to",
                           f"nats://127.0.0.1:{server.port}")
         self.assertRegex(done.stdout, r"partly of client alice .* 3 +7\n")
 

@@ -32,7 +32,8 @@ class Release12Test(ProgramTest):
 
     def exported(self, store, raft):
         channels = {}
-        for line in self.ended(0, "export", store, "--raft-log", raft,
+        # One node cannot show that it has the newest messages.
+        for line in self.ended(2, "export", store, "--raft-log", raft,
                                *self.key).stdout.splitlines():
             message = json.loads(line)
             channels.setdefault(message["channel"], []).append(message["payload"].encode())

@@ -138,7 +138,8 @@ class StoreSafetyTest(program.ProgramTest):
     def test_the_configuration_of_the_server_decides_what_is_safe(self):
         config = self.folder / "nats.conf"
         for key, store_dir, code in (("golden-key-1", self.js, 0), ("another", self.js, 1),
-                                     ("golden-key-1", self.js / "jetstream", 2)):
+                                     ("golden-key-1", self.js / "jetstream", 0),
+                                     ("golden-key-1", self.js.parent, 2)):
             config.write_text(
                 f'jetstream {{ store_dir: "{store_dir}", cipher: aes, key: "{key}" }}')
             self.ended(code, "inspect", self.js, "--check", "--", "-c", config)

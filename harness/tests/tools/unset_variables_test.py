@@ -14,6 +14,8 @@ UNSET = "ATREST_TEST_UNSET"
 
 class UnsetVariablesTest(program.ProgramTest):
     def inspected(self, code, text, *options, store="aes/store", **environment):
+        if "store_dir" not in text:
+            options += ("-sd", STORES / store)
         done = self.ended(code, "inspect", STORES / store, "--key", KEY, "--check", "--json",
                           "--server-version", "2.9.10", "--", "-c", self.write("nats.conf", text),
                           *options, **environment)
@@ -23,7 +25,8 @@ class UnsetVariablesTest(program.ProgramTest):
         if not NATS_SERVER:
             self.skipTest("there is no nats-server")
         done = self.ended(code, "rehearse", golden_stores() / "aes/store", "--json",
-                          "--server", NATS_SERVER, "--config", self.write("nats.conf", text))
+                          "--server", NATS_SERVER, "--config", self.write("nats.conf", text),
+                          "--", "-sd", golden_stores() / "aes/store")
         return json.loads(done.stdout)
 
     def assert_is_requested(self, report):

@@ -187,9 +187,10 @@ class ExitCodesTest(program.ProgramTest):
         yield INVALID, self.path(), "--server", SERVER
 
     def inputs_of_restore(self):
-        yield GOOD, self.store(), *KEY, *self.empty_server()
-        yield HARMFUL, self.damaged_store(), *KEY, *self.empty_server()
-        yield INCONCLUSIVE, *self.store_in_use(), *self.empty_server()
+        yield GOOD, self.store("plain"), *self.empty_server()
+        yield HARMFUL, self.damaged_store("plain"), *self.empty_server()
+        yield INCONCLUSIVE, *self.store_in_use(), "--decrypt", *self.empty_server()
+        yield INVALID, self.store(), *KEY, *self.empty_server()
         yield INVALID, self.path(), *self.empty_server()
 
     def inputs_of_move(self):
@@ -197,16 +198,17 @@ class ExitCodesTest(program.ProgramTest):
             made = stan_store.Store(self.path())
             made.append("foo", sequences)
             return made.folder
-        yield GOOD, store(1, 2, 3), *self.empty_server()
+        yield GOOD, store(1, 2, 3), *self.empty_server(), *program.DEFAULT_LIMITS
         damaged = store(1, 2, 3)
         data = damaged / "foo/msgs.1.dat"
         data.write_bytes(data.read_bytes().replace(stan_store.payload_of(2), b"x" * len(
             stan_store.payload_of(2))))
-        yield HARMFUL, damaged, *self.empty_server()
+        yield HARMFUL, damaged, *self.empty_server(), *program.DEFAULT_LIMITS
         gap = stan_store.Store(self.path())
         gap.append("foo", (1, 2, 3))
         gap.append("foo", (7, 8), 3)
-        yield INCONCLUSIVE, self.in_use(gap.folder, "foo/msgs.3.dat"), *self.empty_server()
+        yield (INCONCLUSIVE, self.in_use(gap.folder, "foo/msgs.3.dat"), *self.empty_server(),
+               *program.DEFAULT_LIMITS)
         yield INVALID, self.path(), *self.empty_server()
 
     def inputs_of_judge(self):

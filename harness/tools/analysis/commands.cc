@@ -62,12 +62,11 @@ Commands Commands::OfNode(const std::string& directory, const std::string& key_n
                           : source == std::string(kConfigOption) + config;
   };
   const auto found = std::ranges::find_if(sources, is_own);
-  // `rescue` prefers the first configuration that fits, and otherwise takes the last key.
+  // `rescue` prefers the first configuration that fits.
   if (found != sources.end() && IsConfig(*found)) {
     std::rotate(sources.begin(), found, found + 1);
-  } else if (found != sources.end()) {
-    std::rotate(found, found + 1, sources.end());
-    if (own.is_of_node()) std::erase_if(sources, IsConfig);
+  } else if (found != sources.end() && own.is_of_node()) {
+    std::erase_if(sources, IsConfig);
   }
   return own;
 }
@@ -85,14 +84,17 @@ std::string Commands::OfOneNode(std::string_view verb, std::string_view more) co
 std::string Commands::Rescue(std::string_view more) const {
   std::string suffix = (is_of_node() ? "." + node_ : "") + ".rescued";
   std::ranges::replace(suffix, '/', '.');
-  return OfOneNode("rescue",
-                   "--out " + Beside(suffix) + (more.empty() ? "" : " ") + std::string(more));
+  const bool has_key = std::ranges::any_of(key_sources_of_node_, IsConfig) ||
+                       more.find("--new-key-file") != std::string_view::npos;
+  return OfOneNode("rescue", "--out " + Beside(suffix) + (has_key ? "" : new_key_) +
+                                 (more.empty() ? "" : " ") + std::string(more));
 }
 
 std::string Commands::Reseal(std::string_view more) const { return OfOneNode("reseal", more); }
 
 std::string Commands::RescueForSingleServer() const {
-  return Of("rescue", "--out " + Beside(".rescued") + " --single-server") + target_;
+  const std::string key = std::ranges::any_of(key_sources_, IsConfig) ? "" : new_key_;
+  return Of("rescue", "--out " + Beside(".rescued") + key + " --single-server") + target_;
 }
 
 std::string WithRescueForReseal(std::string command) {

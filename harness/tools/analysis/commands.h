@@ -26,11 +26,13 @@ class Commands {
   std::string RescueForSingleServer() const;
 
   // Returns commands whose Rescue and Reseal take only the node in DIRECTORY, which is empty for
-  // the whole store. Rescue keeps the key of its CONFIG file, or else the one with KEY_NAME.
+  // the whole store. They prefer its CONFIG file, and drop all others if KEY_NAME is its key.
   Commands OfNode(const std::string& directory, const std::string& key_name,
                   const std::string& config) const;
   // Makes Rescue and Reseal write their store for RELEASE instead of the one that wrote the input.
   void SetTargetRelease(const std::string& release) { target_ = " --server-version " + release; }
+  // Several keys decrypt the store, so a rescue without a configuration has to name the new one.
+  void DemandNewKey() { new_key_ = " --new-key-file KEY_FILE"; }
   bool is_of_node() const { return !node_.empty(); }
   // The quoted path of FILE, which is relative to the store.
   std::string Path(const std::string& file) const;
@@ -43,6 +45,7 @@ class Commands {
   std::vector<std::string> key_sources_;
   std::string node_;
   std::string target_;
+  std::string new_key_;
   std::vector<std::string> key_sources_of_node_;
 };
 

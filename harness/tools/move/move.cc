@@ -170,8 +170,6 @@ void Mover::Announce() {
     watcher_.Say("Note: Each message is published to the subject that has its channel's name.");
     watcher_.Say("      Plain NATS subscribers of that subject also receive the old messages.");
   }
-  if (to_bring_ > 0 && options_.source.has_keys)
-    watcher_.Say("Note: JetStream stores the decrypted payloads, unless it has a key of its own.");
   for (const auto& [name, plan] : plans_) {
     if (plan.max_bytes > 0) {
       watcher_.Say("Note: The account requires max_bytes, so the stream of channel " + name +

@@ -31,7 +31,7 @@ class BulkClient {
   using Duration = std::chrono::milliseconds;
 
   // PORT is on the loopback interface.
-  static Result<BulkClient> Open(uint16_t port, const Login& login = {});
+  static Result<BulkClient> Open(uint16_t port, const Login& login);
 
   // These three only queue their request. Next sends it before it waits.
   uint64_t Subscribe(std::string_view subject, std::string_view queue = {});

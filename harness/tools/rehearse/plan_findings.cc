@@ -18,12 +18,13 @@ analysis::Finding OtherDirectoryFinding(const std::string& planned, const std::s
                                         const std::string& option) {
   return UntestedFinding(
       "store-dir-replaced",
-      "The planned store directory (store_dir or -dir) is " + planned +
+      (planned.empty() ? "The plan has no store_dir"
+                       : "The planned store directory (store_dir or -dir) is " + planned) +
           ", but the rehearsal used the store in " + store +
           ". A server that does not find the store in its directory starts empty.",
       "If the store will be in the planned directory, confirm this by adding the server option `" +
           option + " " + report::ShellWord(store) +
-          "` after `--`, or by removing the setting for the rehearsal. Otherwise correct it.");
+          "` after `--`. Otherwise correct the configuration.");
 }
 
 analysis::Finding LateRefusalFinding(const std::string& words) {

@@ -95,8 +95,9 @@ TEST_F(PlannedSettings, TheArchiveScriptIsRemovedFromTheFile) {
         "streaming { file { include script.conf\nslice_max_msgs: 7 } }",
         "F: { slice_script: \"archiver\", slice_max_msgs: 7 }\nstreaming { file: $F }"}) {
     const StanConfig config = StanConfigOf(text);
-    EXPECT_EQ(config.Text().find("archiver"), std::string::npos) << text;
-    EXPECT_NE(config.Text().find("\"slice_max_msgs\": 7"), std::string::npos) << text;
+    const std::string written = config.Text({"user", "password"}, config.members);
+    EXPECT_EQ(written.find("archiver"), std::string::npos) << text;
+    EXPECT_NE(written.find("\"slice_max_msgs\": 7"), std::string::npos) << text;
     EXPECT_EQ(config.left_out, Arguments{"file_slice_archive_script"}) << text;
   }
 }
@@ -143,13 +144,15 @@ TEST_F(PlannedSettings, AReplacedJetstreamSettingIsUnknownWhereItCouldMatter) {
   std::filesystem::create_directory(directory_.path() + "/jetstream");
   JetstreamStored stored;
   stored.largest_message = 2 << 20;
-  const auto untested = [&](const std::string& text, const Arguments& options = {}) {
+  const auto untested = [&](const std::string& text, bool has_option = true) {
+    const Arguments options = has_option ? Arguments{"-sd", directory_.path()} : Arguments();
     return Untested(JetstreamConfigOf(text, options), stored);
   };
+  EXPECT_EQ(untested("jetstream {}", false), Arguments{"store-dir-replaced"});
   EXPECT_EQ(untested("http: 8222\nmax_pending: 4MB\nno_header_support: true"), Arguments());
   EXPECT_EQ(untested("max_pending: 1MB"), Arguments{"max-pending-replaced"});
-  EXPECT_EQ(untested("store_dir: /elsewhere"), Arguments{"store-dir-replaced"});
-  EXPECT_EQ(untested("store_dir: /elsewhere", {"-sd", directory_.path()}), Arguments());
+  EXPECT_EQ(untested("store_dir: /elsewhere", false), Arguments{"store-dir-replaced"});
+  EXPECT_EQ(untested("store_dir: /elsewhere"), Arguments());
   EXPECT_EQ(untested("of_a_later_release: 1"), Arguments{"settings-left-out"});
   stored.peers = {"a", "b"};
   EXPECT_EQ(untested("jetstream {}"), Arguments{"cluster-added"});

@@ -3,7 +3,7 @@ atrest_library(harness_tools_rescue
           jetstream/configuration_guess.cc jetstream/consumer_rescue.cc jetstream/join.cc
           jetstream/backup_copies.cc jetstream/losses.cc jetstream/borrowed_keys.cc
           jetstream/rescue_advice.cc jetstream/rescue_inputs.cc
-          lost_and_found.cc jetstream/unplaced_bytes.cc stan/unplaced_bytes.cc
+          lost_and_found.cc lost_files.cc jetstream/unplaced_bytes.cc stan/unplaced_bytes.cc
           jetstream/raft_rescue.cc jetstream/rescue.cc jetstream/rescue_limits.cc
           jetstream/rewind.cc jetstream/stream_rescue.cc stan/conflicts.cc stan/journals.cc
           stan/message_runs.cc stan/one_key.cc stan/record_reader.cc stan/rescue.cc

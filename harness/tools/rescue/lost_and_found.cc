@@ -47,12 +47,17 @@ std::string LostAndFoundBeside(env::FileSystem& files, const std::string& out) {
   return path;
 }
 
-Result<std::unique_ptr<env::File>> LostAndFound::Create(const std::string& name) {
+std::string LostAndFound::NextName(const std::string& about, const std::string& ending) {
+  return LostFileName(++saved_, about) + ending + (key_ ? ".encrypted" : "");
+}
+
+Result<LostFileWriter> LostAndFound::Create(const std::string& name) {
   if (out_ == nullptr) {
     ATREST_ASSIGN(out_, OutFolder::Make(files_, directory_));
-    ATREST_ASSIGN(index_, out_->Create("index.jsonl"));
+    ATREST_ASSIGN(index_, out_->Create(kLostAndFoundIndex));
   }
-  return out_->Create(name);
+  ATREST_ASSIGN(auto file, out_->Create(name));
+  return LostFileWriter(std::move(file), name, key_);
 }
 
 Status LostAndFound::AddToIndex(const std::string& name, const std::string& store,
@@ -67,6 +72,7 @@ Status LostAndFound::AddToIndex(const std::string& name, const std::string& stor
                                  {"bytes", place.bytes},
                                  {"decrypted", was_decrypted},
                                  {"why", ReplaceBadUtf8(place.why)}};
+  if (key_) line["encrypted"] = true;
   if (messages > 0) line["messages"] = messages;
   return index_->Append(AsBytes(JsonText(line) + "\n"));
 }
@@ -86,14 +92,14 @@ Status LostAndFound::Save(const std::string& store, const stores::Unread& place,
     return {};
   }
   const std::string name =
-      LostFileName(++saved_, place.stream + "-" + place.file.substr(place.file.rfind('/') + 1)) +
-      "-at-" + std::to_string(place.offset);
-  ATREST_ASSIGN(const auto file, Create(name));
+      NextName(place.stream + "-" + place.file.substr(place.file.rfind('/') + 1),
+               "-at-" + std::to_string(place.offset));
+  ATREST_ASSIGN(auto file, Create(name));
   Status written;
   VisitPieces(source, begin, end,
-              [&](ByteView bytes) { return (written = file->Append(bytes)).ok(); });
+              [&](ByteView bytes) { return (written = file.Append(bytes)).ok(); });
   ATREST_TRY(written);
-  ATREST_TRY(file->Sync());
+  ATREST_TRY(file.Finish());
   saved_bytes_ += end - begin;
   return AddToIndex(name, store, {place.stream, place.file, begin, end - begin, place.why},
                     was_decrypted, 0);
@@ -105,7 +111,7 @@ Status LostAndFound::SaveMessage(const std::string& store, const stores::FoundMe
   if (!messages_ || messages_->store != store || messages_->place.file != message.file ||
       messages_->place.stream != message.stream) {
     ATREST_TRY(CloseMessages());
-    const std::string name = LostFileName(++saved_, message.stream) + "-messages.jsonl";
+    const std::string name = NextName(message.stream, "-messages.jsonl");
     ATREST_ASSIGN(auto file, Create(name));
     messages_ = MessageFile{store,
                             {message.stream, message.file, 0, 0,
@@ -124,15 +130,15 @@ Status LostAndFound::SaveMessage(const std::string& store, const stores::FoundMe
 
 Status LostAndFound::FlushMessages() {
   messages_->place.bytes += messages_->buffer.size();
-  return messages_->file->Append(AsBytes(std::exchange(messages_->buffer, {})));
+  return messages_->file.Append(AsBytes(std::exchange(messages_->buffer, {})));
 }
 
 Status LostAndFound::CloseMessages() {
   if (!messages_) return {};
   ATREST_TRY(FlushMessages());
-  const MessageFile closed = std::move(*messages_);
+  MessageFile closed = std::move(*messages_);
   messages_.reset();
-  ATREST_TRY(closed.file->Sync());
+  ATREST_TRY(closed.file.Finish());
   return AddToIndex(closed.name, closed.store, closed.place, closed.was_decrypted, closed.messages);
 }
 
@@ -155,13 +161,13 @@ void LostAndFound::Finish(Status saved, Report& report) {
   std::vector<std::string> parts;
   if (saved_messages_ > 0) parts.push_back(Counted(saved_messages_, "message"));
   if (saved_bytes_ > 0) parts.push_back(Counted(saved_bytes_, "byte"));
+  std::string protection = has_decrypted_ ? " They were DECRYPTED, so protect the folder." : "";
+  if (key_) protection = " They are encrypted with " + key_->name + "; `atrest export` reads them.";
   report.notes.push_back(
       "Saved " + Join(parts, " and ") + " that could not be placed in the output to " + directory_ +
       "; its index.jsonl says where they come from." +
       (omitted_ > 0 ? " That leaves out " + Counted(omitted_, "more place") + "." : "") +
-      (has_decrypted_ ? " They were DECRYPTED, so protect the folder. The output lacks them, so "
-                        "copy what you need before you delete it."
-                      : ""));
+      protection + " The output lacks them, so copy what you need before you delete the folder.");
 }
 
 }  // namespace atrest::rescue

@@ -13,6 +13,7 @@
 #include "harness/stores/store.h"
 #include "harness/tools/common/message_selection.h"
 #include "harness/tools/common/out_folder.h"
+#include "harness/tools/rescue/lost_files.h"
 #include "harness/tools/rescue/report.h"
 
 namespace atrest::rescue {
@@ -27,6 +28,10 @@ class LostAndFound {
                const selection::MessageSelection& selection)
       : files_(files), directory_(std::move(directory)), selection_(selection) {}
 
+  // Call this before anything is saved. With a null KEY, the files stay in plaintext.
+  void EncryptWith(const stores::NamedKey* key) {
+    if (key != nullptr) key_ = *key;
+  }
   // Where the folder lies until Finish.
   std::string unfinished_path() const { return directory_ + OutFolder::kUnfinished; }
 
@@ -48,13 +53,14 @@ class LostAndFound {
     std::string store;
     stores::Unread place;
     std::string name;
-    std::unique_ptr<env::File> file;
+    LostFileWriter file;
     bool was_decrypted = false;
     uint64_t messages = 0;
     std::string buffer = {};
   };
 
-  Result<std::unique_ptr<env::File>> Create(const std::string& name);
+  Result<LostFileWriter> Create(const std::string& name);
+  std::string NextName(const std::string& about, const std::string& ending);
   // MESSAGES is 0 for a stretch of bytes.
   Status AddToIndex(const std::string& name, const std::string& store, const stores::Unread& place,
                     bool was_decrypted, uint64_t messages);
@@ -64,6 +70,7 @@ class LostAndFound {
   env::FileSystem& files_;
   const std::string directory_;
   const selection::MessageSelection& selection_;
+  std::optional<stores::NamedKey> key_;
   std::unique_ptr<OutFolder> out_;
   std::unique_ptr<env::File> index_;
   std::optional<MessageFile> messages_;

@@ -8,6 +8,7 @@
 #include "harness/base/print_json.h"
 #include "harness/base/text.h"
 #include "harness/stores/keys/key_readings.h"
+#include "harness/stores/keys/known_key.h"
 #include "harness/tools/analysis/brevity.h"
 #include "harness/tools/analysis/finding_ids.h"
 
@@ -66,6 +67,14 @@ bool RepeatsOutputFinding(const Report& report, const std::string& text) {
 bool HasLoss(const Report& report) {
   return report.locked > 0 ||
          std::ranges::any_of(report.streams, [](const Rescued& it) { return !it.lost.empty(); });
+}
+
+bool NeedsChecking(const Report& report) {
+  const auto is_whole = [](const Rescued& stream) {
+    return stream.is_written && stream.lost.empty() && stream.to_check.empty();
+  };
+  return !report.to_check.empty() || !report.cluster.to_check.empty() ||
+         !report.judgement.is_safe() || !std::ranges::all_of(report.streams, is_whole);
 }
 
 std::string Position(const stores::FoundConsumer& consumer) {
@@ -135,11 +144,18 @@ bool Report::has_any() const {
   return is_node_without_streams || std::ranges::any_of(streams, &Rescued::is_written);
 }
 
-bool Report::is_all() const {
-  if (!to_check.empty() || !cluster.to_check.empty() || !judgement.is_safe()) return false;
-  return std::ranges::all_of(streams, [](const Rescued& stream) {
-    return stream.is_written && stream.lost.empty() && stream.to_check.empty();
-  });
+bool Report::is_all() const { return doubts.empty() && !NeedsChecking(*this); }
+
+Status CheckNewKey(const stores::NamedKey& key) {
+  const Status secret = keys::CheckIsSecret(key.key);
+  return secret.ok() ? secret : Status(Code::kUnsupported, key.name + ": " + secret.message());
+}
+
+Status KeyMustBeChosen(const std::string& cause) {
+  return {Code::kUnsupported,
+          cause +
+              " something in the input. Choose the key of the new store with --new-key-file, or "
+              "give the server's configuration with --config"};
 }
 
 std::vector<KeyUse> UsesOf(const stores::NamedKeys& keys,
@@ -175,10 +191,12 @@ Conclusion ConclusionOf(const Report& report) {
     conclusion.doubts.emplace_back("the store changed while it was read");
   } else if (!report.has_any()) {
     conclusion.nothing = "nothing could be recovered";
-  } else if (!report.is_all()) {
+  } else if (NeedsChecking(report)) {
     conclusion.failures.emplace_back(HasLoss(report) ? "something was lost; see LOST"
                                                      : "see CHECK");
     if (!HasLoss(report)) conclusion.words.bad = kNeedsChecking;
+  } else if (!report.doubts.empty()) {
+    conclusion.doubts.emplace_back("something could not be checked; see CHECK");
   }
   if (report.has_any()) {
     conclusion.scope = Counted(report.messages(), "message") + " in " +
@@ -216,6 +234,7 @@ std::string PrintDetails(const Report& report, bool is_verbose) {
   diagnosis::Paragraphs problems;
   if (const std::string older = report.merge.Summary(); !older.empty()) problems.Add("", older);
   for (const std::string& doubt : report.to_check) problems.Add("CHECK", doubt);
+  for (const std::string& doubt : report.doubts) problems.Add("CHECK", doubt);
   const std::string head = std::exchange(problems, {}).text() +
                            ProblemsText(report, "LOST", &Rescued::lost, is_verbose) +
                            ProblemsText(report, "CHECK", &Rescued::to_check, is_verbose);
@@ -291,6 +310,7 @@ std::string ReportJson(const Report& report, const std::string& out) {
   json["cluster"] = {{"mended", report.cluster.repaired}, {"to_check", report.cluster.to_check}};
   json["lost_and_found"] = report.lost_and_found.empty() ? Json() : Json(report.lost_and_found);
   json["to_check"] = report.to_check;
+  for (const std::string& doubt : report.doubts) json["to_check"].push_back(doubt);
   json["notes"] = report.notes;
   json["next"] = report.next;
   report.judgement.AddTo(json);

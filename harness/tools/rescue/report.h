@@ -64,6 +64,7 @@ struct Report {
   // The records of the streams that a cluster has deleted, which are not among `streams`.
   std::map<std::string, RecordAccount> deleted_streams = {};
   MergeAccount merge = {};
+  std::vector<std::string> doubts = {};  // Sentences about what could not be checked.
 
   uint64_t messages() const;
   // The sum over the streams. It is empty for an SQL store, whose rows are all written or lost.
@@ -77,6 +78,13 @@ struct Report {
 // is told; and of the key itself then nothing.
 std::vector<KeyUse> UsesOf(const stores::NamedKeys& keys,
                            const std::map<std::string, uint64_t>& opened);
+
+// The refusal of a rescue that cannot tell which key the new store needs. CAUSE is completed by
+// "something in the input".
+Status KeyMustBeChosen(const std::string& cause);
+
+// Refuses KEY, which some of the input does not have yet, if anybody knows it.
+Status CheckNewKey(const stores::NamedKey& key);
 
 // Whether the source has changed while it was read, and nothing is known to be lost.
 bool IsUnknown(const Report& report);

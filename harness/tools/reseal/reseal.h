@@ -47,7 +47,9 @@ struct Summary {
   std::string next = {};  // Replaces the usual advice on putting the copy in place.
   std::optional<rescue::RecordAccount> records = {};  // Of the streams of JetStream.
 
-  bool is_complete() const { return to_check.empty() && judgement.is_safe(); }
+  std::optional<std::string> doubt = {};  // Why the copy was not checked against --config.
+  bool needs_checking() const { return !to_check.empty() || !judgement.is_safe(); }
+  bool is_complete() const { return !needs_checking() && !doubt; }
   Conclusion conclusion() const;
 };
 

@@ -24,7 +24,8 @@ uint64_t Total(const std::map<std::string, uint64_t>& counts) {
 Conclusion Summary::conclusion() const {
   Conclusion result{.words = kCopyWords, .scope = Counted(Total(messages), "message") + " copied"};
   result.words.bad = kNeedsChecking;
-  if (!is_complete()) result.failures.emplace_back("see CHECK");
+  if (needs_checking()) result.failures.emplace_back("see CHECK");
+  if (doubt) result.doubts.emplace_back("the copy was not checked against the configuration");
   return result;
 }
 
@@ -41,6 +42,7 @@ std::string PrintSummary(const Request& request, const Summary& summary, const s
   if (summary.to_check.size() > kChecksMax)
     text.Add("CHECK", std::to_string(summary.to_check.size() - kChecksMax) +
                           " more; use --json to list them all.");
+  if (summary.doubt) text.Add("CHECK", *summary.doubt);
   const std::string head = text.text() + summary.judgement.Text();
   text = {};
   for (const std::string& key : summary.opened_by)
@@ -81,6 +83,7 @@ std::string SummaryJson(const Request& request, const Summary& summary, const st
   json["sealed_with"] = nullptr;
   if (request.key) json["sealed_with"] = request.key->name;
   json["to_check"] = summary.to_check;
+  if (summary.doubt) json["to_check"].push_back(*summary.doubt);
   json["notes"] = summary.notes;
   summary.judgement.AddTo(json);
   return JsonText(json, 2) + "\n";

@@ -83,7 +83,7 @@ void Describe(const MessageDifferences& found, StreamOutcome& outcome) {
   outcome.verified_messages = found.identical.size();
   outcome.expired_messages = found.expired.size();
   if (!found.expired.empty()) {
-    outcome.notes.push_back(
+    outcome.problems.push_back(
         Counted(found.expired.size(), "message") +
         " had expired, so the server removed them. To keep them, restore the stream again under "
         "another name with --as and --set max_age=0, or read them with `atrest export`");

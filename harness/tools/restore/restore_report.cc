@@ -105,11 +105,11 @@ std::string AnswerText(const RestoreReport& report) {
   uint64_t consumers = 0;
   uint64_t expired = 0;
   for (const StreamOutcome& stream : report.streams) {
+    expired += stream.expired_messages;
     if (!stream.is_verified()) continue;
     ++streams;
     messages += stream.verified_messages;
     consumers += stream.verified_consumers;
-    expired += stream.expired_messages;
   }
   std::string text = Conclude(report.conclusion()).word + ". ";
   if (streams > 0) {
@@ -169,13 +169,6 @@ std::string RestoreReportText(const RestoreReport& report, bool is_verbose) {
     next.Add("Next", std::string("This command never changes a stream that exists. To get back "
                                  "what is missing from one, ") +
                          kHowToMerge + ".");
-  }
-  const bool was_encrypted =
-      std::ranges::any_of(report.source.keys, [](const auto& key) { return key.opened > 0; });
-  if (was_encrypted && std::ranges::any_of(report.streams, &StreamOutcome::is_verified)) {
-    next.Add("Next",
-             "The source is encrypted, but a server without a key stores these streams in "
-             "plaintext. Check the target's store with `atrest audit`.");
   }
   return head.text() + rescue::PrintDetails(OnlyRemarks(report.source), is_verbose) + notes.text() +
          OutcomeTable(report.streams, is_verbose) + (next.text().empty() ? "" : "\n") + next.text();

@@ -66,8 +66,7 @@ Result<Analysis> AnalyzeSql(const Source& source, const Request& request, Purpos
   }
   asked.has_same_limits = purpose == Purpose::kServer && request.has_same_limits;
   asked.predicts_delivery = purpose == Purpose::kServer || purpose == Purpose::kStoreAlone;
-  if (purpose == Purpose::kServer || purpose == Purpose::kUnnoticedLosses)
-    asked.raft_logs = source.raft_logs;
+  if (purpose != Purpose::kStoreAlone) asked.raft_logs = source.raft_logs;
   asked.limits = request.limits;
   asked.workers = RowWorkers(request);
   stores::archive::SourceFileSystem files;

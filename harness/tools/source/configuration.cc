@@ -4,6 +4,7 @@
 #include <set>
 
 #include "harness/base/text.h"
+#include "harness/tools/analysis/jetstream/config/config_text.h"
 #include "harness/tools/analysis/jetstream/config/key_variables.h"
 #include "harness/tools/analysis/jetstream/node_servers.h"
 #include "harness/tools/source/node_configs.h"
@@ -66,6 +67,15 @@ Status ApplyStanFile(const std::string& file, Request& request) {
 }
 
 }  // namespace
+
+std::optional<std::string> ExceededLimitIn(const std::vector<std::string>& files) {
+  for (const std::string& file : files) {
+    std::vector<analysis::UnsetVariable> unset;
+    const Status read = analysis::ReadConfigFile(file, unset).status();
+    if (read.code() == Code::kUnsupported) return read.message();
+  }
+  return std::nullopt;
+}
 
 bool NamesConfigFile(const std::string& word) {
   const std::string name = word.substr(0, word.find('=')).substr(word.starts_with("--") ? 1 : 0);

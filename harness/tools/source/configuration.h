@@ -22,6 +22,9 @@ struct Configured {
 // of its own.
 Result<Configured> ApplyConfiguration(const std::string& file, Request& request);
 
+// Returns a clause if one of FILES exceeds a limit of atrest. A server may well accept that file.
+std::optional<std::string> ExceededLimitIn(const std::vector<std::string>& files);
+
 // Whether WORD is an option with which either server is given a configuration file.
 bool NamesConfigFile(const std::string& word);
 // Returns the files of --config, and those that the server's options name.

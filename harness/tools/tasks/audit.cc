@@ -283,6 +283,7 @@ bool HasAlikeMessages(const Source& store, const source::Analyzed& found) {
 Ending Audit(AuditTask task, const Console& console) {
   const source::Request& request = task.source;
   ATREST_ASSIGN(const source::Sources sources, Open(request, source::Reach::kNodes));
+  if (const auto limit = source::ExceededLimitIn(ConfigFilesOf(request))) return Unknown(*limit);
   audit::Coverage coverage{task.exclusions};
   for (const Source& other : sources.others) {
     if (!IsOfJetStream(other)) return other.Refusal();

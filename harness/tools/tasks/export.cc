@@ -20,10 +20,13 @@
 #include "harness/tools/export/jetstream/merged_replicas.h"
 #include "harness/tools/export/sinks.h"
 #include "harness/tools/export/summary_text.h"
+#include "harness/tools/rescue/lost_files.h"
 #include "harness/tools/source/analysis.h"
 #include "harness/tools/source/sql/input.h"
+#include "harness/tools/source/stan/quorum.h"
 #include "harness/tools/source/store_access.h"
 #include "harness/tools/source/store_in_use.h"
+#include "harness/tools/tasks/export_lost_and_found.h"
 #include "harness/tools/tasks/new_store.h"
 #include "harness/tools/tasks/recovered_source.h"
 #include "harness/tools/tasks/recovered_store.h"
@@ -52,12 +55,6 @@ Result<std::string> ChannelNamed(const std::string& name, const std::vector<std:
   return Status(Code::kInvalid, "the store has no channel or stream named " + name +
                                     "; run `atrest inspect " + report::ShellWord(directory) +
                                     "` to list them");
-}
-
-Result<std::unique_ptr<exporting::Output>> LinesOutput(env::FileSystem& files,
-                                                       const std::string& path) {
-  if (path.empty()) return exporting::MakeStreamOutput(stdout);
-  return exporting::MakeFileOutput(files, path);
 }
 
 Result<std::unique_ptr<exporting::Sink>> MakeSink(env::FileSystem& files, const ExportTask& task,
@@ -295,7 +292,9 @@ class ExportRun {
     const bool has_all = is_read && !merge.HasUnprovenLoss();
     const bool is_unknown = source::HasChangedWhileRead(findings) &&
                             analysis::AnswerAboutFiles(findings) == analysis::Answer::kUnknown;
+    const auto doubt = source::DoubtAboutNode(source_, store_->ClusterNodeId());
     Conclusion conclusion{.words = kCopyWords};
+    if (doubt) conclusion.doubts.emplace_back("the node may be behind its cluster");
     if (is_unknown) {
       conclusion.doubts.emplace_back("the store changed while it was read");
     } else if (!has_all) {
@@ -308,12 +307,13 @@ class ExportRun {
     diagnosis::Paragraphs head;
     head.Add("Answer", Conclude(conclusion).word + ". " + written_.front());
     if (!merge.Summary().empty()) head.Add("Answer", merge.Summary());
+    if (doubt) head.Add("UNKNOWN", *doubt);
     exporting::AddNotExported(summary_, head);
     for (const std::string& link : links) head.Add("NOT READ", link);
     diagnosis::Paragraphs details;
     for (size_t i = 1; i < written_.size(); ++i) details.Add("Output", written_[i]);
     if (task_.has_json_report) {
-      PrintJson(has_all, findings, merge);
+      PrintJson(has_all && !doubt, findings, merge);
     } else {
       console_.OnErr().Print(head.text() + analysis::FindingsText(findings, false) + merge.Text() +
                              details.text() + ExportStepText(summary_, findings));
@@ -337,7 +337,14 @@ class ExportRun {
 
 }  // namespace
 
+Result<std::unique_ptr<exporting::Output>> LinesOutput(env::FileSystem& files,
+                                                       const std::string& path) {
+  if (path.empty()) return exporting::MakeStreamOutput(stdout);
+  return exporting::MakeFileOutput(files, path);
+}
+
 Ending Export(ExportTask task, const Console& console) {
+  if (rescue::IsLostAndFound(task.source.paths.front())) return ExportLostAndFound(task, console);
   task.options.has_keys = !task.source.keys.empty();
   return ExportRun(std::move(task), console).Run();
 }

@@ -2,9 +2,11 @@
 // Errors: an Ending. Threads: one caller.
 #pragma once
 
+#include <memory>
 #include <string>
 
 #include "harness/tools/export/export.h"
+#include "harness/tools/export/output.h"
 #include "harness/tools/source/request.h"
 #include "harness/tools/tasks/export_buckets.h"
 #include "harness/tools/tasks/task.h"
@@ -20,6 +22,10 @@ struct ExportTask {
   exporting::ExportOptions options = {};
   bool has_json_report = false;
 };
+
+// The file PATH, or standard output if PATH is empty.
+Result<std::unique_ptr<exporting::Output>> LinesOutput(env::FileSystem& files,
+                                                       const std::string& path);
 
 // The report goes to Console::err.
 Ending Export(ExportTask task, const Console& console);

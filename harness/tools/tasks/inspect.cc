@@ -209,6 +209,8 @@ Ending InspectNodes(const std::vector<Source>& nodes, const Inspection& inspecti
 
 Ending Inspect(const Inspection& inspection, const Console& console) {
   ATREST_ASSIGN(const auto sources, Open(inspection.source, source::Reach::kNodesWithLostLog));
+  if (const auto limit = source::ExceededLimitIn(ConfigFilesOf(inspection.source)))
+    return Unknown(*limit);
   if (sources.is_of_cluster && sources.others.empty()) {
     return sources.nodes.empty() ? InspectRaftLogs(sources.raft_logs, inspection, console)
                                  : InspectNodes(sources.nodes, inspection, console);

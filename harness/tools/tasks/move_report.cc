@@ -70,11 +70,12 @@ std::string AnswerOfMove(const MoveReport& result) {
   if (IsOnlyInDoubt(result))
     return "UNKNOWN. The store is in use, so JetStream may lack something.";
   if (!HasAll(result)) return "INCOMPLETE. JetStream does not have everything.";
+  if (result.doubt) return "UNKNOWN. " + report::Printable(*result.doubt);
   const std::string verified = "COMPLETE. Verified that JetStream has every message from ";
   if (result.node.empty()) return verified + "the store.";
   return verified + "node " + report::Printable(result.node) +
          (result.raft_logs < 2
-              ? "; the other nodes were not checked."
+              ? "."
               : ", which was compared with " + Counted(result.raft_logs - 1, "other node") + ".");
 }
 
@@ -108,10 +109,6 @@ std::string DetailsOfMove(const MoveReport& result) {
              "Without the Raft log, no durable subscription was moved, and no message that only "
              "the log held.");
   }
-  if (!result.node.empty() && result.raft_logs < 2) {
-    text.Add("Note", "Only node " + report::Printable(result.node) +
-                         " was read. A node that was down lacks the newest messages.");
-  }
   for (const moving::MovedChannel& channel : summary.channels) {
     if (!channel.is_in_use) continue;
     text.Add("Note", "Stream " + report::Printable(channel.stream) +
@@ -141,9 +138,7 @@ analysis::NextStep StepAfterMove(const MoveReport& result) {
         "Use `atrest rescue` to write a repaired copy of the store, or add --skip-unreadable to "
         "continue without the unreadable messages."};
   }
-  if (const auto step = analysis::NextStepOf(result.losses)) return *step;
-  if (result.node.empty() || result.raft_logs >= 2) return {};
-  return {"To compare this node with the others, add their Raft directories with --raft-log."};
+  return analysis::NextStepOf(result.losses).value_or(analysis::NextStep());
 }
 
 }  // namespace
@@ -155,7 +150,7 @@ Conclusion MoveReport::conclusion() const {
   } else if (!HasAll(*this)) {
     result.failures.emplace_back("JetStream does not have everything");
   }
-  if (!node.empty() && raft_logs < 2) result.unchecked.emplace_back("no other node was checked");
+  if (doubt) result.doubts.emplace_back("the node may be behind its cluster");
   return result;
 }
 

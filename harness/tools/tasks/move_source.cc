@@ -48,6 +48,13 @@ Result<source::Source> OpenMoveSource(const source::Request& request,
     };
   }
   if (store.kind != source::Kind::kStanSql) ATREST_TRY(CheckCanBeMoved(store));
+  if (store.kind != source::Kind::kStanSql && request.server_options.empty()) {
+    return Status(
+        Code::kInvalid,
+        "the files keep messages that a channel limit has discarded, but do not record "
+        "the limits. Give the server's configuration with --config, or its options after "
+        "--. For a server with the default limits, end the command with `-- -store file`");
+  }
   options.location = {store.name, store.folder.format,
                       store.raft_logs.empty() ? "" : store.raft_logs.front()};
   options.has_keys = !request.keys.empty();

@@ -114,7 +114,7 @@ rehearse::StanPlan::Planned StanServersOf(const RehearseTask& task, const rehear
   std::vector nodes(task.source.paths.size(), task.source.server_options);
   for (size_t i = 0; i < nodes.size() && !task.configs.empty(); ++i)
     nodes[i].insert(nodes[i].end(), {"-sc", ConfigOfNode(task, i)});
-  rehearse::StanPlan::Planned planned{setup, nodes};
+  rehearse::StanPlan::Planned planned{setup, nodes, {"rehearsal", NewPassword()}};
   if (task.source.has_same_limits) planned.with_same_limits = source::StartedHere(nodes.front());
   return planned;
 }

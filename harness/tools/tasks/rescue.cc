@@ -175,7 +175,12 @@ class FileRescue {
     }
     ATREST_ASSIGN(request.configurations,
                   ReadStreamConfigurations(task_.configurations, given.releases));
-    if (!given.keys.empty())
+    // A single key also stands for that of a configuration whose variable is not set here.
+    const auto is_own = [](const keys::GivenKey& it) {
+      return !it.source.starts_with("--config ");
+    };
+    if (task_.output.key || given.has_configured_key ||
+        std::ranges::count_if(given.keys, is_own) == 1)
       request.standing = exporting::ReadingsOf(given.keys, given.keys.size() - 1);
     if (given.has_configured_key && !task_.output.key)
       std::erase_if(request.standing, [](const stores::NamedKey& key) { return !key.is_exact; });
@@ -184,23 +189,28 @@ class FileRescue {
     env::SystemEntropy entropy;
     rescue::JetstreamRescue work(request, out, entropy);
     Ending ending = TakeReport(work.Run());
-    if (ending.is_complete() && report_.has_any())
-      lost.Finish(work.SaveUnplaced(report_, lost), report_);
+    if (!ending.is_complete() || !report_.has_any()) return ending;
+    lost.EncryptWith(work.output_key());
+    lost.Finish(work.SaveUnplaced(report_, lost), report_);
     return ending;
   }
 
   Ending RescueStan(rescue::OutFolder& out, rescue::LostAndFound& lost) {
-    if (task_.output.key || !task_.configurations.empty() || task_.output.cipher) {
+    if (!task_.configurations.empty() || task_.output.cipher) {
       return Status(Code::kInvalid,
-                    "--new-key-file, --cipher and --stream-config apply only to JetStream; use "
-                    "`atrest reseal` to change the key of a NATS Streaming store");
+                    "--cipher and --stream-config apply only to JetStream; use `atrest reseal` to "
+                    "change the cipher of a NATS Streaming store");
     }
     if (!task_.rewinds.empty()) return Status(Code::kInvalid, "--rewind applies only to JetStream");
-    const source::Request& given = task_.source;
+    source::Request given = task_.source;
+    if (task_.output.key) {
+      ATREST_ASSIGN(const stores::NamedKey typed, KeyToEncryptWith(*task_.output.key));
+      given.keys.push_back({typed.key, task_.output.key->given.source});
+    }
     rescue::StanRequest request{
         {}, exporting::AllReadings(given.keys), given.crc_polynomial, source::FileWorkers(given)};
     for (const source::Source& store : stores_) request.directories.push_back(store.name);
-    if (given.has_configured_key && given.node_configs.empty()) {
+    if (task_.output.key || (given.has_configured_key && given.node_configs.empty())) {
       const auto own = std::ranges::find_if(
           request.keys, [&](const auto& it) { return it.key == given.keys.back().key; });
       request.configured_key = static_cast<stores::KeyNumber>(own - request.keys.begin() + 1);
@@ -210,16 +220,23 @@ class FileRescue {
     rescue::StanRescue work(request, files_, out);
     Ending ending = TakeReport(work.Run());
     if (!ending.is_complete() || !report_.has_any()) return ending;
+    if (task_.output.key && work.output_key() == nullptr) {
+      report_.to_check.emplace_back(
+          "The new key was not used, because the given keys decrypt no message. To encrypt a "
+          "plaintext store, run `atrest reseal` on the new store.");
+    }
+    lost.EncryptWith(work.output_key());
     lost.Finish(work.SaveUnplaced(lost), report_);
     for (const source::Source& store : stores_) {
       for (const std::string& problem : stores::archive::ArchiveProblems(store.name))
         report_.to_check.push_back(store.name + ": " + problem + ".");
     }
-    return AnalyzeStanOutput(out.path(), work.nodes());
+    return AnalyzeStanOutput(out.path(), work.nodes(), given);
   }
 
   // Of the NODES of a cluster, the report has the first that is not safe.
-  Status AnalyzeStanOutput(const std::string& out, const std::vector<std::string>& nodes) {
+  Status AnalyzeStanOutput(const std::string& out, const std::vector<std::string>& nodes,
+                           const source::Request& given) {
     std::vector<source::Source> written;
     if (nodes.empty()) written.push_back({out, Kind::kStanFiles});
     for (const std::string& node : nodes) {
@@ -228,7 +245,7 @@ class FileRescue {
                          {out + "/" + rescue::RaftOfNode(node)}});
     }
     for (const source::Source& store : written) {
-      ATREST_ASSIGN(auto found, Analyze(store, task_.source, source::Purpose::kStoreAlone));
+      ATREST_ASSIGN(auto found, Analyze(store, given, source::Purpose::kStoreAlone));
       const analysis::Analysis& output =
           report_.judgement.output.emplace(std::move(found.analysis));
       if (output.answer() != analysis::Answer::kSafe) break;

@@ -33,6 +33,11 @@ struct [[nodiscard]] Ending {
 // The task itself has failed, for example on a full disk.
 inline Ending Failed(std::string why) { return Conclusion{.error = std::move(why)}; }
 
+// The task cannot examine its input, although nothing need be wrong with that.
+inline Ending Unknown(const std::string& why) {
+  return {Conclusion{.words = kSafetyWords, .doubts = {why}}, why};
+}
+
 struct Console {
   std::ostream& out;
   std::ostream& err;

@@ -214,7 +214,7 @@ class Examiner {
   Words Command(const std::string& verb, const Words& stores) const {
     Words words = {verb};
     Append(words, stores);
-    Append(words, key_options_);
+    AppendOptions(key_options_, words);
     if (!is_stan_ && tool_.with_server_version.contains(verb))
       Append(words, {"--server-version", servers_.releases[trial_.LastRelease()].name});
     return words;
@@ -297,7 +297,8 @@ class Examiner {
       Append(words, {"--json", "--out", outs[node]});
       ATREST_TRY(Call(std::move(words), options,
                       [&](const Printed& printed) { return AddRewrite(printed, report); }));
-      if (verb == "rescue") ATREST_TRY(AddSavedMessages(outs[node] + ".lost+found", report));
+      if (verb == "rescue")
+        ATREST_TRY(AddSavedMessages(outs[node] + ".lost+found", key_options_, Caller(), report));
       // A node that holds nothing joins the cluster with an empty store.
       const bool is_needed = setup.nodes == 0 || report.exit_code > 1;
       if (is_needed && !std::filesystem::exists(outs[node])) report.is_written = false;
@@ -388,7 +389,7 @@ class Examiner {
     ATREST_ASSIGN(const auto target, DeployJetstream(setup, scratch_.path() + "/moved", ""));
     ATREST_TRY(target->driver().Start({}, {}).status());
     if (target->port() == 0) return Status(Code::kIo, "the JetStream server did not start");
-    Words options = {"--to", "nats://127.0.0.1:" + std::to_string(target->port())};
+    Words options = {"--decrypt", "--to", "nats://127.0.0.1:" + std::to_string(target->port())};
     Append(options, ServerOptionsOf(setup_));
     Answer answer;
     ATREST_TRY(CallForAnswer(Command("move", stores_), options, answer));

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cctype>
 #include <cstdlib>
+#include <filesystem>
 #include <fstream>
 #include <nlohmann/json.hpp>
 #include <sstream>
@@ -159,18 +160,23 @@ Status AddRewrite(const Printed& printed, Rewritten& report) {
   return {};
 }
 
-Status AddSavedMessages(const std::string& lost_and_found, Rewritten& report) {
-  std::ifstream index(lost_and_found + "/index.jsonl");
+Status AddSavedMessages(const std::string& lost_and_found, const Words& options,
+                        const ToolCall& call, Rewritten& report) {
+  if (!std::filesystem::exists(lost_and_found)) return {};
+  Words words = {"export", lost_and_found};
+  AppendOptions(options, words);
   Exported saved;
-  for (std::string text; std::getline(index, text);) {
-    ATREST_ASSIGN(const nlohmann::json entry, ParseReport(text));
-    if (!entry.contains("messages")) continue;
-    std::ostringstream lines;
-    lines << std::ifstream(lost_and_found + "/" + client::TextOf(entry, "saved_as")).rdbuf();
-    ATREST_TRY(AddExport({0, lines.str()}, saved));
-  }
+  ATREST_TRY(call(words, [&](const Printed& printed) { return AddExport(printed, saved); }));
+  if (saved.exit_code != 0) return {Code::kCorrupt, "lost-and-found cannot be read: " + saved.text};
   report.saved.insert(report.saved.end(), saved.lines.begin(), saved.lines.end());
   return {};
+}
+
+void AppendOptions(const Words& options, Words& words) {
+  words.insert(words.end(), options.begin(), options.end());
+  if (words.front() != "rescue" || std::ranges::count(options, "--key-file") < 2) return;
+  const auto last = std::find(options.rbegin(), options.rend(), "--key-file");
+  words.insert(words.end(), {"--new-key-file", *last.base()});
 }
 
 Status AddRehearsal(const Printed& printed, Rehearsed& report) {

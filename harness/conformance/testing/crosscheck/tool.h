@@ -42,8 +42,11 @@ using ToolCall = std::function<Status(const Words&, const std::function<Status(c
 void AddAnswer(const Printed& printed, Answer& answer);
 Status AddExport(const Printed& printed, Exported& exported);
 Status AddRewrite(const Printed& printed, Rewritten& report);
-// The folder need not exist.
-Status AddSavedMessages(const std::string& lost_and_found, Rewritten& report);
+// The folder need not exist. `options` may have the keys of the rescued store.
+Status AddSavedMessages(const std::string& lost_and_found, const Words& options,
+                        const ToolCall& call, Rewritten& report);
+// Appends `options` to the command in `words`. A rescue gets the last key for its new store.
+void AppendOptions(const Words& options, Words& words);
 Status AddRehearsal(const Printed& printed, Rehearsed& report);
 
 }  // namespace atrest::crosscheck

@@ -74,11 +74,10 @@ NodeServers::NodeServers(const Request& request, const stores::NamedKeys& keys,
         given != nullptr ? given->syncs_always : request.question.syncs_always;
     const auto key = std::ranges::find(keys, node.server.key, &stores::NamedKey::key);
     if (!node.server.key.empty() && key != keys.end()) node.key = &*key;
-    // With two keys on a lone node, the order of the user says which one it is to keep.
-    if (!is_cluster && (cluster_nodes == 0 || node.use.opened.size() > 1)) continue;
-    node.request.question.commands = request.question.commands.OfNode(
-        is_cluster ? name : "", node.key == nullptr ? "" : node.key->name,
-        is_cluster && given != nullptr ? given->file : "");
+    if (node.use.opened.size() > 1) node.request.question.commands.DemandNewKey();
+    if (!is_cluster) continue;
+    node.request.question.commands = node.request.question.commands.OfNode(
+        name, node.key == nullptr ? "" : node.key->name, given != nullptr ? given->file : "");
   }
 }
 

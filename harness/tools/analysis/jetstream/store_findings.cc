@@ -151,8 +151,7 @@ void CheckStoreDir(const std::string& store_dir, const Request& request, Finding
   const StoreDirMatch match = MatchStoreDir(config, store_dir);
   if (match == StoreDirMatch::kSame || !config.refusal.empty() || !config.has_jetstream) return;
   const bool is_unset = match == StoreDirMatch::kUnset;
-  Finding finding{is_unset ? "store-dir-unset" : "store-dir-differs",
-                  is_unset ? Effect::kHarmless : Effect::kUnpredictable};
+  Finding finding{is_unset ? "store-dir-unset" : "store-dir-differs", Effect::kUnpredictable};
   finding.cause = (is_unset ? "The configuration has no store_dir"
                             : "The configuration's store_dir is " + config.store_dir) +
                   ", and this store lies in " + store_dir +
@@ -169,6 +168,11 @@ void CheckStoreDir(const std::string& store_dir, const Request& request, Finding
 
 // Several nodes are taken for copies, unless one lies where its own configuration says.
 void CheckStoreDirs(const std::map<std::string, const NodeServer*>& nodes, Findings& findings) {
+  const auto unset = std::ranges::find_if(nodes, [](const auto& node) {
+    const std::optional<ServerConfig>& config = node.second->request.config;
+    return config && config->store_dir.empty();
+  });
+  if (unset != nodes.end()) return CheckStoreDir(unset->first, unset->second->request, findings);
   if (nodes.size() == 1)
     return CheckStoreDir(nodes.begin()->first, nodes.begin()->second->request, findings);
   const auto match_of = [](const auto& node) {

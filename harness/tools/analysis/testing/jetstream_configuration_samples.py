@@ -10,7 +10,7 @@ def server_without_jetstream(bench: Bench) -> Arguments:
     return inspect(STORE, "--", "-c", bench.write("server.conf", "port: 4222\n"))
 
 
-@sample("store-dir-unset:harmless")
+@sample("store-dir-unset:unpredictable")
 def server_without_a_store_dir(_: Bench) -> Arguments:
     return inspect(STORE, "--", "-js")
 

@@ -56,15 +56,17 @@ void AddCoverage(const Coverage& coverage, Report& report) {
       row.replicates = found->second;
   }
   FindGaps(coverage, report);
-  if (report.policy.must_be_complete && !report.gaps.empty() && report.answer == Answer::kPass) {
+  const auto counts = [&](const Gap& gap) {
+    return !report.policy.is_of_one_node || gap.kind.id != kMissingNodes.id;
+  };
+  if (std::ranges::any_of(report.gaps, counts) && report.answer == Answer::kPass) {
     report.answer = Answer::kUnknown;
     report.summary = "Payloads and headers: no plaintext found. However, the audit is incomplete.";
   }
   std::vector<Step> steps;
   for (const Gap& gap : report.gaps) {
     report.summary += " " + gap.text;
-    if (report.policy.must_be_complete || gap.kind.id == kNoConfiguredKey.id)
-      steps.push_back({std::string(gap.kind.advice)});
+    if (counts(gap)) steps.push_back({std::string(gap.kind.advice)});
   }
   report.steps.insert(report.steps.begin(), steps.begin(), steps.end());
   if (!report.excluded.empty())

@@ -49,7 +49,7 @@ Json ExposureJson(const Exposure& exposure) {
 Json CoverageJson(const Report& report) {
   Json json = {
       {"complete", report.gaps.empty()},
-      {"required", report.policy.must_be_complete},
+      {"required", !report.policy.is_of_one_node},
       {"nodes_seen", report.nodes_seen},
       {"nodes_expected", report.nodes_expected == 0 ? Json() : Json(report.nodes_expected)},
       {"gaps", Json::array()},

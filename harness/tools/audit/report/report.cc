@@ -39,8 +39,8 @@ Answer AnswerBecauseOf(ExposureKind kind, const Cause& cause, const Policy& poli
   if (cause.reveals_key) return Answer::kFail;
   if (kind == ExposureKind::kUnknown)
     return cause.holds_no_message && !policy.is_strict ? Answer::kPass : Answer::kUnknown;
-  const bool is_lesser =
-      kind == ExposureKind::kPlaintextMetadata || kind == ExposureKind::kReusedNonce;
+  const bool is_lesser = kind == ExposureKind::kPlaintextMetadata ||
+                         (kind == ExposureKind::kReusedNonce && cause.remedy == Remedy::kNone);
   return is_lesser && !policy.is_strict ? Answer::kPass : Answer::kFail;
 }
 
@@ -139,7 +139,7 @@ std::string SummaryOfFailure(const Report& report) {
         [](Amount) { return "Metadata is stored in plaintext, which a strict audit forbids."; });
   }
   say(ExposureKind::kReusedNonce,
-      [](Amount) { return "A nonce is used twice under one key, which a strict audit forbids."; });
+      [](Amount) { return "A nonce is used twice under one key, which reveals plaintext."; });
   return Join(sentences, " ");
 }
 

@@ -19,9 +19,9 @@ namespace atrest::audit {
 enum class Answer { kPass, kUnknown, kFail };
 
 struct Policy {
-  bool is_strict = false;  // Plaintext metadata and reused nonces fail the audit.
+  bool is_strict = false;  // Plaintext metadata fails the audit.
   std::optional<stores::Cipher> cipher = {};
-  bool must_be_complete = false;  // A gap prevents a pass.
+  bool is_of_one_node = false;  // The other nodes of the cluster are audited separately.
 };
 
 struct GapKind {
@@ -30,7 +30,8 @@ struct GapKind {
 };
 
 inline constexpr GapKind kMissingNodes{"missing_nodes",
-                                       "Name the stores of all nodes, and repeat the audit."};
+                                       "Name the stores of all nodes. If each node has an audit of "
+                                       "its own, add --one-node."};
 inline constexpr GapKind kEmptyStore{
     "empty_store", "Check that the path is the server's store, and that its volume is mounted."};
 inline constexpr GapKind kNoConfiguredKey{

@@ -91,20 +91,22 @@ bool IsForCluster(const analysis::Question& question) {
   return question.output_config && !Completed(*question.output_config).ClusteredBy().empty();
 }
 
-std::optional<std::string> DoubtAboutConfiguration(const analysis::Question& question) {
+std::optional<ConfigurationDoubt> DoubtAboutConfiguration(const analysis::Question& question) {
   if (!question.output_config) return std::nullopt;
   const analysis::ServerConfig& given = *question.output_config;
   if (const std::string why = WhyLimitsAreUnknown(given); !why.empty()) {
-    return "The output was not checked against the accounts and limits in " + given.file +
-           ", because " + why +
-           ". Run `atrest inspect` on it with --config, in the server's environment.";
+    return ConfigurationDoubt{
+        "The output was not checked against the accounts and limits in " + given.file +
+            ", because " + why +
+            ". Run `atrest inspect` on it with --config, in the server's environment.",
+        !given.refusal.empty()};
   }
   analysis::ServerConfig config = Completed(given);
   config.refusal = analysis::RefusalAtStart(config);
   const analysis::Findings refused = analysis::jetstream::StartFindings(
       config, question.releases.value_or(analysis::Releases()).last);
   if (refused.empty()) return std::nullopt;
-  return given.file + ": " + refused.front().cause;
+  return ConfigurationDoubt{given.file + ": " + refused.front().cause, true};
 }
 
 Result<analysis::Findings> RefusedSettings(

@@ -21,9 +21,13 @@ Result<ExaminedStore> ExamineOutput(const OutFolder& out, const stores::NamedKey
 
 // Whether Question::output_config is, or may be, that of a cluster's node.
 bool IsForCluster(const analysis::Question& question);
+struct ConfigurationDoubt {
+  std::string text;
+  bool prevents_start = false;
+};
 // Returns whole sentences if a server does not start with Question::output_config, or if its
 // accounts and limits are unknown. Neither shows in the results of the other functions.
-std::optional<std::string> DoubtAboutConfiguration(const analysis::Question& question);
+std::optional<ConfigurationDoubt> DoubtAboutConfiguration(const analysis::Question& question);
 // Returns the findings by which the accounts and limits of Question::output_config keep a server
 // from loading streams with these SETTINGS, which are by account and name.
 Result<analysis::Findings> RefusedSettings(

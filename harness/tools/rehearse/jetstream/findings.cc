@@ -23,7 +23,8 @@ analysis::Findings UntestedSettings(const JetstreamConfig& config, const Jetstre
   const analysis::ServerConfig& planned = config.planned;
   analysis::Findings findings;
   const StoreDirMatch match = analysis::MatchStoreDir(planned, original);
-  if (match == StoreDirMatch::kOther || match == StoreDirMatch::kMissing)
+  // Without a configuration file, the user has planned no directory at all.
+  if (match != StoreDirMatch::kSame && (match != StoreDirMatch::kUnset || !planned.file.empty()))
     findings.push_back(OtherDirectoryFinding(planned.store_dir, original, "-sd"));
   if (planned.max_pending.value_or(0) > 0 &&
       stored.largest_message >= static_cast<uint64_t>(*planned.max_pending)) {

@@ -244,8 +244,15 @@ Status JetstreamPlan::Analyze(const Folders& copies) {
   for (size_t i = 0; i < copies.size(); ++i) {
     planned.push_back(configs_[i].planned);
     if (!is_complete_) continue;
-    for (analysis::Finding& finding :
-         UntestedSettings(configs_[i], stored_, planned_.setup.originals[i]))
+    // Nodes with one configuration have the same store_dir, which here can be only one of theirs.
+    std::string original = planned_.setup.originals[i];
+    for (size_t other = 0; other < copies.size(); ++other) {
+      const std::string& store = planned_.setup.originals[other];
+      if (configs_[other].planned.file == planned[i].file &&
+          MatchStoreDir(planned[i], store) == analysis::StoreDirMatch::kSame)
+        original = store;
+    }
+    for (analysis::Finding& finding : UntestedSettings(configs_[i], stored_, original))
       findings_.push_back(std::move(finding));
   }
   if (!renamed_.empty()) findings_.push_back(RenamedNodesFinding(renamed_));
@@ -336,10 +343,6 @@ std::vector<std::string> JetstreamPlan::Notes() const {
   std::vector<std::string> notes = IsolationNotes(configs_.front().left_out);
   for (std::string& note : OperatorNotes(configs_.front(), stored_.accounts))
     notes.push_back(std::move(note));
-  if (!configs_.front().planned.file.empty() && configs_.front().planned.store_dir.empty()) {
-    notes.emplace_back(
-        "The plan has no store_dir. Give the server one, or it uses a temporary directory.");
-  }
   if (joins_cluster()) {
     notes.emplace_back(
         "The planned cluster was not started. The loss of the streams follows from the "

@@ -1,8 +1,10 @@
 #include "harness/tools/rehearse/stan/cluster.h"
 
 #include <algorithm>
+#include <memory>
 #include <set>
 
+#include "harness/drivers/client/access.h"
 #include "harness/drivers/client/timeout_now.h"
 #include "reference/env/posix_env.h"
 
@@ -37,7 +39,11 @@ Result<std::vector<std::string>> StanCluster::ArgumentsOf(size_t node, const std
                                   "-cluster_node_id=" + nodes[node], "-cluster_log_path=" + log};
 }
 
-Status StanCluster::Elect(NodeGroup& running, size_t node, uint16_t nats_port, int patience) const {
+Status StanCluster::Elect(NodeGroup& running, size_t node, uint16_t nats_port, const Login& login,
+                          int patience) const {
+  const client::Endpoint hub{.port = nats_port,
+                             .access = std::make_shared<client::Access>(client::Access{
+                                 .user = {login.user, login.password}, .is_users_server = true})};
   const auto has_one_leader = [&] {
     size_t leaders = 0;
     for (size_t i = 0; i < nodes.size(); ++i) leaders += Leads(running, i) ? 1 : 0;
@@ -47,7 +53,7 @@ Status StanCluster::Elect(NodeGroup& running, size_t node, uint16_t nats_port, i
     if (!running.Await(kElectionMax * patience, has_one_leader))
       return {Code::kIo, "the nodes did not elect a leader; did you list the store of every node?"};
     if (Leads(running, node)) return {};
-    driver::SendTimeoutNow({nats_port}, id, nodes[node], kTakeOverMax * patience);
+    driver::SendTimeoutNow(hub, id, nodes[node], kTakeOverMax * patience);
     running.Await(kTakeOverMax * patience, [&] { return Leads(running, node); });
   }
   return {Code::kIo, "node " + nodes[node] + " did not become the leader"};

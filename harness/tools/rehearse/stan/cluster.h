@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/tools/rehearse/login.h"
 #include "harness/tools/rehearse/node_group.h"
 #include "harness/tools/rehearse/plan.h"
 
@@ -23,7 +24,8 @@ struct StanCluster {
   // What makes a server node number NODE, with its Raft log in the copy LOG.
   Result<std::vector<std::string>> ArgumentsOf(size_t node, const std::string& log,
                                                uint16_t nats_port) const;
-  Status Elect(NodeGroup& running, size_t node, uint16_t nats_port, int patience) const;
+  Status Elect(NodeGroup& running, size_t node, uint16_t nats_port, const Login& login,
+               int patience) const;
 };
 
 // NODES: what each store calls its server, "" for one that stands alone. LOGS: how many Raft logs

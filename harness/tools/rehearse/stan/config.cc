@@ -132,13 +132,13 @@ bool IsOfLimits(const OptionRow& row) {
 
 }  // namespace
 
-std::string StanConfig::Text() const {
-  return NatsText() + "streaming {\n" + analysis::MembersText(members) + "}\n";
-}
-
-std::string StanConfig::NatsText() const {
+std::string StanConfig::Text(const Login& login, const ConfigMap& settings) const {
+  const std::string password = "\npassword: \"" + login.password + "\"\n";
   return "max_payload: " + std::to_string(max_payload) +
-         "\nmax_pending: " + std::to_string(max_pending) + "\n";
+         "\nmax_pending: " + std::to_string(max_pending) +
+         "\nauthorization {\nuser: " + login.user + password +
+         "}\nstreaming {\nusername: " + login.user + password + analysis::MembersText(settings) +
+         "}\n";
 }
 
 StanConfig StanConfig::WithoutEncryption() const {

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "harness/tools/common/dry_run/server_limits.h"
+#include "harness/tools/rehearse/login.h"
 #include "reference/base/status.h"
 #include "reference/options/nats_config.h"
 
@@ -33,8 +34,8 @@ struct StanConfig {
   // The planned channel limits. Empty if they are invalid, in which case no server starts.
   forecast::LimitsByChannel limits = {};
 
-  std::string NatsText() const;  // The settings of the NATS server, for a configuration file.
-  std::string Text() const;      // of the configuration file
+  // The configuration file of a server that admits only LOGIN, and has these streaming SETTINGS.
+  std::string Text(const Login& login, const server::ConfigMap& settings) const;
   // The same without what it says of encryption.
   StanConfig WithoutEncryption() const;
   // Without limits of messages, bytes and age.

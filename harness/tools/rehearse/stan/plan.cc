@@ -237,7 +237,7 @@ Result<StanPlan::Running> StanPlan::StartNodes(const Folders& copies, const Vari
     scenario::Settings settings;
     settings.store = "memory";
     settings.arguments = {"-cluster_id", "between-the-nodes"};
-    settings.config = variants.front().config.NatsText() + "streaming {}\n";
+    settings.config = variants.front().config.Text(planned_.login, {});
     ATREST_ASSIGN(running.nats,
                   driver::ServerProcess::Start(nats_target_, {"", scratch_.path()}, settings, {}));
     if (running.nats->refusal()) return Status(Code::kIo, LastWordsOf(*running.nats));
@@ -280,13 +280,14 @@ Result<std::unique_ptr<driver::Server>> StanPlan::StartServer(const std::string&
   settings.arguments.emplace_back("-file_sync=false");
   // A single server recovers its channels whatever the limit is, and the rehearsal needs two more.
   if (!cluster_) settings.arguments.emplace_back("-mc=0");
-  settings.config = variant.config.Text();
+  settings.config = variant.config.Text(planned_.login, variant.config.members);
   return driver::ServerProcess::Start(target, place, settings, keys);
 }
 
 Result<Contents> StanPlan::ReadNode(Running& running, size_t node) const {
-  if (cluster_) ATREST_TRY(cluster_->Elect(running.nodes, node, running.port(), patience_));
-  const StanServer server{running.port(), configs_.front().cluster_id, patience_,
+  if (cluster_)
+    ATREST_TRY(cluster_->Elect(running.nodes, node, running.port(), planned_.login, patience_));
+  const StanServer server{running.port(), planned_.login, configs_.front().cluster_id, patience_,
                           InFlightMax(configs_[node], stored_)};
   ATREST_ASSIGN(Contents served, ReadStanServer(server, stored_.contents, planned_.setup.progress));
   if (!cluster_) return served;
@@ -331,8 +332,10 @@ Result<bool> StanPlan::Serve(const Folders& copies,
       std::ranges::find_if(configs_, [](const StanConfig& config) { return !config.key; });
   const size_t leader =
       keyless == configs_.end() ? 0 : static_cast<size_t>(keyless - configs_.begin());
-  if (cluster_) ATREST_TRY(cluster_->Elect(running.nodes, leader, running.port(), patience_));
-  const Status used = clients({running.port(), configs_.front().cluster_id, patience_});
+  if (cluster_)
+    ATREST_TRY(cluster_->Elect(running.nodes, leader, running.port(), planned_.login, patience_));
+  const Status used =
+      clients({running.port(), planned_.login, configs_.front().cluster_id, patience_});
   if (used.code() == Code::kTimeout) {
     use.Fail(UnansweredFinding());
   } else if (!used.ok() && !running.nodes.Refusal(kEndMax).empty()) {

@@ -38,6 +38,7 @@ class StanPlan : public Plan {
   struct Planned {
     Setup setup;
     std::vector<std::vector<std::string>> arguments;  // of each node
+    Login login;                                      // Its servers admit no other client.
     // How the first node is started, if it already runs with the planned channel limits.
     std::optional<forecast::Settings> with_same_limits = {};
     std::optional<SqlStore> sql = {};

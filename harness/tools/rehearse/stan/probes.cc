@@ -16,7 +16,7 @@ constexpr size_t kProbedAtOnce = 32;
 constexpr int64_t kShortLifeNs = int64_t{600} * 1'000'000'000;
 
 Result<std::unique_ptr<StanSession>> ConnectForProbes(const StanServer& server) {
-  return StanSession::Connect(server.port, server.cluster_id,
+  return StanSession::Connect(server.port, server.login, server.cluster_id,
                               kStanProbeAnswerMax * server.patience);
 }
 

@@ -96,8 +96,9 @@ class StanReader {
 
 Result<Contents> ReadStanServer(const StanServer& server, const Contents& stored,
                                 const Progress& progress) {
-  ATREST_ASSIGN(const auto session, StanSession::Connect(server.port, server.cluster_id,
-                                                         kStanAnswerMax * server.patience));
+  ATREST_ASSIGN(const auto session,
+                StanSession::Connect(server.port, server.login, server.cluster_id,
+                                     kStanAnswerMax * server.patience));
   const auto spool = std::make_shared<Spool>();
   Contents seen;
   std::vector<ChannelReading> channels;

@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <string>
 
+#include "harness/tools/rehearse/login.h"
 #include "harness/tools/rehearse/plan.h"
 #include "reference/base/status.h"
 
@@ -15,6 +16,7 @@ namespace atrest::rehearse {
 
 struct StanServer {
   uint16_t port = 0;  // On the loopback interface.
+  Login login;
   std::string cluster_id;
   int patience = 1;  // A factor on how long its answers are waited for.
   // How many messages may be on their way at once, so that they stay within its max_pending.

@@ -55,10 +55,10 @@ struct StanDelivery {
 
 }  // namespace
 
-Result<std::unique_ptr<StanSession>> StanSession::Connect(uint16_t port,
+Result<std::unique_ptr<StanSession>> StanSession::Connect(uint16_t port, const Login& login,
                                                           const std::string& cluster_id,
                                                           Duration answer_max) {
-  ATREST_ASSIGN(BulkClient nats, BulkClient::Open(port));
+  ATREST_ASSIGN(BulkClient nats, BulkClient::Open(port, login));
   std::unique_ptr<StanSession> session(new StanSession(std::move(nats), answer_max));
   session->heartbeats_ = session->nats_.Subscribe(kHeartbeatInbox);
   session->answers_ = session->nats_.Subscribe(kAnswerInbox);

@@ -25,7 +25,8 @@ class StanSession {
   using Duration = BulkClient::Duration;
   using Visitor = std::function<void(uint64_t sequence, std::string_view payload)>;
 
-  static Result<std::unique_ptr<StanSession>> Connect(uint16_t port, const std::string& cluster_id,
+  static Result<std::unique_ptr<StanSession>> Connect(uint16_t port, const Login& login,
+                                                      const std::string& cluster_id,
                                                       Duration answer_max);
 
   // Starts at SEQUENCE, or at the first message if it is 0. Returns the ID of the subscription.

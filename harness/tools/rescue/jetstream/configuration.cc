@@ -16,6 +16,10 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 
+// From 2.12 on, a server takes a stream with an unknown member offline, but any release accepts
+// metadata.
+constexpr char kClusterSettings[] = "atrest.cluster";
+
 std::string Stored(const GivenConfiguration& given, int64_t first_ns) {
   Json json = {{"Created", given.created.empty() ? TimeText(first_ns) : given.created}};
   const Json config = ParseOrderedJson(given.config);
@@ -118,8 +122,26 @@ std::string ForSingleServer(const std::string& json) {
   if (!parsed.is_object() || !parsed.contains("num_replicas")) return json;
   const Json& replicas = parsed["num_replicas"];
   if (!replicas.is_number_integer() || replicas.get<int64_t>() <= 1) return json;
+  Json remembered = {{"num_replicas", replicas}};
+  if (parsed.contains("placement")) remembered["placement"] = parsed["placement"];
   parsed["num_replicas"] = 1;
   parsed.erase("placement");
+  if (!parsed["metadata"].is_object()) parsed["metadata"] = Json::object();
+  parsed["metadata"][kClusterSettings] = JsonText(remembered);
+  return AsServersWrite(parsed);
+}
+
+std::string ForCluster(const std::string& json) {
+  Json parsed = ParseOrderedJson(json);
+  if (!parsed.is_object() || !parsed["metadata"].is_object()) return json;
+  const Json text = parsed["metadata"].value(kClusterSettings, Json());
+  const Json remembered = text.is_string() ? ParseOrderedJson(text.get<std::string>()) : Json();
+  if (!remembered.is_object()) return json;
+  parsed["metadata"].erase(kClusterSettings);
+  if (parsed["metadata"].empty()) parsed.erase("metadata");
+  for (const char* const name : {"num_replicas", "placement"}) {
+    if (remembered.contains(name)) parsed[name] = remembered[name];
+  }
   return AsServersWrite(parsed);
 }
 

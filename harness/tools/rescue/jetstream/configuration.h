@@ -39,7 +39,10 @@ NewConfiguration RestoreConfiguration(const GivenConfiguration& given, uint64_t 
                                       int64_t first_ns);
 
 // JSON of a configuration for a server without a cluster; the same text if nothing has to change.
+// The replicas and the placement that it had are remembered in its metadata, as `atrest.cluster`.
 std::string ForSingleServer(const std::string& json);
+// Undoes ForSingleServer. Any other configuration is returned as it is.
+std::string ForCluster(const std::string& json);
 // The subjects on which a stream with this configuration listens.
 std::vector<std::string> SubjectsOf(const std::string& json);
 

@@ -50,8 +50,14 @@ TEST(Configuration, IsRefusedUnlessAServerWouldServeTheStream) {
 }
 
 TEST(Configuration, ForASingleServerHasOneReplica) {
-  EXPECT_EQ(ForSingleServer(R"({"name":"A","num_replicas":3,"sealed":false})"),
-            R"({"name":"A","num_replicas":1,"sealed":false})");
+  const std::string replicated = R"({"name":"A","num_replicas":3,"placement":{"tags":["x"]}})";
+  const nlohmann::json single = nlohmann::json::parse(ForSingleServer(replicated));
+  EXPECT_EQ(single.at("num_replicas"), 1);
+  EXPECT_FALSE(single.contains("placement"));
+  EXPECT_EQ(ForCluster(ForSingleServer(replicated)), replicated);
+  const std::string annotated = R"({"num_replicas":5,"metadata":{"owner":"shop"}})";
+  EXPECT_EQ(ForCluster(ForSingleServer(annotated)), annotated);
+  EXPECT_EQ(ForCluster(annotated), annotated);
   EXPECT_EQ(ForSingleServer(R"({"num_replicas": 1})"), R"({"num_replicas": 1})");
 }
 

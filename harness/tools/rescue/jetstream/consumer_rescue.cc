@@ -109,7 +109,7 @@ std::string RewindAdvice(const std::string& stream, const std::string& consumer)
 }  // namespace
 
 Result<uint64_t> RescueConsumers(const std::vector<const StreamCopy*>& copies,
-                                 bool is_single_server, bool keeps_cluster, StreamOutput& output,
+                                 const Adapt& adapt, bool keeps_cluster, StreamOutput& output,
                                  Rescued& outcome) {
   const uint64_t last = LastOf(copies).sequence;
   uint64_t passed = 0;
@@ -149,7 +149,7 @@ Result<uint64_t> RescueConsumers(const std::vector<const StreamCopy*>& copies,
     if (found.is_in_memory && TakeOutOfMemory(json))
       outcome.mended.push_back("removed mem_storage from consumer " + name +
                                ", so that a server reads its position");
-    ATREST_TRY(output.WriteConsumer(name, is_single_server ? ForSingleServer(json) : json,
+    ATREST_TRY(output.WriteConsumer(name, adapt(json),
                                     has_position                       ? found.best->state_bytes
                                     : state || found.has_lost_position ? InitialState(json)
                                                                        : Bytes()));

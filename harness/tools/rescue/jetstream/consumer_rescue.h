@@ -5,6 +5,8 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
+#include <string>
 #include <vector>
 
 #include "harness/tools/copies/jetstream/stream_output.h"
@@ -12,11 +14,14 @@
 
 namespace atrest::rescue {
 
+// Returns the configuration that the output gets in place of a stored one.
+using Adapt = std::function<std::string(const std::string& json)>;
+
 // Adds what became of each consumer to OUTCOME. Returns the highest sequence of the stream that a
 // consumer has passed.
 // With KEEPS_CLUSTER, the output also has the metadata of the node.
 Result<uint64_t> RescueConsumers(const std::vector<const StreamCopy*>& copies,
-                                 bool is_single_server, bool keeps_cluster, StreamOutput& output,
+                                 const Adapt& adapt, bool keeps_cluster, StreamOutput& output,
                                  Rescued& outcome);
 
 }  // namespace atrest::rescue

@@ -184,12 +184,29 @@ bool JetstreamRescue::HasOpened(const NamedKey& key) const {
 
 // The reading of the given key that a server has used; of a key that is new to the store, the text
 // alone: no server's configuration has a byte order mark or a line end in it.
-void JetstreamRescue::ChooseStanding() {
-  if (request_.standing.empty()) return;
-  const auto used =
-      std::ranges::find_if(request_.standing, [&](const NamedKey& key) { return HasOpened(key); });
-  standing_ = used != request_.standing.end() ? &*used : &AsTyped(request_.standing);
+// Of several given keys, only one that alone decrypts anything is taken without the user's choice.
+Status JetstreamRescue::ChooseStanding() {
+  const auto has_opened = [&](const NamedKey& key) { return HasOpened(key); };
+  const stores::NamedKeys& given = request_.stores.front().keys;
+  const stores::NamedKeys& candidates = request_.standing.empty() ? given : request_.standing;
+  const auto used = std::ranges::find_if(candidates, has_opened);
+  if (used != candidates.end()) {
+    standing_ = &*used;
+  } else if (!request_.standing.empty()) {
+    standing_ = &AsTyped(request_.standing);
+  } else if (!given.empty() && std::ranges::any_of(copies_, &StreamCopy::backup)) {
+    return KeyMustBeChosen("several keys were given, and none decrypts");
+  }
+  if (standing_ == nullptr) return {};
+  const auto is_other = [&](const NamedKey& it) {
+    return HasOpened(it) && it.key != standing_->key;
+  };
+  if (std::ranges::any_of(given, is_other)) {
+    if (request_.standing.empty()) return KeyMustBeChosen("several keys decrypt");
+    ATREST_TRY(CheckNewKey(*standing_));
+  }
   sealer_.emplace(standing_->key, *entropy_);
+  return {};
 }
 
 // The whole store gets one key and one cipher, so that the server has nothing to convert: an
@@ -338,8 +355,7 @@ Status JetstreamRescue::Verify() {
   const bool is_for_restore = is_single_server_ && IsForCluster(question);
   if (is_for_restore) question.output_config.reset();
   ATREST_ASSIGN(ExaminedStore examined,
-                ExamineOutput(*out_, settings_->sealer != nullptr ? standing_ : nullptr,
-                              request_.stores.front().workers, question));
+                ExamineOutput(*out_, output_key(), request_.stores.front().workers, question));
   std::map<std::string, const StreamCopy*> copies;
   for (const StreamCopy& copy : examined.copies) copies[copy.folder.path] = &copy;
   std::map<std::string, const analysis::StreamOutcome*> outcomes;
@@ -365,8 +381,7 @@ Status JetstreamRescue::Verify() {
   }
   report_.judgement.output = std::move(examined.analysis);
   if (is_for_restore) return CheckSettings(settings_->releases);
-  const auto is_backup = [](const StreamCopy& copy) { return copy.backup != nullptr; };
-  SayDoubtAboutConfiguration(is_merged_ || std::ranges::any_of(copies_, is_backup));
+  SayDoubtAboutConfiguration();
   return {};
 }
 
@@ -403,7 +418,7 @@ Status JetstreamRescue::Recover() {
   }
   report_.opened = "key file";
   ATREST_TRY(ReadAll());
-  if (out_ != nullptr) ChooseStanding();
+  if (out_ != nullptr) ATREST_TRY(ChooseStanding());
   ChooseCipher();
   report_.keys = UsesOf(request_.stores.front().keys, opened_);
   return WriteStreams();
@@ -438,7 +453,7 @@ Result<Report> JetstreamRescue::Run() {
   if (report_.has_any()) {
     ATREST_TRY(HandleOtherFiles());
     ATREST_TRY(Verify());
-    if (standing_ != nullptr && settings_->sealer == nullptr) {
+    if (!request_.stores.front().keys.empty() && settings_->sealer == nullptr) {
       report_.notes.emplace_back(
           "The new store is NOT encrypted, although a key was given, because the input is not "
           "encrypted. To encrypt it, run `atrest reseal` on it with --new-key-file.");

@@ -37,7 +37,8 @@ struct JetstreamRequest {
   // All with the same keys, in any order.
   std::vector<stores::StoreToRead> stores;
   std::vector<std::string> names;  // as the stores were given
-  // The key that is to stand, as it was given, then what it may stand for; empty: none was given.
+  // The key for the new store as it was given, and then its other forms. It is empty if the user
+  // has given no key, or has given several without choosing one.
   stores::NamedKeys standing;
   std::vector<GivenConfiguration> configurations;
   analysis::Question question = {};
@@ -66,6 +67,10 @@ class JetstreamRescue {
   explicit JetstreamRescue(const JetstreamRequest& request) : request_(request) {}
 
   Result<Report> Run();
+  // The key of the store that Run has written. It is null if that store is in plaintext.
+  const stores::NamedKey* output_key() const {
+    return settings_ && settings_->sealer != nullptr ? standing_ : nullptr;
+  }
   // Saves the messages that are set aside from the streams in REPORT, which Run or Plan returned.
   Status SaveSetAside(const Report& report, LostAndFound& lost) const;
   // The same, together with all other bytes that did not reach the new store.
@@ -86,7 +91,7 @@ class JetstreamRescue {
   Status RewindConsumers(const std::map<Group, std::vector<StreamCopy*>>& streams);
   void CountKeys(const StreamCopy& copy);
   bool HasOpened(const stores::NamedKey& key) const;
-  void ChooseStanding();
+  Status ChooseStanding();
   void ChooseCipher();
   Status WriteStreams();
   Status GuessLostConfigurations();
@@ -96,7 +101,7 @@ class JetstreamRescue {
   Status Verify();
   bool IsInOutput(const std::string& stream) const;
   bool HasChangedStreams() const;
-  void SayDoubtAboutConfiguration(bool is_for_other_server);
+  void SayDoubtAboutConfiguration();
   Status CheckSettings(const analysis::Releases& releases);
   void ReportFindingsOfInput();
   void WarnOfDeletedConsumers();

@@ -101,7 +101,7 @@ void JetstreamRescue::SayWhereItRuns() {
     report_.next.emplace_back(
         "This store is for a single server. Do not add a cluster configuration: a cluster would "
         "delete these streams, because its metadata does not list them. To get them into a "
-        "cluster, use `atrest restore`.");
+        "cluster, use `atrest restore`, which gives each its former replicas and placement.");
   } else {
     report_.next.emplace_back(
         "This is one node of a cluster. Keep its server name and system account, and rescue every "

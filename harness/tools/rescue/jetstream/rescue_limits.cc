@@ -39,11 +39,16 @@ bool JetstreamRescue::HasChangedStreams() const {
          std::ranges::any_of(rescues_, has_other_settings);
 }
 
-// IS_FOR_OTHER_SERVER means that the configured server has not loaded the input as it is.
-void JetstreamRescue::SayDoubtAboutConfiguration(bool is_for_other_server) {
-  if (const auto doubt = DoubtAboutConfiguration(request_.question))
-    (is_for_other_server || HasChangedStreams() ? report_.to_check : report_.notes)
-        .push_back(*doubt);
+// Even a repair can make a server load more than before. Only a backup of unchanged streams needs
+// no check, because it may be meant for another server.
+void JetstreamRescue::SayDoubtAboutConfiguration() {
+  const auto doubt = DoubtAboutConfiguration(request_.question);
+  if (!doubt) return;
+  if (request_.is_backed_up && !HasChangedStreams()) {
+    report_.notes.push_back(doubt->text);
+  } else {
+    (doubt->prevents_start ? report_.to_check : report_.doubts).push_back(doubt->text);
+  }
 }
 
 // For streams that are to be restored. A backup may be on its way to another account or server.
@@ -70,7 +75,7 @@ Status JetstreamRescue::CheckSettings(const analysis::Releases& releases) {
       report_.notes.push_back(finding.stream + ": " + finding.cause);
     }
   }
-  SayDoubtAboutConfiguration(false);
+  SayDoubtAboutConfiguration();
   return {};
 }
 

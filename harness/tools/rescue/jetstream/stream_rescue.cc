@@ -97,7 +97,7 @@ std::string StreamRescue::StoredConfiguration() {
           "the stream configuration did not match its checksum. An interrupted update leaves it "
           "so, but check its settings");
     }
-    return drops_replicas() ? ForSingleServer(meta.json) : meta.json;
+    return meta.json;
   }
   return "";
 }
@@ -166,10 +166,11 @@ Status StreamRescue::Write(const stores::Workers& workers) {
   uses_given_ = stored.empty() && options_.given != nullptr;
   std::string json = stored;
   if (uses_given_) json = RestoreConfiguration(*options_.given, 0, 0).json;
-  if (drops_replicas()) json = ForSingleServer(json);
+  json = ForOutput(json);
+  const auto adapt = [this](const std::string& consumer) { return ForOutput(consumer); };
   ATREST_ASSIGN(
       const uint64_t delivered,
-      RescueConsumers(copies_, drops_replicas(), !options_.is_single_server, *output_, outcome_));
+      RescueConsumers(copies_, adapt, !options_.is_single_server, *output_, outcome_));
   ReportBackups(copies_, outcome_);
   const auto last = LastPlace(delivered, json);
   const bool is_copied =
@@ -196,7 +197,7 @@ Status StreamRescue::Write(const stores::Workers& workers) {
 Status StreamRescue::Configure(const NewConfiguration& made) {
   unconfigured_.reset();
   (made.is_guess ? outcome_.to_check : outcome_.mended).push_back(made.remark);
-  return output_->WriteConfiguration(drops_replicas() ? ForSingleServer(made.json) : made.json);
+  return output_->WriteConfiguration(ForOutput(made.json));
 }
 
 }  // namespace atrest::rescue

@@ -41,7 +41,11 @@ class StreamRescue {
  private:
   bool is_dry_run() const { return settings_.out == nullptr; }
   // A dry run keeps the replicas, because its streams may go back into a cluster.
-  bool drops_replicas() const { return options_.is_single_server && !is_dry_run(); }
+  // Adapts the configuration of the stream or of a consumer to where the output goes.
+  std::string ForOutput(const std::string& json) const {
+    if (is_dry_run()) return ForCluster(json);
+    return options_.is_single_server ? ForSingleServer(json) : json;
+  }
   bool IsUnreadable() const;
   void ExplainUnreadable();
   std::string StoredConfiguration();

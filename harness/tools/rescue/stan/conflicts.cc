@@ -44,8 +44,8 @@ class ChannelAccountant {
     RecordAccount& records = account_.records;
     const uint64_t read = RecordsIn(runs, [](auto it) { return it != RecordState::kDamaged; });
     const uint64_t dropped = RecordsIn(runs, [](auto it) { return it == RecordState::kDropped; });
-    const uint64_t locked = RecordsIn(
-        runs, [&](auto it) { return it == RecordState::kLocked && runs.newest_key != 0; });
+    const uint64_t locked =
+        RecordsIn(runs, [&](auto it) { return it == RecordState::kLocked && runs.has_decrypted; });
     // A server, too, has only one record for each sequence. It has replaced the others.
     const Selection own = SelectMessages({&runs});
     records.read += read;

@@ -62,11 +62,7 @@ void RunCollector::Add(const stores::StoredMessage& message) {
   if (!message.crc_ok && message.index == stores::IndexState::kDiffers) return;
   if (runs.empty()) first_subject = message.subject;
   has_one_subject = has_one_subject && message.subject == first_subject;
-  const std::pair rank(message.crc_ok, message.timestamp_ns);
-  if (!message.opened_by.empty() && (newest_key == 0 || rank >= newest_rank)) {
-    newest_key = message.opened_by.front();
-    newest_rank = rank;
-  }
+  has_decrypted = has_decrypted || !message.opened_by.empty();
   const stores::Place& place = message.place;
   const RecordState state = StateOfRecord(message, *this);
   if (message.crc_ok) Include(place.sequence, message.timestamp_ns, *this);
@@ -89,10 +85,7 @@ void RunCollector::Append(RunCollector later) {
   if (runs.empty()) first_subject = later.first_subject;
   has_one_subject =
       has_one_subject && later.has_one_subject && later.first_subject == first_subject;
-  if (later.newest_key != 0 && (newest_key == 0 || later.newest_rank >= newest_rank)) {
-    newest_key = later.newest_key;
-    newest_rank = later.newest_rank;
-  }
+  has_decrypted = has_decrypted || later.has_decrypted;
   Include(later.first_sequence, later.first_ns, *this);
   Include(later.last_sequence, later.last_ns, *this);
   std::ranges::move(later.runs, std::back_inserter(runs));
@@ -133,7 +126,7 @@ Selection SelectMessages(const std::vector<const RunCollector*>& copies) {
         if (run->state != state) continue;
         selection.seen.push_back({0, run->first, run->last});
         const size_t parts = chosen.size();
-        if (state == RecordState::kLocked && copies[copy]->newest_key != 0) {
+        if (state == RecordState::kLocked && copies[copy]->has_decrypted) {
           selection.left_locked.push_back({0, run->first, run->last});
         } else if (state != RecordState::kDamaged) {
           FillFrom(copy, *run, chosen);

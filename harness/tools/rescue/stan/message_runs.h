@@ -45,10 +45,7 @@ struct RunCollector {
   std::vector<MessageRun> runs = {};
   std::string first_subject = {};
   bool has_one_subject = true;
-  // The key of the newest decrypted message, or 0. A message with a valid checksum ranks higher,
-  // because the damage may be in the timestamp.
-  stores::KeyNumber newest_key = 0;
-  std::pair<bool, int64_t> newest_rank = {};
+  bool has_decrypted = false;  // Some key decrypts one of the messages.
   // The extremes of the messages with a valid checksum. All are 0 if there is none.
   uint64_t first_sequence = 0;
   uint64_t last_sequence = 0;

@@ -85,16 +85,27 @@ Status StanRescue::ReadCopy(const std::string& directory) {
     if (!copy.is_of_single_server()) break;
     for (MessageRun& run : channel.runs) run.inner_layer = stores::InnerLayer::kNone;
   }
-  // The server's current key is the one that decrypts the newest message.
-  const RunCollector* newest = nullptr;
-  for (const auto& [name, runs] : copy.runs) {
-    if (runs.newest_key != 0 && (newest == nullptr || runs.newest_rank >= newest->newest_rank))
-      newest = &runs;
-  }
-  if (newest != nullptr) copy.key = request_.configured_key.value_or(newest->newest_key);
-  if (standing_ == 0) standing_ = copy.key;
   if (!server_) server_ = copy.found.server;
-  return Status();
+  return ChooseKey(copy);
+}
+
+// The newest message may be the one that was stored under a wrong key, so the user has to choose.
+Status StanRescue::ChooseKey(Copy& copy) {
+  std::set<stores::KeyNumber> used;
+  for (const auto& [name, channel] : copy.runs) {
+    for (const MessageRun& run : channel.runs) {
+      if (!run.opened_by.empty()) used.insert(run.opened_by.front());
+    }
+  }
+  if (used.empty()) return {};
+  copy.key = request_.configured_key.value_or(*used.begin());
+  if (standing_ == 0) standing_ = copy.key;
+  // Each node of a cluster keeps its own key.
+  if (!writes_cluster()) used.insert(standing_);
+  used.erase(copy.key);
+  if (used.empty()) return {};
+  return request_.configured_key ? CheckNewKey(request_.keys[copy.key - 1])
+                                 : KeyMustBeChosen("several keys decrypt");
 }
 
 // A channel's name is in its messages, and in the keys that open them. The folder may have another.
@@ -342,12 +353,11 @@ void StanRescue::AddAdvice() {
         "key and options.");
   }
   if (!std::ranges::any_of(slices_, &NewSlice::is_sealed_anew)) return;
-  const char* const reason = request_.configured_key ? "" : ", which decrypts the newest message";
   for (const Target& target : targets_) {
     const std::string& key = request_.keys[target.key - 1].name;
     report_.next.push_back(writes_cluster()
                                ? "The key of node " + target.node + " is " + key + "."
-                               : "The key to use is " + key + reason +
+                               : "The key to use is " + key +
                                      ". Messages that had other keys were re-encrypted with it.");
   }
 }

@@ -52,7 +52,7 @@ struct StanRequest {
   // Without it, the new store of a node still needs the node's old Raft directory.
   std::optional<StanClusterRequest> cluster = {};
   selection::MessageSelection selection = {};
-  // The key for the new store. By default, it is the one that decrypts the newest message.
+  // The key for the new store. Without it, only one key may decrypt the messages of a store.
   std::optional<stores::KeyNumber> configured_key = {};
 };
 
@@ -71,6 +71,10 @@ class StanRescue {
   Result<Report> Run();
   // The nodes that Run has written. It is empty if the output is one store.
   const std::vector<std::string>& nodes() const { return cluster_.members; }
+  // The key of the first store that Run has written. It is null if no key decrypts anything.
+  const stores::NamedKey* output_key() const {
+    return standing_ == 0 ? nullptr : &request_.keys[standing_ - 1];
+  }
   // Call this after Run.
   Status SaveUnplaced(LostAndFound& lost) const;
 
@@ -83,7 +87,7 @@ class StanRescue {
     inspect::Inspection found;
     std::map<std::string, std::string> folders;     // of channels whose folder was renamed
     std::map<std::string, RunCollector> runs = {};  // by channel
-    stores::KeyNumber key = 0;                      // Of its newest message.
+    stores::KeyNumber key = 0;                      // For its new store; 0 if none decrypts it.
     bool is_of_logs = false;                        // See logged_messages.h.
     std::string node_id() const { return found.server ? found.server->node_id : ""; }
     bool is_of_single_server() const { return found.server && found.server->node_id.empty(); }
@@ -126,6 +130,7 @@ class StanRescue {
   inspect::InspectOptions Options() const;
   Status ReadCopy(const std::string& directory);
   Status FindRenamed(Copy& copy) const;
+  Status ChooseKey(Copy& copy);
   Status WriteJournals(const Target& target);
   Status PlanChannel(const std::string& name);
   Status AccountFor(const ChannelCopies& copies, const Selection& selection, Rescued& outcome);

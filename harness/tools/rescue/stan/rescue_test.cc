@@ -50,8 +50,8 @@ struct RescuedStore {
 };
 
 RescuedStore Rescue(env::FileSystem& files, const std::vector<std::string>& directories,
-                    const stores::NamedKeys& keys) {
-  const StanRequest request{directories, keys};
+                    const stores::NamedKeys& keys, std::optional<stores::KeyNumber> chosen = {}) {
+  const StanRequest request{.directories = directories, .keys = keys, .configured_key = chosen};
   const auto out = OutFolder::Make(files, "rescued").value();
   auto report = StanRescue(request, files, *out).Run();
   EXPECT_TRUE(report.ok()) << report.status().message();
@@ -191,7 +191,7 @@ TEST(StanRescue, SaysWhichMessagesNeedAnotherKey) {
   const RescuedStore one = Rescue(files, {"store"}, {second});
   EXPECT_EQ(one.report.messages(), 2);
   EXPECT_THAT(one.report.streams.back().lost, Contains(HasSubstr("2 of these are intact")));
-  EXPECT_TRUE(Rescue(files, {"store"}, {first, second}).report.is_all());
+  EXPECT_TRUE(Rescue(files, {"store"}, {first, second}, 2).report.is_all());
 }
 
 TEST(StanRescue, SaysThatAFileOfZerosHadPositions) {

@@ -87,8 +87,9 @@ class JetstreamReseal {
     ATREST_TRY(AccountForRecords());
     Summarize();
     WarnOfClusterProblems();
-    if (const auto note = rescue::DoubtAboutConfiguration(question))
-      summary_.notes.push_back(*note);
+    const auto doubt = rescue::DoubtAboutConfiguration(question);
+    if (doubt && doubt->prevents_start) summary_.to_check.push_back(doubt->text);
+    if (doubt && !doubt->prevents_start) summary_.doubt = doubt->text;
     summary_.judgement.SetInput(std::move(store_.analysis));
     summary_.judgement.output = std::move(copy.analysis);
     summary_.is_unsafe_to_start |=

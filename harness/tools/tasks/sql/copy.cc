@@ -232,7 +232,7 @@ class KeyCounter : public stores::MessageVisitor {
   std::map<std::string, uint64_t> counts;
 };
 
-// Returns the configured key, or the last given key that decrypts a message, or else the last one.
+// Returns the configured key, or the only key that decrypts a message, or the only given one.
 Result<stores::NamedKey> KeyToKeep(const source::Source& input, const source::Request& asked) {
   env::PosixFileSystem files;
   const std::vector<keys::GivenKey>& given = asked.keys;
@@ -244,11 +244,12 @@ Result<stores::NamedKey> KeyToKeep(const source::Source& input, const source::Re
   for (const stores::StreamInfo& stream : streams) request.streams.insert(stream.name);
   KeyCounter counter;
   ATREST_TRY(store->ReadMessages(request, counter));
-  for (size_t number = given.size(); number > 0; --number) {
-    for (const stores::NamedKey& key : exporting::ReadingsOf(given, number - 1)) {
-      if (counter.counts.contains(key.name)) return key;
-    }
+  if (counter.counts.size() > 1) return rescue::KeyMustBeChosen("several keys decrypt");
+  for (const stores::NamedKey& key : all) {
+    if (counter.counts.contains(key.name)) return key;
   }
+  if (given.size() > 1)
+    return rescue::KeyMustBeChosen("several keys were given, and none decrypts");
   ATREST_TRY(CheckIsNotBlank(given.back()));
   return rescue::AsTyped(exporting::ReadingsOf(given, given.size() - 1));
 }

@@ -14,6 +14,7 @@
 #include "harness/drivers/jetstream/configuration.h"
 #include "harness/drivers/jetstream/driver.h"
 #include "harness/drivers/jetstream/logins.h"
+#include "harness/nats/json_members.h"
 #include "harness/nats/release.h"
 #include "reference/base/assign.h"
 
@@ -58,12 +59,19 @@ Status AddRestore(const Printed& printed, const std::string& account, Rewritten&
   if (!json.ok()) return {Code::kCorrupt, "restore printed no report: " + printed.err};
   std::string reasons =
       JsonText(client::PartOf(client::PartOf(json.value(), "source"), "to_check"));
+  bool has_expired = false;
+  bool has_other_warning = !nats::FlagOf(client::PartOf(json.value(), "source"), "complete");
   for (const nlohmann::json& stream : client::PartOf(json.value(), "streams")) {
-    if (client::PartOf(stream, "to_check").empty()) continue;
+    // Expired messages have one warning, which excuses no other difference.
+    const bool expires = client::NumberOf(stream, "expired") > 0;
+    has_expired = has_expired || expires;
+    if (client::PartOf(stream, "to_check").size() == (expires ? 1 : 0)) continue;
+    has_other_warning = true;
     const std::string name = account + "/" + client::TextOf(stream, "name");
     report.named_streams.insert(name);
     reasons += " " + name + JsonText(client::PartOf(stream, "to_check"));
   }
+  if (has_expired && !has_other_warning && printed.exit_code == 1) return {};
   if (printed.exit_code != 0) {
     report.warns_only_of_repeats = (report.exit_code == 0 || report.warns_only_of_repeats) &&
                                    printed.exit_code == 1 && HasOnlyWarningsOfRepeats(json.value());
@@ -121,7 +129,7 @@ Result<Disagreements> CheckBackupAndRestore(const Truth& truth, Words backup, co
     return AddAccountFolders(printed, folders);
   }));
   // A backup keeps every message of an intact store.
-  if (truth.is_damaged) ATREST_TRY(AddSavedMessages(out + ".lost+found", report));
+  if (truth.is_damaged) ATREST_TRY(AddSavedMessages(out + ".lost+found", {}, call, report));
   report.is_written = !folders.empty();
   if (!report.is_written) return JudgeRewrite(truth, report, {});
   ATREST_ASSIGN(const auto servers, StartedOn(target, scratch + "/target"));
@@ -144,7 +152,7 @@ Result<Disagreements> CheckBackupAndRestore(const Truth& truth, Words backup, co
 Status RestoreTo(JetstreamDeployment& server, const scenario::Settings& settings, Words restore,
                  const ToolCall& call) {
   const std::string account = driver::JetstreamAccountsOf(settings).front();
-  restore.insert(restore.end(), {"--to", UrlWithLogin(server.port(), account)});
+  restore.insert(restore.end(), {"--decrypt", "--to", UrlWithLogin(server.port(), account)});
   return call(restore, [](const Printed&) { return Status(); });
 }
 

@@ -40,7 +40,7 @@ class MergeCommands {
  protected:
   Words Command(Words words, const Words& inputs) const {
     words.insert(words.begin() + 1, inputs.begin(), inputs.end());
-    words.insert(words.end(), trial_.options.begin(), trial_.options.end());
+    AppendOptions(trial_.options, words);
     return words;
   }
 
@@ -59,7 +59,7 @@ class MergeCommands {
                  Rewritten& report) {
     ATREST_TRY(call_(Command({verb, "--json", "--out", out}, inputs),
                      [&](const Printed& printed) { return AddRewrite(printed, report); }));
-    return AddSavedMessages(out + ".lost+found", report);
+    return AddSavedMessages(out + ".lost+found", trial_.options, call_, report);
   }
 
   Result<Exported> Export(const Words& inputs) {

@@ -54,8 +54,13 @@ struct Printer {
 std::string ValueText(const ConfigValue& value) { return std::visit(Printer(), value.data); }
 
 Result<std::string> TextOfFile(const std::string& path) {
-  ATREST_ASSIGN(const Bytes bytes, input::ReadFile(path, kConfigFileMax));
-  return std::string(AsText(bytes));
+  const Result<Bytes> bytes = input::ReadFile(path, kConfigFileMax);
+  if (bytes.status().code() == Code::kCorrupt) {
+    return Status(Code::kUnsupported, path + " exceeds atrest's limit of " +
+                                          std::to_string(kConfigFileMax >> 20) + " MiB");
+  }
+  ATREST_TRY(bytes.status());
+  return std::string(AsText(bytes.value()));
 }
 
 // Other text after a dollar sign, such as the subject $JS.API.>, lacks its quotes by mistake.

@@ -1,5 +1,6 @@
 // Configurations of NATS servers, read as a server reads them, and written again.
-// Errors: kInvalid with the parser's text, which names file and line.
+// Errors: kInvalid with the parser's text, which names file and line; kUnsupported for a
+// configuration beyond one of atrest's own limits.
 // Threads: none may change the environment meanwhile.
 #pragma once
 

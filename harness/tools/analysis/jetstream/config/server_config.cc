@@ -218,8 +218,12 @@ StoreDirMatch MatchStoreDir(const ServerConfig& config, const std::string& store
   std::error_code error;
   const fs::path directory = config.Locate(config.store_dir);
   if (!fs::is_directory(directory, error)) return StoreDirMatch::kMissing;
-  const bool is_same =
-      fs::equivalent(directory / "jetstream", fs::path(store) / "jetstream", error);
+  // If the server's own subdirectory is empty, the server moves the accounts beside it into it.
+  const fs::path own = directory / "jetstream";
+  const bool is_unused = !fs::exists(own, error) || fs::is_empty(own, error);
+  const fs::path accounts = fs::path(store) / "jetstream";
+  const bool is_same = fs::equivalent(own, accounts, error) ||
+                       (is_unused && fs::equivalent(directory, accounts, error));
   return is_same ? StoreDirMatch::kSame : StoreDirMatch::kOther;
 }
 

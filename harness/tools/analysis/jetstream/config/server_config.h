@@ -139,7 +139,7 @@ Result<ServerConfig> ReadServerConfig(const std::vector<std::string>& options,
 enum class StoreDirMatch {
   kSame,
   kUnset,    // The server uses a temporary directory.
-  kOther,    // It is another directory of this machine, or a level above or below the store.
+  kOther,    // It is another directory of this machine, such as the one above the store.
   kMissing,  // It does not exist here; the store may be a copy, or mounted elsewhere.
 };
 

@@ -124,6 +124,8 @@ TEST_F(ServerConfigTest, ComparesTheStoreDirectory) {
   };
   EXPECT_EQ(match(Path("data/")), StoreDirMatch::kSame);
   EXPECT_EQ(match("data"), StoreDirMatch::kSame);
+  EXPECT_EQ(match(Path("data/jetstream")), StoreDirMatch::kSame);
+  std::filesystem::create_directories(Path("data/jetstream/jetstream/$G"));
   EXPECT_EQ(match(Path("data/jetstream")), StoreDirMatch::kOther);
   EXPECT_EQ(match(Path("absent")), StoreDirMatch::kMissing);
   EXPECT_EQ(match(""), StoreDirMatch::kUnset);
