@@ -92,15 +92,6 @@ class Rows(unittest.TestCase):
             self.assertEqual((done.code, done.rows["cipher-switch"]), (0, result), done.output)
             self.assertEqual("get the selected cipher" in done.output, not how)
 
-    def test_a_named_category_needs_its_evidence_but_not_a_missing_feature(self) -> None:
-        with tempfile.TemporaryDirectory() as saved:
-            done = run("silent no-kill", "logs", "--keep", saved)
-            self.assertEqual((done.code, done.rows["logs"]), (2, "partly-tested"), done.output)
-            self.assertIn("evidence is missing for logs", done.output)
-            self.assertEqual(runs.call(ATREST, "judge", saved).returncode, 2)
-        done = run("keyed-only no-kill", "wrong-key", "--depth", "0")
-        self.assertEqual((done.code, done.rows["wrong-key"]), (0, "partly-tested"), done.output)
-
     def test_a_key_that_the_store_quotes_is_in_no_report(self) -> None:
         done = run("error-has-key", "crypto/tampering/detect_tag", "--ci")
         [scenario] = done.scenarios.values()

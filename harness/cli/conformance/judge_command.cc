@@ -100,7 +100,6 @@ ExitCode JudgeResults(const JudgeArguments& arguments) {
   if (results.needs_own_list) summary.notices.push_back(AdviceToRecordList(CommandOf(arguments)));
   if (summary.configuration.contains("shards"))
     AdviseOnRegressions(CommandOf(arguments), arguments.known, summary);
-  policy::NoteUnshownCategories(rules, summary);
   reporters.Finish(summary);
   return policy::ExitCodeOf(summary);
 }

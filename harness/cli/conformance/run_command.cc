@@ -17,7 +17,6 @@
 #include "harness/cli/conformance/target_runs.h"
 #include "harness/conformance/crash/requirements.h"
 #include "harness/conformance/enumeration/enumerate.h"
-#include "harness/conformance/policy/exit_code.h"
 #include "harness/conformance/policy/listed_failures.h"
 #include "harness/conformance/runner/own_format/selection.h"
 #include "harness/conformance/runner/recognition.h"
@@ -471,7 +470,6 @@ ExitCode RunScenarios(RunArguments arguments) {
     runner::ReportRecognition(recognition, summary);
     runner::AddBrokenClaims(suite, summary);
     Conclude(arguments, options, lists, saving, summary);
-    if (!saving.is_shard()) policy::NoteUnshownCategories(rules, summary);
     NameDefectsInReports(summary, options.keep, rules, files);
     return summary;
   };

@@ -8,7 +8,6 @@
 #include "harness/base/text.h"
 #include "harness/conformance/policy/causes.h"
 #include "harness/conformance/policy/failure.h"
-#include "harness/conformance/policy/row_needs.h"
 #include "harness/conformance/policy/rows.h"
 #include "harness/scenario/verdict/crash.h"
 
@@ -68,8 +67,6 @@ void AddFailures(const verdict::RunSummary& summary, Conclusion& conclusion) {
 }
 
 void AddDoubts(const verdict::RunSummary& summary, const Counts& counts, Conclusion& conclusion) {
-  if (!summary.unshown_categories.empty())
-    conclusion.doubts.push_back("evidence is missing for " + Join(summary.unshown_categories));
   if (counts.undecided + counts.errors == 0) return;
   if (!summary.trouble.empty())
     return conclusion.doubts.push_back("nothing was tested: " + summary.trouble);
@@ -185,19 +182,6 @@ Counts CountsOf(const verdict::RunSummary& summary) {
   Counts counts;
   for (const verdict::Verdict& verdict : summary.verdicts) ++CounterOfKind(verdict, counts);
   return counts;
-}
-
-void NoteUnshownCategories(const suite::ScorecardRules& rules, verdict::RunSummary& summary) {
-  // The gate chooses its categories itself.
-  if (rules.asked_rows.empty() || summary.configuration.contains("gate")) return;
-  const Score score = ScoreOf(summary, rules);
-  for (const size_t index : rules.asked_rows) {
-    const Row& row = score.rows[index];
-    const std::vector<EvidenceGap> gaps = SupportOf(index, rules, summary).gaps;
-    if (row.result == RowResult::kPartlyTested && !row.is_unsupported &&
-        std::ranges::count(gaps, EvidenceGap::Why::kNotObservable, &EvidenceGap::why) > 0)
-      summary.unshown_categories.push_back(rules.rows[index].id);
-  }
 }
 
 Conclusion ConclusionOf(const verdict::RunSummary& summary, const suite::ScorecardRules& rules) {

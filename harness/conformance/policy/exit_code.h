@@ -25,9 +25,6 @@ struct Counts {
 };
 Counts CountsOf(const verdict::RunSummary& summary);
 
-// Sets `unshown_categories`, once all verdicts are final.
-void NoteUnshownCategories(const suite::ScorecardRules& rules, verdict::RunSummary& summary);
-
 // `rules` say what each known defect costs. They do not affect the exit code.
 Conclusion ConclusionOf(const verdict::RunSummary& summary, const suite::ScorecardRules& rules);
 // The result of several targets together.

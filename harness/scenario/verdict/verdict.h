@@ -140,8 +140,6 @@ struct RunSummary {
   std::string own_name = {};  // What the target calls itself.
   // It asks whether the target has a bug, so a test that cannot run leaves the answer open.
   bool is_question = false;
-  // The categories that the user has named, and whose evidence the target cannot show.
-  std::vector<std::string> unshown_categories = {};
   bool has_own_format = false;  // The target may differ from NATS Streaming.
   Evidence evidence = Evidence::kAnyScenario;
   std::set<std::string> left_out = {};  // Scenarios that do not apply, and so have no verdict.
