@@ -1,6 +1,7 @@
 atrest_library(harness_tools_source
   SOURCES analysis.cc configuration.cc known_keys.cc node_configs.cc request.cc source.cc
-          store_access.cc store_in_use.cc sql/input.cc stan/analysis.cc stan/node_directories.cc stan/quorum.cc
+          store_access.cc store_in_use.cc sql/input.cc stan/analysis.cc stan/node_directories.cc
+          stan/quorum.cc
   TESTS node_configs_test.cc source_test.cc
   DEPS harness_base harness_stores harness_stores_archive harness_stores_formats
        harness_stores_jetstream harness_stores_keys harness_stores_raftlog harness_stores_sql
