@@ -141,6 +141,10 @@ atrest_python_test(safe_defaults SCRIPT harness/tests/tools/safe_defaults_test.p
   ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-server>" LABELS nats-server)
 atrest_python_test(named_streams SCRIPT harness/tests/tools/named_streams_test.py
   ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
+atrest_python_test(removals SCRIPT harness/tests/tools/removals_test.py
+  ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
+atrest_python_test(recovery_guide SCRIPT harness/tests/tools/recovery_guide_test.py
+  ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
 atrest_python_test(restore_origins SCRIPT harness/tests/tools/origins_test.py
   ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
 atrest_python_test(login_program SCRIPT harness/tests/tools/login_test.py

@@ -52,8 +52,8 @@ constexpr OptionSet kHeadings[] = {
      "--quiet --verbose"},
     {"JetStream options",
      "--account --as --expect-sequences --features --keep-older --keep-older-in --kv --node "
-     "--objects --older-server --replicas --resolver --rewind --set --set-aside-older "
-     "--stream-config --undelete"},
+     "--objects --older-server --removal --replicas --resolver --rewind --set "
+     "--set-aside-older --stream-config --undelete"},
     {"NATS Streaming options",
      "--as-stored --backend --cluster-id --crc-poly --nodes --raft-log --same-limits "
      "--without-raft-log"},

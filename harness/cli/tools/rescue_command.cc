@@ -26,8 +26,8 @@ constexpr char kRescueFooter[] =
     "name several JetStream stores in one command, they are merged into one store\n"
     "for a single server. If only one node is left, add --single-server to get such\n"
     "a store. The report says what became of the messages that only an older copy\n"
-    "has. After a mistaken purge, name the stream with --keep-older-in to get them\n"
-    "back, and add --undelete for those that are still in the present files.\n"
+    "has. After a mistaken purge, name the stream with --keep-older-in and add\n"
+    "--undelete. `atrest inspect` lists the removals that can be undone.\n"
     "\n"
     "To repair a NATS Streaming cluster, name the stores and Raft directories of all\n"
     "nodes in one command. The output has NODE/store and NODE/raft for each node.\n";

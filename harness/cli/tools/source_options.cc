@@ -114,17 +114,26 @@ void AddOlderCopyOptions(options::Verb verb, source::Request& request) {
             "Like --keep-older-in for every stream. Healthy queues then repeat finished jobs")
       .Excludes(set_aside);
   verb.Take("--keep-older-in", older.kept_streams,
-            "In a merge of JetStream stores, keep every message that an older copy has of this "
-            "stream ([ACCOUNT/]STREAM), even if it was acknowledged, deleted or ERASED. Its limits "
-            "are raised, its consumers are set back, and the markers of keys that were deleted "
-            "since that copy are dropped. Other streams then get back nothing that they have "
-            "removed. May be repeated")
+            "In a merge of JetStream stores, keep the messages that an older copy has of this "
+            "stream ([ACCOUNT/]STREAM), except those that may have been erased. Its limits are "
+            "raised, its consumers are set back, and the markers of keys that were deleted since "
+            "that copy are dropped. Other streams then get back nothing that they have removed. "
+            "May be repeated")
       .Called("NAME")
       .OneEach();
   verb.Flag("--undelete", older.undeletes,
-            "With --keep-older-in, also bring back the removed messages that are intact in the "
-            "files: those since the older copy, or all if there is none. Messages that were "
-            "deleted one by one stay out, because they may be erased");
+            "With --keep-older-in, undo the last purge, deletion of keys or lowered limit of that "
+            "stream, and no other removal. The messages come from the stream's files, its Raft "
+            "logs and any older copy");
+  const auto add_removals = [&older](const std::string& text) {
+    Must(older.AddRemovals(text).WithPrefix("--removal: "));
+  };
+  verb.Each("--removal", add_removals,
+            "Undo these removals instead of the last one, even if they were ERASURES. They are "
+            "given as STREAM=SEQUENCES, and `atrest inspect` lists them. One sequence stands for "
+            "its whole removal, and a range such as 10..20 for exactly those messages. May be "
+            "repeated")
+      .Called("WHICH");
 }
 
 std::string CommandToRepeat() {

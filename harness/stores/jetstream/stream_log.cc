@@ -53,6 +53,8 @@ class LogReplay {
   const StreamOperation& operation() const { return operations_.operation(); }
   bool is_committed() const { return operations_.log().entry().index <= tail_.log.commit; }
   uint64_t index() const { return operations_.log().entry().index; }
+  int64_t timestamp_ns() const { return operations_.log().entry().timestamp_ns; }
+  bool may_differ() const { return outcome_.may_differ; }
   bool has_wrong_last_id() const { return has_wrong_last_id_; }
   bool is_after_anchor() const { return operation().number > tail_.anchor; }
   // The last sequence of the stream when the current operation was first applied.
@@ -229,26 +231,27 @@ bool MayLackMessagesBeforeLog(const LogTail& tail) {
 
 // A purge that keeps the newest messages. What it removes depends on what the stream held.
 struct KeepingPurge {
-  Purge purge = {};
-  uint64_t position = 0;
+  LoggedPurge purge = {};
+  uint64_t keep = 0;
   bool is_committed = false;
 };
 
 void ApplyKeepingPurge(const KeepingPurge& keeping, const StoredStream& stored, LogTail& tail) {
   std::deque<uint64_t> kept;
   const auto see = [&](uint64_t sequence, std::string_view subject) {
-    if (sequence > keeping.position || !nats::FilterMatches(keeping.purge.filter, subject)) return;
+    if (sequence > keeping.purge.position || !nats::FilterMatches(keeping.purge.filter, subject)) return;
     if (tail.IsRemoved(sequence, subject)) return;
     kept.push_back(sequence);
-    if (kept.size() > keeping.purge.keep) kept.pop_front();
+    if (kept.size() > keeping.keep) kept.pop_front();
   };
   if (stored.for_each) stored.for_each(see);
   for (LogCursor cursor(tail); cursor.Next();)
     see(cursor.message().sequence, cursor.message().subject);
-  if (kept.size() < keeping.purge.keep) return;
+  if (kept.size() < keeping.keep) return;
   LoggedRemovals& removals = keeping.is_committed ? tail.removals : tail.uncommitted_removals;
-  removals.RemoveBefore(keeping.purge.filter, kept.front(), keeping.position);
+  removals.RemoveBefore(keeping.purge.filter, kept.front(), keeping.purge.position);
   removals.Sort();
+  tail.purges.emplace_back(keeping.purge).before = kept.front();
 }
 
 void CountLoggedMessage(const LogReplay& replay, const FoundMessage& message, LogTail& tail) {
@@ -359,11 +362,13 @@ LogTail ReadLogTail(std::shared_ptr<const RaftFolder> group, ProposalRules rules
       const Purge& purge = operation.purge;
       tail.has_partial_purge = tail.has_partial_purge || purge.is_partial;
       if (purge.before == 1) tail.initial_purges.push_back(purge.filter);
+      const LoggedPurge logged{purge.filter, std::min(purge.before, replay.position() + 1),
+                               replay.position(), replay.timestamp_ns(), replay.index()};
       if (purge.before > 0) {
-        removals.RemoveBefore(purge.filter, std::min(purge.before, replay.position() + 1),
-                              replay.position());
+        removals.RemoveBefore(purge.filter, logged.before, replay.position());
+        tail.purges.push_back(logged);
       } else if (replay.is_after_anchor() && replay.position() >= stored.last.sequence) {
-        keeping.push_back({purge, replay.position(), replay.is_committed()});
+        keeping.push_back({logged, purge.keep, replay.is_committed()});
       }
     }
   }
@@ -378,6 +383,24 @@ LogTail ReadLogTail(std::shared_ptr<const RaftFolder> group, ProposalRules rules
   }
   for (const KeepingPurge& purge : keeping) ApplyKeepingPurge(purge, stored, tail);
   return tail;
+}
+
+// A log often keeps entries that its snapshot covers. Their counters give the sequences only if no
+// proposal was ever rejected, which the last sequence confirms.
+LogHistory ReadLogHistory(const LogTail& tail) {
+  auto group = std::make_shared<RaftFolder>(*tail.group);
+  if (tail.snapshot.failed == 0) {
+    std::erase_if(group->folder.files,
+                  [](const auto& file) { return file.first.starts_with("snapshots/"); });
+  }
+  LogHistory history{ReadLogTail(std::move(group), tail.rules, {}, tail.log.commit)};
+  const bool is_confirmed = history.log.last.sequence == tail.last.sequence;
+  for (LogReplay replay(history.log); replay.Next();) {
+    if (replay.message() == nullptr || replay.may_differ() || !replay.is_committed()) continue;
+    if (!is_confirmed && replay.doubt() == LogDoubt::kUndecided) break;
+    history.messages.Add(replay.message()->sequence);
+  }
+  return history;
 }
 
 LogCursor::LogCursor(const LogTail& tail)

@@ -17,6 +17,7 @@
 #include <vector>
 
 #include "harness/stores/jetstream/proposal_rules.h"
+#include "harness/stores/jetstream/sequences.h"
 
 namespace atrest::stores::jetstream {
 
@@ -66,6 +67,14 @@ enum class LogDoubt {
 // A sentence without its full stop; empty for kNone.
 std::string_view DescribeLogDoubt(LogDoubt doubt);
 
+struct LoggedPurge {
+  std::string filter = {};  // Empty for all subjects.
+  uint64_t before = 0;      // It has removed the matching messages below this sequence.
+  uint64_t position = 0;
+  int64_t timestamp_ns = 0;
+  uint64_t index = 0;  // Of its entry.
+};
+
 struct LogTail {
   std::shared_ptr<const RaftFolder> group = {};  // Null if the stream has no Raft log.
   RaftLogState log = {};
@@ -95,6 +104,7 @@ struct LogTail {
   // The position of that removal, which is 0 for the snapshot.
   std::optional<uint64_t> FindRemoval(uint64_t sequence, std::string_view subject) const;
   LoggedRemovals uncommitted_removals = {};  // Of the entries that are not known to be committed.
+  std::vector<LoggedPurge> purges = {};
 
   // The rest is what LogCursor and the two functions above work from.
   ProposalRules rules = {};
@@ -109,6 +119,14 @@ struct LogTail {
 // Reads the log of GROUP twice. Other nodes show that its entries up to COMMIT are committed.
 LogTail ReadLogTail(std::shared_ptr<const RaftFolder> group, ProposalRules rules,
                     const StoredStream& stored, uint64_t commit = 0);
+
+// All that a log still has, including what the blocks have stored and removed long since.
+struct LogHistory {
+  LogTail log = {};         // As if there were no blocks.
+  Sequences messages = {};  // Those whose sequences and contents are certain.
+};
+// REQUIRES: TAIL has a group.
+LogHistory ReadLogHistory(const LogTail& tail);
 
 // Returns the index up to which the entries of OWN are bound to be committed, or 0. ALL are the
 // logs of every member of the group, including OWN.

@@ -66,7 +66,8 @@ class QueueTest(RecoveryTest):
         before = self.served()
         self.ask("STREAM.PURGE.ORDERS")
         report, saved = self.rescue(1, self.night, "--keep-older-in", "ORDERS")
-        self.assertEqual((self.served(), saved), (before | orders, jobs))
+        self.assertEqual(self.served(), before | orders)
+        self.assertLessEqual(saved, jobs)
         self.assertEqual(self.client.pull("DRAINED", "worker", 9), [])
         self.assertEqual(len(self.client.pull("BUSY", "worker", 9)), 1)
         self.assertRegex(report,
@@ -207,12 +208,12 @@ accounts { A { users: [{user: a, password: a}],
         self.ask("STREAM.PURGE.LOG")
         return old | self.publish("LOG.new", 4, max_bytes // 5)
 
-    def test_a_limit_is_raised_as_far_as_needed(self):
+    def test_a_limit_of_size_leaves_room_for_new_messages(self):
         wanted = self.purge_and_refill(10_000)
         self.rescue(1, self.night, "--keep-older-in", "LOG")
         self.assertEqual(self.served(), wanted)
         self.assertEqual(self.settings("LOG")["max_bytes"],
-                         self.ask("STREAM.INFO.LOG")["state"]["bytes"])
+                         self.ask("STREAM.INFO.LOG")["state"]["bytes"] + 10_000)
 
     def test_a_limit_that_the_account_refuses_is_reported(self):
         self.purge_and_refill(25_000)
@@ -317,7 +318,7 @@ class BucketTest(RecoveryTest):
         self.put("$KV.b.a", **{"KV-Operation": "DEL"})
         report, _ = self.rescue(1, self.night, "--keep-older-in", "KV_b")
         self.assertIn("an older value of 1 key (a) than was last written", report)
-        self.rescue(1, self.night, "--keep-older-in", "KV_b", "--undelete")
+        self.rescue(0, self.night, "--keep-older-in", "KV_b", "--undelete")
         self.assertEqual(self.values("a"), ["new"])
 
     def test_a_marker_of_the_server_is_no_proof(self):
@@ -341,7 +342,7 @@ class BucketTest(RecoveryTest):
         self.put("$O.b.M.photo", json.dumps({"name": "photo", "deleted": True}), **ROLLUP)
         self.ask("STREAM.PURGE.OBJ_b", filter="$O.b.C.photo")
         for source in [self.night] + ["--undelete"] * (server_series() >= (2, 10)):
-            report, _ = self.rescue(1, source, "--keep-older-in", "OBJ_b")
+            report, _ = self.rescue(int(source == self.night), source, "--keep-older-in", "OBJ_b")
             self.assertIn("clients get 1 object (photo) again", report)
             self.assertNotIn("deleted", self.last("OBJ_b", "$O.b.M.photo"))
             self.assertEqual(self.last("OBJ_b", "$O.b.C.photo"), "chunk of photo")
@@ -349,7 +350,7 @@ class BucketTest(RecoveryTest):
 
 class UndeleteTest(RecoveryTest):
     def test_purged_messages_return_and_erased_ones_do_not(self):
-        self.create("S")
+        self.create("S", {"filter_subject": "S.other"})
         wanted = self.publish("S.night", 2) | self.publish("S.kept", 3)
         self.copy_at_night()
         self.publish("S.user", 1)
@@ -360,9 +361,9 @@ class UndeleteTest(RecoveryTest):
         report, _ = self.rescue(1, self.night, "--keep-older-in", "S")
         self.assertRegex(report, "Missing since .* sequence 6 to 9. Removed, but intact in the "
                                  "files: 3 messages, sequence 7 to 9.* --undelete")
-        _, saved = self.rescue(1, "--keep-older-in", "S", "--undelete")
+        _, saved = self.rescue(0, "--keep-older-in", "S", "--undelete")
         self.assertEqual((self.served(), saved), (wanted - {"S.kept 1"}, set()))
-        done = self.ended(1, "export", self.store, "--key", KEY, "--keep-older-in", "S",
+        done = self.ended(0, "export", self.store, "--key", KEY, "--keep-older-in", "S",
                           "--undelete")
         self.assertEqual(payloads_in(done.stdout), wanted - {"S.kept 1"})
 

@@ -82,7 +82,7 @@ class MergeTest(program.ProgramTest):
         answers = [self.client.ask(f"STREAM.MSG.GET.{stream['config']['name']}", seq=number + 1)
                    for stream in self.ask("STREAM.LIST")["streams"]
                    for number in range(stream["state"]["last_seq"])]
-        return {base64.b64decode(answer["message"]["data"]).decode().strip()
+        return {base64.b64decode(answer["message"].get("data", "")).decode().strip()
                 for answer in answers if "message" in answer}
 
     def assert_merges(self, code, wanted, *options, saved=frozenset(), says="COMPLETE",
@@ -146,7 +146,7 @@ class OlderCopyTest(MergeTest):
         later = self.publish("LOG.new", 3) | self.publish("OTHER.new", 1)
         self.assert_merges(1, old | later, *(f"--keep-older-in={name}" for name in
                                              ("JOBS", "$G/EVENTS", "LOG")),
-                           says="erased .* may be among")
+                           says="on purpose may be among")
         self.assertEqual(len(self.client.receive("JOBS", "worker", 3)), 3)
         self.assertIn("no input has a stream TYPO",
                       self.ended(64, "export", self.night, "--key", KEY, "--keep-older-in",
@@ -182,7 +182,7 @@ class OlderCopyTest(MergeTest):
         self.publish("JOBS.mail", 6)
         self.client.receive("JOBS", "worker", 6)
         self.await_count("JOBS", 0)
-        self.assertEqual(self.account(1)[0], {"JOBS": {("kept", "none"): 3}})
+        self.assertEqual(self.account(1)[0], {"JOBS": {("set_aside", "deletion"): 3}})
 
     def test_a_purged_dead_letter_does_not_pass_for_acknowledged(self):
         self.create("JOBS", {"max_deliver": 2}, retention="workqueue")
@@ -195,7 +195,7 @@ class OlderCopyTest(MergeTest):
         self.await_count("JOBS", 1)
         self.copy_at_night()
         self.ask("STREAM.PURGE.JOBS")
-        self.assertEqual(self.account(1)[0], {"JOBS": {("kept", "none"): 1}})
+        self.assertEqual(self.account(1)[0], {"JOBS": {("set_aside", "deletion"): 1}})
 
     def test_one_tombstone_is_named_and_the_printed_command_undoes_it(self):
         self.create("LOG")
@@ -205,14 +205,16 @@ class OlderCopyTest(MergeTest):
         groups, merge = self.account(1)
         self.assertEqual(groups, {"LOG": {("left_out", "deletion"): 1}})
         self.assertNotIn(KEY, merge["command"])
-        words = [KEY if word == "KEY" else word for word in shlex.split(merge["command"])]
-        self.assertEqual(payloads_in(self.ended(1, *words[1:]).stdout), old)
+        done = self.ended(1, *shlex.split(merge["command"].replace("KEY", KEY))[1:])
+        self.assertEqual(payloads_in(done.stdout), old - {"LOG.old 1"})
+        command = json.loads(done.stderr)["merge"]["streams"][0]["removals"][0]["command"]
+        self.assertEqual(payloads_in(program.shell(command.replace("KEY", KEY)).stdout), old)
         both = self.folder / "both"
         for copy in (self.store, self.night):
             shutil.copytree(copy, both / copy.name)
         self.assertIn("1 left out", self.ended(1, "export", both, "--key", KEY).stderr)
         self.assertEqual(payloads_in(self.ended(0, "export", both, "--key", KEY,
-                                                "--keep-older").stdout), old)
+                                                "--removal", "LOG=2").stdout), old)
 
     def test_times_order_the_copies_although_a_stream_has_begun_again(self):
         self.create("ORDERS")
@@ -248,7 +250,7 @@ class OlderCopyTest(MergeTest):
         self.assertLessEqual(own, payloads_in(done.stdout))
         self.assertNotIn("older copy", done.stdout)
 
-    def test_purged_messages_return_unless_they_are_set_aside(self):
+    def test_purged_messages_are_set_aside_unless_their_stream_is_named(self):
         self.create("JOBS", retention="workqueue")
         self.create("LOG")
         jobs, lines = self.publish("JOBS.old", 4), self.publish("LOG.old", 4)
@@ -259,8 +261,7 @@ class OlderCopyTest(MergeTest):
         self.publish("JOBS.new", 1)
         self.client.receive("JOBS", "worker", 1)
         self.await_count("JOBS", 0)
-        self.assert_merges(1, lines | later, passed=jobs,
-                           says="8 messages: . kept.*erased may be among.*--set-aside-older")
+        self.assert_merges(1, later, saved=jobs | lines, says="8 messages: 8 set aside")
         self.assert_merges(1, jobs | later, "--keep-older-in", "JOBS", saved=lines, says="4 kept")
         self.assertEqual(len(self.client.receive("JOBS", "worker", 4)), 4)
         self.assert_merges(0, later, "--set-aside-older", saved=jobs | lines)

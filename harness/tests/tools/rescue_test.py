@@ -36,8 +36,8 @@ class RescueTest(OperatorTest):
         out = self.folder / "rescued"
         said = self.rescue(0, store / "store", "--key-file", self.key_file("old", OLD_KEY),
                            "--new-key-file", self.key_file("new", new_key), "--out", out)
-        self.assertIn("COMPLETE. All data in the store's files was recovered. Recovered"
-                      " 15 messages in 2 streams from a JetStream store.", said)
+        self.assertIn("COMPLETE. Only messages that their stream no longer had were left out. "
+                      "Recovered 15 messages in 2 streams from a JetStream store.", said)
         self.assertIn("key 1 (--key-file", said)
         self.assertIn("consumer PEND: acknowledged up to 1, delivered up to 6, 3 pending.", said)
         self.assertEqual(0, self.ended(0, "inspect", out, "--check", "--key", new_key).returncode)

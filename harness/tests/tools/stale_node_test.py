@@ -78,7 +78,7 @@ class StaleNodeTest(ProgramTest):
                                  SERVED["$G/STATE"][0])
                 self.assertEqual(merged, {
                     **{name: SERVED[name] for name in ("$G/AGAIN", "$G/IDLE", "$G/JOBS")},
-                    "$G/DELETED": (five, {}), "$G/PURGED": (five, {}),
+                    "$G/DELETED": (five, {}), "$G/PURGED": ([], {}),
                     "$G/KEPT": (five, SERVED["$G/KEPT"][1] | {"dropped": 3})})
 
     def test_export_gives_what_the_cluster_served_in_any_order(self):

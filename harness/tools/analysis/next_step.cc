@@ -34,7 +34,7 @@ std::optional<NextStep> NextStepOf(const Findings& findings) {
 NextStep NextStepOf(const Analysis& analysis) {
   if (analysis.next) return *analysis.next;
   if (auto step = NextStepOf(analysis.findings)) return *std::move(step);
-  if (analysis.answer() == Answer::kSafe) return {"Nothing has to be done."};
+  if (analysis.answer() == Answer::kSafe) return {kNothingToDo};
   if (std::ranges::any_of(analysis.findings, &Finding::depends_on_release))
     return {"Run this command again with --server-version and the release of your server."};
   return {"Keep a copy of the store, and try your server on it with `atrest rehearse`."};

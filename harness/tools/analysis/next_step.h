@@ -9,6 +9,8 @@
 
 namespace atrest::analysis {
 
+inline constexpr char kNothingToDo[] = "Nothing has to be done.";
+
 // A finding that asks for missing input comes first, because that input may change all the others.
 // Otherwise the worst finding decides. Returns nothing if no finding has advice or a command.
 std::optional<NextStep> NextStepOf(const Findings& findings);

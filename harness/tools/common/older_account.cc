@@ -8,7 +8,9 @@
 #include "harness/base/paragraphs.h"
 #include "harness/base/shell_word.h"
 #include "harness/base/text.h"
+#include "harness/tools/common/message_selection.h"
 #include "harness/tools/common/ranges_text.h"
+#include "reference/base/assign.h"
 
 namespace atrest::rescue {
 namespace {
@@ -59,12 +61,6 @@ std::string RangesText(const OlderAccount::Ranges& ranges) {
          (ranges.size() > kRangesShownMax ? " (see --json)" : "");
 }
 
-nlohmann::ordered_json RangesJson(const OlderAccount::Ranges& ranges) {
-  auto json = nlohmann::ordered_json::array();
-  for (const auto& [first, last] : ranges) json.push_back({first, last});
-  return json;
-}
-
 // Whether naming this stream may give its clients more. Even messages that are kept anyway may need
 // room, or a consumer that is set back.
 bool CanGainByName(const OlderAccount& account) {
@@ -92,6 +88,23 @@ std::string CommandToKeep(const MergeAccount& merge) {
              : merge.command + " --keep-older-in NAME";
 }
 
+// Each command undoes one further removal.
+std::vector<ListedRemoval> RemovalsOf(const OlderAccount& account, const MergeAccount& merge) {
+  std::vector<uint64_t> numbers;
+  for (const Removal& it : account.removals) {
+    if (it.is_undone) numbers.push_back(it.number());
+  }
+  numbers.emplace_back();
+  std::vector<ListedRemoval> listed;
+  for (const Removal& it : account.removals) {
+    numbers.back() = it.number();
+    listed.push_back(
+        {account.stream, it,
+         it.is_undone ? "" : merge.command + " " + RemovalOption(account.stream, numbers)});
+  }
+  return listed;
+}
+
 void AddCommands(const MergeAccount& merge, diagnosis::Paragraphs& text) {
   const auto add = [&](const std::string& introduction, const std::string& command) {
     text.Add(kLabel, introduction);
@@ -112,8 +125,8 @@ void AddCommands(const MergeAccount& merge, diagnosis::Paragraphs& text) {
       is_any_intact = is_any_intact || has_intact(account);
     }
     add("If a stream had an accident, name it to get back all that the older copies have. That can "
-        "bring back erased messages, and make its consumers repeat finished jobs, so name no "
-        "healthy stream. " +
+        "bring back what was removed on purpose, and make its consumers repeat finished jobs, so "
+        "name no healthy stream. " +
             (keep.ends_with(" NAME") ? "Replace NAME by one of " + Join(names) + ":" : "Run:"),
         keep);
     if (is_any_intact && !may_undelete)
@@ -141,15 +154,34 @@ void AddLaterChanges(const OlderAccount& account, diagnosis::Paragraphs& text) {
   }
 }
 
-bool MayHaveErased(const MergeAccount& merge, Fate fate) {
+bool HasUnnamedWith(const MergeAccount& merge, Fate fate) {
   return std::ranges::any_of(merge.streams, [&](const OlderAccount& account) {
-    return std::ranges::any_of(account.groups, [&](const OlderAccount::Group& it) {
-      return it.fate == fate && (fate == Fate::kKept || it.evidence != Evidence::kDeletion);
-    });
+    return !account.is_overruled &&
+           std::ranges::count(account.groups, fate, &OlderAccount::Group::fate) > 0;
   });
 }
 
 }  // namespace
+
+Status OlderChoice::AddRemovals(const std::string& text) {
+  const size_t equals = text.rfind('=');
+  if (equals == 0 || equals == std::string::npos)
+    return {Code::kInvalid, "\"" + text + "\" does not have the form STREAM=SEQUENCES"};
+  ATREST_ASSIGN(const auto ranges, selection::ParseSequences(text.substr(equals + 1)));
+  auto& own = removals[kept_streams.emplace_back(text.substr(0, equals))];
+  own.insert(own.end(), ranges.begin(), ranges.end());
+  return {};
+}
+
+UndeleteWish OlderChoice::WishFor(const std::string& stream) const {
+  UndeleteWish wish;
+  for (const auto& [name, ranges] : removals) {
+    if (NamesStream(name, stream))
+      wish.removals.insert(wish.removals.end(), ranges.begin(), ranges.end());
+  }
+  wish.undeletes = !wish.removals.empty() || (undeletes && NamingOf(stream) == Naming::kNamed);
+  return wish;
+}
 
 Naming OlderChoice::NamingOf(const std::string& stream) const {
   const auto names_it = [&](const std::string& name) { return NamesStream(name, stream); };
@@ -161,21 +193,33 @@ Status OlderChoice::CheckStreams(const std::vector<std::string>& streams) const 
   for (const std::string& name : kept_streams) {
     const auto count =
         std::ranges::count_if(streams, [&](const auto& it) { return NamesStream(name, it); });
+    const std::string option = removals.contains(name) ? "--removal" : "--keep-older-in";
     if (count > 1) {
-      return {Code::kUnsupported, "--keep-older-in: several accounts have a stream " + name +
-                                      "; name it as ACCOUNT/STREAM"};
+      return {Code::kUnsupported,
+              option + ": several accounts have a stream " + name + "; name it as ACCOUNT/STREAM"};
     }
     if (count == 0)
       return {Code::kUnsupported,
-              "--keep-older-in: no input has a stream " + name +
+              option + ": no input has a stream " + name +
                   (name == "NAME" ? "; replace NAME by the stream that had the accident" : "")};
+  }
+  return {};
+}
+
+Status OlderAccount::CheckRemovals(const UndeleteWish& wish) const {
+  for (const stores::jetstream::SequenceRange& range : wish.removals) {
+    const auto overlaps = [&](const Removal& it) { return !it.sequences().Within(range).empty(); };
+    if (std::ranges::any_of(removals, overlaps)) continue;
+    return {Code::kUnsupported,
+            "--removal: " + stream + " has no removal that can be undone at sequence " +
+                std::to_string(range.first) + "; `atrest inspect` lists those of a store"};
   }
   return {};
 }
 
 bool OlderAccount::has_differences() const {
   return !groups.empty() || !changed_settings.empty() || !new_settings.empty() || has_passed_jobs ||
-         !missing.empty() || !intact.empty() || !dropped_markers.empty() ||
+         !missing.empty() || !intact.empty() || !dropped_markers.empty() || !removals.empty() ||
          undeleted + deleted_keys + overwritten_keys > 0;
 }
 
@@ -215,7 +259,7 @@ std::string MergeAccount::Summary() const {
   return "Only an older copy has " + Counted(all, "message") + ": " + Join(parts) + ".";
 }
 
-std::string MergeAccount::Text() const {
+std::string MergeAccount::Text(bool is_verbose) const {
   if (streams.empty()) return "";
   diagnosis::Paragraphs text;
   if (Summary().empty()) text.Add(kLabel, "No message is only in an older copy.");
@@ -234,19 +278,24 @@ std::string MergeAccount::Text() const {
     if (!account.new_settings.empty())
       text.Add(kLabel, "  Changed " + Join(account.new_settings) + ".");
   }
-  if (MayHaveErased(*this, Fate::kKept))
-    text.Add(kLabel, "Messages that a client has erased may be among those that were kept.");
-  if (MayHaveErased(*this, Fate::kSetAside)) {
+  if (HasUnnamedWith(*this, Fate::kSetAside)) {
     text.Add(kLabel,
              "No file shows an erasure among the messages that were set aside, but a purge or the "
              "deletion of a stream can hide one.");
   }
-  const bool has_kept_unasked = std::ranges::any_of(streams, [](const OlderAccount& it) {
-    return !it.is_overruled &&
-           std::ranges::count(it.groups, Fate::kKept, &OlderAccount::Group::fate) > 0;
-  });
-  if (has_kept_unasked) text.Add(kLabel, "To leave the kept messages out, add --set-aside-older.");
+  if (HasUnnamedWith(*this, Fate::kKept)) {
+    text.Add(kLabel,
+             "Messages that a client has erased may be among those that were kept. To leave the "
+             "kept messages out, add --set-aside-older.");
+  }
   AddCommands(*this, text);
+  std::vector<ListedRemoval> others;
+  for (const OlderAccount& account : streams) {
+    for (ListedRemoval& it : RemovalsOf(account, *this)) {
+      if (!it.removal.is_undone) others.push_back(std::move(it));
+    }
+  }
+  AddRemovals(others, is_verbose, text);
   return text.text();
 }
 
@@ -272,6 +321,7 @@ void MergeAccount::AddTo(nlohmann::ordered_json& report) const {
                    {"intact", RangesJson(account.intact)},
                    {"undeleted", account.undeleted},
                    {"dropped_markers", RangesJson(account.dropped_markers)},
+                   {"removals", RemovalsJson(RemovalsOf(account, *this))},
                    {"command", own.empty() ? Json() : Json(own)}});
   }
   const std::string keep = CommandToKeep(*this);

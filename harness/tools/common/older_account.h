@@ -4,11 +4,13 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <nlohmann/json_fwd.hpp>
 #include <string>
 #include <vector>
 
 #include "harness/stores/jetstream/sequences.h"
+#include "harness/tools/common/removal.h"
 #include "reference/base/status.h"
 
 namespace atrest::rescue {
@@ -20,17 +22,29 @@ enum class Naming : uint8_t {
   kSpared,  // Only other streams are named, so it gets back nothing that it has removed.
 };
 
+// What the user wants undone in one stream.
+struct UndeleteWish {
+  bool undeletes = false;
+  std::vector<stores::jetstream::SequenceRange> removals = {};  // Empty for the last one.
+};
+
 struct OlderChoice {
   bool sets_aside = false;
   bool keeps_all = false;
   std::vector<std::string> kept_streams = {};  // Each is [ACCOUNT/]STREAM.
   bool undeletes = false;                      // In those streams.
+  // By the name of one of those streams.
+  std::map<std::string, std::vector<stores::jetstream::SequenceRange>> removals = {};
   // The user's command without --set-aside-older and with a new output, quoted for a shell.
   std::string command = {};
 
   bool keeps_any() const { return keeps_all || !kept_streams.empty(); }
+  bool undeletes_any() const { return undeletes || !removals.empty(); }
+  // TEXT is [ACCOUNT/]STREAM=SEQUENCES.
+  Status AddRemovals(const std::string& text);
   // STREAM is ACCOUNT/STREAM.
   Naming NamingOf(const std::string& stream) const;
+  UndeleteWish WishFor(const std::string& stream) const;
   // Fails with kUnsupported unless each of `kept_streams` names exactly one of STREAMS.
   Status CheckStreams(const std::vector<std::string>& streams) const;
 };
@@ -75,7 +89,12 @@ struct OlderAccount {
   uint64_t deleted_keys = 0;
   uint64_t overwritten_keys = 0;
   Ranges dropped_markers = {};
+  // These two concern a named stream.
+  std::vector<Removal> removals = {};
+  bool has_gained = false;  // Its clients get something that the latest copy did not give them.
 
+  // Fails with kUnsupported if WISH names a removal that the stream does not have.
+  Status CheckRemovals(const UndeleteWish& wish) const;
   bool has_differences() const;
   void Add(Fate fate, Evidence evidence, uint64_t messages);
 };
@@ -92,7 +111,7 @@ struct MergeAccount {
   // One sentence for the answer of a report; empty if all copies have the same messages.
   std::string Summary() const;
   // The paragraphs of a report. They list every stream that has such messages, however many.
-  std::string Text() const;
+  std::string Text(bool is_verbose = false) const;
   // Sets the member "merge", unless nothing was merged.
   void AddTo(nlohmann::ordered_json& report) const;
 };

@@ -1,6 +1,7 @@
-// Words the sequences of some messages for a report. Threads: a pure function.
+// Words the sequences of some messages for a report. Threads: pure functions.
 #pragma once
 
+#include <nlohmann/json.hpp>
 #include <string>
 #include <vector>
 
@@ -22,6 +23,13 @@ inline std::string LostRangesText(const std::vector<stores::jetstream::SequenceR
   }
   return Counted(count, "message") + ", sequence " + Join(shown) +
          (shown.size() < ranges.size() ? " and more" : "");
+}
+
+inline nlohmann::ordered_json RangesJson(
+    const std::vector<stores::jetstream::SequenceRange>& ranges) {
+  auto json = nlohmann::ordered_json::array();
+  for (const auto& [first, last] : ranges) json.push_back({first, last});
+  return json;
 }
 
 }  // namespace atrest::rescue

@@ -144,7 +144,9 @@ bool Report::has_any() const {
   return is_node_without_streams || std::ranges::any_of(streams, &Rescued::is_written);
 }
 
-bool Report::is_all() const { return doubts.empty() && !NeedsChecking(*this); }
+bool Report::is_all() const {
+  return doubts.empty() && !has_undeleted_nothing && !NeedsChecking(*this);
+}
 
 Status CheckNewKey(const stores::NamedKey& key) {
   const Status secret = keys::CheckIsSecret(key.key);
@@ -191,6 +193,8 @@ Conclusion ConclusionOf(const Report& report) {
     conclusion.doubts.emplace_back("the store changed while it was read");
   } else if (!report.has_any()) {
     conclusion.nothing = "nothing could be recovered";
+  } else if (report.has_undeleted_nothing && !HasLoss(report)) {
+    conclusion.nothing = "nothing was undeleted";
   } else if (NeedsChecking(report)) {
     conclusion.failures.emplace_back(HasLoss(report) ? "something was lost; see LOST"
                                                      : "see CHECK");
@@ -218,11 +222,11 @@ std::string PrintReport(const Report& report, const std::string& out, bool is_ve
   const char* all = "All data in the store's files was recovered.";
   if (report.records().value_or(RecordAccount()).set_aside > 0)
     all = "Only messages that their stream no longer had were set aside.";
-  if (report.merge.Count(OlderAccount::Fate::kLeftOut) > 0)
+  if (report.records().value_or(RecordAccount()).removed() > 0)
     all = "Only messages that their stream no longer had were left out.";
   if (has_dropped) all = "Only what the selection leaves out is missing.";
-  const char* const rest =
-      HasLoss(report) ? "Something was lost; see LOST and CHECK below." : "See CHECK below.";
+  const char* rest = report.has_undeleted_nothing ? "Nothing was undeleted." : "See CHECK below.";
+  if (HasLoss(report)) rest = "Something was lost; see LOST and CHECK below.";
   text.Add("Answer", VerdictOf(report) + (report.is_all() ? all : rest));
   text.Add("Answer", "Recovered " + Counted(report.messages(), "message") + " in " +
                          Counted(report.streams.size(), "stream") + " from " + report.what + ".");
@@ -266,7 +270,7 @@ std::string PrintDetails(const Report& report, bool is_verbose) {
     text.Add("Cluster", "repaired: " + repair + ".");
   for (const std::string& note : report.notes) text.Add("Note", note);
   for (const std::string& next : report.next) text.Add("Next", next);
-  return head + problems.text() + report.judgement.Text(is_verbose) + report.merge.Text() + middle +
+  return head + problems.text() + report.judgement.Text(is_verbose) + report.merge.Text(is_verbose) + middle +
          text.text();
 }
 

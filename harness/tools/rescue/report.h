@@ -65,6 +65,7 @@ struct Report {
   std::map<std::string, RecordAccount> deleted_streams = {};
   MergeAccount merge = {};
   std::vector<std::string> doubts = {};  // Sentences about what could not be checked.
+  bool has_undeleted_nothing = false;    // Although the user has asked for that.
 
   uint64_t messages() const;
   // The sum over the streams. It is empty for an SQL store, whose rows are all written or lost.

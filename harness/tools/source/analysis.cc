@@ -24,18 +24,17 @@ namespace {
 using analysis::Analysis;
 using analysis::Effect;
 using analysis::Finding;
-using analysis::jetstream::StreamObserver;
 
 Result<Analysis> AnalyzeJetStream(const Source& source, const Request& request, Purpose purpose,
-                                  const StreamObserver& observe) {
+                                  const StoreObserver& observe) {
   analysis::jetstream::Request asked{QuestionAbout(source, request)};
-  asked.observe = observe;
   if (purpose == Purpose::kServer) {
     ATREST_ASSIGN(const StoreAccess access, StoreAccess::Of(source.name));
     ATREST_TRY(access.CheckIsReadable());
   }
   ListedStore listed(source, request, true);
   ATREST_TRY(listed.List());
+  if (observe) asked.observe = [&](const auto&... stream) { observe(listed.store(), stream...); };
   if (purpose == Purpose::kServer)
     ATREST_TRY(ConfigureJetStream(source, listed.store(), request, asked));
   ATREST_ASSIGN(Analysis found, analysis::jetstream::Analyze(listed.store(), asked));
@@ -99,7 +98,7 @@ Result<Analyzed> WithoutDiagnosis(Result<Analysis> found) {
 }
 
 Result<Analyzed> AnalyzeByKind(const Source& source, const Request& request, Purpose purpose,
-                               const StreamObserver& observe) {
+                               const StoreObserver& observe) {
   switch (source.kind) {
     case Kind::kJetStream:
       return WithoutDiagnosis(AnalyzeJetStream(source, request, purpose, observe));
@@ -131,7 +130,7 @@ void AdviseQuotes(const std::string& config, Analysis& result) {
 }
 
 Result<Analyzed> AnalyzeOnce(const Source& source, const Request& request, Purpose purpose,
-                             const StreamObserver& observe) {
+                             const StoreObserver& observe) {
   auto analyzed = AnalyzeByKind(source, request, purpose, observe);
   // NATS Streaming takes a key that begins with a dollar sign for a variable that is not set.
   if (purpose == Purpose::kServer && analyzed.status().code() == Code::kInvalid)
@@ -175,7 +174,7 @@ Result<Analyzed> Analyze(const Source& source, const Request& request, Purpose p
 }
 
 Result<Analyzed> Analyze(const Source& source, const Request& request, Purpose purpose,
-                         const StreamObserver& observe) {
+                         const StoreObserver& observe) {
   constexpr int kAttemptsMax = 3;
   constexpr int64_t kPatienceNs = 10'000'000'000;
   if (!IsViewed(source, request)) return AnalyzeOnce(source, request, purpose, observe);

@@ -4,6 +4,7 @@
 // Threads: one caller.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <string>
 
@@ -37,9 +38,13 @@ struct Analyzed {
 // no findings. If the source changes, its view may be taken again, so call this before reading it.
 Result<Analyzed> Analyze(const Source& source, const Request& request, Purpose purpose);
 
+using StoreObserver = std::function<void(
+    const stores::StoreToRead&, const stores::jetstream::StreamFolder&,
+    const stores::jetstream::StreamFiles&, const stores::jetstream::StreamScan&)>;
+
 // The same, and OBSERVE is shown each stream of a JetStream store, again with each new view.
 Result<Analyzed> Analyze(const Source& source, const Request& request, Purpose purpose,
-                         const analysis::jetstream::StreamObserver& observe);
+                         const StoreObserver& observe);
 
 // Asks about a server that starts now on SOURCE.
 analysis::Question QuestionAbout(const Source& source, const Request& request);

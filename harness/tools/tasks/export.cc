@@ -126,7 +126,7 @@ class ExportRun {
     ATREST_TRY(source::CheckIsNoDataSource(task_.out + task_.folder));
     // The export of one directory writes records as they are, so it cannot undo a removal.
     const rescue::OlderChoice& older = task_.source.older;
-    const bool undoes = older.undeletes || (older.keeps_any() && task_.bucket.is_given());
+    const bool undoes = older.undeletes_any() || (older.keeps_any() && task_.bucket.is_given());
     Ending opened = task_.source.paths.size() > 1 || undoes ? MergeSources() : OpenSource();
     if (!opened.is_complete()) return opened;
     ATREST_TRY(ChooseChannels());
@@ -193,7 +193,7 @@ class ExportRun {
       return {Code::kInvalid, "--raft-log applies only to a NATS Streaming store"};
     if (!is_stan && !has_no_streams && source_.folder.format == nullptr) return source_.Refusal();
     const analysis::Question question = QuestionAbout(source_, request);
-    const auto observe = [this](const auto&... stream) { ledger_.Observe(stream...); };
+    const auto observe = [this](const auto&, const auto&... stream) { ledger_.Observe(stream...); };
     task_.options.proof_of = [this](const auto& message) { return ledger_.Of(message); };
     task_.options.is_set_aside = [this](const auto& it) { return ledger_.IsSetAside(it); };
     ATREST_ASSIGN(auto found, Analyze(source_, request, source::Purpose::kMessages, observe));

@@ -23,6 +23,7 @@
 #include "harness/tools/source/store_access.h"
 #include "harness/tools/tasks/audit.h"
 #include "harness/tools/tasks/raft_inspection.h"
+#include "harness/tools/tasks/removal_list.h"
 #include "harness/tools/tasks/sql/inspection.h"
 #include "reference/base/assign.h"
 
@@ -31,6 +32,10 @@ namespace {
 
 using source::Kind;
 using source::Source;
+
+constexpr char kUnlessAccident[] =
+    "If a removal above was an accident, undo it before a server overwrites its messages. "
+    "Otherwise the store needs no change.";
 
 bool NoKeyFits(const analysis::Analysis& found) {
   return std::ranges::count(found.findings, analysis::ids::kNoKeyFits, &analysis::Finding::id) > 0;
@@ -62,10 +67,15 @@ void PrintAnalysis(const std::string& what, const analysis::Analysis& found, boo
 }
 
 Status PrintJetStream(const Source& store, const analysis::Analysis& found,
+                      const std::vector<rescue::ListedRemoval>& removals,
                       const Inspection& inspection, const Console& console) {
-  if (!inspection.json)
+  if (!inspection.json) {
     PrintAnalysis(store.name + " is a JetStream store.", found, true, inspection.is_verbose,
                   console);
+    diagnosis::Paragraphs text;
+    AddRemovals(removals, inspection.is_verbose, text);
+    if (!removals.empty()) console.Print("\n" + text.text());
+  }
   if (!inspection.json && !inspection.messages) return Status();
   source::ListedStore listed(store, inspection.source, true);
   ATREST_TRY(listed.List());
@@ -74,7 +84,8 @@ Status PrintJetStream(const Source& store, const analysis::Analysis& found,
   listed.store().keys = analysis::jetstream::WithConfiguredKeys(listed.store().keys, servers);
   if (!inspection.json)
     return inspect::ListRecords(listed.store(), inspection.payloads, console.out);
-  const std::string member = "\"analysis\": " + JsonText(analysis::AnalysisJson(found));
+  const std::string member = "\"analysis\": " + JsonText(analysis::AnalysisJson(found)) +
+                             ",\n  \"removals\": " + JsonText(RemovalsJson(removals));
   return inspect::PrintStoreAsJson(listed.store(), inspection.payloads, member, console.out);
 }
 
@@ -157,7 +168,10 @@ Ending InspectStore(const Source& store, const Inspection& inspection, const Con
   const bool is_listed = inspection.json && store.trouble.ok() && !store.is_file() &&
                          store.kind != Kind::kOtherStore && store.kind != Kind::kRaftLog;
   if (!is_store && !is_listed) return store.Refusal();
-  ATREST_ASSIGN(auto found, Analyze(store, inspection.source, source::Purpose::kServer));
+  RemovalList list(inspection.is_verbose || inspection.json);
+  const auto observe = [&](const auto&... stream) { list.Observe(stream...); };
+  ATREST_ASSIGN(auto found, Analyze(store, inspection.source, source::Purpose::kServer, observe));
+  const auto removals = list.Take(QuestionAbout(store, inspection.source).commands);
   DoubtAssumedKeys(inspection.source, found);
   if (!inspection.json) {
     analysis::Analysis& printed = found.diagnosis ? found.diagnosis->analysis : found.analysis;
@@ -165,11 +179,14 @@ Ending InspectStore(const Source& store, const Inspection& inspection, const Con
   }
   if (found.diagnosis) {
     ATREST_TRY(PrintStanFiles(store, found, inspection, console));
+  } else if (store.kind == Kind::kStanSql) {
+    ATREST_TRY(PrintSql(store, found.analysis, inspection, console));
   } else {
-    const auto print = store.kind == Kind::kStanSql ? PrintSql : PrintJetStream;
-    ATREST_TRY(print(store, found.analysis, inspection, console));
+    ATREST_TRY(PrintJetStream(store, found.analysis, removals, inspection, console));
   }
-  if (!inspection.json) console.Print("\n" + NextStepText(NextStepOf(found.analysis)));
+  analysis::NextStep next = NextStepOf(found.analysis);
+  if (!removals.empty() && next.advice == analysis::kNothingToDo) next.advice = kUnlessAccident;
+  if (!inspection.json) console.Print("\n" + NextStepText(next));
   console.out.flush();
   if (!is_store) return store.Refusal();
   if (found.diagnosis) return EndingOfStanFiles(store, *found.diagnosis, inspection, console);

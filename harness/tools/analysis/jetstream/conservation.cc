@@ -244,7 +244,11 @@ class CopyComparison {
     differences_.may_be_erased = differences_.may_be_erased.With(
         deleted.With(it.evidence.skipped).Without(settled).Without(unerased));
     LeaveOutUnproven(it, deleted.Without(changed).Without(unerased));
-    removed_later_ = removed_later_.With(deleted.Without(changed));
+    // A purge of the oldest messages destroys the traces of any erasure among them.
+    const Sequences purged = it.evidence.looks_purged.With(it.by_rules.By(Proof::kPurge))
+                                 .With(it.evidence.recorded.By(Proof::kPurge))
+                                 .Without(settled.With(unerased));
+    removed_later_ = removed_later_.With(deleted.With(purged).Without(changed));
     if (contents_.doubts.contains(Doubt::kRemoved))
       Remove(it, Proof::kIndex,
              contents_.doubts.at(Doubt::kRemoved).Without(it.view->contents->held));

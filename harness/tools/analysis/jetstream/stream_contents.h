@@ -74,6 +74,10 @@ struct StreamContents {
   bool ends_with_empty_block = false;
   // Set if `held` includes the messages that only the Raft log has.
   std::shared_ptr<const stores::jetstream::LogTail> tail = {};
+  // These are set only where removals may be undone. `recorded` then includes the removed messages
+  // that no block has any longer.
+  std::shared_ptr<const stores::jetstream::LogHistory> history = {};
+  Sequences only_in_history = {};
 
   bool has_compressed_blocks = false;
   bool has_index = false;          // One that can be read, current or not.

@@ -45,10 +45,9 @@ struct BucketRecords {
     if (nats::FilterMatches("$O.*.C.>", message.subject))
       return chunks[message.subject].push_back(message.sequence);
     Revision& revision = keys[message.subject][message.sequence];
-    revision.is_marker = analysis::jetstream::IsDeleteMarker(message);
+    revision.is_marker = HidesKey(message);
     if (!nats::FilterMatches("$O.*.M.>", message.subject)) return;
     const nlohmann::json object = nats::JsonOf(AsText(message.payload));
-    revision.is_marker = revision.is_marker || nats::FlagOf(object, "deleted");
     revision.name = nats::TextOf(object, "name");
     revision.chunk_subject = analysis::jetstream::ChunksOfObject(message).value_or("");
     revision.chunks = nats::NumberOf(object, "chunks");
@@ -79,7 +78,14 @@ bool HasKeys(const StreamCopy& copy) {
          copy.folder.stream.starts_with("OBJ_");
 }
 
-KeyChanges ChangesOfKeys(const std::vector<StreamCopy*>& copies, uint64_t since) {
+bool HidesKey(const FoundMessage& message) {
+  return analysis::jetstream::IsDeleteMarker(message) ||
+         (nats::FilterMatches("$O.*.M.>", message.subject) &&
+          nats::FlagOf(nats::JsonOf(AsText(message.payload)), "deleted"));
+}
+
+KeyChanges ChangesOfKeys(const std::vector<StreamCopy*>& copies, uint64_t since,
+                         const std::optional<Sequences>& chosen) {
   const BucketRecords records(copies);
   KeyChanges changes;
   std::vector<uint64_t> markers;
@@ -101,7 +107,9 @@ KeyChanges ChangesOfKeys(const std::vector<StreamCopy*>& copies, uint64_t since)
     if (existed && !held.empty() && held.back() > since)
       ++(held.back() == value ? changes.overwrites : changes.deletions);
     const auto above = std::ranges::upper_bound(held, value);
-    if (value == 0 || (above != held.end() && *above <= since)) continue;
+    const bool stays_deleted =
+        above != held.end() && (chosen ? !chosen->Contains(held.back()) : *above <= since);
+    if (value == 0 || stays_deleted) continue;
     const std::string name = NameOf(subject, revisions.at(value));
     if (!records.IsWhole(revisions.at(value), records.held)) {
       changes.incomplete.push_back(name);

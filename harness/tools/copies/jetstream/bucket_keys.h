@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -13,6 +14,8 @@
 namespace atrest::rescue {
 
 bool HasKeys(const StreamCopy& copy);
+// Whether MESSAGE is a delete marker, or the description of a deleted object.
+bool HidesKey(const stores::FoundMessage& message);
 
 struct KeyChanges {
   // How many keys of the older copy were deleted or overwritten since, whatever the merge keeps.
@@ -30,8 +33,10 @@ struct KeyChanges {
   std::vector<std::string> incomplete = {};  // The objects whose last description lacks chunks.
 };
 
-// SINCE is the last sequence of the older copy, or 0. These two functions read all COPIES.
-KeyChanges ChangesOfKeys(const std::vector<StreamCopy*>& copies, uint64_t since);
+// SINCE is the last sequence of the older copy, or 0. If CHOSEN is set, only its markers are to be
+// dropped, whatever their age. These two functions read all COPIES.
+KeyChanges ChangesOfKeys(const std::vector<StreamCopy*>& copies, uint64_t since,
+                         const std::optional<stores::jetstream::Sequences>& chosen);
 
 // Returns those of the REMOVED records that give a key a newer value, with their chunks.
 stores::jetstream::Sequences NewestValuesAmong(const stores::jetstream::Sequences& removed,

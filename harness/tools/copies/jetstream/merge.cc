@@ -287,6 +287,7 @@ MergedStream MergeCopies(std::vector<StreamCopy*> copies, const NodeMetadata& no
   CompareSettings(merged);
   if (!applies_logs) return merged;
   ApplyRaftLogs(merged.copies, merged.remarks);
+  if (keeps_older) AddLogHistory(merged.copies);
   MergeConsumers(name, newest, merged);
   return merged;
 }

@@ -1,6 +1,7 @@
 #include "harness/tools/copies/jetstream/merge_logs.h"
 
 #include <algorithm>
+#include <memory>
 #include <string>
 #include <utility>
 
@@ -137,6 +138,30 @@ void ApplyRaftLogs(const std::vector<StreamCopy*>& copies, MergeRemarks& remarks
     remarks.to_check.push_back("the messages after sequence " + std::to_string(stored_last) +
                                " come from a Raft log, and the cluster may have rejected or "
                                "changed some of them");
+  }
+}
+
+void AddLogHistory(const std::vector<StreamCopy*>& copies) {
+  const StreamCopy& latest = *copies.front();
+  if (!latest.contents.tail || latest.contents.held.size() == latest.contents.last.sequence) return;
+  std::vector<StreamCopy*> replicas = copies;
+  std::erase_if(replicas, [&](const StreamCopy* it) { return !AreOfOneGroup(*it, latest); });
+  auto longest = std::make_shared<stores::jetstream::LogHistory>();
+  for (const StreamCopy* copy : replicas) {
+    stores::jetstream::LogHistory own = ReadLogHistory(*TailOf(copy));
+    if (own.messages.size() > longest->messages.size()) *longest = std::move(own);
+  }
+  if (longest->messages.empty()) return;
+  const Sequences unrecorded = longest->messages.Without(RecordedByAny(copies));
+  for (StreamCopy* copy : replicas) {
+    StreamContents& contents = copy->contents;
+    contents.history = longest;
+    unrecorded.ForEach([&](uint64_t sequence) {
+      if (contents.CountsAsRemoved(sequence)) contents.only_in_history.Add(sequence);
+    });
+    contents.recorded = contents.recorded.With(contents.only_in_history);
+    contents.removed = contents.removed.With(contents.only_in_history);
+    contents.proofs.Add(stores::Proof::kPurge, contents.only_in_history);
   }
 }
 

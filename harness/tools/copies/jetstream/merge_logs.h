@@ -18,4 +18,8 @@ bool IsLogBehind(const StreamCopy& a, const StreamCopy& b);
 // Applies the Raft logs that a cluster would go on with. COPIES have the most current node first.
 void ApplyRaftLogs(const std::vector<StreamCopy*>& copies, MergeRemarks& remarks);
 
+// Gives the replicas among COPIES the removed messages that only one of their Raft logs still has.
+// REQUIRES: their logs have been applied.
+void AddLogHistory(const std::vector<StreamCopy*>& copies);
+
 }  // namespace atrest::rescue

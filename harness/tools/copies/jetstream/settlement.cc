@@ -84,9 +84,11 @@ class Settlement {
   SettledDoubts Run() {
     SeparateStaleReplicas();
     FindForks();
-    SinceOlderCopy since(merged_, policy_.undeletes, account_);
+    const bool has_latest = !merged_.copies.empty() && !merged_.is_only_in_older_copies;
+    const Sequences present = has_latest ? merged_.copies.front()->contents.held : Sequences();
     Compare();
-    merged_.is_named() ? KeepOlder() : DecideAboutOlder();
+    SinceOlderCopy since(merged_, policy_.wish, differences_, account_);
+    merged_.is_named() ? KeepOlder(since) : DecideAboutOlder();
     Apply();
     const Sequences undeleted = since.Recover(policy_.destination != Destination::kAllVersions);
     for (const std::vector<StreamCopy*>& copies : EarlierStreamsOf(merged_)) SettleEarlier(copies);
@@ -99,11 +101,14 @@ class Settlement {
       for (const auto& [doubt, messages] : copy->contents.set_aside)
         AddDoubt(doubt, messages, settled_.set_aside);
     }
-    if (merged_.is_named() && !returned_.empty()) {
-      Warn("kept " + LostRangesText(returned_.Ranges()) +
-           ", that only an older copy has, as requested. Messages that a client has deleted or "
-           "erased on purpose may be among them");
+    const Sequences unchosen = returned_.Without(since.undone());
+    if (merged_.is_named() && !unchosen.empty()) {
+      Warn("kept " + LostRangesText(unchosen.Ranges()) +
+           ", that only an older copy has, as requested. Messages that a client has removed on "
+           "purpose may be among them");
     }
+    account_.has_gained =
+        !HeldByAny(merged_.copies).Without(present).empty() || !account_.dropped_markers.empty();
     account_.is_overruled = merged_.is_named();
     account_.changed_settings = {merged_.changed_settings.begin(), merged_.changed_settings.end()};
     return std::move(settled_);
@@ -202,28 +207,29 @@ class Settlement {
     account_.Add(fate, Evidence::kNone, messages.size());
   }
 
-  void KeepOlder() {
-    returned_ = differences_.removed.All()
-                    .With(InDoubt(Doubt::kRemovedInOtherCopy))
-                    .With(InDoubt(Doubt::kOnlyInOlderCopy));
+  // What stays out is saved, unless its removal is proved or may have been an erasure.
+  void KeepOlder(const SinceOlderCopy& since) {
+    const Sequences older = differences_.removed.All()
+                                .With(InDoubt(Doubt::kRemovedInOtherCopy))
+                                .With(InDoubt(Doubt::kOnlyInOlderCopy));
+    const Sequences leaving = older.SharedWith(since.staying_out());
+    const Sequences unsaved =
+        leaving.SharedWith(differences_.removed.All().With(since.possibly_erased()));
+    returned_ = older.Without(leaving);
     Enter(Fate::kKept, returned_);
-    differences_.removed = {};
+    Enter(Fate::kSetAside, leaving.Without(unsaved));
+    Enter(Fate::kLeftOut, unsaved);
+    differences_.removed = differences_.removed.About(unsaved);
+    differences_.removed.Add(Proof::kTombstone, unsaved.Without(differences_.removed.All()));
     differences_.doubts =
-        DoubtsAbout(AllIn(differences_.doubts).Without(returned_), differences_.doubts);
+        DoubtsAbout(AllIn(differences_.doubts).Without(older), differences_.doubts);
     AddDoubt(Doubt::kOnlyInOlderCopy, returned_, differences_.doubts);
-  }
-
-  // A retry leaves every job of a queue without a proof, and its acknowledgement leaves the same
-  // tombstone as an erasure. If the deliveries suffice for all jobs, nothing suggests an erasure,
-  // so they are saved. They still stay out of the stream.
-  void SavePlausibleJobs() {
-    Sequences jobs = merged_.plausibly_finished.SharedWith(differences_.may_be_erased);
-    for (const StreamCopy* copy : merged_.copies) jobs = jobs.Without(copy->contents.erased);
-    if (jobs.empty() || policy_.destination != Destination::kStream) return;
-    const Sequences deleted = differences_.removed.By(Proof::kTombstone).SharedWith(jobs);
-    differences_.may_be_erased = differences_.may_be_erased.Without(jobs);
-    differences_.removed = differences_.removed.Without(deleted);
-    AddDoubt(Doubt::kRemovedInOtherCopy, deleted, differences_.doubts);
+    AddDoubt(Doubt::kRemovedInOtherCopy, leaving.Without(unsaved), differences_.doubts);
+    account_.has_unproven_loss = !leaving.empty() && since.undone().empty();
+    if (account_.has_unproven_loss) {
+      Warn("left out " + LostRangesText(leaving.Ranges()) +
+           ", which may have been erased. To get them back, choose their removal under Removed");
+    }
   }
 
   // Setting a consumer back repeats finished jobs, which only the user may decide on. The messages
@@ -264,7 +270,6 @@ class Settlement {
   }
 
   void DecideAboutOlder() {
-    SavePlausibleJobs();
     const Sequences unproven = InDoubt(Doubt::kOnlyInOlderCopy);
     const Sequences deleted = InDoubt(Doubt::kRemovedInOtherCopy);
     const Sequences leaving = SetsOlderAside() ? unproven.With(deleted) : deleted;
@@ -352,13 +357,13 @@ class Settlement {
       if (!copy->contents.oversized.empty())
         SetAside({{Doubt::kTooLarge, copy->contents.oversized}}, copy->contents);
     }
-    if (merged_.copies.size() < 2 && returned.empty() && !policy_.undeletes) return;
+    if (merged_.copies.size() < 2 && returned.empty() && !policy_.wish.undeletes) return;
     if (merged_.is_named()) {
       account_.new_settings = MakeRoom(returned, merged_);
       if (!account_.new_settings.empty())
         Warn("changed " + Join(account_.new_settings) +
-             ", so that a server keeps all messages. A limit that was raised still removes the "
-             "oldest messages first, which are the recovered ones");
+             ", so that a server keeps all messages. Set the limits that you want once the "
+             "recovered messages have been read, because a limit removes the oldest ones first");
       return;
     }
     // Where the copies agree, the stream itself had no room for more either.

@@ -33,7 +33,7 @@ struct DoubtPolicy {
   bool sets_older_aside = false;     // Those that only an older copy has.
   bool sets_returned_aside = false;  // Those that their own store doubts, unless IsWeak holds.
   Destination destination = Destination::kStream;
-  bool undeletes = false;  // In a named stream, removed records return if they are intact.
+  UndeleteWish wish = {};  // For a named stream.
 };
 
 struct SettledDoubts {

@@ -1,6 +1,7 @@
 #include "harness/tools/copies/jetstream/since_older_copy.h"
 
 #include <algorithm>
+#include <optional>
 #include <set>
 #include <span>
 #include <utility>
@@ -12,11 +13,13 @@
 #include "harness/stores/jetstream/cluster_nodes.h"
 #include "harness/tools/copies/jetstream/bucket_keys.h"
 #include "harness/tools/copies/jetstream/doubtful_messages.h"
-#include "harness/tools/copies/jetstream/erasures.h"
 
 namespace atrest::rescue {
 namespace {
 
+using analysis::jetstream::CopyDifferences;
+using analysis::jetstream::Proofs;
+using stores::Proof;
 using stores::jetstream::SequenceRange;
 using stores::jetstream::Sequences;
 
@@ -38,29 +41,49 @@ std::string KeysText(const std::vector<std::string>& keys, const char* noun) {
          (shown < keys.size() ? " and more)" : ")");
 }
 
-Sequences RecordedByAny(const std::vector<StreamCopy*>& copies) {
-  Sequences recorded;
-  for (const StreamCopy* copy : copies) recorded = recorded.With(copy->contents.recorded);
-  return recorded;
-}
-
 }  // namespace
 
-SinceOlderCopy::SinceOlderCopy(MergedStream& merged, bool undeletes, OlderAccount& account)
-    : merged_(merged), undeletes_(undeletes && merged.is_named()), account_(account) {
+SinceOlderCopy::SinceOlderCopy(MergedStream& merged, const UndeleteWish& wish,
+                               const CopyDifferences& differences, OlderAccount& account)
+    : merged_(merged), undeletes_(wish.undeletes && merged.is_named()), account_(account) {
+  const std::vector<StreamCopy*>& copies = merged.copies;
   has_older_copy_ = undeletes_ ? !merged.has_only_replicas : merged.has_older_copies;
-  applies_ = (has_older_copy_ || merged.is_named()) && !merged.copies.empty() &&
-             !merged.is_only_in_older_copies;
+  applies_ =
+      (has_older_copy_ || merged.is_named()) && !copies.empty() && !merged.is_only_in_older_copies;
   if (!applies_) return;
   const auto end_of = [](const StreamCopy* copy) { return copy->contents.last.sequence; };
-  if (has_older_copy_) since_ = end_of(std::ranges::min(merged.copies, {}, end_of));
-  for (const StreamCopy* copy : merged.copies) {
-    const StreamContents& contents = copy->contents;
-    const bool has_removed =
-        !contents.recorded.Without(contents.held).Within({since_ + 1, UINT64_MAX}).empty();
-    possibly_erased_ =
-        possibly_erased_.With(has_removed ? PossiblyErasedIn(*copy) : contents.erased);
+  if (has_older_copy_) since_ = end_of(std::ranges::min(copies, {}, end_of));
+  if (merged.is_named() || RecordedByAny(copies).Without(HeldByAny(copies)).last() > since_)
+    Choose(wish, differences);
+}
+
+void SinceOlderCopy::Choose(const UndeleteWish& wish, const CopyDifferences& differences) {
+  const std::vector<StreamCopy*>& copies = merged_.copies;
+  const uint64_t since = merged_.has_only_replicas ? 0 : since_;
+  Proofs regular;
+  for (const Proof proof : {Proof::kAcknowledgement, Proof::kLimit, Proof::kReplacement})
+    regular.Add(proof, differences.removed.By(proof));
+  removals_ = FindRemovals({copies.begin(), copies.end()}, regular, since);
+  Sequences removed;
+  Sequences recent = RecordedByAny(copies).Within({since + 1, UINT64_MAX}).With(HeldByAny(copies));
+  for (const Removal& it : removals_.all) {
+    removed = removed.With(it.messages);
+    if (it.may_be_erasure) possibly_erased_ = possibly_erased_.With(it.messages);
+    // A marker hides its key only while the stream has it.
+    recent = recent.Without(it.markers.Within({0, since}))
+                 .Without(it.markers.Without(copies.front()->contents.held));
   }
+  // If a copy has another history, or messages that no removal explains, that is the accident.
+  const Sequences unexplained = AllIn(differences.doubts).Without(removed);
+  if (!wish.removals.empty()) {
+    chosen_ = NamedRemovals(removals_, wish.removals);
+  } else if (merged_.earlier.empty() && merged_.deleted.empty()) {
+    chosen_ = LastRemoval(removals_, recent, since == 0 || unexplained.empty());
+  }
+  const Sequences chosen = chosen_.Messages();
+  const bool is_selective = undeletes_ && !chosen_.parts.empty();
+  if (undeletes_) undone_ = chosen;
+  staying_out_ = (is_selective ? removed.With(regular.All()) : possibly_erased_).Without(chosen);
 }
 
 void SinceOlderCopy::Warn(std::string text) { merged_.remarks.to_check.push_back(std::move(text)); }
@@ -69,20 +92,20 @@ Sequences SinceOlderCopy::Recover(bool may_change) {
   if (!applies_) return {};
   const std::vector<StreamCopy*>& copies = merged_.copies;
   const bool has_keys = HasKeys(*copies.front());
-  const Sequences removed =
-      RecordedByAny(copies).Within({since_ + 1, UINT64_MAX}).Without(HeldByAny(copies));
-  Sequences intact = removed.Without(possibly_erased_);
+  Sequences present = HeldByAny(copies);
+  Sequences intact = chosen_.Messages().Without(present);
   if (has_keys && !intact.empty()) intact = NewestValuesAmong(intact, copies);
   Sequences undeleted;
   if (undeletes_ && may_change) {
-    undeleted = Undelete(std::exchange(intact, {}));
-    const Sequences unsure = removed.SharedWith(possibly_erased_);
-    if (!unsure.empty()) {
-      Warn("did not undelete " + LostRangesText(unsure.Ranges()) +
-           ". Their records are intact, but the files do not rule out that a client erased them");
-    }
+    undeleted = std::exchange(intact, {});
+    for (StreamCopy* copy : copies)
+      copy->contents.HoldAgain(undeleted.SharedWith(copy->contents.recorded));
+    account_.undeleted = undeleted.size();
+    ReportUndone();
   }
   if (has_keys && (has_older_copy_ || undeletes_)) RecoverKeys(merged_.is_named() && may_change);
+  if (merged_.is_named()) ListRemovals();
+  intact = intact.Within({since_ + 1, UINT64_MAX});
   account_.intact = intact.Ranges();
   if (!has_older_copy_) return undeleted;
   if (merged_.is_named() && may_change && !intact.empty()) {
@@ -90,41 +113,62 @@ Sequences SinceOlderCopy::Recover(bool may_change) {
         "left out " + LostRangesText(intact.Ranges()) +
         ", which are newer than the older copy and still intact. To get them back, add --undelete");
   }
-  Sequences present = HeldByAny(copies);
+  present = present.With(undeleted);
   for (const StreamCopy* copy : copies) present = present.With(AllIn(copy->contents.set_aside));
   account_.missing = GapsIn(present, {since_ + 1, copies.front()->contents.last.sequence});
   return undeleted;
 }
 
-Sequences SinceOlderCopy::Undelete(const Sequences& intact) {
-  for (StreamCopy* copy : merged_.copies)
-    copy->contents.HoldAgain(intact.SharedWith(copy->contents.recorded));
-  account_.undeleted = intact.size();
-  if (intact.empty()) {
-    Warn("found no removed message that can be undeleted");
-    return intact;
+void SinceOlderCopy::ReportUndone() {
+  if (chosen_.is_ambiguous) {
+    Warn(
+        "undid no removal, because the last one may have been wanted, and another one has taken "
+        "more messages. Choose one of those under Removed");
   }
-  const StreamCopy& latest = *merged_.copies.front();
-  Warn("undeleted " + LostRangesText(intact.Ranges()) +
-       ". Check them if clients erase messages, because an encrypted store can show " +
-       (latest.contents.has_block_indexes ? "any erasure"
-                                          : "the erasure of a subject's oldest message") +
-       " as a part of a purge");
-  for (const stores::jetstream::ConsumerFiles& consumer : latest.files.consumers) {
+  uint64_t lost = 0;
+  uint64_t traceless_up_to = 0;
+  for (const Removal& it : chosen_.parts) {
+    merged_.remarks.mended.push_back("undid " + it.Text());
+    lost += it.lost;
+    traceless_up_to = std::max(traceless_up_to, it.traceless_up_to);
+  }
+  if (lost > 0) Warn("no file has " + Counted(lost, "further message") + " of that removal");
+  if (traceless_up_to > 0) {
+    merged_.remarks.doubts.push_back(
+        "some messages up to sequence " + std::to_string(traceless_up_to) +
+        " have left no trace, so the files do not show whether that removal has taken them too");
+  }
+  if (std::ranges::any_of(chosen_.parts, &Removal::may_hide_erasure)) {
+    Warn(
+        "that removal has destroyed the traces of earlier ones. If a client had erased messages "
+        "since the older copy, they are back too");
+  }
+  if (has_older_copy_ || undone_.empty() || HasKeys(*merged_.copies.front())) return;
+  for (const stores::jetstream::ConsumerFiles& consumer : merged_.copies.front()->files.consumers) {
     // Only an older copy shows where such a consumer has begun.
-    if (has_older_copy_ || !consumer.state || consumer.state->delivered.stream < intact.first() ||
+    if (!consumer.state || consumer.state->delivered.stream < undone_.first() ||
         nats::ConsumerSettings(consumer.meta.json).deliver_policy() == nats::DeliverPolicy::kAll)
       continue;
     Warn("consumer " + consumer.name +
          " has passed undeleted messages. If it needs them, add --rewind to `atrest rescue`");
   }
-  return intact;
+}
+
+void SinceOlderCopy::ListRemovals() {
+  const Sequences held = HeldByAny(merged_.copies);
+  account_.removals = std::move(removals_.all);
+  for (Removal& it : account_.removals) {
+    it.is_undone = it.markers.empty() ? it.messages.Without(held).empty()
+                                      : it.markers.SharedWith(held).empty() &&
+                                            it.messages.Without(held).empty();
+  }
 }
 
 void SinceOlderCopy::RecoverKeys(bool drops_markers) {
   const stores::jetstream::StreamFolder& folder = merged_.copies.front()->folder;
   const char* noun = folder.stream.starts_with("OBJ_") ? "object" : "key";
-  const KeyChanges changes = ChangesOfKeys(merged_.copies, since_);
+  const KeyChanges changes = ChangesOfKeys(
+      merged_.copies, since_, undeletes_ ? std::optional(chosen_.Markers()) : std::nullopt);
   account_.overwritten_keys = changes.overwrites;
   std::vector<std::string> stale = changes.stale;
   if (!drops_markers) {
@@ -149,9 +193,11 @@ void SinceOlderCopy::RecoverKeys(bool drops_markers) {
                copy->contents.set_aside);
     }
     account_.dropped_markers = changes.markers.Ranges();
-    Warn("clients get " + KeysText(changes.deleted, noun) +
-         " again, even if the deletion was wanted. For that, the delete markers were dropped: " +
-         LostRangesText(changes.markers.Ranges()));
+    (undeletes_ ? merged_.remarks.mended : merged_.remarks.to_check)
+        .push_back("clients get " + KeysText(changes.deleted, noun) + " again" +
+                   (undeletes_ ? "" : ", even if the deletion was wanted") +
+                   ". For that, the delete markers were dropped: " +
+                   LostRangesText(changes.markers.Ranges()));
   }
   if (!changes.incomplete.empty())
     Warn("clients cannot get " + KeysText(changes.incomplete, noun) + ", because chunks are gone");

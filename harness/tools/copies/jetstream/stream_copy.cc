@@ -132,6 +132,21 @@ stores::jetstream::Sequences HeldByAny(const std::vector<StreamCopy*>& copies) {
   return held;
 }
 
+stores::jetstream::Sequences RecordedByAny(const std::vector<StreamCopy*>& copies) {
+  stores::jetstream::Sequences recorded;
+  for (const StreamCopy* copy : copies) recorded = recorded.With(copy->contents.recorded);
+  return recorded;
+}
+
+StreamCopy CopyOf(const stores::StoreToRead& store, const StreamFolder& folder,
+                  const StreamFiles& files, const stores::jetstream::StreamScan& scan,
+                  const std::optional<analysis::Releases>& releases) {
+  StreamCopy copy{&store, "", folder, WithoutLargeTables(files)};
+  copy.contents = analysis::jetstream::ExamineContents(folder, files, scan, releases);
+  if (scan.log.tail.group != nullptr) copy.replayed = WithLogApplied(copy.contents, files, scan);
+  return copy;
+}
+
 Result<ExaminedStore> ExamineStore(const stores::StoreToRead& store, const std::string& name,
                                    analysis::jetstream::Request request) {
   std::mutex mutex;
@@ -139,11 +154,9 @@ Result<ExaminedStore> ExamineStore(const stores::StoreToRead& store, const std::
   request.observe = [&](const StreamFolder& folder, const StreamFiles& files,
                         const stores::jetstream::StreamScan& scan) {
     if (folder.is_raft) return;
-    StreamCopy copy{&store, name, folder, WithoutLargeTables(files)};
+    StreamCopy copy = CopyOf(store, folder, files, scan, request.question.releases);
+    copy.store_name = name;
     ReferToKeys(store.keys, copy.files);
-    copy.contents =
-        analysis::jetstream::ExamineContents(folder, files, scan, request.question.releases);
-    if (scan.log.tail.group != nullptr) copy.replayed = WithLogApplied(copy.contents, files, scan);
     const std::lock_guard lock(mutex);
     copies[folder.path] = std::move(copy);
   };
@@ -248,6 +261,20 @@ Status ForEachStream(const stores::Workers& workers, const std::vector<uint64_t>
   return {};
 }
 
+CopyCursor::CopyCursor(const StreamCopy& copy, const stores::Workers& workers)
+    : copy_(copy), workers_(workers), blocks_(copy.folder.blocks.begin(), copy.folder.blocks.end()) {
+  if (copy.contents.only_in_history.empty()) return;
+  history_.emplace(copy.contents.history->log);
+  AdvanceHistory();
+}
+
+void CopyCursor::AdvanceHistory() {
+  while (history_ && history_->Next()) {
+    if (copy_.contents.only_in_history.Contains(history_->message().sequence)) return;
+  }
+  history_.reset();
+}
+
 bool CopyCursor::NextBlock() {
   const auto open = [&](uint64_t number) -> std::unique_ptr<BlockFile> {
     const KeyFile* key = copy_.files.KeyOfBlock(number);
@@ -277,7 +304,7 @@ bool CopyCursor::NextBlock() {
 
 bool CopyCursor::Next() {
   while (NextRecord()) {
-    if (is_repeat_ || !copy_.contents.held.Contains(message_->sequence)) continue;
+    if (is_repeat() || !copy_.contents.held.Contains(message().sequence)) continue;
     ++delivered_;
     return true;
   }
@@ -285,6 +312,13 @@ bool CopyCursor::Next() {
 }
 
 bool CopyCursor::NextRecord() {
+  if (is_from_history_) AdvanceHistory();
+  const bool has_own = is_from_history_ ? message_.has_value() : NextOwn();
+  is_from_history_ = history_ && (!message_ || history_->message().sequence < message_->sequence);
+  return is_from_history_ || has_own;
+}
+
+bool CopyCursor::NextOwn() {
   std::optional<stores::Unread> unread;
   while (walk_ != nullptr || NextBlock()) {
     if (!walk_->Next(message_, unread) || !file_->status().ok()) {

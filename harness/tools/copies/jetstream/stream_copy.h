@@ -72,6 +72,13 @@ struct StreamCopy {
 };
 
 stores::jetstream::Sequences HeldByAny(const std::vector<StreamCopy*>& copies);
+stores::jetstream::Sequences RecordedByAny(const std::vector<StreamCopy*>& copies);
+
+// Makes the copy of one stream from what the analysis of STORE shows its observer.
+StreamCopy CopyOf(const stores::StoreToRead& store, const stores::jetstream::StreamFolder& folder,
+                  const stores::jetstream::StreamFiles& files,
+                  const stores::jetstream::StreamScan& scan,
+                  const std::optional<analysis::Releases>& releases);
 
 // The metadata of each cluster node.
 using NodeMetadata = std::vector<std::shared_ptr<const stores::jetstream::MetaGroup>>;
@@ -111,10 +118,7 @@ Status ForEachStream(const stores::Workers& workers, const std::vector<uint64_t>
 class CopyCursor {
  public:
   // WORKERS decrypt the next blocks. Both are borrowed.
-  CopyCursor(const StreamCopy& copy, const stores::Workers& workers)
-      : copy_(copy),
-        workers_(workers),
-        blocks_(copy.folder.blocks.begin(), copy.folder.blocks.end()) {}
+  CopyCursor(const StreamCopy& copy, const stores::Workers& workers);
 
   // Returns false at the end.
   bool Next();
@@ -123,15 +127,19 @@ class CopyCursor {
   // From now on, WATCH gets the sequence of each tombstone that the cursor passes.
   void WatchTombstones(std::function<void(uint64_t)> watch) { watch_ = std::move(watch); }
   // Whether the record follows one with a higher or equal sequence.
-  bool is_repeat() const { return is_repeat_; }
+  bool is_repeat() const { return is_repeat_ && !is_from_history_; }
   // Valid until the next call.
-  const stores::FoundMessage& message() const { return *message_; }
+  const stores::FoundMessage& message() const {
+    return is_from_history_ ? history_->message() : *message_;
+  }
   // Whether every held message was delivered. It was not if the store has changed meanwhile.
   bool is_complete() const { return delivered_ == copy_.contents.held.size(); }
 
  private:
   bool NextBlock();
+  bool NextOwn();
   bool NextLogged();
+  void AdvanceHistory();
 
   const StreamCopy& copy_;
   const stores::Workers& workers_;
@@ -144,10 +152,12 @@ class CopyCursor {
   std::unique_ptr<stores::jetstream::BlockWalk> walk_;
   std::optional<stores::FoundMessage> message_;
   std::optional<stores::jetstream::LogCursor> logged_;
+  std::optional<stores::jetstream::LogCursor> history_;  // It stands at its next message.
   std::function<void(uint64_t)> watch_;
   uint64_t last_ = 0;
   uint64_t delivered_ = 0;
   bool is_repeat_ = false;
+  bool is_from_history_ = false;
 };
 
 }  // namespace atrest::rescue

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 #include <nlohmann/json.hpp>
+#include <optional>
 #include <utility>
 
 #include "harness/base/parse_json.h"
@@ -66,9 +67,11 @@ class RoomCensus {
 
   NewSettings Needed() const {
     NewSettings needed;
-    Raise("max_msgs", messages_, Spare(rules_.max_messages, present_messages_), needed);
-    Raise("max_bytes", bytes_, Spare(rules_.max_bytes, present_bytes_), needed);
-    Raise("max_msgs_per_subject", fullest_subject_, 0, needed);
+    Raise("max_msgs", messages_, std::nullopt, needed);
+    // An account can demand a limit of size, and a bucket needs one for its history.
+    Raise("max_bytes", bytes_, std::max(rules_.max_bytes, bytes_ / 2), needed);
+    Raise("max_msgs_per_subject", fullest_subject_,
+          NeedsLimitForSubjects() ? std::optional<uint64_t>(0) : std::nullopt, needed);
     if (oldest_ns_ < now_ns_) {
       const auto age_ns = static_cast<uint64_t>(now_ns_ - oldest_ns_);
       Raise("max_age", age_ns + 1, kTimeToRecoverNs - 1 - age_ns % kSecondNs, needed);
@@ -99,10 +102,6 @@ class RoomCensus {
     ++messages_;
     const uint64_t bytes = analysis::jetstream::RecordBytesOf(message);
     bytes_ += bytes;
-    if (!returned_.Contains(message.sequence)) {
-      ++present_messages_;
-      present_bytes_ += bytes;
-    }
     if (rules_.max_messages_per_subject > 0)
       fullest_subject_ = std::max(fullest_subject_, ++subjects_[message.subject]);
     const int64_t ttl = rules_.allows_ttl ? stores::jetstream::TimeToLive(message.header) : 0;
@@ -114,29 +113,26 @@ class RoomCensus {
       by_subject_[message.subject].Add(message.sequence);
   }
 
-  // A full stream that discards new messages would refuse its publishers, so it keeps the room that
-  // it had.
-  uint64_t Spare(uint64_t limit, uint64_t used) const {
-    return rules_.discards_new ? limit - std::min(limit, used) : 0;
-  }
+  // Clients refuse a bucket without a history, and a server this discard policy without one.
+  bool NeedsLimitForSubjects() const { return rules_.is_bucket || rules_.discards_new_per_subject; }
 
   // The setting NAME gets the value of an older copy if that leaves room for AMOUNT, which undoes a
-  // mistaken update. Otherwise it gets AMOUNT and SPARE.
-  void Raise(const char* name, uint64_t amount, uint64_t spare, NewSettings& needed) const {
+  // mistaken update. Otherwise it gets AMOUNT and SPARE, or no limit if SPARE is not set.
+  void Raise(const char* name, uint64_t amount, std::optional<uint64_t> spare,
+             NewSettings& needed) const {
     const uint64_t own = nats::NumberOf(nats::JsonOf(copies_.front()->files.meta.json), name);
     if (own == 0 || own >= amount) return;
     for (const StreamCopy* copy : copies_) {
       const nlohmann::json settings = nats::JsonOf(copy->files.meta.json);
       const uint64_t limit = nats::NumberOf(settings, name);
-      // Clients refuse a bucket without a history, and a server this discard policy without one.
-      const bool needs_limit = std::string_view(name) == "max_msgs_per_subject" &&
-                               (rules_.is_bucket || rules_.discards_new_per_subject);
+      const bool needs_limit =
+          std::string_view(name) == "max_msgs_per_subject" && NeedsLimitForSubjects();
       const bool is_unlimited = limit == 0 && settings.contains(name) && copy->offset == 0;
       if (limit < amount && (!is_unlimited || needs_limit)) continue;
       needed.emplace_back(name, nats::IntegerOf(settings, name));
       return;
     }
-    needed.emplace_back(name, std::min<uint64_t>(amount + spare, INT64_MAX));
+    needed.emplace_back(name, spare ? static_cast<int64_t>(std::min<uint64_t>(amount + *spare, INT64_MAX)) : -1);
   }
 
   // An interest stream keeps only what some consumer is waiting for.
@@ -156,8 +152,6 @@ class RoomCensus {
   const Sequences returned_;
   uint64_t messages_ = 0;
   uint64_t bytes_ = 0;
-  uint64_t present_messages_ = 0;  // These two leave out the returned messages.
-  uint64_t present_bytes_ = 0;
   uint64_t fullest_subject_ = 0;
   int64_t oldest_ns_ = INT64_MAX;
   bool has_expired_ttl_ = false;

@@ -22,8 +22,8 @@ std::vector<std::string> SettingsWithoutRoom(const MergedStream& merged,
                                              const stores::jetstream::Sequences& returned);
 
 // Changes the settings so that a server keeps all messages of MERGED, and describes each change. A
-// limit gets the value of another copy if that is enough, and is raised as far as needed otherwise.
-// In a queue, the RETURNED messages that no consumer is waiting for are added to
+// limit gets the value of another copy if that is enough, and otherwise leaves room for new
+// messages. In a queue, the RETURNED messages that no consumer is waiting for are added to
 // MergedStream::undelivered. It reads all copies.
 std::vector<std::string> MakeRoom(const stores::jetstream::Sequences& returned,
                                   MergedStream& merged);

@@ -72,15 +72,19 @@ Status JetstreamRescue::ReadAll() {
 // Leaves in STREAMS only the copies that go into the new store.
 Status JetstreamRescue::Merge(std::map<Group, std::vector<StreamCopy*>>& streams) {
   const OlderChoice& older = request_.older;
-  if (older.undeletes && !is_single_server_) {
+  if (older.undeletes_any() && !is_single_server_) {
     return {Code::kUnsupported,
             "--undelete cannot repair one node, because its Raft log and the other nodes would "
             "remove the messages again. Name the stores of all nodes, or add --single-server"};
   }
   report_.merge.command = older.command;
   std::vector<std::string> names;
+  names.reserve(streams.size());
+  for (const auto& [group, copies] : streams) names.push_back(group.first + "/" + group.second);
+  ATREST_TRY(older.CheckStreams(names));
+  bool has_gained = false;
   for (auto& [group, copies] : streams) {
-    const std::string& name = names.emplace_back(group.first + "/" + group.second);
+    const std::string name = group.first + "/" + group.second;
     const bool has_several = copies.size() > 1;
     PreferIntactConsumers(copies);
     MergedStream merged = MergeCopies(copies, metadata_, is_single_server_, older.NamingOf(name));
@@ -88,10 +92,17 @@ Status JetstreamRescue::Merge(std::map<Group, std::vector<StreamCopy*>>& streams
       if (rewind.stream == group.second || rewind.stream == name)
         merged.rewound.insert(rewind.consumer);
     }
-    SettledDoubts doubts = Conserve(
-        merged, {older.sets_aside, out_ != nullptr, request_.destination, older.undeletes});
+    const UndeleteWish wish = older.WishFor(name);
+    SettledDoubts doubts =
+        Conserve(merged, {older.sets_aside, out_ != nullptr, request_.destination, wish});
     copies = merged.copies;
     doubts.older.stream = name;
+    ATREST_TRY(doubts.older.CheckRemovals(wish));
+    has_gained = has_gained || (wish.undeletes && doubts.older.has_gained);
+    if (wish.undeletes && !doubts.older.has_gained && !older.keeps_all)
+      merged.remarks.to_check.emplace_back("nothing was undeleted");
+    for (const std::string& doubt : merged.remarks.doubts)
+      report_.doubts.push_back(name + ": " + doubt + ".");
     if (has_several || stores_.size() > 1 || doubts.older.has_differences())
       report_.merge.streams.push_back(doubts.older);
     if (!copies.empty()) {
@@ -111,7 +122,8 @@ Status JetstreamRescue::Merge(std::map<Group, std::vector<StreamCopy*>>& streams
       report_.notes.push_back(name + ": " + note + ".");
   }
   std::erase_if(streams, [](const auto& stream) { return stream.second.empty(); });
-  return older.CheckStreams(names);
+  report_.has_undeleted_nothing = older.undeletes_any() && !has_gained;
+  return {};
 }
 
 Status JetstreamRescue::RewindConsumers(const std::map<Group, std::vector<StreamCopy*>>& streams) {
