@@ -239,7 +239,8 @@ struct KeepingPurge {
 void ApplyKeepingPurge(const KeepingPurge& keeping, const StoredStream& stored, LogTail& tail) {
   std::deque<uint64_t> kept;
   const auto see = [&](uint64_t sequence, std::string_view subject) {
-    if (sequence > keeping.purge.position || !nats::FilterMatches(keeping.purge.filter, subject)) return;
+    if (sequence > keeping.purge.position || !nats::FilterMatches(keeping.purge.filter, subject))
+      return;
     if (tail.IsRemoved(sequence, subject)) return;
     kept.push_back(sequence);
     if (kept.size() > keeping.keep) kept.pop_front();

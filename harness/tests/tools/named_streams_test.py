@@ -48,10 +48,10 @@ class RecoveryTest(MergeTest):
 class QueueTest(RecoveryTest):
     def test_a_healthy_queue_with_a_retry_repeats_no_job(self):
         self.create("ORDERS")
-        orders, jobs = self.publish("ORDERS.old", 3), set()
+        orders = self.publish("ORDERS.old", 3)
         for name in ("DRAINED", "BUSY"):
             self.create(name, retention="workqueue")
-            jobs |= self.publish(f"{name}.old", 4)
+            self.publish(f"{name}.old", 4)
         self.copy_at_night()
         self.publish("BUSY.new", 1)
         for name, left in (("DRAINED", 0), ("BUSY", 1)):
@@ -66,8 +66,7 @@ class QueueTest(RecoveryTest):
         before = self.served()
         self.ask("STREAM.PURGE.ORDERS")
         report, saved = self.rescue(1, self.night, "--keep-older-in", "ORDERS")
-        self.assertEqual(self.served(), before | orders)
-        self.assertLessEqual(saved, jobs)
+        self.assertEqual((self.served(), saved), (before | orders, set()))
         self.assertEqual(self.client.pull("DRAINED", "worker", 9), [])
         self.assertEqual(len(self.client.pull("BUSY", "worker", 9)), 1)
         self.assertRegex(report,

@@ -101,6 +101,11 @@ class Deployment:
 class GuideTest(program.ProgramTest):
     starts = 0
 
+    def setUp(self):
+        super().setUp()
+        if server_series() < (2, 10):
+            self.skipTest("a purge in this release moves consumers, and a cluster repeats it")
+
     def start(self, names, stores=()):
         self.starts += 1
         return Deployment(self, self.folder / f"start{self.starts}", names, stores)
@@ -201,8 +206,6 @@ class ClusterTest(GuideTest):
         return target
 
     def test_each_recovery(self):
-        if server_series() < (2, 10):
-            self.skipTest("a cluster of this release repeats a purge when it starts")
         self.commands = [it for it in COMMANDS if "node-a" in it]
         live = self.start(NODES)
         self.fill(live, num_replicas=3, placement={"tags": ["east"]})

@@ -155,10 +155,10 @@ class OtherKindsTest(RemovalTest):
         self.copy_at_night()
         self.reject("S")
         self.reject("S")
-        self.erase(4)
+        self.erase(3)
         self.client.receive("S", "worker", 3)
         self.await_count("S", 0)
-        self.assertNotIn("S.job 3", self.rescue(1, self.night)[1])
+        self.assertNotIn("S.job 2", self.rescue(1, self.night)[1])
 
 
 if __name__ == "__main__":

@@ -244,8 +244,9 @@ class CopyComparison {
     differences_.may_be_erased = differences_.may_be_erased.With(
         deleted.With(it.evidence.skipped).Without(settled).Without(unerased));
     LeaveOutUnproven(it, deleted.Without(changed).Without(unerased));
-    // A purge of the oldest messages destroys the traces of any erasure among them.
-    const Sequences purged = it.evidence.looks_purged.With(it.by_rules.By(Proof::kPurge))
+    // Like that hole, a purge of the oldest messages hides any erasure among them.
+    const Sequences purged = it.evidence.looks_purged.With(it.evidence.skipped)
+                                 .With(it.by_rules.By(Proof::kPurge))
                                  .With(it.evidence.recorded.By(Proof::kPurge))
                                  .Without(settled.With(unerased));
     removed_later_ = removed_later_.With(deleted.With(purged).Without(changed));

@@ -1,6 +1,7 @@
 #include "harness/tools/copies/jetstream/deliveries.h"
 
 #include <algorithm>
+#include <compare>
 #include <utility>
 #include <vector>
 
@@ -81,18 +82,26 @@ class DeliveryAudit {
   }
 
   UnprovenDeliveries Unproven() const {
-    const bool are_filtered_exact = AreFilteredDeliveriesExact();
+    const std::strong_ordering of_filtered = CompareFilteredDeliveries();
     UnprovenDeliveries unproven;
+    Sequences implausible;
     for (const DeliveryCount& it : counts_) {
       const uint64_t due = it.known + UnknownIn(it.passed);
       // The consumer of a hot copy can lag behind the messages that its stream has removed.
       const bool is_exact =
           it.deliveries == due ||
-          (it.filters.empty() ? it.deliveries == it.passed.size() : are_filtered_exact);
+          (it.filters.empty() ? it.deliveries == it.passed.size() : std::is_eq(of_filtered));
+      const bool has_enough =
+          it.deliveries >= due || (!it.filters.empty() && std::is_gteq(of_filtered));
       const bool is_proven = is_exact && !it.is_changed && !it.has_one_attempt;
       const Sequences own = it.dead_letters.With(is_proven ? Sequences() : it.at_stake);
-      if (!own.empty()) unproven[it.name] = own;
+      if (!own.empty()) unproven.passed[it.name] = own;
+      unproven.plausible = unproven.plausible.With(own);
+      implausible = implausible.With(has_enough && !it.is_changed ? it.dead_letters : own);
     }
+    // Only a queue removes a message because it was finished.
+    unproven.plausible =
+        retention_ == Retention::kLimits ? Sequences() : unproven.plausible.Without(implausible);
     return unproven;
   }
 
@@ -110,19 +119,19 @@ class DeliveryAudit {
   }
 
   // The subjects of unknown messages are lost. But if no two consumers can share a message, each
-  // must account for one delivery among them all.
-  bool AreFilteredDeliveriesExact() const {
+  // must account for one delivery among them all. This compares the deliveries with that number.
+  std::strong_ordering CompareFilteredDeliveries() const {
     uint64_t surplus = 0;
     SequenceRange passed{0, 0};
     for (const DeliveryCount& it : counts_) {
       if (it.filters.empty()) continue;
-      if (it.deliveries < it.known) return false;
+      if (it.deliveries < it.known) return std::strong_ordering::less;
       surplus += it.deliveries - it.known;
       passed.last = std::max(passed.last, it.passed.last);
     }
     if (surplus > 0 && retention_ != Retention::kWorkQueue && DoFiltersOverlap())
-      return false;
-    return surplus == UnknownIn(passed);
+      return std::strong_ordering::less;
+    return surplus <=> UnknownIn(passed);
   }
 
   bool DoFiltersOverlap() const {

@@ -17,8 +17,12 @@ namespace atrest::rescue {
 // Returns the older copy of the consumer with this name, or null if the consumer is newer.
 using OlderConsumer = std::function<const stores::jetstream::ConsumerFiles*(const std::string&)>;
 
-// By consumer, the messages that the later copy lacks and that it has passed without a proof.
-using UnprovenDeliveries = std::map<std::string, stores::jetstream::Sequences>;
+struct UnprovenDeliveries {
+  // By consumer, the messages that the later copy lacks and that it has passed without a proof.
+  std::map<std::string, stores::jetstream::Sequences> passed = {};
+  // Those among them whose consumers have made enough deliveries to have finished every job.
+  stores::jetstream::Sequences plausible = {};
+};
 
 // Without an OLDER copy, the deliveries are counted from the start of the stream. It may read both
 // copies.

@@ -47,6 +47,7 @@ struct MergedStream {
   bool is_only_in_older_copies = false;
   // By consumer, the messages that it may have passed without a delivery.
   std::map<std::string, stores::jetstream::Sequences> undelivered = {};
+  stores::jetstream::Sequences plausibly_finished = {};  // See UnprovenDeliveries.
   std::map<const StreamCopy*, stores::jetstream::Sequences> abandoned = {};  // See CopyView.
   std::set<std::string> changed_settings = {};                               // See OlderAccount.
   std::set<std::string> rewound = {};  // The user has chosen the positions of these consumers.

@@ -225,16 +225,19 @@ class ConsumerMerge {
           skipped_[{copy, name}] = skipped_[{copy, name}].With(passed);
       };
       if (merged_.is_named() && merged_.has_only_replicas)
-        note(CountDeliveries(nullptr, *copy, {}));
+        note(CountDeliveries(nullptr, *copy, {}).passed);
       for (const StreamCopy* holder : streams_) {
         if (holder == copy) continue;
         analysis::jetstream::CopyView view = ViewOf(*copy);
         view.is_among_older_copies = merged_.has_older_copies;
         note(SkippedByConsumers(ViewOf(*holder), view));
         if (!merged_.has_older_copies) continue;
-        note(CountDeliveries(holder, *copy, [&](const std::string& name) {
-          return SameConsumer(consumers.at(name), *holder, *copy);
-        }));
+        const UnprovenDeliveries unproven =
+            CountDeliveries(holder, *copy, [&](const std::string& name) {
+              return SameConsumer(consumers.at(name), *holder, *copy);
+            });
+        note(unproven.passed);
+        merged_.plausibly_finished = merged_.plausibly_finished.With(unproven.plausible);
       }
     }
   }

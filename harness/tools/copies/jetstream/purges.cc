@@ -54,8 +54,7 @@ std::vector<PurgeFinder::Part> PurgeFinder::Divide(const Records& records) {
     const std::string& subject = *record->subject->name;
     std::string filter = parts.empty() ? subject : Widened(parts.back().filter, subject);
     last = std::max(last, record->sequence);
-    if (parts.empty() ||
-        (filter != subject && FirstSurvivor(filter, record->series, end) < last)) {
+    if (parts.empty() || (filter != subject && FirstSurvivor(filter, record->series, end) < last)) {
       parts.emplace_back();
       filter = subject;
       last = record->sequence;

@@ -38,7 +38,8 @@ ChosenRemovals NamedRemovals(const Removals& removals, const std::vector<Sequenc
     const Sequences& own = removal.sequences();
     Sequences wanted;
     for (const SequenceRange& range : named)
-      wanted = wanted.With(range.size() == 1 && own.Contains(range.first) ? own : own.Within(range));
+      wanted =
+          wanted.With(range.size() == 1 && own.Contains(range.first) ? own : own.Within(range));
     if (!wanted.empty()) chosen.parts.push_back(PartOf(removal, wanted));
   }
   return chosen;

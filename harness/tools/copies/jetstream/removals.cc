@@ -102,7 +102,7 @@ class RemovalFinder {
 
   // A purge moves a consumer just as acknowledgements do.
   void FindUnprovenJobs() {
-    for (const auto& [consumer, passed] : CountDeliveries(nullptr, latest_, {}))
+    for (const auto& [consumer, passed] : CountDeliveries(nullptr, latest_, {}).passed)
       unproven_ = unproven_.With(passed);
     const auto reads_all = [](const js::ConsumerFiles& it) {
       return nats::ConsumerSettings(it.meta.json).deliver_policy() == nats::DeliverPolicy::kAll;
@@ -157,7 +157,8 @@ class RemovalFinder {
       previous = &entry;
       const Subject& key = *marker.subject;
       if (key.last_marker != sequence || key.last_value > sequence) continue;
-      if (!std::exchange(is_open, true)) Add(Kind::kKeys, {}).removal.after_ns = marker.timestamp_ns;
+      if (!std::exchange(is_open, true))
+        Add(Kind::kKeys, {}).removal.after_ns = marker.timestamp_ns;
       Draft& draft = drafts_.back();
       draft.removal.before_ns = marker.timestamp_ns;
       if (key.last_value == 0) {
@@ -242,7 +243,8 @@ class RemovalFinder {
       deletions_.push_back(&record);
     } else if (record.is_replaced || proof == Proof::kReplacement) {
       routine_[Kind::kRollup].push_back(&record);
-    } else if (const js::LoggedPurge* purge = proof == Proof::kLimit ? nullptr : PurgeInLog(record)) {
+    } else if (const js::LoggedPurge* purge =
+                   proof == Proof::kLimit ? nullptr : PurgeInLog(record)) {
       by_purge_[purge->index].push_back(&record);
     } else if (record.series == 0 &&
                (is_first || (has_trace && removes_by_subject() && !is_outlived))) {
@@ -257,7 +259,9 @@ class RemovalFinder {
     Records taken;
     uint64_t bytes = 0;
     std::unordered_map<const Subject*, uint64_t> counts;
-    const auto exceeds = [](uint64_t amount, uint64_t limit) { return limit > 0 && amount > limit; };
+    const auto exceeds = [](uint64_t amount, uint64_t limit) {
+      return limit > 0 && amount > limit;
+    };
     std::ranges::reverse(records);
     for (const Record* record : records) {
       const bool was_evicted =
@@ -277,7 +281,8 @@ class RemovalFinder {
              !(contents_.history && contents_.history->messages.Contains(it->sequence));
     };
     draft.removal.may_hide_erasure =
-        !denies_deletion_ && (!contents_.HasWholeLog() || std::ranges::any_of(draft.records, is_unlogged));
+        !denies_deletion_ &&
+        (!contents_.HasWholeLog() || std::ranges::any_of(draft.records, is_unlogged));
   }
 
   void AddSeries(size_t series, std::vector<PurgeFinder::Part> parts) {
@@ -331,7 +336,8 @@ class RemovalFinder {
     // In release 2.9, a deletion leaves no tombstone either.
     const bool may_be_deleted = contents_.has_block_indexes && !has_unexplained;
     if (may_be_deleted && open.size() == 1) return deletions_.push_back(open.front());
-    const bool is_passed = std::ranges::all_of(open, [&](const Record* it) { return IsPassed(it); });
+    const bool is_passed =
+        std::ranges::all_of(open, [&](const Record* it) { return IsPassed(it); });
     const Kind kind = has_limit() || is_updated ? Kind::kLimit
                       : is_passed               ? Kind::kPurgeOrAcknowledgement
                                                 : Kind::kPurge;
@@ -374,9 +380,8 @@ class RemovalFinder {
       return std::ranges::count(it.records, recorded_.first(), &Record::sequence) > 0;
     };
     const auto first = std::ranges::find_if(drafts_, has_first);
-    const bool is_front_explained =
-        first != drafts_.end() &&
-        (first->removal.is_routine || first->removal.kind == Kind::kLimit);
+    const bool is_front_explained = first != drafts_.end() && (first->removal.is_routine ||
+                                                               first->removal.kind == Kind::kLimit);
     for (auto draft = drafts_.begin(); draft != drafts_.end(); ++draft) {
       const Kind kind = draft->removal.kind;
       const auto after = std::ranges::upper_bound(ends, draft->position);

@@ -270,6 +270,9 @@ class Settlement {
   }
 
   void DecideAboutOlder() {
+    // If the deliveries suffice for all jobs, each was finished or erased.
+    if (policy_.destination == Destination::kStream)
+      differences_.may_be_erased = differences_.may_be_erased.With(merged_.plausibly_finished);
     const Sequences unproven = InDoubt(Doubt::kOnlyInOlderCopy);
     const Sequences deleted = InDoubt(Doubt::kRemovedInOtherCopy);
     const Sequences leaving = SetsOlderAside() ? unproven.With(deleted) : deleted;

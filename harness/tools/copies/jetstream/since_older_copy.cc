@@ -158,9 +158,9 @@ void SinceOlderCopy::ListRemovals() {
   const Sequences held = HeldByAny(merged_.copies);
   account_.removals = std::move(removals_.all);
   for (Removal& it : account_.removals) {
-    it.is_undone = it.markers.empty() ? it.messages.Without(held).empty()
-                                      : it.markers.SharedWith(held).empty() &&
-                                            it.messages.Without(held).empty();
+    it.is_undone = it.markers.empty()
+                       ? it.messages.Without(held).empty()
+                       : it.markers.SharedWith(held).empty() && it.messages.Without(held).empty();
   }
 }
 

@@ -132,7 +132,8 @@ class RoomCensus {
       needed.emplace_back(name, nats::IntegerOf(settings, name));
       return;
     }
-    needed.emplace_back(name, spare ? static_cast<int64_t>(std::min<uint64_t>(amount + *spare, INT64_MAX)) : -1);
+    needed.emplace_back(
+        name, spare ? static_cast<int64_t>(std::min<uint64_t>(amount + *spare, INT64_MAX)) : -1);
   }
 
   // An interest stream keeps only what some consumer is waiting for.
