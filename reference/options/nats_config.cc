@@ -128,7 +128,8 @@ Status Parser::TopKey(bool& done) {
     return TopEnd();
   }
   scanner_.SkipSpace();
-  if (scanner_.Peek() == '\0') return LoneKey();
+  done = scanner_.Peek() == '\0';
+  if (done) return source_.ignores_lone_key ? Status() : LoneKey();
   if (IsConfigSeparator(scanner_.Peek())) scanner_.Next();
   scanner_.SkipBlanks();
   done = scanner_.AtEnd();

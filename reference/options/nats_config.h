@@ -60,6 +60,7 @@ struct ConfigSource {
   // From nats-server 2.15 on, a number with a unit and then a digit, such as 3e7f, begins a string.
   // For earlier releases and NATS Streaming it is an error.
   bool unit_and_digit_is_text = false;
+  bool ignores_lone_key = false;  // At the end of the text, as nats-server does before 2.9.22.
 };
 
 // A missing function means that there is no environment, or are no files.

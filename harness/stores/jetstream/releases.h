@@ -133,6 +133,7 @@ inline constexpr Release kSeries15 = Since(15, 0);
 // With `sync_interval: always`, it cuts a replica back to its snapshot, and replays the Raft log.
 inline constexpr Release kRebuildsFromLog = Since(15, 0);
 inline constexpr Release kStartsGroupsOverLimit = Since(15, 0);    // Regardless of max_ha_assets.
+inline constexpr Release kRefusesLoneKey = {2, 9, 22};             // At the end of a configuration.
 inline constexpr Release kReadsUnitAndDigitAsText = Since(15, 0);  // Such as the key 3e7f0a.
 // It does not return to an older configuration of a stream while it replays the metadata log.
 inline constexpr Release kKeepsRaisedLimits = Since(15, 0);

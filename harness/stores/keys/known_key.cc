@@ -14,6 +14,7 @@ namespace {
 
 using Brackets = std::pair<std::string_view, std::string_view>;
 
+constexpr size_t kSecretBytesMin = 3;
 constexpr size_t kKnownKeyBytesMax = 256;
 constexpr size_t kNowhere = std::string_view::npos;
 
@@ -170,7 +171,9 @@ std::optional<KnownKey> WhyKnown(const stores::Secret& key) {
   for (const auto peel : {WithoutBom, WithoutLineEnd, WithoutBlanks, WithoutQuotes})
     text = peel(text).value_or(text);
   if (IsTemplate(text) || JoinsVariables(text)) return KnownKey::kUnexpanded;
-  return IsPlaceholder(text) ? KnownKey::kPlaceholder : KindOfBracketed(text);
+  if (IsPlaceholder(text)) return KnownKey::kPlaceholder;
+  return !text.empty() && key.view().size() < kSecretBytesMin ? KnownKey::kShort
+                                                              : KindOfBracketed(text);
 }
 
 bool IsWipedKey(const stores::Secret& key) {
@@ -181,11 +184,12 @@ Status CheckIsSecret(const stores::Secret& key) {
   const std::optional<KnownKey> kind = IsWipedKey(key) ? KnownKey::kPlaceholder : WhyKnown(key);
   if (!kind) return {};
   return {Code::kInvalid, "the key is " + std::string(Describe(*kind)) +
-                              ", which anybody knows, so the data would fail an audit; use a "
+                              ", which anybody can guess, so the data would fail an audit; use a "
                               "secret key"};
 }
 
 const char* Describe(KnownKey kind) {
+  if (kind == KnownKey::kShort) return "a text of only one or two bytes";
   return kind == KnownKey::kUnexpanded ? "an unexpanded variable or template" : "a placeholder";
 }
 

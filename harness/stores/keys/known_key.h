@@ -1,5 +1,5 @@
-// Recognises a key that anybody knows: text that was meant to be replaced with a secret. This does
-// not rate the strength of a key, and a random key that contains `$` or braces is not reported.
+// Recognises a key that anybody knows: text that was meant to be replaced with a secret, or that is
+// too short to be one. A random key that contains `$` or braces is not reported.
 // Threads: pure functions.
 #pragma once
 
@@ -13,6 +13,7 @@ namespace atrest::keys {
 enum class KnownKey {
   kUnexpanded,   // A variable or a template, such as $JS_KEY or {{ .Values.key }}.
   kPlaceholder,  // Such as <your-key> or changeme.
+  kShort,        // All keys of its length can be tried within seconds.
 };
 
 // Whitespace and quotes around KEY are ignored.
@@ -24,7 +25,7 @@ bool IsWipedKey(const stores::Secret& key);
 // Fails if anybody knows KEY, which is meant to encrypt new data.
 Status CheckIsSecret(const stores::Secret& key);
 
-// Returns "an unexpanded variable or template" or "a placeholder".
+// Returns a phrase such as "a placeholder".
 const char* Describe(KnownKey kind);
 
 }  // namespace atrest::keys

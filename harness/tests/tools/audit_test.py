@@ -70,10 +70,14 @@ class AuditTest(program.ProgramTest):
                 continue
             with self.subTest(name):
                 is_plain = name.endswith("plain")
-                report = self.audit(FAIL if is_plain else PASS, store, "--key", key_of(name))
+                index = store / ORDERS / "msgs/index.db"
+                has_subjects = index.exists() and b"orders." in index.read_bytes()
+                report = self.audit(FAIL if is_plain or has_subjects else PASS, store, "--key",
+                                    key_of(name))
                 self.assertEqual(report["classes"]["current_key"]["messages"] == 0, is_plain)
-                report = self.audit(FAIL if is_plain else UNKNOWN, store)
-                self.assertEqual("no plaintext found" in report["summary"], not is_plain)
+                report = self.audit(FAIL if is_plain or has_subjects else UNKNOWN, store)
+                self.assertEqual("no plaintext found" in report["summary"],
+                                 not (is_plain or has_subjects))
 
     def test_counts_what_was_published_even_if_it_is_deleted(self):
         server = jetstream_client.Server(self.folder)
@@ -179,11 +183,11 @@ class AuditTest(program.ProgramTest):
         self.audit(PASS, other, "--key-file", encoded)
         self.ended(UNKNOWN, "audit", store, other, "--key-file", encoded)
 
-    def test_metadata_fails_only_a_strict_audit(self):
+    def test_metadata_that_no_server_encrypts_fails_only_a_strict_audit(self):
         for name, cause, can_encrypt in (("2.15.1/plain-to-aes", "plaintext-index", True),
                                          ("2.15.1/cluster-aes", "raft-group-snapshot", False)):
             store = self.copy(name)
-            listed = exposures(self.audit(PASS, store, *self.key))
+            listed = exposures(self.audit(FAIL if can_encrypt else PASS, store, *self.key))
             self.assertIs(listed[cause]["server_can_encrypt"], can_encrypt)
             self.audit(FAIL, store, *self.key, "--strict")
 

@@ -49,6 +49,12 @@ class KeySyntaxTest(program.ProgramTest):
                 self.assertEqual(self.is_accepted(config, release), checked.returncode == 0)
         self.assertEqual(answers, {True, False})
 
+    def test_only_early_releases_ignore_what_follows_a_semicolon_in_a_variable(self):
+        with mock.patch.dict(os.environ, JS_KEY="first;second"):
+            answers = [self.is_accepted(self.config("$JS_KEY"), release)
+                       for release in ("2.9.10", "2.9.22", "2.15.1")]
+        self.assertEqual(answers, [True, False, False])
+
     def test_a_key_that_begins_like_a_size_needs_2_15(self):
         store = self.folder / "store"
         self.ended(0, "reseal", STORE, "--new-key-file", self.write("key", LIKE_A_SIZE),

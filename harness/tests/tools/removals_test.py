@@ -1,5 +1,7 @@
 """`inspect` lists the removals of a stream, and a recovery undoes only the chosen ones."""
 import json
+import signal
+import time
 import unittest
 
 from named_streams_test import ROLLUP, RecoveryTest
@@ -122,6 +124,19 @@ class OtherKindsTest(RemovalTest):
         self.assertIn("max_msgs from 3 to none", self.rescue(1, *UNDELETE)[0])
         wanted |= self.publish("S.new", 20)
         self.assertEqual(self.served(), wanted)
+
+    def test_export_doubts_what_a_limit_may_have_removed_before_a_kill(self):
+        self.needs_tombstones()
+        self.create_without_consumer(max_msgs=2)
+        old = self.publish("S.old", 6)
+        meta = self.store / "jetstream/$G/streams/S/meta.inf"
+        stored_ns = time.time_ns()
+        program.wait_until(lambda: self.update("S", max_msgs=9)
+                           or meta.stat().st_mtime_ns > stored_ns, "the update is not stored")
+        self.publish("S.new", 1)
+        self.server.stop(signal.SIGKILL)
+        lines = self.ended(0, "export", self.store, "--key", KEY).stdout.splitlines()
+        self.assertEqual({it["payload"] for it in map(json.loads, lines) if "doubt" in it}, old)
 
     def test_a_key_that_was_purged_earlier_stays_purged(self):
         self.ask("STREAM.CREATE.KV_b", name="KV_b", subjects=["$KV.b.>"], deny_delete=True,

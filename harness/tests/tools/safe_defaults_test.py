@@ -57,17 +57,21 @@ class KeyTest(program.ProgramTest):
             self.ended(0, "audit", out, "--key", "the chosen key")
 
     def test_a_new_key_that_anybody_knows_is_refused(self):
-        for verb in ("reseal", "rescue"):
+        for verb, key in (("reseal", "changeme\r\n"), ("rescue", "changeme"), ("reseal", "q")):
             done = self.ended(64, verb, GOLDEN / "aes/store", "--key", KEY, "--new-key-file",
-                              self.write("new.key", "changeme\r\n"), "--out", self.folder / "out")
-            self.assertIn("anybody knows", done.stderr)
+                              self.write("new.key", key), "--out", self.folder / "out")
+            self.assertIn("anybody can guess", done.stderr)
             self.assertFalse((self.folder / "out").exists())
         for store, key, text in ((GOLDEN / "aes/store", KEY, 'jetstream { key: "$JS_KEY" }'),
                                  (FIXTURES / "stores/subscriptions/store", "subs",
                                   'streaming { encryption_key: "$JS_KEY" }')):
             done = self.ended(64, "rescue", store, "--key", key, "--config",
                               self.write("quoted.conf", text), "--out", self.folder / "out")
-            self.assertIn("anybody knows", done.stderr)
+            self.assertIn("anybody can guess", done.stderr)
+
+    def test_a_key_of_one_byte_fails_the_audit(self):
+        done = self.ended(1, "audit", GOLDEN / "aes/store", "--key", "q", "--json")
+        self.assertIn("known-current-key", done.stdout)
 
     def test_a_rehearsal_of_nats_streaming_demands_a_login(self):
         log = self.folder / "greetings"

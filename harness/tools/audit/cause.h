@@ -40,7 +40,8 @@ struct Cause {
   std::string_view defect = {};  // Its ID in scenarios/defects.json, if it is a known defect.
   // Set only for unknown bytes that are proved to hold no message. They do not prevent a pass.
   bool holds_no_message = false;
-  bool reveals_key = false;  // This fails every audit.
+  bool reveals_key = false;       // This fails every audit.
+  bool exposes_subjects = false;  // So does this, because a server should have encrypted them.
 };
 
 // The causes that all formats share.

@@ -28,10 +28,14 @@ constexpr Cause kPlaceholderKey{
     "placeholder-key", ByteClass::kCurrentKey, Remedy::kReseal,
     "The key of this data is a placeholder that was never replaced with a secret, so anybody can "
     "decrypt the data."};
+constexpr Cause kShortKey{
+    "short-key", ByteClass::kCurrentKey, Remedy::kReseal,
+    "The key of this data has only one or two bytes, so anybody can find it within seconds."};
 constexpr Cause kUnusedKnownKey{
     "known-current-key", ByteClass::kCurrentKey, Remedy::kNone,
-    "The current key is a placeholder, or the text of a variable or template that was not "
-    "expanded. It decrypts nothing yet, but anybody could decrypt what a server writes with it."};
+    "The current key is too short, a placeholder, or the text of a variable or template that was "
+    "not expanded. It decrypts nothing yet, but anybody could decrypt what a server writes with "
+    "it."};
 constexpr Cause kKeyOfOtherNode{
     "key-of-other-node", ByteClass::kRetiredKey, Remedy::kReseal,
     "This data is not encrypted under the current key of its own node, but under a key that was "
@@ -116,7 +120,9 @@ bool BlameKnownKeys(bool is_stan, const Keys& keys, Ledger& ledger) {
     const auto kind = keys::WhyKnown(key.key);
     if (!kind || (is_stan && keys::IsWipedKey(key.key))) continue;
     is_any_used |= ledger.DecryptedBy(key).bytes > 0;
-    const Cause& cause = kind == keys::KnownKey::kUnexpanded ? kUnexpandedKey : kPlaceholderKey;
+    const Cause& cause = kind == keys::KnownKey::kUnexpanded ? kUnexpandedKey
+                         : kind == keys::KnownKey::kShort    ? kShortKey
+                                                             : kPlaceholderKey;
     for (const auto& [part, account] : ledger.parts()) ledger.Blame(part, key, cause);
   }
   return is_any_used;

@@ -13,6 +13,10 @@ using stores::FoundMessage;
 using stores::Unread;
 using stores::UnreadKind;
 
+constexpr char kLostUpdate[] =
+    "the stream's settings were changed shortly before a kill, so an earlier limit may have "
+    "removed it";
+
 std::string_view DoubtAbout(const FoundMessage& message, bool is_served) {
   if (message.is_right && message.why_not_served.empty() && message.is_deleted)
     return "a server does not serve it, but nothing proves that it was removed";
@@ -90,8 +94,10 @@ class Exporter : public stores::MessageVisitor {
     records.written += count;
     if (message.is_locked()) ++summary_.sealed;
     if (!message.is_right) ++summary_.doubtful;
-    const std::string_view doubt =
+    std::string_view doubt =
         DoubtAbout(message, target.is_served && !options_.unserved_files.contains(message.file));
+    if (doubt.empty() && options_.precedes_lost_update && options_.precedes_lost_update(message))
+      doubt = kLostUpdate;
     if (message.is_right && !doubt.empty()) ++summary_.not_served[std::string(doubt)];
     if (message.opened_by != nullptr) ++summary_.opened_by[message.opened_by->name];
     return sink_.Write(ExportedMessage{target.channel, message.sequence, message.timestamp_ns,

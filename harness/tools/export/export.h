@@ -76,6 +76,7 @@ struct ExportOptions {
   std::function<std::optional<stores::Proof>(const stores::FoundMessage&)> proof_of = {};
   // Whether a merge leaves out a record all the same.
   std::function<bool(const stores::FoundMessage&)> is_set_aside = {};
+  std::function<bool(const stores::FoundMessage&)> precedes_lost_update = {};
 };
 
 struct ExportSummary {

@@ -270,8 +270,8 @@ std::string PrintDetails(const Report& report, bool is_verbose) {
     text.Add("Cluster", "repaired: " + repair + ".");
   for (const std::string& note : report.notes) text.Add("Note", note);
   for (const std::string& next : report.next) text.Add("Next", next);
-  return head + problems.text() + report.judgement.Text(is_verbose) + report.merge.Text(is_verbose) + middle +
-         text.text();
+  return head + problems.text() + report.judgement.Text(is_verbose) +
+         report.merge.Text(is_verbose) + middle + text.text();
 }
 
 std::string ReportJson(const Report& report, const std::string& out) {

@@ -25,6 +25,10 @@ void AddConfiguredKey(const std::string& key, const std::string& file, Request& 
   request.has_configured_key = true;
 }
 
+bool IsLenient(const Request& request) {
+  return request.releases && request.releases->last < release::kRefusesLoneKey;
+}
+
 Status KeyVariableIsUnset(const std::string& name) {
   return {Code::kInvalid, "the key is in the environment variable " + name +
                               ", which is not set here; set it, or add --key-file"};
@@ -116,7 +120,8 @@ Status ConfigureJetStream(const Source& source, const stores::StoreToRead& store
                           const Request& request, analysis::jetstream::Request& asked) {
   if (request.server_options.empty()) return Status();
   if (request.node_configs.empty()) {
-    ATREST_ASSIGN(asked.config, analysis::ReadServerConfig(request.server_options));
+    ATREST_ASSIGN(asked.config,
+                  analysis::ReadServerConfig(request.server_options, "", IsLenient(request)));
     return Status();
   }
   const std::vector<std::string> names = JetStreamNodesIn(store);
@@ -126,7 +131,7 @@ Status ConfigureJetStream(const Source& source, const stores::StoreToRead& store
   ATREST_ASSIGN(const std::vector<Request> nodes, ForEachNode(request, directories));
   for (size_t i = 0; i < names.size(); ++i) {
     ATREST_ASSIGN(asked.node_configs[names[i]],
-                  analysis::ReadServerConfig(nodes[i].server_options));
+                  analysis::ReadServerConfig(nodes[i].server_options, "", IsLenient(request)));
   }
   return Status();
 }
@@ -161,7 +166,7 @@ std::optional<keys::GivenKey> ConfiguredStanKey(const Request& request) {
 }
 
 Result<Configured> ApplyConfiguration(const std::string& file, Request& request) {
-  ATREST_ASSIGN(const auto config, analysis::ReadServerConfig({}, file));
+  ATREST_ASSIGN(const auto config, analysis::ReadServerConfig({}, file, IsLenient(request)));
   const bool is_jetstream = config.has_jetstream || config.encryption.has_key();
   const Status applied =
       is_jetstream ? ApplyJetStreamFile(config, request) : ApplyStanFile(file, request);

@@ -241,7 +241,7 @@ analysis::Finding KnownKeyFinding(const stores::Secret& key, const std::string& 
                            : "Replace that setting with the key that was meant. Remove a prev_key "
                              "only once `atrest audit` passes on every node without it, because a "
                              "server loses what is still under that key.";
-  if (kind == keys::KnownKey::kPlaceholder) return finding;
+  if (kind != keys::KnownKey::kUnexpanded) return finding;
   finding.cause +=
       " A server does not expand a variable in quotes, or any template, and uses the text itself "
       "as its key (docs/server-defects.md#js-78).";

@@ -196,6 +196,9 @@ class ExportRun {
     const auto observe = [this](const auto&, const auto&... stream) { ledger_.Observe(stream...); };
     task_.options.proof_of = [this](const auto& message) { return ledger_.Of(message); };
     task_.options.is_set_aside = [this](const auto& it) { return ledger_.IsSetAside(it); };
+    task_.options.precedes_lost_update = [this](auto& it) {
+      return ledger_.PrecedesLostUpdate(it);
+    };
     ATREST_ASSIGN(auto found, Analyze(source_, request, source::Purpose::kMessages, observe));
     analyzed_ = std::move(found.analysis);
     const stores::OpenOptions options{

@@ -55,7 +55,8 @@ std::optional<Finding> WhyNotAccepted(const OperatorConfig& operators, const std
           "The resolver has no JWT for the account " + account + "." + kRefusesUsers,
           "Give the account's JWT to the resolver, with `nsc push` or in resolver_preload. If the "
           "streams are to move to another account, start the server on an empty directory and run "
-          "`atrest restore STORE --to URL` with a login of that account.");
+          "`atrest restore STORE --to URL --target-config CONFIG_FILE` with a login of that "
+          "account.");
     case AccountState::kInvalid:
       return AccountFinding("account-jwt-invalid", Effect::kNotServed,
                             its_jwt + " is invalid: " + jwt.defect + "." + kRefusesUsers,

@@ -220,7 +220,7 @@ void RecommendSingleServer(const Commands& commands, Finding& finding) {
   finding.advice =
       "Start no node on its only store. Move all stores aside, start the cluster on empty "
       "directories, and run `" +
-      commands.Of("restore", "--to URL") +
+      commands.Of("restore", "--to URL --target-config CONFIG_FILE") +
       "`. Or write a store for a single server with the command below. Either command needs the "
       "directories of all nodes.";
   finding.command = commands.RescueForSingleServer();

@@ -332,7 +332,7 @@ class OriginJudge {
           "`atrest restore` raises the origin's last sequence, so that nothing is skipped. To keep "
           "this store instead, " +
           recreate;
-      finding.command = commands_.Of("restore", "--to URL");
+      finding.command = commands_.Of("restore", "--to URL --target-config CONFIG_FILE");
     } else {
       finding.cause += ". That origin is external, and a stream of its name ends at " + last +
                        ". If that stream is the origin, the copy is ahead of it and can skip its "

@@ -27,14 +27,15 @@ std::map<std::string, uint64_t> CountReplicas(const std::vector<js::StreamFolder
 }
 
 Finding LacksMajority(const char* id, const std::string& cause, const Commands& commands) {
-  return {.id = id,
-          .effect = Effect::kUnpredictable,
-          .cause = cause,
-          .advice =
-              "If the other nodes will run too, add their stores and run this command again. If "
-              "they are gone, keep these stores, start a new cluster on empty directories, and "
-              "restore the streams into it.",
-          .command = commands.Of("restore", "--to URL --replicas NUMBER")};
+  return {
+      .id = id,
+      .effect = Effect::kUnpredictable,
+      .cause = cause,
+      .advice =
+          "If the other nodes will run too, add their stores and run this command again. If "
+          "they are gone, keep these stores, start a new cluster on empty directories, and "
+          "restore the streams into it.",
+      .command = commands.Of("restore", "--to URL --target-config CONFIG_FILE --replicas NUMBER")};
 }
 
 }  // namespace

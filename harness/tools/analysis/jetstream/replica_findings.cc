@@ -89,7 +89,7 @@ class ReplicaCheck {
       stream_.findings.back().command.clear();
       stream_.findings.back().advice =
           "Start the cluster with empty stores, and bring the stream over with `atrest restore "
-          "STORE --to URL --replicas 3`.";
+          "STORE --to URL --target-config CONFIG_FILE --replicas 3`.";
       return stream_.Lose(UINT64_MAX, 1);
     }
     if (node_ == nullptr || node_->metadata.empty()) {

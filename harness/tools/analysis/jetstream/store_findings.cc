@@ -90,7 +90,8 @@ class PlaceCheck {
                            " with JetStream. A server loads only the streams of its accounts.",
                        "Define the account with `jetstream: enabled`. To move streams to another "
                        "account, start the server on an empty directory and run `atrest restore "
-                       "STORE --to URL` with a login of that account. Or rename the account's "
+                       "STORE --to URL --target-config CONFIG_FILE` with a login of that account. "
+                       "Or rename the account's "
                        "directory and run `atrest rescue`.");
   }
 

@@ -52,10 +52,14 @@ inline constexpr Cause kUnencryptedMetadata{
     "unencrypted-metadata", ByteClass::kPlaintextMetadata, Remedy::kReseal,
     "Subjects, configurations or consumer positions were written without a key."};
 inline constexpr Cause kUnconvertedIndex{
-    "plaintext-index", ByteClass::kPlaintextMetadata, Remedy::kReseal,
-    "The index of an encrypted stream is in plaintext, with its subjects. After encryption is "
-    "enabled, the server replaces it only when the stream changes.",
-    "js-36"};
+    .id = "plaintext-index",
+    .byte_class = ByteClass::kPlaintextMetadata,
+    .remedy = Remedy::kReseal,
+    .text =
+        "The index of an encrypted stream is in plaintext, with its subjects. After encryption is "
+        "enabled, the server replaces it only when the stream changes.",
+    .defect = "js-36",
+    .exposes_subjects = true};
 inline constexpr Cause kBlockSubjects{"block-subjects", ByteClass::kPlaintextMetadata,
                                       Remedy::kNone,
                                       "nats-server 2.9 lists the subjects of each block."};

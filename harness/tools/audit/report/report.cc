@@ -39,7 +39,7 @@ Answer AnswerBecauseOf(ExposureKind kind, const Cause& cause, const Policy& poli
   if (cause.reveals_key) return Answer::kFail;
   if (kind == ExposureKind::kUnknown)
     return cause.holds_no_message && !policy.is_strict ? Answer::kPass : Answer::kUnknown;
-  const bool is_lesser = kind == ExposureKind::kPlaintextMetadata ||
+  const bool is_lesser = (kind == ExposureKind::kPlaintextMetadata && !cause.exposes_subjects) ||
                          (kind == ExposureKind::kReusedNonce && cause.remedy == Remedy::kNone);
   return is_lesser && !policy.is_strict ? Answer::kPass : Answer::kFail;
 }
@@ -134,10 +134,11 @@ std::string SummaryOfFailure(const Report& report) {
   if (std::ranges::any_of(report.exposures,
                           [](const Exposure& it) { return it.cause->reveals_key; }))
     sentences.emplace_back("A key is stored in plaintext.");
-  if (report.policy.is_strict) {
-    say(ExposureKind::kPlaintextMetadata,
-        [](Amount) { return "Metadata is stored in plaintext, which a strict audit forbids."; });
-  }
+  say(ExposureKind::kPlaintextMetadata, [&](Amount) {
+    return report.policy.is_strict
+               ? "Metadata is stored in plaintext, which a strict audit forbids."
+               : "The subjects of an encrypted stream are stored in plaintext.";
+  });
   say(ExposureKind::kReusedNonce,
       [](Amount) { return "A nonce is used twice under one key, which reveals plaintext."; });
   return Join(sentences, " ");

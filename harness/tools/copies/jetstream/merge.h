@@ -47,7 +47,8 @@ struct MergedStream {
   bool is_only_in_older_copies = false;
   // By consumer, the messages that it may have passed without a delivery.
   std::map<std::string, stores::jetstream::Sequences> undelivered = {};
-  stores::jetstream::Sequences plausibly_finished = {};  // See UnprovenDeliveries.
+  // See UnprovenDeliveries. No record is left that could show how these were removed.
+  stores::jetstream::Sequences plausibly_finished = {};
   std::map<const StreamCopy*, stores::jetstream::Sequences> abandoned = {};  // See CopyView.
   std::set<std::string> changed_settings = {};                               // See OlderAccount.
   std::set<std::string> rewound = {};  // The user has chosen the positions of these consumers.

@@ -237,7 +237,8 @@ class ConsumerMerge {
               return SameConsumer(consumers.at(name), *holder, *copy);
             });
         note(unproven.passed);
-        merged_.plausibly_finished = merged_.plausibly_finished.With(unproven.plausible);
+        merged_.plausibly_finished =
+            merged_.plausibly_finished.With(unproven.plausible.Without(copy->contents.recorded));
       }
     }
   }

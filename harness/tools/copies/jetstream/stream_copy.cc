@@ -262,7 +262,9 @@ Status ForEachStream(const stores::Workers& workers, const std::vector<uint64_t>
 }
 
 CopyCursor::CopyCursor(const StreamCopy& copy, const stores::Workers& workers)
-    : copy_(copy), workers_(workers), blocks_(copy.folder.blocks.begin(), copy.folder.blocks.end()) {
+    : copy_(copy),
+      workers_(workers),
+      blocks_(copy.folder.blocks.begin(), copy.folder.blocks.end()) {
   if (copy.contents.only_in_history.empty()) return;
   history_.emplace(copy.contents.history->log);
   AdvanceHistory();

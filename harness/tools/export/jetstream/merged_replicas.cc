@@ -129,6 +129,21 @@ Result<Shares> SharesOf(rescue::ExaminedStore& examined, const std::set<std::str
   return shares;
 }
 
+// Only an index records what a limit has removed. A change of key and a copy also give meta.inf a
+// new time, but an update leaves meta.key alone, and only a server stores messages after it.
+std::pair<int64_t, int64_t> TimeBeforeLostUpdate(const stores::jetstream::StreamFolder& folder,
+                                                 const stores::jetstream::StreamFiles& files,
+                                                 const stores::jetstream::StreamScan& scan) {
+  const stores::TreeEntry* meta = folder.Find("meta.inf");
+  const stores::TreeEntry* index = folder.Find("msgs/index.db");
+  const stores::TreeEntry* key = folder.Find("meta.key");
+  if (meta == nullptr || scan.rules.is_replica || !files.block_indexes.empty() ||
+      (index != nullptr && (!scan.has_grown || index->modified_ns >= meta->modified_ns)) ||
+      (key == nullptr && meta->modified_ns > scan.last.timestamp_ns))
+    return {};
+  return {key != nullptr ? key->modified_ns : 0, meta->modified_ns};
+}
+
 class ShareMarker : public stores::MessageVisitor {
  public:
   ShareMarker(const Shares& shares, stores::MessageVisitor& next) : shares_(shares), next_(next) {}
@@ -233,6 +248,13 @@ void ProofLedger::Observe(const stores::jetstream::StreamFolder& folder,
   const std::lock_guard lock(mutex_);
   streams_[folder.shown] = std::move(contents.proofs);
   records_[folder.shown] = records;
+  before_updates_[folder.shown] = TimeBeforeLostUpdate(folder, files, scan);
+}
+
+bool ProofLedger::PrecedesLostUpdate(const stores::FoundMessage& message) const {
+  const auto span = before_updates_.find(message.stream);
+  return span != before_updates_.end() && span->second.first <= message.timestamp_ns &&
+         message.timestamp_ns < span->second.second;
 }
 
 Status ProofLedger::CheckCount(const std::vector<stores::StreamInfo>& streams,

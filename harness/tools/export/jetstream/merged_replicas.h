@@ -35,6 +35,8 @@ class ProofLedger {
   // Returns the account of the merged streams among CHANNELS, or of all if there are none.
   rescue::MergeAccount MergeOf(const std::vector<std::string>& channels) const;
   bool IsSetAside(const stores::FoundMessage& message) const;
+  // Whether it was stored before an update of its stream, whose effect a kill has undone.
+  bool PrecedesLostUpdate(const stores::FoundMessage& message) const;
   std::optional<stores::Proof> Of(const stores::FoundMessage& message) const;
   // Fails if an export of CHANNELS, or of all STREAMS if there are none, has accounted for fewer
   // records than Observe has counted in their blocks.
@@ -46,6 +48,7 @@ class ProofLedger {
   std::map<std::string, analysis::jetstream::Proofs> streams_;
   std::map<std::string, stores::jetstream::Doubts> set_aside_;
   std::map<std::string, uint64_t> records_;
+  std::map<std::string, std::pair<int64_t, int64_t>> before_updates_;  // Spans of time.
   rescue::MergeAccount merge_;
 };
 

@@ -347,7 +347,8 @@ std::vector<std::string> JetstreamPlan::Notes() const {
     notes.emplace_back(
         "The planned cluster was not started. The loss of the streams follows from the "
         "configuration and the store. To keep them, start the cluster on empty directories and "
-        "send them there with `atrest restore STORE --to URL --replicas 3`.");
+        "send them there with `atrest restore STORE --to URL --target-config CONFIG_FILE "
+        "--replicas 3`.");
   }
   for (size_t i = 0; is_cluster() && i < configs_.size(); ++i) {
     const EncryptionConfig& planned = configs_[i].planned.encryption;

@@ -98,6 +98,7 @@ Result<ConfigMap> ReadConfigFile(const std::string& file, std::vector<UnsetVaria
   ATREST_ASSIGN(const std::string text, TextOfFile(file));
   server::ConfigSource source = OutsideOf(file);
   source.unit_and_digit_is_text = syntax == ConfigSyntax::kNewest;
+  source.ignores_lone_key = syntax == ConfigSyntax::kLenient;
   source.environment = [&unset, real = source.environment](const std::string& name) {
     std::optional<std::string> value = real(name);
     if (value || !IsVariableName(name) || unset.size() == kUnsetMax) return value;

@@ -18,7 +18,8 @@ inline constexpr uint64_t kConfigFileMax = 16u << 20;
 // The placeholder of an unset variable begins with this.
 inline constexpr char kUnsetPrefix[] = "atrest-unset-";
 
-enum class ConfigSyntax { kOldest, kNewest };
+// kOldest is that of NATS Streaming and of most releases of nats-server.
+enum class ConfigSyntax { kLenient, kOldest, kNewest };
 
 // Of FILE, with what it includes and the variables that it names, as NATS Streaming reads it.
 Result<server::ConfigMap> ReadConfigFile(const std::string& file);

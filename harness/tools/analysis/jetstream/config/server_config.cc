@@ -175,7 +175,7 @@ std::string ServerConfig::RefusalBy(int minor) const {
 }
 
 Result<ServerConfig> ReadServerConfig(const std::vector<std::string>& options,
-                                      const std::string& file) {
+                                      const std::string& file, bool is_lenient) {
   // Like the server, this reads the options twice: to find the file, and to override it.
   ServerConfig named;
   const Status parsed = ApplyServerFlags(options, named);
@@ -186,15 +186,19 @@ Result<ServerConfig> ReadServerConfig(const std::vector<std::string>& options,
   server::ConfigValue settings{server::ConfigMap()};
   if (!path.empty()) {
     ATREST_TRY(input::ReadFile(path, kConfigFileMax).status());
-    const auto members = ReadConfigFile(path, config.unset_variables);
+    const auto members = ReadConfigFile(
+        path, config.unset_variables, is_lenient ? ConfigSyntax::kLenient : ConfigSyntax::kNewest);
     config.has_recent_syntax =
-        members.ok() && !ReadConfigFile(path, config.unset_variables, ConfigSyntax::kOldest).ok();
+        members.ok() && !is_lenient &&
+        !ReadConfigFile(path, config.unset_variables, ConfigSyntax::kOldest).ok();
     if (members.ok()) settings.data = members.value();
     if (members.ok()) operator_settings = ApplyFileSettings(members.value(), config);
     if (members.ok()) config.security = CheckSecuritySettings(members.value());
     if (config.refusal.empty()) config.refusal = members.status().message();
     // The parser's own message may quote the key.
-    if (const auto key = UnparsableKeyOf(path, ConfigSyntax::kNewest)) {
+    const auto key =
+        UnparsableKeyOf(path, is_lenient ? ConfigSyntax::kOldest : ConfigSyntax::kNewest);
+    if (key && !(is_lenient && members.ok())) {
       config.refusal = key->refusal;
       config.unset_variables.clear();
     }

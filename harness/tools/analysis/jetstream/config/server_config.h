@@ -132,9 +132,9 @@ struct ServerConfig {
 std::string RefusalAtStart(const ServerConfig& config);
 
 // OPTIONS are the server's command-line arguments, which override its file. FILE, unless it is "",
-// replaces the file that they name with -c.
+// replaces the file that they name with -c. IS_LENIENT selects ConfigSyntax::kLenient.
 Result<ServerConfig> ReadServerConfig(const std::vector<std::string>& options,
-                                      const std::string& file = "");
+                                      const std::string& file = "", bool is_lenient = false);
 
 enum class StoreDirMatch {
   kSame,
