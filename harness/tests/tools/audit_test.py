@@ -70,8 +70,8 @@ class AuditTest(program.ProgramTest):
                 continue
             with self.subTest(name):
                 is_plain = name.endswith("plain")
-                index = store / ORDERS / "msgs/index.db"
-                has_subjects = index.exists() and b"orders." in index.read_bytes()
+                # Since 2.10, a first key leaves the index as it was (js-36).
+                has_subjects = name.endswith("plain-to-aes") and any(store.rglob("index.db"))
                 report = self.audit(FAIL if is_plain or has_subjects else PASS, store, "--key",
                                     key_of(name))
                 self.assertEqual(report["classes"]["current_key"]["messages"] == 0, is_plain)
