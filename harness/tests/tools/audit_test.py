@@ -71,7 +71,7 @@ class AuditTest(program.ProgramTest):
             with self.subTest(name):
                 is_plain = name.endswith("plain")
                 # Since 2.10, a first key leaves the index as it was (js-36).
-                has_subjects = name.endswith("plain-to-aes") and any(store.rglob("index.db"))
+                has_subjects = "plain-to-" in name and any(store.rglob("index.db"))
                 report = self.audit(FAIL if is_plain or has_subjects else PASS, store, "--key",
                                     key_of(name))
                 self.assertEqual(report["classes"]["current_key"]["messages"] == 0, is_plain)
