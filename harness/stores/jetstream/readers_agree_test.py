@@ -47,7 +47,8 @@ class ReadersAgreeTest(unittest.TestCase):
         theirs = json.loads(done.stdout)
         if not keys:  # then the blocks that are encrypted are named
             theirs["damage"] = []
-        del theirs["analysis"]  # The other reader knows the files, but not what a server does.
+        # The other reader knows the files, but not what a server does.
+        del theirs["analysis"], theirs["removals"]
         self.assertIsNone(difference(ours, theirs))
         return ours
 

@@ -386,8 +386,9 @@ LogTail ReadLogTail(std::shared_ptr<const RaftFolder> group, ProposalRules rules
   return tail;
 }
 
-// A log often keeps entries that its snapshot covers. Their counters give the sequences only if no
-// proposal was ever rejected, which the last sequence confirms.
+// A log often keeps entries that its snapshot covers. The replay cannot know which proposals the
+// settings of their time have rejected. So messages count only once the snapshot, a purge or the
+// blocks have confirmed a later sequence.
 LogHistory ReadLogHistory(const LogTail& tail) {
   auto group = std::make_shared<RaftFolder>(*tail.group);
   if (tail.snapshot.failed == 0) {
@@ -395,12 +396,29 @@ LogHistory ReadLogHistory(const LogTail& tail) {
                   [](const auto& file) { return file.first.starts_with("snapshots/"); });
   }
   LogHistory history{ReadLogTail(std::move(group), tail.rules, {}, tail.log.commit)};
-  const bool is_confirmed = history.log.last.sequence == tail.last.sequence;
-  for (LogReplay replay(history.log); replay.Next();) {
-    if (replay.message() == nullptr || replay.may_differ() || !replay.is_committed()) continue;
-    if (!is_confirmed && replay.doubt() == LogDoubt::kUndecided) break;
-    history.messages.Add(replay.message()->sequence);
+  const uint64_t snapshot_index = SnapshotIndexOf(tail.log.snapshot).value_or(0);
+  std::vector<uint64_t> unconfirmed;
+  uint64_t position = 0;
+  const auto compare = [&](uint64_t real) {
+    if (real < position) return;  // Further messages may have been on their way.
+    for (const uint64_t sequence : std::exchange(unconfirmed, {})) {
+      if (real == position) history.messages.Add(sequence);
+    }
+  };
+  bool is_past_snapshot = snapshot_index == 0;
+  for (LogReplay replay(history.log); replay.Next(); position = replay.position()) {
+    if (replay.index() > snapshot_index && !std::exchange(is_past_snapshot, true))
+      compare(tail.snapshot.last);
+    const StreamOperation& operation = replay.operation();
+    if (operation.kind == StreamOperation::Kind::kPurge) compare(operation.purge.last);
+    const FoundMessage* message = replay.message();
+    if (message == nullptr || replay.may_differ() || !replay.is_committed()) continue;
+    unconfirmed.push_back(position = message->sequence);
+    if (message->timestamp_ns == tail.stored_last.timestamp_ns &&
+        position == tail.stored_last.sequence)
+      compare(position);
   }
+  compare(tail.stored_last.sequence);
   return history;
 }
 

@@ -131,7 +131,8 @@ bool StreamOperations::DecodeRemoval(uint64_t code, ByteView body) {
              nats::NumberOf(request, "keep")};
     if (purge.filter == ">") purge.filter.clear();
     purge.is_partial = !purge.filter.empty() || purge.before > 0 || purge.keep > 0;
-    if (purge.before == 0 && purge.keep == 0) purge.before = nats::NumberOf(json, "last_seq") + 1;
+    purge.last = nats::NumberOf(json, "last_seq");
+    if (purge.before == 0 && purge.keep == 0) purge.before = purge.last + 1;
     operation_.kind = StreamOperation::Kind::kPurge;
   }
   return true;

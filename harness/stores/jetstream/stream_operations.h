@@ -39,6 +39,7 @@ struct Purge {
   uint64_t before = 0;      // Messages below this sequence are removed; 0 if `keep` decides.
   uint64_t keep = 0;        // The number of matching messages that stay.
   bool is_partial = false;  // It has a filter, a sequence or a number to keep.
+  uint64_t last = 0;        // The last sequence that the leader had when it proposed the purge.
 };
 
 struct StreamOperation {

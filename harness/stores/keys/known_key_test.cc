@@ -84,30 +84,18 @@ TEST(KnownKeyTest, RecognisesPlaceholders) {
 }
 
 TEST(KnownKeyTest, DoesNotRateOtherKeys) {
-  for (const char* text : {"",
-                           "a",
-                           "x",
-                           "12345",
-                           "mykey",
-                           "secret",
-                           "password",
-                           "first key",
-                           "pa$$word",
-                           "abc$def",
-                           "$3cr3t",
-                           "$k3Jq9xT2mZp7LwV3cT8bN5rY",
-                           "$2a$11$W2zko751KUvVy59mUTWmpO",
-                           "$",
-                           "${",
-                           "{}",
-                           "changeme-k3Jq9xT2mZp7",
-                           "example-8472910384756201",
-                           "k3Jq9xT2mZp7LwV3-${SUFFIX}",
-                           "{3F2504E0-4F89-11D3-9A0C-0305E82C3301}",
-                           "<k3Jq9xT2mZp7LwV3>",
-                           "exchange-media",
-                           "correct horse battery staple"})
+  for (const char* text :
+       {"", "12345", "mykey", "secret", "password", "first key", "pa$$word", "abc$def", "$3cr3t",
+        "$k3Jq9xT2mZp7LwV3cT8bN5rY", "$2a$11$W2zko751KUvVy59mUTWmpO", "changeme-k3Jq9xT2mZp7",
+        "example-8472910384756201", "k3Jq9xT2mZp7LwV3-${SUFFIX}",
+        "{3F2504E0-4F89-11D3-9A0C-0305E82C3301}", "<k3Jq9xT2mZp7LwV3>", "exchange-media",
+        "correct horse battery staple"})
     EXPECT_EQ(KindOfText(text), std::nullopt) << text;
+}
+
+TEST(KnownKeyTest, EveryKeyOfOneOrTwoBytesCanBeTried) {
+  for (const char* text : {"a", "x", "$", "${", "{}"})
+    EXPECT_EQ(KindOfText(text), KnownKey::kShort) << text;
 }
 
 TEST(KnownKeyTest, ReportsNoRandomPassword) {

@@ -16,7 +16,7 @@ ROLLUP = {"Nats-Rollup": "sub"}
 class RecoveryTest(MergeTest):
     def rescue(self, code, *arguments):
         """Starts a server on the result, and returns the report and the saved payloads."""
-        self.server.stop()
+        self.stop()
         self.merges += 1
         out = self.folder / f"out{self.merges}"
         out.mkdir()
@@ -173,7 +173,7 @@ class QueueTest(RecoveryTest):
         self.publish("LOG.old", 3)
         self.copy_at_night()
         self.ask("STREAM.MSG.DELETE.LOG", seq=2)
-        self.server.stop()
+        self.stop()
         self.start("empty")
         done = self.ended(1, "restore", self.store, self.night, "--key", KEY, "--decrypt", "--to",
                           f"127.0.0.1:{self.server.port}", XDG_STATE_HOME=str(self.folder))
@@ -182,11 +182,11 @@ class QueueTest(RecoveryTest):
     def test_both_histories_of_a_rollback_are_counted_and_can_be_kept(self):
         self.create("LOG")
         common = self.publish("LOG.common", 2)
-        self.server.stop()
+        self.stop()
         shutil.copytree(self.store, self.folder / "snapshot")
         self.start("live")
         undone = self.publish("LOG.undone", 3)
-        self.server.stop()
+        self.stop()
         shutil.move(self.store, self.night)
         shutil.move(self.folder / "snapshot", self.store)
         self.start("live")
@@ -216,7 +216,7 @@ accounts { A { users: [{user: a, password: a}],
 
     def test_a_limit_that_the_account_refuses_is_reported(self):
         self.purge_and_refill(25_000)
-        self.server.stop()
+        self.stop()
         for verb in ("rescue", "backup"):
             done = self.ended(1, verb, self.store, self.night, "--keep-older-in", "LOG", "--config",
                               self.server.configuration, "--server-version", "2.10.27",
@@ -225,7 +225,7 @@ accounts { A { users: [{user: a, password: a}],
 
     def configured(self, code, verb, change, *arguments):
         """Returns the report of a command whose configuration has this replacement."""
-        self.server.stop()
+        self.stop()
         self.merges += 1
         text = f"jetstream {{ key: {KEY} }}\n{self.accounts}"
         self.assertIn(change[0], text)
@@ -383,7 +383,7 @@ class UndeleteTest(RecoveryTest):
                           "--out", self.folder / "node")
         self.assertIn("cannot repair one node", done.stderr)
         self.create("S")
-        self.server.stop()
+        self.stop()
         shutil.copytree(self.store / "jetstream/$G", self.store / "jetstream/OTHER")
         done = self.ended(64, "rescue", self.store, "--key", KEY, "--keep-older-in", "S",
                           "--out", self.folder / "both")

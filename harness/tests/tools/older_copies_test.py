@@ -36,6 +36,27 @@ class MergeTest(program.ProgramTest):
         self.client = Client(self.server.port)
         self.addCleanup(self.client.close)
 
+    def stop(self):
+        """Release 2.9 can end while it rewrites a consumer's file, which it then leaves empty."""
+        is_live = self.server.log.parent.name == "live" and not self.server.running.has_ended()
+        if is_live and server_series() == (2, 9):
+            program.wait_until(self.are_positions_stored, "a consumer's position is not stored")
+        self.server.stop()
+
+    def are_positions_stored(self):
+        report = json.loads(program.atrest("inspect", self.store, "--key", KEY, "--json").stdout)
+        for stream in report["streams"]:
+            for consumer in stream["consumers"]:
+                told = self.client.ask(f"CONSUMER.INFO.{stream['name']}.{consumer['name']}")
+                state = consumer["state"] or {"delivered": [0], "pending": []}
+                # The file keeps a dead letter as pending.
+                if "error" in told or told["config"]["max_deliver"] > 0:
+                    continue
+                if (state["delivered"][0], len(state["pending"])) != (
+                        told["delivered"]["consumer_seq"], told["num_ack_pending"]):
+                    return False
+        return True
+
     def ask(self, what, **request):
         answer = self.client.ask(what, **request)
         self.assertNotIn("error", answer)
@@ -62,7 +83,7 @@ class MergeTest(program.ProgramTest):
 
     def account(self, code, *options):
         """Returns the report's groups of messages by stream, and the whole account."""
-        self.server.stop()
+        self.stop()
         done = self.ended(code, "export", self.store, self.night, "--key", KEY, "--json", *options)
         merge = json.loads(done.stderr)["merge"]
         return {stream["name"][3:]: {(it["fate"], it["evidence"]): it["messages"]
@@ -74,7 +95,7 @@ class MergeTest(program.ProgramTest):
                            f"{stream} keeps its messages")
 
     def copy_at_night(self):
-        self.server.stop()
+        self.stop()
         shutil.copytree(self.store, self.night)
         self.start("live")
 
@@ -88,7 +109,7 @@ class MergeTest(program.ProgramTest):
     def assert_merges(self, code, wanted, *options, saved=frozenset(), says="COMPLETE",
                       passed=frozenset()):
         """Leaves a server running on the result of `rescue`. Only an export has the PASSED jobs."""
-        self.server.stop()
+        self.stop()
         inputs = (self.store, self.night, "--key", KEY, *options)
         self.merges += 1
         out = self.folder / f"out{self.merges}"
@@ -235,17 +256,17 @@ class OlderCopyTest(MergeTest):
         self.create("ORDERS")
         self.create("OWN")
         self.publish("ORDERS.east", 2)
-        self.server.stop()
+        self.stop()
         self.start("west")
         self.create("ORDERS")
         self.publish("ORDERS.west", 1)
-        self.server.stop()
+        self.stop()
         self.start("live")
         own = self.publish("OWN.east", 1)
-        self.server.stop()
+        self.stop()
         self.start("west")
         self.publish("ORDERS.west", 9)
-        self.server.stop()
+        self.stop()
         done = self.ended(0, "export", self.folder, "--key", KEY, "--set-aside-older")
         self.assertLessEqual(own, payloads_in(done.stdout))
         self.assertNotIn("older copy", done.stdout)
@@ -303,7 +324,7 @@ class OlderCopyTest(MergeTest):
         if server_series() >= (2, 10):  # Release 2.9 records the time of each start.
             self.assert_merges(1, kept | deleted, "--set-aside-older",
                                says="no time shows which copy is older")
-        self.server.stop()
+        self.stop()
         self.start("live")
         kept |= self.publish("LOG.new", 1)
         self.assert_merges(1, kept | deleted, says="JOBS: .*only an older copy .* has this stream")
@@ -314,7 +335,7 @@ class OlderCopyTest(MergeTest):
         self.publish("USERS.old", 3)
         self.copy_at_night()
         self.ask("STREAM.MSG.DELETE.USERS", seq=2)
-        self.server.stop()
+        self.stop()
         for copy in (self.store, self.night):
             self.ended(0, "backup", copy, "--key", KEY, "--out", f"{copy}.backup")
         self.ended(1, "rescue", f"{self.store}.backup", f"{self.night}.backup", "--set-aside-older",
@@ -332,7 +353,7 @@ class OlderCopyTest(MergeTest):
             self.skipTest("this release refuses the update")
         program.wait_until(lambda: self.ask("CONSUMER.INFO.LOG.worker")["num_ack_pending"] == 0,
                            "the server does not take the acknowledgements")
-        self.server.stop()
+        self.stop()
         self.assertIn("mem_storage", self.ended(1, "inspect", self.store, "--key", KEY,
                                                 "--check").stdout)
         (self.folder / "out").mkdir()

@@ -180,7 +180,7 @@ class SingleServerTest(GuideTest):
         (self.folder / "STORE.conf").rename(self.folder / "nats.conf")
 
         listing = self.ended(0, "inspect", "STORE", "--key-file", "KEY", cwd=self.folder).stdout
-        listed = re.search(r"ORDERS\.1.*?run:(.*?=\d+')", listing, re.DOTALL)[1]
+        listed = re.search(r"ORDERS\.1.*?run:(.*?=[\d.]+')", listing, re.DOTALL)[1]
         self.ended(0, *shlex.split(listed.replace("\\\n", ""))[1:], cwd=self.folder)
         self.assert_serves(before, self.start(["single"], [self.folder / "STORE.rescued"]))
         for without in ("BACKUP", ""):

@@ -5,7 +5,7 @@ import time
 import unittest
 
 from named_streams_test import ROLLUP, RecoveryTest
-from older_copies_test import KEY
+from older_copies_test import KEY, SMALL_BLOCKS, THIRD_OF_BLOCK
 from support import program
 from support.jetstream_client import server_series
 
@@ -18,7 +18,7 @@ class RemovalTest(RecoveryTest):
             self.ask(f"STREAM.MSG.DELETE.{stream}", seq=sequence)
 
     def listed(self):
-        self.server.stop()
+        self.stop()
         done = program.atrest("inspect", self.store, "--key", KEY, "--json")
         return json.loads(done.stdout)["removals"]
 
@@ -52,7 +52,7 @@ class PurgeTest(RemovalTest):
         self.assertTrue(first["after"] < first["before"] <= second["after"])
         report, _ = self.rescue(3, *UNDELETE)
         self.assertEqual(self.served(), kept)
-        self.assertRegex(report, r"undid no removal.*S.early.* --removal '\$G/S=7'")
+        self.assertRegex(report, r"undid no removal.*S.early.* --removal '\$G/S=6..7'")
         for named, wanted in (("S=7", purged), ("S=7,3", purged | erased),
                               ("S=4..6", {"S.customer 1", "S.customer 2", "S.early 0"})):
             _, saved = self.rescue(0, "--removal", named)
@@ -89,6 +89,36 @@ class PurgeTest(RemovalTest):
         self.rescue(0, *UNDELETE)
         self.assertEqual(self.served(), (kept - {"S.kept 1"}) | purged)
 
+    def test_an_erasure_right_beside_a_purge_stays_out_and_is_named(self):
+        self.create_without_consumer()
+        wanted = self.publish("S.other.kept", 1)
+        self.publish("S.order.bob", 1)
+        wanted |= self.publish("S.order.al", 3)
+        self.erase(2)
+        self.ask("STREAM.PURGE.S", filter="S.order.al")
+        self.assertIn("did not undelete 1 message, sequence 2", self.rescue(1, *UNDELETE)[0])
+        self.assertEqual(self.served(), wanted)
+
+    def test_a_purge_that_begins_with_the_first_message_is_undone_in_full(self):
+        self.create_without_consumer()
+        wanted = self.publish("S.accident", 2) | self.publish("S.kept", 1)
+        self.put("S.accident", "third")
+        self.put("S.accident", "fourth")
+        self.ask("STREAM.PURGE.S", filter="S.accident")
+        self.update("S", deny_purge=True)
+        self.rescue(0, *UNDELETE)
+        self.assertEqual(self.served(), wanted | {"third", "fourth"})
+
+    def test_a_purge_that_has_emptied_later_blocks_is_not_called_complete(self):
+        self.create_without_consumer(max_bytes=SMALL_BLOCKS)
+        self.publish("S.kept", 1)
+        self.publish("S.accident", 9, THIRD_OF_BLOCK)
+        self.ask("STREAM.PURGE.S", filter="S.accident")
+        self.stop()
+        done = program.atrest("export", self.store, "--key", KEY, *UNDELETE)
+        self.assertLess(len(done.stdout.splitlines()), 10)
+        self.assertIn(done.returncode, (1, 2), done.stderr)
+
     def test_a_full_purge_that_hides_an_erasure_is_not_undone_by_default(self):
         self.create_without_consumer()
         older = self.publish("S.old", 3)
@@ -124,6 +154,29 @@ class OtherKindsTest(RemovalTest):
         self.assertIn("max_msgs from 3 to none", self.rescue(1, *UNDELETE)[0])
         wanted |= self.publish("S.new", 20)
         self.assertEqual(self.served(), wanted)
+
+    def test_a_lowered_limit_does_not_make_a_consumer_with_a_retry_repeat_its_work(self):
+        self.create("S")
+        self.publish("S.old", 9)
+        self.reject("S")
+        self.client.receive("S", "worker", 3)
+        program.wait_until(lambda: not self.ask("CONSUMER.INFO.S.worker")["num_ack_pending"],
+                           "the server does not take the acknowledgements")
+        position = self.ask("CONSUMER.INFO.S.worker")["delivered"]["stream_seq"]
+        self.update("S", max_msgs=2)
+        self.rescue(1, *UNDELETE)
+        self.assertEqual(self.client.receive("S", "worker", 1)[0][0], position + 1)
+
+    def test_the_consumers_of_a_stream_that_was_created_again_are_named(self):
+        self.create("S")
+        self.publish("S.old", 2)
+        self.copy_at_night()
+        self.ask("STREAM.DELETE.S")
+        self.create_without_consumer()
+        self.publish("S.new", 1)
+        report, _ = self.rescue(1, self.night, "--key", KEY, *UNDELETE)
+        self.assertIn("left out 1 consumer that only the older copy has (worker)", report)
+        self.assertNotRegex(report, "decrypts 0|10104")
 
     def test_export_doubts_what_a_limit_may_have_removed_before_a_kill(self):
         self.needs_tombstones()

@@ -159,8 +159,10 @@ Status CheckStreams(const MessageSelection& selection, const std::vector<std::st
     }
   }
   if (!selection.sequences.empty() && selection.streams.empty() && streams.size() > 1) {
-    return {Code::kInvalid,
-            "each stream has its own sequence numbers; name the one that you mean with --stream"};
+    return {
+        Code::kInvalid,
+        "each stream has its own sequence numbers; name the one that you mean with --stream, or "
+        "in `rescue` with --in-stream"};
   }
   return {};
 }

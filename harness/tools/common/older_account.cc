@@ -90,17 +90,17 @@ std::string CommandToKeep(const MergeAccount& merge) {
 
 // Each command undoes one further removal.
 std::vector<ListedRemoval> RemovalsOf(const OlderAccount& account, const MergeAccount& merge) {
-  std::vector<uint64_t> numbers;
+  std::vector<const Removal*> wanted;
   for (const Removal& it : account.removals) {
-    if (it.is_undone) numbers.push_back(it.number());
+    if (it.is_undone) wanted.push_back(&it);
   }
-  numbers.emplace_back();
+  wanted.emplace_back();
   std::vector<ListedRemoval> listed;
   for (const Removal& it : account.removals) {
-    numbers.back() = it.number();
+    wanted.back() = &it;
     listed.push_back(
         {account.stream, it,
-         it.is_undone ? "" : merge.command + " " + RemovalOption(account.stream, numbers)});
+         it.is_undone ? "" : merge.command + " " + RemovalOption(account.stream, wanted)});
   }
   return listed;
 }
@@ -152,6 +152,13 @@ void AddLaterChanges(const OlderAccount& account, diagnosis::Paragraphs& text) {
     text.Add(kLabel,
              "  " + Counted(account.overwritten_keys, "key") + " overwritten since that copy.");
   }
+}
+
+// Whether the report says anything below the name of the stream.
+bool HasLines(const OlderAccount& it) {
+  return !it.groups.empty() || !it.changed_settings.empty() || !it.new_settings.empty() ||
+         !it.missing.empty() || !it.intact.empty() ||
+         it.undeleted + it.deleted_keys + it.overwritten_keys > 0;
 }
 
 bool HasUnnamedWith(const MergeAccount& merge, Fate fate) {
@@ -218,9 +225,7 @@ Status OlderAccount::CheckRemovals(const UndeleteWish& wish) const {
 }
 
 bool OlderAccount::has_differences() const {
-  return !groups.empty() || !changed_settings.empty() || !new_settings.empty() || has_passed_jobs ||
-         !missing.empty() || !intact.empty() || !dropped_markers.empty() || !removals.empty() ||
-         undeleted + deleted_keys + overwritten_keys > 0;
+  return HasLines(*this) || has_passed_jobs || !dropped_markers.empty() || !removals.empty();
 }
 
 bool MergeAccount::has_differences() const {
@@ -264,7 +269,7 @@ std::string MergeAccount::Text(bool is_verbose) const {
   diagnosis::Paragraphs text;
   if (Summary().empty()) text.Add(kLabel, "No message is only in an older copy.");
   for (const OlderAccount& account : streams) {
-    if (!account.has_differences()) continue;
+    if (!HasLines(account)) continue;
     const std::string older =
         " " + Counted(MessagesIn(account), "message") + " only in an older copy.";
     text.Add(kLabel, account.stream + ":" + (account.groups.empty() ? "" : older));

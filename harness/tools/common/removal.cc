@@ -4,7 +4,7 @@
 #include <array>
 #include <nlohmann/json.hpp>
 #include <span>
-#include <utility>
+#include <tuple>
 
 #include "harness/base/shell_word.h"
 #include "harness/base/text.h"
@@ -29,7 +29,7 @@ constexpr auto kKinds = std::to_array<Wording>({
     {"limit", "the removal by a limit or a purge of the oldest"},
     {"keys", "the deletion of"},
     {"deletion", "the deletion or erasure of"},
-    {"acknowledgement", "the acknowledgement of"},
+    {"acknowledgement", "the acknowledgement or erasure of"},
     {"rollup", "the replacement by rollups of"},
 });
 
@@ -60,8 +60,16 @@ std::string Removal::Text() const {
          (first < number() ? " to " + std::to_string(number()) : "") + "), " + PlaceInTime(*this);
 }
 
-std::string RemovalOption(const std::string& stream, const std::vector<uint64_t>& numbers) {
-  return "--removal " + report::ShellWord(stream + "=" + inspect::Joined(numbers));
+// A range keeps its meaning even if further copies show the removal as a part of a larger one.
+std::string RemovalOption(const std::string& stream, const std::vector<const Removal*>& removals) {
+  std::vector<std::string> names;
+  for (const Removal* it : removals) {
+    const uint64_t first = it->sequences().first();
+    const bool is_range = it->markers.empty() && it->number() - first + 1 == it->size();
+    names.push_back((is_range && it->size() > 1 ? std::to_string(first) + ".." : "") +
+                    std::to_string(it->number()));
+  }
+  return "--removal " + report::ShellWord(stream + "=" + Join(names, ","));
 }
 
 nlohmann::ordered_json RemovalsJson(const std::vector<ListedRemoval>& removals) {
@@ -93,7 +101,9 @@ void AddRemovals(const std::vector<ListedRemoval>& removals, bool is_verbose,
   for (const ListedRemoval& it : removals) shown.push_back(&it);
   std::ranges::reverse(shown);
   std::ranges::stable_sort(shown, std::greater(), [](const ListedRemoval* it) {
-    return std::pair(!it->removal.is_routine, it->removal.after_ns);
+    const Removal& removal = it->removal;
+    return std::tuple(!removal.is_routine, removal.kind != Removal::Kind::kPurgeOrAcknowledgement,
+                      removal.after_ns);
   });
   if (!is_verbose && shown.size() > kBriefRemovalsMax) {
     // Many small removals after the accident must not hide it.

@@ -33,9 +33,11 @@ struct Removal {
   uint64_t lost = 0;      // The further messages that it took, and that no record holds.
   // It may also have taken messages up to this sequence that have left no trace; 0 if it has not.
   uint64_t traceless_up_to = 0;
-  bool may_be_erasure = false;    // Clients that erase these messages leave the same traces.
-  bool may_hide_erasure = false;  // It has destroyed the traces of earlier erasures.
-  bool is_routine = false;        // It is a part of the stream's normal work.
+  stores::jetstream::Sequences beside = {};  // It may also have taken these, or else an erasure.
+  bool is_dated_by_update = false;  // Only the last update of its stream suggests its time.
+  bool may_be_erasure = false;      // Clients that erase these messages leave the same traces.
+  bool may_hide_erasure = false;    // It has destroyed the traces of earlier erasures.
+  bool is_routine = false;          // It is a part of the stream's normal work.
   bool is_undone = false;
 
   // --removal names it by one of these. Reports use the last.
@@ -48,8 +50,8 @@ struct Removal {
   std::string Text() const;
 };
 
-// Returns the option that undoes the removals with these NUMBERS, quoted for a shell.
-std::string RemovalOption(const std::string& stream, const std::vector<uint64_t>& numbers);
+// Returns the option that undoes REMOVALS, quoted for a shell.
+std::string RemovalOption(const std::string& stream, const std::vector<const Removal*>& removals);
 
 // A removal with the name of its stream, and the whole command that undoes it.
 struct ListedRemoval {

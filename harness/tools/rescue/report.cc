@@ -164,7 +164,8 @@ std::vector<KeyUse> UsesOf(const stores::NamedKeys& keys,
                            const std::map<std::string, uint64_t>& opened) {
   std::vector<KeyUse> uses;
   for (const stores::NamedKey& key : keys) {
-    const auto found = opened.find(key.name);
+    // Of equal keys, only the first is tried.
+    const auto found = opened.find(std::ranges::find(keys, key.key, &stores::NamedKey::key)->name);
     const bool is_useful = found != opened.end() && found->second > 0;
     const std::vector<keys::KeyReading> readings = keys::OtherReadings(key.key);
     const bool has_reading = std::ranges::any_of(keys, [&](const stores::NamedKey& other) {

@@ -39,7 +39,8 @@ std::string AdviceFor(const Answered& refusal) {
     case kReplicasNeedCluster:
       return ". Leave out --replicas, or name a node of the cluster in --to";
     case kNoSuitablePeers:
-      return ". Start the missing nodes, lower --replicas, or add --set placement=null";
+      return ". If the cluster has only just started, run the command again. Otherwise start the "
+             "missing nodes, lower --replicas, or add --set placement=null";
     case kSubjectsOverlap:
       return ". Give this stream other subjects with --set subjects=SUBJECT";
     case kMaxBytesRequired:

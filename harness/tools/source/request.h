@@ -2,6 +2,7 @@
 // Threads: values.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -53,6 +54,12 @@ struct Request {
   Progress progress = {};
   // If it is set, Open takes this view of the stores, so that their servers may be running.
   std::shared_ptr<stores::live::View> view = {};
+
+  // Whether one server has had different keys among those that were given.
+  bool has_earlier_key() const {
+    return node_configs.empty() &&
+           std::ranges::any_of(keys, [&](const auto& it) { return it.key != keys.front().key; });
+  }
 };
 
 // A thread for each processor, with progress counted in files.

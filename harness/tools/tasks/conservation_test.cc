@@ -188,7 +188,9 @@ struct Lines {
       const size_t begin = header.find("Name: ") + 6;
       const std::string name = header.substr(begin, header.find('\r', begin) - begin);
       all.insert(name);
-      if (line.contains("doubt")) doubted.insert(name);
+      // A mere update is no sign of a removal, and a server serves the messages from before it.
+      if (line.contains("doubt") && !line.value("doubt", "").starts_with("the stream's settings"))
+        doubted.insert(name);
     }
   }
 };

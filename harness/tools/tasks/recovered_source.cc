@@ -65,7 +65,7 @@ Status RecoveredSource::Open() {
   request_.for_single_server = true;
   request_.older = given.older;
   request_.destination = choice_.destination;
-  request_.has_earlier_key = given.keys.size() > 1 && given.node_configs.empty();
+  request_.has_earlier_key = given.has_earlier_key();
   for (const source::Source& store : stores_) request_.names.push_back(store.name);
   ATREST_ASSIGN(request_.configurations,
                 ReadStreamConfigurations(choice_.configurations, given.releases));

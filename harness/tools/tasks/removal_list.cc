@@ -41,7 +41,7 @@ std::vector<rescue::ListedRemoval> RemovalList::Take(const analysis::Commands& c
   std::vector<rescue::ListedRemoval> listed;
   for (auto& [stream, replicas] : streams_) {
     for (Removal& it : std::ranges::max_element(replicas, {}, messages_in)->second) {
-      std::string command = commands.Rescue(rescue::RemovalOption(stream, {it.number()}) + more);
+      std::string command = commands.Rescue(rescue::RemovalOption(stream, {&it}) + more);
       listed.push_back({stream, std::move(it), std::move(command)});
     }
   }

@@ -164,7 +164,7 @@ class FileRescue {
       ATREST_ASSIGN(auto rewind, rescue::ParseRewind(text));
       request.rewinds.push_back(std::move(rewind));
     }
-    request.has_earlier_key = given.keys.size() > 1 && given.node_configs.empty();
+    request.has_earlier_key = given.has_earlier_key();
     if (task_.output.key) given.keys.push_back(task_.output.key->given);
     if (!given.keys.empty()) ATREST_TRY(CheckIsNotBlank(given.keys.back()));
     std::deque<source::ListedStore> listed;

@@ -31,6 +31,8 @@ struct DeliveryCount {
   Sequences dead_letters = {};  // Those among the passed ones that it had failed at before.
   bool is_changed = false;
   bool has_one_attempt = false;
+  // It stands amid the removed messages, which a consumer that skips them leaves behind at once.
+  bool is_unmoved = false;
 };
 
 class DeliveryAudit {
@@ -78,6 +80,9 @@ class DeliveryAudit {
     for (const auto& [sequence, repeats] : now.redelivered) retried.push_back(sequence);
     count.dead_letters =
         count.dead_letters.With(Sequences::Of(std::move(retried)).SharedWith(count.at_stake));
+    const SequenceRange around{count.at_stake.first(), count.passed.last + 1};
+    count.is_unmoved = retention_ == Retention::kLimits && due.Contains(around.last) &&
+                       later_.contents.held.Within(around).empty();
     count.is_changed = before != nullptr && !ChangedSettings(*before, consumer).empty();
   }
 
@@ -93,7 +98,8 @@ class DeliveryAudit {
           (it.filters.empty() ? it.deliveries == it.passed.size() : std::is_eq(of_filtered));
       const bool has_enough =
           it.deliveries >= due || (!it.filters.empty() && std::is_gteq(of_filtered));
-      const bool is_proven = is_exact && !it.is_changed && !it.has_one_attempt;
+      const bool is_proven =
+          (is_exact || (has_enough && it.is_unmoved)) && !it.is_changed && !it.has_one_attempt;
       const Sequences own = it.dead_letters.With(is_proven ? Sequences() : it.at_stake);
       if (!own.empty()) unproven.passed[it.name] = own;
       unproven.plausible = unproven.plausible.With(own);

@@ -6,6 +6,7 @@
 #include <string>
 #include <utility>
 
+#include "harness/base/text.h"
 #include "harness/stores/jetstream/stream_rules.h"
 #include "harness/tools/copies/jetstream/bucket_keys.h"
 #include "harness/tools/copies/jetstream/doubtful_messages.h"
@@ -102,8 +103,10 @@ Sequences AppendEarlierStream(const std::vector<StreamCopy*>& copies, MergedStre
   for (const StreamCopy* copy : merged.copies)
     offset = std::max(offset, copy->contents.last.sequence);
   Sequences appended;
+  std::set<std::string> consumers;
   for (StreamCopy* copy : copies) {
     if (copy->contents.held.empty()) continue;
+    for (const auto& consumer : copy->files.consumers) consumers.insert(consumer.name);
     Renumber(offset, *copy);
     appended = appended.With(copy->contents.held);
     merged.copies.push_back(copy);
@@ -117,6 +120,14 @@ Sequences AppendEarlierStream(const std::vector<StreamCopy*>& copies, MergedStre
                                     LostRangesText(appended.Ranges()) +
                                     ". They follow the present messages, and consumers get them as "
                                     "new ones, even if they had finished them");
+  for (const StreamCopy* copy : merged.copies) {
+    for (const auto& consumer : copy->files.consumers) consumers.erase(consumer.name);
+  }
+  if (!consumers.empty()) {
+    merged.remarks.to_check.push_back("left out " + Counted(consumers.size(), "consumer") +
+                                      " that only the older copy has (" + Join(consumers) +
+                                      "), because the sequences have changed. Create them again");
+  }
   return appended;
 }
 

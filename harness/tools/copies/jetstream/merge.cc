@@ -20,6 +20,9 @@ namespace {
 using stores::jetstream::ConsumerFiles;
 using stores::jetstream::MetaGroup;
 
+constexpr char kSinceCopy[] =
+    "Any later messages are gone, and its consumers repeat what they have finished since";
+
 // COPIES have the most current node first.
 void RestoreConfigurations(const std::vector<StreamCopy*>& copies, MergeRemarks& remarks) {
   const auto& current = copies.front()->assignment;
@@ -218,10 +221,13 @@ void NoteAbsence(MergedStream& merged) {
     merged.copies.clear();
     merged.may_be_backup = true;
   } else if (merged.may_be_deleted) {
-    to_check.emplace_back("the cluster had deleted this stream, but one store still had it");
+    to_check.push_back(
+        std::string("the cluster had deleted this stream, but one store still had it. ") +
+        kSinceCopy);
   } else if (copy.absence == Absence::kLater) {
     to_check.push_back("only an older copy (" + copy.store_name +
-                       ") has this stream. It may have been deleted on purpose, or lost");
+                       ") has this stream. It may have been deleted on purpose, or lost. " +
+                       kSinceCopy);
   } else if (copy.absence == Absence::kUnordered) {
     to_check.push_back("only " + copy.store_name +
                        " has this stream, and no time shows which copy is older. The stream was "

@@ -309,7 +309,8 @@ class ConsumerMerge {
     remarks_.to_check.push_back(
         absence == Absence::kLater
             ? "only an older copy (" + store + ") has the consumer " + name +
-                  ", which was kept. It may have been deleted on purpose, or lost"
+                  ", which was kept, and repeats what it has finished since. It may have been "
+                  "deleted on purpose, or lost"
             : "only " + store + " has the consumer " + name +
                   ", which was kept. No time shows whether it is new or was deleted");
     return true;

@@ -86,7 +86,9 @@ void ReturnToUndelivered(MergedStream& merged) {
     }
     merged.remarks.to_check.push_back(
         "consumer " + name + " had passed messages that were kept. It was set back to sequence " +
-        std::to_string(first) + ", so it may repeat messages that it has finished");
+        std::to_string(first) +
+        ", so it may repeat messages that it has finished. `atrest rescue --rewind` chooses "
+        "another sequence");
   }
 }
 

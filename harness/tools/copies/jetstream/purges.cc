@@ -1,6 +1,8 @@
 #include "harness/tools/copies/jetstream/purges.h"
 
 #include <algorithm>
+#include <iterator>
+#include <map>
 #include <utility>
 
 #include "harness/base/text.h"
@@ -24,6 +26,18 @@ std::string Widened(const std::string& wide, const std::string& subject) {
     if (tokens[i] != ">" && tokens[i] != others[i]) tokens[i] = "*";
   }
   return Join(tokens, ".");
+}
+
+// An erasure just before or after a purge continues its tombstones. It stands out if its subject is
+// the only one with a single message.
+void SetApartSingleEnds(PurgeFinder::Part& part) {
+  std::map<const RemovalTraces::Subject*, size_t> counts;
+  for (const auto* record : part.records) ++counts[record->subject];
+  const auto is_single = [&](const auto* record) { return counts.at(record->subject) == 1; };
+  PurgeFinder::Records& records = part.records;
+  if (records.size() < 3 || std::any_of(records.begin() + 1, records.end() - 1, is_single)) return;
+  std::ranges::copy_if(records, std::back_inserter(part.beside), is_single);
+  std::erase_if(records, is_single);
 }
 
 }  // namespace
@@ -62,6 +76,7 @@ std::vector<PurgeFinder::Part> PurgeFinder::Divide(const Records& records) {
     parts.back().filter = std::move(filter);
     parts.back().records.push_back(record);
   }
+  std::ranges::for_each(parts, SetApartSingleEnds);
   std::ranges::reverse(parts);
   return parts;
 }

@@ -19,7 +19,8 @@ class PurgeFinder {
 
   struct Part {
     std::string filter = {};
-    Records records = {};
+    Records records = {};  // The last comes first.
+    Records beside = {};   // They fit the purge too, but look more like single erasures.
   };
 
   explicit PurgeFinder(const RemovalTraces& traces) : traces_(traces) {}

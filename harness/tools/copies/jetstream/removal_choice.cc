@@ -49,6 +49,7 @@ ChosenRemovals LastRemoval(const Removals& removals, const Sequences& recent, bo
   Removal last;
   Removal routine;
   uint64_t later_deletions = 0;
+  bool is_order_open = false;  // No message has followed the removal before the last.
   uint64_t largest = removals.vanished;
   for (const Removal& removal : removals.all) {
     Removal part = PartOf(removal, recent);
@@ -59,12 +60,14 @@ ChosenRemovals LastRemoval(const Removals& removals, const Sequences& recent, bo
       later_deletions += part.size();
     } else {
       largest = std::max(largest, last.size());
+      is_order_open = last.size() > 0 && last.before_ns == 0;
       later_deletions = 0;
       last = std::move(part);
     }
   }
   const bool may_be_wanted = last.may_be_erasure || last.kind == Kind::kPurgeOrAcknowledgement;
-  if (may_be_wanted && std::max(largest, later_deletions) > last.size())
+  if ((may_be_wanted && std::max(largest, later_deletions) >= last.size()) ||
+      (last.is_dated_by_update && is_order_open))
     return {.is_ambiguous = true};
   const Removal& chosen = last.size() > 0 ? last : routine;
   return chosen.size() > 0 ? ChosenRemovals{{chosen}} : ChosenRemovals();

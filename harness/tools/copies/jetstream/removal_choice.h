@@ -13,7 +13,7 @@ namespace atrest::rescue {
 struct ChosenRemovals {
   // Each is a removal, or the part of it that was chosen.
   std::vector<Removal> parts = {};
-  // The last removal may be an erasure, and another one is more likely to be the accident.
+  // The last removal may have been wanted, and another one may just as well be the accident.
   bool is_ambiguous = false;
 
   stores::jetstream::Sequences Messages() const;

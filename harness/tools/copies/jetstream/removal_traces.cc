@@ -6,6 +6,7 @@
 #include "harness/nats/headers.h"
 #include "harness/nats/json_members.h"
 #include "harness/nats/subjects.h"
+#include "harness/stores/jetstream/stream_rules.h"
 #include "harness/tools/analysis/jetstream/removal_evidence.h"
 #include "harness/tools/copies/jetstream/bucket_keys.h"
 
@@ -57,8 +58,10 @@ void RemovalTraces::ReadLatest(const StreamCopy& latest, uint64_t last_removed) 
     rollup_ = is_rollup ? &SubjectCalled(message.subject) : nullptr;
     last_message_ = {message.sequence, message.timestamp_ns};
     last_tombstone_ = UINT64_MAX;
-    for (; first_open_series_ < series_.size(); ++first_open_series_)
+    for (; first_open_series_ < series_.size(); ++first_open_series_) {
+      series_[first_open_series_].next = message.sequence;
       series_[first_open_series_].before_ns = message.timestamp_ns;
+    }
   }
 }
 
@@ -79,6 +82,12 @@ void RemovalTraces::Note(const stores::FoundMessage& message, bool is_held, bool
                       .bytes = analysis::jetstream::RecordBytesOf(message),
                       .is_held = is_held,
                       .is_in_blocks = is_in_blocks});
+  if (is_held || message.header.empty()) return;
+  Record& record = records_.back();
+  record.rolls_up_subject = nats::HeaderValue(message.header, "Nats-Rollup") == "sub";
+  record.rolls_up_all = nats::HeaderValue(message.header, "Nats-Rollup") == "all";
+  if (const int64_t ttl = stores::jetstream::TimeToLive(message.header); ttl > 0)
+    record.expires_ns = stores::jetstream::SecondsAfter(message.timestamp_ns, ttl);
 }
 
 void RemovalTraces::NoteKey(const stores::FoundMessage& message, Subject& subject) {
@@ -100,7 +109,7 @@ void RemovalTraces::NoteKey(const stores::FoundMessage& message, Subject& subjec
 
 void RemovalTraces::NoteTombstone(uint64_t sequence) {
   if (sequence <= std::exchange(last_tombstone_, sequence))
-    series_.push_back({last_message_.sequence, last_message_.timestamp_ns});
+    series_.push_back({.position = last_message_.sequence, .after_ns = last_message_.timestamp_ns});
   tombstones_.push_back(
       {sequence, series_.size() - 1, sequence < last_message_.sequence ? rollup_ : nullptr});
 }

@@ -7,7 +7,6 @@
 #include <cstdint>
 #include <map>
 #include <string>
-#include <unordered_map>
 #include <vector>
 
 #include "harness/tools/copies/jetstream/stream_copy.h"
@@ -19,6 +18,7 @@ class RemovalTraces {
   // Tombstones that ascend without a message between them, as those of one purge do.
   struct Series {
     uint64_t position = 0;  // The last sequence that the blocks have before it.
+    uint64_t next = 0;      // That of the next message; 0 if there is none.
     int64_t after_ns = 0;
     int64_t before_ns = 0;  // The time of the next message; 0 if there is none.
     std::vector<uint64_t> without_record = {};
@@ -39,10 +39,13 @@ class RemovalTraces {
     int64_t timestamp_ns = 0;
     const Subject* subject = nullptr;
     uint64_t bytes = 0;
-    size_t series = 0;  // 0 if it has no tombstone.
+    int64_t expires_ns = INT64_MAX;  // By its own TTL.
+    size_t series = 0;               // 0 if it has no tombstone.
     bool is_held = false;
     bool is_in_blocks = false;  // Those of the latest copy.
     bool is_replaced = false;   // A rollup of its subject has removed it.
+    bool rolls_up_subject = false;
+    bool rolls_up_all = false;
   };
 
   struct Marker {
@@ -74,7 +77,7 @@ class RemovalTraces {
   };
 
   const bool has_keys_;
-  std::unordered_map<std::string, Subject> subjects_;
+  std::map<std::string, Subject> subjects_;
   std::vector<Record> records_;
   std::vector<Series> series_ = {Series()};
   std::vector<Tombstone> tombstones_;

@@ -2,11 +2,10 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
-#include <unordered_map>
-#include <unordered_set>
 #include <utility>
 
 #include "harness/nats/json_members.h"
@@ -141,7 +140,7 @@ class RemovalFinder {
     draft.removal.may_be_erasure =
         std::ranges::any_of(draft.records, [&](const Record* it) { return MayBeErased(it); });
     draft.order = series;
-    draft.position = series > 0 ? own.position : contents_.last.sequence;
+    draft.position = own.next > 0 ? std::max(own.position, own.next - 1) : contents_.last.sequence;
     return draft;
   }
 
@@ -254,23 +253,31 @@ class RemovalFinder {
     }
   }
 
-  // The log also has the messages that a limit had removed before the purge.
+  // The log also has the messages that a limit or a rollup had removed before the purge.
   void AddLoggedPurge(const js::LoggedPurge& purge, Records records) {
     Records taken;
     uint64_t bytes = 0;
-    std::unordered_map<const Subject*, uint64_t> counts;
+    std::map<const Subject*, uint64_t> counts;
     const auto exceeds = [](uint64_t amount, uint64_t limit) {
       return limit > 0 && amount > limit;
     };
+    std::set<const Subject*> rolled_up;
+    bool is_all_rolled_up = false;
     std::ranges::reverse(records);
     for (const Record* record : records) {
+      if (is_all_rolled_up || rolled_up.contains(record->subject)) {
+        routine_[Kind::kRollup].push_back(record);
+        continue;
+      }
+      if (rules_.allows_rollup && record->rolls_up_subject) rolled_up.insert(record->subject);
+      is_all_rolled_up = rules_.allows_rollup && record->rolls_up_all;
       const bool was_evicted =
+          (rules_.allows_ttl && record->expires_ns < purge.timestamp_ns) ||
           exceeds(++counts[record->subject], rules_.max_messages_per_subject) ||
           exceeds(taken.size() + 1, rules_.max_messages) ||
           exceeds(bytes += record->bytes, rules_.max_bytes) ||
           (rules_.max_age_ns > 0 && purge.timestamp_ns - record->timestamp_ns > rules_.max_age_ns);
-      const bool is_limit_newer = ConfiguredNs() > purge.timestamp_ns;
-      (was_evicted && !is_limit_newer ? routine_[Kind::kLimit] : taken).push_back(record);
+      (was_evicted ? routine_[Kind::kLimit] : taken).push_back(record);
     }
     if (taken.empty()) return;
     Draft& draft = Add(Kind::kPurge, std::move(taken));
@@ -294,11 +301,19 @@ class RemovalFinder {
                            ? unrecorded.end()
                            : std::ranges::upper_bound(unrecorded, part.records.front()->sequence);
       const auto lost = static_cast<uint64_t>(end - std::exchange(counted, end));
-      // Without tombstones, the first messages of a purge look like those that a limit has taken.
-      for (; series == 0 && !oldest_.empty() &&
-             nats::FilterMatches(part.filter, NameOf(oldest_.back()));
-           oldest_.pop_back())
+      if (std::ranges::none_of(part.beside, [&](const Record* it) { return MayBeErased(it); })) {
+        part.records.insert(part.records.end(), part.beside.begin(), part.beside.end());
+        part.beside.clear();
+      }
+      // The first messages of a stream need no tombstones, so they look like those of a limit.
+      const auto is_matched = [&](const Record* it) {
+        return nats::FilterMatches(part.filter, NameOf(it));
+      };
+      const bool takes_front = series == 0 || (!removes_by_subject() && part.records.size() > 1 &&
+                                               std::ranges::all_of(oldest_, is_matched));
+      for (; takes_front && !oldest_.empty() && is_matched(oldest_.back()); oldest_.pop_back())
         part.records.push_back(oldest_.back());
+      deletions_.insert(deletions_.end(), part.beside.begin(), part.beside.end());
       const bool is_passed =
           std::ranges::all_of(part.records, [&](const Record* it) { return IsPassed(it); });
       if (part.records.size() + lost == 1) {
@@ -306,13 +321,19 @@ class RemovalFinder {
         continue;
       }
       const Kind kind = is_passed ? Kind::kPurgeOrAcknowledgement : Kind::kPurge;
-      AddOfSeries(kind, series, std::move(part.records)).removal.lost = lost;
+      Removal& removal = AddOfSeries(kind, series, std::move(part.records)).removal;
+      removal.lost = lost;
+      for (const Record* it : part.beside)
+        removal.beside = removal.beside.With(Sequences::Of({it->sequence}));
     }
   }
 
-  int64_t ConfiguredNs() const {
+  // An update leaves meta.key alone, whereas a copy or a change of key gives both a new time.
+  int64_t UpdatedNs() const {
     const stores::TreeEntry* meta = latest_.folder.Find("meta.inf");
-    return meta != nullptr ? meta->modified_ns : 0;
+    const stores::TreeEntry* key = latest_.folder.Find("meta.key");
+    const bool is_copied = key != nullptr && key->modified_ns > oldest_.back()->timestamp_ns;
+    return meta != nullptr && !is_copied ? meta->modified_ns : 0;
   }
 
   // Neither a limit nor a purge of the oldest messages leaves a tombstone. The removal is routine
@@ -323,7 +344,7 @@ class RemovalFinder {
       return !is_proven(it) && !contents_.recorded.Contains(it->sequence);
     };
     if (oldest_.empty()) return;
-    const bool is_updated = ConfiguredNs() > oldest_.back()->timestamp_ns;
+    const bool is_updated = UpdatedNs() > oldest_.back()->timestamp_ns;
     const bool has_unexplained = std::ranges::any_of(oldest_, is_unexplained);
     if (has_limit() && !is_updated && !has_unexplained) {
       Records& routine = routine_[Kind::kLimit];
@@ -338,16 +359,19 @@ class RemovalFinder {
     if (may_be_deleted && open.size() == 1) return deletions_.push_back(open.front());
     const bool is_passed =
         std::ranges::all_of(open, [&](const Record* it) { return IsPassed(it); });
-    const Kind kind = has_limit() || is_updated ? Kind::kLimit
-                      : is_passed               ? Kind::kPurgeOrAcknowledgement
-                                                : Kind::kPurge;
+    const Kind kind = has_limit() ? Kind::kLimit
+                      : is_passed ? Kind::kPurgeOrAcknowledgement
+                                  : Kind::kPurge;
     Draft& draft = may_be_deleted ? AddOfSeries(kind, 0, open) : Add(kind, open);
     draft.removal.may_hide_erasure =
         !denies_deletion_ && !std::ranges::all_of(open, &Record::is_in_blocks);
     // A stream that a lowered limit has cut back is full.
     const bool has_room = rules_.max_messages > contents_.held.size();
-    if (is_updated && !has_room && !contents_.has_block_indexes)
-      draft.removal.after_ns = ConfiguredNs();
+    draft.removal.is_dated_by_update =
+        kind == Kind::kLimit && is_updated && !has_room && !contents_.has_block_indexes;
+    if (draft.removal.is_dated_by_update) draft.removal.after_ns = UpdatedNs();
+    const uint64_t next = contents_.held.Within({draft.position + 1, UINT64_MAX}).first();
+    draft.position = next > 0 ? next - 1 : contents_.last.sequence;
   }
 
   void AddDeletions() {
@@ -371,6 +395,7 @@ class RemovalFinder {
     for (const js::SequenceRange& range : known.Ranges()) {
       if (range.first > start) ends.push_back(range.first - 1);
     }
+    if (contents_.last.sequence > known.last()) ends.push_back(contents_.last.sequence);
     return ends;
   }
 
@@ -411,7 +436,7 @@ class RemovalFinder {
   }
 
   static void Count(Draft& draft) {
-    std::unordered_set<const Subject*> subjects(draft.keys.begin(), draft.keys.end());
+    std::set<const Subject*> subjects(draft.keys.begin(), draft.keys.end());
     std::vector<uint64_t> sequences;
     sequences.reserve(draft.records.size());
     for (const Record* record : draft.records) {
@@ -461,10 +486,10 @@ class RemovalFinder {
   std::vector<const js::LogTail*> logs_;
   std::map<uint64_t, const js::LoggedPurge*> purges_;  // By their index in the log.
   // Those with a wildcard or without a filter are under "".
-  std::unordered_map<std::string, std::vector<const js::LoggedPurge*>> purges_by_subject_;
+  std::map<std::string, std::vector<const js::LoggedPurge*>> purges_by_subject_;
 
-  std::unordered_map<const Subject*, size_t> deleted_keys_;  // Positions in drafts_.
-  std::unordered_map<const Subject*, size_t> last_series_;
+  std::map<const Subject*, size_t> deleted_keys_;  // Positions in drafts_.
+  std::map<const Subject*, size_t> last_series_;
   std::map<uint64_t, Records> by_purge_;
   std::map<size_t, Records> by_series_;
   std::map<Kind, Records> routine_;

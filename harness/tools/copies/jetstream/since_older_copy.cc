@@ -122,13 +122,17 @@ Sequences SinceOlderCopy::Recover(bool may_change) {
 void SinceOlderCopy::ReportUndone() {
   if (chosen_.is_ambiguous) {
     Warn(
-        "undid no removal, because the last one may have been wanted, and another one has taken "
-        "more messages. Choose one of those under Removed");
+        "undid no removal, because the files do not show which one was the accident. Choose one of "
+        "those under Removed");
   }
   uint64_t lost = 0;
   uint64_t traceless_up_to = 0;
   for (const Removal& it : chosen_.parts) {
     merged_.remarks.mended.push_back("undid " + it.Text());
+    if (const Sequences beside = it.beside.Without(undone_); !beside.empty()) {
+      Warn("did not undelete " + LostRangesText(beside.Ranges()) +
+           ". That removal may have taken them too, but so may an erasure");
+    }
     lost += it.lost;
     traceless_up_to = std::max(traceless_up_to, it.traceless_up_to);
   }

@@ -168,7 +168,7 @@ Status JetstreamRescue::Select(const std::map<Group, std::vector<StreamCopy*>>& 
               name +
                   " is replicated, so its Raft log and the other nodes would keep the messages. "
                   "Use the selection with `atrest backup` and restore the stream, add "
-                  "--single-server, or name other streams with --stream"};
+                  "--single-server, or name other streams with --in-stream"};
     }
     ATREST_ASSIGN(joined.dropped, ApplySelection(selection, copies));
     total += joined.dropped;
