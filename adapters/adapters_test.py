@@ -41,7 +41,8 @@ def verdicts_of(target, *options):
     with tempfile.TemporaryDirectory() as directory:
         report = directory + "/report.json"
         done = subprocess.run([ATREST, "run", "--quiet", "--target", target, "--jobs", "4",
-                               "--json", report, *options], check=False, timeout=LIMIT_S, cwd=ROOT)
+                               "--json-file", report, *options], check=False, timeout=LIMIT_S,
+                              cwd=ROOT)
         scenarios = json.loads(pathlib.Path(report).read_text(encoding="utf-8"))["scenarios"]
     verdicts = {}
     for scenario in scenarios:
@@ -182,7 +183,7 @@ class Comparison(unittest.TestCase):
 
     def test_verdicts_stand_side_by_side(self):
         with tempfile.TemporaryDirectory() as directory:
-            done = self.run_two("--json", directory + "/report.json")
+            done = self.run_two("--json-file", directory + "/report.json")
             document = json.loads(
                 pathlib.Path(directory, "report.json").read_text(encoding="utf-8"))
         self.assertEqual(done.returncode, 1)

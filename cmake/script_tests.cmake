@@ -44,7 +44,7 @@ atrest_python_test(corpus_job SCRIPT ci/servers/corpus_test.py
   ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
 atrest_python_test(citations SCRIPT ci/lint/citations.py)
 atrest_python_test(citations_test SCRIPT ci/lint/citations_test.py)
-atrest_python_test(printed_links SCRIPT ci/lint/printed_links_test.py)
+atrest_python_test(page_index SCRIPT ci/lint/page_index_test.py)
 atrest_python_test(manual SCRIPT harness/tests/usage/manual_test.py
   ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
 atrest_python_test(each_command SCRIPT harness/tests/usage/commands_test.py
@@ -56,14 +56,12 @@ atrest_python_test(scenarios_tree_test SCRIPT ci/data/scenarios_tree_test.py)
 atrest_python_test(fixtures_manifest SCRIPT fixtures/verify.py)
 atrest_python_test(fixtures_manifest_test SCRIPT fixtures/verify_test.py)
 atrest_python_test(fixtures_transcripts SCRIPT fixtures/transcripts_test.py)
-set(promises_test SCRIPT ci/compat/promises_test.py
-  ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-server>" "$<TARGET_FILE:atrest-load>")
-atrest_python_test(promises ${promises_test} PromisesTest BrokenProgramTest LossTest)
-atrest_python_test(promises_nats_server ${promises_test} NatsServerTest BrokenMoveTest
-  LABELS nats-server)
-atrest_python_test(promises_suites ${promises_test} SuitesTest)
-atrest_python_test(promises_long ${promises_test} LongTest LABELS long nats-server)
-atrest_python_test(judged_runs SCRIPT ci/compat/judged_test.py ARGS "$<TARGET_FILE:atrest>")
+atrest_python_test(stored_formats SCRIPT harness/tests/usage/stored_formats_test.py
+  ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
+atrest_python_test(second_opinion SCRIPT harness/tests/tools/second_opinion_test.py
+  ARGS "$<TARGET_FILE:atrest>")
+atrest_python_test(judged_runs SCRIPT harness/tests/conformance/judged_test.py
+  ARGS "$<TARGET_FILE:atrest>")
 set(own_stores_test SCRIPT harness/tools/inspect/own_stores_test.py
   ARGS "$<TARGET_FILE:harness_tools_inspect_readers_test>" "$<TARGET_FILE:atrest>")
 atrest_python_test(own_stores ${own_stores_test} inproc)
@@ -267,11 +265,8 @@ atrest_python_test(false_successes_jetstream ${false_successes_test}
   RefusedWorkloadTest PlaintextTest LABELS nats-server)
 atrest_python_test(shared_cluster SCRIPT harness/tests/conformance/shared_cluster_test.py
   ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
-set(older_lists_test SCRIPT harness/tests/conformance/older_lists_test.py
-  ARGS "$<TARGET_FILE:atrest>")
-atrest_python_test(older_lists ${older_lists_test}
-  OlderListsTest StalledConsumerTest OlderRootTest VariantsTest LABELS nats-server)
-atrest_python_test(older_own_lists ${older_lists_test} OwnVersionTest AdapterListTest)
+atrest_python_test(named_defects SCRIPT harness/tests/conformance/named_defects_test.py
+  ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
 atrest_python_test(findings_program SCRIPT harness/tests/conformance/findings_test.py
   ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
 atrest_python_test(ci_action SCRIPT ci/action/action_test.py)
@@ -398,12 +393,12 @@ atrest_python_test(hostile_clients SCRIPT harness/conformance/bench/load/hostile
 math(EXPR timeout_s "${ATREST_TEST_TIMEOUT_S} * 5 / 2")
 set_tests_properties(every_command properties crosscheck PROPERTIES COST 300 TIMEOUT ${timeout_s})
 set_tests_properties(two_builds two_builds_steady_harm two_builds_rare_harm
-  two_builds_faulty_baseline reference_over_the_wire run_program rehearse_program promises
-  promises_suites foreign_server recovered_state baseline_jetstream jetstream_over_the_wire
+  two_builds_faulty_baseline reference_over_the_wire run_program rehearse_program
+  foreign_server recovered_state baseline_jetstream jetstream_over_the_wire
   shared_cluster known_defects short_histories short_histories_jetstream replicated_log evidence
   PROPERTIES COST 200 TIMEOUT ${timeout_s})
 set_tests_properties(sqlcipher planted_store baseline adapters faulty_log atrest_program stale_node
-  finding_samples file_harm harm older_lists cluster_target cluster_faults node_faults ci_job
+  finding_samples file_harm harm cluster_target cluster_faults node_faults ci_job
   key_setups sql_tools manual packaging fuzz_program crash_program rows_by_name demo_program
   replay_defect other_builds properties_example properties_jetstream prove_program
   PROPERTIES COST 100 TIMEOUT ${timeout_s})

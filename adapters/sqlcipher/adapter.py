@@ -10,7 +10,6 @@ import hashlib
 import os
 import sys
 from collections.abc import Iterator
-from typing import Any
 
 # atrest tells its adapters where the kit is. This line finds it in a checkout without atrest.
 sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "kit"))
@@ -129,14 +128,6 @@ class SqlcipherStore(atrest_adapter.Store):
         db.execute("delete from messages where channel = ?1 and sequence <= "
                    "(select max(sequence) from messages where channel = ?1) - ?2",
                    channel, self.max_messages)
-
-
-def __getattr__(name: str) -> Any:
-    """Keeps the names that this module had up to release 0.5. Your copy does not need this."""
-    if name not in ("HELLO", "SEQUENCE_MAX", "SETTINGS", "Store", "serve"):
-        raise AttributeError(name)
-    import earlier_interface
-    return getattr(earlier_interface, name)
 
 
 if __name__ == "__main__":

@@ -87,10 +87,9 @@ class Rows(unittest.TestCase):
             self.assertIn(rows[name]["missing"][0], done.output)
 
     def test_a_cipher_switch_holds_only_on_a_report_of_the_cipher(self) -> None:
-        for how, result in (([], "partly-tested"), (["--suite-version", "0.9"], "holds")):
-            done = run("two-ciphers hides-cipher keeps-cipher no-kill", NEXT, *how)
-            self.assertEqual((done.code, done.rows["cipher-switch"]), (0, result), done.output)
-            self.assertEqual("get the selected cipher" in done.output, not how)
+        done = run("two-ciphers hides-cipher keeps-cipher no-kill", NEXT)
+        self.assertEqual((done.code, done.rows["cipher-switch"]), (0, "partly-tested"), done.output)
+        self.assertIn("get the selected cipher", done.output)
 
     def test_a_key_that_the_store_quotes_is_in_no_report(self) -> None:
         done = run("error-has-key", "crypto/tampering/detect_tag", "--ci")
@@ -128,10 +127,6 @@ class Rows(unittest.TestCase):
         self.assertNotIn("could not be started", done.output)
         done = run("needs-key declares-key discards-on-no-key", missing)
         self.assertEqual(rows_with("fails", done), {"wrong-key"}, done.output)
-
-    def test_a_pinned_suite_has_no_variants_and_ignores_standard_error(self) -> None:
-        done = run("prints-key two-ciphers", SEALED, "--strict", "--suite-version", "0.6")
-        self.assertEqual((done.code, list(done.scenarios)), (0, [SEALED]), done.output)
 
     def test_a_list_may_name_a_variant_and_a_scenario_that_is_not_run(self) -> None:
         with tempfile.NamedTemporaryFile("w") as known:

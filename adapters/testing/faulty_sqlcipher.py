@@ -1,28 +1,25 @@
-"""The SQLCipher example with one planted fault. Usage: faulty_sqlcipher.py CLASS
-
-The faults derive from the interface of release 0.5, so they also test that it keeps working.
-"""
+"""The SQLCipher example with one planted fault. Usage: faulty_sqlcipher.py CLASS"""
 import contextlib
 import os
 import sys
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "sqlcipher"))
 
-from adapter import Store, serve  # noqa: E402
+from adapter import SqlcipherStore, atrest_adapter  # noqa: E402
 from database import Database, DatabaseError  # noqa: E402
 
 
-class SearchIndex(Store):
+class SearchIndex(SqlcipherStore):
     """A second database, which has no key, indexes the payloads."""
 
-    def append(self, channel: bytes, payload: bytes) -> None:
+    def append(self, channel: str, payload: bytes) -> None:
         super().append(channel, payload)
         with contextlib.closing(Database(self.path + ".search")) as index:
             index.execute("create table if not exists words (text)")
             index.execute("insert into words values (?)", payload)
 
 
-class StaysPlaintext(Store):
+class StaysPlaintext(SqlcipherStore):
     """A plaintext store ignores the key that it is given later."""
 
     def convert(self, key: str) -> None:
@@ -32,7 +29,7 @@ class StaysPlaintext(Store):
         return super().connect("" if self.is_plaintext() else key)
 
 
-class KeepsBackup(Store):
+class KeepsBackup(SqlcipherStore):
     """The conversion keeps the plaintext database under another name."""
 
     def convert(self, key: str) -> None:
@@ -40,25 +37,25 @@ class KeepsBackup(Store):
         super().convert(key)
 
 
-class BuiltInKey(Store):
+class BuiltInKey(SqlcipherStore):
     """Every key is replaced by the same one."""
 
-    def key_of(self, encoded: str | None) -> str:
-        return super().key_of(encoded and "YnVpbHQtaW4=")
+    def raw_key(self, key: bytes | None) -> str:
+        return super().raw_key(key and b"built-in")
 
 
-class ResetsOnWrongKey(Store):
+class ResetsOnWrongKey(SqlcipherStore):
     """A database that does not open is taken for corrupt, and is created anew."""
 
-    def open(self, key: str) -> Database:
+    def open_database(self, key: str) -> Database:
         try:
-            return super().open(key)
+            return super().open_database(key)
         except DatabaseError:
             os.remove(self.path)
-            return super().open(key)
+            return super().open_database(key)
 
 
-class NeverRotates(Store):
+class NeverRotates(SqlcipherStore):
     """The store goes on using the previous key, so the new key alone does not open it."""
 
     previous = ""
@@ -66,26 +63,26 @@ class NeverRotates(Store):
     def rotate(self, previous: str, key: str) -> None:
         self.previous = previous
 
-    def open(self, key: str) -> Database:
+    def open_database(self, key: str) -> Database:
         previous, self.previous = self.previous, ""
-        return super().open(previous or key)
+        return super().open_database(previous or key)
 
 
-class CommitsAtStop(Store):
+class CommitsAtStop(SqlcipherStore):
     """Messages are acknowledged before they are committed."""
 
-    def open(self, key: str) -> Database:
-        db = super().open(key)
+    def open_database(self, key: str) -> Database:
+        db = super().open_database(key)
         db.execute("begin")
         return db
 
-    def stop(self, request: dict) -> dict:
+    def close(self) -> None:
         with contextlib.suppress(DatabaseError):
             self.db.execute("commit")
-        return super().stop(request)
+        super().close()
 
 
-class NoAuthentication(Store):
+class NoAuthentication(SqlcipherStore):
     """Pages are encrypted, but have no HMAC."""
 
     def connect(self, key: str) -> Database:
@@ -94,21 +91,22 @@ class NoAuthentication(Store):
         return db
 
 
-class LogsSettings(Store):
-    """The settings of each start are logged, with the key."""
+class LogsSettings(SqlcipherStore):
+    """Each start logs its key."""
 
-    def start(self, request: dict) -> dict:
-        self.log.append({"level": "INF", "text": f"starting with {request['settings']}"})
-        return super().start(request)
+    def check(self, settings: atrest_adapter.Settings) -> None:
+        self.report("INF", f"starting with the key {(settings.key or b'').decode('latin-1')}")
+        super().check(settings)
 
 
-class AcceptsAnyCipher(Store):
+class AcceptsAnyCipher(SqlcipherStore):
     """A misspelt cipher is silently replaced by the default."""
 
-    def start(self, request: dict) -> dict:
-        request["settings"].pop("cipher", None)
-        return super().start(request)
+    def check(self, settings: atrest_adapter.Settings) -> None:
+        settings.cipher = ""
+        super().check(settings)
 
 
 if __name__ == "__main__":
-    serve({fault.__name__: fault for fault in Store.__subclasses__()}[sys.argv[1]]())
+    faults = {fault.__name__: fault for fault in SqlcipherStore.__subclasses__()}
+    atrest_adapter.serve(faults[sys.argv[1]])

@@ -154,10 +154,6 @@ class PlantedStore(unittest.TestCase):
         with mock.patch.dict(os.environ, TMPDIR="/dev/shm"):
             self.assertEqual(run("mapped-copy", SEALED).broken, {"D-01"})
 
-    def test_a_pinned_suite_keeps_its_ordinary_texts(self):
-        done = run("help-text", SEALED, "--suite-version", "0.5")
-        self.assertIn("H-key-on-disk", done.broken, done.output)
-
     def test_a_saved_run_is_judged_the_same_again(self):
         with tempfile.TemporaryDirectory() as saved:
             first = run("ecb late-plaintext help-text", MANY, SEALED, FOLDER + "equal_blocks",

@@ -108,10 +108,6 @@ class ClusterEvidence(unittest.TestCase):
             self.assertEqual([one["verdict"] for one in done.scenarios.values()], ["pass"])
             self.assertEqual("No damage to the cluster" in done.output, is_noted, done.output)
 
-    def test_an_earlier_suite_has_no_such_variant(self):
-        done = self.run_on("PlainSnapshot", self.SHORT, "--suite-version", "0.7")
-        self.assertEqual(done.code, 0, done.output)
-
 
 class Comparison(unittest.TestCase):
     cases = "4"

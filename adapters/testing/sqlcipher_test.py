@@ -89,10 +89,6 @@ class WholeSuite(Sample):
 
 
 class Commands(unittest.TestCase):
-    def test_an_older_suite_keeps_its_verdicts(self):
-        pinned = run(CORRECT, "crypto/round_trip/aes_restart", "--suite-version", "0.4")
-        self.assertEqual(pinned.code, 3, pinned.output)
-
     def test_the_other_commands_accept_it(self):
         for command in (["smoke"], ["fuzz", "--cases", "12", "--steps", "10"],
                         ["crash", "crash/stan/enable_encryption", "--max-states", "8",

@@ -27,7 +27,7 @@ def judge(atrest, target, arguments, folder):
     """The verdicts of one run: {scenario: (verdict, requirement, message)}."""
     report = pathlib.Path(folder, "report.json")
     report.unlink(missing_ok=True)
-    done = subprocess.run([atrest, "run", "--target", target, "--quiet", "--json", report,
+    done = subprocess.run([atrest, "run", "--target", target, "--quiet", "--json-file", report,
                            *arguments], check=False, capture_output=True, text=True)
     if not report.exists():
         raise Failed(f"no report (exit {done.returncode}): {done.stderr.strip()[-500:]}")

@@ -18,7 +18,7 @@ if number == {broken_in}:
 def one(name, verdict):
     return {{"id": name, "verdict": verdict, "requirement": "", "message": "run " + str(number)}}
 scenarios = [one("a", "pass"), one("b", "timeout" if number == {flaky_in} else "finding")]
-report = pathlib.Path(sys.argv[sys.argv.index("--json") + 1])
+report = pathlib.Path(sys.argv[sys.argv.index("--json-file") + 1])
 report.write_text(json.dumps({{"scenarios": scenarios}}))
 """
 

@@ -126,7 +126,7 @@ def bench(*arguments: object) -> Any:
     """Runs `atrest bench` with its stores in memory, and returns its report."""
     folder = temporary_folder()
     try:
-        run(ATREST, "bench", *arguments, "--rounds", ROUNDS, "--json", folder / "bench.json",
+        run(ATREST, "bench", *arguments, "--rounds", ROUNDS, "--json-file", folder / "bench.json",
             env={**os.environ, "TMPDIR": str(folder)})
         return json.loads((folder / "bench.json").read_text())
     finally:
@@ -155,7 +155,7 @@ def measure_runs(options: argparse.Namespace) -> dict[str, object]:
 
 
 def measure_jetstream(options: argparse.Namespace) -> dict[str, object]:
-    report = bench("--target=jetstream", "--server", options.jetstream, "--messages",
+    report = bench("--target=nats-server", "--server", options.jetstream, "--message-count",
                    JETSTREAM_MESSAGES, *(f"--size={size}" for size in JETSTREAM_SIZES))
     ratios = {(it["size"], it["cipher"]): it for it in report["ratios_to_off"]}
     rows = []

@@ -141,7 +141,7 @@ class Bench:
             run("cp", "-r", store, self.copy)
 
     def reseal(self, store: pathlib.Path, *more: object) -> None:
-        self.tool("reseal", store, "--seal-with", self.folder / "new.key", "--cipher", "CHACHA",
+        self.tool("reseal", store, "--new-key-file", self.folder / "new.key", "--cipher", "CHACHA",
                   "--out", self.copy, *more)
 
     def jetstream(self, streams: int, count: int, size: int) -> None:
@@ -176,7 +176,7 @@ class Bench:
             server.running.wait_for(ready)
             # Two of the three phases publish, each to a channel of its own.
             run(self.options.programs / "atrest-load", "--port", server.port, "--throughput",
-                "--size", size, "--messages", max(1, count // 2))
+                "--size", size, "--message-count", max(1, count // 2))
             server.stop()
 
     def stan(self, count: int, size: int, has_raft_log: bool) -> None:

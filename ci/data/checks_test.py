@@ -78,7 +78,7 @@ class ChecksTest(unittest.TestCase):
         expected = {cell["scenario"]: cell["outcome"] for _, cell in cells()}
         with tempfile.TemporaryDirectory() as folder:
             report = pathlib.Path(folder) / "report.json"
-            subprocess.run([ATREST, "run", *expected, "--target", TARGET, "--quiet", "--json",
+            subprocess.run([ATREST, "run", *expected, "--target", TARGET, "--quiet", "--json-file",
                             str(report)], cwd=ROOT, check=True, timeout=300)
             verdicts = json.loads(report.read_text())["scenarios"]
         shown = {verdict["id"]: outcome_of(verdict) for verdict in verdicts}

@@ -6,11 +6,11 @@ import re
 import unittest
 
 import defect_pages
-import freeze_suite
+import scenario_files
 
 SCENARIOS = defect_pages.ROOT / "scenarios"
 DEFECTS = defect_pages.load()
-IDS = list(freeze_suite.scenario_documents(defect_pages.ROOT))
+IDS = list(scenario_files.scenario_documents(defect_pages.ROOT))
 FIX = "https://github.com/nats-io/nats-server/pull/7099"
 
 

@@ -3,9 +3,8 @@
 
 Every requirement has a scenario, or a checker of simulated clusters that judges it, and every claim
 of the documentation a scenario in conformance; every scenario cites a requirement; a claim reads as
-when its scenarios were written (clauses.json); what a version of the suite has frozen is unchanged;
-lists of known failures name scenarios that exist, and leave each JetStream requirement a scenario
-that passes.
+when its scenarios were written (clauses.json); lists of known failures name scenarios that exist,
+and leave each JetStream requirement a scenario that passes.
 """
 import fnmatch
 import hashlib
@@ -14,7 +13,7 @@ import pathlib
 import re
 import sys
 
-import freeze_suite
+import scenario_files
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 REGISTER = "scenarios/requirements.json"
@@ -51,12 +50,11 @@ def simulated(root):
 def errors_in(root, awaited=frozenset()):
     """(file, why) of everything that is wrong below `root`."""
     requirements = {each["id"]: each for each in load(root / REGISTER)}
-    scenarios = freeze_suite.scenario_documents(root)
+    scenarios = scenario_files.scenario_documents(root)
     judged = simulated(root)
     yield from unknown(requirements, judged)
     yield from uncited(requirements, scenarios, awaited, judged)
     yield from edited_clauses(root, requirements, scenarios)
-    yield from thawed(root, requirements, scenarios)
     yield from stale_entries(root, scenarios)
     yield from unguarded(root, scenarios)
 
@@ -97,22 +95,8 @@ def edited_clauses(root, requirements, scenarios):
         yield CLAUSES, f"{each} reads otherwise now; look through {', '.join(stale) or 'nothing'}"
 
 
-def thawed(root, requirements, scenarios):
-    for path in sorted((root / "scenarios/suites").glob("*.json")):
-        version = load(path)
-        where = f"scenarios/suites/{path.name}"
-        for name, pinned in version["scenarios"].items():
-            if name not in scenarios:
-                yield where, f"{name} is frozen there and gone"
-            elif freeze_suite.content_hash(scenarios[name]) != pinned:
-                yield where, f"{name} is frozen there and was changed"
-        for each in version["requirements"]:
-            if each not in requirements:
-                yield where, f"{each} is frozen there and gone"
-
-
 def stale_entries(root, scenarios):
-    names = {*scenarios, *map(freeze_suite.old_variant, scenarios)}
+    names = {*scenarios, *map(scenario_files.old_variant, scenarios)}
     for path in sorted((root / "scenarios/known_failures").glob("*.txt")):
         for line in path.read_text().splitlines():
             name = line.partition(" ")[0]

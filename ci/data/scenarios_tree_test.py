@@ -1,11 +1,10 @@
 #!/usr/bin/env python3
-"""Each check of scenarios_tree.py on a small tree that breaks it, and freeze_suite.py."""
+"""Each check of scenarios_tree.py on a small tree that breaks it."""
 import json
 import pathlib
 import tempfile
 import unittest
 
-import freeze_suite
 import scenarios_tree
 
 CLAIM = {"id": "D-01", "suite": "conformance", "level": "MUST", "text": "It seals.", "source": "s"}
@@ -76,33 +75,6 @@ class TreeTest(unittest.TestCase):
         self.assertEqual(self.errors(), [
             "scenarios/clauses.json: D-01 is in only one of it and the register"])
 
-    def test_a_frozen_scenario_must_stay(self):
-        freeze_suite.freeze(self.root, "1.0")
-        self.assertEqual(self.errors(), [])
-        self.write("a/fact.json", json.dumps(scenario("K-x", suite="compatibility"), indent=4))
-        self.write("a/more.json", scenario("D-01"))
-        self.assertEqual(self.errors(), [])
-        self.write("a/claim.json", scenario("D-01", title="u"))
-        self.assertEqual(self.errors(),
-                         ["scenarios/suites/1.0.json: a/claim is frozen there and was changed"])
-        (self.root / "scenarios/a/claim.json").unlink()
-        self.assertIn("scenarios/suites/1.0.json: a/claim is frozen there and gone", self.errors())
-
-    def test_a_version_keeps_its_selection_of_variants(self):
-        self.write("variants.txt", "a/claim+kill\n")
-        path = freeze_suite.freeze(self.root, "1.0")
-        self.write("variants.txt", "a/claim+cold\n")
-        self.assertRaises(FileExistsError, freeze_suite.freeze, self.root, "1.0")
-        self.assertEqual(path.with_name("1.0.variants.txt").read_text(), "a/claim+kill\n")
-
-    def test_a_version_is_never_written_again(self):
-        path = freeze_suite.freeze(self.root, "1.0")
-        before = path.read_text()
-        self.write("a/claim.json", scenario("D-01", title="u"))
-        self.assertRaises(FileExistsError, freeze_suite.freeze, self.root, "1.0")
-        self.assertEqual(path.read_text(), before)
-        self.assertRaises(ValueError, freeze_suite.freeze, self.root, "../1.0")
-
     def test_a_list_of_known_failures_names_scenarios(self):
         self.write("known_failures/x.txt", "# why: x.md\na/claim+kill* # m\na/gone # m\n")
         self.assertEqual(self.errors(),
@@ -117,12 +89,6 @@ class TreeTest(unittest.TestCase):
         self.write("known_failures/jetstream-1.txt", listed + "j/t* D-01 # m\n")
         self.assertEqual(self.errors(), ["scenarios/known_failures/jetstream-1.txt: every "
                                          "JetStream scenario that cites D-01 is listed as failing"])
-
-    def test_the_hash_is_of_the_canonical_form(self):
-        # As harness/conformance/suite/suite_version_test.cc has it.
-        self.assertEqual(
-            freeze_suite.content_hash(json.loads('{"b": [1, "\\u00e9\\n"], "a": null}')),
-            "c46d0a23acf19afe51d9fc9a08040e14a409df1595fb0ba12e6177032a71b678")
 
 
 if __name__ == "__main__":

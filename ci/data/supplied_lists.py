@@ -6,7 +6,7 @@ import re
 from collections.abc import Collection, Iterator
 from typing import NamedTuple
 
-import freeze_suite
+import scenario_files
 import release_ranges
 from defect_pages import ROOT, Defect
 
@@ -77,7 +77,7 @@ def preceding(release: str, releases: Collection[str]) -> str:
 def scenario_needs() -> dict[str, list[str]]:
     """What each scenario needs, by its id."""
     return {name: document.get("needs", [])
-            for name, document in freeze_suite.scenario_documents(ROOT).items()}
+            for name, document in scenario_files.scenario_documents(ROOT).items()}
 
 
 @functools.cache

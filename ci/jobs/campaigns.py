@@ -24,9 +24,9 @@ def job_campaign(run: Run) -> None:
     run.step(ATREST, "fuzz", "--target", "inproc", "--cases", 10**9, "--time", run.options.seconds,
              "--jobs", cores(), "--keep", "build/reports/campaign")
     simulate = [ATREST, "simulate", "--jobs", cores()]
-    run.step(*simulate, "--seeds", f"1..{10 * run.options.seeds}", "--faults", "swarm")
+    run.step(*simulate, "--seeds", f"1..{10 * run.options.seeds}", "--inject", "swarm")
     for fault in damaging_faults(run):
-        run.step(*simulate, "--seeds", f"1..{run.options.seeds}", "--faults", f"swarm,{fault}")
+        run.step(*simulate, "--seeds", f"1..{run.options.seeds}", "--inject", f"swarm,{fault}")
     for seed in range(1, run.options.seeds + 1):
         run.step(ATREST, "run", "--target", "inproc", "--quiet", "--seed", seed)
 

@@ -7,12 +7,12 @@ REPORTS_SHOWN = 5
 # keeps all unit tests, the parsers' seed inputs, and the store tools and the server on bad input.
 NOT_SELECTED = (
     # These test scripts and packaging rather than C++ code.
-    "tidy citations printed_links packaging ci_examples containers flake_test jobs_test "
+    "tidy citations page_index packaging ci_examples containers flake_test jobs_test "
     # These run many scenarios through code that the unit tests and shorter scripts also reach.
-    "run_program reference_over_the_wire promises atrest_program prove_program crash_program "
+    "run_program reference_over_the_wire atrest_program prove_program crash_program "
     "saved_failures findings_program false_successes foreign_server secured_target store_option "
-    "promises_nats_server promises_suites demo_test rehearse_stan secured_stan "
-    "older_lists option_spellings bench_program adapters sqlcipher replicated_log "
+    "demo_test rehearse_stan secured_stan "
+    "named_defects option_spellings bench_program adapters sqlcipher replicated_log "
     # These mostly wait for clusters or for real servers, or repeat a tool on more data.
     "cluster_faults cluster_target node_faults server_partitions rehearse_program crosscheck "
     "operator_mode stale_node secured_plans audit_stan large_stores").split()

@@ -4,8 +4,7 @@
 A citation is the name of a Markdown file. It is valid if it is a path from the citing file's
 folder or from the root of the checkout, or the bare name of a page of the manual or specification.
 A page of reference/spec/ must also have the sections that are cited, as in "wire.md 2.7 and 2.9",
-and any page must have a heading for the anchor of a link. A page that only says where it has moved
-exists for earlier releases, and must not be cited.
+and any page must have a heading for the anchor of a link.
 """
 import functools
 import pathlib
@@ -18,11 +17,10 @@ import tidy
 
 SPECIFICATION = "reference/spec"
 FOLDERS_OF_BARE_NAMES = (SPECIFICATION, "docs", "docs/reference")
-# Files in which the name of a page is data: records of earlier releases, the list of names that
-# those releases accepted, and tests that invent pages.
+# Files in which the name of a page is data: stored lists, and tests that invent pages.
 EXEMPT = re.compile(
-    r"fixtures/promises/.*|harness/.*/known_(failures|findings)(_test)?\.cc"
-    r"|ci/\w+/(citations|printed_links|scenarios_tree|tidy)_test\.py|docs/reference/moved\.md")
+    r"fixtures/stored/.*|harness/.*/(known_(failures|findings)|named_defects)(_test)?\.cc"
+    r"|ci/\w+/(citations|scenarios_tree|tidy)_test\.py")
 # Pages that a job or a program writes among its reports.
 GENERATED = {"kill_matrix.md", "REPORT.md"}
 
@@ -35,7 +33,6 @@ NUMBER = r"\d\d?(?:\.\d+|[a-z])?\b"
 GAP = r"(?: +|\n *(?:(?://|#) +)?)"
 SECTIONS = re.compile(
     rf",?{GAP}(?:(?:sections?|part){GAP}|§)?({NUMBER}(?:(?:,|,?{GAP}(?:and|to)){GAP}{NUMBER})*)")
-REDIRECT = re.compile(r"^This page has moved to \[.*\]\((.*)\)", re.MULTILINE)
 LINK = re.compile(r"\]\((?!\w+:)([^)#\s]*)(?:#([^)\s]+))?\)")
 HEADING = re.compile(rf"^#+ ({NUMBER})", re.MULTILINE)
 
@@ -80,8 +77,6 @@ def errors_in(tree: Mapping[str, str]) -> Iterator[tuple[str, int, str]]:
             if page is None:
                 if re.sub(r"^build/.*/", "", match[0]) not in GENERATED:
                     yield name, line, f"{match[0]} is cited but is not in the repository"
-            elif redirect := REDIRECT.search(tree[page]):
-                yield name, line, f"{page} has moved: cite {resolve(tree, page, redirect[1])}"
             elif anchor := ANCHOR.match(text, match.end()):
                 if anchor[1] not in anchors_of(tree[page]):
                     yield name, line, f"{page} has no heading for {anchor[0]}"

@@ -48,18 +48,11 @@ class PageTest(unittest.TestCase):
         self.assertEqual(errors("# Keys\n[a](#keys) [b](#log)", "README.md"),
                          [(2, "README.md has no heading for #log")])
 
-    def test_reports_a_page_that_has_moved(self):
-        tree = {"docs/old.md": "# Old\n\nThis page has moved to [the reference](reference/a.md).\n",
-                "docs/reference/a.md": "", "x.h": "// docs/old.md\n// old.md\n// a.md"}
-        self.assertEqual(list(citations.errors_in(tree)),
-                         [("x.h", line, "docs/old.md has moved: cite docs/reference/a.md")
-                          for line in (1, 2)])
-
     def test_ignores_urls_and_computed_paths(self):
         self.assertEqual(errors("https://host.example/a/gone.md {folder}/gone.md"), [])
 
-    def test_ignores_the_records_of_a_release(self):
-        self.assertEqual(errors("# See gone.md", "fixtures/promises/0.1.0/known.txt"), [])
+    def test_ignores_stored_lists(self):
+        self.assertEqual(errors("# See gone.md", "fixtures/stored/0.1.0/known.txt"), [])
 
 
 class InstalledTest(unittest.TestCase):

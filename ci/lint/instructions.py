@@ -48,7 +48,7 @@ def count_all(programs: pathlib.Path, folder: pathlib.Path) -> dict[str, int]:
     atrest, key, sealed = programs / "atrest", folder / "key", folder / "sealed"
     key.write_text("a key")
     stan_store.Store(folder / "clear").append("orders", range(1, MESSAGES + 1))
-    run(atrest, "reseal", folder / "clear", "--seal-with", key, "--out", sealed)
+    run(atrest, "reseal", folder / "clear", "--new-key-file", key, "--out", sealed)
     commands: dict[str, list[object]] = {
         **{part: [programs / "atrest-workloads", part] for part in PARTS},
         "inspect": [atrest, "inspect", sealed, "--key-file", key],

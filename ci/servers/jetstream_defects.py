@@ -64,10 +64,10 @@ def campaign(options: argparse.Namespace, servers: jetstream_versions.Servers, v
     keep = options.keep / str(options.seed) / f"{version}-{focus.replace('/', '-')}"
     keep.mkdir(parents=True, exist_ok=True)
     report = keep / "campaign.json"
-    command = [options.atrest, "fuzz", "--target", "jetstream", "--server", servers[version],
+    command = [options.atrest, "fuzz", "--target", "nats-server", "--server", servers[version],
                "--property", f"property/jetstream/{focus}", "--seed", options.seed,
                "--cases", CASES[focus], "--jobs", options.jobs, "--keep", keep,
-               "--shrink-time", SHRINK_S, "--json", report, "--known-failures", "none"]
+               "--shrink-time", SHRINK_S, "--json-file", report, "--known-failures", "none"]
     for older in list(servers)[:list(servers).index(version)][-1:]:
         command += ["--older-server", servers[older]]
     with open(keep / "campaign.txt", "wb") as said:

@@ -116,8 +116,9 @@ class Judge:
         """IS_LISTED: the list of known failures is of these two versions."""
         name = f"jetstream-{version}" + (f"-from-{older}" if older else "")
         report = self.options.reports / f"{name}.json"
-        command = [self.options.atrest, "run", *patterns, "--target", "jetstream", "--server",
-                   self.servers[version], "--jobs", self.options.jobs, "--json", report, "--quiet"]
+        command = [self.options.atrest, "run", *patterns, "--target", "nats-server", "--server",
+                   self.servers[version], "--jobs", self.options.jobs, "--json-file", report,
+                   "--quiet"]
         command += ["--slow"]
         command += ["--older-server", self.servers[older]] if older else []
         known = LISTS / f"jetstream-{version}.txt"

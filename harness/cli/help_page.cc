@@ -178,11 +178,10 @@ std::string FirstExample(const CLI::App& verb) {
 
 std::vector<std::string> ShownNamesOf(const CLI::App& verb, const CLI::Option& option) {
   if (IsPositional(option)) return {option.get_name(true)};
+  if (!IsShown(verb.get_name(), option.get_name())) return {};
   std::vector<std::string> names;
   for (const std::string& name : option.get_snames()) names.push_back("-" + name);
-  for (const std::string& name : option.get_lnames()) {
-    if (IsShown(verb.get_name(), option.get_name(), "--" + name)) names.push_back("--" + name);
-  }
+  for (const std::string& name : option.get_lnames()) names.push_back("--" + name);
   return names;
 }
 

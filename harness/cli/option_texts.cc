@@ -31,7 +31,6 @@ constexpr OptionSet kValueNames[] = {
     {"PROGRAM", "--older-server --server --server-a --server-b"},
     {"TARGET", "--target"},
     {"URL", "--to"},
-    {"VERSION", "--suite-version"},
 };
 
 constexpr std::string_view kCommonHeading = "Options";
@@ -61,10 +60,6 @@ constexpr OptionSet kHeadings[] = {
     {"Options for adapters and attached servers",
      "--answer-ms --dir --kill-hook --start-hook --stop-hook"},
 };
-
-// The further names of an option that are shown. All others are spellings of earlier releases.
-constexpr OptionSet kSynonyms[] = {
-    {"--creds", "--nkey"}, {"--exit-code", "--check"}, {"--stream", "--channel"}};
 
 // A command parses these only to explain why it cannot work with them.
 constexpr OptionSet kRefusedOptions[] = {{"crash", "--backend --no-recording"}};
@@ -134,9 +129,8 @@ std::string_view HeadingOf(std::string_view verb, std::string_view option) {
   return heading.empty() || lacks_target ? kCommonHeading : heading;
 }
 
-bool IsShown(std::string_view verb, std::string_view option, std::string_view name) {
-  if (IsInSet(kRefusedOptions, verb, option)) return false;
-  return name == option || IsInSet(kSynonyms, option, name);
+bool IsShown(std::string_view verb, std::string_view option) {
+  return !IsInSet(kRefusedOptions, verb, option);
 }
 
 bool IsInShortHelp(std::string_view verb, std::string_view option) {

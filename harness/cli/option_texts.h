@@ -15,8 +15,7 @@ std::string_view ValueNameOf(std::string_view option);
 std::vector<std::string_view> OptionHeadings();
 std::string_view HeadingOf(std::string_view verb, std::string_view option);
 
-// Whether the help of VERB shows NAME, which is OPTION itself or another spelling of it.
-bool IsShown(std::string_view verb, std::string_view option, std::string_view name);
+bool IsShown(std::string_view verb, std::string_view option);
 // Whether OPTION is one of the few that `atrest VERB -h` shows.
 bool IsInShortHelp(std::string_view verb, std::string_view option);
 

@@ -33,12 +33,12 @@ class PropertiesTest(InstalledProject):
     def setUpClass(cls):
         cls.build(f"-DCHECKOUT={ROOT}")
 
-    def test_the_tests_of_release_0_9_and_of_the_guide_pass_on_the_reference(self):
-        tests = "Released*:MyServer.*:Library.*:Sequences.*:Steps.*:Nodes.*"
-        self.passes("reference", tests, 18, cases=1)
+    def test_the_tests_of_the_library_and_of_the_guide_pass_on_the_reference(self):
+        tests = "MyServer.*:Library.*:Sequences.*:Steps.*:Nodes.*"
+        self.passes("reference", tests, 13, cases=1)
 
     def test_the_adapter_of_the_guide_passes_and_skips_what_it_lacks(self):
-        tests = "Released.*:Library.*:*ChangedByte*:*Durable*-*Raft*"
+        tests = "*.APlaintext*:*CipherSwitch*:*.AWrongKeyRev*:Library.*:*ChangedByte*:*Durable*"
         output = self.passes(self.adapter(), tests, 5, cases=1)
         self.assertIn("no switch was tested", output)
         self.assertIn("[  SKIPPED ] Encryption.ADurableConsumerKeepsItsPosition", output)
@@ -83,7 +83,7 @@ class PropertiesTest(InstalledProject):
 
     def test_generated_steps_shrink_to_those_that_the_fault_needs(self):
         target = self.faulty("sealing/plain-goes-on")
-        output = self.check(target, "Released.APlaintext*", code=1, cases=30)
+        output = self.check(target, "Encryption.APlaintext*", code=1, cases=30)
         self.assertEqual([kind for step in self.saved_steps(output, 1) for kind in step],
                          ["start", "publish", "stop", "start", "publish", "read"])
 
@@ -103,7 +103,7 @@ class PropertiesTest(InstalledProject):
         self.assertNotIn("never print", output)
 
     def test_a_skipped_or_undecided_case_is_no_pass(self):
-        self.assertRegex(self.check(self.adapter(), "Released.Raft*", code=1), r"Skipped: \S")
+        self.assertRegex(self.check(self.adapter(), "Failing.WithoutNodes", code=1), r"Skipped: \S")
         self.assertRegex(self.check("./missing", "Failing.Publish", code=1), "Undecided: .*missing")
         self.assertIn("[  PASSED  ] 0 tests", self.check("./missing", "Encryption.*", code=1))
         refusing = self.adapter(open="raise ValueError('no')")
@@ -176,7 +176,7 @@ class JetstreamTest(InstalledProject):
         self.assertIn("[  SKIPPED ] Lacking.AnOptionOfNatsStreaming", output)
 
     def test_nats_server_passes_and_its_unrelated_defects_are_named(self):
-        tests = "*.APlaintext*:*.RaftLogs*:*.ARotation*:*.AChangedByte*:*.ADurable*-Released*"
+        tests = "*.APlaintext*:*.RaftLogs*:*.ARotation*:*.AChangedByte*:*.ADurable*"
         output = self.check("nats-server", tests, cases=1)
         self.assertRegex(output, r"\[  PASSED  \] [45] tests")  # Release 2.9 cannot rotate keys.
         self.assertRegex(output, r"not counted: js-\d+")

@@ -45,8 +45,7 @@ class Option {
 };
 
 // A verb, or the program itself. A name without dashes is an argument. Variables must live until
-// the command line is parsed. To rename an option, declare it as "--new,--old": both spellings
-// work, and the help shows the first.
+// the command line is parsed. "--stream,--channel" declares an option with two names.
 class Verb {
  public:
   explicit Verb(CLI::App* app) : app_(app) {}

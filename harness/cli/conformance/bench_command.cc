@@ -151,11 +151,11 @@ void AddBenchCommand(options::Verb program, RunVerb& chosen) {
   verb.Take("--rounds", arguments->plan.rounds, "Number of times to repeat each measurement")
       .ShowDefault()
       .Within(1, 1'000);
-  verb.Take("--message-count,--messages", arguments->messages,
+  verb.Take("--message-count", arguments->messages,
             "Number of messages per measurement (default: 100000, or 10000 with an SQL store); "
             "reduced if their payloads would exceed 128 MiB")
       .Within(1, 10'000'000);
-  verb.Take("--json-file,--json", arguments->json, "Write the results to FILE as JSON");
+  verb.Take("--json-file", arguments->json, "Write the results to FILE as JSON");
   verb.Take("--html", arguments->html, "Write an HTML report with charts to FILE");
   verb.Take("--root", arguments->root,
             "Directory that contains scenarios/ and fixtures/ (default: the enclosing atrest "

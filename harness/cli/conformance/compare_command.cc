@@ -287,7 +287,7 @@ void AddCompareCommand(options::Verb program, RunVerb& chosen) {
   verb.Take("--shrink-runs", arguments->shrink_runs_max,
             "Maximum number of runs spent on reducing one case")
       .ShowDefault();
-  verb.Take("--case-file,--replay", arguments->replay,
+  verb.Take("--case-file", arguments->replay,
             "Run the case saved in FILE instead of random cases");
   verb.Take("--root", arguments->root,
             "Directory that contains scenarios/ and fixtures/ (default: the enclosing atrest "

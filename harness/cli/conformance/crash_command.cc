@@ -165,7 +165,6 @@ class CrashCommand {
                                   .launcher = *LauncherFor(arguments_.target, root_)};
     crash::ExplorationOptions& exploration = options.exploration;
     exploration.judge = {make_driver_, arguments_.seed, "", arguments_.rescued_starts};
-    exploration.judge.profile = suite_.ProfileOf();
     const bool has_known_format = HasCapability(target_, "format:jetstream") ||
                                   HasCapability(target_, scenario::kNeedsStanFiles);
     if (has_known_format && !arguments_.no_tools) exploration.judge.tools = OwnProgram();
@@ -273,8 +272,7 @@ class CrashCommand {
     env::SystemClock clock;
     auto summary =
         ValueOr(runner::Run(suite_, workloads, options, reporters.Events(), files_, clock));
-    if (arguments_.update)
-      lists.UpdateAndTell(summary, /*is_whole=*/false, "", arguments_.reports.quiet);
+    if (arguments_.update) lists.Update(summary, /*is_whole=*/false, arguments_.reports.quiet);
     lists.Conclude(summary);
     NameDefectsInReports(summary, /*keep=*/"", rules, files_);
     reporters.Finish(summary);
@@ -337,7 +335,7 @@ void AddCrashCommand(options::Verb program, RunVerb& chosen) {
   verb.Take("--keep", arguments->keep,
             "Save the simplest state of each failure in DIR. Use \"none\" to save nothing")
       .ShowDefault();
-  verb.Take("--state,--replay", arguments->replay, "Test the saved state in this directory again");
+  verb.Take("--state", arguments->replay, "Test the saved state in this directory again");
   verb.Take("--jobs", arguments->jobs,
             "Test this many workloads in parallel. The default is as in `atrest run`")
       .Within(1, runner::kJobsMax);
@@ -346,7 +344,7 @@ void AddCrashCommand(options::Verb program, RunVerb& chosen) {
   verb.Take("--known-failures", arguments->known,
             "Accept the known defects that FILE lists. Use \"none\" to report them as failures "
             "(default: the target's list in scenarios/known_failures/crash, if it has one)");
-  verb.Flag("--add-known,--update", arguments->update,
+  verb.Flag("--add-known", arguments->update,
             "Add the failures of this run to the list of known defects");
   AddStrictOption(verb, arguments->strict);
   verb.Take("--root", arguments->root,

@@ -34,7 +34,7 @@ void AddCaseOptions(options::Verb verb, FuzzArguments& arguments) {
             "unless you set this option")
       .ShowDefault()
       .Within(1, 1000);
-  verb.Take("--message-count,--messages", arguments.messages,
+  verb.Take("--message-count", arguments.messages,
             "Approximate number of messages in an operation sequence for JetStream; by default, 5 "
             "per step")
       .Within(1, generate::kHistoryMessagesMax);
@@ -103,7 +103,7 @@ void AddFuzzOptions(options::Verb verb, FuzzArguments& arguments) {
   verb.Take("--driver-seed", arguments.driver_seed,
             "Seed for the target's random number generator, if the target accepts one")
       .ShowDefault();
-  verb.Take("--json-file,--json", arguments.json, "Write a JSON report to FILE");
+  verb.Take("--json-file", arguments.json, "Write a JSON report to FILE");
   verb.Take("--root", arguments.root,
             "Directory that contains scenarios/ and fixtures/ (default: the enclosing atrest "
             "checkout, or else the installed files)");

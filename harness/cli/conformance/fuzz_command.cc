@@ -421,7 +421,6 @@ ExitCode Fuzz(FuzzArguments arguments) {
   campaign::Report report;
   LearnKnownDefects(arguments, suite, info, options, report);
   report.options = OptionsOf(arguments, info.version);
-  if (suite.IsOlderThanProgram()) report.options.emplace_back("suite version", suite.release());
   const TargetArguments baseline =
       arguments.baseline.empty() ? TargetArguments() : AddBaseline(arguments, options, report);
   const bool can_compare =

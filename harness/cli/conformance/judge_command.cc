@@ -63,12 +63,11 @@ void DecideAgain(const JudgeArguments& arguments, const suite::Suite& suite,
       summary.configuration.contains("ci") ? RunLists::Of::kBoth : RunLists::Of::kScenarios);
   for (verdict::Verdict& verdict : summary.verdicts) lists.SettleAgain(verdict);
   if (arguments.update)
-    lists.UpdateAndTell(summary, results.is_whole, head.suite_version, arguments.reports.quiet);
+    lists.Update(summary, results.is_whole, arguments.reports.quiet);
   summary.known_failures.clear();
   summary.departures.clear();
   runner::AddBrokenClaims(suite, summary);
   lists.Conclude(summary);
-  lists.NoteNewerChecks(summary);
   results.list_notices.clear();
   results.needs_own_list = lists.LacksOwnList();
 }
@@ -80,9 +79,7 @@ ExitCode JudgeResults(const JudgeArguments& arguments) {
   const auto suite =
       ValueOr(suite::Suite::Open(files, FindRoot(arguments.root)), ExitCode::kHarnessFailed);
   runner::RunResults results = JoinedResults(arguments.paths);
-  const runner::KeptHead& head = results.head;
-  suite::ScorecardRules rules = ScorecardRulesOf(
-      suite, suite.ProfileOf(head.suite_version).Within(suite.ProfileOf(head.release)));
+  suite::ScorecardRules rules = ScorecardRulesOf(suite);
   for (const std::string& id : results.asked_rows) {
     if (const auto row = rules.RowNamed(id)) rules.asked_rows.insert(*row);
   }

@@ -332,7 +332,7 @@ ExitCode ProveAll(ProveArguments arguments) {
 void AddProveCommand(options::Verb program, RunVerb& chosen) {
   const options::Verb verb = program.Add("prove", "Check that the harness detects deliberate bugs");
   auto arguments = std::make_shared<ProveArguments>();
-  verb.Take("--match,--faults", arguments->patterns,
+  verb.Take("--match", arguments->patterns,
             "Test only the faults whose name matches this pattern, in which * matches any text; "
             "may be repeated");
   verb.Take("--target", arguments->targets,
@@ -344,7 +344,7 @@ void AddProveCommand(options::Verb program, RunVerb& chosen) {
   verb.Take("--seed", arguments->seed,
             "Seed of the first random test case, and of the target's random number generator")
       .ShowDefault();
-  verb.Take("--rounds,--seeds", arguments->seeds,
+  verb.Take("--rounds", arguments->seeds,
             "Number of rounds, each with different random test cases")
       .ShowDefault()
       .Within(1, 10'000);
@@ -354,7 +354,7 @@ void AddProveCommand(options::Verb program, RunVerb& chosen) {
             "Stop testing a fault as soon as it is detected, and try the scenarios of `atrest run "
             "--quick` first");
   verb.Flag("--quiet", arguments->quiet, "Do not print progress");
-  verb.Take("--json-file,--json", arguments->json, "Write the results to FILE as JSON");
+  verb.Take("--json-file", arguments->json, "Write the results to FILE as JSON");
   verb.Take("--markdown", arguments->markdown, "Write the results to FILE as Markdown");
   verb.Take("--root", arguments->root,
             "Directory that contains scenarios/ and fixtures/ (default: the enclosing atrest "

@@ -51,7 +51,6 @@ struct RunArguments {
   bool slow = false;
   std::optional<uint64_t> depth;
   std::optional<uint64_t> shuffle;
-  std::string version;
   std::string known;
   std::string baseline;
   bool update = false;
@@ -66,7 +65,7 @@ struct RunArguments {
 
 bool IsWholeSuite(const RunArguments& arguments) {
   return arguments.patterns.empty() && arguments.suites.empty() && !arguments.quick &&
-         !arguments.gate && arguments.version.empty();
+         !arguments.gate;
 }
 
 // A CI job updates the entries of its own scenarios. Any other update without a selection also
@@ -84,7 +83,6 @@ std::string SelectionOf(const RunArguments& arguments) {
   if (arguments.slow) text += " --slow";
   if (arguments.depth) text += " --depth " + std::to_string(*arguments.depth);
   for (const std::string& name : arguments.suites) text += " --suite " + name;
-  if (!arguments.version.empty()) text += " --suite-version " + runner::Quoted(arguments.version);
   return text;
 }
 
@@ -176,14 +174,11 @@ std::vector<std::string> IdsOf(const Scenarios& scenarios) {
 }
 
 // The trials belong to the rows, so a root whose scorecard does not name them has none.
-bool HasShortHistories(const RunArguments& arguments, const suite::Suite& suite,
-                       const suite::ScorecardRules& rules) {
+bool HasShortHistories(const RunArguments& arguments, const suite::ScorecardRules& rules) {
   const auto has_trials = [](const suite::ScorecardRow& row) {
     return std::ranges::any_of(row.scenarios, suite::IsEnumeration);
   };
   return std::ranges::any_of(rules.rows, has_trials) &&
-         suite.ProfileOf(arguments.options.suite_version)
-             .Has(verdict::SuiteFeature::kShortHistories) &&
          (arguments.suites.empty() || std::ranges::count(arguments.suites, "conformance") > 0);
 }
 
@@ -193,10 +188,10 @@ size_t DepthOf(const RunArguments& arguments) {
   return arguments.depth.value_or(is_short ? 1 : enumeration::kDefaultDepth);
 }
 
-TrialDepth DepthsOf(const RunArguments& arguments, const suite::Gate& gate) {
+TrialDepth DepthsOf(const RunArguments& arguments) {
   if (!arguments.gate || arguments.quick || arguments.depth)
     return [depth = DepthOf(arguments)](const std::string& /*trial*/) { return depth; };
-  return [gate](const std::string& trial) { return gate.DepthOf(trial); };
+  return suite::Gate::DepthOf;
 }
 
 void CheckPatterns(const RunArguments& arguments, const suite::Suite& suite,
@@ -205,7 +200,7 @@ void CheckPatterns(const RunArguments& arguments, const suite::Suite& suite,
   const auto with_workloads = [&](std::vector<std::string> ids) {
     if (arguments.ci && !arguments.patterns.empty())
       std::ranges::move(WorkloadIds(suite, files), std::back_inserter(ids));
-    if (HasShortHistories(arguments, suite, rules))
+    if (HasShortHistories(arguments, rules))
       std::ranges::move(enumeration::TrialIds(), std::back_inserter(ids));
     return ids;
   };
@@ -213,32 +208,11 @@ void CheckPatterns(const RunArguments& arguments, const suite::Suite& suite,
                [&] { return with_workloads(SelectableNames(rules)); });
 }
 
-// Leaves `arguments.version` set only for a frozen suite. A root's own version needs none, and the
-// root of an earlier release is always judged as its own version.
-void ResolveVersion(const suite::Suite& suite, RunArguments& arguments) {
-  if (arguments.version.empty() && !suite.IsOlderThanProgram()) return;
-  std::string version = arguments.version.empty() ? suite.release() : arguments.version;
-  const std::vector<std::string> frozen = suite.VersionNames();
-  if (std::ranges::count(frozen, version) == 0 && !suite::SeriesOf(version).empty())
-    version = suite::SeriesOf(version);
-  arguments.options.suite_version = arguments.options.configuration["suite version"] = version;
-  const bool is_own = version == suite.release() &&
-                      (arguments.version.empty() || std::ranges::count(frozen, version) == 0);
-  arguments.version = is_own ? "" : version;
-  if (!is_own) return;
-  for (const auto& each : suite.requirements().all())
-    arguments.options.requirements.insert(each.id);
-}
-
 // Replaces the names of rows among the patterns by what a whole run has of those rows.
-void ResolveRows(const suite::Suite& suite, RunArguments& arguments, suite::ScorecardRules& rules) {
+void ResolveRows(RunArguments& arguments, suite::ScorecardRules& rules) {
   suite::ScenarioRows available = rules.scenario_rows;
   if (!arguments.slow)
     std::erase_if(available, [](const auto& it) { return suite::IsSlow(it.first); });
-  if (!arguments.version.empty()) {
-    const auto frozen = ValueOr(suite.Version(arguments.version), ExitCode::kUsage).scenarios;
-    std::erase_if(available, [&](const auto& it) { return !frozen.contains(it.first); });
-  }
   for (const std::string& word : arguments.patterns) {
     if (word != suite::OriginalOf(word) && suite::RowCalled(suite::OriginalOf(word), rules))
       throw CommandError{ExitCode::kUsage,
@@ -246,7 +220,7 @@ void ResolveRows(const suite::Suite& suite, RunArguments& arguments, suite::Scor
   }
   const auto of_workloads = rules.RowOfRequirement(crash::kAckedSurvives);
   if (arguments.ci && of_workloads) available["crash/*"] = *of_workloads;
-  if (HasShortHistories(arguments, suite, rules)) {
+  if (HasShortHistories(arguments, rules)) {
     for (const std::string& id : enumeration::TrialIds())
       available[id] = rules.RowOfScenario(id, {});
   }
@@ -254,7 +228,7 @@ void ResolveRows(const suite::Suite& suite, RunArguments& arguments, suite::Scor
   arguments.names_scenarios = !arguments.patterns.empty() && !selection.has_only_rows;
   if (selection.has_only_rows) rules.asked_rows = selection.rows;
   if (arguments.gate && arguments.patterns.empty())
-    rules.asked_rows = suite::Gate(rules, {}).Rows();
+    rules.asked_rows = suite::Gate(rules).Rows();
   const auto raft_logs = rules.RowNamed("cluster");
   if (arguments.gate && raft_logs && !rules.asked_rows.empty()) rules.asked_rows.insert(*raft_logs);
   arguments.given_patterns = arguments.patterns = selection.patterns;
@@ -274,9 +248,9 @@ void AddCiWorkloads(const RunArguments& arguments, const TargetArguments& target
 }
 
 // A cluster is too dear for --quick.
-void AddShortHistories(const RunArguments& arguments, const suite::Suite& suite,
-                       const runner::RunOptions& options, Scenarios& scenarios) {
-  for (scenario::Scenario& trial : TrialScenarios(arguments.given_patterns, suite, options)) {
+void AddShortHistories(const RunArguments& arguments, const runner::RunOptions& options,
+                       Scenarios& scenarios) {
+  for (scenario::Scenario& trial : TrialScenarios(arguments.given_patterns, options)) {
     if (!arguments.quick || !trial.cluster) scenarios.push_back(std::move(trial));
   }
 }
@@ -287,19 +261,15 @@ void AddShortHistories(const RunArguments& arguments, const suite::Suite& suite,
 std::vector<std::string> VariantPatterns(const RunArguments& arguments, const suite::Suite& suite,
                                          const driver::TargetInfo& target) {
   std::vector<std::string> patterns = arguments.given_patterns;
-  const verdict::SuiteProfile profile = suite.ProfileOf(arguments.options.suite_version);
-  if (!arguments.ci || arguments.quick || arguments.gate ||
-      !profile.Has(verdict::SuiteFeature::kVariantsOfHistories))
-    return patterns;
-  const bool is_own =
-      suite::EvidenceFor(target.capabilities, profile) == verdict::Evidence::kOwnFormat;
+  if (!arguments.ci || arguments.quick || arguments.gate) return patterns;
+  const bool is_own = suite::EvidenceFor(target.capabilities) == verdict::Evidence::kOwnFormat;
   if (is_own) {
-    if (profile.Has(verdict::SuiteFeature::kEveryHistoryInCluster) && !arguments.names_scenarios)
+    if (!arguments.names_scenarios)
       patterns.emplace_back("*+cluster");
     if (std::ranges::count(target.capabilities, "program") == 0) return patterns;
   }
   for (const std::string& id :
-       ValueOr(suite.LoadCiVariants(target.version, arguments.version), ExitCode::kUsage)) {
+       ValueOr(suite.LoadCiVariants(target.version), ExitCode::kUsage)) {
     if (is_own && !suite::NamesWayToRun(id)) continue;
     if (!arguments.names_scenarios ||
         std::ranges::count(arguments.patterns, suite::OriginalOf(id)) == 0)
@@ -323,15 +293,10 @@ Scenarios FittedToTarget(const RunArguments& arguments, const suite::Suite& suit
                          runner::RunOptions& options, driver::TargetInfo& info) {
   const auto target = ValueOr(runner::Probe(options));
   info = target->Info();
-  const auto profile = verdict::SuiteProfile::Of(options.suite_version);
-  if (profile.Has(verdict::SuiteFeature::kEvidenceOfOwnFormats)) {
-    if (scenario::HasOwnFormat(info.capabilities) && !arguments.names_scenarios &&
-        std::ranges::count(arguments.suites, "compatibility") == 0)
-      options.left_out = runner::LeaveOutForeign(info, rules, scenarios);
-    scenarios =
-        runner::WithVariants(scenarios, info, rules, VariantPatterns(arguments, suite, info));
-    std::erase_if(scenarios, [&](const auto& it) { return !suite::HasVariant(profile, it.id); });
-  }
+  if (scenario::HasOwnFormat(info.capabilities) && !arguments.names_scenarios &&
+      std::ranges::count(arguments.suites, "compatibility") == 0)
+    options.left_out = runner::LeaveOutForeign(info, rules, scenarios);
+  scenarios = runner::WithVariants(scenarios, info, rules, VariantPatterns(arguments, suite, info));
   const std::vector<std::string>& patterns = arguments.given_patterns;
   if (patterns == arguments.patterns || target->Trouble()) return scenarios;
   for (const std::string& pattern : patterns) {
@@ -361,19 +326,12 @@ TargetArguments AddBaseline(const RunArguments& arguments, const TargetArguments
   return baseline.target;
 }
 
-// The scenarios that the arguments ask for, and which requirements count among OPTIONS.
+// The scenarios that the arguments ask for.
 Scenarios Load(const RunArguments& arguments, const suite::Suite& suite,
                const suite::ScorecardRules& rules, runner::RunOptions& options) {
-  if (arguments.version.empty()) {
-    const std::vector<std::string> everything = {"*", std::string(suite::kOldFolder)};
-    auto all = ValueOr(suite.Load(RunsEverything(arguments) ? everything : arguments.patterns),
-                       ExitCode::kHarnessFailed);
-    CheckPatterns(arguments, suite, rules, all);
-    return Chosen(arguments, suite, rules, std::move(all), options.configuration);
-  }
-  const auto version = ValueOr(suite.Version(arguments.version), ExitCode::kUsage);
-  options.requirements = version.requirements;
-  auto all = ValueOr(suite.LoadFrozen(version, arguments.patterns), ExitCode::kHarnessFailed);
+  const std::vector<std::string> everything = {"*", std::string(suite::kOldFolder)};
+  auto all = ValueOr(suite.Load(RunsEverything(arguments) ? everything : arguments.patterns),
+                     ExitCode::kHarnessFailed);
   CheckPatterns(arguments, suite, rules, all);
   return Chosen(arguments, suite, rules, std::move(all), options.configuration);
 }
@@ -394,13 +352,9 @@ void DescribeRun(const RunArguments& arguments, const suite::ScorecardRules& rul
 void Conclude(const RunArguments& arguments, const runner::RunOptions& options, RunLists& lists,
               RunSaving& saving, verdict::RunSummary& summary) {
   // The changes come first, so that the scorecard stays on the screen.
-  if (arguments.update) {
-    lists.UpdateAndTell(summary, IsWholeSuite(arguments), arguments.version,
-                        arguments.reports.quiet);
-  }
+  if (arguments.update) lists.Update(summary, IsWholeSuite(arguments), arguments.reports.quiet);
   const size_t own_notices = summary.notices.size();
   lists.Conclude(summary);
-  lists.NoteNewerChecks(summary);
   if (arguments.update) saving.results().needs_own_list = false;
   saving.Save(summary, own_notices);
   if (saving.is_shard()) return;
@@ -425,16 +379,15 @@ ExitCode RunScenarios(RunArguments arguments) {
   env::PosixFileSystem files;
   env::SystemClock clock;
   const auto suite = ValueOr(suite::Suite::Open(files, root), ExitCode::kHarnessFailed);
-  ResolveVersion(suite, arguments);
   CheckUsage(arguments);
-  auto rules = ScorecardRulesOf(suite, suite.ProfileOf(arguments.options.suite_version));
-  ResolveRows(suite, arguments, rules);
+  auto rules = ScorecardRulesOf(suite);
+  ResolveRows(arguments, rules);
   const auto chosen = Load(arguments, suite, rules, arguments.options);
   // A wrong target among several is told before any is judged.
   for (const TargetArguments& target : arguments.targets) (void)OptionsFor(arguments, target, root);
 
-  const suite::Gate gate(rules, suite.ProfileOf(arguments.options.suite_version));
-  const TrialDepth depths = DepthsOf(arguments, gate);
+  const suite::Gate gate(rules);
+  const TrialDepth depths = DepthsOf(arguments);
   runner::Shared<runner::Profile> profile;
   const auto run = [&](const TargetArguments& target, const runner::RunEvents& events) {
     runner::RunOptions options = OptionsFor(arguments, target, root);
@@ -442,8 +395,8 @@ ExitCode RunScenarios(RunArguments arguments) {
     driver::TargetInfo info;
     Scenarios scenarios = FittedToTarget(arguments, suite, rules, chosen, options, info);
     if (arguments.ci) AddCiWorkloads(arguments, target, suite, files, options, scenarios);
-    if (HasShortHistories(arguments, suite, rules))
-      AddShortHistories(arguments, suite, options, scenarios);
+    if (HasShortHistories(arguments, rules))
+      AddShortHistories(arguments, options, scenarios);
     std::erase_if(scenarios, [&](const auto& each) {
       return arguments.gate && !(arguments.names_scenarios ? gate.Admits(each) : gate.Has(each));
     });
@@ -539,9 +492,6 @@ void AddRunCommand(options::Verb program, RunVerb& chosen) {
       .Called("NAME");
   AddBaselineOption(verb, arguments->baseline, arguments->choice.common);
   AddReportOptions(verb, arguments->reports);
-  verb.Take(
-      "--suite-version", arguments->version,
-      "Run only the scenarios and checks of this release of atrest or of an earlier one, as X.Y");
   verb.Take("--known-failures", arguments->known,
             "Compare the results with the list of known defects in FILE, and fail on any "
             "difference. Use \"none\" for no list (default: the target's list in "

@@ -11,8 +11,7 @@
 
 namespace atrest::cli {
 
-// Older suite versions keep their verdicts, so they neither adapt the scenarios for NATS Streaming
-// nor probe a JetStream server.
+// Probes the files of a NATS server, and treats the format as opaque if they are not recognised.
 runner::Recognition SettleFormat(const std::vector<scenario::Scenario>& scenarios,
                                  const TargetArguments& given, runner::RunOptions& options);
 

@@ -92,7 +92,6 @@ class TrialExaminer {
 }  // namespace
 
 std::vector<scenario::Scenario> TrialScenarios(const std::vector<std::string>& patterns,
-                                               const suite::Suite& suite,
                                                const runner::RunOptions& options) {
   const auto is_wanted = [&](const std::string& id) {
     const auto matches = [&](const std::string& it) { return suite::MatchesPattern(it, id); };
@@ -102,8 +101,7 @@ std::vector<scenario::Scenario> TrialScenarios(const std::vector<std::string>& p
   const auto probe = ValueOr(options.make_driver({}));
   if (probe->Trouble()) return {};  // The run reports it.
   std::vector<scenario::Scenario> heads;
-  const verdict::SuiteProfile profile = suite.ProfileOf(options.suite_version);
-  for (enumeration::Trial& trial : enumeration::TrialsFor(probe->Info(), profile)) {
+  for (enumeration::Trial& trial : enumeration::TrialsFor(probe->Info())) {
     if (is_wanted(trial.head.id)) heads.push_back(std::move(trial.head));
   }
   return heads;
@@ -114,10 +112,7 @@ void ExamineTrials(const TrialDepth& depth, const suite::Suite& suite, env::File
   const auto examiner = std::make_shared<TrialExaminer>(
       shrink::Bench{suite, files, options.make_driver, {}, options.seed},
       enumeration::EnumerationOptions{
-          enumeration::kDefaultDepth,
-          {options.settle, suite.ProfileOf(options.suite_version), options.requirements},
-          !options.keep.empty(),
-          options.profile},
+          enumeration::kDefaultDepth, {options.settle}, !options.keep.empty(), options.profile},
       enumeration::SavingOptions{options.keep, "", runner::TargetArguments(options),
                                  options.may_race},
       depth);

@@ -14,7 +14,6 @@ namespace atrest::cli {
 
 // The trials that the target can perform and that match one of `patterns`, or all if there is none.
 std::vector<scenario::Scenario> TrialScenarios(const std::vector<std::string>& patterns,
-                                               const suite::Suite& suite,
                                                const runner::RunOptions& options);
 
 // The number of steps in the histories of a trial.

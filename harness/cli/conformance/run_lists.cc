@@ -8,12 +8,10 @@
 
 #include "harness/base/printable.h"
 #include "harness/cli/conformance/run_scorecard.h"
-#include "harness/cli/root.h"
 #include "harness/conformance/policy/attempts.h"
 #include "harness/conformance/policy/list_update.h"
 #include "harness/conformance/runner/summary.h"
-#include "harness/conformance/suite/older_register.h"
-#include "harness/conformance/suite/suite_version.h"
+#include "harness/conformance/suite/suite.h"
 #include "harness/conformance/targets/registry.h"
 #include "reference/base/assign.h"
 #include "reference/env/posix_env.h"
@@ -21,12 +19,6 @@
 namespace atrest::cli {
 
 namespace {
-
-suite::ScorecardRules RegisterOf(const suite::Suite& suite) {
-  env::PosixFileSystem files;
-  return ValueOr(suite::WithCurrentSignatures(LoadedRulesOf(suite), files, suite.root(), OwnRoot()),
-                 ExitCode::kHarnessFailed);
-}
 
 Status WriteList(const std::string& path, const std::string& text) {
   env::PosixFileSystem files;
@@ -44,13 +36,13 @@ policy::DefectRecord RecordOf(const suite::Suite& suite, const std::string& targ
                               const RunLists::Describe& describe) {
   env::PosixFileSystem files;
   return ValueOr(
-      policy::RecordOf({target, describe, driver::IsTargetFile}, RegisterOf(suite), suite, files));
+      policy::RecordOf({target, describe, driver::IsTargetFile}, RowRulesOf(suite), suite, files));
 }
 
 RunLists::RunLists(const suite::Suite& suite, const std::string& target, const Describe& describe,
                    const std::string& file, bool is_update, Of of)
     : suite_(suite),
-      register_(RegisterOf(suite)),
+      register_(RowRulesOf(suite)),
       request_{target, describe, driver::IsTargetFile, file, is_update, of} {
   env::PosixFileSystem files;
   disputes_ = ValueOr(policy::Disputes::Load(files, suite.root()), ExitCode::kHarnessFailed);
@@ -74,37 +66,23 @@ std::string RunLists::Fingerprint() const {
   return lists_.known ? suite::HashOf(lists_.known->Print()) : "";
 }
 
-void RunLists::NoteNewerChecks(verdict::RunSummary& summary) const {
-  policy::NoteNewerChecks(lists_, summary);
-}
-
-Result<std::vector<std::string>> RunLists::Update(verdict::RunSummary& summary, bool is_whole,
-                                                  const std::string& suite_version) {
+void RunLists::Update(verdict::RunSummary& summary, bool is_whole, bool is_quiet) {
   const auto choose = [&](bool is_update) {
     policy::ListRequest request = request_;
     request.is_update = is_update;
     return Choose(request);
   };
-  const std::string& version = suite_version.empty() ? suite_.release() : suite_version;
-  ATREST_ASSIGN(policy::UpdatedList updated,
-                policy::UpdateList({choose, WriteList, register_, IsOfUser(), is_whole,
-                                    request_.of == Of::kCrashes ? "" : version},
-                                   summary));
-  lists_ = std::move(updated.lists);
-  return std::move(updated.changes);
-}
-
-void RunLists::UpdateAndTell(verdict::RunSummary& summary, bool is_whole,
-                             const std::string& suite_version, bool is_quiet) {
-  const auto changes = Update(summary, is_whole, suite_version);
-  if (!changes.ok()) {
-    summary.late_error = changes.status().message();
+  auto updated = policy::UpdateList({choose, WriteList, register_, IsOfUser(), is_whole}, summary);
+  if (!updated.ok()) {
+    summary.late_error = updated.status().message();
     std::cerr << "atrest: " << summary.late_error << '\n';
     return;
   }
+  lists_ = std::move(updated.value().lists);
   if (is_quiet) return;
-  for (const std::string& line : changes.value()) std::cout << report::Printable(line) << '\n';
-  if (changes.value().empty()) std::cout << "The list of known defects is unchanged.\n";
+  const std::vector<std::string>& changes = updated.value().changes;
+  for (const std::string& line : changes) std::cout << report::Printable(line) << '\n';
+  if (changes.empty()) std::cout << "The list of known defects is unchanged.\n";
 }
 
 std::string AdviceToRecordList(const std::string& command) {

@@ -37,15 +37,9 @@ class RunLists {
   std::string name() const { return lists_.known ? lists_.name : ""; }
   const std::vector<verdict::ListedFailure>& listed() const { return lists_.listed; }
   void Conclude(verdict::RunSummary& summary) const { policy::CompareWithLists(lists_, summary); }
-  void NoteNewerChecks(verdict::RunSummary& summary) const;
-  // Writes the list that SUMMARY agrees with, and takes it from now on. The other arguments are
-  // those of a policy::ListUpdate, but an empty version is the root's own. Returns a line for each
-  // change. Fails, and leaves the file as it was, if no list may be made of SUMMARY.
-  Result<std::vector<std::string>> Update(verdict::RunSummary& summary, bool is_whole = false,
-                                          const std::string& suite_version = "");
-  // The same, but it prints the changes, and a failure becomes the summary's late error.
-  void UpdateAndTell(verdict::RunSummary& summary, bool is_whole, const std::string& suite_version,
-                     bool is_quiet);
+  // Writes the list that SUMMARY agrees with, takes it from now on, and prints the changes. If no
+  // list may be made of SUMMARY, the file stays as it was, and the summary gets a late error.
+  void Update(verdict::RunSummary& summary, bool is_whole, bool is_quiet);
 
  private:
   bool IsOfUser() const { return !request_.file.empty() && request_.of != Of::kCrashes; }

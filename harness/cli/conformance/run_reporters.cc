@@ -359,7 +359,7 @@ std::string DetailsOf(const TargetArguments& target) {
 }
 
 void AddStoreOption(options::Verb verb, std::string& store) {
-  verb.Take("--backend,--store", store,
+  verb.Take("--backend", store,
             "Where NATS Streaming keeps messages: file (the default), or an SQL store on postgres "
             "or mysql. atrest starts a private database (see docs/sql.md)")
       .Called("NAME")
@@ -385,7 +385,7 @@ void AddAttemptsOption(options::Verb verb, uint64_t& attempts, const std::string
 
 void AddReportOptions(options::Verb verb, ReportArguments& reports) {
   verb.Take("--junit", reports.junit, "Write a JUnit XML report to FILE");
-  verb.Take("--json-file,--json", reports.json, "Write a JSON report to FILE");
+  verb.Take("--json-file", reports.json, "Write a JSON report to FILE");
   verb.Take("--html", reports.html, "Write a self-contained HTML report to FILE");
   verb.Take("--markdown", reports.markdown, "Write a Markdown summary for a CI job to FILE");
   verb.Flag("--verbose", reports.each,

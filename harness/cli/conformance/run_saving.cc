@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "harness/base/text.h"
-#include "harness/conformance/suite/suite_version.h"
+#include "harness/conformance/suite/suite.h"
 #include "harness/conformance/suite/variants.h"
 #include "harness/conformance/targets/registry.h"
 #include "harness/drivers/process/child_process.h"

@@ -38,27 +38,27 @@ void LocateDefectPage(const std::filesystem::path& root, suite::ScorecardRules& 
   }
 }
 
-}  // namespace
-
-const suite::LoadedRules& LoadedRulesOf(const suite::Suite& suite) {
-  static std::map<std::string, suite::LoadedRules> by_root;
+// A command reads the files of each root only once.
+const suite::ScorecardRules& LoadedRulesOf(const suite::Suite& suite) {
+  static std::map<std::string, suite::ScorecardRules> by_root;
   if (!by_root.contains(suite.root())) {
     env::PosixFileSystem files;
-    by_root.emplace(suite.root(),
-                    ValueOr(suite::LoadRulesOfRoot(files, suite.root()), ExitCode::kHarnessFailed));
+    by_root.emplace(suite.root(), ValueOr(suite::ScorecardRules::Load(files, suite.root()),
+                                          ExitCode::kHarnessFailed));
   }
   return by_root.at(suite.root());
 }
 
+}  // namespace
+
 suite::ScorecardRules RowRulesOf(const suite::Suite& suite) {
-  suite::ScorecardRules rules = LoadedRulesOf(suite).rules;
+  suite::ScorecardRules rules = LoadedRulesOf(suite);
   LocateDefectPage(suite.root(), rules);
   return rules;
 }
 
-suite::ScorecardRules ScorecardRulesOf(const suite::Suite& suite, verdict::SuiteProfile profile) {
+suite::ScorecardRules ScorecardRulesOf(const suite::Suite& suite) {
   suite::ScorecardRules rules = RowRulesOf(suite);
-  rules.LimitTo(profile);
   rules.scenario_rows = ValueOr(suite::RowsOfScenarios(suite, rules), ExitCode::kHarnessFailed);
   return rules;
 }

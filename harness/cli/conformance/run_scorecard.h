@@ -6,17 +6,12 @@
 #include <string>
 #include <vector>
 
-#include "harness/conformance/suite/older_register.h"
 #include "harness/conformance/suite/scorecard_rules.h"
 #include "harness/conformance/suite/suite.h"
 
 namespace atrest::cli {
 
-// The rows and the defects as the files have them. A command reads those of each root only once.
-const suite::LoadedRules& LoadedRulesOf(const suite::Suite& suite);
-
-suite::ScorecardRules ScorecardRulesOf(const suite::Suite& suite,
-                                       verdict::SuiteProfile profile = {});
+suite::ScorecardRules ScorecardRulesOf(const suite::Suite& suite);
 
 // The same without the row of each scenario, for which all their files must be read.
 suite::ScorecardRules RowRulesOf(const suite::Suite& suite);

@@ -9,7 +9,7 @@
 #include "harness/conformance/runner/failure_text.h"
 #include "harness/conformance/runner/summary.h"
 #include "harness/conformance/suite/choose.h"
-#include "harness/conformance/suite/suite_version.h"
+#include "harness/conformance/suite/suite.h"
 #include "harness/scenario/needs.h"
 
 namespace atrest::cli {
@@ -61,7 +61,6 @@ void ExamineAsWorkloads(const TargetArguments& target, verdict::CrashModel model
   examine.exploration.model = model;
   examine.exploration.judge.make_driver = options.make_driver;
   examine.exploration.judge.seed = options.seed;
-  examine.exploration.judge.profile = suite.ProfileOf(options.suite_version);
   options.is_examined = [](const scenario::Scenario& one) { return suite::IsWorkload(one.id); };
   options.examine = [=, &suite, &files](const scenario::Scenario& workload, bool is_first) {
     if (obstacle) {
@@ -88,7 +87,6 @@ std::vector<scenario::Scenario> AddWorkloads(const TargetArguments& target,
   std::erase_if(workloads, [&](const scenario::Scenario& workload) {
     const auto matches = [&](const auto& it) { return suite::MatchesPattern(it, workload.id); };
     return !scenario::IsForKindOfServer(workload, info.capabilities) ||
-           !suite.ProfileOf(options.suite_version).HasWorkload(workload.id) ||
            (!patterns.empty() && std::ranges::none_of(patterns, matches));
   });
   ExamineAsWorkloads(target, verdict::CrashModel::kXfs, suite, files, options);

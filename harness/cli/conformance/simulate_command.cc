@@ -390,12 +390,12 @@ void AddSimulateCommand(options::Verb program, RunVerb& chosen) {
           .ShowDefault();
   verb.Take("--seeds", arguments->seeds, "Run one simulation for each seed from A to B")
       .Excludes(seed);
-  verb.Take("--node-count,--nodes", arguments->options.nodes, "Number of nodes in the cluster")
+  verb.Take("--node-count", arguments->options.nodes, "Number of nodes in the cluster")
       .ShowDefault();
   verb.Take("--ops", arguments->options.ops,
             "Number of client operations, most of which are publishes")
       .ShowDefault();
-  verb.Take("--inject,--faults", arguments->faults,
+  verb.Take("--inject", arguments->faults,
             "Faults to inject: a comma-separated list of names from --list-faults, \"none\", or "
             "\"swarm\". With swarm, each seed selects a random set of the faults that a cluster "
             "must survive")
@@ -419,7 +419,7 @@ void AddSimulateCommand(options::Verb program, RunVerb& chosen) {
       .Called(kSeconds)
       .ShowDefault()
       .Within(0, 1'000'000);
-  verb.Take("--json-file,--json", arguments->json_file, "Write a JSON report to FILE");
+  verb.Take("--json-file", arguments->json_file, "Write a JSON report to FILE");
   verb.Flag("--no-checks", arguments->no_checks,
             "Run without checking the results, to measure how much time the checks take");
   verb.Flag("--trace", arguments->trace, "Print one line per event (see below)");

@@ -504,7 +504,7 @@ ExitCode SmokeTarget(const SmokeArguments& arguments) {
   if (checks.failures() > 0)
     return EndWith({.failures = {Counted(checks.failures(), "check") + " failed"}});
   driver.reset();
-  if (suite::EvidenceFor(can, {}) == verdict::Evidence::kOwnFormat) {
+  if (suite::EvidenceFor(can) == verdict::Evidence::kOwnFormat) {
     // Recording slows the target down, so it gets the time that a run gives it.
     TargetArguments recorded = arguments.target;
     recorded.answer_ms = std::max(recorded.answer_ms, driver::DriverOptions().answer_ms);

@@ -56,7 +56,7 @@ void AddStanClusterOptions(options::Verb verb, options::Option single, tasks::Re
     std::istringstream names(list);
     for (std::string name; std::getline(names, name, ',');) cluster.nodes.push_back(name);
   };
-  verb.Each("--nodes,--node", add_nodes,
+  verb.Each("--nodes", add_nodes,
             "Write a NATS Streaming cluster with these node IDs, such as a,b,c (default: the "
             "members in the Raft logs). The input may be a single server's store")
       .Called("IDS")
@@ -81,7 +81,7 @@ void AddRescueCommand(options::Verb program, RunVerb& chosen) {
       .Required();
   AddConfigOption(verb, source, ConfigUse::kKeys);
   AddKeyOptions(verb, source.keys);
-  verb.Take("--new-key-file,--seal-with", arguments->output.key_file,
+  verb.Take("--new-key-file", arguments->output.key_file,
             "Re-encrypt an encrypted store with the key in this file. A trailing newline is "
             "ignored. The default is the key of --config, or else the only key that decrypts "
             "anything. A plaintext file store stays in plaintext; use `atrest reseal` to encrypt "
@@ -115,7 +115,7 @@ void AddRescueCommand(options::Verb program, RunVerb& chosen) {
             "store. `atrest export` reads it")
       .Called("DIR");
   AddSelectionOptions(verb, arguments->selection);
-  verb.Take("--in-stream,--stream,--channel", arguments->selection.selection.streams,
+  verb.Take("--in-stream", arguments->selection.selection.streams,
             "Apply the selection only to this stream ([ACCOUNT/]STREAM) or channel, and rescue the "
             "others in full. May be repeated")
       .OneEach();

@@ -59,7 +59,7 @@ void AddResealCommand(options::Verb program, RunVerb& chosen) {
   AddConfigOption(verb, source, ConfigUse::kKeysAndLimits);
   AddKeyOptions(verb, source.keys);
   const auto decrypt = verb.Flag("--decrypt", arguments->decrypt, "Write the copy in plaintext");
-  verb.Take("--new-key-file,--seal-with", arguments->output.key_file,
+  verb.Take("--new-key-file", arguments->output.key_file,
             "Encrypt the copy with the key in this file. A trailing newline is ignored. If the "
             "file holds a setting such as JS_KEY=value, only the value is used")
       .Called("FILE")

@@ -205,7 +205,7 @@ void AddRestoreCommand(options::Verb program, RunVerb& chosen) {
             "Number of replicas of each stream and its consumers. By default, a cluster gets as "
             "many as the source has, and a single server gets one")
       .Within(1, 5);
-  verb.Take("--as,--name", arguments->name, "Restore one stream under this name");
+  verb.Take("--as", arguments->name, "Restore one stream under this name");
   verb.Take("--set", arguments->settings,
             "Change a setting of each stream, such as max_age=0, subjects='old.>' or "
             "placement=null. VALUE is JSON or plain text. To change a setting of each consumer, "

@@ -52,8 +52,7 @@ void AddSelectionOptions(options::Verb verb, SelectionArguments& arguments) {
       verb.Flag("--drop", chosen.drops,
                 "Leave out the selected messages. A message is selected only if it matches all of "
                 "--subject, --sequence, --since and --before that you give");
-  verb.Flag("--only,--keep", arguments.keeps,
-            "Keep only the selected messages (the default for export)")
+  verb.Flag("--only", arguments.keeps, "Keep only the selected messages (the default for export)")
       .Excludes(drop);
 }
 

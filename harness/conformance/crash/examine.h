@@ -21,7 +21,7 @@ struct ExamineOptions {
   ExplorationOptions exploration = {};
   bool compares_unencrypted = true;
   std::string keep = {};              // The folder for saved states; "" if none are saved.
-  std::string target_arguments = {};  // For commands: " --target jetstream --server ./my-server".
+  std::string target_arguments = {};  // For commands: " --target nats-server --server ./my-server".
   std::string name = {};              // How a command names the workload, unless by its id.
   // These two are for the reports beside the saved states.
   std::string release = {};

@@ -179,8 +179,7 @@ class Explorer {
       Note(kEvenWithoutCrash + text + ".");
       std::vector<verdict::Finding>& findings = result_.verdict.findings;
       const bool is_loss = std::ranges::any_of(finding.impacts, verdict::IsLoss);
-      const bool counts = is_steady ? options_.judge.profile.Has(finding.check)
-                                    : is_loss || verdict::IsPanic(finding);
+      const bool counts = is_steady || is_loss || verdict::IsPanic(finding);
       if (counts && std::ranges::count(findings, finding.message, &verdict::Finding::message) == 0)
         findings.push_back(std::move(finding));
     };

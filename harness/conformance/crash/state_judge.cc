@@ -143,10 +143,9 @@ Result<StateJudge::Recovered> StateJudge::RecoverPatiently(const Image& state) c
     // A Go server starts with less CPU if it has no idle threads.
     made.environment = {{"GOMAXPROCS", "1"}};
     ATREST_ASSIGN(recovered.driver, options_.make_driver(made));
-    if (options_.profile.Has(verdict::Check::kStateAfterCrash)) recovered.driver->WatchState();
+    recovered.driver->WatchState();
     ATREST_ASSIGN(recovered.recovery, Recover(state, plan_, *recovered.driver));
     Recovery& recovery = recovered.recovery;
-    if (!options_.profile.Has(verdict::Check::kDefinitions)) recovery.unread.clear();
     if (!recovery.is_late && recovery.undecided.empty() && recovery.unread.empty()) break;
   }
   return recovered;
@@ -179,7 +178,7 @@ Result<StateJudge::ControlResult> StateJudge::TryControl(const Image& store, con
   std::erase_if(symptoms,
                 [](const Symptom& one) { return one.is_of_state(); });  // They excuse no loss.
   std::vector<Symptom> repeated = symptoms;
-  if (!symptoms.empty() && options_.profile.Has(verdict::Check::kHiddenHarm)) {
+  if (!symptoms.empty()) {
     ATREST_ASSIGN(const Recovered again, RecoverPatiently(store));
     if (!again.recovery.is_late && again.recovery.undecided.empty())
       repeated = SymptomsOf(again.recovery, owed, plan_.candidates);
@@ -208,10 +207,8 @@ Result<StateVerdict> StateJudge::Judge(const Image& state, const std::vector<Mom
   for (;; ++moment) {
     symptoms =
         SymptomsOf(verdict.recovery, Unexcused(moments[moment].owed), plan_.candidates, workload_);
-    std::erase_if(symptoms, [&](const Symptom& one) {
-      return excused_.streams.contains(one.stream) ||
-             (one.is_of_state() && !options_.profile.Has(CheckOf(one)));
-    });
+    std::erase_if(symptoms,
+                  [&](const Symptom& one) { return excused_.streams.contains(one.stream); });
     const bool is_harmed = !symptoms.empty() && !symptoms.front().is_of_state();
     if (is_harmed || moment + 1 == moments.size()) break;
   }

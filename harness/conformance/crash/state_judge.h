@@ -62,7 +62,6 @@ struct StateJudgeOptions {
   std::string tools = {};  // The path of atrest, or "" if its tools are not tested.
   // Every rescued store is read back, but the server is started on only so many for each symptom.
   size_t rescued_starts_max = 2;
-  verdict::SuiteProfile profile = {};
 };
 
 class StateJudge {

@@ -155,7 +155,7 @@ Result<std::vector<std::string>> ToolBench::CrashTheTools(verdict::CrashModel mo
   ATREST_TRY(env::WriteWhole(files, new_key, AsBytes("the new key of a crash test")));
   const std::vector<std::vector<std::string>> commands = {
       {"rescue", "--out", output()},
-      {"reseal", "--out", output(), "--seal-with", new_key},
+      {"reseal", "--out", output(), "--new-key-file", new_key},
       {"export", "--out", output()},
       {"export", "--files", output()}};
   std::vector<std::string> faults;

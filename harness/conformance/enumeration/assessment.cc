@@ -173,12 +173,10 @@ Deviation WithEvidence(Deviation deviation, const verdict::Verdict& verdict,
 
 // `twin` is null for the twin itself. Harm that both have is reported once, as that of the twin.
 std::vector<Deviation> HarmIn(const verdict::Verdict& verdict, const RecordedSteps& steps,
-                              const verdict::Verdict* twin, const std::set<std::string>& checked) {
+                              const verdict::Verdict* twin) {
   std::vector<Deviation> all;
   for (const policy::Failure& failure : policy::FailuresOf(verdict)) {
     verdict::Finding finding = failure.finding();
-    if (!failure.is_primary() && !checked.empty() && !checked.contains(finding.requirement))
-      continue;
     if (!IsHarmful(failure) || (!failure.is_primary() && IsConsequence(finding, verdict)) ||
         (twin != nullptr && policy::FailureComparison(verdict, *twin).Recurs(failure)))
       continue;
@@ -301,8 +299,7 @@ std::vector<verdict::Finding> Assessor::ExposuresIn(const RecordedSteps& steps,
       const auto is_same = [&](const verdict::Finding& other) {
         return other.file == finding.file && other.requirement == finding.requirement;
       };
-      if (rules_.profile.Has(finding.check) && std::ranges::none_of(findings, is_same))
-        findings.push_back(std::move(finding));
+      if (std::ranges::none_of(findings, is_same)) findings.push_back(std::move(finding));
     }
   }
   return findings;
@@ -316,7 +313,7 @@ std::vector<Deviation> Assessor::LeaksOfTwin(size_t history) const {
       ModelsVerdict(ScenarioOf(trial_, /*is_twin=*/true, twin), twin, server_, /*has_trace=*/true);
   std::ranges::copy(exposures, std::back_inserter(verdict.findings));
   if (rules_.settle) rules_.settle(verdict);
-  std::vector<Deviation> all = HarmIn(verdict, twin, nullptr, rules_.requirements);
+  std::vector<Deviation> all = HarmIn(verdict, twin, nullptr);
   std::erase_if(all, [](const Deviation& it) { return it.harm->oracle != verdict::Oracle::kDisk; });
   return all;
 }
@@ -335,28 +332,23 @@ std::vector<Deviation> Assessor::Assess(size_t history, JudgedTwins& judged) con
     return entry->second;
   };
   const auto twins_exposures = ExposuresIn(twin, history);
-  const bool judges_twin = rules_.profile.Has(verdict::SuiteFeature::kJudgedTwins) ||
-                           !mismatches.empty() || twin_record_.is_broken ||
-                           !twins_exposures.empty();
   verdict::Verdict of_twin;
   std::vector<Deviation> of_both;
-  if (judges_twin && (is_twin_harmed() || !twins_exposures.empty())) {
+  if (is_twin_harmed() || !twins_exposures.empty()) {
     of_twin = judge(/*is_twin=*/true, /*has_trace=*/true);
     std::ranges::copy(twins_exposures, std::back_inserter(of_twin.findings));
     if (rules_.settle) rules_.settle(of_twin);
-    of_both = HarmIn(of_twin, twin, nullptr, rules_.requirements);
+    of_both = HarmIn(of_twin, twin, nullptr);
   }
   // This copy may be the twin of another trial.
-  if (judges_twin && mismatches.empty() && !changed_record_.is_broken)
+  if (mismatches.empty() && !changed_record_.is_broken)
     judged.try_emplace({&changed_record_, history}, is_twin_harmed());
   const auto exposures = ExposuresIn(changed, history);
   if (mismatches.empty() && exposures.empty()) return of_both;
   verdict::Verdict of_copy = judge(/*is_twin=*/false, /*has_trace=*/true);
-  // Equal answers have equal faults, which are the twin's.
-  if (!judges_twin) of_twin = of_copy;
   std::ranges::copy(exposures, std::back_inserter(of_copy.findings));
   if (rules_.settle) rules_.settle(of_copy);
-  const std::vector<Deviation> own = HarmIn(of_copy, changed, &of_twin, rules_.requirements);
+  const std::vector<Deviation> own = HarmIn(of_copy, changed, &of_twin);
   of_both.insert(of_both.end(), own.begin(), own.end());
   const bool is_explained = std::ranges::any_of(
       of_both, [](const Deviation& it) { return it.harm->oracle != verdict::Oracle::kDisk; });

@@ -31,8 +31,6 @@ struct Deviation {
 struct JudgingRules {
   // It names and accepts known defects, as RunOptions::settle does. It may be empty.
   std::function<void(verdict::Verdict&)> settle = {};
-  verdict::SuiteProfile profile = {};
-  std::set<std::string> requirements = {};  // Those that a pinned suite checks; empty for all.
 };
 
 // Whether the model faults a history of a twin. The trials that share a store share this too.

@@ -122,8 +122,7 @@ constexpr ChannelStep kChannelSteps[] = {
 
 }  // namespace
 
-Vocabulary ChannelVocabulary(const driver::TargetInfo& target, bool is_cluster,
-                             verdict::SuiteProfile profile) {
+Vocabulary ChannelVocabulary(const driver::TargetInfo& target, bool is_cluster) {
   const auto can = [&](const char* need) {
     return need == nullptr || std::ranges::count(target.capabilities, need) > 0;
   };
@@ -141,11 +140,9 @@ Vocabulary ChannelVocabulary(const driver::TargetInfo& target, bool is_cluster,
     words.steps.push_back({step.name, step.role, step.effect, step.restart});
     moves.push_back(step.move);
   }
-  if (profile.Has(verdict::SuiteFeature::kStoresInUse)) {
-    const std::vector<size_t> prelude = words.StepsNamed({"many", "acked", "one", "unacked"});
-    words.kinds.push_back({"used", {}, prelude, is_cluster ? 0 : SIZE_MAX});
-    words.kinds.push_back({"unread", {}, prelude, /*steps_max=*/0, /*is_unread=*/true});
-  }
+  const std::vector<size_t> prelude = words.StepsNamed({"many", "acked", "one", "unacked"});
+  words.kinds.push_back({"used", {}, prelude, is_cluster ? 0 : SIZE_MAX});
+  words.kinds.push_back({"unread", {}, prelude, /*steps_max=*/0, /*is_unread=*/true});
   if (can("client")) words.after_start = {scenario::ClientStep(scenario::Connect{kHistoryClient})};
   // A restarted cluster may refuse the id of a client that has not said goodbye.
   if (can("client") && is_cluster)

@@ -330,10 +330,9 @@ std::vector<verdict::Verdict> Enumerate(const std::vector<Trial>& trials,
   auto probe = bench.make_driver({});
   const driver::TargetInfo target = probe.ok() ? probe.value()->Info() : driver::TargetInfo();
   if (probe.ok()) probe.value().reset();
-  const verdict::SuiteProfile profile = options.rules.profile;
   const Vocabulary words = scenario::IsOfJetstream(trials.front().head)
-                               ? StreamVocabulary(target, cluster ? cluster->nodes : 1, profile)
-                               : ChannelVocabulary(target, cluster.has_value(), profile);
+                               ? StreamVocabulary(target, cluster ? cluster->nodes : 1)
+                               : ChannelVocabulary(target, cluster.has_value());
   std::deque<TrialRun> runs;
   for (const Trial& trial : trials) runs.emplace_back(trial, bench, clock, words, options);
   TryAllStores(words, depth, options.only, bench, clock, runs);

@@ -87,10 +87,8 @@ struct Vocabulary {
   // The indices of those of the steps that the target has.
   std::vector<size_t> StepsNamed(const std::vector<std::string>& names) const;
 };
-Vocabulary StreamVocabulary(const driver::TargetInfo& target, uint64_t replicas,
-                            verdict::SuiteProfile profile = {});
-Vocabulary ChannelVocabulary(const driver::TargetInfo& target, bool is_cluster = false,
-                             verdict::SuiteProfile profile = {});
+Vocabulary StreamVocabulary(const driver::TargetInfo& target, uint64_t replicas);
+Vocabulary ChannelVocabulary(const driver::TargetInfo& target, bool is_cluster = false);
 
 // Visits the shortest first, until `visit` returns false. A history is left out if one of its steps
 // can do nothing, since a shorter one then stands for it.

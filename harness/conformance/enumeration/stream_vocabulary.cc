@@ -65,8 +65,7 @@ class StreamHistoryScript : public HistoryScript {
 
 }  // namespace
 
-Vocabulary StreamVocabulary(const driver::TargetInfo& target, uint64_t replicas,
-                            verdict::SuiteProfile profile) {
+Vocabulary StreamVocabulary(const driver::TargetInfo& target, uint64_t replicas) {
   Vocabulary words;
   const auto forms = std::make_shared<StreamForms>();
   for (const compare::StreamScript::StepKind& kind : compare::StreamScript::StepKinds()) {
@@ -81,8 +80,7 @@ Vocabulary StreamVocabulary(const driver::TargetInfo& target, uint64_t replicas,
   for (const StreamKind& kind : kStreamKinds) {
     // The cost of a cluster grows with the square of its Raft groups.
     if ((release && release->minor < kind.minor) ||
-        (replicas > 1 && kind.configure != AsPlain && !kind.is_unread) ||
-        (kind.is_in_use && !profile.Has(verdict::SuiteFeature::kStoresInUse)))
+        (replicas > 1 && kind.configure != AsPlain && !kind.is_unread))
       continue;
     ShortKind& added =
         words.kinds.emplace_back(ShortKind{.name = kind.name, .is_unread = kind.is_unread});
@@ -94,8 +92,7 @@ Vocabulary StreamVocabulary(const driver::TargetInfo& target, uint64_t replicas,
     }
     if (replicas > 1) added.steps_max = 0;
   }
-  if (profile.Has(verdict::SuiteFeature::kStoresInUse))
-    words.settling_ms = oracle::StepClock::kFlushMs;
+  words.settling_ms = oracle::StepClock::kFlushMs;
   words.script_of = [forms, replicas, kinds = words.kinds](const ShortHistory& history) {
     StreamConfig config{history.name, {history.name + ".>"}};
     config.replicas = replicas;

@@ -22,13 +22,11 @@ struct Change {
   std::optional<Keying> unread;
   std::array<Keying, 2> read;
   bool is_in_cluster = false;
-  verdict::SuiteFeature since = verdict::SuiteFeature::kShortHistories;
   // In this series, js-20 destroys the whole cluster, and each step would only wait in vain.
   int spared_minor = 0;
 };
 
 using K = Keying;
-constexpr auto kInUse = verdict::SuiteFeature::kStoresInUse;
 // clang-format off
 constexpr Change kChanges[] = {
     {"encrypted", "a restart as it does without a key", "J-kept", "A-kept",
@@ -50,11 +48,11 @@ constexpr Change kChanges[] = {
     {"cluster/aes_to_chacha", "a cipher switch in a cluster", "J-change-cipher",
      "A-kept-in-cluster", K::kAes, K::kAes, {}, {K::kChacha, K::kChacha}, true},
     {"cluster/first_key", "the first key of a cluster", "J-encrypt-later", nullptr,
-     K::kNone, K::kNone, {}, {K::kAes, K::kAes}, true, kInUse, 9},
+     K::kNone, K::kNone, {}, {K::kAes, K::kAes}, true, 9},
     {"cluster/wrong_key", "a start of a cluster with a wrong key", "J-wrong-key", nullptr,
-     K::kAes, K::kAes, K::kNewKey, {K::kAes, K::kAes}, true, kInUse, 10},
+     K::kAes, K::kAes, K::kNewKey, {K::kAes, K::kAes}, true, 10},
     {"cluster/no_key", "a start of a cluster without its key", "J-wrong-key", nullptr,
-     K::kAes, K::kAes, K::kNone, {K::kAes, K::kAes}, true, kInUse, 9}};
+     K::kAes, K::kAes, K::kNone, {K::kAes, K::kAes}, true, 9}};
 // clang-format on
 
 std::string IdOfTrial(const Change& change, bool is_after_kill) {
@@ -146,12 +144,12 @@ class TrialMaker {
 
 }  // namespace
 
-std::vector<Trial> TrialsFor(const driver::TargetInfo& target, verdict::SuiteProfile profile) {
+std::vector<Trial> TrialsFor(const driver::TargetInfo& target) {
   const TrialMaker maker(target);
   std::vector<Trial> trials;
   for (const Change& change : kChanges) {
     for (const bool is_after_kill : {false, true}) {
-      if (profile.Has(change.since) && maker.IsPossible(change, is_after_kill))
+      if (maker.IsPossible(change, is_after_kill))
         trials.push_back(maker.Make(change, is_after_kill));
     }
   }

@@ -33,7 +33,7 @@ struct Trial {
 };
 
 // Those that the target can perform.
-std::vector<Trial> TrialsFor(const driver::TargetInfo& target, verdict::SuiteProfile profile = {});
+std::vector<Trial> TrialsFor(const driver::TargetInfo& target);
 // Those of all targets.
 std::vector<std::string> TrialIds();
 

@@ -122,7 +122,7 @@ Judge::Judge(const scenario::Scenario& scenario, driver::Driver& target, const O
       target_(target),
       options_(options),
       oracles_(scenario, target, options.disk && options.oracles != Speak::kNone,
-               std::move(on_reference), options.profile) {
+               std::move(on_reference)) {
   if (options.is_users_file) oracles_.JudgeAsUsersFile();
   verdict_.scenario = scenario.id;
   verdict_.title = scenario.title;
@@ -249,13 +249,11 @@ void Judge::NoteReports(const scenario::Action& action, const std::vector<Observ
 // Whether what the oracles found ends the scenario.
 bool Judge::Weigh(std::vector<Found> all, bool is_ending) {
   must_start_ = false;
-  // Older checks go first, so that a new check does not change the message of a listed failure.
-  std::ranges::stable_sort(all, verdict::IsOlder,
+  std::ranges::stable_sort(all, verdict::Precedes,
                            [](const Found& found) { return found.finding.check; });
   bool is_over = false;
   for (Found& found : all) {
     ATREST_CHECK(found.finding.check != verdict::Check::kNone);
-    if (!options_.profile.Has(found.finding.check)) continue;
     found.finding.step = found.step;
     if (found.finding.oracle == Oracle::kUnchecked) {
       if (found.finding.symptom == verdict::kRecordingGapSymptom)
@@ -268,7 +266,6 @@ bool Judge::Weigh(std::vector<Found> all, bool is_ending) {
       continue;
     }
     must_start_ = must_start_ || (found.by_model && found.about_start);
-    if (!IsAskedFor(found.finding)) continue;
     if (found.by_model) CiteLoss(found.finding);
     NoteLoss(found.finding);
     if (SetsAside(found)) continue;
@@ -284,7 +281,7 @@ bool Judge::Weigh(std::vector<Found> all, bool is_ending) {
     NoteFurther(found);
     if (is_over || !Counts(found)) continue;
     if (IsOnDisk(found)) {
-      if (!on_disk_ || IsOlder(found.finding.check, on_disk_->finding.check))
+      if (!on_disk_ || Precedes(found.finding.check, on_disk_->finding.check))
         on_disk_ = std::move(found);
     } else if (!is_ending && !found.disputed) {
       is_over = Fail(std::move(found));
@@ -312,9 +309,8 @@ void Judge::NoteFurther(const Found& found) {
                                     : found.by_model && is_modelled && is_must &&
                                           (!is_damaged_ || StateFindings::Takes(finding));
   const bool is_provoked = is_damaged_ && found.suite == verdict::Suite::kCompatibility;
-  const bool is_noted = options_.profile.Has(verdict::SuiteFeature::kAdditionalFindings) &&
-                        !is_provoked && (applies_anywhere || Counts(found));
-  // One readable payload fails any run, so the first is kept whatever the suite and its version.
+  const bool is_noted = !is_provoked && (applies_anywhere || Counts(found));
+  // One readable payload fails any run, so the first is kept whatever the suite.
   const bool is_first_leak = is_must && verdict::IsReadablePayload(finding) &&
                              std::ranges::none_of(verdict_.findings, verdict::IsReadablePayload);
   const bool has_room = verdict_.findings.size() < kFindingsMax / (finding.is_layout ? 2 : 1);
@@ -334,18 +330,12 @@ void Judge::NoteFurther(const Found& found) {
 }
 
 void Judge::CiteLoss(oracle::Finding& finding) const {
-  if (finding.requirement.empty() && options_.profile.Has(verdict::SuiteFeature::kCauseOfLoss) &&
-      scenario::HasOwnFormat(target_.Info().capabilities))
+  if (finding.requirement.empty() && scenario::HasOwnFormat(target_.Info().capabilities))
     finding.requirement = RequirementOfLoss(scenario_, results_);
 }
 
 void Judge::NoteUnchecked(const std::string& sentence) {
   if (!Contains(verdict_.unchecked, sentence)) verdict_.unchecked.push_back(sentence);
-}
-
-bool Judge::IsAskedFor(const oracle::Finding& finding) const {
-  const std::set<std::string>& asked = options_.requirements;
-  return asked.empty() || finding.requirement.empty() || asked.contains(finding.requirement);
 }
 
 bool Judge::Counts(const Found& found) const {

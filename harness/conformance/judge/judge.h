@@ -35,10 +35,6 @@ struct Options {
   Oracles oracles = Oracles::kOfSuite;
   bool disk = true;   // the disk oracle looks behind every step
   bool trace = true;  // the verdict has a line a step, and the log
-  // Findings of other requirements do not count; empty: all do.
-  std::set<std::string> requirements = {};
-  // Other checks do not count, nor do those that are newer than the root of the suite.
-  verdict::SuiteProfile profile = {};
   // The scenario asks a user's question, as in `replay`. An answer that it lists then outranks the
   // models, and a missing message counts even where the documentation allows that.
   bool is_users_file = false;
@@ -124,7 +120,6 @@ class Judge {
   void NoteLog(const verdict::Observation& seen);
   void NoteReports(const scenario::Action& action, const std::vector<verdict::Observation>& seen);
   bool Weigh(std::vector<Found> all, bool is_ending);
-  bool IsAskedFor(const oracle::Finding& finding) const;
   bool Counts(const Found& found) const;
   void Gather(Found found);
   void NoteFurther(const Found& found);

@@ -56,8 +56,7 @@ bool Judge::IsOtherBuild() const {
 bool Judge::SetsAsideLayout(Found& found) {
   verdict::Finding& finding = found.finding;
   // A user's file gets all the answers that it has asked for.
-  finding.is_layout =
-      options_.profile.Has(verdict::SuiteFeature::kLayoutNotices) && !options_.is_users_file;
+  finding.is_layout = !options_.is_users_file;
   if (!finding.is_layout) return false;
   if (finding.unparsed == verdict::Unparsed::kFile) NoteUnchecked(verdict::kFilesNotParsed);
   if (options_.oracles != Options::Oracles::kOfSuite) return false;

@@ -134,7 +134,7 @@ void Judge::ConcludeHarm() {
   if (scenario_.cluster && JudgesItself(scenario_) && oracles_.kept()->MissedDeletion())
     NoteUnchecked("No idle channel was deleted in time, so none was seen to stay deleted.");
   const std::optional<verdict::Finding>& harm = oracles_.kept()->harm();
-  if (!harm || !IsAskedFor(*harm) || verdict_.obstacle == verdict::Obstacle::kSetup) return;
+  if (!harm || verdict_.obstacle == verdict::Obstacle::kSetup) return;
   const bool gathers = options_.oracles == Options::Oracles::kAll;
   const auto explains = [&](const Found& found) {
     return found.step <= harm->step && !found.finding.is_harmless &&

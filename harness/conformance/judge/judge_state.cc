@@ -13,8 +13,7 @@ namespace atrest::judge {
 
 std::vector<scenario::Step> Judge::PlanFinalCheck() {
   if (oracles_.streams() == nullptr || oracles_.is_lost() || missed_kill_ ||
-      verdict_.kind != verdict::Kind::kPass || options_.oracles != Options::Oracles::kOfSuite ||
-      !options_.profile.Has(verdict::Check::kFinalState))
+      verdict_.kind != verdict::Kind::kPass || options_.oracles != Options::Oracles::kOfSuite)
     return {};
   const scenario::Step* start = nullptr;  // The latest, if it can be repeated.
   size_t openings = 0;
@@ -46,12 +45,11 @@ void Judge::NoteFinalCheck(const scenario::Step& step, const verdict::Observatio
   final_trace_.push_back("final check: " + scenario::Describe(step.action) + ": " +
                          Summarise(seen));
   for (verdict::Finding& finding : findings) {
-    if (!IsOlder(verdict::Check::kFinalState, finding.check))
+    if (!Precedes(verdict::Check::kFinalState, finding.check))
       finding.check = verdict::Check::kFinalState;
-    if (!options_.profile.Has(finding.check)) continue;
     if (finding.oracle == verdict::Oracle::kUnchecked) {
       NoteUnchecked(finding.message);
-    } else if (IsAskedFor(finding)) {
+    } else {
       state_findings_.Add({now_, verdict::Suite::kConformance, std::move(finding), false, true});
     }
   }
@@ -66,7 +64,6 @@ void Judge::ConcludeState() {
       verdict_.trace_steps.push_back(results_.size() + 1 - left);
   }
   for (Found& found : all) {
-    if (!options_.profile.Has(found.finding.check)) continue;
     oracles_.survey().Add(found.finding);
     if (options_.oracles == Options::Oracles::kAll) {
       Gather(std::move(found));
@@ -79,7 +76,6 @@ void Judge::ConcludeState() {
 
 // If a scenario ends early, its wrong numbers may be consequences, but no loss is forgotten.
 void Judge::ConcludeStateAfterEnd() {
-  if (!options_.profile.Has(verdict::Check::kHiddenHarm)) return;
   for (const verdict::Finding& surveyed : oracles_.survey().findings())
     state_findings_.NoteOther(surveyed);
   for (Found& found : state_findings_.Take()) {
@@ -87,7 +83,7 @@ void Judge::ConcludeStateAfterEnd() {
     const bool is_grave = finding.check == verdict::Check::kDefinitions ||
                           verdict::HarmOf(finding) == verdict::Harm::kLoss;
     if (!is_grave || verdict_.obstacle == verdict::Obstacle::kSetup) continue;
-    finding.check = std::max(verdict::Check::kHiddenHarm, finding.check, verdict::IsOlder);
+    finding.check = std::max(verdict::Check::kHiddenHarm, finding.check, verdict::Precedes);
     if (options_.oracles == Options::Oracles::kAll) {
       Gather(std::move(found));
     } else if (verdict_.kind == verdict::Kind::kFail) {

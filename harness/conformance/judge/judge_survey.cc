@@ -15,10 +15,7 @@ using verdict::Oracle;
 std::vector<scenario::Step> Judge::PlanSurvey() {
   if (oracles_.holds_steps() || difference_) return {};
   const Survey& survey = oracles_.survey();
-  const bool surveys = oracles_.streams() != nullptr
-                           ? options_.profile.Has(verdict::SuiteFeature::kSurvey)
-                           : options_.profile.Has(verdict::Check::kChannelSurvey);
-  if (oracles_.is_lost() || options_.oracles != Options::Oracles::kOfSuite || !surveys) return {};
+  if (oracles_.is_lost() || options_.oracles != Options::Oracles::kOfSuite) return {};
   const bool has_lost = !is_damaged_ && !survey.findings().empty();
   const bool has_ended_early = verdict_.kind == Kind::kFail;
   return has_ended_early || (has_lost && verdict_.kind == Kind::kPass)

@@ -63,14 +63,14 @@ bool IsLeftToReplicaCheck(const scenario::Scenario& scenario, size_t index) {
 
 // A scenario that also starts another release is held only to the documentation.
 oracle::KnownServer KnownServerOf(const scenario::Scenario& scenario,
-                                  const driver::TargetInfo& target, verdict::SuiteProfile profile) {
+                                  const driver::TargetInfo& target) {
   const auto release = nats::ServerReleaseIn(target.version);
   const bool has_other_release = std::ranges::any_of(scenario.steps, [](const auto& step) {
     const auto* start = scenario::As<scenario::Start>(step.action);
     return start != nullptr && start->settings.server;
   });
   oracle::KnownServer server{.is_cluster = scenario.cluster.has_value()};
-  if (release && !has_other_release && profile.Has(verdict::Check::kExactRules))
+  if (release && !has_other_release)
     server.version = {release->minor, release->patch};
   server.has_stock_records = server.is_exact() && !scenario::HasOwnFormat(target.capabilities);
   return server;
@@ -79,7 +79,7 @@ oracle::KnownServer KnownServerOf(const scenario::Scenario& scenario,
 }  // namespace
 
 Oracles::Oracles(const scenario::Scenario& scenario, driver::Driver& target, bool disk,
-                 OnReference on_reference, verdict::SuiteProfile profile)
+                 OnReference on_reference)
     : model_(scenario.keys, target.Info().platform),
       ideal_(scenario.keys),
       is_clustered_(scenario.cluster),
@@ -95,13 +95,12 @@ Oracles::Oracles(const scenario::Scenario& scenario, driver::Driver& target, boo
   if (scenario::IsOfJetstream(scenario)) {
     jetstream_ = std::make_unique<oracle::JetstreamModel>(
         scenario.keys, scenario.cluster ? scenario.cluster->nodes : 1,
-        KnownServerOf(scenario, target.Info(), profile));
+        KnownServerOf(scenario, target.Info()));
     streams_ = std::make_unique<StreamSurvey>(*jetstream_);
     return;
   }
   channels_ = std::make_unique<ChannelSurvey>(scenario, target);
-  if (profile.Has(verdict::Check::kKeptState))
-    kept_ = std::make_unique<KeptState>(scenario, target);
+  kept_ = std::make_unique<KeptState>(scenario, target);
   if (disk && scenario.cluster) nodes_.emplace(scenario, target);
   if (on_reference) reference_.emplace(scenario.keys, std::move(on_reference));
 }

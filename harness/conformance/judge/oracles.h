@@ -41,7 +41,7 @@ class Oracles {
  public:
   // DISK: whether the disk oracle speaks. Without ON_REFERENCE there is nothing to compare with.
   Oracles(const scenario::Scenario& scenario, driver::Driver& target, bool disk,
-          OnReference on_reference, verdict::SuiteProfile profile);
+          OnReference on_reference);
   ~Oracles();
 
   // See Options::is_users_file in judge.h. Call this before anything else.
@@ -71,7 +71,7 @@ class Oracles {
   // Whether the models are behind, because the order of an overlap is not known yet.
   bool holds_steps() const { return overlaps_.holds_steps(); }
   Survey& survey();
-  // Null for JetStream, and in a suite version without that check.
+  // Null for JetStream.
   const KeptState* kept() const { return kept_.get(); }
   // Null unless the scenario is of JetStream.
   const StreamSurvey* streams() const { return streams_.get(); }

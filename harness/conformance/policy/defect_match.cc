@@ -128,7 +128,7 @@ struct FindingPart {
 
 bool Describes(const DefectForm& form, const FindingPart& part) {
   if (std::ranges::count(form.effects, part.impact.effect) > 0) return true;
-  if (part.impact.effect != Effect::kNone && !form.is_older) return false;
+  if (part.impact.effect != Effect::kNone) return false;
   const Finding& finding = part.finding;
   const bool has_bare = finding.crash && !finding.crash->bare_message.empty();
   return std::ranges::count(form.requirements, finding.requirement) > 0 ||

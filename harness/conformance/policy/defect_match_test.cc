@@ -191,7 +191,7 @@ TEST_F(DefectMatchTest, EachCrashStateOfAListedSymptomIsHeldAgainstTheBound) {
     Lists lists{.record = DefectRecord(rules_, {}, "2.14.5")};
     const char* list =
         "# docs/server-defects.md#js-2\ncrash/one P2-safe # *: messages are missing\n";
-    lists.known = KnownFailures::Parse("list", list, [](const auto&) { return true; }).value();
+    lists.known = KnownFailures::Parse("list", list).value();
     lists.known->ResolveDefects(rules_);
     verdict = Decide(verdict, lists);
     return NewFailuresOf(verdict).size();
@@ -274,7 +274,7 @@ TEST_F(DefectMatchTest, ATimeoutOfTheSurveyDoesNotReplaceALargerLoss) {
   const auto classified = [&](const std::string& list) {
     verdict::Verdict verdict = WithLateSurvey("jetstream/corpus/1");
     Lists lists{.record = DefectRecord(rules_, {}, "2.10.27")};
-    lists.known = KnownFailures::Parse("list", list, [](const auto&) { return true; }).value();
+    lists.known = KnownFailures::Parse("list", list).value();
     lists.known->ResolveDefects(rules_);
     verdict = Decide(verdict, lists);
     return verdict;

@@ -16,8 +16,7 @@ class DefectRecordTest : public testing::Test {
     rules.defects = {{.id = "js-1"}, {.id = "js-2"}};
     std::vector<KnownFailures> lists;
     for (const std::string& text : texts) {
-      lists.push_back(
-          KnownFailures::Parse("list", text, [](const std::string&) { return true; }).value());
+      lists.push_back(KnownFailures::Parse("list", text).value());
       lists.back().set_origin(KnownFailures::Origin::kOtherRelease);
       lists.back().ResolveDefects(rules);
     }

@@ -20,25 +20,21 @@ const KnownFailures* WorkloadListFor(const Verdict& verdict, const Lists& lists)
   return lists.of_workloads && suite::IsWorkload(verdict.scenario) ? &*lists.of_workloads : nullptr;
 }
 
-// A list cannot have rejected what only a newer scenario or check finds.
-bool IsRejected(const std::string& defect, const Failure& failure, const Lists& lists) {
-  return lists.rejected.contains(defect) &&
-         !(lists.supplement && lists.supplement->IsNewer(failure));
-}
-
 void NoteListing(const Lists& lists, const Verdict& verdict, Finding& finding) {
   if (!finding.known.empty()) return;
   const Failure failure(verdict, finding);
   verdict::Listing& listing = finding.listing;
   const KnownFailures* const workloads = WorkloadListFor(verdict, lists);
   if (listing.reason.empty() && workloads != nullptr) listing = workloads->ListingOf(failure);
-  if (IsRejected(listing.defect, failure, lists)) listing = {};
+  if (lists.rejected.contains(listing.defect)) listing = {};
   if (listing.reason.empty() && lists.known) listing = lists.known->ListingOf(failure);
-  if (listing.reason.empty() && lists.supplement) listing = lists.supplement->ListingOf(failure);
-  if (IsRejected(listing.defect, failure, lists)) listing = {};
+  for (const KnownFailures& list : lists.of_named) {
+    if (!listing.reason.empty()) break;
+    listing = list.ListingOf(failure);
+    listing.is_supplied = false;
+  }
   // Only the nearest list may call a pass a known race.
-  if (!IsLeftToRegister(failure, lists) || (failure.is_primary() && !verdict::IsFailure(verdict)))
-    return;
+  if (!IsLeftToRegister(lists) || (failure.is_primary() && !verdict::IsFailure(verdict))) return;
   for (const KnownFailures& list : lists.unmeasured->lists) {
     if (listing.reason.empty()) listing = list.ListingOf(failure);
   }
@@ -65,7 +61,7 @@ void RestoreListedLayout(const Lists& lists, Verdict& verdict) {
   const auto listed = std::ranges::find_if(verdict.findings, [&](const Finding& finding) {
     failed.primary = finding;
     return is_set_aside(finding) &&
-           (names_it(*lists.known) ||
+           (names_it(*lists.known) || std::ranges::any_of(lists.of_named, names_it) ||
             (IsLeftToRegister(lists) && std::ranges::any_of(lists.unmeasured->lists, names_it)));
   });
   if (listed == verdict.findings.end()) return;
@@ -120,7 +116,7 @@ bool IsForOwnFormats(const std::string& id) {
 }
 
 // Signatures take the place of the entries that no list can have: for generated histories, for
-// the newer checks of crash workloads, for variants, and for the scenarios of own formats.
+// the checks of the state after a crash, for variants, and for the scenarios of own formats.
 void NoteSignatures(const Lists& lists, const Question& question, Verdict& verdict) {
   const std::string& id = verdict.scenario;
   const bool is_workload = lists.known && suite::IsWorkload(id);
@@ -137,8 +133,8 @@ void NoteSignatures(const Lists& lists, const Question& question, Verdict& verdi
       defect = shrunk == question.when_shrunk.end() ? nullptr : shrunk->second;
     }
     if (defect == nullptr || !matched->listing.reason.empty() || !matched->beyond_defect.empty() ||
-        IsRejected(defect->id, {verdict, *matched}, lists) ||
-        (is_workload && verdict::SuiteProfile::OfCrashLists().Has(matched->check)))
+        lists.rejected.contains(defect->id) ||
+        (is_workload && !Precedes(verdict::Check::kRefusal, matched->check)))
       continue;
     NoteSignature(*matched, *defect, verdict);
   }
@@ -147,10 +143,10 @@ void NoteSignatures(const Lists& lists, const Question& question, Verdict& verdi
 // No list has the entries of an unmeasured build, so signatures apply to all its scenarios. A
 // generated history is long, and may have by chance what a defect needs shrinking for.
 void NoteInheritedDefects(const Lists& lists, Verdict& verdict) {
-  if (!lists.unmeasured || (!IsLeftToRegister(lists) && !lists.supplement)) return;
+  if (!IsLeftToRegister(lists)) return;
   for (const auto& [matched, match] : lists.unmeasured->record.Match(verdict)) {
     if (match.defect != nullptr && !matched->has_signature && matched->listing.reason.empty() &&
-        matched->beyond_defect.empty() && IsLeftToRegister({verdict, *matched}, lists) &&
+        matched->beyond_defect.empty() &&
         !(match.needs_shrinking && suite::IsCorpus(verdict.scenario)))
       NoteSignature(*matched, *match.defect, verdict);
   }
@@ -162,12 +158,24 @@ void NoteInheritedDefects(const Lists& lists, Verdict& verdict) {
 void NoteTiedDefects(const Lists& lists, Verdict& verdict) {
   for (const Failure& failure : FailuresOf(verdict)) {
     const Finding& finding = failure.finding();
-    if (!failure.is_violation() || !IsLeftToRegister(failure, lists)) continue;
+    if (!failure.is_violation() || !IsLeftToRegister(lists)) continue;
     const suite::Defect* const defect = lists.unmeasured->record.Find(finding.defect);
     if (defect != nullptr && !defect->tied.empty() && finding.listing.reason.empty() &&
         finding.beyond_defect.empty() && MayAcceptBySignature(failure, lists))
       NoteSignature(finding, *defect, verdict);
   }
+}
+
+// REQUIRES: the defects of the verdict are named.
+void NoteNamedDefects(const Lists& lists, Verdict& verdict) {
+  const auto note = [&](Finding& finding) {
+    const suite::Defect* const defect = lists.record.Find(finding.defect);
+    if (defect != nullptr && lists.named.contains(defect->id) && finding.beyond_defect.empty() &&
+        finding.listing.reason.empty() && !finding.has_signature)
+      finding.listing = {defect->Reason(), defect->id};
+  };
+  if (verdict::IsFailure(verdict)) note(verdict.primary);
+  std::ranges::for_each(verdict.findings, note);
 }
 
 // A server that passes a scenario by doing the harm that 0.25.6 does has that defect.
@@ -183,9 +191,8 @@ void NoteImitatedDefect(const Lists& lists, Verdict& verdict) {
 
 bool MayAcceptBySignature(const Failure& failure, const Lists& lists) {
   const std::string& defect = failure.finding().defect;
-  const DefectRecord& record =
-      IsLeftToRegister(failure, lists) ? lists.unmeasured->record : lists.record;
-  return lists.known && !IsRejected(defect, failure, lists) &&
+  const DefectRecord& record = IsLeftToRegister(lists) ? lists.unmeasured->record : lists.record;
+  return lists.known && !lists.rejected.contains(defect) &&
          std::ranges::count(record.Present(), defect, &suite::Defect::id) > 0;
 }
 
@@ -197,8 +204,7 @@ Verdict WithFacts(Verdict verdict, const Lists& lists, const Question& question)
   for (Finding& finding : verdict.findings) NoteListing(lists, verdict, finding);
   NoteSignatures(lists, question, verdict);
   if (is_run) NoteInheritedDefects(lists, verdict);
-  const DefectRecord& record =
-      IsLeftToRegister(Failure(verdict), lists) ? lists.unmeasured->record : lists.record;
+  const DefectRecord& record = IsLeftToRegister(lists) ? lists.unmeasured->record : lists.record;
   // An entry says which defect bounds the harm, so the survey comes after the entries. A generated
   // case has all of its harm among its findings already.
   const bool is_repetition = question.kind == Question::Kind::kRepetition;
@@ -207,6 +213,7 @@ Verdict WithFacts(Verdict verdict, const Lists& lists, const Question& question)
   for (size_t i = reported; i < verdict.findings.size(); ++i)
     NoteListing(lists, verdict, verdict.findings[i]);
   if (is_run) NoteTiedDefects(lists, verdict);
+  if (is_run) NoteNamedDefects(lists, verdict);
   if (is_run) NoteLossBehind(verdict);
   if (is_run) NoteImitatedDefect(lists, verdict);
   NarrowToQuestion(question, verdict);

@@ -1,9 +1,10 @@
 #include "harness/conformance/policy/known_failures.h"
 
 #include <algorithm>
-#include <array>
 #include <optional>
+#include <regex>
 #include <sstream>
+#include <tuple>
 #include <utility>
 
 #include "harness/base/printable.h"
@@ -25,7 +26,7 @@ using suite::IsWorkload;
 using suite::MatchesGlob;
 
 constexpr char kBetween[] = " # ";
-constexpr std::string_view kSuiteMark = "Suite version:";
+constexpr size_t kIdBytesMax = 64;
 
 std::vector<std::string> LinesOf(std::string_view text) {
   std::vector<std::string> lines;
@@ -56,15 +57,15 @@ std::string Uncommented(const std::string& line) {
   return line.substr(line.starts_with("# ") ? 2 : 1);
 }
 
-// The version in a comment LINE that is the mark of a suite version. Other comments may begin with
-// the same words, so the rest must be a number.
-std::optional<std::string> SuiteVersionIn(const std::string& line) {
-  const std::string text = line.substr(std::min(line.find_first_not_of("# \t"), line.size()));
-  if (!ToLower(text).starts_with(ToLower(std::string(kSuiteMark)))) return std::nullopt;
-  const size_t begin = text.find_first_not_of(" \t", kSuiteMark.size());
-  if (begin == std::string::npos || text.find_first_not_of("0123456789.", begin) != text.npos)
-    return std::nullopt;
-  return text.substr(begin);
+// Lists of the older format have this comment, which is no part of a reason.
+bool IsSuiteMark(const std::string& line) {
+  static const std::regex kMark(R"(#[# \t]*suite version:[ \t]*[0-9.]+)", std::regex::icase);
+  return line.size() < kIdBytesMax && std::regex_match(line, kMark);
+}
+
+bool IsDefectId(const std::string& word) {
+  static const std::regex kId("[a-z]+-[0-9]+", std::regex::icase);
+  return word.size() < kIdBytesMax && std::regex_match(word, kId);
 }
 
 std::string Commented(const std::string& text) {
@@ -78,76 +79,9 @@ std::string InOneLine(std::string text) {
   return text;
 }
 
-// Pages of reference/spec, which a list may cite by name alone, and three names that are not pages
-// there but that released versions accept.
-constexpr std::array<std::string_view, 7> kSpecification = {
-    "bug-catalogue.md", "clients.md",    "cluster.md", "documentation.md",
-    "options.md",       "standalone.md", "wire.md"};
-
-// The documents that the project has had: a list that cites one stays valid where it moved, and
-// where the programs are installed without any.
-constexpr std::array<std::string_view, 36> kDocuments = {
-    "CHANGELOG.md",
-    "CONTRIBUTING.md",
-    "README.md",
-    "docs/adapters.md",
-    "docs/clusters.md",
-    "docs/formats.md",
-    "docs/inspect-json.md",
-    "docs/jetstream-scenarios.md",
-    "docs/jetstream-versions.md",
-    "docs/reference-server.md",
-    "docs/reference/formats.md",
-    "docs/scenarios.md",
-    "docs/server-defects.md",
-    "docs/speed.md",
-    "docs/store-does-not-open.md",
-    "docs/test-a-server.md",
-    "fixtures/README.md",
-    "harness/driver/PROTOCOL.md",
-    "harness/generate/PROPERTIES.md",
-    "harness/inspect/INSPECT.md",
-    "harness/inspect/RAFT.md",
-    "harness/prove/MATRIX.md",
-    "harness/prove/README.md",
-    "harness/runner/RUNS.md",
-    "harness/shrink/README.md",
-    "harness/targets/README.md",
-    "reference/DEVIATIONS.md",
-    "reference/FAULTS.md",
-    "reference/README.md",
-    "reference/crypto/FORMAT.md",
-    "reference/raft/README.md",
-    "reference/raftlog/FORMAT.md",
-    "reference/sim/README.md",
-    "reference/store/FORMAT.md",
-    "scenarios/CHECKS.md",
-    "scenarios/LANGUAGE.md",
-};
-
-// A word without what belongs to the sentence around it.
-std::string Bare(const std::string& word) {
-  const size_t first = word.find_first_not_of("(\"'");
-  const size_t last = word.find_last_not_of(").,;:\"'");
-  return first == std::string::npos || last == std::string::npos || last < first
-             ? ""
-             : word.substr(first, last - first + 1);
-}
-
 // A reader must be able to look it up.
-bool HasLink(const std::string& reason, const KnownFailures::HasDocument& has_document) {
-  std::istringstream words(reason);
-  for (std::string word; words >> word;) {
-    word = Bare(word);
-    const size_t scheme = word.find("://");
-    if (scheme != std::string::npos && scheme > 0 && scheme + 3 < word.size()) return true;
-    word = word.substr(0, word.find('#'));
-    if (!word.ends_with(".md")) continue;
-    if (std::ranges::find(kSpecification, word) != kSpecification.end() ||
-        std::ranges::find(kDocuments, word) != kDocuments.end() || has_document(word))
-      return true;
-  }
-  return false;
+bool HasLink(const std::string& reason) {
+  return reason.find("://") != std::string::npos || reason.find(".md") != std::string::npos;
 }
 
 // The message of a variant in a cluster, without the directories of its nodes.
@@ -177,8 +111,7 @@ void AddLine(std::string& text, const std::string& line) {
 
 }  // namespace
 
-Result<KnownFailures> KnownFailures::Parse(const std::string& file, std::string_view text,
-                                           const HasDocument& has_document) {
+Result<KnownFailures> KnownFailures::Parse(const std::string& file, std::string_view text) {
   KnownFailures known;
   std::string comment;   // what was last commented
   bool is_open = false;  // that comment goes on in the next line
@@ -192,9 +125,8 @@ Result<KnownFailures> KnownFailures::Parse(const std::string& file, std::string_
     const std::string line = WithoutBlankEnd(saved_line);
     ++number;
     if (line.starts_with('#')) {
-      if (const auto version = SuiteVersionIn(line)) {
-        if (!known.suite_version_.empty()) return fail("the suite version is given twice");
-        known.suite_version_ = *version;
+      if (IsSuiteMark(line)) {
+        known.has_suite_mark_ = true;
         continue;
       }
       if (!is_open) comment.clear();
@@ -204,22 +136,29 @@ Result<KnownFailures> KnownFailures::Parse(const std::string& file, std::string_
     }
     is_open = false;
     if (line.empty()) {
-      if (known.entries_.empty() && known.findings_.empty() && known.head_.empty())
-        known.head_ = comment;
+      if (known.empty() && known.head_.empty()) known.head_ = comment;
       comment.clear();
       continue;
     }
     const size_t between = line.find(kBetween);
-    if (between == std::string::npos) return fail("an entry is \"ID # MESSAGE\"");
+    if (const std::string id = line.substr(0, line.find_first_of(" \t#")); IsDefectId(id)) {
+      const size_t next = line.find_first_not_of(" \t", id.size());
+      if (next != std::string::npos && line[next] != '#')
+        return fail("only a comment may follow the id of a defect");
+      const std::string remark = next == std::string::npos ? "" : Uncommented(line.substr(next));
+      known.named_.try_emplace(ToLower(id), Entry{remark, comment});
+      continue;
+    }
+    if (between == std::string::npos)
+      return fail("an entry is the id of a defect, such as js-21, or \"SCENARIO # MESSAGE\"");
     if (comment.empty()) return fail("no reason stands above the entry");
-    if (comment != kUnreviewed && !HasLink(comment, has_document))
-      return fail("the reason above has no link (a URL, or a document that is there)");
+    if (comment != kUnreviewed && !HasLink(comment))
+      return fail("the reason above has no link (a URL, or the path of a document)");
     const Status added =
         known.Add(line.substr(0, between), line.substr(between + sizeof kBetween - 1), comment);
     if (!added.ok()) return fail(added.message());
   }
-  if (known.entries_.empty() && known.findings_.empty() && known.head_.empty())
-    known.head_ = comment;
+  if (known.empty() && known.head_.empty()) known.head_ = comment;
   return known;
 }
 
@@ -268,15 +207,8 @@ std::string KnownFailures::FindingEntry::Line() const {
 bool KnownFailures::FindingEntry::Matches(const verdict::Verdict& verdict,
                                           const verdict::Finding& finding) const {
   const auto& cited = verdict.requirements;
-  // A loss cites the requirement of its cause, which a kill changes. In an older list, it cites the
-  // first one of its scenario. In a variant, only its message can then show that it is the same.
-  const bool is_first = !cited.empty() && cited.front() == requirement;
-  const bool is_renamed = finding.requirement.starts_with("A-kept") &&
-                          (MatchesGlob(scenarios, verdict.scenario)
-                               ? is_first
-                               : pattern != "*" && (is_first || requirement.starts_with("A-kept")));
   const auto is_named = [&](const std::string& id) { return MatchesGlob(scenarios, id); };
-  if ((finding.requirement != requirement && !is_renamed) ||
+  if (finding.requirement != requirement ||
       std::ranges::none_of(suite::LineageOf(verdict.scenario), is_named))
     return false;
   if (scenarios == kAnyScenario && std::ranges::find(cited, requirement) != cited.end())
@@ -363,6 +295,12 @@ verdict::Listing KnownFailures::ListingFor(const std::string& reason) const {
   const auto cited = defects_.find(reason);
   return {InOneLine(reason), cited == defects_.end() ? "" : cited->second,
           origin_ != Origin::kUser};
+}
+
+std::set<std::string> KnownFailures::NamedDefects() const {
+  std::set<std::string> ids;
+  for (const auto& [id, entry] : named_) ids.insert(id);
+  return ids;
 }
 
 std::set<std::string> KnownFailures::CitedDefects() const {
@@ -488,6 +426,12 @@ std::vector<verdict::Departure> KnownFailures::UnknownScenarios(
 
 std::vector<std::string> KnownFailures::ChangesFrom(const KnownFailures& before) const {
   std::vector<std::string> lines;
+  for (const auto& [id, entry] : named_) {
+    if (!before.named_.contains(id)) lines.push_back("added: " + id + kBetween + entry.message);
+  }
+  for (const auto& [id, entry] : before.named_) {
+    if (!named_.contains(id)) lines.push_back("dropped: " + id + kBetween + entry.message);
+  }
   for (const auto& [id, entry] : entries_) {
     const auto was = before.entries_.find(id);
     if (was == before.entries_.end()) {
@@ -520,7 +464,17 @@ std::string KnownFailures::Print() const {
     return std::pair(block.second == kUnreviewed, block.first);
   });
   std::string text = Commented(head_);
-  if (!suite_version_.empty()) text += Commented(std::string(kSuiteMark) + " " + suite_version_);
+  std::vector<std::pair<std::string, Entry>> named(named_.begin(), named_.end());
+  std::ranges::sort(named, {}, [](const auto& it) {
+    const std::string& id = it.first;
+    return std::tuple(it.second.reason, id.substr(0, id.find('-')), id.size(), id);
+  });
+  for (size_t i = 0; i < named.size(); ++i) {
+    const auto& [id, entry] = named[i];
+    if (i == 0 || entry.reason != named[i - 1].second.reason)
+      text += (text.empty() ? "" : "\n") + Commented(entry.reason);
+    text += id + (entry.message.empty() ? "" : kBetween + entry.message) + '\n';
+  }
   for (const auto& [lines, reason] : ordered)
     text += (text.empty() ? "" : "\n") + Commented(reason) + lines;
   return text;

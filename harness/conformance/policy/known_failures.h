@@ -1,19 +1,18 @@
 // The list of a target's known failures (scenarios/known_failures/TARGET.txt,
-// docs/test-a-server.md). It has three kinds of entry:
+// docs/test-a-server.md). It has four kinds of entry:
 //
+//   DEFECT # COMMENT                   This known defect may show anywhere, within its bounds.
 //   ID # MESSAGE                       The scenario must fail with exactly this message.
 //   ID may-pass # PATTERN              Its failure depends on a race, so a pass proves nothing.
 //   SCENARIOS REQUIREMENT # PATTERN    These scenarios may show this finding, but need not.
 //
 // An entry also accepts the same failure in the variants of its scenario, which need not show it.
-// A comment "Suite version: X.Y" above the entries says which suite the list was written for.
-// What it lists fails no run. An unlisted failure does, and so does an entry of the first kind
+// What the list has fails no run. An unlisted failure does, and so does an entry of the second kind
 // whose scenario passes, is skipped or fails differently.
 // Errors: kInvalid "FILE:LINE: why".
 // Threads: values.
 #pragma once
 
-#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -40,16 +39,10 @@ class KnownFailures {
   static constexpr char kAnyScenario[] = "*";
   static constexpr char kMayPass[] = "may-pass";
 
-  // HAS_DOCUMENT says whether a path that a reason names is there, below the root of the suite.
-  using HasDocument = std::function<bool(const std::string&)>;
-  static Result<KnownFailures> Parse(const std::string& file, std::string_view text,
-                                     const HasDocument& has_document);
+  static Result<KnownFailures> Parse(const std::string& file, std::string_view text);
 
   void set_origin(Origin origin) { origin_ = origin; }
   void set_head(const std::string& head) { head_ = head; }
-  // Empty if the list does not say.
-  const std::string& suite_version() const { return suite_version_; }
-  void set_suite_version(const std::string& version) { suite_version_ = version; }
   // The scenarios that entries name by their id, and not by a pattern.
   std::set<std::string> NamedScenarios() const;
   std::vector<verdict::ListedFailure> Entries() const;
@@ -60,7 +53,15 @@ class KnownFailures {
   // Looks up which defect each reason cites. Until then, none cites any.
   void ResolveDefects(const suite::ScorecardRules& rules);
 
+  // Those that are entries of their own, and those that the reason of any other entry cites.
+  std::set<std::string> NamedDefects() const;
   std::set<std::string> CitedDefects() const;
+  // Whether it is from a release that could not name defects.
+  bool has_older_format() const {
+    return named_.empty() && (has_suite_mark_ || !CitedDefects().empty());
+  }
+  // From now on it names exactly these defects, in place of the entries that cite them.
+  void NameDefects(const std::set<std::string>& ids, const suite::ScorecardRules& rules);
   // The defects that any whole run shows according to this list, and that the user's list neither
   // cites nor has a scenario of.
   std::set<std::string> DefectsLeftOutBy(const KnownFailures& users) const;
@@ -95,11 +96,7 @@ class KnownFailures {
   void DropUnknown(const std::set<std::string>& all);
   // Drops the entries that cite one of these defects.
   void DropDefects(const std::set<std::string>& defects);
-  // Takes those entries of OTHER that may or may not show, and that `wants`. It is given the
-  // entry's pattern of scenarios, the id of its defect, and whether it is marked may-pass.
-  using Wants = std::function<bool(const std::string&, const std::string&, bool)>;
-  void TakeUncertain(const KnownFailures& other, const Wants& wants);
-  bool empty() const { return entries_.empty() && findings_.empty(); }
+  bool empty() const { return named_.empty() && entries_.empty() && findings_.empty(); }
 
   // A line for each entry that was added to BEFORE, changed or dropped to come to this list.
   std::vector<std::string> ChangesFrom(const KnownFailures& before) const;
@@ -148,8 +145,9 @@ class KnownFailures {
   bool MayPass(const Entry& entry, const verdict::Verdict& verdict) const;
 
   Origin origin_ = Origin::kUser;
-  std::string suite_version_;
+  bool has_suite_mark_ = false;
   std::string head_;                              // what stands above everything, as a comment
+  std::map<std::string, Entry> named_;            // by the id of the defect
   std::map<std::string, Entry> entries_;          // by id
   std::map<std::string, FindingEntry> findings_;  // by line
   std::map<std::string, std::string> defects_;    // by reason

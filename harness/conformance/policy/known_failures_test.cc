@@ -19,9 +19,6 @@ b/two # sequence 2 is lost
 a/one # step "all": accepted # silently
 )";
 
-// The documents that are there.
-bool IsThere(const std::string& path) { return path == "x.md" || path == "y.md"; }
-
 verdict::Verdict Of(const std::string& id, Kind kind, const std::string& message = "") {
   verdict::Verdict verdict;
   verdict.scenario = id;
@@ -31,13 +28,13 @@ verdict::Verdict Of(const std::string& id, Kind kind, const std::string& message
 }
 
 KnownFailures Parsed(const std::string& text) {
-  const auto known = KnownFailures::Parse("T.txt", text, IsThere);
+  const auto known = KnownFailures::Parse("T.txt", text);
   EXPECT_TRUE(known.ok()) << known.status().message();
   return known.value();
 }
 
 std::string ErrorOf(const std::string& text) {
-  return KnownFailures::Parse("T.txt", text, IsThere).status().message();
+  return KnownFailures::Parse("T.txt", text).status().message();
 }
 
 // What departs when these are the verdicts of a run, and ALL the scenarios there are.
@@ -94,12 +91,6 @@ TEST(KnownFailuresTest, AListIsReadHoweverItWasSaved) {
   EXPECT_EQ(marks("# x.md\na # it refused: \xC2\xA0\n \t\n# y.md\nb # lost  \n"), "x.md y.md");
 }
 
-TEST(KnownFailuresTest, DocumentsThatMovedMayBeCited) {
-  EXPECT_EQ(ErrorOf("# scenarios/CHECKS.md, 2\na # b\n"), "");
-  EXPECT_EQ(ErrorOf("# See (docs/formats.md).\na # b\n"), "");
-  EXPECT_NE(ErrorOf("# scenarios/NONE.md\na # b\n"), "");
-}
-
 TEST(KnownFailuresTest, EverythingElseDeparts) {
   EXPECT_THAT(DeparturesOf({Of("c", Kind::kFail, "lost")}),
               ElementsAre("c: fail, but not listed: lost"));
@@ -128,13 +119,12 @@ TEST(KnownFailuresTest, AnEntryNeedsAReasonWithALink) {
   EXPECT_EQ(ErrorOf("a # m\n"), "T.txt:1: no reason stands above the entry");
   EXPECT_EQ(ErrorOf("# head\n\na # m\n"), "T.txt:3: no reason stands above the entry");
   EXPECT_EQ(ErrorOf("# because\na # m\n"),
-            "T.txt:2: the reason above has no link (a URL, or a document that is there)");
+            "T.txt:2: the reason above has no link (a URL, or the path of a document)");
   EXPECT_EQ(ErrorOf("# unreviewed\na # m\n"), "");
   EXPECT_EQ(ErrorOf("# https://example.org/7\na # m\n"), "");
   EXPECT_EQ(ErrorOf("# (see wire.md, 2.1)\na # m\n"), "");
-  EXPECT_NE(ErrorOf("# none.md\na # m\n"), "");
-  EXPECT_NE(ErrorOf("# ://\na # m\n"), "");
-  EXPECT_EQ(ErrorOf("# x.md\na\n"), "T.txt:2: an entry is \"ID # MESSAGE\"");
+  EXPECT_EQ(ErrorOf("# x.md\na\n"),
+            "T.txt:2: an entry is the id of a defect, such as js-21, or \"SCENARIO # MESSAGE\"");
   EXPECT_EQ(ErrorOf("# x.md\na # m\n# y.md\na # n\n"), "T.txt:4: a is listed twice");
 }
 

@@ -35,7 +35,7 @@ class KnownFailures::Updater {
       : before_(before), sources_{&before}, reasons_(reasons) {
     for (const KnownFailures& list : related) sources_.push_back(&list);
     list_.head_ = before.head_;
-    list_.suite_version_ = before.suite_version_;
+    list_.named_ = before.named_;
   }
 
   KnownFailures From(const std::vector<Verdict>& verdicts) {
@@ -65,8 +65,14 @@ class KnownFailures::Updater {
     return std::ranges::find(verdict.requirements, requirement) != verdict.requirements.end();
   }
 
+  bool IsNamed(const verdict::Finding& finding) const {
+    return !finding.known.empty() && finding.beyond_defect.empty() &&
+           list_.named_.contains(AcceptedDefectOf(finding));
+  }
+
   // In the corpus, in variants and in short histories, signatures accept findings.
-  static bool NeedsNoEntry(const Verdict& verdict, const verdict::Finding& finding) {
+  bool NeedsNoEntry(const Verdict& verdict, const verdict::Finding& finding) const {
+    if (IsNamed(finding)) return true;
     if (finding.known.empty()) return Failure(verdict, finding).is_flaky();
     const std::string& id = verdict.scenario;
     const bool is_derived = suite::IsEnumeration(id) || suite::OriginalOf(id) != id;
@@ -109,16 +115,16 @@ class KnownFailures::Updater {
     return true;
   }
 
-  // A failure needs an exact entry if the scenario is about it. What another check or a newer one
-  // found is listed as a finding, so that the list also fits a run of an earlier suite version.
+  // A failure needs an exact entry if the scenario is about it. What a further check has found is
+  // listed as a finding.
   void AddFailure(const Verdict& verdict) {
-    if (AddRace(verdict)) return;
+    if (IsNamed(verdict.primary) || AddRace(verdict)) return;
     const bool is_failure = verdict::IsFailure(verdict);
-    const bool is_newer =
-        is_failure && IsOlder(verdict::Check::kExpectation, verdict.primary.check);
+    const bool is_further =
+        is_failure && Precedes(verdict::Check::kExpectation, verdict.primary.check);
     const auto old = before_.entries_.find(verdict.scenario);
     if (old != before_.entries_.end() &&
-        (IsUnasked(verdict) || is_newer || MayBeUnseen(old->second, verdict)))
+        (IsUnasked(verdict) || is_further || MayBeUnseen(old->second, verdict)))
       list_.entries_.insert(*old);
     if (!is_failure) return;
     const verdict::Finding& own = verdict.primary;
@@ -134,7 +140,7 @@ class KnownFailures::Updater {
       return list->FindFinding(verdict, own) != nullptr;
     });
     const bool is_finding =
-        verdict.kind == verdict::Kind::kFail && (is_newer || is_incidental || has_pattern);
+        verdict.kind == verdict::Kind::kFail && (is_further || is_incidental || has_pattern);
     if (is_finding && !is_listed) return NoteFinding(verdict, own);
     const std::string message = Listed(own.message);
     const std::string reason = ReasonFor(verdict.scenario, message);
@@ -256,13 +262,27 @@ void KnownFailures::DropUnknown(const std::set<std::string>& all) {
   std::erase_if(findings_, [&](const auto& item) { return is_unknown(item.second.scenarios); });
 }
 
-void KnownFailures::TakeUncertain(const KnownFailures& other, const Wants& wants) {
-  for (const auto& [line, entry] : other.findings_) {
-    const bool may_pass = entry.requirement == kMayPass;
-    if (!(may_pass && entries_.contains(entry.scenarios)) &&
-        wants(entry.scenarios, other.ListingFor(entry.reason).defect, may_pass))
-      findings_.emplace(line, entry);
+// An entry for harm beyond a defect stays, and so does a reason in the user's own words.
+void KnownFailures::NameDefects(const std::set<std::string>& ids,
+                                const suite::ScorecardRules& rules) {
+  std::erase_if(named_, [&](const auto& item) { return !ids.contains(item.first); });
+  for (const std::string& id : ids) {
+    if (const suite::Defect* defect = rules.DefectNamed(id))
+      named_.try_emplace(id, Entry{defect->summary, ""});
   }
+  const auto is_replaced = [&](const std::string& text, const std::string& reason) {
+    const auto named = named_.find(ListingFor(reason).defect);
+    if (named == named_.end() || text.find("beyond") != std::string::npos) return false;
+    const std::string& summary = named->second.message;
+    std::string& own = named->second.reason;
+    if (!reason.starts_with(summary.substr(0, summary.rfind('.'))) && own.find(reason) == own.npos)
+      own += (own.empty() ? "" : "\n") + reason;
+    return true;
+  };
+  std::erase_if(entries_,
+                [&](const auto& it) { return is_replaced(it.second.message, it.second.reason); });
+  std::erase_if(findings_,
+                [&](const auto& it) { return is_replaced(it.second.pattern, it.second.reason); });
 }
 
 std::vector<std::string> KnownFailures::Unseen(const std::vector<Verdict>& verdicts) const {

@@ -22,9 +22,7 @@ constexpr char kIndex[] = "clear (H-names) js/G/streams/A/msgs/index.db at 0: in
 constexpr char kIndexEntry[] =
     "H-names # clear (H-names) */streams/*/msgs/index.db at *: in plaintext\n";
 
-Result<KnownFailures> Read(const std::string& text) {
-  return KnownFailures::Parse("T.txt", text, [](const std::string&) { return true; });
-}
+Result<KnownFailures> Read(const std::string& text) { return KnownFailures::Parse("T.txt", text); }
 
 KnownFailures List(const std::string& text, Origin origin = Origin::kUser) {
   KnownFailures list = Read(text).value();
@@ -104,12 +102,6 @@ TEST(KnownFindingsTest, AnEntryCoversOnlyTheSameFailureInTheVariantsOfItsScenari
   EXPECT_FALSE(is_accepted("jetstream/a", "log at 19: 1 lost"));
   EXPECT_TRUE(is_accepted("b@TWO+kill", "lost"));
   EXPECT_FALSE(is_accepted("b@TWO", "lost"));
-}
-
-TEST(KnownFindingsTest, ALossAfterAKillIsTheListedOneOnlyByItsMessage) {
-  const Verdict killed = With(Passing("a+kill"), "A-kept-after-kill", "foo:1 is lost");
-  EXPECT_NE(Marked(List("# Why: x.md\na A-kept # foo:* is lost\n"), killed).findings[0].known, "");
-  EXPECT_EQ(Marked(List("# Why: x.md\na A-kept # *\n"), killed).findings[0].known, "");
 }
 
 TEST(KnownFindingsTest, AListedFailureDoesNotHideAnotherFinding) {

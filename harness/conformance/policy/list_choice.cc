@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "harness/base/parse_json.h"
+#include "harness/base/text.h"
 #include "harness/conformance/policy/listed_failures.h"
 #include "harness/conformance/suite/release.h"
 #include "harness/conformance/suite/variants.h"
@@ -41,12 +42,15 @@ class ListChooser {
 
   Result<Lists> Choose() {
     if (request_.file != "none") ATREST_TRY(ChooseListInUse());
+    lists_.names_defects = lists_.known && !request_.file.empty() && !is_adapter();
+    if (lists_.known && !request_.file.empty()) ATREST_TRY(ChooseNamedDefects());
     if (!is_adapter()) ATREST_TRY(ChooseRecord());
     ATREST_TRY(CollectListedFailures());
     if (is_adapter() || !lists_.known) return std::move(lists_);
     if (request_.is_update) {
       ATREST_TRY(ChooseSourcesOfUpdate());
-    } else if (request_.of == ListsOf::kBoth && !lists_.known->HasWorkloads()) {
+    } else if (request_.of == ListsOf::kBoth && !lists_.known->HasWorkloads() &&
+               (request_.file.empty() || lists_.known->has_older_format())) {
       ATREST_ASSIGN(auto supplied, Supplied(ListsOf::kCrashes));
       if (!supplied.empty()) lists_.of_workloads = std::move(supplied.front());
     }
@@ -240,8 +244,7 @@ class ListChooser {
   Result<KnownFailures> Read(const std::string& path, const std::string& name,
                              Origin origin) const {
     ATREST_ASSIGN(const auto text, env::ReadWhole(files_, path, kListBytesMax));
-    const auto has_document = [&](const std::string& page) { return files_.Exists(InRoot(page)); };
-    ATREST_ASSIGN(auto list, KnownFailures::Parse(name, AsText(text), has_document));
+    ATREST_ASSIGN(auto list, KnownFailures::Parse(name, AsText(text)));
     list.set_origin(origin);
     list.ResolveDefects(rules_);
     return list;
@@ -281,10 +284,10 @@ class ListChooser {
     lists_.scenario_ids.emplace(ids.begin(), ids.end());
     // A list also covers the variants that run only on request.
     for (const std::string& id : ids) lists_.scenario_ids->insert(suite::OldVariantOf(id));
-    return is_users && !is_update ? Supplement(*lists_.known) : Status();
+    return {};
   }
 
-  // Under the user's list, the build inherits only the defects that this list cites.
+  // Under the user's list, the build inherits only the defects that this list has.
   Status ChooseRecord() {
     ATREST_ASSIGN(lists_.record, Record());
     if (!Place()) return {};
@@ -296,8 +299,7 @@ class ListChooser {
       std::ranges::move(supplied, std::back_inserter(build.lists));
     }
     if (lists_.known && lists_.known->origin() == Origin::kUser && !request_.is_update) {
-      const std::set<std::string> cited = lists_.known->CitedDefects();
-      lists_.record.Inherit(Measured(), &cited);
+      lists_.record.Inherit(Measured(), &lists_.named);
     } else {
       lists_.record = build.record;
     }
@@ -337,8 +339,6 @@ class ListChooser {
   Status ChooseSourcesOfUpdate() {
     if (request_.file.empty()) return {};
     for (const ListsOf kind : Kinds()) {
-      ATREST_ASSIGN(auto supplied, Supplied(kind));
-      if (!supplied.empty()) lists_.nearest.push_back(supplied.front());
       ATREST_ASSIGN(auto all, Supplied(kind, Scope::kAllReleases));
       std::ranges::move(all, std::back_inserter(lists_.related));
     }
@@ -367,31 +367,43 @@ class ListChooser {
     return {};
   }
 
-  Status Supplement(const KnownFailures& users) {
-    ATREST_ASSIGN(const auto version, SuiteOfList(users, suite_));
-    // A list from before the variants has never had a say about what signatures accept.
-    const auto profile = verdict::SuiteProfile::Of(version ? version->version : "");
-    if (profile.Has(verdict::SuiteFeature::kVariantsOfHistories) && !is_adapter()) {
-      ATREST_ASSIGN(const auto supplied, Supplied(ListsOf::kScenarios));
-      if (!supplied.empty()) lists_.rejected = supplied.front().DefectsLeftOutBy(users);
+  Status ChooseNamedDefects() {
+    const KnownFailures& users = *lists_.known;
+    for (const std::string& id : users.NamedDefects()) {
+      if (is_adapter())
+        return {Code::kInvalid, lists_.name + ": an adapter has no known defects such as " + id};
+      if (rules_.DefectNamed(id) == nullptr)
+        return {Code::kInvalid, lists_.name + ": there is no known defect " + id};
     }
-    if (!version) return {};
-    const std::string plain = FileOf(ShippedTarget(), request_.of);
-    const ReleaseLists releases = ByRelease(plain);
-    const std::string file = releases.files.empty() ? plain : releases.files.front();
-    if (!IsSupplied(file)) {
-      lists_.supplement.emplace(users, *version, KnownFailures());
-      return {};
+    if (is_adapter()) return {};
+    lists_.named = users.has_older_format() ? users.CitedDefects() : users.NamedDefects();
+    std::set<std::string> others;
+    for (const suite::Defect& defect : rules_.defects) {
+      if (!lists_.named.contains(defect.id)) others.insert(defect.id);
     }
-    const bool is_own = releases.files.empty() || file == releases.own;
-    ATREST_ASSIGN(auto shipped,
-                  is_own ? Read(InRoot(file), file, Origin::kShipped) : Borrow(releases, 0));
-    lists_.supplement.emplace(users, *version, std::move(shipped));
-    lists_.supplement_notice =
-        lists_.name + " was written for suite version " + version->version +
-        ", so newer scenarios and checks were compared with the shipped list " + file +
-        ". To add them to your list, run all scenarios with `--update`.";
+    for (const ListsOf kind : Kinds()) {
+      ATREST_ASSIGN(auto supplied, Supplied(kind));
+      std::ranges::move(supplied, std::back_inserter(lists_.of_named));
+    }
+    // An update learns from the supplied lists which defects the run has shown.
+    if (request_.is_update) return {};
+    lists_.rejected = users.has_older_format() ? ConvertOlderList() : others;
+    others.insert("");
+    for (KnownFailures& list : lists_.of_named) list.DropDefects(others);
     return {};
+  }
+
+  // Such a list had no entries for what shows only now and then, or only in generated tests.
+  // Returns the defects that it rejects.
+  std::set<std::string> ConvertOlderList() {
+    if (!lists_.named.empty()) {
+      lists_.notice = lists_.name + " has entries for " +
+                      Counted(lists_.named.size(), "known defect") +
+                      ", which are now accepted in every scenario. To replace these entries by the "
+                      "ids of the defects, add `--update`.";
+    }
+    if (lists_.of_named.empty() || request_.of == ListsOf::kCrashes) return {};
+    return lists_.of_named.front().DefectsLeftOutBy(*lists_.known);
   }
 
   const ListRequest& request_;

@@ -16,7 +16,7 @@
 namespace atrest::policy {
 
 // Crash tests have supplied lists of their own, in a subfolder. In a run of both kinds, that list
-// applies to the workloads unless the user's list has entries for them, or is being updated.
+// applies to the workloads unless the user has a list.
 enum class ListsOf { kScenarios, kCrashes, kBoth };
 
 struct ListRequest {
@@ -31,8 +31,7 @@ struct ListRequest {
   ListsOf of = ListsOf::kScenarios;
 };
 
-// The caller adds the disputes. A user's list that was written for an earlier suite is supplemented
-// (list_supplement.h).
+// The caller adds the disputes.
 Result<Lists> ChooseLists(const ListRequest& request, const suite::ScorecardRules& rules,
                           const suite::Suite& suite, env::FileSystem& files);
 

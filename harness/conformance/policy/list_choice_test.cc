@@ -38,8 +38,8 @@ TEST_F(ListChoiceTest, EachTargetGetsItsOwnListOrThatOfTheNearestRelease) {
     Origin origin;
   } cases[] = {
       {For("nats-server", "v2.14.5"), "jetstream-2.14.5", Origin::kShipped},
-      {For("jetstream", "v2.14.9"), "jetstream-2.14.5", Origin::kOtherRelease},
-      {For("jetstream", "v2.14.5", {"jetstream", "format:own"}), "jetstream-2.14.5",
+      {For("nats-server", "v2.14.9"), "jetstream-2.14.5", Origin::kOtherRelease},
+      {For("nats-server", "v2.14.5", {"jetstream", "format:own"}), "jetstream-2.14.5",
        Origin::kOtherRelease},
       {For(ListNameOf("reference", "mysql"), "0.25.6", {"format:stan-file-1"}), "reference-mysql",
        Origin::kShipped},
@@ -53,19 +53,15 @@ TEST_F(ListChoiceTest, EachTargetGetsItsOwnListOrThatOfTheNearestRelease) {
 
 TEST_F(ListChoiceTest, AnAdapterAndAServerWithoutAVersionHaveNone) {
   EXPECT_FALSE(Chosen(For("stdio:./my adapter", "1", {})).value().known);
-  const Lists lists = Chosen(For("jetstream", "unknown")).value();
+  const Lists lists = Chosen(For("nats-server", "unknown")).value();
   EXPECT_FALSE(lists.known);
   EXPECT_TRUE(lists.notice.starts_with("The server reports no version number"));
 }
 
-TEST_F(ListChoiceTest, AUsersOlderListIsSupplementedAlsoForTheWorkloads) {
-  ListRequest request = For("jetstream", "v2.15.1");
-  request.file = "fixtures/promises/0.2.0/known_jetstream-2.15.1.txt";
+TEST_F(ListChoiceTest, TheSuppliedCrashListAppliesUnlessTheUserWantsNone) {
+  ListRequest request = For("nats-server", "v2.15.1");
   request.of = ListsOf::kBoth;
-  const Lists lists = Chosen(request).value();
-  EXPECT_TRUE(lists.known && lists.known->origin() == Origin::kUser);
-  EXPECT_TRUE(lists.supplement);
-  EXPECT_TRUE(lists.of_workloads);
+  EXPECT_TRUE(Chosen(request).value().of_workloads);
   request.file = "none";
   EXPECT_FALSE(Chosen(request).value().of_workloads);
   request.file = "no/such/list.txt";

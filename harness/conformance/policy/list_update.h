@@ -19,13 +19,11 @@ struct ListUpdate {
   std::function<Result<Lists>(bool is_update)> choose;
   std::function<Status(const std::string& path, const std::string& text)> write;
   const suite::ScorecardRules& rules;
-  // A user's list of scenarios names its defects from the register, begins with what depends on
-  // timing in the supplied lists, and keeps the entries of the scenarios that had no answer.
+  // A user's list of scenarios keeps the entries of the scenarios that had no answer.
   bool is_of_user = false;
-  // Only a run without a selection drops the scenarios that no longer exist, and changes the suite
-  // version that an existing list was written for.
+  // Only a run without a selection drops the defects that are fixed, and the scenarios that no
+  // longer exist.
   bool is_whole = false;
-  std::string suite_version = {};  // Of the run. Crash workloads belong to none.
 };
 
 struct UpdatedList {

@@ -2,19 +2,18 @@
 
 #include <algorithm>
 #include <map>
-#include <set>
 
 #include "harness/base/text.h"
 #include "harness/conformance/policy/failure.h"
-#include "harness/conformance/suite/choose.h"
 
 namespace atrest::policy {
 namespace {
 
-void NoteFixedDefects(const KnownFailures& known, verdict::RunSummary& summary) {
+void NoteFixedDefects(const Lists& lists, verdict::RunSummary& summary) {
+  std::map<std::string, std::string> fixed = lists.known->Fixed(summary.verdicts);
+  if (!lists.of_named.empty()) fixed.merge(lists.of_named.front().Fixed(summary.verdicts));
   std::map<std::string, std::vector<std::string>> by_defect;
-  for (const auto& [scenario, defect] : known.Fixed(summary.verdicts))
-    by_defect[defect].push_back(scenario);
+  for (const auto& [scenario, defect] : fixed) by_defect[defect].push_back(scenario);
   for (const auto& [defect, scenarios] : by_defect) {
     summary.notices.push_back((defect.empty() ? "A listed failure" : "The known defect " + defect) +
                               " no longer shows in " + Join(scenarios) +
@@ -54,25 +53,14 @@ bool IsLeftToRegister(const Lists& lists) {
   return lists.unmeasured && lists.known && lists.known->origin() != KnownFailures::Origin::kUser;
 }
 
-bool IsLeftToRegister(const Failure& failure, const Lists& lists) {
-  return IsLeftToRegister(lists) ||
-         (lists.unmeasured && lists.supplement && lists.supplement->IsNewer(failure));
-}
-
 void CompareWithLists(const Lists& lists, verdict::RunSummary& summary) {
   summary.listed = lists.listed;
   if (!lists.notice.empty()) summary.notices.push_back(NoticeOfList(lists, summary));
   if (!lists.known) return;
   const KnownFailures& known = *lists.known;
-  const auto is_newer = [&](const verdict::Verdict& verdict) {
-    return lists.supplement && !suite::IsWorkload(verdict.scenario) &&
-           lists.supplement->Concerns(verdict);
-  };
-  if (!lists.supplement_notice.empty() && std::ranges::any_of(summary.verdicts, is_newer))
-    summary.notices.push_back(lists.supplement_notice);
   summary.known_failures = lists.name;
   // A baseline shows what was fixed, and a list only suggests it.
-  if (!summary.configuration.contains("baseline")) NoteFixedDefects(known, summary);
+  if (!summary.configuration.contains("baseline")) NoteFixedDefects(lists, summary);
   const bool is_users = known.origin() == KnownFailures::Origin::kUser;
   summary.departures.clear();
   if (lists.scenario_ids && is_users)
@@ -83,30 +71,6 @@ void CompareWithLists(const Lists& lists, verdict::RunSummary& summary) {
     if (const auto departure = known.DepartureOf(verdict)) summary.departures.push_back(*departure);
   }
   std::ranges::sort(summary.departures, {}, &verdict::Departure::text);
-}
-
-void NoteNewerChecks(const Lists& lists, verdict::RunSummary& summary) {
-  if (!lists.supplement) return;
-  const ListSupplement& supplement = *lists.supplement;
-  const auto is_newer = [&](const Failure& failure) {
-    return failure.is_violation() && supplement.IsNewer(failure);
-  };
-  std::set<std::string> scenarios;
-  for (const verdict::Verdict& verdict : summary.verdicts) {
-    std::vector<Failure> failures = NewFailuresOf(verdict);
-    std::erase_if(failures, [&](const Failure& one) { return !FailsRun(one, ModeOf(summary)); });
-    if (!failures.empty() && std::ranges::all_of(failures, is_newer))
-      scenarios.insert(verdict.scenario);
-  }
-  if (scenarios.empty()) return;
-  const std::string others =
-      scenarios.size() > 1 ? " and " + std::to_string(scenarios.size() - 1) + " more" : "";
-  summary.notices.push_back("A check that is new since suite version " + supplement.version() +
-                            ", for which " + summary.known_failures +
-                            " was written, has failed in " + *scenarios.begin() + others +
-                            ". To accept that, add `--update`. To keep the "
-                            "earlier checks, add `--suite-version " +
-                            supplement.version() + "`.");
 }
 
 }  // namespace atrest::policy

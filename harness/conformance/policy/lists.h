@@ -11,7 +11,6 @@
 #include "harness/conformance/policy/defect_record.h"
 #include "harness/conformance/policy/disputes.h"
 #include "harness/conformance/policy/known_failures.h"
-#include "harness/conformance/policy/list_supplement.h"
 #include "harness/scenario/verdict/verdict.h"
 
 namespace atrest::policy {
@@ -32,30 +31,24 @@ struct Lists {
   std::string notice = {};                  // Why it is not the release's own.
   // The ids that it may name. Any scenario or file can be a workload, so crash tests have none.
   std::optional<std::set<std::string>> scenario_ids = {};
-  std::optional<ListSupplement> supplement = {};
-  std::string supplement_notice = {};
+  bool names_defects = false;  // It is the user's list, for a server that has recorded defects.
+  // The defects that the user's list accepts in every scenario, and the supplied entries for them.
+  std::set<std::string> named = {};
+  std::vector<KnownFailures> of_named = {};
   // The user's list leaves these defects out, so no signature or supplied list accepts them.
   std::set<std::string> rejected = {};
   std::optional<KnownFailures> of_workloads = {};  // A supplied list, beside the one in use.
   std::optional<UnmeasuredBuild> unmeasured = {};
   std::vector<verdict::ListedFailure> listed = {};  // All that is on record for the build.
-  // Only for --update: where it looks for reasons, and the supplied lists of the nearest release.
+  // Only for --update: where it looks for reasons.
   std::vector<KnownFailures> related = {};
-  std::vector<KnownFailures> nearest = {};
 };
 
-// Whether any recorded defect of `lists.unmeasured` accepts the failure. The user's list outranks
-// the register, except for what is newer than that list.
-bool IsLeftToRegister(const Failure& failure, const Lists& lists);
-// Whether that holds for all failures, because the user has no list.
+// Whether any defect of `lists.unmeasured` accepts a failure, because the user has no list.
 bool IsLeftToRegister(const Lists& lists);
 
 // Gives a run of decided verdicts the name of its list, its departures from it, and notices.
 // Under --ci, a supplied list adds nothing to what fails a row.
 void CompareWithLists(const Lists& lists, verdict::RunSummary& summary);
-
-// An upgrade of atrest can fail an unchanged server. If a scenario fails only checks that are newer
-// than the user's list, this adds a notice with the options of `run` that help.
-void NoteNewerChecks(const Lists& lists, verdict::RunSummary& summary);
 
 }  // namespace atrest::policy

@@ -58,7 +58,7 @@ verdict::Verdict AnyVerdict(int number) {
 Lists ListsFrom(Origin origin, const std::string& failure_of_s0) {
   const std::string text = "# https://example.org/1\ns0 # " + failure_of_s0 +
                            "\ns1 may-pass # it is listed\ns2 H-key-on-disk # *\n";
-  KnownFailures list = KnownFailures::Parse("list", text, nullptr).value();
+  KnownFailures list = KnownFailures::Parse("list", text).value();
   list.set_origin(origin);
   return {.known = list, .name = "list"};
 }

@@ -26,6 +26,11 @@ constexpr Bound kMildBounds[] = {Bound::kOneNode, Bound::kSomeNodes, Bound::kOnc
 // so unless it names a message or a crash's symptom, the descriptions must be equal too.
 std::string IdentityOfFinding(const Finding& finding) {
   const std::string check = NameOf(finding.check) + std::string("\n");
+  // The secret has reached the disk, whatever became of the file afterwards.
+  if (finding.check == verdict::Check::kRecordedWrites && !finding.place.empty()) {
+    return check + finding.requirement + '\n' +
+           verdict::StableText(finding.expected + '\n' + finding.place, /*has_offsets=*/true);
+  }
   if (!finding.symptom.empty() && (finding.crash || !finding.record.empty()))
     return check + finding.symptom + '\n' + finding.record;
   return check + verdict::StableText(finding.message, finding.oracle == verdict::Oracle::kDisk);

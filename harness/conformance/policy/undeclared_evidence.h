@@ -1,5 +1,5 @@
-// Any one scenario shows a row that declares no needs for the target. That is so for all rows in
-// the suite versions before declared evidence, and for "Other behaviour", which claims nothing.
+// Any one scenario shows a row that declares no needs for the target. That is so for "Other
+// behaviour", which claims nothing.
 // Threads: pure functions.
 #pragma once
 

@@ -143,7 +143,7 @@ void PrintMatrix(const Matrix& matrix, std::ostream& out) {
         out << "thin: " << tried.row->name << ", by " << tried.evidence.kills.front().check << '\n';
     }
     out << toothless.size() << " of " << matrix.checks.size() << " checks noticed no fault";
-    out << " (toothless; --json and --markdown name them)\n";
+    out << " (toothless; --json-file and --markdown name them)\n";
   }
 }
 

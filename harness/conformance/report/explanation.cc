@@ -162,7 +162,6 @@ std::string TargetTitle(const RunSummary& summary) {
 
 std::string CircumstancesOfRun(const RunSummary& summary) {
   constexpr std::pair<const char*, const char*> kWithValue[] = {
-      {"suite version", "with suite version "},
       {"store", "with the backend "},        {"model", "under the crash model "},
       {"shuffle", "in the random order "},   {"seed", "with the seed "},
       {"baseline", "against the baseline "}, {"shard", "as shard "}};

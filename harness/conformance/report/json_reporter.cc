@@ -178,7 +178,6 @@ nlohmann::ordered_json RecurrenceJson(const verdict::Recurrence& recurrence) {
 }
 
 nlohmann::ordered_json ToDocument(const verdict::RunSummary& summary, const ScorecardRules& rules) {
-  const policy::Counts counts = policy::CountsOf(summary);
   std::vector<std::string> departures;
   for (const verdict::Departure& departure : summary.departures)
     departures.push_back(departure.text);
@@ -191,17 +190,6 @@ nlohmann::ordered_json ToDocument(const verdict::RunSummary& summary, const Scor
                    {"seconds", summary.seconds},
                    {"calibration", summary.calibration},
                    {"exit", static_cast<int>(policy::ExitCodeOf(summary))},
-                   {"counts",
-                    {{"scenarios", summary.verdicts.size()},
-                     {"passed", counts.passed},
-                     {"failed", counts.failed},
-                     {"differs", counts.differs},
-                     {"findings", counts.findings},
-                     {"known", counts.known},
-                     {"skipped", counts.skipped},
-                     {"disputed", counts.disputed},
-                     {"undecided", counts.undecided},
-                     {"errors", counts.errors}}},
                    {"known_failures", summary.known_failures},
                    {"departures", departures},
                    {"notices", NoticesOf(summary)},

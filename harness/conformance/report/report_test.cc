@@ -115,9 +115,9 @@ TEST(ReportTest, JunitIsAsApproved) { ExpectApproved("junit", "junit.xml"); }
 
 TEST(ReportTest, JsonCanBeParsedWhateverTheTargetLogged) {
   const auto document = nlohmann::json::parse(Report("json"));
-  EXPECT_EQ(document["counts"]["scenarios"], 8);
-  EXPECT_EQ(document["counts"]["known"], 1);
-  EXPECT_EQ(document["counts"]["disputed"], 1);
+  EXPECT_EQ(document["scorecard"]["counts"]["scenarios"], 8);
+  EXPECT_EQ(document["scorecard"]["counts"]["known"], 1);
+  EXPECT_EQ(document["scorecard"]["counts"]["disputed"], 1);
   EXPECT_EQ(document["departures"].size(), 1);
   EXPECT_EQ(document["exit"], 1);
   EXPECT_EQ(document["scenarios"][3]["verdict"], "differs");

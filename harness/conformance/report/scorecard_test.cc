@@ -283,10 +283,8 @@ TEST_F(ScorecardTest, DefectsAppearOnceAndByCost) {
 }
 
 TEST_F(ScorecardTest, AListMayCiteTheAnchorOfADefect) {
-  const auto has_none = [](const std::string&) { return false; };
   EXPECT_TRUE(
-      policy::KnownFailures::Parse("list", "# docs/server-defects.md#js-1\na # lost\n", has_none)
-          .ok());
+      policy::KnownFailures::Parse("list", "# docs/server-defects.md#js-1\na # lost\n").ok());
 }
 
 TEST_F(ScorecardTest, AllFormatsAgree) {

@@ -45,8 +45,8 @@ Checked ExecuteChecked(const scenario::Scenario& scenario, driver::Driver& targe
     return {ExecuteWith(scenario, target, suite, fixtures, options)};
   const bool undoes =
       options.surveys || std::ranges::count(scenario.requirements, kRefusalRequirement) > 0;
-  RefusalCheck refusal(scenario, options.profile, /*may_sweep=*/options.surveys);
-  RefusedChange change(scenario, options.profile);
+  RefusalCheck refusal(scenario, /*may_sweep=*/options.surveys);
+  RefusedChange change(scenario);
   Observers observers({options.observer, undoes ? &refusal : nullptr, &change});
   options.observer = &observers;
   // The lists know a shipped scenario by what its own steps show after a loss.
@@ -55,7 +55,7 @@ Checked ExecuteChecked(const scenario::Scenario& scenario, driver::Driver& targe
   verdict::Verdict& verdict = checked.verdict;
   ExperimentResult& result = checked.experiments;
   if (verdict.kind == verdict::Kind::kPass) {
-    auto experiments = RunExperiments({scenario, target, make_driver}, options.profile);
+    auto experiments = RunExperiments({scenario, target, make_driver});
     if (!experiments.ok()) {
       verdict.kind = verdict::Kind::kHarnessError;
       verdict.primary = {.message = experiments.status().message()};

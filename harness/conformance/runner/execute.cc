@@ -61,8 +61,7 @@ class Execution {
     if (options_.peer != nullptr || (!IsInTrouble() && !LacksSomething() && HasNodes())) {
       if (options_.record && options_.disk && options_.oracles != ExecuteOptions::Oracles::kNone)
         driver_.StartRecording();
-      if (options_.oracles != ExecuteOptions::Oracles::kNone &&
-          options_.profile.Has(verdict::Check::kReportedState))
+      if (options_.oracles != ExecuteOptions::Oracles::kNone)
         driver_.WatchState();
       const Status surveyed = DoAllSteps();
       if (!surveyed.ok()) judge_.BreakOffSurvey(surveyed.message());
@@ -256,7 +255,6 @@ class Execution {
 
 Executed ExecuteWith(const scenario::Scenario& scenario, driver::Driver& driver, const Suite& suite,
                      env::FileSystem& fixtures, ExecuteOptions options) {
-  options.profile = options.profile.Within(suite.ProfileOf());
   if (options.peer != nullptr || !scenario::HasOwnFormat(driver.Info().capabilities))
     return Execution(scenario, nullptr, driver, suite, fixtures, options).Run();
   Adaptation adaptation(scenario, options.oracles != ExecuteOptions::Oracles::kNone);

@@ -202,14 +202,6 @@ TEST_F(BadTargetTest, AKillThatNeverComesIsNoPass) {
   EXPECT_EQ(verdict.kind, Kind::kSkipped) << verdict.primary.message;
 }
 
-TEST_F(ExecuteTest, OnlyRequirementsThatAreAskedForCount) {
-  options_.oracles = Speak::kAll;
-  options_.requirements = {"D-14"};
-  const Executed done = Do("canary:plain", {Encrypted(), Message(), scenario::Stop{},
-                                            Encrypted("W"), scenario::Read{"foo"}});
-  EXPECT_EQ(OraclesOf(done), std::vector<std::string>{"model D-14"});
-}
-
 TEST_F(ExecuteTest, WithoutOraclesNothingIsFound) {
   options_.oracles = Speak::kNone;
   options_.trace = false;

@@ -10,7 +10,7 @@
 #include "harness/conformance/runner/recording_file.h"
 #include "harness/conformance/runner/run.h"
 #include "harness/conformance/runner/verdict_json.h"
-#include "harness/conformance/suite/suite_version.h"
+#include "harness/conformance/suite/suite.h"
 #include "harness/scenario/needs.h"
 #include "reference/base/assign.h"
 
@@ -40,8 +40,7 @@ std::string ParentOf(const std::string& path) { return path.substr(0, path.rfind
 }  // namespace
 
 KeptHead HeadOf(const RunOptions& options, const driver::TargetInfo& info) {
-  return {options.target, options.server, options.seed, info, options.suite_version,
-          options.left_out};
+  return {options.target, options.server, options.seed, info, options.left_out};
 }
 
 Status MayKeepIn(env::FileSystem& files, const std::string& directory) {
@@ -64,7 +63,6 @@ Json ToJson(const KeptHead& head) {
           {"is_reference", head.info.is_reference},
           {"platform", head.info.platform},
           {"lacks", head.info.lacks},
-          {"suite_version", head.suite_version},
           {"left_out", head.left_out}};
 }
 
@@ -85,6 +83,7 @@ Result<Json> ReadKept(env::FileSystem& files, const std::string& path) {
 KeptHead HeadFrom(const Json& json) {
   KeptHead head;
   head.target = json.at("target");
+  if (head.target == "jetstream") head.target = "nats-server";  // Its name in older saved runs.
   head.server = json.at("server");
   head.seed = json.at("seed");
   head.info.name = json.at("name");
@@ -95,9 +94,6 @@ KeptHead HeadFrom(const Json& json) {
   // Runs that are kept without it were made and judged on one machine.
   head.info.platform = json.value("platform", head.info.platform);
   head.info.lacks = json.at("lacks").get<std::map<std::string, std::string>>();
-  // Earlier releases saved only the requirements, and their suite versions have the same checks.
-  head.suite_version =
-      json.value("suite_version", json.value("requirements", Json()).empty() ? "" : "0.2");
   head.release = json.value("harness", "");
   head.left_out = json.value("left_out", std::set<std::string>());
   return head;

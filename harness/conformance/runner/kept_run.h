@@ -30,7 +30,6 @@ struct KeptHead {
   std::string server;
   uint64_t seed = 1;
   driver::TargetInfo info;
-  std::string suite_version = {};  // that was asked for; "" for none
   std::set<std::string> left_out = {};  // As in verdict::RunSummary.
   std::string release = {};             // Of the atrest that has saved it. Only reading sets it.
 };

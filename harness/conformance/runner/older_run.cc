@@ -6,7 +6,6 @@
 
 #include "harness/conformance/runner/summary.h"
 #include "harness/conformance/runner/verdict_json.h"
-#include "harness/conformance/suite/evidence.h"
 #include "harness/scenario/sql.h"
 #include "reference/base/assign.h"
 #include "reference/env/posix_env.h"
@@ -47,15 +46,12 @@ Result<RunResults> ReadOlderRun(env::FileSystem& files, const std::string& direc
   const std::string store = scenario::DatabaseAmong(head.info.capabilities);
   if (!store.empty()) options.details += " --backend " + store;
   options.seed = head.seed;
-  options.suite_version = head.suite_version;
   options.left_out = head.left_out;
   env::SystemClock clock;
   verdict::RunSummary summary = BeginSummary(options, head.info, clock);
-  // A NATS server keeps the categories that the release which saved its run has given it.
-  if (summary.evidence != verdict::Evidence::kOwnFormat) {
-    summary.evidence =
-        suite::EvidenceFor(head.info.capabilities, verdict::SuiteProfile::Of(head.release));
-  }
+  // The run may lack the scenarios that a category needs today.
+  if (summary.evidence != verdict::Evidence::kOwnFormat)
+    summary.evidence = verdict::Evidence::kAnyScenario;
   for (const std::string& id : scenarios) {
     const std::string folder = (directory + "/").append(id);
     ATREST_ASSIGN(verdict::Verdict verdict, RecordedVerdict(files, folder));

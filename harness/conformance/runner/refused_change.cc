@@ -21,10 +21,9 @@ const char* RequirementOfChange(const scenario::Settings& from, scenario::Settin
 
 }  // namespace
 
-RefusedChange::RefusedChange(const scenario::Scenario& scenario, verdict::SuiteProfile profile)
+RefusedChange::RefusedChange(const scenario::Scenario& scenario)
     : scenario_(scenario),
-      is_watching_(profile.Has(verdict::Check::kRefusedChange) &&
-                   !scenario::IsOfJetstream(scenario) && scenario::HasOnlyAbsences(scenario)) {}
+      is_watching_(!scenario::IsOfJetstream(scenario) && scenario::HasOnlyAbsences(scenario)) {}
 
 Status RefusedChange::After(size_t index, const scenario::Step& step,
                             const std::vector<verdict::Observation>& seen,

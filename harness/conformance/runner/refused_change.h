@@ -15,7 +15,7 @@ namespace atrest::runner {
 
 class RefusedChange : public StepObserver {
  public:
-  RefusedChange(const scenario::Scenario& scenario, verdict::SuiteProfile profile);
+  RefusedChange(const scenario::Scenario& scenario);
 
   Status After(size_t index, const scenario::Step& step,
                const std::vector<verdict::Observation>& seen, driver::Driver& driver) override;

@@ -243,10 +243,6 @@ Result<verdict::RunSummary> Run(const Suite& suite, const std::vector<Scenario>&
   const int64_t began = clock.NowNs();
   const driver::TargetInfo info = probe.value()->Info();
   verdict::RunSummary summary = BeginSummary(options, info, clock);
-  if (suite.IsOlderThanProgram()) {
-    summary.notices.push_back("The root " + suite.root() + " belongs to atrest " + suite.release() +
-                              ", so the checks of later releases were not made.");
-  }
   for (const Scenario& scenario : scenarios) AddClaims(scenario, suite, summary);
   if (!options.keep.empty()) {
     ATREST_TRY(MayKeepIn(files, options.keep));

@@ -55,9 +55,6 @@ struct RunOptions {
   std::shared_ptr<const reproduction::Launcher> launcher;
   // Fresh references, for what is judged by comparison; none: such scenarios are undecided.
   driver::DriverFactory make_reference;
-  // Failures of other requirements do not count; empty: all do.
-  std::set<std::string> requirements;
-  std::string suite_version;  // whose checks count; "" for all
   bool is_users_file = false;  // As in judge::Options.
   // Makes one who asks more of a scenario than it says. May be empty.
   std::function<std::unique_ptr<AnotherJudge>(const scenario::Scenario&)> also;

@@ -72,7 +72,6 @@ bool NeedsStrictToRepeat(const Verdict& settled, const policy::Mode& mode) {
 
 Verdict Settled(Verdict verdict, const RunContext& context) {
   const RunOptions& options = context.options;
-  verdict::LimitSurvey(context.suite.ProfileOf(options.suite_version), verdict);
   if (options.settle) options.settle(verdict);
   return verdict;
 }
@@ -126,15 +125,12 @@ SavedSecrets SecretsToHideIn(const Scenario& scenario, const RunOptions& options
 Attempt JudgeOn(driver::Driver& driver, const Scenario& written, const RunContext& context,
                 Stopwatch* stopwatch = nullptr) {
   const RunOptions& options = context.options;
-  const ScrambledScenario scrambled(
-      written, NeedsScrambling(written, driver.Info(), context.suite,
-                               context.suite.ProfileOf(options.suite_version)));
+  const ScrambledScenario scrambled(written,
+                                    NeedsScrambling(written, driver.Info(), context.suite));
   const Scenario& scenario = scrambled.scenario();
   ExecuteOptions execute;
   execute.record = context.record;
-  execute.requirements = options.requirements;
   execute.is_users_file = options.is_users_file;
-  execute.profile = context.suite.ProfileOf(options.suite_version);
   const auto reference = ReferenceFor(scenario, driver.Info(), options.make_reference);
   if (!reference.ok()) return {HarnessError(scenario, reference.status().message())};
   execute.reference = reference.value().get();
@@ -236,9 +232,8 @@ void CompleteSurvey(const Scenario& written, const RunContext& context, int pati
   ExecuteOptions execute;
   execute.oracles = ExecuteOptions::Oracles::kAll;
   execute.record = context.record;
-  execute.profile = context.suite.ProfileOf(context.options.suite_version);
   const ScrambledScenario scrambled(
-      written, NeedsScrambling(written, target.value()->Info(), context.suite, execute.profile));
+      written, NeedsScrambling(written, target.value()->Info(), context.suite));
   const Executed whole =
       ExecuteWith(scrambled.scenario(), *target.value(), context.suite, context.files, execute);
   for (const Found& found : whole.findings) {

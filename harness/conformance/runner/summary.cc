@@ -82,8 +82,7 @@ verdict::RunSummary BeginSummary(const RunOptions& options, const driver::Target
   summary.started_at = Rfc3339(clock.NowNs() / kNsPerSecondInt);
   summary.strict = options.strict;
   summary.known_failures = options.known_failures;
-  summary.evidence =
-      suite::EvidenceFor(info.capabilities, verdict::SuiteProfile::Of(options.suite_version));
+  summary.evidence = suite::EvidenceFor(info.capabilities);
   summary.left_out = options.left_out;
   summary.has_own_format = summary.configuration.contains("format");
   return summary;

@@ -136,8 +136,6 @@ Json CommonMembersOf(const verdict::Finding& finding) {
                {"known", finding.known},
                {"defect", finding.defect},
                {"check", verdict::NameOf(finding.check)},
-               {"since", verdict::FirstSuiteOf(finding.check)},
-               {"is_loss", verdict::HarmOf(finding) == verdict::Harm::kLoss},
                {"place", finding.place},
                {"expected", finding.expected},
                {"seen", finding.seen},
@@ -202,12 +200,11 @@ bool ReadCommonMembers(const Json& json, verdict::Finding& finding) {
   for (const Json& item : json.value("impacts", Json::array())) {
     if (!ReadImpact(item, finding.impacts.emplace_back())) return false;
   }
-  const auto check = verdict::SavedCheck(json.value("check", ""), json.value("since", "0.2"));
+  const auto check = verdict::CheckNamed(json.value("check", ""));
   if (!check) return false;
   finding.check = *check;
   const std::string harm = json.value("harm", json.value("is_loss", false) ? "loss" : "");
   return (harm.empty() || verdict::FindIn(kHarmNames, harm, finding.harm.emplace())) &&
-
          verdict::Parse(json.at("oracle"), finding.oracle);
 }
 

@@ -125,7 +125,7 @@ std::vector<Scenario> QuickOf(const std::vector<Scenario>& scenarios,
   for (size_t i = 0; i < scenarios.size(); ++i) {
     if (!also.contains(scenarios[i].id)) continue;
     chosen.insert(i);
-    // Named clusters are samples for real servers, and displace nothing from a frozen suite.
+    // Named clusters are samples for real servers, and displace nothing.
     if (scenarios[i].cluster) continue;
     for (const std::string& id : scenarios[i].requirements) missing.erase(id);
   }

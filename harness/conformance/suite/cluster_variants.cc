@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "harness/conformance/suite/server_runs.h"
-#include "harness/conformance/suite/suite_version.h"
+#include "harness/conformance/suite/suite.h"
 #include "harness/scenario/absence.h"
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/needs.h"

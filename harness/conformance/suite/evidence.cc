@@ -6,14 +6,10 @@
 
 namespace atrest::suite {
 
-verdict::Evidence EvidenceFor(const std::vector<std::string>& capabilities,
-                              verdict::SuiteProfile profile) {
+verdict::Evidence EvidenceFor(const std::vector<std::string>& capabilities) {
   using verdict::Evidence;
   const bool is_jetstream = std::ranges::count(capabilities, scenario::kNeedsJetstream) > 0;
-  if (scenario::HasOwnFormat(capabilities) && !is_jetstream)
-    return profile.Has(verdict::SuiteFeature::kEvidenceOfOwnFormats) ? Evidence::kOwnFormat
-                                                                     : Evidence::kAnyScenario;
-  if (!profile.Has(verdict::SuiteFeature::kEvidenceOfNatsServers)) return Evidence::kAnyScenario;
+  if (scenario::HasOwnFormat(capabilities) && !is_jetstream) return Evidence::kOwnFormat;
   return is_jetstream ? Evidence::kJetstream : Evidence::kStreaming;
 }
 

@@ -11,8 +11,7 @@
 
 namespace atrest::suite {
 
-verdict::Evidence EvidenceFor(const std::vector<std::string>& capabilities,
-                              verdict::SuiteProfile profile);
+verdict::Evidence EvidenceFor(const std::vector<std::string>& capabilities);
 
 // The need that the scenario serves for an own format with so many named ciphers, or null.
 const RowNeed* NeedServedBy(const std::string& id, const ScorecardRules& rules, size_t ciphers);

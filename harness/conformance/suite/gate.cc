@@ -99,7 +99,7 @@ std::set<size_t> Gate::Rows() const {
 
 bool Gate::Admits(const scenario::Scenario& scenario) const {
   const std::string& id = scenario.id;
-  if (is_by_evidence_ && IsChosen(id)) return true;
+  if (IsChosen(id)) return true;
   if (scenario.cluster) return IsAmong(id, kRestartedClusters);
   if (IsWorkload(id)) return false;
   const std::string original = OriginalOf(id);
@@ -111,12 +111,11 @@ bool Gate::Admits(const scenario::Scenario& scenario) const {
 }
 
 bool Gate::Has(const scenario::Scenario& scenario) const {
-  const bool is_left = is_by_evidence_ && IsAmong(scenario.id, kLeftToCi) && !IsChosen(scenario.id);
+  const bool is_left = IsAmong(scenario.id, kLeftToCi) && !IsChosen(scenario.id);
   return !is_left && Admits(scenario);
 }
 
-size_t Gate::DepthOf(const std::string& trial) const {
-  if (!is_by_evidence_) return 1;
+size_t Gate::DepthOf(const std::string& trial) {
   if (trial.starts_with("short/cluster/")) return 0;
   return trial == kDeepTrial ? 2 : 1;
 }

@@ -9,14 +9,12 @@
 
 #include "harness/conformance/suite/scorecard_rules.h"
 #include "harness/scenario/scenario.h"
-#include "harness/scenario/verdict/check.h"
 
 namespace atrest::suite {
 
 class Gate {
  public:
-  Gate(const ScorecardRules& rules, verdict::SuiteProfile profile)
-      : rules_(rules), is_by_evidence_(profile.Has(verdict::SuiteFeature::kGateByEvidence)) {}
+  explicit Gate(const ScorecardRules& rules) : rules_(rules) {}
 
   // Those that it is about. It also has some scenarios of the others.
   std::set<size_t> Rows() const;
@@ -25,11 +23,10 @@ class Gate {
   // Whether it does so anyway.
   bool Has(const scenario::Scenario& scenario) const;
   // The number of steps in the histories of a trial.
-  size_t DepthOf(const std::string& trial) const;
+  static size_t DepthOf(const std::string& trial);
 
  private:
   const ScorecardRules& rules_;
-  bool is_by_evidence_;
 };
 
 }  // namespace atrest::suite

@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "harness/conformance/suite/glob.h"
-#include "harness/conformance/suite/older_register.h"
 #include "harness/conformance/suite/variants.h"
 #include "harness/scenario/json_cursor.h"
 #include "harness/scenario/verdict/enum_names.h"
@@ -71,7 +70,6 @@ std::vector<RowNeed> ParseRowNeeds(JsonCursor& row) {
                      .any = OptionalTexts(object, "any"),
                      .needs_log = OptionalFlag(object, "log"),
                      .advice = OptionalText(object, "advice"),
-                     .since = OptionalText(object, "since"),
                      .owns_scenarios = OptionalFlag(object, "owns"),
                      .sighting = OptionalText(object, "sighting")});
     RowNeed& need = needs.back();
@@ -128,24 +126,7 @@ bool IsUnboundedLoss(const Defect& defect) {
                              [](const DefectForm& form) { return form.effects.empty(); });
 }
 
-// A register names no version. In the older notation, the `log` of a form is a text instead of a
-// list. A register that has both kinds is a current one with a mistake.
-bool HasOlderSignatures(std::vector<JsonCursor>& defects) {
-  bool has_text = false;
-  for (JsonCursor& defect : defects) {
-    const auto forms = defect.Find("signature");
-    if (!forms) continue;
-    for (JsonCursor& form : forms->Items()) {
-      const auto log = form.Find("log");
-      if (!log) continue;
-      if (!log->is_string()) return false;
-      has_text = true;
-    }
-  }
-  return has_text;
-}
-
-void ParseDefect(JsonCursor& object, bool is_older, ScorecardRules& rules) {
+void ParseDefect(JsonCursor& object, ScorecardRules& rules) {
   Defect defect = {.id = NewAnchor(object, rules.defects),
                    .summary = object.Need("summary").Text(),
                    .details = OptionalText(object, "details"),
@@ -159,14 +140,13 @@ void ParseDefect(JsonCursor& object, bool is_older, ScorecardRules& rules) {
                    .no_reproducer = OptionalText(object, "no_reproducer"),
                    .backend = OptionalText(object, "backend")};
   ParseReleases(object, defect);
-  if (const auto forms = object.Find("signature"))
-    defect.signature = ParseSignature(*forms, is_older);
+  if (const auto forms = object.Find("signature")) defect.signature = ParseSignature(*forms);
   defect.tied = OptionalText(object, "tied");
   defect.expected_by = OptionalTexts(object, "expected_by");
   if (const auto expected = object.Find("expected")) defect.is_expected = expected->Bool();
   if (!verdict::FindIn(kDefectCosts, object.Need("cost").Text(), defect.cost))
     object.Fail("the cost must be data-lost, exposed or other");
-  if (!is_older && IsUnboundedLoss(defect))
+  if (IsUnboundedLoss(defect))
     object.Fail("a defect that loses data needs a form with an effect, a trigger and a bound");
   if (!defect.row.empty() && !rules.RowNamed(defect.row))
     object.Fail("the scorecard has no row " + defect.row);
@@ -190,15 +170,6 @@ Status LoadEntries(env::FileSystem& files, const std::string& path,
   } catch (const scenario::LoadError& error) {
     return {Code::kInvalid, error.message};
   }
-}
-
-// A user's own entry may have an id that a later release has given to another defect.
-bool IsSameEntry(const Defect& one, const Defect& other) {
-  const auto share = [](const auto& these, const auto& those) {
-    return std::ranges::find_first_of(these, those) != these.end();
-  };
-  return one.summary == other.summary || share(one.scenarios, other.scenarios) ||
-         share(one.workloads, other.workloads);
 }
 
 std::string CitedAnchor(const std::string& reason) {
@@ -225,54 +196,22 @@ bool Defect::Affects(const std::string& release) const {
          });
 }
 
-Result<LoadedRules> LoadRulesOfRoot(env::FileSystem& files, const std::string& root) {
-  LoadedRules loaded;
-  const auto parse_rows = [&](std::vector<JsonCursor>& rows) {
-    for (JsonCursor& row : rows) ParseScorecardRow(row, loaded.rules);
-  };
-  const auto parse_defects = [&](std::vector<JsonCursor>& defects) {
-    loaded.is_older = HasOlderSignatures(defects);
-    for (JsonCursor& defect : defects) ParseDefect(defect, loaded.is_older, loaded.rules);
-  };
-  ATREST_TRY(LoadEntries(files, root + "/scenarios/scorecard.json", parse_rows));
-  ATREST_TRY(LoadEntries(files, root + "/scenarios/defects.json", parse_defects));
-  return loaded;
+std::string Defect::Reason() const {
+  return summary.substr(0, summary.size() - (summary.ends_with('.') ? 1 : 0)) + ": docs/" +
+         ScorecardRules::kPage + '#' + id;
 }
 
 Result<ScorecardRules> ScorecardRules::Load(env::FileSystem& files, const std::string& root) {
-  ATREST_ASSIGN(LoadedRules loaded, LoadRulesOfRoot(files, root));
-  return std::move(loaded.rules);
-}
-
-Result<ScorecardRules> WithCurrentSignatures(LoadedRules loaded, env::FileSystem& files,
-                                             const std::string& root, const std::string& own_root) {
-  if (!loaded.is_older) return std::move(loaded.rules);
-  LoadedRules own;
-  if (!own_root.empty()) {
-    ATREST_ASSIGN(own, LoadRulesOfRoot(files, own_root));
-  }
-  // With the older signatures, a listed defect would hide a larger loss.
-  if (own.is_older || own.rules.defects.empty()) {
-    return Status(Code::kNotFound,
-                  root +
-                      "/scenarios/defects.json has signatures in an older notation, "
-                      "and the current ones are not installed with this program");
-  }
-  for (Defect& defect : loaded.rules.defects) {
-    const auto current = std::ranges::find(own.rules.defects, defect.id, &Defect::id);
-    if (current == own.rules.defects.end() || !IsSameEntry(defect, *current)) continue;
-    defect.signature = current->signature;
-    defect.tied = current->tied;
-  }
-  return std::move(loaded.rules);
-}
-
-void ScorecardRules::LimitTo(verdict::SuiteProfile profile) {
-  for (ScorecardRow& row : rows) {
-    std::erase_if(row.needs, [&](const RowNeed& need) {
-      return !need.since.empty() && !profile.Includes(verdict::SuiteProfile::Of(need.since));
-    });
-  }
+  ScorecardRules rules;
+  const auto parse_rows = [&](std::vector<JsonCursor>& rows) {
+    for (JsonCursor& row : rows) ParseScorecardRow(row, rules);
+  };
+  const auto parse_defects = [&](std::vector<JsonCursor>& defects) {
+    for (JsonCursor& defect : defects) ParseDefect(defect, rules);
+  };
+  ATREST_TRY(LoadEntries(files, root + "/scenarios/scorecard.json", parse_rows));
+  ATREST_TRY(LoadEntries(files, root + "/scenarios/defects.json", parse_defects));
+  return rules;
 }
 
 size_t ScorecardRules::RowOfScenario(const std::string& id,

@@ -32,7 +32,6 @@ struct RowNeed {
   std::set<Variant> variants = {};
   bool needs_log = false;
   std::string advice = {};      // What to do if the store cannot give this evidence.
-  std::string since = {};       // The first suite version that has it; empty for all.
   bool owns_scenarios = false;  // Its scenarios count in this row, whichever other row has them.
   // In place of scenarios, one of the sightings of verdict.h. Only own formats need it.
   std::string sighting = {};
@@ -69,6 +68,8 @@ struct Defect {
   // Whether a release such as "2.14.5" or "v2.15.0-RC.1" has the defect. Without ranges, any
   // release may have it. With them, a text that names no release does not.
   bool Affects(const std::string& release) const;
+  // Its summary and its link, as the reason of an entry in a list.
+  std::string Reason() const;
 
   std::string id;  // Its anchor in the manual; empty if it is not in the register.
   DefectCost cost = DefectCost::kUnrated;
@@ -100,9 +101,6 @@ struct ScorecardRules {
   static constexpr char kPage[] = "server-defects.md";
 
   static Result<ScorecardRules> Load(env::FileSystem& files, const std::string& root);
-
-  // Removes the needs that are newer than a pinned suite.
-  void LimitTo(verdict::SuiteProfile profile);
 
   // The row whose need owns the scenario, or else that with the longest pattern that matches the
   // id, that of the first cited requirement that has a row, or the last. There must be a row.

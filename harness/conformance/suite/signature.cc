@@ -30,16 +30,6 @@ void AddFinding(const JsonCursor& item, DefectForm& form) {
   if (text.find(' ') != std::string::npos) return form.messages.push_back(text);
   if (!text.empty() && std::isupper(static_cast<unsigned char>(text.front())) != 0)
     return form.requirements.push_back(text);
-  // The older notation does not tell these effects apart.
-  using verdict::Effect;
-  if (form.is_older && (text == "stream_lost" || text == "stream_absent")) {
-    form.effects.insert(form.effects.end(), {Effect::kStreamLost, Effect::kStreamUnavailable});
-    return;
-  }
-  if (form.is_older && text == "messages_lost")
-    form.effects.insert(form.effects.end(), {Effect::kMessagesNotFound, Effect::kWrongAnswer});
-  if (form.is_older && text == "messages_repeated")
-    form.effects.push_back(Effect::kMessagesAltered);
   if (text.empty() || !verdict::FindIn(verdict::kEffects, text, form.effects.emplace_back()))
     item.Fail("there is no effect \"" + text + '"');
 }
@@ -71,8 +61,8 @@ void CheckTriggerAndBound(const JsonCursor& object, const DefectForm& form) {
   }
 }
 
-DefectForm ParseForm(JsonCursor& object, bool is_older) {
-  DefectForm form{.is_older = is_older};
+DefectForm ParseForm(JsonCursor& object) {
+  DefectForm form;
   for (const JsonCursor& item : object.Need("findings").Items()) AddFinding(item, form);
   for (const JsonCursor& item : ItemsOf(object, "releases")) {
     const auto range = ReleaseRange::Parse(item.Text());
@@ -82,8 +72,6 @@ DefectForm ParseForm(JsonCursor& object, bool is_older) {
   for (const JsonCursor& item : ItemsOf(object, "history"))
     form.history.push_back(ParseCondition(item));
   for (const JsonCursor& item : ItemsOf(object, "harm")) {
-    // Each harmed stream is now matched by itself.
-    if (is_older && item.Text() == "one_stream") continue;
     for (const auto& words : ParseCondition(item, "bound", IsBoundWord)) {
       auto& bounds = form.harm.emplace_back();
       for (const std::string& word : words) {
@@ -92,22 +80,19 @@ DefectForm ParseForm(JsonCursor& object, bool is_older) {
     }
   }
   if (const auto step = object.Find("step")) form.step = ParseCondition(*step);
-  if (const auto log = object.Find("log")) {
-    for (const JsonCursor& item : is_older ? std::vector{*log} : log->Items())
-      form.logs.push_back(item.Text());
-  }
+  for (const JsonCursor& item : ItemsOf(object, "log")) form.logs.push_back(item.Text());
   if (const auto delay = object.Find("delay")) form.delay = delay->Unsigned();
   if (const auto shrink = object.Find("shrink")) form.needs_shrinking = shrink->Bool();
   object.Finish();
-  if (!is_older) CheckTriggerAndBound(object, form);
+  CheckTriggerAndBound(object, form);
   return form;
 }
 
 }  // namespace
 
-std::vector<DefectForm> ParseSignature(const JsonCursor& forms, bool is_older) {
+std::vector<DefectForm> ParseSignature(const JsonCursor& forms) {
   std::vector<DefectForm> signature;
-  for (JsonCursor& item : forms.Items()) signature.push_back(ParseForm(item, is_older));
+  for (JsonCursor& item : forms.Items()) signature.push_back(ParseForm(item));
   return signature;
 }
 

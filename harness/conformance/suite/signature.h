@@ -32,11 +32,9 @@ struct DefectForm {
   // One bound of each list must hold. Each effect has at least one list that applies to it.
   std::vector<std::vector<verdict::Bound>> harm = {};
   bool needs_shrinking = false;  // A long history can contain all this by chance.
-  // It is in the older notation, which needs no bound, and whose patterns match any finding.
-  bool is_older = false;
 };
 
 // Throws scenario::LoadError.
-std::vector<DefectForm> ParseSignature(const scenario::JsonCursor& forms, bool is_older = false);
+std::vector<DefectForm> ParseSignature(const scenario::JsonCursor& forms);
 
 }  // namespace atrest::suite

@@ -7,13 +7,13 @@
 #include <sstream>
 #include <utility>
 
-#include "harness/base/version.h"
 #include "harness/conformance/suite/choose.h"
 #include "harness/conformance/suite/glob.h"
 #include "harness/conformance/suite/release.h"
 #include "harness/conformance/suite/variants.h"
 #include "harness/scenario/jetstream/old_stores.h"
 #include "harness/scenario/loader.h"
+#include "harness/stores/sealing.h"
 #include "reference/base/assign.h"
 #include "reference/env/folders.h"
 
@@ -26,13 +26,12 @@ constexpr char kSuffix[] = ".json";
 constexpr const char* kOtherFiles[] = {"requirements.json", "schema.json", "disputes.json",
                                        "clauses.json",      "checks.json", "kill_matrix.json",
                                        "scorecard.json",    "defects.json"};
-constexpr char kVersions[] = "suites/";
 constexpr char kRefusals[] = "jetstream/refusal/";
 constexpr char kRegularVariants[] = "/scenarios/old_stores.txt";
 
 // Whether the file at PATH below scenarios/ is a scenario.
 bool IsScenario(const std::string& path) {
-  if (!path.ends_with(kSuffix) || path.starts_with(kVersions)) return false;
+  if (!path.ends_with(kSuffix)) return false;
   return std::ranges::find(kOtherFiles, path) == std::end(kOtherFiles);
 }
 
@@ -79,26 +78,6 @@ bool IsVariantWanted(const std::string& id, bool is_regular,
   });
 }
 
-std::pair<int, int> SeriesNumbers(const std::string& version) {
-  const nats::Release numbers = ReleaseIn(version).value_or(Release()).numbers;
-  return {numbers.major, numbers.minor};
-}
-
-// A root without version.txt was released before its own suite was frozen. One without any frozen
-// suite, such as that of a capture, has no release of its own.
-Result<std::string> ReleaseOfRoot(env::FileSystem& files, const Suite& suite) {
-  const std::string path = suite.root() + "/scenarios/version.txt";
-  ATREST_ASSIGN(const auto stated, ReadIds(files, path));
-  if (files.Exists(path) && (stated.size() != 1 || SeriesOf(*stated.begin()).empty()))
-    return Status(Code::kInvalid,
-                  path + ": one version such as " + SeriesOf(kVersion) + " is expected");
-  if (!stated.empty()) return SeriesOf(*stated.begin());
-  const std::vector<std::string> frozen = suite.VersionNames();
-  if (frozen.empty()) return SeriesOf(kVersion);
-  const auto [major, minor] = SeriesNumbers(frozen.back());
-  return std::to_string(major) + '.' + std::to_string(minor + 1);
-}
-
 }  // namespace
 
 bool MatchesPattern(const std::string& pattern, const std::string& id) {
@@ -106,19 +85,14 @@ bool MatchesPattern(const std::string& pattern, const std::string& id) {
   return MatchesGlob(pattern, id) || (id.starts_with(folder) && id[folder.size()] == '/');
 }
 
+std::string HashOf(std::string_view bytes) { return ToHex(stores::Sha256({AsBytes(bytes)})); }
+
 Result<Suite> Suite::Open(env::FileSystem& files, const std::string& root) {
   Suite suite(files, root);
   const std::string path = root + "/scenarios/requirements.json";
   ATREST_ASSIGN(const auto json, env::ReadWhole(files, path, kJsonMax));
   ATREST_ASSIGN(suite.requirements_, scenario::Requirements::Parse(path, AsText(json)));
-  ATREST_ASSIGN(suite.release_, ReleaseOfRoot(files, suite));
   return suite;
-}
-
-bool Suite::IsOlderThanProgram() const { return SeriesNumbers(release_) < SeriesNumbers(kVersion); }
-
-verdict::SuiteProfile Suite::ProfileOf(const std::string& version) const {
-  return verdict::SuiteProfile::Of(version).Within(verdict::SuiteProfile::Of(release_));
 }
 
 Result<std::vector<std::string>> Suite::Ids() const {
@@ -174,28 +148,6 @@ Result<std::vector<scenario::Scenario>> Suite::LoadHeads() const {
   return heads;
 }
 
-Result<std::vector<scenario::Scenario>> Suite::LoadFrozen(
-    const SuiteVersion& version, const std::vector<std::string>& patterns) const {
-  ATREST_ASSIGN(const auto ids, Ids());
-  ATREST_ASSIGN(auto loaded, Load(patterns));
-  std::vector<scenario::Scenario> scenarios;
-  for (const auto& [id, hash] : version.scenarios) {
-    const auto found = std::ranges::find(loaded, id, &scenario::Scenario::id);
-    const bool is_wanted = IsWanted(id, patterns);
-    if (is_wanted ? found == loaded.end() : std::ranges::find(ids, id) == ids.end())
-      return Status(Code::kInvalid,
-                    version.version + " has the scenario " + id + ", which is gone");
-    ATREST_ASSIGN(const auto json, TextOf(id));
-    const auto now = ContentHash(json);
-    if (!now.ok() || now.value() != hash) {
-      return Status(Code::kInvalid,
-                    "scenarios/" + id + kSuffix + " is not as it was frozen in " + version.version);
-    }
-    if (is_wanted) scenarios.push_back(std::move(*found));
-  }
-  return scenarios;
-}
-
 std::vector<std::string> Suite::CitedBy(const std::string& id) const {
   const auto json = TextOf(id);
   return json.ok() ? scenario::CitedIn(json.value()) : std::vector<std::string>();
@@ -212,47 +164,23 @@ Result<std::string> Suite::TextOf(const std::string& id) const {
   return text;
 }
 
-Result<SuiteVersion> Suite::Version(const std::string& name) const {
-  const std::string file = kVersions + name + kSuffix;
-  const auto json = env::ReadWhole(*files_, root_ + "/scenarios/" + file, kJsonMax);
-  if (!json.ok())
-    return Status(Code::kNotFound, "no suite version " + name + ": " + json.status().message());
-  return ParseSuiteVersion("scenarios/" + file, AsText(json.value()));
-}
-
-std::vector<std::string> Suite::VersionNames() const {
-  std::vector<std::string> names;
-  const auto files = files_->List(root_ + "/scenarios/" + kVersions);
-  if (!files.ok()) return names;
-  for (const auto& file : files.value()) {
-    if (file.name.ends_with(kSuffix) && ReleaseIn(file.name))
-      names.push_back(file.name.substr(0, file.name.rfind('.')));
-  }
-  std::ranges::sort(names, {}, [](const std::string& name) { return ReleaseIn(name)->numbers; });
-  return names;
-}
-
 Result<std::set<std::string>> Suite::LoadQuick() const {
   return ReadIds(*files_, root_ + "/scenarios/quick.txt");
 }
 
-Result<std::set<std::string>> Suite::LoadCiVariants(const std::string& version,
-                                                    const std::string& frozen) const {
-  std::string path = root_ + "/scenarios/" + kVersions + frozen + ".variants.txt";
-  if (frozen.empty() || !files_->Exists(path)) path = root_ + "/scenarios/variants.txt";
+Result<std::set<std::string>> Suite::LoadCiVariants(const std::string& version) const {
+  const std::string path = root_ + "/scenarios/variants.txt";
   ATREST_ASSIGN(const auto selection, ReadSelection(*files_, path));
   const std::optional<nats::Release> release = nats::ServerReleaseIn(version);
   std::set<std::string> ids;
   ATREST_ASSIGN(const auto scenarios, Ids());
-  // A root from before 0.9 may have lines for scenarios that its owner has removed.
-  const bool is_checked = ProfileOf().Has(verdict::Check::kNarrowDoubts);
   for (const auto& [id, releases] : selection) {
     const auto is_original = [pattern = OriginalOf(LineageOf(id).back())](const std::string& it) {
       return MatchesPattern(pattern, it);
     };
-    if (is_checked && !HasValidMarks(id))
+    if (!HasValidMarks(id))
       return Status(Code::kInvalid, path + ": " + id + " is no variant");
-    if (is_checked && std::ranges::none_of(scenarios, is_original))
+    if (std::ranges::none_of(scenarios, is_original))
       return Status(Code::kInvalid, path + ": there is no scenario " + OriginalOf(id));
     const std::optional<ReleaseRange> range = ReleaseRange::Parse(releases);
     if (!range && !releases.empty())

@@ -9,7 +9,6 @@
 #include <string_view>
 #include <vector>
 
-#include "harness/conformance/suite/suite_version.h"
 #include "harness/scenario/known_store.h"
 #include "harness/scenario/requirements.h"
 #include "harness/scenario/scenario.h"
@@ -33,35 +32,19 @@ class Suite {
 
   // All scenarios without their steps and expectations, which is enough to list them.
   Result<std::vector<scenario::Scenario>> LoadHeads() const;
-  // Those of VERSION that match PATTERNS. kInvalid where one is not as it was frozen.
-  Result<std::vector<scenario::Scenario>> LoadFrozen(
-      const SuiteVersion& version, const std::vector<std::string>& patterns) const;
 
   // The requirements that a scenario cites, without loading it. A malformed file may have none.
   std::vector<std::string> CitedBy(const std::string& id) const;
   // The file of a scenario, as it is.
   Result<std::string> TextOf(const std::string& id) const;
 
-  // The frozen suite of this name. kNotFound if there is none.
-  Result<SuiteVersion> Version(const std::string& name) const;
-
-  // The version of the suite that this root holds, which need not be frozen yet.
-  const std::string& release() const { return release_; }
-  bool IsOlderThanProgram() const;
-  // What VERSION has, or without one, the root's own release. It is never more than the latter.
-  verdict::SuiteProfile ProfileOf(const std::string& version = "") const;
-  // The names of all frozen suites, the oldest first.
-  std::vector<std::string> VersionNames() const;
-
   // scenarios/quick.txt, ids a line: what `--quick` takes besides covering every requirement; none
   // where there is no such file.
   Result<std::set<std::string>> LoadQuick() const;
 
   // The ids in scenarios/variants.txt, which `run --ci` adds to their originals. It leaves out
-  // those whose line has a range of releases without the one in the target's `version`. The
-  // suite `frozen` has its own copy of that file, unless release 0.8 or an earlier one froze it.
-  Result<std::set<std::string>> LoadCiVariants(const std::string& version,
-                                               const std::string& frozen = "") const;
+  // those whose line has a range of releases without the one in the target's `version`.
+  Result<std::set<std::string>> LoadCiVariants(const std::string& version) const;
   // Why scenarios/file_store_only.txt excludes a scenario from SQL stores; "" if it does not.
   std::string WhyOnlyForFiles(const std::string& id) const;
 
@@ -81,11 +64,13 @@ class Suite {
 
   env::FileSystem* files_;
   std::string root_;
-  std::string release_;
   scenario::Requirements requirements_;
 };
 
 // Whether ID matches PATTERN as Suite::Load describes.
 bool MatchesPattern(const std::string& pattern, const std::string& id);
+
+// SHA-256 in hexadecimal.
+std::string HashOf(std::string_view bytes);
 
 }  // namespace atrest::suite

@@ -157,24 +157,20 @@ std::vector<Scenario> WayVariants(const Scenario& original, const VariantTarget&
 // A row has one of the two functions. The first gives the variants their ids by itself.
 struct Transformation {
   Variant variant;
-  verdict::SuiteFeature feature;
   std::string_view mark;
   std::vector<Scenario> (*derive_all)(const Scenario&, const VariantTarget&);
   std::optional<Scenario> (*derive)(const Scenario&, const MarkArguments&, const VariantTarget&);
 };
-constexpr auto kOfEvidence = verdict::SuiteFeature::kEvidenceOfOwnFormats;
-constexpr auto kOfHistories = verdict::SuiteFeature::kVariantsOfHistories;
-constexpr auto kOfWays = verdict::SuiteFeature::kWaysToRun;
 constexpr Transformation kTransformations[] = {
-    {Variant::kOldStores, verdict::SuiteFeature::kOldStores, kOldFolder, OldStoreVariants, nullptr},
-    {Variant::kCipher, kOfEvidence, "@", CipherVariants, nullptr},
-    {Variant::kCold, kOfHistories, "+cold", nullptr, ColdVariant},
-    {Variant::kRead, kOfHistories, "+read", nullptr, WithoutArguments<WithEarlyReads>},
-    {Variant::kUnread, kOfHistories, "+unread", nullptr, WithoutArguments<WithoutEarlyReads>},
-    {Variant::kKill, kOfEvidence, "+kill", nullptr, KillVariant},
-    {Variant::kCluster, kOfHistories, "+cluster", nullptr, ClusterVariant},
-    {Variant::kMode, kOfWays, kModeMark, WayVariants<WayKind::kMode>, nullptr},
-    {Variant::kKeySource, kOfWays, kKeyMark, WayVariants<WayKind::kKeySource>, nullptr},
+    {Variant::kOldStores, kOldFolder, OldStoreVariants, nullptr},
+    {Variant::kCipher, "@", CipherVariants, nullptr},
+    {Variant::kCold, "+cold", nullptr, ColdVariant},
+    {Variant::kRead, "+read", nullptr, WithoutArguments<WithEarlyReads>},
+    {Variant::kUnread, "+unread", nullptr, WithoutArguments<WithoutEarlyReads>},
+    {Variant::kKill, "+kill", nullptr, KillVariant},
+    {Variant::kCluster, "+cluster", nullptr, ClusterVariant},
+    {Variant::kMode, kModeMark, WayVariants<WayKind::kMode>, nullptr},
+    {Variant::kKeySource, kKeyMark, WayVariants<WayKind::kKeySource>, nullptr},
 };
 
 // The row's mark with its arguments, or "" if the id does not have it.
@@ -279,12 +275,6 @@ std::set<Variant> VariantsIn(const std::string& id) {
 bool NamesWayToRun(const std::string& id) {
   const std::set<Variant> kinds = VariantsIn(id);
   return kinds.contains(Variant::kMode) || kinds.contains(Variant::kKeySource);
-}
-
-bool HasVariant(verdict::SuiteProfile profile, const std::string& id) {
-  return std::ranges::all_of(kTransformations, [&](const Transformation& row) {
-    return profile.Has(row.feature) || WithoutMark(id, row) == id;
-  });
 }
 
 std::vector<std::string> LineageOf(const std::string& id) {

@@ -63,8 +63,6 @@ bool HasValidMarks(const std::string& id);
 std::set<Variant> VariantsIn(const std::string& id);
 // Whether it names a way to run the server.
 bool NamesWayToRun(const std::string& id);
-// Whether a suite with this profile has all of those.
-bool HasVariant(verdict::SuiteProfile profile, const std::string& id);
 // The id itself, then all from which it can be derived, and last the one that has a file.
 std::vector<std::string> LineageOf(const std::string& id);
 // An id or a pattern without the transformations that depend on the target. A suite has that id.

@@ -50,11 +50,6 @@ TEST_F(OldVariantsTest, TheOthersRunOnlyIfTheirFolderIsNamed) {
               testing::Not(testing::Contains(other)));
 }
 
-TEST_F(OldVariantsTest, AnEarlierSuiteHasNone) {
-  const auto frozen = suite_.LoadFrozen(suite_.Version("0.5").value(), {});
-  EXPECT_THAT(VariantsIn(frozen), testing::IsEmpty());
-}
-
 TEST_F(OldVariantsTest, TheTextOfAVariantLoadsAsThatVariant) {
   const std::string id = "jetstream/old/keys/rotation";
   const auto again =

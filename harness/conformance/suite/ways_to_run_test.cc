@@ -58,7 +58,7 @@ TEST_F(WaysToRunTest, InCiEachModeMeetsEachSourceAndEachOfThemMeetsEachChange) {
       {"stan", {""}}, {"jetstream", {""}}, {"stan+cluster", {""}}, {"jetstream+cluster", {""}}};
   std::set<std::string> unused;
   for (const std::string& mark : MarksOfWays()) unused.insert(mark);
-  const auto lines = suite_.LoadCiVariants("", "").value();
+  const auto lines = suite_.LoadCiVariants("").value();
   for (const std::string& line : lines) {
     if (!NamesWayToRun(line)) continue;
     const std::vector<scenario::Scenario> variants = Derived(line);
@@ -133,8 +133,6 @@ TEST_F(WaysToRunTest, AMarkMustNameAWayAndASuiteThatHasIt) {
     EXPECT_TRUE(HasValidMarks(id)) << id;
   for (const char* id : {"a/b+mode", "a/b+key", "a/b+mode.file", "a/b+key.file.2"})
     EXPECT_FALSE(HasValidMarks(id)) << id;
-  EXPECT_FALSE(HasVariant(verdict::SuiteProfile::Of("0.9"), "a/b+key.file"));
-  EXPECT_TRUE(HasVariant(verdict::SuiteProfile::Of("0.10"), "a/b+key.file"));
 }
 
 TEST_F(WaysToRunTest, ARandomWayNeedsOnlyWhatTheTargetOffers) {

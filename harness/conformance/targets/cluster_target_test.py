@@ -84,7 +84,7 @@ class ClusterTargetTest(unittest.TestCase):
             "keys": {"right": "right", "wrong": "wrong"},
             "cluster": {"nodes": nodes}, "steps": steps, "expect": expect}))
         return [ATREST, *self.verb, "--target", self.target,
-                "--json", self.folder / "report.json"]
+                "--json-file", self.folder / "report.json"]
 
     def alive(self):
         """What was started and runs now."""

@@ -172,7 +172,6 @@ constexpr TargetRow kPrograms[] = {
     {"reference", "atrest-server, the NATS Streaming server included in atrest"},
     {"nats-streaming-server", "NATS Streaming, from PATH or --server"},
     {"nats-server", "nats-server with JetStream, from PATH or --server"},
-    {"jetstream", "another name for nats-server"},
 };
 
 // The way that TARGET is reached by; null for one that is a name or a file.

@@ -76,13 +76,13 @@ TEST(RegistryTest, TellsWhetherATargetCanBeStarted) {
   options.server = "sh";
   EXPECT_TRUE(CheckTarget("reference", options).ok());
   options.server = "true";
-  EXPECT_EQ(CheckTarget("jetstream", options).message(),
+  EXPECT_EQ(CheckTarget("nats-server", options).message(),
             "true does not start a JetStream server: it ends at once with exit 0; `atrest smoke` "
             "says what to correct");
   options.server = "";
-  EXPECT_TRUE(CheckTarget("jetstream", options).ok());
+  EXPECT_TRUE(CheckTarget("nats-server", options).ok());
   options.older_server = "true";
-  EXPECT_EQ(CheckTarget("jetstream", options).code(), Code::kIo);
+  EXPECT_EQ(CheckTarget("nats-server", options).code(), Code::kIo);
   options.server = "sh";
   EXPECT_TRUE(CheckTarget("nats-streaming-server", options).ok());
   options.older_server = "/nonexistent/server";

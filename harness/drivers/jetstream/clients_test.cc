@@ -21,7 +21,7 @@ using Strings = std::vector<std::string>;
 class JetstreamClientsTest : public testing::Test {
  protected:
   void Start(const scenario::Settings& settings = {}) {
-    driver_ = MakeDriver("jetstream", {}).value();
+    driver_ = MakeDriver("nats-server", {}).value();
     ASSERT_TRUE(Perform<verdict::Started>(scenario::Start{settings}).ok);
   }
   // Throws if the step has another kind of outcome.

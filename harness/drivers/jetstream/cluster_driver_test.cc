@@ -22,7 +22,7 @@ const std::map<std::string, std::string> kKeys = {{"k", "the key"}, {"wrong", "a
 class JetstreamClusterTest : public testing::Test {
  protected:
   void SetUp() override {
-    auto made = MakeDriver("jetstream", {});
+    auto made = MakeDriver("nats-server", {});
     ASSERT_TRUE(made.ok()) << made.status().message();
     driver_ = std::move(made).value();
     ASSERT_TRUE(driver_->MakeNodes({3, {}, {}}).ok());
@@ -165,7 +165,7 @@ TEST_F(JetstreamClusterTest, ANodeRefusesARouteWithoutThePassword) {
   ASSERT_NE(listens, seen.log.end());
   const std::string address = listens->text.substr(listens->text.rfind(' ') + 1);
 
-  auto stranger = MakeDriver("jetstream", {}).value();
+  auto stranger = MakeDriver("nats-server", {}).value();
   scenario::Start start;
   start.settings.config =
       "server_name: b\ncluster { name: tc, listen: \"127.0.0.1:-1\", routes: "

@@ -26,7 +26,7 @@ const std::map<std::string, std::string> kKeys = {{"old", "the old key"},
 class JetstreamDriverTest : public testing::Test {
  protected:
   void SetUp() override {
-    auto made = MakeDriver("jetstream", {});
+    auto made = MakeDriver("nats-server", {});
     ASSERT_TRUE(made.ok()) << made.status().message();
     driver_ = std::move(made).value();
   }

@@ -22,7 +22,7 @@ TEST(SlowServerTest, AMissingAnswerIsATimeout) {
   DriverOptions options;
   options.answer_ms = 100;
   options.patience = 2;
-  const auto driver = MakeDriver("jetstream", options).value();
+  const auto driver = MakeDriver("nats-server", options).value();
   ASSERT_TRUE(driver->Start({}, {}).ok());
   const int process = driver->process().value_or(0);
   ASSERT_GT(process, 0);

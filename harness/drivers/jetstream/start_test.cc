@@ -20,7 +20,7 @@ namespace {
 class JetstreamStartTest : public testing::Test {
  protected:
   void SetUp() override {
-    target_ = ProgramOf("jetstream", {}).value();
+    target_ = ProgramOf("nats-server", {}).value();
     node_ = std::make_unique<Node>(target_, Place{folder_.path() + "/store", folder_.path()},
                                    JetstreamStarter([] { return std::string(); }));
     settings_.key_option = "K";

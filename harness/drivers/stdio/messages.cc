@@ -287,11 +287,7 @@ std::vector<verdict::LogLine> LogOf(const Json& answer) {
   return log;
 }
 
-std::string CipherOf(const Json& answer) {
-  // Earlier releases ignored this member, so an adapter may use it for something else.
-  const Json* const cipher = Find(answer, "cipher_in_use");
-  return cipher != nullptr && cipher->is_string() ? cipher->get<std::string>() : "";
-}
+std::string CipherOf(const Json& answer) { return Text(answer, "cipher_in_use"); }
 
 std::vector<std::string> TakeDerivedKeys(Json& answer) {
   constexpr char kMember[] = "derived_keys";

@@ -9,7 +9,7 @@ set_target_properties(encryption_test PROPERTIES UNITY_BUILD ON NO_SYSTEM_FROM_I
 target_compile_options(encryption_test PRIVATE -Wall -Wextra -Werror)
 
 if(CHECKOUT)
-  target_sources(encryption_test PRIVATE library_test.cc manual.cc release_0_9_test.cc)
+  target_sources(encryption_test PRIVATE library_test.cc manual.cc)
   target_include_directories(encryption_test PRIVATE ${CHECKOUT})
 endif()
 if(EMBEDDED)

@@ -1,7 +1,6 @@
 #include "harness/scenario/verdict/check.h"
 
 #include <algorithm>
-#include <charconv>
 #include <iterator>
 
 #include "reference/base/check.h"
@@ -9,10 +8,9 @@
 namespace atrest::verdict {
 namespace {
 
-// In these tables, `since` is the N of the first suite version 0.N that has the row.
 struct CheckRow {
   Check check;
-  int since;
+  int rank;  // The findings of the lowest are reported first.
   const char* name;
   bool is_held_to_end = false;
 };
@@ -63,43 +61,6 @@ constexpr CheckRow kCheckTable[] = {
     {Check::kWiderSearch, 11, "wider-search"},
 };
 
-struct SuiteFeatureRow {
-  SuiteFeature feature;
-  int since;
-};
-constexpr SuiteFeatureRow kSuiteFeatureTable[] = {
-    {SuiteFeature::kAdditionalFindings, 3},
-    {SuiteFeature::kOwnFormats, 5},
-    {SuiteFeature::kScrambledTexts, 6},
-    {SuiteFeature::kSurvey, 6},
-    {SuiteFeature::kOldStores, 6},
-    {SuiteFeature::kCauseOfLoss, 7},
-    {SuiteFeature::kEvidenceOfOwnFormats, 7},
-    {SuiteFeature::kEvidenceOfNatsServers, 8},
-    {SuiteFeature::kVariantsOfHistories, 8},
-    {SuiteFeature::kEveryHistoryInCluster, 9},
-    {SuiteFeature::kShortHistories, 10},
-    {SuiteFeature::kWaysToRun, 10},
-    {SuiteFeature::kProbedStanFormat, 10},
-    {SuiteFeature::kJudgedTwins, 11},
-    {SuiteFeature::kStoresInUse, 11},
-    {SuiteFeature::kLayoutNotices, 11},
-    {SuiteFeature::kGateByEvidence, 11},
-};
-
-// Frozen suites do not list the workloads. Those without a row belong to every suite.
-struct WorkloadRow {
-  std::string_view prefix;
-  int since;
-};
-constexpr WorkloadRow kWorkloadTable[] = {
-    {"crash/jetstream/old_", 6},
-    {"crash/jetstream/mirror", 7},
-};
-
-// The suite 0.1 differs from the next only in its scenarios and requirements.
-constexpr int kOldestChecks = 2;
-
 const CheckRow& RowOfCheck(Check check) {
   const auto* const row = std::ranges::find(kCheckTable, check, &CheckRow::check);
   ATREST_CHECK(row != std::end(kCheckTable));
@@ -108,43 +69,15 @@ const CheckRow& RowOfCheck(Check check) {
 
 }  // namespace
 
-SuiteProfile SuiteProfile::Of(std::string_view version) {
-  SuiteProfile profile;
-  if (version.starts_with("0."))
-    std::from_chars(version.data() + 2, version.data() + version.size(), profile.version_);
-  profile.version_ = std::max(profile.version_, kOldestChecks);
-  return profile;
-}
-
-SuiteProfile SuiteProfile::OfCrashLists() { return Of("0.6"); }
-
-bool SuiteProfile::Has(Check check) const { return RowOfCheck(check).since <= version_; }
-
-bool SuiteProfile::Has(SuiteFeature feature) const {
-  const auto* const row = std::ranges::find(kSuiteFeatureTable, feature, &SuiteFeatureRow::feature);
-  ATREST_CHECK(row != std::end(kSuiteFeatureTable));
-  return row->since <= version_;
-}
-
-bool SuiteProfile::HasWorkload(std::string_view id) const {
-  return std::ranges::none_of(kWorkloadTable, [&](const WorkloadRow& row) {
-    return id.starts_with(row.prefix) && row.since > version_;
-  });
-}
-
-bool IsOlder(Check one, Check other) { return RowOfCheck(one).since < RowOfCheck(other).since; }
+bool Precedes(Check one, Check other) { return RowOfCheck(one).rank < RowOfCheck(other).rank; }
 
 bool IsHeldToEnd(Check check) { return RowOfCheck(check).is_held_to_end; }
 
 const char* NameOf(Check check) { return RowOfCheck(check).name; }
 
-std::string FirstSuiteOf(Check check) { return "0." + std::to_string(RowOfCheck(check).since); }
-
-std::optional<Check> SavedCheck(std::string_view name, std::string_view first_suite) {
-  for (const CheckRow& row : kCheckTable) {
-    if (name.empty() ? first_suite == FirstSuiteOf(row.check) : name == row.name) return row.check;
-  }
-  return std::nullopt;
+std::optional<Check> CheckNamed(std::string_view name) {
+  const auto* const row = std::ranges::find(kCheckTable, name, &CheckRow::name);
+  return row == std::end(kCheckTable) ? std::nullopt : std::optional(row->check);
 }
 
 }  // namespace atrest::verdict

@@ -1,16 +1,12 @@
-// The checks that make findings, and what each version of the suite has of them. The tables in
-// check.cc are the only place that dates a check, a feature of the runner or a crash workload, so
-// other code asks a SuiteProfile for one of those, and never for a version.
+// The checks that make findings.
 // Threads: values and pure functions.
 #pragma once
 
 #include <optional>
-#include <string>
 #include <string_view>
 
 namespace atrest::verdict {
 
-// Whatever can fail a server that has passed a released suite needs a check of its own.
 enum class Check {
   kNone,  // No oracle has spoken: the target has crashed, or the scenario was skipped.
   kNote,  // It says what could not be checked.
@@ -57,58 +53,12 @@ enum class Check {
   kWiderSearch,      // Plaintext from before the key at any stop, and encoded plaintext in a trial.
 };
 
-// What the runner and the policy do besides checks.
-enum class SuiteFeature {
-  kAdditionalFindings,  // A verdict also has the findings that do not fail its scenario.
-  kOwnFormats,          // Scenarios are adapted to them, and the format of JetStream is probed.
-  kScrambledTexts,
-  kSurvey,  // A known defect explains only the harm that it bounds.
-  kOldStores,
-  kCauseOfLoss,           // In an own format, a loss cites the requirement of its cause.
-  kEvidenceOfOwnFormats,  // With the variants that it needs.
-  kEvidenceOfNatsServers,
-  kVariantsOfHistories,    // In clusters, and through other recoveries.
-  kEveryHistoryInCluster,  // For an own format, under --ci.
-  kShortHistories,
-  kWaysToRun,  // The variants with other modes and sources of the key.
-  kProbedStanFormat,
-  kJudgedTwins,    // The model judges a twin even if its copy gives the same answers.
-  kStoresInUse,    // Histories that begin in use or stay unread, and a cluster for each change.
-  kLayoutNotices,  // A finding about JetStream's files that shows no harm fails no scenario.
-  kGateByEvidence,
-};
-
-class SuiteProfile {
- public:
-  // It has everything.
-  SuiteProfile() = default;
-  // `version` is such as "0.7" or "0.7.0". Any other text, or none, stands for the newest.
-  static SuiteProfile Of(std::string_view version);
-  // A list of crash workloads records no version. It is taken to know the checks of this profile.
-  static SuiteProfile OfCrashLists();
-
-  bool Has(Check check) const;
-  bool Has(SuiteFeature feature) const;
-  bool Includes(SuiteProfile other) const { return other.version_ <= version_; }
-  bool HasWorkload(std::string_view id) const;
-  // What both profiles have.
-  SuiteProfile Within(SuiteProfile other) const {
-    return other.version_ < version_ ? other : *this;
-  }
-
- private:
-  static constexpr int kNewest = 1'000'000;
-
-  int version_ = kNewest;
-};
-
-bool IsOlder(Check one, Check other);
+// Whether the findings of the first check are reported before those of the second.
+bool Precedes(Check one, Check other);
 // Its findings wait for the end of the scenario (conformance/judge/jetstream/state_findings.h).
 bool IsHeldToEnd(Check check);
 
-// For saved runs. Those of earlier releases have only the version, for which some check stands in.
 const char* NameOf(Check check);
-std::string FirstSuiteOf(Check check);
-std::optional<Check> SavedCheck(std::string_view name, std::string_view first_suite);
+std::optional<Check> CheckNamed(std::string_view name);
 
 }  // namespace atrest::verdict

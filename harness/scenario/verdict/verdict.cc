@@ -62,12 +62,6 @@ Steps StepsOf(const Verdict& verdict, const Finding& finding) {
   return {verdict.trace, verdict.trace_steps, verdict.changes, verdict.log};
 }
 
-void LimitSurvey(SuiteProfile profile, Verdict& verdict) {
-  std::erase_if(verdict.survey, [&](const Finding& seen) {
-    return !profile.Has(SuiteFeature::kSurvey) || !profile.Has(seen.check);
-  });
-}
-
 const char* NameOf(Suite suite) { return NameIn(kSuites, suite); }
 const char* NameOf(Level level) { return NameIn(kLevels, level); }
 const char* NameOf(Kind kind) { return NameIn(kKinds, kind); }

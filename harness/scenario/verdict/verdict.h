@@ -157,9 +157,6 @@ void PrependRemark(const std::string& remark, Verdict& verdict);
 // Leaves a pass undecided. For a failure, the policy does so once it has accepted that.
 void NoteUnobserved(const std::string& why, Verdict& verdict);
 
-// Removes from the survey what does not count in this version of the suite.
-void LimitSurvey(SuiteProfile profile, Verdict& verdict);
-
 // Lower-case names as they stand in files and reports: "conformance", "MUST",
 // "rejected-as-expected".
 const char* NameOf(Suite suite);

@@ -165,10 +165,8 @@ class JetstreamTest(BaselineTest):
         job = ("run", "--ci", "jetstream/keys/no_key_and_stream_made+kill",
                "jetstream/keys/wrong_key_and_stream_made+kill", "--server", SERVER)
         self.ended(0, *job)
-        entry = "\n# We accept these: https://example.org/1\n* H-js-names # *\n* H-js-keystream # *"
-        for version, code in (("0.7", 0), ("0.8", 1)):
-            own = self.write("known.txt", f"# Suite version: {version}\n{entry}")
-            self.ended(code, *job, "--known-failures", own)
+        entries = "# We accept these: https://example.org/1\n* H-js-names # *\n* H-js-keystream # *"
+        self.ended(1, *job, "--known-failures", self.write("known.txt", entries))
 
     def test_a_baseline_of_another_kind_is_refused(self):
         self.assertIn("JetStream servers, or neither",

@@ -6,7 +6,7 @@ import unittest
 from support.jetstream_client import SERVER as NATS_SERVER
 from support.program import ROOT, ProgramTest
 
-SMALL = ("--size", 200, "--messages", 300, "--rounds", 2)
+SMALL = ("--size", 200, "--message-count", 300, "--rounds", 2)
 
 
 class BenchTest(ProgramTest):
@@ -19,7 +19,7 @@ class BenchTest(ProgramTest):
     def test_two_servers_are_measured_with_each_cipher(self):
         report, page = self.folder / "bench.json", self.folder / "bench.html"
         done = self.ended(0, "bench", "--target", "reference", "--against", self.target("<b>&"),
-                          *SMALL, "--json", report, "--html", page)
+                          *SMALL, "--json-file", report, "--html", page)
         self.assertIn("200 bytes, reference / <b>&", done.stdout)
         self.assertIn("200 bytes, reference / &lt;b>&amp;", page.read_text())
         figures = json.loads(report.read_text())
@@ -36,8 +36,9 @@ class BenchTest(ProgramTest):
     def test_an_sql_store_is_measured(self):
         report = self.folder / "bench.json"
         for store, size in (("postgres", 200), ("mysql", 70_000)):
-            done = self.ended(0, "bench", "--target", "reference", "--store", store, "--size", size,
-                              "--messages", 10, "--rounds", 1, "--json", report)
+            done = self.ended(0, "bench", "--target", "reference", "--backend", store, "--size",
+                              size,
+                              "--message-count", 10, "--rounds", 1, "--json-file", report)
             self.assertIn(f"--backend {store}", done.stdout)
             for row in json.loads(report.read_text())["values"]:
                 self.assertGreater(row["disk_bytes_per_message"]["median"], size)
@@ -50,8 +51,10 @@ class BenchTest(ProgramTest):
     @unittest.skipUnless(NATS_SERVER, "nats-server is not installed")
     def test_jetstream_is_measured_with_each_cipher(self):
         report = self.folder / "bench.json"
-        self.ended(0, "bench", "--target", "jetstream", "--server", NATS_SERVER, "--against-server",
-                   NATS_SERVER, "--size", 200, "--messages", 600, "--rounds", 3, "--json", report)
+        self.ended(0, "bench", "--target", "nats-server", "--server", NATS_SERVER,
+                   "--against-server",
+                   NATS_SERVER, "--size", 200, "--message-count", 600, "--rounds", 3,
+                   "--json-file", report)
         figures = json.loads(report.read_text())
         self.assertEqual([6, 4, 3], [len(figures[part])
                                      for part in ("values", "ratios_to_off", "ratios_to_other")])
@@ -68,7 +71,7 @@ class BenchTest(ProgramTest):
         program = self.write("server", f'#!/bin/sh\nfor config; do :; done\n'
                                        f'[ -f "$config" ] && {{ {script}; }}\n'
                                        f'exec {NATS_SERVER} "$@"\n', is_program=True)
-        return ("bench", "--target", "jetstream", "--server", program, *SMALL)
+        return ("bench", "--target", "nats-server", "--server", program, *SMALL)
 
     @unittest.skipUnless(NATS_SERVER, "nats-server is not installed")
     def test_jetstream_that_refuses_messages_gets_no_figures(self):

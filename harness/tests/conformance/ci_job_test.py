@@ -71,11 +71,10 @@ class ReferenceTest(ProgramTest):
         self.assertEqual(self.ci(scenario, "--known-failures", self.write("own", entry))[0], 1)
         self.ended(0, "run", "--target", "reference", scenario, "--root", root)
 
-    def test_crash_entries_of_a_user_replace_the_supplied_ones(self):
-        reason = "# Known: https://example.org/1\n"
-        without = self.write("without", reason + "crypto/ideal/empty_key may-pass # *\n")
-        self.assertEqual(self.ci("crash/stan/new_store", "--known-failures", without)[0], 0)
-        other = self.write("other", reason + "crash/stan/publish P1-acked # *\n")
+    def test_a_list_accepts_only_the_crash_defects_that_it_names(self):
+        named = self.write("named", "stan-9\n")
+        self.assertEqual(self.ci("crash/stan/new_store", "--known-failures", named)[0], 0)
+        other = self.write("other", "# https://example.org/1\ncrash/stan/publish P1-acked # *\n")
         self.assertEqual(self.ci("crash/stan/new_store", "--known-failures", other)[0], 1)
         self.ended(0, "run", "--target", "reference", "crypto/round_trip/aes_restart",
                    "--known-failures", other)
@@ -117,7 +116,8 @@ class JetstreamTest(ProgramTest):
         server = self.wrapper('echo "[INF] Store key: $(setting key)" >&2')
         paths = {suffix: self.folder / f"report.{suffix}" for suffix in ("md", "json", "html")}
         output = self.ended(1, "run", "--server", SERVER, "--server", server, STARTS, "--markdown",
-                            paths["md"], "--json", paths["json"], "--html", paths["html"]).stdout
+                            paths["md"], "--json-file", paths["json"], "--html",
+                            paths["html"]).stdout
         self.assertRegex(output, rf"(?s)\npassed +passed \+ H-[^\n]*{STARTS}  <>\n.*\nScorecard ")
         self.assertRegex(paths["md"].read_text(), r"(?s)Scenario that differs.*\| Question")
         self.assertIn("The results differ in 1 scenario", paths["html"].read_text())

@@ -26,21 +26,21 @@ class CompareTest(ProgramTest):
         self.assertIn(f"--case-file {self.folder}/seed-", done.stdout)
         for replay in self.folder.glob("seed-*.json"):
             self.assertLess(len(json.loads(replay.read_text())["steps"]), 10)
-            again = compare("inproc", "canary:plain", "--replay", replay)
+            again = compare("inproc", "canary:plain", "--case-file", replay)
             self.assertEqual(again.returncode, 1)
             self.assertIn("  step ", again.stdout)
-            self.assertEqual(compare("inproc", "inproc", "--replay", replay).returncode, 0)
+            self.assertEqual(compare("inproc", "inproc", "--case-file", replay).returncode, 0)
 
     def test_the_stores_of_a_replay_can_be_kept(self):
         case = self.write("case.json", json.dumps({
             "title": "A start", "suite": "conformance", "level": "MUST", "requirement": ["D-01"],
             "needs": ["file"], "steps": [{"start": {}}, {"stop": {}}], "expect": "model"}))
-        done = compare("inproc", "inproc", "--replay", case, "--keep", self.folder)
+        done = compare("inproc", "inproc", "--case-file", case, "--keep", self.folder)
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
         for side in ("left", "right"):
             self.assertTrue((self.folder / side / "server.dat").is_file())
         inside = case.rename(self.folder / "left/case.json")
-        done = compare("inproc", "inproc", "--replay", inside, "--keep", self.folder)
+        done = compare("inproc", "inproc", "--case-file", inside, "--keep", self.folder)
         self.assertEqual((done.returncode, inside.exists()), (64, True), done.stderr)
 
     def test_the_last_line_counts_what_the_user_has_accepted(self):
@@ -50,7 +50,7 @@ class CompareTest(ProgramTest):
 
     def test_what_cannot_be_done_is_a_usage_error(self):
         for arguments in (["inproc", "nobody"], ["inproc"], ["inproc", "inproc", "--jobs", "0"],
-                          ["inproc", "inproc", "--replay", "no such file"]):
+                          ["inproc", "inproc", "--case-file", "no such file"]):
             self.assertEqual(compare(*arguments).returncode, 64, arguments)
 
 

@@ -49,7 +49,8 @@ class WrapperTest(program.ProgramTest):
 
     def verdicts(self, target, *scenarios):
         report = self.folder / "report.json"
-        done = self.atrest("run", target, *scenarios, "--known-failures", "none", "--json", report)
+        done = self.atrest("run", target, *scenarios, "--known-failures", "none", "--json-file",
+                           report)
         self.assertTrue(report.exists(), done.stdout + done.stderr)
         return {each["id"]: each for each in json.loads(report.read_text())["scenarios"]}
 

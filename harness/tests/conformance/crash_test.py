@@ -105,7 +105,7 @@ runpy.run_path({str(PYTHON_ADAPTER)!r}, run_name="__main__")
 
 class JetstreamTest(Case):
     def test_an_interrupted_conversion_of_nats_server_is_found(self):
-        code, document = self.crash("crash/jetstream/change_cipher", "--target", "jetstream",
+        code, document = self.crash("crash/jetstream/change_cipher", "--target", "nats-server",
                                     "--model", "kill", "--no-tools", "--max-states", 8,
                                     "--known-failures", "none")
         self.assertEqual(code, 1)
@@ -117,11 +117,11 @@ class JetstreamTest(Case):
         for arguments, reason in (
                 (["--target", "inproc"], "not a process"),
                 (["--target", "sim"], "single server"),
-                (["--target", "jetstream", "jetstream/cluster/restart"], "needs a cluster"),
+                (["--target", "nats-server", "jetstream/cluster/restart"], "needs a cluster"),
                 (["--target", "reference", "--no-recording"], "cannot be recorded"),
                 (["--target", "reference", "crash/stan/publsh"], "crash/stan/publish"),
-                (["--target", "reference", "--replay", foreign], "workload.json"),
-                (["--target", "reference", "--replay", pathlib.Path("docs")], "not a crash state")):
+                (["--target", "reference", "--state", foreign], "workload.json"),
+                (["--target", "reference", "--state", pathlib.Path("docs")], "not a crash state")):
             self.assertIn(reason, self.ended(64, "crash", *arguments).stderr)
 
 

@@ -66,7 +66,7 @@ class RefusedWorkloadTest(program.ProgramTest):
             "needs": ["file", "jetstream"], "expect": "model",
             "steps": [{"start": {}}, {"make_stream": {"stream": "A", "subjects": ["a"]}},
                       {"publish": {"channel": "a", "payloads": ["the first order"]}}, *steps]}))
-        return self.ended(code, "crash", workload, "--target", "jetstream", "--server", SERVER,
+        return self.ended(code, "crash", workload, "--target", "nats-server", "--server", SERVER,
                           "--model", "kill", "--known-failures", "none", "--keep", "none",
                           "--no-tools", "--max-states", 2)
 
@@ -90,7 +90,7 @@ class BenchTest(program.ProgramTest):
         change(target)
         path = self.write("target.json", json.dumps(target))
         return self.ended(code, "bench", "--target", path, "--server", REFERENCE, "--size", 24,
-                          "--rounds", 1, "--messages", 5).stderr
+                          "--rounds", 1, "--message-count", 5).stderr
 
     def test_a_server_that_does_not_encrypt(self):
         self.assertIn("plaintext", self.bench(

@@ -58,7 +58,7 @@ class FileCallsTest(ProgramTest):
     def run_reported(self, code, *arguments, **how):
         """Returns the console's output and the JSON report."""
         path = self.folder / "report.json"
-        done = self.ended(code, *arguments, "--root", self.folder, "--json", path, **how)
+        done = self.ended(code, *arguments, "--root", self.folder, "--json-file", path, **how)
         return done.stdout, json.loads(path.read_text())
 
     def test_a_short_lived_file_of_an_adapter_is_found_and_found_again_in_the_saved_run(self):

@@ -35,7 +35,7 @@ class FindingsTest(ProgramTest):
         self.root = self.folder / "root"
         self.lists = self.root / "scenarios/known_failures"
         self.lists.mkdir(parents=True)
-        for name in ("fixtures", "harness", "scenarios/suites"):
+        for name in ("fixtures", "harness"):
             (self.root / name).symlink_to(ROOT / name)
         for name in ("requirements", PASSES, CRASHES):
             copy = self.root / f"scenarios/{name}.json"
@@ -49,7 +49,7 @@ class FindingsTest(ProgramTest):
     def arguments(self, suffix="", logs_key=False):
         wrapper = WRAPPER.format(python=sys.executable, version=self.release + suffix,
                                  logs_key=logs_key, server=SERVER)
-        return "--target", "jetstream", "--server", self.write("server", wrapper, is_program=True)
+        return "--target", "nats-server", "--server", self.write("server", wrapper, is_program=True)
 
     def run_on(self, code, *arguments, **server):
         return self.ended(code, "run", "--root", self.root, *self.arguments(**server),
@@ -75,13 +75,6 @@ class FindingsTest(ProgramTest):
         self.assertIn("# Reviewed: README.md\n", self.list.read_text())
         self.assertIn("\nKnown defects that ", self.run_on(0, "--strict", logs_key=True))
         self.run_on(0, "--strict")
-
-    def test_an_earlier_suite_version_has_no_further_findings_even_when_judged_again(self):
-        saved = self.folder / "saved"
-        options = ("--strict", "--known-failures", "none")
-        self.ended(0, "run", PASSES, *self.arguments(logs_key=True), *options,
-                   "--suite-version", "0.2", "--keep", saved)
-        self.ended(0, "judge", saved, *options)
 
     def test_a_release_without_a_list_is_compared_with_the_nearest(self):
         (self.lists / "jetstream-1.0.0.txt").touch()

@@ -48,7 +48,7 @@ class FuzzTest(ProgramTest):
 
         def failures(*more):
             path = self.folder / "report.json"
-            fuzz(*arguments, "--json", path, *more)
+            fuzz(*arguments, "--json-file", path, *more)
             return {(f["suite"], f["oracle"], f["requirement"]): f["count"]
                     for f in json.loads(path.read_text())["failures"]}
 
@@ -61,7 +61,7 @@ class FuzzTest(ProgramTest):
 
     def test_a_failure_is_minimised_saved_and_replayed(self):
         done = fuzz("--target", "inproc", "--property", "property/tamper/replay", "--cases", 1,
-                    "--known-failures", "none", "--keep", "kept", "--json", "report.json",
+                    "--known-failures", "none", "--keep", "kept", "--json-file", "report.json",
                     cwd=self.folder)
         self.assertEqual(done.returncode, CONFORMANCE_FAILED, done.stdout + done.stderr)
         report = json.loads((self.folder / "report.json").read_text())
@@ -78,12 +78,13 @@ class FuzzTest(ProgramTest):
 
     def test_a_case_is_repeated_by_the_command_that_is_shown(self):
         path = self.folder / "report.json"
-        fuzz("--target", "inproc", "--cases", 80, "--shrink-time", 0, "--json", path,
+        fuzz("--target", "inproc", "--cases", 80, "--shrink-time", 0, "--json-file", path,
              "--case-time", 50000, "--answer-ms", 7000, "--driver-seed", 3)
         failures = json.loads(path.read_text())["failures"]
         self.assertGreater(len(failures), 5)
         for failure in failures[:6]:
-            again = atrest(*shlex.split(failure["again"])[1:], "--shrink-time", 0, "--json", path)
+            again = atrest(*shlex.split(failure["again"])[1:], "--shrink-time", 0, "--json-file",
+                           path)
             repeated = json.loads(path.read_text())["failures"]
             self.assertIn((failure["requirement"], failure["message"]),
                           [(f["requirement"], f["message"]) for f in repeated], again.stdout)

@@ -73,13 +73,10 @@ class ChoiceTest(ProgramTest):
         self.assertGreater(len(named), 30)
         self.assertEqual(named - self.plan(), set())
 
-    def test_a_pinned_gate_stays_as_it_was_and_a_named_scenario_still_runs(self):
-        pinned, current = self.plan("--suite-version", "0.10"), self.plan()
-        self.assertEqual({one for one in pinned if one.startswith("crash/") or "cluster/" in one},
-                         {"jetstream/cluster/restart", "cluster/nodes/keys/restarted_node"})
-        left_out = sorted(pinned - current)
-        self.assertIn("short/chacha_to_aes/after_stop", left_out)
-        self.assertEqual(self.plan(*left_out), set(left_out))
+    def test_a_named_scenario_runs_although_the_gate_leaves_it_out(self):
+        left_out = "short/chacha_to_aes/after_stop"
+        self.assertNotIn(left_out, self.plan())
+        self.assertEqual(self.plan(left_out), {left_out})
 
 
 @unittest.skipUnless(SERVER, "there is no nats-server")
@@ -155,12 +152,6 @@ exec {shlex.quote(str(SERVER))} "$@"
         self.assertIn("What atrest cannot parse in them was only searched", log)
         self.gate(1, build, SERVER, scenario, "--strict", "--keep", self.folder / "kept")
         self.ended(1, "judge", self.folder / "kept")
-
-        known = ("--known-failures", self.folder / "known.txt")
-        job = ("run", "--ci", scenario, "--server", build, *known)
-        self.ended(0, *job, "--suite-version", "0.10", "--update")
-        self.assertIn("J-consumer-stored", known[1].read_text())
-        self.ended(0, *job)
 
     def test_renamed_files_that_the_server_does_not_read_again_are_a_loss(self):
         build = self.renaming("build", "*/obs/*/meta.inf", restore=":")

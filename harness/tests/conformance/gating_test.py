@@ -67,15 +67,14 @@ class ShardsTest(ProgramTest):
 class UpdateTest(ProgramTest):
     def test_a_selection_changes_only_its_own_entries(self):
         others = "crypto/ideal/downgrade # another\ncrypto/ideal/empty_key H-empty-key # *\n"
-        known = self.write("known.txt",
-                           f"# Suite version: 0.8\n\n# See README.md\n{others}{PASSES} # gone\n")
+        known = self.write("known.txt", f"# See README.md\n{others}{PASSES} # gone\n")
         arguments = ("run", "--target", "inproc", "--known-failures", known, PASSES, SWAP)
         self.ended(1, *arguments)
         changes = re.findall(r"(?m)^(added|dropped|changed|kept)\b.*?: (\S+)",
                              self.ended(0, *arguments, "--update").stdout)
-        self.assertEqual(set(changes), {("added", SWAP), ("dropped", PASSES)})
+        self.assertEqual(set(changes), {("added", "stan-12"), ("dropped", PASSES)})
         self.ended(0, *arguments)
-        self.assertIn(f"# Suite version: 0.8\n\n# See README.md\n{others}\n", known.read_text())
+        self.assertIn(f"# See README.md\n{others}\n", known.read_text())
 
     def test_the_results_of_a_failed_job_are_enough(self):
         known, results = self.folder / "known.txt", self.folder / "results.json"
@@ -85,8 +84,8 @@ class UpdateTest(ProgramTest):
         self.ended(1, "judge", results)
         self.ended(0, "judge", results, "--known-failures", known, "--update")
         self.ended(0, *job, "--known-failures", known)
-        # The supplied crash list no longer applies, and this workload has not been run.
-        self.ended(0, "run", "--ci", "--target", "reference", WORKLOAD, "--known-failures", known)
+        # That job has not shown the defect of this workload.
+        self.ended(1, "run", "--ci", "--target", "reference", WORKLOAD, "--known-failures", known)
 
     def test_what_cannot_be_updated_is_refused(self):
         known = ("--known-failures", self.folder / "known.txt")
@@ -117,7 +116,7 @@ class UnmeasuredTest(ProgramTest):
         self.assertEqual((code, document["scenarios"][0]["verdict"]), (0, "fail"))
         self.assertTrue(document["scenarios"][0]["defect"])
         self.assertIn("cannot tell whether such a defect has returned", str(document["notices"]))
-        known = self.write("known.txt", "# Suite version: 0.9\n")
+        known = self.write("known.txt", "")
         self.ended(1, "run", *self.build(), fixed, "--known-failures", known)
 
     def test_a_defect_fails_a_version_that_is_beyond_its_range(self):

@@ -83,8 +83,7 @@ class HarmTest(ServerTest):
         self.assertEqual(code, 0, text)
 
     def test_imitation_is_still_tested_on_request(self):
-        for how in (["--suite", "compatibility", "--strict"], ["--ci", "--suite-version", "0.8"]):
-            self.assertEqual(self.run_on(*CORRECT[3], *how)[0], 1, how)
+        self.assertEqual(self.run_on(*CORRECT[3], "--suite", "compatibility", "--strict")[0], 1)
 
     def test_a_harmless_difference_hides_no_later_loss(self):
         code, report, text = self.run_on(*CORRECT[3], "--ci", before=(
@@ -98,11 +97,9 @@ class HarmTest(ServerTest):
         self.assertEqual((code, row_of(report, "cipher-switch")["result"]), (1, "fails"), text)
 
     def test_expected_harm_counts_as_its_defect(self):
-        for how, known in (([], 1), (["--suite-version", "0.8"], 0)):
-            code, report, _ = self.run_on("", "crypto/encryption_off/aes_raw", *how)
-            row = row_of(report, "wrong-key")
-            self.assertEqual((code, row["counts"]["passed"], row["defects"]),
-                             (0, 1 - known, ["stan-13"] * known))
+        code, report, _ = self.run_on("", "crypto/encryption_off/aes_raw")
+        row = row_of(report, "wrong-key")
+        self.assertEqual((code, row["counts"]["passed"], row["defects"]), (0, 0, ["stan-13"]))
 
     def test_a_node_that_loses_the_race_to_bootstrap_is_not_blamed(self):
         code, _, text = self.run_on("", "cluster/nodes/keys/by_option", before=f"""

@@ -22,7 +22,7 @@ class JetstreamTest(ProgramTest):
                           "--json-file", report)
         document = json.loads(report.read_text())
         self.assertEqual((done.stderr, document["departures"]), ("", []))
-        self.assertGreaterEqual(document["counts"]["passed"], 5)
+        self.assertGreaterEqual(document["scorecard"]["counts"]["passed"], 5)
         if version == manual_examples.SHOWN_RELEASE:
             commands = manual_examples.commands_in((ROOT / "docs/reference/runs.md").read_text())
             shown, = (one for one in commands if one.text == manual_examples.DEMO)
@@ -32,8 +32,8 @@ class JetstreamTest(ProgramTest):
     def test_generated_histories_are_decided(self):
         # A case may meet a real bug of the server, which is a good result too.
         path = self.folder / "campaign.json"
-        done = atrest("fuzz", "--target", "jetstream", "--property", "property/jetstream/history",
-                      "--cases", 2, "--steps", 40, "--json", path,
+        done = atrest("fuzz", "--target", "nats-server", "--property", "property/jetstream/history",
+                      "--cases", 2, "--steps", 40, "--json-file", path,
                       "--features", "headers,buckets,deletes,redeliveries,stops")
         self.assertIn(done.returncode, (0, 1), done.stdout)
         document = json.loads(path.read_text())
@@ -46,25 +46,21 @@ class JetstreamTest(ProgramTest):
     def test_a_wrong_number_fails_a_run_and_its_saved_copy(self):
         """Every release has the defect js-112."""
         saved = self.folder / "saved"
-        done = self.ended(1, "run", "jetstream/state/removal_with_ack_all", "--target", "jetstream",
+        done = self.ended(1, "run", "jetstream/state/removal_with_ack_all", "--target",
+                          "nats-server",
                           "--known-failures", "none", "--keep", saved)
         self.assertIn("the number of unacknowledged messages is 1", done.stdout)
         self.assertIn("unacknowledged messages is 1", self.ended(1, "judge", saved).stdout)
 
-    def test_only_a_run_that_is_not_pinned_reads_the_state_and_publishes_at_the_end(self):
+    def test_a_run_reads_the_state_and_publishes_at_the_end(self):
         scenario = "jetstream/purges/keep"
-        for name, pin in (("latest", []), ("pinned", ["--suite-version", "0.6"])):
-            self.ended(0, "run", scenario, "--target", "jetstream", "--keep", self.folder / name,
-                       *pin)
-            steps = json.loads((self.folder / name / scenario / "kept.json").read_text())["steps"]
-            states = [one["observation"]["state"] for one in steps if "state" in one["observation"]]
-            if pin:
-                self.assertEqual([one for one in states if one["streams"] or one["outlines"]], [])
-            else:
-                self.assertTrue(states[-1]["streams"][0]["probes"][0]["has_arrived"])
+        self.ended(0, "run", scenario, "--target", "nats-server", "--keep", self.folder / "run")
+        steps = json.loads((self.folder / "run" / scenario / "kept.json").read_text())["steps"]
+        states = [one["observation"]["state"] for one in steps if "state" in one["observation"]]
+        self.assertTrue(states[-1]["streams"][0]["probes"][0]["has_arrived"])
 
     def test_an_unknown_feature_is_refused(self):
-        done = atrest("fuzz", "--target", "jetstream", "--features", "headers,bukets")
+        done = atrest("fuzz", "--target", "nats-server", "--features", "headers,bukets")
         self.assertEqual(done.returncode, 64)
         self.assertIn('no feature "bukets"; the features are headers, ', done.stderr)
 

@@ -2,11 +2,10 @@
 """Known defects are recognised anywhere, and hide only themselves: known_defects_test.py ATREST."""
 import json
 import shlex
-import shutil
 import unittest
 
 from support.jetstream_client import SERVER, server_series
-from support.program import ROOT, ProgramTest, atrest
+from support.program import ProgramTest, atrest
 
 # FAULT strikes before each start whose number, counted from 0, matches the pattern START.
 WRAPPER = r"""#!/bin/bash
@@ -68,22 +67,6 @@ class KnownDefectsTest(ProgramTest):
                 self.assertRegex(json.dumps(scenario["findings"]),
                                  f'beyond the known defect {defect}: [^"]*{failure}')
 
-    def test_a_register_of_release_0_6_gets_the_current_bounds(self):
-        root = self.folder / "root"
-        shutil.copytree(ROOT / "scenarios", root / "scenarios")
-        for name in ("docs", "fixtures", "harness"):
-            (root / name).symlink_to(ROOT / name)
-        register = root / "scenarios/defects.json"
-        defects = json.loads(register.read_text())
-        older = {"signature": [{"findings": ["stream_lost"], "log": "Error"}]}
-        arguments = ("run", "--ci", "jetstream/bystanders/update", "--root", root, "--server")
-        register.write_text(json.dumps([defect | older for defect in defects]))
-        self.ended(0, *arguments, SERVER)
-        self.assertIn("the stream OTHER is lost",
-                      self.ended(1, *arguments, self.wrapper(2, "rm -r OTHER")).stdout)
-        register.write_text(json.dumps([defects[0] | older, *defects[1:]]))
-        self.assertIn("log: an array is expected", self.ended(70, *arguments, SERVER).stderr)
-
     def test_a_crash_after_the_last_step_is_beyond_the_defect(self):
         if server_series() != (2, 10):
             self.skipTest("the defect is that of Debian 13's release")
@@ -134,14 +117,10 @@ class KnownDefectsTest(ProgramTest):
         self.assertRegex(document["scenarios"][0]["message"],
                          "undoing the removal of MINE/meta.sum does not bring back .*1.blk")
 
-    def test_a_saved_run_is_judged_alike_and_an_older_suite_is_not_bounded(self):
+    def test_a_saved_run_is_judged_alike(self):
         server, kept = self.wrapper(2, "rm -r OTHER"), self.folder / "kept"
         self.ended(1, "run", "jetstream/bystanders/update", "--server", server, "--keep", kept)
         self.assertIn("the stream OTHER is lost", self.ended(1, "judge", kept).stdout)
-        if server_series() == (2, 10):
-            arguments = ("run", "--ci", "jetstream/damage/bad_block_key", "--server",
-                         self.wrapper(1, "rm -r ORDERS"))
-            self.ended(0, *arguments, "--suite-version", "0.5")
 
     def test_a_scenario_of_ones_own_is_recognised_only_with_its_trigger(self):
         scenario = json.loads(json.dumps(OWN_SCENARIO))

@@ -32,14 +32,14 @@ def prove(*arguments):
     """The finished process and its report; None where it wrote none."""
     with tempfile.TemporaryDirectory() as directory:
         path = pathlib.Path(directory) / "matrix.json"
-        done = atrest("prove", "--quiet", "--json", path, *arguments)
+        done = atrest("prove", "--quiet", "--json-file", path, *arguments)
         return done, json.loads(path.read_text()) if path.exists() else None
 
 
 @functools.cache
 def one_proof():
     """A proof that several tests examine. It names its target twice."""
-    return prove("--faults", "key/without-channel", "--target", "inproc", "--target", "inproc",
+    return prove("--match", "key/without-channel", "--target", "inproc", "--target", "inproc",
                  "--cases", "40", "--seed", "7")
 
 
@@ -61,7 +61,7 @@ class GateTest(unittest.TestCase):
         self.assertGreaterEqual(100 * figures["quick"], QUICK_PERCENT * of_servers)
 
     def test_no_variant_differs_in_what_its_row_does_not_name(self):
-        _, report = prove("--faults", "variant/*", "--target", "inproc", "--cases", "40")
+        _, report = prove("--match", "variant/*", "--target", "inproc", "--cases", "40")
         self.assertEqual({fault["name"]: fault["unnamed"] for fault in report["faults"]
                           if fault["unnamed"]}, {})
 
@@ -80,7 +80,7 @@ class ProveTest(unittest.TestCase):
 
     def test_a_kill_names_the_command_that_shows_it_again(self):
         # This fault leaves the format alone. A run would give another format as its only cause.
-        _, report = prove("--faults", "cipher/opens-as-selected", "--target", "inproc", "--cases",
+        _, report = prove("--match", "cipher/opens-as-selected", "--target", "inproc", "--cases",
                           "40", "--seed", "7")
         [fault] = report["faults"]
         kills = [kill for kill in fault["kills"] if kill["suite"] == "conformance"]
@@ -94,7 +94,7 @@ class ProveTest(unittest.TestCase):
             self.assertIn(kill["requirement"], done.stdout)
 
     def test_a_fault_of_cluster_nodes_is_tried_on_simulated_clusters(self):
-        done, report = prove("--faults", "role/follower-stores-in-clear", "--quick")
+        done, report = prove("--match", "role/follower-stores-in-clear", "--quick")
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
         [fault] = report["faults"]
         self.assertEqual((fault["target"], fault["outcome"]), ("sim", "killed"))
@@ -108,7 +108,7 @@ class ProveTest(unittest.TestCase):
         self.assertEqual(without.returncode, 0, without.stdout)
 
     def test_a_fault_of_the_sql_store_is_tried_on_its_database(self):
-        done, report = prove("--faults", "sql/max-sequence-not-saved", "--quick")
+        done, report = prove("--match", "sql/max-sequence-not-saved", "--quick")
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
         kill = next(kill for kill in report["faults"][0]["kills"] if kill["stated"])
         self.assertIn("--target reference --backend postgres --fault sql/", kill["replay"])
@@ -120,21 +120,21 @@ class ProveTest(unittest.TestCase):
         self.assertEqual(report["options"]["target"], "inproc")
 
     def test_where_no_report_can_be_written_nothing_is_run(self):
-        for option in ("--json", "--markdown"):
+        for option in ("--json-file", "--markdown"):
             done = atrest("prove", option, "/no/such/folder/report", "--target", "inproc")
             self.assertEqual(done.returncode, USAGE, done.stdout)
             self.assertIn("cannot write /no/such/folder/report", done.stderr)
             self.assertNotIn("the reference as it is", done.stderr)
 
     def test_a_run_can_be_repeated(self):
-        arguments = ["--faults", "nonce/from-the-size", "--target", "inproc", "--cases", "20",
+        arguments = ["--match", "nonce/from-the-size", "--target", "inproc", "--cases", "20",
                      "--seed", "9"]
         kills = [[(fault["name"], fault["kills"]) for fault in prove(*arguments)[1]["faults"]]
                  for _ in range(2)]
         self.assertEqual(*kills)
 
     def test_what_cannot_be_proven(self):
-        self.assertEqual(prove("--faults", "no/such*")[0].returncode, NOTHING_RUN)
+        self.assertEqual(prove("--match", "no/such*")[0].returncode, NOTHING_RUN)
         done, report = prove("--target", "nats-streaming-server")
         self.assertEqual((done.returncode, report), (USAGE, None))
         self.assertIn("inproc, reference and sim", done.stderr)

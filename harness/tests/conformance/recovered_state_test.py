@@ -67,10 +67,9 @@ class RecoveredStateTest(ProgramTest):
         update = {"make_consumer": {**CONSUMER["make_consumer"], "description": "a later remark"}}
         self.replay(0, SERVER, START, STREAM, CONSUMER, STOP, START, update, {"kill": {}}, START)
 
-    def test_an_earlier_suite_does_not_compare_settings(self):
+    def test_a_written_scenario_compares_settings(self):
         job = ("run", "--ci", "jetstream/restart/three_starts", "--server", self.build(AGES))
         self.assertIn("max_age", self.ended(1, *job).stdout)
-        self.ended(0, *job, "--suite-version", "0.7")
 
     def crash(self, code, build, *more):
         workload = self.scenario(PLAIN, STREAM, CONSUMER, PUBLISH, {**PUBLISH, "as": "crash-from"},

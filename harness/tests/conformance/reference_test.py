@@ -32,7 +32,7 @@ class Case(ProgramTest):
                       and each["message"] not in LACKING]
         self.assertEqual(unexpected, [])
         self.assertEqual(code, 0)
-        self.assertGreaterEqual(document["counts"]["scenarios"], at_least)
+        self.assertGreaterEqual(document["scorecard"]["counts"]["scenarios"], at_least)
 
     def run_all_of(self, *patterns, at_least):
         code, document = self.report("run", *patterns, "--target", "reference", "--strict",

@@ -54,9 +54,6 @@ class RowsTest(program.ProgramTest):
         self.assertIn("crypto/key_rotation/new_key_alone+kill",
                       [one["id"] for one in report["scenarios"]])
 
-    def test_a_frozen_suite_has_its_own_part_of_a_row(self):
-        self.ended(0, "run", "cipher-switch", "--target", "inproc", "--suite-version", "0.1")
-
     def test_the_rows_cover_the_suite_and_a_folder_keeps_its_meaning(self):
         self.assertEqual(self.listed(*ROWS), self.listed())
         self.assertEqual(self.listed("cluster"), self.listed("cluster/*"))

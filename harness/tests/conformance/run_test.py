@@ -10,7 +10,6 @@ import shlex
 import shutil
 import signal
 import subprocess
-import sys
 import unittest
 import xml.etree.ElementTree as ElementTree
 
@@ -111,7 +110,7 @@ class InterruptionTest(RunTest):
         junit, report, page = (self.folder / name for name in ("j.xml", "r.json", "r.html"))
         run = subprocess.Popen(
             [ATREST, "run", "crypto", "--target", "reference", "--server", server, "--junit", junit,
-             "--json", report, "--html", page, *arguments], cwd=ROOT, text=True,
+             "--json-file", report, "--html", page, *arguments], cwd=ROOT, text=True,
             stdout=subprocess.PIPE, stderr=subprocess.PIPE,
             env={**os.environ, "STARTS": str(starts), "TMPDIR": str(temporary),
                  "SERVER": str(pathlib.Path(ATREST).parent / "atrest-server")})
@@ -124,7 +123,7 @@ class InterruptionTest(RunTest):
         done = sum(not one.get("for_other_server") for one in document["scenarios"])
         self.assertGreater(done, 0)
         self.assertEqual(document["exit"], 128 + how)
-        self.assertEqual(document["counts"]["errors"], 0)
+        self.assertNotIn("harness-error", {one["verdict"] for one in document["scenarios"]})
         self.assertRegex(printed, rf"\nINTERRUPTED: {done} of \d+ scenarios completed")
         self.assertEqual(len(ElementTree.parse(junit).findall(SCENARIO_CASES)), done)
         error = ElementTree.parse(junit).find("testsuite[@name='run']/testcase/error")
@@ -153,7 +152,7 @@ class AgainTest(RunTest):
 
 class ComparisonTest(RunTest):
     def test_a_report_that_cannot_be_written_costs_no_run(self):
-        for option in ("--json", "--html"):
+        for option in ("--json-file", "--html"):
             done = atrest("run", "--target", "inproc", "--target", "canary:plain", option,
                           self.folder / "none" / "report")
             self.assertEqual((done.returncode, done.stdout), (64, ""))
@@ -234,7 +233,8 @@ class KnownFailuresTest(RunTest):
     def test_what_is_listed_fails_nothing(self):
         code, document = self.with_list(f"# unreviewed\n{self.SWAP} # {self.MESSAGE}\n", self.SWAP,
                                         "--strict")
-        self.assertEqual((code, document["departures"], document["counts"]["known"]), (0, [], 1))
+        self.assertEqual((code, document["departures"]), (0, []))
+        self.assertEqual(document["scorecard"]["counts"]["known"], 1)
 
     def test_everything_else_fails_the_run(self):
         entry = f"# unreviewed\n{self.SWAP} # {self.MESSAGE}\n"
@@ -281,7 +281,7 @@ class KnownFailuresTest(RunTest):
         self.assertIn("\nadded: ", done.stdout)
         self.assertEqual(self.report(*arguments, "--strict")[0], 0)
         text = known.read_text()
-        self.assertTrue(text.partition("\n\n")[2].startswith(
+        self.assertTrue(text.startswith(
             f"# mine: https://example.org/7\n{self.SWAP} # {self.MESSAGE}\n\n"), text)
         self.assertIn("# unreviewed\n", text)
 
@@ -299,61 +299,12 @@ class KnownFailuresTest(RunTest):
                          (64, f"atrest: {known}:1: no reason stands above the entry\n"))
 
 
-class VersionTest(RunTest):
-    def setUp(self):
-        super().setUp()
-        self.root = self.root_with("crypto/round_trip/aes_restart")
-        self.version = self.root / "scenarios/suites/test-1.json"
-
-    def freeze(self):
-        (self.root / "ci/data").mkdir(parents=True)
-        script = shutil.copy(ROOT / "ci/data/freeze_suite.py", self.root / "ci/data")
-        subprocess.run([sys.executable, script, "test-1"], check=True, stdout=subprocess.DEVNULL)
-
-    def run_version(self, *arguments):
-        return self.report(*arguments, "--suite-version", "test-1", "--root", self.root)
-
-    def test_what_came_later_is_not_run(self):
-        self.freeze()
-        later = self.root / "scenarios/crypto/round_trip/later.json"
-        shutil.copy(self.root / "scenarios/crypto/round_trip/aes_restart.json", later)
-        document = self.run_version("crypto/round_trip", "--target", "inproc")[1]
-        ids = [each["id"] for each in document["scenarios"]]
-        self.assertIn("crypto/round_trip/aes_restart", ids)
-        self.assertNotIn("crypto/round_trip/later", ids)
-
-    def test_a_changed_scenario_is_refused(self):
-        self.freeze()
-        path = self.root / "scenarios/crypto/round_trip/aes_restart.json"
-        path.write_text(path.read_text().replace("\"title\": \"", "\"title\": \"Not "))
-        done = self.ended(70, "run", "--target", "inproc", "--suite-version", "test-1", "--root",
-                          self.root)
-        self.assertIn("aes_restart.json is not as it was frozen in test-1", done.stderr)
-
-    def test_requirements_that_came_later_do_not_count(self):
-        shutil.copytree(ROOT / "scenarios", self.root / "scenarios", dirs_exist_ok=True)
-        self.freeze()
-        frozen = json.loads(self.version.read_text())
-        frozen["requirements"] = [each for each in frozen["requirements"] if each == "D-13"]
-        self.version.write_text(json.dumps(frozen))
-        document = self.run_version("--target", "canary:plain", "--depth", 1)[1]
-        # Like an expectation, an experiment is the question of the scenario that cites it.
-        experiments = ("H-equal-ciphertexts", "A-key-dependent")
-        oracles = {each["oracle"] for each in document["scenarios"]
-                   if each["verdict"] == "fail" and each["requirement"] not in experiments}
-        self.assertNotIn("disk", oracles)
-
-    def test_an_unknown_version_is_wrong_usage(self):
-        self.assertEqual(
-            atrest("run", "--target", "inproc", "--suite-version", "none").returncode, 64)
-
-
 class DisputeTest(RunTest):
     def test_a_dispute_is_no_failure(self):
         code, document = self.report("crypto/disputed", "--target", "reference")
         self.assertEqual(code, 0)
         self.assertEqual({each["verdict"] for each in document["scenarios"]}, {"disputed"})
-        self.assertEqual(document["counts"]["disputed"], len(document["scenarios"]))
+        self.assertEqual(document["scorecard"]["counts"]["disputed"], len(document["scenarios"]))
         listed = {each["id"]: each for each in json.loads(
             atrest("list", "--disputes", "--json").stdout)}
         for each in document["scenarios"]:
@@ -376,7 +327,7 @@ class KeepTest(RunTest):
             kept, judged = self.folder / target, self.folder / "judged.json"
             code, run = self.report("crypto/wrong_key", "crypto/tampering", "--quick", "--target",
                                     target, "--keep", kept, "--jobs", 2)
-            done = atrest("judge", kept, "--json", judged)
+            done = atrest("judge", kept, "--json-file", judged)
             self.assertEqual((done.returncode, done.stderr), (code, ""))
             again = json.loads(judged.read_text())
             names = ("id", "verdict", "oracle", "requirement", "message", "trace", "log")
@@ -387,7 +338,7 @@ class KeepTest(RunTest):
         own, kept, judged = (self.folder / name for name in ("bug.json", "kept", "judged.json"))
         shutil.copy("scenarios/crypto/round_trip/aes_restart.json", own)
         atrest("replay", own, "--target", "canary:plain", "--keep", kept)
-        atrest("judge", kept, "--json", judged)
+        atrest("judge", kept, "--json-file", judged)
         advised = json.loads(judged.read_text())["scenarios"][0]["replay"]
         self.assertEqual(atrest(*advised.split()[1:]).returncode, 1, advised)
 

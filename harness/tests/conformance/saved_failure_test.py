@@ -33,7 +33,8 @@ class SavedFailureTest(ProgramTest):
         return done.stdout
 
     def test_a_crash_state_of_nats_server_is_reproduced(self):
-        _, document = self.report("crash", "crash/jetstream/change_cipher", "--target", "jetstream",
+        _, document = self.report("crash", "crash/jetstream/change_cipher", "--target",
+                                  "nats-server",
                                   "--model", "kill", "--no-tools", "--no-unencrypted",
                                   "--max-states", 8, "--keep", self.folder / "states")
         crash = document["scenarios"][0]["crash"]
@@ -50,22 +51,22 @@ class SavedFailureTest(ProgramTest):
     def test_a_loss_is_reproduced_from_an_empty_store_and_not_without_its_cause(self):
         # Release 2.9 loses the bucket without a key, and later releases under a wrong key.
         key = "no_key" if server_series() < (2, 10) else "wrong_key"
-        folder = self.saved(f"jetstream/keys/{key}_and_bucket_opened", "jetstream")
+        folder = self.saved(f"jetstream/keys/{key}_and_bucket_opened", "nats-server")
         self.reproduce(REPRODUCED, folder)
         shutil.copy(folder / "server.conf", folder / "server-2.conf")
         # From 2.11 on, the wrong key also makes an earlier step fail. Without it, that step departs
         # from the report too, so the script cannot tell whether it has tested the same thing.
         answer = NOT_REPRODUCED if server_series() < (2, 11) else UNKNOWN
-        self.assertIn('"green"', self.reproduce(answer, folder))
+        self.assertIn('"green 7Hq2Lm9Xz"', self.reproduce(answer, folder))
 
     def test_a_key_in_the_log_is_found_but_not_printed(self):
-        folder = self.saved("jetstream/disk/reload", "jetstream")
+        folder = self.saved("jetstream/disk/reload", "nats-server")
         output = self.reproduce(REPRODUCED, folder) + (folder / "REPORT.md").read_text()
         for key in json.loads((folder / "scenario.json").read_text())["keys"].values():
             self.assertNotIn(key, output)
 
     def test_what_only_a_store_reader_sees_gets_no_reproducer(self):
-        folder = self.saved("jetstream/disk/erased", "jetstream")
+        folder = self.saved("jetstream/disk/erased", "nats-server")
         self.assertFalse((folder / "reproduce.sh").exists())
         self.assertIn("\n    atrest replay js-33 --server ", (folder / "REPORT.md").read_text())
         self.assertIn("cannot check", self.reproduce(UNKNOWN, folder, script="steps.sh"))
@@ -100,7 +101,7 @@ class SavedFailureTest(ProgramTest):
         if server_series() >= (2, 15):
             self.skipTest("from 2.15 on, a restore writes no plaintext, so that step does not fail")
         _, document = self.report("run", "jetstream/backup/restore", "jetstream/disk/reload",
-                                  "--target", "jetstream", "--keep", self.folder / "run")
+                                  "--target", "nats-server", "--keep", self.folder / "run")
         self.assertIn("/disk/reload/REPORT.md", json.dumps(document))
         self.assertRegex((self.folder / "run/jetstream/backup/restore" / "REPORT.md").read_text(),
                          r"cannot perform .*step 7 \(restore ORDERS.* by hand")
@@ -112,7 +113,7 @@ class SavedFailureTest(ProgramTest):
         path = self.folder / "fuzz.json"
         self.ended(0, "fuzz", "--target", "reference", "--property", "property/tamper/replay",
                    "--cases", 1, "--keep", self.folder / "kept", "--shrink-time", 600,
-                   "--json", path)
+                   "--json-file", path)
         [report] = [pathlib.Path(one["report"]) for one in json.loads(path.read_text())["failures"]
                     if one["requirement"] == "H-replay"]
         self.assertIn("a copy of `start-store/`", report.read_text())
@@ -148,7 +149,7 @@ class SavedFailureTest(ProgramTest):
                                    "payloads": [text, "\0long" * 2000, "@a", "", "\0\n\u00e9\0"]}},
                       {"read": {"channel": "S", "from": "first"}, "as": "all"}],
             "expect": [{"step": "all", "receives": []}]}))
-        folder = self.saved("own/texts", "jetstream", "--root", root)
+        folder = self.saved("own/texts", "nats-server", "--root", root)
         self.assertIn(text, self.reproduce(REPRODUCED, folder))
         self.assertEqual(list(self.folder.glob("made")), [])
         self.assertIn(r"\<b\>", (folder / "REPORT.md").read_text().splitlines()[0])

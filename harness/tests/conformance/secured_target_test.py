@@ -23,7 +23,7 @@ JETSTREAM, STAN = "jetstream/disk/encrypted", "crypto/round_trip/capital_letters
 AWKWARD = 'x7,Tk9mQz4471}LwPe83Rd"Hv5\\nB2c Xy<é%41Jq6sU0'
 TRACE = "jetstream/config/log_trace"
 LISTEN = ["-a", "127.0.0.1", "-p", "{port}"]
-SMALL_BENCH = ("bench", "--rounds", 1, "--messages", 50, "--size", 20000)
+SMALL_BENCH = ("bench", "--rounds", 1, "--message-count", 50, "--size", 20000)
 
 
 def verdicts_in(report):
@@ -60,7 +60,7 @@ class SecuredTest(ProgramTest):
         """Returns the folder of the saved failure."""
         out = self.folder / "out"
         out.mkdir()
-        reports = [word for kind in ("json", "junit", "html", "markdown")
+        reports = [word for kind in ("json-file", "junit", "html", "markdown")
                    for word in (f"--{kind}", out / kind)]
         done = self.ended(1, "run", STAN, "--keep", out / "kept", *reports, *arguments)
         self.assertNotIn(PASSWORD, done.stdout + done.stderr)
@@ -71,7 +71,7 @@ class SecuredTest(ProgramTest):
     def saves_no_part(self, secret, *arguments):
         """Saves a run, searches all of its output, and returns the saved files."""
         out = pathlib.Path(tempfile.mkdtemp(dir=self.folder))
-        done = atrest("run", *arguments, "--keep", out / "kept", "--json", out / "json",
+        done = atrest("run", *arguments, "--keep", out / "kept", "--json-file", out / "json",
                       "--junit", out / "junit", "--html", out / "html", "--verbose")
         self.assertIn(done.returncode, (0, 1), done.stdout + done.stderr)
         files = contents(out) | {"console": (done.stdout + done.stderr).encode()}

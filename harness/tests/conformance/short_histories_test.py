@@ -83,7 +83,8 @@ class AdapterTest(ProgramTest):
         for trait in ("fixed", "lacks-switch"):
             with self.subTest(trait):
                 job = ("run", "--ci", SWITCH_BACK, "--depth", 1)
-                self.assertEqual(self.report(*job, *store(trait))[1]["counts"]["skipped"], 1)
+                card = self.report(*job, *store(trait))[1]["scorecard"]
+                self.assertEqual(card["counts"]["skipped"], 1)
                 code, report = self.report(*job, *store(trait, "second-leaks-payload"))
                 self.assertEqual((code, harm_in(report)), (1, [("plain: large", 2, "")]))
 
@@ -95,18 +96,13 @@ class AdapterTest(ProgramTest):
         self.assertEqual((code, bound["tried"]), (0, bound["histories"]))
         self.assertTrue(pathlib.Path(f"{adapter}.asked").exists())
 
-    def test_a_list_of_the_previous_release_still_names_the_shortest_history(self):
-        job = ("run", SWITCH, *store("drops-sixth"), "--known-failures", self.folder / "known.txt")
-        self.ended(0, *job, "--suite-version", "0.10", "--update")
-        self.assertIn('"plain: one, many"', (self.folder / "known.txt").read_text())
-        self.ended(0, *job)
-
     def test_a_refusal_is_no_failure_unless_it_destroys_something(self):
         code, report = self.report("run", "short", *store("fixed"), "--depth", 1)
-        self.assertEqual((code, report["counts"]["skipped"], report["counts"]["passed"]), (0, 6, 6))
+        counts = report["scorecard"]["counts"]
+        self.assertEqual((code, counts["skipped"], counts["passed"]), (0, 6, 6))
         code, report = self.report("run", "short/wrong_key", *store("discards-on-key"),
                                    "--depth", 1)
-        self.assertEqual((code, report["counts"]["failed"]), (1, 1))
+        self.assertEqual((code, report["scorecard"]["counts"]["failed"]), (1, 1))
         self.assertIn("plain: one", [found[0] for found in harm_in(report)])
 
     def test_a_store_that_has_refused_a_change_is_opened_with_its_old_settings(self):
@@ -155,16 +151,6 @@ class ReportTest(ProgramTest):
         self.assertEqual(rows, {"encrypted": "payloads", "first_key": "plaintext-store",
                                 "aes_to_chacha": "cipher-switch", "chacha_to_aes": "cipher-switch",
                                 "wrong_key": "wrong-key", "no_key": "wrong-key"})
-
-    def test_a_pinned_suite_has_no_short_histories(self):
-        _, report = self.report("run", "wrong-key", "--target", "inproc", "--quick",
-                                "--suite-version", "0.9")
-        self.assertNotIn("bound", row_of(report, "wrong-key"))
-
-    def test_a_pinned_suite_keeps_its_kinds_of_channel(self):
-        _, report = self.report("run", SWITCH, "--target", "inproc", "--depth", 0,
-                                "--suite-version", "0.10")
-        self.assertEqual(row_of(report, "cipher-switch")["bound"]["histories"], 2)
 
     def test_each_trial_of_a_group_shows_where_its_own_time_went(self):
         path = self.folder / "run.json"

@@ -46,8 +46,8 @@ class SimulateTest(unittest.TestCase):
                             runs[0].splitlines()[-2])
 
     def test_trace_is_a_line_an_event_and_changes_nothing(self):
-        plain = simulate("--seed", 4, "--ops", 50, "--faults", "kill,loss")
-        traced = simulate("--seed", 4, "--ops", 50, "--faults", "kill,loss", "--trace")
+        plain = simulate("--seed", 4, "--ops", 50, "--inject", "kill,loss")
+        traced = simulate("--seed", 4, "--ops", 50, "--inject", "kill,loss", "--trace")
         self.assertEqual(plain.stdout.splitlines()[-2], traced.stdout.splitlines()[-2])
         events = traced.stdout.splitlines()[1:-2]
         self.assertGreater(len(events), 500)
@@ -59,7 +59,7 @@ class SimulateTest(unittest.TestCase):
     def test_many_seeds_give_shares_and_json(self):
         with tempfile.TemporaryDirectory() as folder:
             report = pathlib.Path(folder, "report.json")
-            done = simulate("--seeds", "1..8", "--jobs", 2, "--ops", 100, "--json", report)
+            done = simulate("--seeds", "1..8", "--jobs", 2, "--ops", 100, "--json-file", report)
             self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
             self.assertIn("passed, exit 0: 8 of 8 seeds run", done.stdout)
             self.assertRegex(done.stdout, r"seeds that saw a cipher switch \d+ %;")
@@ -79,27 +79,27 @@ class SimulateTest(unittest.TestCase):
         self.assertRegex(done.stdout, r"(?m)^swapped_log +damaging .*\n +0.25.6: accepted")
 
     def test_seeds_that_time_did_not_suffice_for_are_told(self):
-        done = simulate("--seeds", "1..100000", "--time", 1, "--ops", 20, "--faults", "none")
+        done = simulate("--seeds", "1..100000", "--time", 1, "--ops", 20, "--inject", "none")
         self.assertRegex(done.stdout, r"exit 0: \d+ of 100000 seeds run in the time of --time")
         self.assertEqual(done.returncode, 0)
 
     def test_damage_is_documented_and_has_names(self):
-        done = simulate("--seeds", "1..6", "--jobs", 2, "--faults", "plain_log")
+        done = simulate("--seeds", "1..6", "--jobs", 2, "--inject", "plain_log")
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
         self.assertIn("finding N1 node ", done.stdout)
 
     def test_losses_that_the_real_server_has_are_found_by_name(self):
         for arguments, name in (
-                (("--seed", 328, "--ops", 300, "--faults", "swarm,wrong_key"), "forgotten-channel"),
-                (("--seed", 24, "--faults", "swarm,wrong_key"), "quorum-lost")):
+                (("--seed", 328, "--ops", 300, "--inject", "swarm,wrong_key"), "forgotten-channel"),
+                (("--seed", 24, "--inject", "swarm,wrong_key"), "quorum-lost")):
             done = simulate(*arguments)
             self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
             self.assertIn(f"finding {name} node ", done.stdout)
 
     def test_usage(self):
         for arguments, why in (
-                (("--faults", "fire"), 'no fault is called "fire"'),
-                (("--nodes", 0), "a cluster has 1 to 9 nodes"),
+                (("--inject", "fire"), 'no fault is called "fire"'),
+                (("--node-count", 0), "a cluster has 1 to 9 nodes"),
                 (("--seeds", "5..4"), "A must not be greater than B"),
                 (("--seeds", "x"), "--seeds must have the form A..B")):
             done = simulate(*arguments)

@@ -49,7 +49,7 @@ def all_of(pool: concurrent.futures.Executor, atrest: str,
 
 def compare(atrest: str, other: str, seeds: str) -> int:
     first, last = map(int, seeds.split(".."))
-    runs = [["--seed", str(seed), "--faults", "swarm"] for seed in range(first, last + 1)]
+    runs = [["--seed", str(seed), "--inject", "swarm"] for seed in range(first, last + 1)]
     with concurrent.futures.ThreadPoolExecutor(JOBS) as pool:
         ours, theirs = all_of(pool, atrest, runs), all_of(pool, other, runs)
     different = 0

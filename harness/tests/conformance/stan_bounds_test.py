@@ -46,12 +46,11 @@ class StanBoundsTest(ProgramTest):
                 self.assertIn(f"beyond the known defect {defect}: acknowledged messages are lost: "
                               f"{lost}", json.dumps(scenario["findings"]))
 
-    def test_a_saved_run_is_judged_alike_and_an_older_suite_is_not_bounded(self):
+    def test_a_saved_run_is_judged_alike(self):
         _, name, start, fault, _ = LARGER_LOSSES[0]
         arguments, kept = ("run", "--ci", name, *self.target(start, fault)), self.folder / "kept"
         self.ended(1, *arguments, "--keep", kept)
         self.assertIn("beyond the known defect stan-2", self.ended(1, "judge", kept).stdout)
-        self.ended(0, *arguments, "--suite-version", "0.6")
 
     def test_a_refused_start_leaves_the_extent_unknown(self):
         code, document = self.report("run", "--ci", LARGER_LOSSES[0][1],

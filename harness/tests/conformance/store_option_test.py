@@ -17,7 +17,7 @@ SKIPPED = "store/slices/by_count"
 
 
 def on(store):
-    return "--target", "reference", "--store", store
+    return "--target", "reference", "--backend", store
 
 
 def verdicts(document):
@@ -62,14 +62,14 @@ class StoreOptionTest(ProgramTest):
     def test_fuzz_and_compare(self):
         self.ended(0, "fuzz", *on("mysql"), "--property", "property/crypto/round_trip",
                    "--cases", 2, "--steps", 8)
-        done = self.ended(0, "compare", "reference", "reference", "--store", "mysql",
+        done = self.ended(0, "compare", "reference", "reference", "--backend", "mysql",
                           "--cases", 2, "--steps", 10)
         self.assertIn("2 of 2 cases equal", done.stdout)
 
     def test_what_cannot_work_is_refused(self):
         for arguments, text in (
                 (("crash", *on("postgres")), "cannot test an SQL store"),
-                (("run", "--target", "inproc", "--store", "mysql"), "needs a NATS Streaming"),
+                (("run", "--target", "inproc", "--backend", "mysql"), "needs a NATS Streaming"),
                 (("run", *on("oracle")), "file, postgres and mysql")):
             self.assertIn(text, self.ended(64, *arguments).stderr)
         done = self.ended(2, "run", KNOWN, *on("postgres"), ATREST_DATABASE_PATH="")

@@ -41,9 +41,9 @@ class StrangerTest(ProgramTest):
         self.assertEqual(self.verdicts("--server", SERVER, "--jobs", 4, *SAMPLE),
                          (0, ["pass"] * 3 + ["finding"] + ["pass"] * 7))
 
-    def test_the_target_reference_runs_a_frozen_raft_scenario(self):
-        self.assertEqual(self.verdicts("--target", "reference", "--suite-version", "0.7",
-                                       "cluster/raft_log/sealed_aes"), (0, ["pass"]))
+    def test_the_target_reference_runs_a_raft_scenario(self):
+        self.assertEqual(self.verdicts("--target", "reference", "cluster/raft_log/sealed_aes"),
+                         (0, ["pass"]))
 
     def test_the_messages_of_a_node_do_not_stand_in_for_its_raft_log(self):
         server = self.server_with(f"-cluster_log_path {shlex.quote(str(self.folder))}/raft$$")

@@ -83,11 +83,9 @@ class StreamingTest(WaysTest):
             self.assertEqual(self.run_with(fault, HISTORY, *(f"{HISTORY}+{it}" for it in marks))[1],
                              {"": "pass", **dict.fromkeys(marks, "skipped")})
 
-    def test_a_pinned_suite_has_no_ways(self):
-        for pin, has_ways in (([], True), (["--suite-version", "0.9"], False)):
-            _, report = self.report("run", "--ci", f"{HISTORY}*", "--target", "inproc", *pin)
-            ids = {each["id"] for each in report["scenarios"]}
-            self.assertEqual(any("+key." in each for each in ids), has_ways)
+    def test_ci_runs_the_ways(self):
+        _, report = self.report("run", "--ci", f"{HISTORY}*", "--target", "inproc")
+        self.assertTrue(any("+key." in each["id"] for each in report["scenarios"]))
 
 
 @unittest.skipUnless(SERVER, "there is no nats-server")

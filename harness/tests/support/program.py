@@ -72,11 +72,10 @@ class ProgramTest(unittest.TestCase):
     def root_with(self, *scenarios: str) -> pathlib.Path:
         """Makes a --root with only these scenarios, for an option that runs the whole suite."""
         root = self.folder / "root"
-        for name in ("version.txt", "requirements.json", *(f"{one}.json" for one in scenarios)):
+        for name in ("requirements.json", *(f"{one}.json" for one in scenarios)):
             copy = root / "scenarios" / name
             copy.parent.mkdir(parents=True, exist_ok=True)
             shutil.copy(ROOT / "scenarios" / name, copy)
-        shutil.copytree(ROOT / "scenarios/suites", root / "scenarios/suites")
         for name in ("fixtures", "harness"):
             (root / name).symlink_to(ROOT / name)
         return root
@@ -90,6 +89,6 @@ class ProgramTest(unittest.TestCase):
     def report(self, verb: str, *arguments: object, **how: Any) -> tuple[int, Any]:
         """The exit code of a run, and its JSON report."""
         path = self.folder / "report.json"
-        done = atrest(verb, *arguments, "--quiet", "--json", path, **how)
+        done = atrest(verb, *arguments, "--quiet", "--json-file", path, **how)
         self.assertEqual(done.stderr, "")
         return done.returncode, json.loads(path.read_text())

@@ -22,7 +22,7 @@ class LargeStoreTest(ProgramTest):
         self.last = self.store / f"foo/msgs.{SLICES}.dat"
 
     def sealed(self, key):
-        self.ended(0, "reseal", self.folder / "clear", "--seal-with", self.write("key", key),
+        self.ended(0, "reseal", self.folder / "clear", "--new-key-file", self.write("key", key),
                    "--out", self.folder / key)
         return self.folder / key
 

@@ -135,7 +135,7 @@ class FilesTest(NodesTest):
     def test_without_any_log_the_members_must_be_named(self):
         self.use("three-nodes-aes", "cluster key")
         self.assertIn("--nodes", str(self.rescue(1, "a/store", "--raft-log", "lost")["to_check"]))
-        report = self.rescue(1, "a/store", "--nodes", "a,b", "--node", "c")
+        report = self.rescue(1, "a/store", "--nodes", "a,b", "--nodes", "c")
         self.assertIn("durable subscriptions are lost", str(report["to_check"]))
         self.assertEqual(sorted(os.listdir(self.new)), ["a", "b", "c"])
         self.assertIn("not a valid node ID", self.rescue(64, "a", "--nodes", "a,../b"))
@@ -157,7 +157,7 @@ class FilesTest(NodesTest):
 
     def test_a_selection_drops_a_message_from_stores_and_logs(self):
         self.use("three-nodes-aes", "cluster key")
-        report = self.rescue(0, ".", "--channel", "foo", "--sequence", "2", "--drop")
+        report = self.rescue(0, ".", "--in-stream", "foo", "--sequence", "2", "--drop")
         self.assertEqual([it["dropped"] for it in report["streams"]], [1, 0])
         self.assertEqual(self.exported(), [b"alpha-1", b"", b"alpha-3", b"alpha-4"])
 

@@ -94,7 +94,7 @@ class RescueTest(OperatorTest):
         old = self.key_file("old", OLD_KEY)
         for number, text in enumerate((b"", b"\r\n")):
             (self.folder / "blank").write_bytes(text)
-            for option in ("--key-file", "--seal-with"):
+            for option in ("--key-file", "--new-key-file"):
                 said = self.rescue(64, store, "--key-file", old, option, self.folder / "blank",
                                    "--out", self.folder / f"blank{number}")
                 self.assertIn("contains no key", said)
@@ -102,7 +102,7 @@ class RescueTest(OperatorTest):
                            ("wide", "new key\r\n".encode("utf-16"))):
             (self.folder / name).write_bytes(text)
             out = self.folder / ("with-" + name)
-            said = self.rescue(0, store, "--key-file", old, "--seal-with", self.folder / name,
+            said = self.rescue(0, store, "--key-file", old, "--new-key-file", self.folder / name,
                                "--out", out)
             self.assertIn("That key is new", said)
             self.ended(0, "inspect", out, "--check", "--key", "new key")

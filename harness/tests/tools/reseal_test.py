@@ -31,7 +31,7 @@ class ResealTest(program.ProgramTest):
     def setUp(self):
         super().setUp()
         self.out = self.folder / "out"
-        self.seal = ("--seal-with", self.write("new.key", "\ufeff" + NEW_KEY + "\r\n"))
+        self.seal = ("--new-key-file", self.write("new.key", "\ufeff" + NEW_KEY + "\r\n"))
 
     def reseal(self, code, store, *arguments, **how):
         """What a run says that ends so, changes nothing in the store and prints no key."""
@@ -128,7 +128,7 @@ class StanTest(ResealTest):
         self.assertIn("--decrypt", self.reseal(64, store))
         self.assertIn("AES or CHACHA", self.reseal(64, store, *self.seal, "--cipher", "rot13"))
         self.assertIn("contains no key",
-                      self.reseal(64, store, "--seal-with", self.write("k", "\n")))
+                      self.reseal(64, store, "--new-key-file", self.write("k", "\n")))
         self.reseal(64, store, *self.seal, "--decrypt")
         self.reseal(64, store / "foo", *self.seal)
 

@@ -88,7 +88,7 @@ class ReturnedMessagesTest(program.ProgramTest):
 
     def test_reseal_keeps_them_and_warns(self):
         key = self.write("new.key", "new")
-        done = self.ended(1, "reseal", self.store, *KEY, "--seal-with", key, "--out", self.out)
+        done = self.ended(1, "reseal", self.store, *KEY, "--new-key-file", key, "--out", self.out)
         self.assertEqual(done.stdout.count(": kept "), len(RETURNED))
         self.assertNotIn("delete it", " ".join(done.stdout.split()))
         self.assert_output_is(BOTH, "--key-file", key)

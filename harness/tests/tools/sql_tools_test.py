@@ -303,7 +303,7 @@ class DumpTest(SqlTest):
         blob = b"\x08\x08\x12\x03foo\x22\xea\xff\x03" + b"x" * 65514 + b"\x28\x01"
         row = b"INSERT INTO `Messages` VALUES (1,8,1,%d,0x%s);\n" % (len(blob), blob.hex().encode())
         store = self.edited("mariadb-clear-raw", b"-- Dump completed", row + b"-- Dump completed")
-        command = ("reseal", store, "--seal-with", self.write("key", "new"), "--out",
+        command = ("reseal", store, "--new-key-file", self.write("key", "new"), "--out",
                    self.folder / "new.sql")
         self.assertIn("message 8 of channel foo needs", self.ended(64, *command).stderr)
         self.assertEqual(list(self.folder.glob("new*")), [])
@@ -312,7 +312,8 @@ class DumpTest(SqlTest):
                          self.exported(0, store))
 
     def test_a_copy_is_checked_against_max_bytes(self) -> None:
-        reseal = ("reseal", golden("pg-aes-inserts"), *KEY, "--seal-with", self.write("key", "new"))
+        reseal = ("reseal", golden("pg-aes-inserts"), *KEY, "--new-key-file", self.write("key",
+                                                                                         "new"))
         done = self.ended(1, *reseal, "--out", self.folder / "new.sql", "--", "-mb", "200")
         self.assertIn("AT RISK", done.stdout)
         store = self.edited("pg-aes-inserts", b"1000000, 1024000000,", b"1000000, 800,")
@@ -342,8 +343,8 @@ class MoveTest(SqlTest):
         node = program.ROOT / "fixtures/sql-node"
         store, own = (node / "c.sql", "--key", "k"), ("--raft-log", node / "c")
         both = (*own, "--raft-log", node / "a")
-        self.assertEqual(self.findings(2, *store), {"cluster-node"})
-        self.assertEqual(self.findings(0, *store, *own), {"other-nodes-not-checked"})
+        self.assertEqual(self.findings(2, *store), {"cluster-node", "known-key"})
+        self.assertEqual(self.findings(0, *store, *own), {"other-nodes-not-checked", "known-key"})
         self.assertIn("node-behind", self.findings(1, *store, *both))
         self.assertIn("raft-log-empty", self.findings(1, *store, "--raft-log", self.folder))
         server = jetstream_client.Server(self.folder)
@@ -370,7 +371,8 @@ class LiveTest(SqlTest):
         expected = self.exported(0, golden("pg-aes-inserts"), *KEY)
         key = ("--key-file", self.write("key", "new"))
         out = self.folder / "new.sql"
-        self.ended(0, "reseal", golden("pg-aes-inserts"), *KEY, "--seal-with", key[1], "--format",
+        self.ended(0, "reseal", golden("pg-aes-inserts"), *KEY, "--new-key-file", key[1],
+                   "--format",
                    driver, "--out", out)
         with PrivateDatabase(DATABASE, driver, PASSWORD) as database:
             database.create("copy", tables=False)

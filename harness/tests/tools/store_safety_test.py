@@ -104,7 +104,7 @@ class StoreSafetyTest(program.ProgramTest):
 
     def test_a_key_can_come_from_a_pipe(self):
         subprocess.run([program.ATREST, "reseal", self.js, "--key-file", "/dev/stdin",
-                        "--seal-with", "/dev/stdin", "--out", self.out],
+                        "--new-key-file", "/dev/stdin", "--out", self.out],
                        input=KEY[1], text=True, capture_output=True, check=True)
         self.ended(0, "inspect", self.out, "--check", *KEY)
         self.assertIn("more than", self.ended(64, "inspect", self.js, "--key-file",
@@ -115,7 +115,7 @@ class StoreSafetyTest(program.ProgramTest):
             for text, code in (("JS_KEY=next-key\n", 0), ("'next-key'\n", 1),
                                ("key: a\nprev_key: b\n", 64)):
                 shutil.rmtree(self.out, ignore_errors=True)
-                self.ended(code, verb, self.js, *KEY, "--seal-with", self.write("new", text),
+                self.ended(code, verb, self.js, *KEY, "--new-key-file", self.write("new", text),
                            "--out", self.out)
                 if code != 64:
                     self.ended(0, "inspect", self.out, "--check", "--key", "next-key")

@@ -31,13 +31,13 @@ class ReferenceTest(ProgramTest):
         code, document = self.report("run", "--target", "inproc", "--seed", 1, "--strict",
                                      "--jobs", 2)
         self.assertEqual((code, document["departures"]), (0, []))
-        counts = document["counts"]
+        counts = document["scorecard"]["counts"]
         self.assertGreaterEqual(counts["scenarios"], 190)
-        unexpected = {"failed", "differs", "undecided", "errors"}
+        unexpected = {"failed", "differs", "undecided"}
         self.assertEqual({name: counts[name] for name in unexpected}, dict.fromkeys(unexpected, 0))
         # Only what needs a server program is left for reference_test.py, or a cluster for others.
         skipped = [each for each in document["scenarios"] if each["verdict"] == "skipped"]
-        self.assertGreaterEqual(counts["scenarios"] - len(skipped), 190)
+        self.assertGreaterEqual(len(document["scenarios"]) - len(skipped), 190)
         self.assertEqual({each["message"] for each in skipped} - {
             f'the target lacks the capability "{name}"'
             for name in ("client", "raw", "program", "cluster", "nodes", "jetstream", "sql",
@@ -97,7 +97,7 @@ class ExitCodeTest(ProgramTest):
     def test_usage_is_64(self):
         for arguments in ([], ["run"], ["run", "--target", "nobody"], ["dance"],
                           ["run", "--target", "inproc", "--root", "/nonexistent"],
-                          ["run", "--target", "inproc", "--json", "/nonexistent/report"],
+                          ["run", "--target", "inproc", "--json-file", "/nonexistent/report"],
                           ["inspect", "/nonexistent"],
                           ["inspect", "fixtures", "--key-env", "ATREST_TEST_UNSET"],
                           ["inspect", "fixtures", "--key-file", "/nonexistent"]):
@@ -206,7 +206,7 @@ class ReportTest(ProgramTest):
                 if isinstance(value, str) and len(value) >= 8 and value not in titles}
         self.assertGreater(len(keys), 3)
         junit, other, page = (self.folder / name for name in "jop")
-        done = atrest("run", "--target", "canary:plain", "--junit", junit, "--json", other,
+        done = atrest("run", "--target", "canary:plain", "--junit", junit, "--json-file", other,
                       "--html", page, "--depth", 1)
         printed = "".join((done.stdout, done.stderr, junit.read_text(), other.read_text(),
                            page.read_text()))

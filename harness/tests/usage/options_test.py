@@ -1,13 +1,11 @@
 #!/usr/bin/env python3
-"""An option has one meaning in all commands, and earlier spellings keep working:
-options_test.py PATH-TO-ATREST."""
+"""An option has one meaning in all commands: options_test.py PATH-TO-ATREST."""
 import collections
 import json
 import re
 import shutil
 import unittest
 
-from support.jetstream_client import server_version
 from support.program import ROOT, ProgramTest, atrest
 
 JETSTREAM, JETSTREAM_KEY = ROOT / "fixtures/jetstream/2.9.10/aes/store", "golden-key-1"
@@ -29,16 +27,15 @@ class HelpTest(unittest.TestCase):
         self.assertEqual(list(shapes["--json"]), ["a switch"])
         self.assertEqual({name: found for name, found in shapes.items() if len(found) > 1}, {})
 
-    def test_the_full_help_has_exactly_the_current_spellings(self):
+    def test_the_full_help_has_every_name_of_every_option(self):
         for verb in self.verbs:
             page = atrest(verb["name"], "--help").stdout
             rows = re.findall(r"^  (-[\w-]+(?:, -[\w-]+)*)", page, re.M)
             shown = {name for option in verb["options"] for name in option["shown"]}
-            former = {name for option in verb["options"] for name in option["names"]} - shown
             self.assertEqual(set(", ".join(rows).split(", ")),
                              {name for name in shown if name.startswith("-")})
-            own_text = re.sub(r"`[^`]*`", "", page)  # Other commands are quoted.
-            self.assertEqual(former & set(re.findall(r"--[\w-]+", own_text)), set(), verb["name"])
+            for option in verb["options"]:
+                self.assertIn(option["shown"], ([], option["names"]), verb["name"])
             self.assertNotRegex(page, r"real\s+server|known\s+(failure|finding)")
 
     def test_the_short_help_fits_a_screen(self):
@@ -62,28 +59,6 @@ class HelpTest(unittest.TestCase):
         lacking = {verb["name"]: all("--config" not in it["shown"] for it in verb["options"])
                    for verb in self.verbs if "operators" in verb["group"]}
         self.assertEqual(set(lacking.values()), {False}, lacking)
-
-
-class SpellingTest(ProgramTest):
-    def test_both_spellings_write_the_same_store(self):
-        key = self.write("new.key", "another key\n")
-        exported = []
-        for new_key, stream, only in (("--new-key-file", "--in-stream", "--only"),
-                                      ("--seal-with", "--stream", "--keep")):
-            out = self.folder / only
-            self.ended(0, "rescue", JETSTREAM, "--key", JETSTREAM_KEY, new_key, key, stream,
-                       "ORDERS", "--sequence", 2, only, "--out", out)
-            exported.append(self.ended(0, "export", out, "--key-file", key, "--stream", "ORDERS"))
-        self.assertEqual([json.loads(done.stdout)["sequence"] for done in exported], [2, 2])
-
-    def test_both_names_of_the_target_use_the_same_list(self):
-        known = ROOT / f"scenarios/known_failures/jetstream-{server_version()}.txt"
-        if not known.exists():
-            self.skipTest(f"nats-server {server_version()} has no list of known failures")
-        scenario = re.search(r"^jetstream/(?!cluster)[\w/]+", known.read_text(), re.M)[0]
-        new, old = (self.report("run", scenario, "--strict", "--target", name)
-                    for name in ("nats-server", "jetstream"))
-        self.assertEqual((new[0], new[1]["counts"]), (0, old[1]["counts"]))
 
 
 class ConfigTest(ProgramTest):

@@ -57,12 +57,10 @@ class JsonPrinter : public stores::MessageVisitor {
     return Status();
   }
   Status See(const Unread& unread) override {
-    // Release 0.2 has the explanation in "why", and 0.3 in "problem".
     damage_.push_back({{"file", TextJson(unread.file)},
                        {"offset", unread.offset},
                        {"bytes", unread.bytes},
-                       {"why", unread.why},
-                       {"problem", unread.why}});
+                       {"why", unread.why}});
     return Status();
   }
   void FinishMessages() { out_ << (is_first_ ? "],\n " : "\n ],\n "); }

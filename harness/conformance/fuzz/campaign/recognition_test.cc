@@ -33,7 +33,7 @@ class RacyDefectTest : public testing::Test, public CampaignFixture {
     int left = 1 + recurrences;
     const auto make = [&](const auto& options) -> Result<std::unique_ptr<driver::Driver>> {
       if (left-- <= 0) return Status(Code::kIo, "the race went the other way");
-      return driver::MakeDriver("jetstream", options);
+      return driver::MakeDriver("nats-server", options);
     };
     const shrink::Bench bench{suite_, files_, make, {}};
     const scenario::Scenario story =

@@ -43,12 +43,14 @@ verdict::Finding ForVerdict(const Finding& finding) {
   std::optional<verdict::Harm> harm;
   if (finding.is_harmless) harm = verdict::Harm::kNone;
   if (finding.is_exposure) harm = verdict::Harm::kExposure;
+  std::string place = finding.file == "(output)" ? "the server's output" : FileAndOffsetOf(finding);
+  if (!finding.written_to.empty()) place = finding.written_to;
   return {.oracle = verdict::Oracle::kDisk,
           .check = finding.reported_as,
           .requirement = finding.requirement,
           .level = finding.level,
           .message = Describe(finding),
-          .place = finding.file == "(output)" ? "the server's output" : FileAndOffsetOf(finding),
+          .place = place,
           .expected = finding.expected,
           .seen = finding.seen,
           .harm = harm,

@@ -35,6 +35,7 @@ struct Finding {
   bool is_exposure = false;  // It is one, whatever its requirement is about.
   bool is_layout = false;    // As in verdict::Finding.
   std::string secret = {};  // For a text that was found, the description that the search was given.
+  std::string written_to = {};  // For a recorded write, whose file may no longer exist.
 };
 using Findings = std::vector<Finding>;
 

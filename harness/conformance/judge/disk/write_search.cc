@@ -217,6 +217,7 @@ void WriteSearch::Report(Finding finding, const std::string& where, const char* 
   if (!reported_.emplace(finding.requirement, where).second) return;
   finding.seen += ": it was written in plaintext to " + where + fate;
   finding.offset = 0;
+  finding.written_to = where;
   finding.reported_as = verdict::Check::kRecordedWrites;
   pass.findings.push_back(std::move(finding));
 }

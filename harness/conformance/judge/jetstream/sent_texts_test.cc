@@ -55,16 +55,18 @@ std::vector<std::string> PayloadsIn(const scenario::Action& action) {
   return put->data.empty() ? std::vector<std::string>() : std::vector{put->data};
 }
 
-TEST(SentTextsTest, TheSearchCanFindEveryPayloadOfTheScenariosThatAreNotFrozen) {
+TEST(SentTextsTest, TheSearchCanFindEveryPayloadOfTheScenarios) {
   ASSERT_FALSE(disktruth::IsSearchable("one"));
   ASSERT_FALSE(disktruth::IsSearchable(std::string(100, 'x')));
   env::PosixFileSystem files;
   const auto suite = suite::Suite::Open(files, ".");
-  const auto frozen = suite.value().Version("0.2");
   const auto scenarios = suite.value().Load({"jetstream"});
   size_t payloads = 0;
   for (const scenario::Scenario& scenario : scenarios.value()) {
-    if (frozen.value().scenarios.contains(scenario.id)) continue;
+    // These are about the size of a payload.
+    if (scenario.id == "jetstream/disk/encrypted" ||
+        scenario.id.starts_with("jetstream/restart/record_of_"))
+      continue;
     for (const scenario::Step& step : scenario.steps) {
       for (const std::string& payload : PayloadsIn(step.action)) {
         ++payloads;

@@ -59,7 +59,7 @@ void StateFindings::Add(Found found) {
   // The same harm shows in every later reading, and makes the stream's numbers wrong.
   const bool is_repeated = std::ranges::any_of(held_, [&](const Found& other) {
     const verdict::Impact& earlier = other.finding.impacts.front();
-    if (earlier.stream != impact.stream || IsOlder(found.finding.check, other.finding.check))
+    if (earlier.stream != impact.stream || Precedes(found.finding.check, other.finding.check))
       return false;
     if (impact.effect == verdict::Effect::kWrongNumber && earlier.effect != impact.effect)
       return true;
@@ -93,17 +93,16 @@ std::vector<Found> StateFindings::Take() {
   for (Found& found : held_) {
     verdict::Finding& finding = found.finding;
     if (std::ranges::count(harm_, finding.impacts.front().stream, &Impact::stream) > 0)
-      finding.check = std::max(finding.check, Check::kHiddenHarm, verdict::IsOlder);
+      finding.check = std::max(finding.check, Check::kHiddenHarm, verdict::Precedes);
   }
-  // A newer check must not change the message of a listed failure.
-  std::ranges::stable_sort(held_, verdict::IsOlder,
+  std::ranges::stable_sort(held_, verdict::Precedes,
                            [](const Found& found) { return found.finding.check; });
   std::vector<Found> taken;
   for (Found& found : std::exchange(held_, {})) {
-    const bool is_newer = IsOlder(Check::kReportedState, found.finding.check);
-    if (is_newer && FollowsFrom(harm_, found.finding)) continue;
+    const bool is_late = Precedes(Check::kReportedState, found.finding.check);
+    if (is_late && FollowsFrom(harm_, found.finding)) continue;
     // A consumer that was created again can be lost again, and for another reason.
-    if (!is_newer || found.finding.impacts.front().effect != Effect::kConsumerLost)
+    if (!is_late || found.finding.impacts.front().effect != Effect::kConsumerLost)
       NoteOther(found.finding);
     taken.push_back(std::move(found));
   }

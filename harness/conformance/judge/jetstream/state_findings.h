@@ -23,7 +23,7 @@ class StateFindings {
   void NoteOther(const verdict::Finding& finding);
   // The same for an objection to an answer that the scenario has listed as right.
   void NoteListed(const verdict::Finding& finding);
-  // Returns the findings that are no consequences of others, those of the oldest checks first.
+  // Returns the findings that are no consequences of others, in the order of their checks.
   std::vector<Found> Take();
   // Whether Take has left out a finding about the stream only because of one about the layout.
   bool ConfirmsLayoutOf(const std::string& stream) const { return confirmed_.contains(stream); }

@@ -53,7 +53,7 @@ TEST_F(JetstreamDiskTest, TheStepInspectLooksSo) {
   const Suite suite = Suite::Open(files, ".").value();
   driver::DriverOptions options;
   options.directory = "fixtures/jetstream/2.9.10/aes/store";
-  const auto driver = driver::MakeDriver("jetstream", options).value();
+  const auto driver = driver::MakeDriver("nats-server", options).value();
   scenario::Scenario scenario;
   scenario.needs = {"jetstream"};
   scenario.keys = {{"K", "golden-key-1"}};

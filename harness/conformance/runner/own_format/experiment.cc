@@ -52,11 +52,9 @@ void NoteNoEvidence(std::string_view requirement, const Status& why, ExperimentR
     result.unanswered = "the " + text;
 }
 
-Result<ExperimentResult> RunExperiments(const ExperimentSetup& setup,
-                                        verdict::SuiteProfile profile) {
+Result<ExperimentResult> RunExperiments(const ExperimentSetup& setup) {
   ExperimentResult all;
   for (const ExperimentRow& row : kExperiments) {
-    if (!profile.Has(row.check)) continue;
     ATREST_ASSIGN(ExperimentResult result, row.run(setup));
     for (verdict::Finding& finding : result.findings) {
       finding.check = row.check;

@@ -36,9 +36,8 @@ Status CheckAnswered(const scenario::Action& action, const verdict::Outcome& out
 // a reason to skip it.
 void NoteNoEvidence(std::string_view requirement, const Status& why, ExperimentResult& result);
 
-// Runs the experiments that count in a suite version with these `checks`, and merges their results.
-Result<ExperimentResult> RunExperiments(const ExperimentSetup& setup,
-                                        verdict::SuiteProfile profile);
+// Runs all experiments, and merges their results.
+Result<ExperimentResult> RunExperiments(const ExperimentSetup& setup);
 
 // The first finding against a requirement that the scenario cites fails it, and the others are
 // additional findings. Without such a failure, an inconclusive result turns a pass into a skip.

@@ -78,9 +78,8 @@ void ReplaceEach(const std::string& from, const std::string& to, std::string& te
 }  // namespace
 
 bool NeedsScrambling(const scenario::Scenario& scenario, const driver::TargetInfo& target,
-                     const suite::Suite& suite, verdict::SuiteProfile profile) {
-  return profile.Has(verdict::SuiteFeature::kScrambledTexts) &&
-         scenario::HasOwnFormat(target.capabilities) &&
+                     const suite::Suite& suite) {
+  return scenario::HasOwnFormat(target.capabilities) &&
          suite.TextOf(suite::OriginalOf(scenario.id)).ok();
 }
 

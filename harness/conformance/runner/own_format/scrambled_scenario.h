@@ -17,10 +17,10 @@
 
 namespace atrest::runner {
 
-// It applies to a target with its own format, if the profile has that feature. A scenario from
+// It applies to a target with its own format. A scenario from
 // outside the suite keeps the texts that its author has chosen.
 bool NeedsScrambling(const scenario::Scenario& scenario, const driver::TargetInfo& target,
-                     const suite::Suite& suite, verdict::SuiteProfile profile);
+                     const suite::Suite& suite);
 
 class ScrambledScenario {
  public:

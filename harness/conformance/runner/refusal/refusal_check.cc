@@ -50,20 +50,17 @@ bool CitesRefusalRule(const scenario::Scenario& scenario) {
 }
 
 // The damage of a variant on old stores is undone in its original.
-bool MayUndo(const scenario::Scenario& scenario, verdict::SuiteProfile profile) {
-  return profile.Has(verdict::Check::kRefusal) && !suite::IsOldVariant(scenario.id);
-}
+bool MayUndo(const scenario::Scenario& scenario) { return !suite::IsOldVariant(scenario.id); }
 
 }  // namespace
 
-RefusalCheck::RefusalCheck(const scenario::Scenario& scenario, verdict::SuiteProfile profile,
-                           bool may_sweep)
-    : profile_(profile), is_cited_(CitesRefusalRule(scenario) && MayUndo(scenario, profile)) {
+RefusalCheck::RefusalCheck(const scenario::Scenario& scenario, bool may_sweep)
+    : is_cited_(CitesRefusalRule(scenario) && MayUndo(scenario)) {
   const bool tampers = std::ranges::any_of(scenario.steps, [](const scenario::Step& step) {
     return scenario::Is<scenario::Tamper>(step.action);
   });
   // Each start of a cluster takes seconds.
-  if (!is_cited_ && (!tampers || scenario.cluster || !MayUndo(scenario, profile))) return;
+  if (!is_cited_ && (!tampers || scenario.cluster || !MayUndo(scenario))) return;
   performed_ = scenario;
   for (size_t i = 0; i < scenario.steps.size() && !tampers && may_sweep; ++i) {
     if (scenario::Is<scenario::Start>(scenario.steps[i].action)) swept_start_ = i;
@@ -139,11 +136,8 @@ Status RefusalCheck::Examine(const ExperimentSetup& setup, const Episode& episod
   std::set<std::string> messages;
   if (writes_)
     std::erase_if(findings, [&](const auto& one) { return !messages.insert(one.message).second; });
-  const size_t newer = std::erase_if(
-      findings, [&](const verdict::Finding& finding) { return !profile_.Has(finding.check); });
   std::ranges::move(findings, std::back_inserter(result.findings));
-  if (!tried.ok() || newer == 0) return tried;
-  return {Code::kUnsupported, "this suite version counts no loss after a consumer has stalled"};
+  return tried;
 }
 
 void RefusalCheck::Conclude(driver::Driver& finished, const driver::DriverFactory& make_driver,

@@ -22,7 +22,7 @@ class RefusalCheck : public StepObserver {
  public:
   // With `may_sweep`, a scenario that cites the rule and tampers with nothing has each of its files
   // damaged in turn, before its last start.
-  RefusalCheck(const scenario::Scenario& scenario, verdict::SuiteProfile profile, bool may_sweep);
+  RefusalCheck(const scenario::Scenario& scenario, bool may_sweep);
 
   Status Before(size_t index, driver::Driver& driver) override;
   Status After(size_t index, const scenario::Step& step,
@@ -42,7 +42,6 @@ class RefusalCheck : public StepObserver {
   std::optional<StoreImage> FilesOf(driver::Driver& driver);
   Status Examine(const ExperimentSetup& setup, const Episode& episode, ExperimentResult& result);
 
-  const verdict::SuiteProfile profile_;
   const bool is_cited_;
   std::optional<scenario::Scenario> performed_;  // It is absent if the rule does not apply.
   std::optional<size_t> swept_start_;

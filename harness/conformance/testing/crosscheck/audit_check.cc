@@ -143,7 +143,7 @@ class AuditChecker {
     if (setup_.nodes != 0) std::filesystem::create_directories(out);
     for (size_t node = 0; node < sources.size(); ++node) {
       Words command = {"reseal", sources[node], "--out", outs[node]};
-      command.insert(command.end(), {"--seal-with", KeyFile(kUnusedKeyName)});
+      command.insert(command.end(), {"--new-key-file", KeyFile(kUnusedKeyName)});
       for (const std::string& key : keys)
         command.insert(command.end(), {"--key-file", KeyFile(key)});
       // Whether it may refuse this store is a matter for the property of `reseal`.

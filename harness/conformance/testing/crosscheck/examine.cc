@@ -319,7 +319,7 @@ class Examiner {
     const Setup resealed = PlanReseal(setup_, trial_.seed);
     Words options = {"--decrypt"};
     if (resealed.settings.key_option) {
-      options = {"--seal-with", folder_ + "/new.key", "--cipher",
+      options = {"--new-key-file", folder_ + "/new.key", "--cipher",
                  resealed.settings.cipher.value_or("")};
     }
     if (is_stan_ && tool_.has_same_limits) Append(options, ServerOptionsOf(resealed));

@@ -8,7 +8,7 @@ from support.stan_store import TIME_NS, VERSION, field, framed
 
 
 def encrypt_small_store(bench: Bench, *server_options: str) -> Arguments:
-    return ["reseal", small_store(bench).folder, "--seal-with", bench.write("key", "new key"),
+    return ["reseal", small_store(bench).folder, "--new-key-file", bench.write("key", "new key"),
             "--out", bench.folder / "new", "--json", "--", *server_options]
 
 

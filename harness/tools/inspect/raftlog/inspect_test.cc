@@ -67,7 +67,7 @@ std::string RaftTextOf(const std::string& node) {
 }
 
 // What entries say is held to the real server's by harness/stores/raftlog, and the JSON of every
-// golden node by ci/compat.
+// golden node by second_opinion_test.py.
 TEST(RaftInspectTest, GoldenNodesAreWhole) {
   for (const std::string& node : GoldenNodes()) {
     const RaftInspection inspection = InspectNode(node);

@@ -139,7 +139,7 @@ std::vector<Finding> JetstreamModel::Observe(const scenario::Action& action,
   if (!contents_.damaged.empty()) {
     for (Finding& finding : findings_)
       finding.check =
-          std::max(verdict::Check::kStreamsAfterDamage, finding.check, verdict::IsOlder);
+          std::max(verdict::Check::kStreamsAfterDamage, finding.check, verdict::Precedes);
   }
   return std::move(findings_);
 }
@@ -466,7 +466,7 @@ void JetstreamModel::Report(const Held& held, Change change, Objection objection
                           effect == verdict::Effect::kMessagesNotFound ||
                           effect == verdict::Effect::kMessagesUndelivered;
   if (held.stream.is_copied() && is_missing)
-    objection.check = std::max(objection.check, verdict::Check::kCopiedQueue, verdict::IsOlder);
+    objection.check = std::max(objection.check, verdict::Check::kCopiedQueue, verdict::Precedes);
   Report(static_cast<const Protection&>(held), change, objection, held.stream.name());
 }
 

@@ -26,7 +26,7 @@ void JetstreamModel::ReportState(const std::string& stream,
     if (finding.impacts.front().effect == verdict::Effect::kWrongNumber)
       finding.requirement = kRightNumbers;
     if (requirement != nullptr) finding.requirement = requirement;
-    finding.check = std::max(verdict::Check::kReportedState, finding.check, verdict::IsOlder);
+    finding.check = std::max(verdict::Check::kReportedState, finding.check, verdict::Precedes);
     finding.place = kReportedState;
   }
 }

@@ -76,7 +76,6 @@ TEST_F(JetstreamStateTest, EachNumberIsJudgedInBothDirections) {
       *number = wrong;
       Try([&] { return Check(); });
       ASSERT_FALSE(findings_.empty()) << "number " << index << " as " << wrong;
-      EXPECT_EQ(FirstSuiteOf(findings_.front().check), "0.7");
     }
     *number = right;
     ++index;
@@ -129,8 +128,7 @@ TEST_F(JetstreamStateTest, AKillExcusesOnlyRecentAcknowledgements) {
   Do(scenario::AckFetched{"S", "C", {2}});
   KillAndStart();
   EXPECT_EQ(Try([&] { return Fetch(2, {2, 0, 1, 3}); }), "");
-  ASSERT_TRUE(Fetch(1, {3, 0, 1, 3}).starts_with("acked and handed out again"));
-  EXPECT_EQ(FirstSuiteOf(findings_.front().check), "0.7");
+  EXPECT_TRUE(Fetch(1, {3, 0, 1, 3}).starts_with("acked and handed out again"));
 }
 
 TEST_F(JetstreamStateTest, AFilteredSourceTakesOnlyItsOwnJobs) {
@@ -140,7 +138,6 @@ TEST_F(JetstreamStateTest, AFilteredSourceTakesOnlyItsOwnJobs) {
   Do(scenario::MakeStream{.stream = "COPY", .sources = {{"Q", "q.copied"}}});
   EXPECT_EQ(ReadOf("Q", Published({1})), "");
   ASSERT_TRUE(ReadOf("Q", {}).starts_with("acked and lost"));
-  EXPECT_EQ(FirstSuiteOf(findings_.front().check), "0.7");
   EXPECT_TRUE(findings_.front().impacts.front().bounds.contains(Bound::kBeforeCopied));
 }
 
@@ -148,8 +145,7 @@ TEST_F(JetstreamStateTest, DamageExcusesOnlyItsOwnStream) {
   Do(scenario::MakeStream{"T"});
   Damage("jetstream/$G/streams/T/meta.inf");
   EXPECT_EQ(See(scenario::Read{"T"}, verdict::Read{{}, "stream not found (10059)"}), "");
-  ASSERT_TRUE(Read({1, 2, 4}).starts_with("acked and lost"));
-  EXPECT_EQ(FirstSuiteOf(findings_.front().check), "0.7");
+  EXPECT_TRUE(Read({1, 2, 4}).starts_with("acked and lost"));
 }
 
 class JetstreamNodeDamageTest : public testing::Test, protected JetstreamModelFixture {
@@ -212,7 +208,6 @@ TEST_F(JetstreamStateTest, OnlyInheritedSettingsMayChange) {
   EXPECT_EQ(Check(), "has changed its setting inactive_threshold");
   reading_.settings[""].erase("max_msgs");
   ASSERT_EQ(Check(), "has changed its setting max_msgs");
-  EXPECT_EQ(FirstSuiteOf(findings_.front().check), "0.8");
 }
 
 TEST_F(JetstreamStateTest, ACopyThatWasSeenIsLostAndNotLate) {

@@ -270,7 +270,7 @@ Objection JetstreamStream::Accept(StreamMessage message, uint64_t acked_sequence
       objection.check = verdict::Check::kExactRules;
     // The server has room, or another last message, if it has lost one of these.
     for (const uint64_t sequence : log_.live())
-      objection.check = std::max(objection.check, CheckThatKeeps(sequence), verdict::IsOlder);
+      objection.check = std::max(objection.check, CheckThatKeeps(sequence), verdict::Precedes);
   }
   const uint64_t sequence = SequenceFor(acked_sequence);
   if (const std::string* id = FindHeader(message.headers, "Nats-Msg-Id")) {

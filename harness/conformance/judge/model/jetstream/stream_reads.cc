@@ -22,7 +22,7 @@ Objection AboutContents(const char* symptom, std::string text) {
 Objection FirstOf(std::initializer_list<Objection> objections) {
   const Objection* first = nullptr;
   for (const Objection& objection : objections) {
-    if (objection && (first == nullptr || IsOlder(objection.check, first->check)))
+    if (objection && (first == nullptr || Precedes(objection.check, first->check)))
       first = &objection;
   }
   if (first == nullptr) return {};
