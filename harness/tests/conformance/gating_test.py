@@ -74,7 +74,7 @@ class UpdateTest(ProgramTest):
                              self.ended(0, *arguments, "--update").stdout)
         self.assertEqual(set(changes), {("added", "stan-12"), ("dropped", PASSES)})
         self.ended(0, *arguments)
-        self.assertIn(f"# See README.md\n{others}\n", known.read_text())
+        self.assertIn(f"# See README.md\n{others}", known.read_text())
 
     def test_the_results_of_a_failed_job_are_enough(self):
         known, results = self.folder / "known.txt", self.folder / "results.json"

@@ -117,6 +117,15 @@ class KnownDefectsTest(ProgramTest):
         self.assertRegex(document["scenarios"][0]["message"],
                          "undoing the removal of MINE/meta.sum does not bring back .*1.blk")
 
+    def test_a_list_that_names_a_defect_accepts_no_greater_loss_in_its_scenario(self):
+        known = self.folder / "known.txt"
+        job = ("run", "--ci", "jetstream/bystanders/update", "--known-failures", known, "--server")
+        self.ended(0, *job, SERVER, "--update")
+        self.assertRegex(known.read_text(), r"(?m)^js-3 ")
+        self.ended(0, *job, SERVER)
+        self.assertIn("the stream OTHER is lost",
+                      self.ended(1, *job, self.wrapper(2, "rm -r OTHER")).stdout)
+
     def test_a_saved_run_is_judged_alike(self):
         server, kept = self.wrapper(2, "rm -r OTHER"), self.folder / "kept"
         self.ended(1, "run", "jetstream/bystanders/update", "--server", server, "--keep", kept)

@@ -30,11 +30,6 @@ class NamedDefectsTest(program.ProgramTest):
         for left_out in ids:
             self.run_with(1, self.write("less.txt", "\n".join(set(ids) - {left_out})), SWAP, OFF)
 
-    def test_a_name_accepts_no_other_failure_in_the_scenarios_of_its_defect(self):
-        known = self.write("known.txt", "stan-12\n")
-        self.run_with(0, known, SWAP)
-        self.run_with(1, known, SWAP, "--fault", "cache/spilled-at-stop")
-
     def test_an_unknown_defect_is_wrong_usage(self):
         self.assertIn("js-9999", self.run_with(64, self.write("known.txt", "js-9999"), SWAP).stderr)
 
