@@ -10,6 +10,7 @@ STORED = ROOT / "fixtures/stored"
 def unpacked(archive: pathlib.Path, to: pathlib.Path) -> pathlib.Path:
     """The folder NAME of the archive NAME.tar.xz."""
     with tarfile.open(archive) as packed:
-        packed.extraction_filter = getattr(tarfile, "data_filter", None)
-        packed.extractall(to)
+        # Not every Python 3.11 has filters, and 3.12 warns if none is given.
+        safe: dict = {"filter": "data"} if hasattr(tarfile, "data_filter") else {}
+        packed.extractall(to, **safe)
     return to / archive.name.removesuffix(".tar.xz")

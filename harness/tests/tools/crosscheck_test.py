@@ -111,7 +111,7 @@ class CrosscheckTest(ProgramTest):
         return {each["kind"]: each["what"] for each in found}
 
     def test_a_recovery_that_brings_nothing_back_is_caught(self):
-        faults = self.faults_of_recovery('*--keep-older-in* | *" --undelete") ;;')
+        faults = self.faults_of_recovery('*--keep-older-in* | *--removal* | *" --undelete") ;;')
         self.assertIn("unannounced", faults["false_safe"])
         for fault in ("a client cannot get $KV.", "a client cannot get $O.",
                       "ACCIDENT_FULL: it lacks",

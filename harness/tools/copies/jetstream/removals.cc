@@ -233,10 +233,9 @@ class RemovalFinder {
     const bool is_deleted = contents_.erased.Contains(sequence) || IsDeletedInLog(sequence);
     const bool is_first = contents_.held.empty() || sequence < contents_.held.first();
     const bool has_trace = record.series > 0 || record.is_in_blocks || holes_.Contains(sequence);
-    if (contents_.erased.Contains(sequence)) {
-      deletions_.push_back(&record);
-    } else if (proof == Proof::kAcknowledgement ||
-               (IsPassed(&record) && (is_deleted || !unproven_.Contains(sequence)))) {
+    const bool is_finished = proof == Proof::kAcknowledgement ||
+                             (IsPassed(&record) && (is_deleted || !unproven_.Contains(sequence)));
+    if (is_finished && !contents_.erased.Contains(sequence)) {
       routine_[Kind::kAcknowledgement].push_back(&record);
     } else if (is_deleted) {
       deletions_.push_back(&record);

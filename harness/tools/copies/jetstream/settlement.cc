@@ -79,7 +79,7 @@ void SetAside(const Doubts& doubts, StreamContents& contents) {
 
 class Settlement {
  public:
-  Settlement(MergedStream& merged, DoubtPolicy policy) : merged_(merged), policy_(policy) {}
+  Settlement(MergedStream& merged, const DoubtPolicy& policy) : merged_(merged), policy_(policy) {}
 
   SettledDoubts Run() {
     SeparateStaleReplicas();
@@ -379,7 +379,7 @@ class Settlement {
   }
 
   MergedStream& merged_;
-  const DoubtPolicy policy_;
+  const DoubtPolicy& policy_;
   analysis::jetstream::CopyDifferences differences_;
   SettledDoubts settled_;
   OlderAccount& account_ = settled_.older;
@@ -390,7 +390,7 @@ class Settlement {
 
 }  // namespace
 
-SettledDoubts Conserve(MergedStream& merged, DoubtPolicy policy) {
+SettledDoubts Conserve(MergedStream& merged, const DoubtPolicy& policy) {
   return Settlement(merged, policy).Run();
 }
 

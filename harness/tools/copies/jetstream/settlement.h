@@ -43,6 +43,6 @@ struct SettledDoubts {
 };
 
 // Afterwards, the stream consists of all messages that any of MERGED.copies holds.
-SettledDoubts Conserve(MergedStream& merged, DoubtPolicy policy);
+SettledDoubts Conserve(MergedStream& merged, const DoubtPolicy& policy);
 
 }  // namespace atrest::rescue

@@ -256,6 +256,8 @@ class RecoveryCheck : MergeCommands {
   Words WithOptions(Words inputs, const Words& named) const {
     inputs.insert(inputs.end(), {"--config", config_file_});
     for (const std::string& name : named) inputs.insert(inputs.end(), {"--keep-older-in", name});
+    for (const std::string& removal : RemovalsToName(truth_, named))
+      inputs.insert(inputs.end(), {"--removal", removal});
     return inputs;
   }
 

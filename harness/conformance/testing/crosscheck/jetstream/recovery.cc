@@ -223,12 +223,40 @@ Disagreements JudgeAnnouncements(const AccidentTruth& truth, const Rewritten& re
   return found;
 }
 
+std::vector<std::string> RemovalsToName(const AccidentTruth& truth,
+                                        const std::vector<std::string>& named) {
+  std::vector<std::string> removals;
+  for (const auto& entry : truth.older.served.streams) {
+    const std::string& name = entry.first;
+    const auto looks_like_erasure = [&](const scenario::Step& step) {
+      if (const auto* deletion = scenario::As<scenario::RemoveMessages>(step.action))
+        return deletion->stream == WithoutAccount(name) && deletion->stream != kFreshStream;
+      if (!entry.second.is_queue) return false;
+      if (const auto* update = scenario::As<scenario::UpdateStream>(step.action))
+        return update->stream == WithoutAccount(name) && update->max_messages > 0;
+      const auto* purge = scenario::As<scenario::Purge>(step.action);
+      return purge != nullptr && purge->stream == WithoutAccount(name) &&
+             (purge->keep > 0 || purge->before > 0 || !purge->subject.empty());
+    };
+    if (!IsAmong(named, name) || std::ranges::none_of(truth.steps, looks_like_erasure)) continue;
+    const Payloads taken = TakenByAccident(truth, name);
+    std::vector<std::string> numbers;
+    for (const auto& [sequence, message] : entry.second.messages) {
+      if (taken.contains(message.payload)) numbers.push_back(std::to_string(sequence));
+    }
+    if (!numbers.empty()) removals.push_back(name + "=" + numbers.front() + ".." + numbers.back());
+  }
+  return removals;
+}
+
 Disagreements JudgePresence(const AccidentTruth& truth, const std::vector<std::string>& named,
                             const Served& merged) {
   Disagreements found;
   for (const std::string& name : StreamsOfBothCopies(truth)) {
     Payloads wanted = LastingPayloads(truth.today, name);
-    if (IsAmong(named, name)) wanted.merge(OlderPayloads(truth, name));
+    const bool is_queue = AtOrEmpty(truth.older.served.streams, name).is_queue;
+    if (IsAmong(named, name))
+      wanted.merge(is_queue ? TakenByAccident(truth, name) : OlderPayloads(truth, name));
     const size_t lacking = Without(wanted, PayloadsIn(merged, name)).size();
     if (lacking > 0) AddFault(name, "it lacks " + Counted(lacking, "message"), found);
   }

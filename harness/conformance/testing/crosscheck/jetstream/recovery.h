@@ -24,8 +24,14 @@ struct AccidentTruth {
 Disagreements JudgeAnnouncements(const AccidentTruth& truth, const Rewritten& report,
                                  const Served& merged);
 
-// A stream that is `named` must have the messages of both copies, except for newer delete markers.
-// Any other must have those of today. The names are without their account.
+// Returns the values of `--removal` for those accidents in the `named` streams that look like
+// erasures: single deletions, and a purge or a limit that takes part of a queue.
+std::vector<std::string> RemovalsToName(const AccidentTruth& truth,
+                                        const std::vector<std::string>& named);
+
+// A stream that is `named` must have the messages of both copies, except for newer delete markers
+// and a queue's finished jobs. Any other must have those of today. The names are without their
+// account.
 Disagreements JudgePresence(const AccidentTruth& truth, const std::vector<std::string>& named,
                             const Served& merged);
 
