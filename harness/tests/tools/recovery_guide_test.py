@@ -1,5 +1,6 @@
 """Runs each recovery of docs/recover-jetstream.md as it is printed, on real servers."""
 import base64
+import contextlib
 import json
 import re
 import shlex
@@ -10,11 +11,13 @@ import unittest
 from support import ROOT, program
 from support.jetstream_client import Client, Server, server_series
 from support.launcher import free_port
+from support.waiting import LIMIT_S
 
 KEY = "a key for the guide"
 SECRET = "confidential"
 ERASED = f"{SECRET} customer"
 NODES = ("node-a", "node-b", "node-c")
+FORMING_S = 20
 GUIDE = (ROOT / "docs/recover-jetstream.md").read_text()
 COMMANDS = re.findall(r"^ +atrest ((?:rescue|restore) .*)$", GUIDE, re.MULTILINE)
 
@@ -36,13 +39,23 @@ class Deployment:
             self.servers.append(
                 Server(folder / name, cluster if len(names) > 1 else "", f'key: "{KEY}"'))
             test.addCleanup(self.servers[-1].stop, signal.SIGKILL)
-        self.client = Client(self.servers[0].port, no_responders=True)
-        test.addCleanup(self.client.close)
         self.requests = 0
-        self.ask("STREAM.CREATE.READY", name="READY", num_replicas=len(names), storage="memory")
+        program.wait_until(lambda: self.form(test), "the cluster does not form")
         self.ask("STREAM.DELETE.READY")
 
-    def ask(self, what, **request):
+    def form(self, test):
+        """Restarts the nodes if they place no stream. A first leader can overlook one for good."""
+        self.client = Client(self.servers[0].port, no_responders=True)
+        test.addCleanup(self.client.close)
+        with contextlib.suppress(AssertionError):
+            return self.ask("STREAM.CREATE.READY", FORMING_S, name="READY", storage="memory",
+                            num_replicas=len(self.servers))
+        self.stop()
+        for server in self.servers:
+            server.start()
+        return None
+
+    def ask(self, what, limit_s=LIMIT_S, **request):
         """Repeats the request, because a cluster drops or refuses those that come too early."""
         def attempt():
             self.requests += 1
@@ -57,7 +70,7 @@ class Deployment:
             finally:
                 self.client.wait_s = patience
             return answer if answer.get("error", {"code": 404}).get("code") == 404 else None
-        return program.wait_until(attempt, f"{what} gets no answer")
+        return program.wait_until(attempt, f"{what} gets no answer", limit_s)
 
     def publish(self, subject, payload):
         self.client.publish(subject, payload.encode(), "answer")
