@@ -116,7 +116,7 @@ class PlaintextTest(program.ProgramTest):
         block = min((self.folder / "plain").rglob("*.blk")).relative_to(self.folder / "plain")
         shutil.copy(self.folder / "plain" / block, store / block)
         (store / block).with_suffix(".key").unlink()
-        self.ended(0, "inspect", store, *key, "--check", "--server-version", "2.15.1")
+        self.ended(1, "inspect", store, *key, "--check", "--server-version", "2.15.1")
         for given in (key, ()):
             self.assertEqual(self.plaintext_files(store, *given), [str(block)])
 

@@ -264,7 +264,8 @@ class JetStreamTest(ProgramTest):
         for store, code, expected in (("2.9.10/aes", 0, "streams of 2.9 only ONCE"),
                                       ("2.10.27/upgraded-aes", 1, "configuration is lost"),
                                       ("2.10.27/aes", 0, "Answer SAFE"),
-                                      ("2.15.1/plain-to-aes", 0, "nats-server 2.14 to 2.15")):
+                                      ("2.15.1/aes", 0, "nats-server 2.14 to 2.15"),
+                                      ("2.15.1/plain-to-aes", 1, "EXPOSED")):
             output = self.atrest("inspect", golden / store / "store", "--key", "golden-key-1",
                                  code=code)
             self.assertIn(expected, output)

@@ -76,7 +76,7 @@ class KnownKeyCases:
             config = self.config(f'"{key}"')
             self.assertEqual(self.failures("store", *config, JS_KEY=SECRET), {cause})
             self.assertEqual(self.failures("store", "--key", key), {cause})
-            text = self.text(0, "inspect", "store", *config, "--check")
+            text = self.text(1, "inspect", "store", *config, "--check")
             self.assertIn("anybody can decrypt", text)
             self.assertIn("atrest reseal store", text)
 

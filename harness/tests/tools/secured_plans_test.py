@@ -122,8 +122,8 @@ class WipedKeyTest(program.ProgramTest):
 
     def test_the_key_is_found_without_the_real_one(self):
         self.store_under("x" * 10)
-        self.assertIn("--key xxxxxxxxxx ", self.output(2, "inspect store"))
-        self.assertIn("wiped-key", self.output(0, "inspect store --check --json --key xxxxxxxxxx"))
+        self.assertIn("--key xxxxxxxxxx ", self.output(1, "inspect store"))
+        self.assertIn("wiped-key", self.output(1, "inspect store --check --json --key xxxxxxxxxx"))
         self.assertIn("wiped-key", self.output(2, "audit store --json --key xxxxxxxxxx"))
 
     def test_another_wrong_key_is_not_called_wiped(self):

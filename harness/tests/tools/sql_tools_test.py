@@ -343,8 +343,8 @@ class MoveTest(SqlTest):
         node = program.ROOT / "fixtures/sql-node"
         store, own = (node / "c.sql", "--key", "k"), ("--raft-log", node / "c")
         both = (*own, "--raft-log", node / "a")
-        self.assertEqual(self.findings(2, *store), {"cluster-node", "known-key"})
-        self.assertEqual(self.findings(0, *store, *own), {"other-nodes-not-checked", "known-key"})
+        self.assertEqual(self.findings(1, *store), {"cluster-node", "known-key"})
+        self.assertEqual(self.findings(1, *store, *own), {"other-nodes-not-checked", "known-key"})
         self.assertIn("node-behind", self.findings(1, *store, *both))
         self.assertIn("raft-log-empty", self.findings(1, *store, "--raft-log", self.folder))
         server = jetstream_client.Server(self.folder)

@@ -27,9 +27,9 @@ Answer AnswerAboutFiles(const Findings& findings) { return AnswerOfSome(findings
 
 int RankOf(Effect effect) {
   constexpr std::array kWorstFirst = {
-      Effect::kNoStart,       Effect::kDeleted,       Effect::kMissing,
-      Effect::kNotServed,     Effect::kServedWrongly, Effect::kNotUnderstood,
-      Effect::kUnpredictable, Effect::kExpired,       Effect::kHarmless};
+      Effect::kNoStart,       Effect::kDeleted, Effect::kMissing,       Effect::kNotServed,
+      Effect::kServedWrongly, Effect::kExposed, Effect::kNotUnderstood, Effect::kUnpredictable,
+      Effect::kExpired,       Effect::kHarmless};
   return static_cast<int>(std::ranges::find(kWorstFirst, effect) - kWorstFirst.begin());
 }
 
@@ -45,9 +45,9 @@ bool PreventsStart(const Findings& findings) {
 }
 
 const char* NameOf(Effect effect) {
-  constexpr std::array kNames = {"harmless",       "expired",    "missing",
-                                 "not_understood", "not_served", "deleted",
-                                 "served_wrongly", "no_start",   "unpredictable"};
+  constexpr std::array kNames = {"harmless",      "expired", "missing",        "not_understood",
+                                 "not_served",    "deleted", "served_wrongly", "no_start",
+                                 "unpredictable", "exposed"};
   return kNames.at(static_cast<size_t>(effect));
 }
 

@@ -23,6 +23,8 @@ enum class Effect {
   kServedWrongly,  // It serves removed data, or a consumer skips or repeats messages.
   kNoStart,        // It refuses to start, or crashes.
   kUnpredictable,  // What it does cannot be determined.
+  // Only `inspect` gives this one, because the other commands write or check their own output.
+  kExposed,  // Data that is meant to be encrypted can be read without a secret.
 };
 
 struct Finding {

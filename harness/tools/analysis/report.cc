@@ -28,7 +28,7 @@ struct TextLimits {
 
 // By Effect.
 constexpr std::array kLabels = {"Note",    "Expired", "LOST",     "UNKNOWN", "HIDDEN",
-                                "AT RISK", "WRONG",   "NO START", "UNKNOWN"};
+                                "AT RISK", "WRONG",   "NO START", "UNKNOWN", "EXPOSED"};
 
 std::string PlaceText(const Finding& finding) {
   std::vector<std::string> parts;
@@ -134,7 +134,10 @@ std::string AnswerText(const Analysis& analysis, const char* label) {
   const bool has_expired = std::ranges::any_of(
       analysis.findings, [](const Finding& it) { return it.effect == Effect::kExpired; });
   const bool loses_nothing = std::ranges::all_of(analysis.findings, [](const Finding& it) {
-    return IsSafe(it.effect) || Has(it, kLosesNothing);
+    return IsSafe(it.effect) || it.effect == Effect::kExposed || Has(it, kLosesNothing);
+  });
+  const bool only_exposes = std::ranges::all_of(analysis.findings, [](const Finding& it) {
+    return IsSafe(it.effect) || it.effect == Effect::kExposed;
   });
   std::string text;
   switch (analysis.answer()) {
@@ -145,11 +148,13 @@ std::string AnswerText(const Analysis& analysis, const char* label) {
       break;
     case Answer::kNotSafe:
       text = "NOT SAFE with " + server +
-             (loses_nothing ? ", but no message is lost. Clients can get wrong answers."
-                            : ". Do not start a server on the only copy of this store.");
+             (only_exposes ? ". It serves every message, but encryption does not protect them all."
+              : loses_nothing ? ", but no message is lost. Clients can get wrong answers."
+                              : ". Do not start a server on the only copy of this store.");
       break;
     case Answer::kUnknown:
-      text = loses_nothing
+      text = only_exposes ? "UNKNOWN. It is not certain that " + server + " encrypts everything."
+             : loses_nothing
                  ? "UNKNOWN. No message is lost, but clients may get wrong answers from " + server +
                        "."
                  : "UNKNOWN. It is not certain that " + server + " serves everything.";

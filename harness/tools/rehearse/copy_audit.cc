@@ -104,11 +104,9 @@ void CopyAudit::Report(bool was_encrypted, bool has_own_stream, Use& use) const 
                                : "parts of messages";
     if (!now.defects.empty()) text += " (" + Join(now.defects) + ")";
     const bool was_exposed = before.has_payloads || (before.has_metadata && !now.has_payloads);
-    if (was_encrypted && was_exposed && !before.has_no_key && now.messages <= before.messages) {
-      use.notes.push_back("Still in plaintext, as before the change: " + text + ".");
-    } else {
-      use.in_clear.push_back(text);
-    }
+    if (was_encrypted && was_exposed && !before.has_no_key && now.messages <= before.messages)
+      text += ", as before the change";
+    use.in_clear.push_back(text);
   }
   for (const std::string& sentence : after_.unavoidable) {
     if (!was_encrypted || !before_.unavoidable.contains(sentence))

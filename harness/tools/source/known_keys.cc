@@ -183,6 +183,8 @@ class StanKeySearch : public stores::MessageVisitor {
   uint64_t misses_ = 0;
 };
 
+constexpr char kPreviousKey[] = "prev_key";
+
 // Returns the keys that the servers of REQUEST are configured with, named after their settings.
 std::vector<keys::GivenKey> KeysOfServers(const Source& source, const Request& request) {
   std::vector<keys::GivenKey> found;
@@ -196,7 +198,7 @@ std::vector<keys::GivenKey> KeysOfServers(const Source& source, const Request& r
       add(StanKeyOf(forecast::ChooseServer("store", StartedHere(node.server_options))), "key" + of);
     } else if (const auto config = analysis::ReadServerConfig(node.server_options); config.ok()) {
       add(config.value().encryption.key.value_or(""), "key" + of);
-      add(config.value().encryption.previous_key.value_or(""), "prev_key" + of);
+      add(config.value().encryption.previous_key.value_or(""), kPreviousKey + of);
     }
   }
   return found;
@@ -211,10 +213,9 @@ bool MayLackKey(const Source& source, const analysis::Analysis& result) {
   });
 }
 
-// Other findings say what the server does with the data, so these two are harmless.
 analysis::Finding WipedKeyFinding(const std::string& channel, uint64_t messages) {
   return {.id = "wiped-key",
-          .effect = analysis::Effect::kHarmless,
+          .effect = analysis::Effect::kExposed,
           .stream = channel,
           .cause =
               "Messages are encrypted under a key that consists only of `x` characters, so "
@@ -231,7 +232,10 @@ analysis::Finding WipedKeyFinding(const std::string& channel, uint64_t messages)
 analysis::Finding KnownKeyFinding(const stores::Secret& key, const std::string& name,
                                   bool is_used) {
   const keys::KnownKey kind = keys::WhyKnown(key).value_or(keys::KnownKey::kPlaceholder);
-  analysis::Finding finding{"known-key", analysis::Effect::kHarmless};
+  // A server encrypts nothing under its previous key.
+  const bool is_idle = !is_used && name.starts_with(kPreviousKey);
+  analysis::Finding finding{"known-key",
+                            is_idle ? analysis::Effect::kHarmless : analysis::Effect::kExposed};
   finding.cause = is_used ? "Data is encrypted under the " + name + ". That is " + Describe(kind) +
                                 " and no secret, so anybody can decrypt the data."
                           : "The " + name + " is " + Describe(kind) +

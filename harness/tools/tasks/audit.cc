@@ -342,8 +342,8 @@ Ending Audit(AuditTask task, const Console& console) {
   return ConclusionOfAudit(report);
 }
 
-std::string EncryptionStatement(const Source& store, const source::Request& request,
-                                const source::Analyzed& found) {
+audit::Statement EncryptionStatement(const Source& store, const source::Request& request,
+                                     const source::Analyzed& found) {
   std::vector<keys::GivenKey> given = request.keys;
   // The analysis has already reported a configuration that cannot be read.
   audit::Coverage unused;
@@ -361,10 +361,10 @@ std::string EncryptionStatement(const Source& store, const source::Request& requ
   audit::Settings settings{keys, ledger};
   if (HasAlikeMessages(store, found)) settings.depth = audit::Depth::kFirstMessage;
   const Status status = FillLedger(store, directories, request, settings);
-  if (!status.ok()) return "Whether the store is encrypted is unknown: " + status.message() + ".";
+  if (!status.ok()) return {"Whether the store is encrypted is unknown: " + status.message() + "."};
   if (store.kind != Kind::kJetStream) EnterMissingRaftLogs(StanNodeIds({store}, request), ledger);
   BlameKnownKeys(store.kind != Kind::kJetStream, keys, ledger);
-  return Statement(ledger, keys);
+  return StatementOf(ledger, keys);
 }
 
 }  // namespace atrest::tasks

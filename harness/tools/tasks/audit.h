@@ -28,7 +28,7 @@ Ending Audit(AuditTask task, const Console& console);
 
 // FOUND is the analysis of STORE. It spares reading the messages again if they are intact and
 // alike.
-std::string EncryptionStatement(const source::Source& store, const source::Request& request,
-                                const source::Analyzed& found);
+audit::Statement EncryptionStatement(const source::Source& store, const source::Request& request,
+                                     const source::Analyzed& found);
 
 }  // namespace atrest::tasks

@@ -158,6 +158,41 @@ void DoubtAssumedKeys(const source::Request& request, source::Analyzed& found) {
   if (found.diagnosis) found.diagnosis->analysis.findings = found.analysis.findings;
 }
 
+// Lets data that is meant to be encrypted, and is not, decide the answer.
+void AddExposures(const Source& store, const source::Request& request, source::Analyzed& found) {
+  const audit::Statement statement = EncryptionStatement(store, request, found);
+  analysis::Analysis& result = found.analysis;
+  const bool was_safe = result.answer() == analysis::Answer::kSafe;
+  const analysis::NextStep reseal{
+      "Stop the server, and write a store in which everything is encrypted under a secret key:",
+      QuestionAbout(store, request).commands.Reseal("--new-key-file KEY_FILE --out NEW_DIR")};
+  const auto is_certain = [](const analysis::Finding& it) {
+    return it.effect == analysis::Effect::kExposed && !it.depends_on_release;
+  };
+  for (analysis::Finding& finding : result.findings) {
+    if (Has(finding, analysis::kExposes)) finding.effect = analysis::Effect::kExposed;
+  }
+  if (statement.is_exposed && std::ranges::none_of(result.findings, is_certain)) {
+    result.findings.push_back({.id = "partly-encrypted",
+                               .effect = analysis::Effect::kExposed,
+                               .cause = "Some messages can be read without a secret key.",
+                               .advice = reseal.advice,
+                               .command = reseal.command});
+  }
+  if (was_safe && result.answer() != analysis::Answer::kSafe) {
+    const auto worst = std::ranges::find_if(result.findings, is_certain);
+    result.next = worst == result.findings.end() ? std::optional<analysis::NextStep>()
+                  : worst->advice.empty()        ? reseal
+                                          : analysis::NextStep{worst->advice, worst->command};
+  }
+  if (found.diagnosis) {
+    found.diagnosis->analysis.findings = result.findings;
+    if (was_safe) found.diagnosis->analysis.next = result.next;
+  }
+  (found.diagnosis ? found.diagnosis->analysis : result)
+      .remarks.push_back({"At rest", statement.text});
+}
+
 Ending InspectStore(const Source& store, const Inspection& inspection, const Console& console) {
   // What a server would do with an empty directory is a question that can be meant.
   const bool is_store = store.kind == Kind::kEmpty
@@ -173,10 +208,7 @@ Ending InspectStore(const Source& store, const Inspection& inspection, const Con
   ATREST_ASSIGN(auto found, Analyze(store, inspection.source, source::Purpose::kServer, observe));
   const auto removals = list.Take(QuestionAbout(store, inspection.source).commands);
   DoubtAssumedKeys(inspection.source, found);
-  if (!inspection.json) {
-    analysis::Analysis& printed = found.diagnosis ? found.diagnosis->analysis : found.analysis;
-    printed.remarks.push_back({"At rest", EncryptionStatement(store, inspection.source, found)});
-  }
+  AddExposures(store, inspection.source, found);
   if (found.diagnosis) {
     ATREST_TRY(PrintStanFiles(store, found, inspection, console));
   } else if (store.kind == Kind::kStanSql) {

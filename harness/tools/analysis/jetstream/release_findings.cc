@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "harness/base/text.h"
+#include "harness/tools/analysis/finding_kinds.h"
 
 namespace atrest::analysis::jetstream {
 
@@ -43,7 +44,8 @@ Findings FindingsByRelease::Combined() && {
   for (Entry& entry : entries_) {
     if (entry.ranges.size() < added_) {
       entry.finding.cause += " This applies to " + ReleasesOf(entry) + ".";
-      entry.finding.depends_on_release = !is_never_safe_ && !IsSafe(entry.finding.effect);
+      entry.finding.depends_on_release =
+          !is_never_safe_ && (!IsSafe(entry.finding.effect) || Has(entry.finding, kExposes));
     }
     findings.push_back(std::move(entry.finding));
   }

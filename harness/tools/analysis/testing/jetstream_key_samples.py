@@ -41,7 +41,7 @@ def rotated_store_with_only_the_new_key(_: Bench) -> Arguments:
     return inspect(ROTATED, "--key", ROTATED_KEY)
 
 
-@sample("known-key:harmless")
+@sample("known-key:exposed")
 def variable_in_quotes(bench: Bench) -> Arguments:
     return inspect(ENCRYPTED, *configured(bench, ENCRYPTED, 'key: "$JS_KEY"'))
 
@@ -117,7 +117,7 @@ def block_that_a_rotation_has_not_reached(bench: Bench) -> Arguments:
     return inspect(store, "--key", KEY, "--key", ROTATED_KEY)
 
 
-@sample("interrupted-encryption:not_served", "plaintext-index:harmless")
+@sample("interrupted-encryption:not_served", "plaintext-index:exposed")
 def kill_before_a_configuration_was_encrypted(_: Bench) -> Arguments:
     return inspect(JETSTREAM / "crashes/key-beside-clear-meta/store", "--key", "crash-key-one")
 

@@ -147,7 +147,7 @@ def encryption_of_an_empty_stream_by_2_14(bench: Bench) -> Arguments:
     return encryption_of_an_empty_stream(bench, "2.14.5")
 
 
-@sample("plaintext-after-restart:harmless")
+@sample("plaintext-after-restart:exposed")
 def restart_with_an_empty_encrypted_stream(bench: Bench) -> Arguments:
     store, orders = golden(bench, "2.10.27/aes")
     empty(orders)

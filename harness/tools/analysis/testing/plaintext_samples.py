@@ -8,7 +8,7 @@ from samples import FIXTURES, Arguments, Bench, sample
 ORDERS = "jetstream/$G/streams/ORDERS"
 
 
-@sample("plaintext-block:harmless", "plaintext-leftover:harmless")
+@sample("plaintext-block:exposed", "plaintext-leftover:exposed")
 def plaintext_block_and_its_stray_copy(bench: Bench) -> Arguments:
     store = bench.copy("jetstream/2.9.10/aes/store")
     block = FIXTURES / "jetstream/2.9.10/plain/store" / ORDERS / "msgs/1.blk"
@@ -18,7 +18,15 @@ def plaintext_block_and_its_stray_copy(bench: Bench) -> Arguments:
     return ["inspect", store, "--key", "golden-key-1", "--json"]
 
 
-@sample("blocks-stay-plaintext:harmless")
+@sample("partly-encrypted:exposed")
+def plaintext_records_within_a_stray_file(bench: Bench) -> Arguments:
+    store = bench.copy("jetstream/2.9.10/aes/store")
+    (store / "jetstream/notes").write_bytes(
+        b"#" + (FIXTURES / "jetstream/2.9.10/plain/store" / ORDERS / "msgs/1.blk").read_bytes())
+    return ["inspect", store, "--key", "golden-key-1", "--json"]
+
+
+@sample("blocks-stay-plaintext:exposed")
 def first_key_for_an_old_stream(bench: Bench) -> Arguments:
     store, _ = golden(bench, "2.15.1/blocks-plain")
     return inspect(store, *configured(bench, store, 'key: "a first key"'), release="2.15.1")

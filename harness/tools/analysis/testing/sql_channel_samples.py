@@ -122,7 +122,7 @@ def channel_above_a_limit_that_is_confirmed(bench: Bench) -> Arguments:
     return inspect_overfull_channel(bench, "--same-limits")
 
 
-@sample("plaintext-messages:harmless", "plaintext-like-ciphertext:not_served")
+@sample("plaintext-messages:exposed", "plaintext-like-ciphertext:not_served")
 def encryption_switched_on_for_binary_messages(bench: Bench) -> Arguments:
     return inspect(recorded_dump("pg-clear-copy"), "--key", "new key")
 

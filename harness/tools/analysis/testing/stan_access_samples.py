@@ -67,7 +67,7 @@ def mapping_of_the_subjects_of_the_server(bench: Bench) -> Arguments:
     return planned(bench, 'mappings { "_STAN.sub.*": "elsewhere.$1" }')
 
 
-@sample_for_files_and_sql("wiped-key:harmless")
+@sample_for_files_and_sql("wiped-key:exposed")
 def options_of_an_embedded_server_used_twice(bench: Bench) -> Arguments:
     store = empty_store(bench)
     store.append("orders", [])

@@ -271,26 +271,26 @@ Report Conclude(const Ledger& ledger, const Keys& keys, const Policy& policy,
   return report;
 }
 
-std::string Statement(const Ledger& ledger, const Keys& keys) {
+Statement StatementOf(const Ledger& ledger, const Keys& keys) {
   const Report report = Conclude(ledger, keys, {}, [](const std::string&, bool) { return ""; });
   const uint64_t exposed = Decisive(report, ExposureKind::kPlaintextPayload).files;
   const std::string plaintext =
       Counted(exposed, "file holds", "files hold") + " messages in PLAINTEXT.";
   const std::string hint = " `atrest audit` has the details.";
   if (exposed > 0 && DecryptsAnything(report))
-    return "The store is only PARTLY encrypted: " + plaintext + hint;
+    return {"The store is only PARTLY encrypted: " + plaintext + hint, true};
   if (exposed > 0 && Needs(report, Remedy::kGiveKey))
-    return "The store is at most PARTLY encrypted: " + plaintext + hint;
-  if (exposed > 0 || WasWrittenWithoutKey(report)) return "The store is not encrypted.";
+    return {"The store is at most PARTLY encrypted: " + plaintext + hint, true};
+  if (exposed > 0 || WasWrittenWithoutKey(report)) return {"The store is not encrypted."};
   if (Decisive(report, ExposureKind::kKnownKey).amount.bytes > 0)
-    return "The store is NOT PROTECTED, because anybody knows its key." + hint;
+    return {"The store is NOT PROTECTED, because anybody knows its key." + hint, true};
   if (const uint64_t unknown = Decisive(report, ExposureKind::kUnknown).files; unknown > 0) {
-    return "No plaintext payload was seen, but encryption is not proved for " +
-           Counted(unknown, "file") + "." + hint;
+    return {"No plaintext payload was seen, but encryption is not proved for " +
+            Counted(unknown, "file") + "." + hint};
   }
-  if (!DecryptsAnything(report)) return "The store holds no payloads.";
-  return "The store is encrypted with " + CiphersText(report.ciphers) +
-         ". `atrest audit` checks this for every byte.";
+  if (!DecryptsAnything(report)) return {"The store holds no payloads."};
+  return {"The store is encrypted with " + CiphersText(report.ciphers) +
+          ". `atrest audit` checks this for every byte."};
 }
 
 }  // namespace atrest::audit

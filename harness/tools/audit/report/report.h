@@ -112,8 +112,13 @@ Report Conclude(const Ledger& ledger, const Keys& keys, const Policy& policy,
 // Completes a REPORT of Conclude. This may change its answer.
 void AddCoverage(const Coverage& coverage, Report& report);
 
+struct Statement {
+  std::string text;
+  bool is_exposed = false;  // The store is encrypted, but payloads can be read without a secret.
+};
+
 // Says in a sentence or two whether the store is encrypted. It counts only files, so it also holds
 // for Depth::kFirstMessage.
-std::string Statement(const Ledger& ledger, const Keys& keys);
+Statement StatementOf(const Ledger& ledger, const Keys& keys);
 
 }  // namespace atrest::audit
