@@ -267,6 +267,8 @@ atrest_python_test(shared_cluster SCRIPT harness/tests/conformance/shared_cluste
   ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
 atrest_python_test(named_defects SCRIPT harness/tests/conformance/named_defects_test.py
   ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
+atrest_python_test(noise SCRIPT harness/tests/conformance/noise_test.py
+  ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
 atrest_python_test(findings_program SCRIPT harness/tests/conformance/findings_test.py
   ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
 atrest_python_test(ci_action SCRIPT ci/action/action_test.py)

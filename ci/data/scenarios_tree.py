@@ -108,8 +108,10 @@ def stale_entries(root, scenarios):
 def listed_as_failing(line, name, cited):
     """Whether a line of a known-failure list says that the scenario `name` fails."""
     subject = line.partition(" # ")[0].split()
-    if len(subject) != 2 or line.startswith("#") or subject[1] == "may-pass":
-        return subject in ([name], [name, "may-pass"])
+    if not subject or line.startswith("#"):
+        return False
+    if subject[-1] in ("must-fail", "may-pass"):
+        return subject[0] == name
     is_general = subject[0] in ("*", "jetstream/*")
     return not is_general and fnmatch.fnmatchcase(name, subject[0]) and subject[1] in cited
 

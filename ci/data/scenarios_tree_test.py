@@ -83,10 +83,10 @@ class TreeTest(unittest.TestCase):
     def test_a_jetstream_requirement_needs_a_scenario_that_is_not_listed_as_failing(self):
         for name in ("one", "two"):
             self.write(f"j/{name}.json", {**scenario("D-01"), "needs": ["jetstream"]})
-        listed = "# why: x.md\nj/one # m\n* D-01 # m\nj/two K-x # m\n"
+        listed = "# why: x.md\nj/one D-01 clear must-fail\n* D-01 clear\nj/two K-x clear\n"
         self.write("known_failures/jetstream-1.txt", listed)
         self.assertEqual(self.errors(), [])
-        self.write("known_failures/jetstream-1.txt", listed + "j/t* D-01 # m\n")
+        self.write("known_failures/jetstream-1.txt", listed + "j/t* D-01 clear\n")
         self.assertEqual(self.errors(), ["scenarios/known_failures/jetstream-1.txt: every "
                                          "JetStream scenario that cites D-01 is listed as failing"])
 

@@ -34,7 +34,7 @@ class Entry(NamedTuple):
 
     @property
     def is_race(self) -> bool:
-        return self.line.split()[1] == "may-pass"
+        return self.line.partition(" # ")[0].endswith(" may-pass")
 
 
 class List(NamedTuple):

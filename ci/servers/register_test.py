@@ -38,7 +38,7 @@ def replay(answer, *showing, name="js-1"):
 
 def tried(one, *replays, server=OLD, races=()):
     """The last replay is repeated for as long as the trial asks."""
-    entries = [supplied_lists.Entry(f"# docs/server-defects.md#{one['id']}", f"{race} may-pass # *")
+    entries = [supplied_lists.Entry(f"# docs/server-defects.md#{one['id']}", f"{race} * * may-pass")
                for race in races]
     trial = Trial(one, server, [supplied_lists.List(pathlib.Path("list"), "2.14.5", [], entries)])
     return trial.run(lambda *_: replays[min(len(trial.replays), len(replays) - 1)])

@@ -330,7 +330,7 @@ def outcomes_of(options: argparse.Namespace, defect: Json, name: str) -> list[Ou
             if defect_stores.may_show(version, f"#{defect['id']}$", defect_stores.LISTS / "crash"):
                 stores = defect_stores.of_workloads(options.atrest, defect["id"],
                                                     defect["workloads"], server, folder)
-        elif defect_stores.may_show(version, f"^{name} (?!H-)"):
+        elif defect_stores.may_show(version, f"^{name} ((?!H-)|.* must-fail|.* may-pass)"):
             stores = defect_stores.of_scenario(
                 options.atrest, defect["id"], name, [server, next(iter(options.servers.values()))],
                 folder)

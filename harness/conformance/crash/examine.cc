@@ -137,7 +137,8 @@ class Examination {
       only_encrypted->summary =
           "An unencrypted store survives crashes that the encrypted one does not.";
       only_encrypted->is_comparison = true;
-      findings_.push_back(FindingOf(kLikeUnencrypted, only_encrypted->cause, only_encrypted));
+      findings_.push_back(
+          FindingOf(kLikeUnencrypted, "only encrypted", only_encrypted->cause, only_encrypted));
     }
     const std::string& tools = options_.exploration.judge.tools;
     if (tools.empty() || explored.last_store.files.empty()) return Status();
@@ -145,7 +146,7 @@ class Examination {
                   ToolBench::Make(tools, explored.last_store, explored.last_plan));
     ATREST_ASSIGN(const auto faults, bench.CrashTheTools(options_.exploration.model));
     for (const std::string& fault : faults)
-      findings_.push_back(FindingOf(kToolsCope, fault, std::nullopt));
+      findings_.push_back(FindingOf(kToolsCope, fault, fault, std::nullopt));
     return Status();
   }
 
@@ -254,7 +255,7 @@ Verdict ExamineSaved(const SavedState& state, const StateJudgeOptions& options) 
   for (const Violation& violation : judged.value().violations) {
     example.cause = violation.text + (violation.fate.empty() ? "" : ", and " + violation.fate);
     example.summary = SummaryOf(state.crash, violation);
-    findings.push_back(FindingOf(violation.requirement, example.cause, example));
+    findings.push_back(FindingOf(violation.requirement, violation.text, example.cause, example));
     findings.back().impacts = violation.impacts;
   }
   AddFindings(std::move(findings), verdict);

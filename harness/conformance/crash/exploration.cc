@@ -14,6 +14,7 @@
 #include "harness/conformance/crash/requirements.h"
 #include "harness/drivers/process/interruption.h"
 #include "harness/scenario/history_facts.h"
+#include "harness/scenario/verdict/identity.h"
 #include "harness/scenario/verdict/message_pattern.h"
 #include "harness/scenario/verdict/weight.h"
 #include "reference/base/assign.h"
@@ -171,8 +172,8 @@ class Explorer {
     const auto add = [&](const char* requirement, const std::string& text, bool is_steady,
                          std::vector<verdict::Impact> impacts) {
       verdict::Finding finding = FindingOf(
-          requirement, (is_steady ? "" : "in one of two starts ") + ("without a crash, " + text),
-          std::nullopt);
+          requirement, "without a crash, " + text,
+          (is_steady ? "" : "in one of two starts ") + ("without a crash, " + text), std::nullopt);
       finding.check = is_steady ? verdict::Check::kWithoutCrash : verdict::Check::kHiddenHarm;
       finding.impacts = std::move(impacts);
       finding.step = step;
@@ -180,8 +181,8 @@ class Explorer {
       std::vector<verdict::Finding>& findings = result_.verdict.findings;
       const bool is_loss = std::ranges::any_of(finding.impacts, verdict::IsLoss);
       const bool counts = is_steady || is_loss || verdict::IsPanic(finding);
-      if (counts && std::ranges::count(findings, finding.message, &verdict::Finding::message) == 0)
-        findings.push_back(std::move(finding));
+      const auto is_same = [&](const auto& other) { return IsSameKind(other, finding); };
+      if (counts && std::ranges::none_of(findings, is_same)) findings.push_back(std::move(finding));
     };
     if (control.has_readable_payload) {
       add(kNoPlaintext, "the store holds a payload in plaintext", true, {});
@@ -356,7 +357,7 @@ void Explorer::Group() {
                             (IsRefusedForLostData(sighting) ? "+" : "");
     const auto [entry, is_new] = by_symptom.emplace(key, result_.groups.size());
     SymptomGroup own = GroupOf(sighting);
-    own.simplest.example.group = is_new ? own.message : result_.groups[entry->second].message;
+    own.simplest.example.group = key;
     own.state = result_.states.size();
     if (is_new) result_.groups.push_back(own);
     own.simplest.example.states = 1;
@@ -386,13 +387,15 @@ SymptomGroup Explorer::GroupOf(const Sighting& sighting) const {
   const std::string warning = WarningOf(sighting);
   const std::string trigger = TriggerOf(run.trace, crash);
   const std::string circumstances = std::string(NameOf(crash.model)) + ", " + trigger + ": ";
-  const std::string logged = warning.empty() ? "" : verdict::kLogOfCrash + warning;
+  const std::string logged = warning.empty() ? "" : "; the log has " + warning;
   std::string symptom = Generalised(sighting.violation.text);
   verdict::CrashExample& example = group.simplest.example;
   example.bare_message = circumstances + symptom + logged;
   if (!sighting.violation.fate.empty()) symptom += ", and " + sighting.violation.fate;
   symptom += logged;
   group.message = circumstances + symptom;
+  group.trigger = trigger;
+  group.warning = warning;
 
   const bool names_cause = !warning.empty() || sighting.violation.mark == Violation::Mark::kNone;
   example.cause = names_cause ? symptom : trigger + ": " + symptom;
@@ -430,13 +433,17 @@ SymptomGroup Explorer::GroupOf(const Sighting& sighting) const {
 
 }  // namespace
 
-verdict::Finding FindingOf(const std::string& requirement, const std::string& message,
+verdict::Finding FindingOf(const std::string& requirement, const std::string& text,
+                           const std::string& message,
                            std::optional<verdict::CrashExample> example) {
+  const size_t colon = text.find(": ");
   const verdict::Suite suite = verdict::SuiteOf(requirement);
   return {.oracle = verdict::Oracle::kCrash,
           .check = verdict::Check::kCrashStates,
           .requirement = requirement,
           .message = message,
+          .symptom = text.substr(0, colon),
+          .evidence = colon == std::string::npos ? "" : text.substr(colon + 2),
           .crash = example ? std::make_shared<const verdict::CrashExample>(*std::move(example))
                            : nullptr,
           .suite = suite};
@@ -444,8 +451,10 @@ verdict::Finding FindingOf(const std::string& requirement, const std::string& me
 
 verdict::Finding FindingOf(const SymptomGroup& group) {
   const verdict::CrashExample& example = group.simplest.example;
-  verdict::Finding finding = FindingOf(group.violation.requirement, group.message, example);
-  finding.symptom = group.violation.text;
+  verdict::Finding finding =
+      FindingOf(group.violation.requirement, group.violation.text, group.message, example);
+  if (!group.warning.empty()) finding.evidence = group.warning;
+  finding.trigger = group.trigger;
   finding.impacts = group.violation.impacts;
   finding.check = group.violation.check;
   finding.step = example.workload.size() - 1;

@@ -41,6 +41,8 @@ struct SymptomGroup {
   SavedState simplest = {};  // Its example is complete, except for the control and the command.
   reproduction::Transcript transcript = {};  // What the server did on the simplest state.
   size_t state = 0;                          // Its index in Exploration::states.
+  std::string trigger = {};  // The last call before the crash, or the data that it loses.
+  std::string warning = {};  // The line of the log that tells the cause, if there is one.
 };
 
 struct Exploration {
@@ -59,7 +61,9 @@ struct Exploration {
 Exploration Explore(const scenario::Scenario& workload, const ExplorationOptions& options,
                     const suite::Suite& suite, env::FileSystem& fixtures);
 
-verdict::Finding FindingOf(const std::string& requirement, const std::string& message,
+// TEXT is a symptom. The server's words may follow it after a colon.
+verdict::Finding FindingOf(const std::string& requirement, const std::string& text,
+                           const std::string& message,
                            std::optional<verdict::CrashExample> example);
 // The finding for the simplest state of GROUP.
 verdict::Finding FindingOf(const SymptomGroup& group);

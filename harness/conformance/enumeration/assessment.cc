@@ -250,6 +250,7 @@ std::optional<Deviation> HarmThatTwinShows(const std::vector<StepMismatch>& mism
                       .requirement = requirement,
                       .message = deviation.summary,
                       .symptom = deviation.kind,
+                      .evidence = at.mismatch.right,
                       .harm = verdict::Harm::kNone,
                       .step = at.step,
                       .suite = verdict::Suite::kConformance};

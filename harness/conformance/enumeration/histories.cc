@@ -1,7 +1,6 @@
 #include "harness/conformance/enumeration/histories.h"
 
 #include <algorithm>
-#include <map>
 
 #include "harness/base/text.h"
 
@@ -48,12 +47,10 @@ std::vector<size_t> Vocabulary::StepsNamed(const std::vector<std::string>& names
 
 void ForEachHistory(const Vocabulary& words, size_t depth,
                     const std::function<bool(ShortHistory)>& visit) {
-  std::map<char, size_t> counts;
+  size_t count = 0;
   std::vector<size_t> steps;
   const auto on_kind = [&](size_t kind) {
-    char series = words.kinds[kind].prelude.empty() ? ShortStep().series : kSeriesInUse;
-    for (const size_t step : steps) series = std::max(series, words.steps[step].series);
-    return visit({series + std::to_string(++counts[series]), kind, steps});
+    return visit({'S' + std::to_string(++count), kind, steps});
   };
   const auto on_each_empty_kind = [&] {
     for (size_t kind = 0; kind < words.kinds.size(); ++kind) {

@@ -28,9 +28,6 @@ struct ShortStep {
   StepRole role = StepRole::kAny;
   StepEffect effect = StepEffect::kIsAccepted;
   Restart restart = Restart::kNone;
-  // Users' lists quote the names of streams, so a new step must not renumber the other histories.
-  // It gets a later letter, and each history is numbered under the latest letter of its steps.
-  char series = 'S';
   bool is_timed = false;  // What it leaves depends on how fast the machine is.
 };
 
@@ -42,9 +39,6 @@ struct ShortKind {
   size_t steps_max = SIZE_MAX;  // Of those that follow the prelude.
   bool is_unread = false;       // No client touches it until the start after the change.
 };
-
-// The series of the kinds that are in use.
-inline constexpr char kSeriesInUse = 'U';
 
 struct ShortHistory {
   std::string name;                // Of its stream or channel. It does not depend on the bound.

@@ -71,15 +71,11 @@ TEST(ShortHistoriesTest, NoClientTouchesAnUnreadStreamAtTheFirstVisit) {
   EXPECT_GT(std::ranges::count(visits.steps[1].owners, all.size() - 1, &StepOwner::history), 0);
 }
 
-TEST(ShortHistoriesTest, StreamsKeepTheNamesThatListsQuote) {
+TEST(ShortHistoriesTest, EachHistoryHasAStreamOfItsOwn) {
   const Vocabulary words = StreamVocabulary(kStreamsOf15, 1);
   std::map<std::string, std::string> named;
   for (const ShortHistory& history : AllHistories(words, 2))
     EXPECT_TRUE(named.emplace(history.name, Describe(history, words)).second);
-  EXPECT_EQ(named["S7"], "plain: one");
-  EXPECT_EQ(named["S60"], "first: restart");
-  EXPECT_EQ(named["S690"], "first: restart, restart");
-  EXPECT_EQ(named["T1"], "plain: trim");
 }
 
 TEST(ShortHistoriesTest, ALargerBoundKeepsTheNamesOfTheShorterHistories) {

@@ -61,13 +61,12 @@ Result<std::vector<Leak>> LeakWatch::Look() {
   for (const disktruth::Finding& one : found) {
     if (one.secret.empty()) continue;
     leaks.push_back({one.secret.substr(1), one.secret.front() == kBeforeChange, one.file,
-                     tree.FileOffset(one.file, one.offset), !one.seen.ends_with("as it is")});
+                     tree.FileOffset(one.file, one.offset), one.is_encoded});
   }
   tree_.emplace(server_);
   return leaks;
 }
 
-// Users' lists quote these messages, which leave out how the payload was found.
 verdict::Finding FindingOf(const Leak& leak, const Trial& trial, bool is_at_end) {
   const char* const of_channels = trial.head.cluster ? "D-10" : "D-01";
   disktruth::Finding found{disktruth::Check::kCanary,
@@ -84,6 +83,7 @@ verdict::Finding FindingOf(const Leak& leak, const Trial& trial, bool is_at_end)
     found.level = verdict::Level::kShould;
     if (is_old) found.seen = "a payload from before the first key";
     if (leak.is_key()) found.seen = "a key";
+    found.evidence = leak.is_key() ? "key" : "payload";
   } else if (is_old) {
     const disktruth::StoreFile file = disktruth::ClassifyFile(leak.file);
     const bool is_in_place = file.IsBlockInPlace(trial.head.cluster.has_value()) &&

@@ -71,8 +71,7 @@ Vocabulary StreamVocabulary(const driver::TargetInfo& target, uint64_t replicas)
   for (const compare::StreamScript::StepKind& kind : compare::StreamScript::StepKinds()) {
     for (const compare::StreamScript::Form& form : kind.forms) {
       forms->push_back(form);
-      words.steps.push_back(
-          {form.name, form.role, form.effect, Restart::kNone, form.series, form.is_timed});
+      words.steps.push_back({form.name, form.role, form.effect, Restart::kNone, form.is_timed});
     }
   }
   words.steps.push_back({"restart", StepRole::kAny, StepEffect::kRestarts, Restart::kPlain});

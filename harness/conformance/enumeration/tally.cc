@@ -26,7 +26,7 @@ std::vector<std::string> NamesIn(const StoreBench& store) {
   return names;
 }
 
-// Users' lists quote the shortest history, so one that begins empty always comes first.
+// A history that begins empty is simpler than any that needs a prelude.
 size_t LengthOf(const ShortHistory& history, const Vocabulary& words) {
   constexpr size_t kLengthOfPrelude = 100;
   return history.steps.size() + (words.kinds[history.kind].prelude.empty() ? 0 : kLengthOfPrelude);
@@ -47,7 +47,6 @@ int RankOf(const std::optional<verdict::Finding>& harm) {
   return (harm->known.empty() ? 0 : 2) + (harm->failed_case->is_of_control ? 1 : 0);
 }
 
-// A list matches the message, so that has the history but not the count, which the bound changes.
 void AddPlace(const verdict::HistoryGroup& group, verdict::Finding& finding) {
   const verdict::FailedCase& failed = *finding.failed_case;
   const std::string twin = failed.is_of_control ? verdict::kInTwin : "";

@@ -12,7 +12,7 @@
 #include "harness/scenario/absence.h"
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/needs.h"
-#include "harness/scenario/verdict/message_pattern.h"
+#include "harness/scenario/verdict/identity.h"
 #include "harness/scenario/verdict/own_users.h"
 #include "harness/scenario/verdict/requirement_traits.h"
 #include "harness/scenario/verdict/skip_reasons.h"
@@ -34,6 +34,7 @@ struct Ending {
   std::string message;
   Obstacle obstacle = Obstacle::kOther;
   std::string feature = {};
+  std::string evidence = {};
 };
 
 // A driver gives its reason as text, because saved runs hold it so.
@@ -51,7 +52,9 @@ Ending SkipFor(const verdict::Unimplemented& lacking) {
 
 std::optional<Ending> EndingOf(const verdict::Outcome& outcome) {
   if (const auto* crash = std::get_if<verdict::Crashed>(&outcome))
-    return Ending{Kind::kCrashed, "the target ended by itself: " + crash->how};
+    return Ending{.kind = Kind::kCrashed,
+                  .message = "the target ended by itself: " + crash->how,
+                  .evidence = crash->how};
   if (const auto* undecided = std::get_if<verdict::Undecided>(&outcome))
     return Ending{Kind::kUndecided, undecided->why,
                   undecided->is_of_setup ? Obstacle::kSetup : Obstacle::kOther};
@@ -146,7 +149,9 @@ bool Judge::EndsByOutcome(const Observation& seen) {
   if (!ending) return false;
   verdict_.obstacle = ending->obstacle;
   verdict_.feature = ending->feature;
-  return End(ending->kind, OfNode(seen) + ending->message);
+  End(ending->kind, OfNode(seen) + ending->message);
+  verdict_.primary.evidence = ending->evidence;
+  return true;
 }
 
 bool Judge::CanDo(size_t index, const scenario::Step& step) {
@@ -249,8 +254,7 @@ void Judge::NoteReports(const scenario::Action& action, const std::vector<Observ
 // Whether what the oracles found ends the scenario.
 bool Judge::Weigh(std::vector<Found> all, bool is_ending) {
   must_start_ = false;
-  std::ranges::stable_sort(all, verdict::Precedes,
-                           [](const Found& found) { return found.finding.check; });
+  std::ranges::stable_sort(all, verdict::IsGraver, &Found::finding);
   bool is_over = false;
   for (Found& found : all) {
     ATREST_CHECK(found.finding.check != verdict::Check::kNone);
@@ -281,8 +285,7 @@ bool Judge::Weigh(std::vector<Found> all, bool is_ending) {
     NoteFurther(found);
     if (is_over || !Counts(found)) continue;
     if (IsOnDisk(found)) {
-      if (!on_disk_ || Precedes(found.finding.check, on_disk_->finding.check))
-        on_disk_ = std::move(found);
+      if (!on_disk_ || IsGraver(found.finding, on_disk_->finding)) on_disk_ = std::move(found);
     } else if (!is_ending && !found.disputed) {
       is_over = Fail(std::move(found));
     } else if (!is_ending && !disputed_) {
@@ -322,8 +325,7 @@ void Judge::NoteFurther(const Found& found) {
   // Harmless differences may be many, and must leave room for harm.
   const auto is_same = [&](const verdict::Finding& other) {
     const bool are_harmless = IsOtherBuild() && further.is_harmless && other.is_harmless;
-    return IsSameDefect(other, further) ||
-           (are_harmless && other.requirement == further.requirement);
+    return IsSameKind(other, further) || (are_harmless && other.requirement == further.requirement);
   };
   if (std::ranges::none_of(verdict_.findings, is_same))
     verdict_.findings.push_back(std::move(further));
@@ -482,7 +484,11 @@ bool Judge::ObserveSurvey(const scenario::Step& step, const Observation& seen) {
   Survey& survey = oracles_.survey();
   std::vector<verdict::Finding> found;
   if (ending) {
-    found = {{.oracle = Oracle::kModel, .message = ending->message, .step = results_.size()}};
+    found = {{.oracle = Oracle::kModel,
+              .message = ending->message,
+              .symptom = NameOf(ending->kind),
+              .evidence = ending->evidence,
+              .step = results_.size()}};
     survey.Add(found.front());
   } else {
     found = survey.Observe(results_.size(), step.action, seen, "");
@@ -512,7 +518,7 @@ Judged Judge::Conclude() {
   ConcludeLayout();
   NoteWhatWasNotJudged();
   std::erase_if(verdict_.findings, [&](const verdict::Finding& finding) {
-    return IsSameDefect(finding, verdict_.primary);
+    return IsSameKind(finding, verdict_.primary);
   });
   NameCiphertexts(verdict_.primary);
   for (verdict::Finding& finding : verdict_.findings) NameCiphertexts(finding);
@@ -573,6 +579,7 @@ void Judge::Blame(const oracle::Finding& finding) {
 bool Judge::End(Kind kind, const std::string& message) {
   verdict_.kind = kind;
   verdict_.primary = {.message = message, .step = now_};
+  if (kind == Kind::kCrashed || kind == Kind::kTimeout) verdict_.primary.symptom = NameOf(kind);
   return true;
 }
 

@@ -103,7 +103,9 @@ bool Judge::FailByRefusal(const scenario::Step& step, const verdict::Observation
                       .check = verdict::Check::kExpectation,
                       .message = "a start is expected, but it refused: " + refusal,
                       .expected = "a start",
-                      .seen = "it refused: " + refusal});
+                      .seen = "it refused: " + refusal,
+                      .symptom = "must start",
+                      .evidence = refusal});
   if (!ToleratesDifferences() || oracles_.kept()->latitude().must_start ||
       (options_.is_users_file && !oracles_.kept()->latitude().may_refuse_start))
     return Fail({now_, scenario_.suite, std::move(finding)});
@@ -111,7 +113,7 @@ bool Judge::FailByRefusal(const scenario::Step& step, const verdict::Observation
   return EndsByDifference(step, seen, std::move(finding));
 }
 
-// The first difference stays the scenario's own failure, because lists know it by its message.
+// The first difference stays the scenario's own failure, and what follows it counts by itself.
 void Judge::ConcludeDifference() {
   if (!difference_ || (verdict_.kind == Kind::kTimeout && !has_diverged_)) return;
   if (verdict_.kind == Kind::kFail || verdict_.kind == Kind::kCrashed) {

@@ -45,8 +45,7 @@ void Judge::NoteFinalCheck(const scenario::Step& step, const verdict::Observatio
   final_trace_.push_back("final check: " + scenario::Describe(step.action) + ": " +
                          Summarise(seen));
   for (verdict::Finding& finding : findings) {
-    if (!Precedes(verdict::Check::kFinalState, finding.check))
-      finding.check = verdict::Check::kFinalState;
+    if (!MayBeConsequence(finding.check)) finding.check = verdict::Check::kFinalState;
     if (finding.oracle == verdict::Oracle::kUnchecked) {
       NoteUnchecked(finding.message);
     } else {
@@ -83,7 +82,7 @@ void Judge::ConcludeStateAfterEnd() {
     const bool is_grave = finding.check == verdict::Check::kDefinitions ||
                           verdict::HarmOf(finding) == verdict::Harm::kLoss;
     if (!is_grave || verdict_.obstacle == verdict::Obstacle::kSetup) continue;
-    finding.check = std::max(verdict::Check::kHiddenHarm, finding.check, verdict::Precedes);
+    if (finding.check != verdict::Check::kNarrowDoubts) finding.check = verdict::Check::kHiddenHarm;
     if (options_.oracles == Options::Oracles::kAll) {
       Gather(std::move(found));
     } else if (verdict_.kind == verdict::Kind::kFail) {

@@ -55,7 +55,6 @@ void Judge::NoteCiphertexts(const verdict::Observation& seen) {
   if (!found.empty()) ciphertexts_[now_] = std::move(found);
 }
 
-// The message stays as it is, because lists match it.
 void Judge::NameCiphertexts(verdict::Finding& finding) const {
   const auto of_step = ciphertexts_.find(finding.step);
   if (of_step == ciphertexts_.end() || finding.oracle == verdict::Oracle::kNone ||

@@ -26,7 +26,8 @@ oracle::Finding FindingOf(const cluster::Violation& violation) {
       .check = verdict::Check::kFiles,
       .requirement = nature == Nature::kOtherCipher ? "D-08" : violation.requirement,
       .level = is_hardening ? verdict::Level::kShould : verdict::Level::kMust,
-      .message = TextOf(violation)};
+      .message = TextOf(violation),
+      .symptom = violation.checker};
   if (nature == Nature::kExposure) finding.harm = verdict::Harm::kExposure;
   if (nature == Nature::kUnparsedRecords) finding.unparsed = verdict::Unparsed::kRecords;
   if (nature == Nature::kUnparsedFile) finding.unparsed = verdict::Unparsed::kFile;

@@ -49,7 +49,8 @@ std::optional<oracle::Finding> RefusedReturn(const Observation& seen) {
   return oracle::Finding{.oracle = verdict::Oracle::kModel,
                          .check = verdict::Check::kClusterStart,
                          .message = "a node must start, and refused: " + started->refusal,
-                         .symptom = "must start"};
+                         .symptom = "must start",
+                         .evidence = started->refusal};
 }
 
 // Whether a later check_replicas judges the effect of the step.

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "harness/conformance/judge/trace.h"
+#include "harness/scenario/verdict/identity.h"
 
 namespace atrest::judge {
 namespace {
@@ -46,7 +47,9 @@ std::vector<oracle::Finding> Difference(const Observation& own, const Observatio
            .message = "the reference: " + SummariseForLists(own) +
                       "; the target: " + SummariseForLists(seen),
            .expected = "as on the reference, " + Summarise(own),
-           .seen = Summarise(seen)}};
+           .seen = Summarise(seen),
+           .symptom = "differs from the reference",
+           .evidence = SummariseForLists(seen)}};
 }
 
 }  // namespace
@@ -79,7 +82,7 @@ Result<std::vector<oracle::Finding>> ReferenceFollower::Observe(const scenario::
 
 bool ReferenceFollower::BreaksToo(const oracle::Finding& finding) const {
   return std::ranges::any_of(broken_, [&](const oracle::Finding& own) {
-    return own.requirement == finding.requirement && own.message == finding.message;
+    return own.requirement == finding.requirement && IsSameHarm(own, finding);
   });
 }
 

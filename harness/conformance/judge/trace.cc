@@ -13,7 +13,7 @@ constexpr size_t kTextShownMax = 40;
 
 bool IsControl(char c) { return static_cast<unsigned char>(c) < 0x20 || c == 0x7f; }
 
-// Text of any language as text. Findings show it as bytes, and lists have them word for word.
+// Text of any language as text. Findings show it as bytes.
 std::string Shown(const std::string& payload) {
   size_t end = std::min(payload.size(), kTextShownMax);
   while (end > 0 && end < payload.size() && (payload[end] & 0xC0) == 0x80) --end;

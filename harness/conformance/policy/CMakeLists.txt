@@ -2,7 +2,7 @@ atrest_library(harness_conformance_policy
   SOURCES attempts.cc baseline.cc causes.cc decision.cc defect_match.cc defect_record.cc disputes.cc
           difference.cc exit_code.cc failure.cc
           known_failures.cc known_failures_update.cc list_choice.cc lists.cc
-          list_update.cc
+          list_entry.cc list_update.cc quoted_entry.cc
           question.cc rows.cc same_failure.cc
           listed_failures.cc row_needs.cc
           facts.cc undeclared_evidence.cc

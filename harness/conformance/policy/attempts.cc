@@ -8,8 +8,8 @@
 #include "harness/base/text.h"
 #include "harness/conformance/policy/causes.h"
 #include "harness/conformance/policy/decision.h"
+#include "harness/scenario/verdict/identity.h"
 #include "harness/scenario/verdict/known_race.h"
-#include "harness/scenario/verdict/message_pattern.h"
 
 namespace atrest::policy {
 namespace {
@@ -164,8 +164,8 @@ Retry RetryForDisturbance(std::span<const Attempt> attempts, const Mode& mode) {
   for (size_t at = attempts.size() - 1; at > 0; --at, ++repeats) {
     const Retry reason = attempts[at].reason;
     if (reason != Retry::kAfterElection && reason != Retry::kAfterDisturbance) break;
-    was_seen = was_seen || LeadingFailure(attempts[at - 1].verdict, mode).finding().message ==
-                               leading.finding().message;
+    was_seen = was_seen || IsSameHarm(LeadingFailure(attempts[at - 1].verdict, mode).finding(),
+                                      leading.finding());
   }
   // A leader that is deposed takes the acknowledgements along that it has not yet replicated.
   const bool needs_leader = verdict.suite == verdict::Suite::kCompatibility ||
@@ -196,7 +196,7 @@ void KeepHarm(const Attempt& replaced, size_t attempts, const Mode& mode,
                              !verdict::IsPanic(failure.finding()) &&
                              !IsLastingLoss(replaced, failure);
     const auto is_same = [&](const Failure& other) {
-      return verdict::IsSameDefect(other.finding(), failure.finding()) &&
+      return verdict::IsSameKind(other.finding(), failure.finding()) &&
              (may_be_late || !other.is_flaky());
     };
     if (!failure.is_violation() || !CountsOnce(failure.finding()) ||

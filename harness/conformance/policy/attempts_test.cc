@@ -25,7 +25,7 @@ class AttemptsTest : public testing::Test {
     verdict::Verdict verdict;
     verdict.scenario = "a/b";
     verdict.kind = kind;
-    verdict.primary.message = message;
+    verdict.primary.message = verdict.primary.evidence = message;
     return verdict;
   }
   static verdict::Verdict Pass() { return Of(Kind::kPass); }
@@ -207,9 +207,7 @@ TEST_F(AttemptsTest, ManyAccidentsAreAllTriedAgain) {
 }
 
 TEST_F(AttemptsTest, APanicCountsEvenOnceButALackOfMemoryDoesNot) {
-  const auto ended = [](const std::string& how) {
-    return Of(Kind::kCrashed, "the target ended by itself: " + how);
-  };
+  const auto ended = [](const std::string& how) { return Of(Kind::kCrashed, how); };
   for (const char* how : {"exit 2, panic: nil map", "node b: exit 2", "signal 11"})
     EXPECT_EQ(Confirmed({ended(how)}, {Pass()}), 1) << how;
   for (const char* how : {"signal 9", "exit 2, fatal error: runtime: out of memory"})

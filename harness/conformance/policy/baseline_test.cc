@@ -20,9 +20,10 @@ using verdict::Verdict;
 
 class BaselineTest : public testing::Test {
  protected:
-  static Finding Failing(const std::string& message, size_t step = 5) {
+  static Finding Failing(const std::string& evidence, size_t step = 5) {
     return {.oracle = verdict::Oracle::kModel,
-            .message = message,
+            .message = evidence,
+            .evidence = evidence,
             .step = step,
             .suite = verdict::Suite::kConformance};
   }
@@ -141,7 +142,8 @@ TEST_F(BaselineTest, ACrashAtAnotherCallWithAnotherWarningIsAnotherBug) {
   const auto crash = [](const std::string& call, const std::string& warning) {
     Finding finding = Lost({2});
     finding.crash = std::make_shared<const verdict::CrashExample>();
-    finding.message = "kill, after " + call + ": messages are missing; the log has " + warning;
+    finding.trigger = "after " + call;
+    finding.evidence = warning;
     return With({finding});
   };
   const Verdict baseline = crash("create *.blk", "corrupt state");
@@ -202,7 +204,7 @@ TEST_F(BaselineTest, WhatAServerMakesUpMayDiffer) {
   EXPECT_FALSE(are_same(R"("a#000001" is "\x01")", R"("a#000002" is "\x01")"));
 }
 
-TEST_F(BaselineTest, AFailureOfOneMessageIsComparedByItsCheckAndNotByItsWords) {
+TEST_F(BaselineTest, AFailureOfOneMessageIsComparedByItsFactsAndNotByItsWords) {
   Finding own = Failing("A:1 came as this");
   own.symptom = "must be unchanged";
   own.record = "A:1";
@@ -212,7 +214,6 @@ TEST_F(BaselineTest, AFailureOfOneMessageIsComparedByItsCheckAndNotByItsWords) {
     return Excuses(With({other}), With({own}));
   };
   EXPECT_TRUE(is_excused_if(&Finding::message, "A:1 came as that"));
-  EXPECT_FALSE(is_excused_if(&Finding::check, verdict::Check::kHardening));
   EXPECT_FALSE(is_excused_if(&Finding::symptom, "must be delivered"));
   EXPECT_FALSE(is_excused_if(&Finding::record, "A:2"));
 }

@@ -1,12 +1,11 @@
 #include "harness/conformance/policy/causes.h"
 
 #include <algorithm>
-#include <cctype>
 #include <map>
 #include <utility>
 
 #include "harness/scenario/verdict/crash.h"
-#include "harness/scenario/verdict/message_pattern.h"
+#include "harness/scenario/verdict/identity.h"
 
 namespace atrest::policy {
 namespace {
@@ -19,31 +18,6 @@ int RankOf(const Failure& failure) {
   if (failure.finding().is_layout) return 5;
   if (failure.suite() == verdict::Suite::kConformance) return 0;
   return failure.suite() == verdict::Suite::kCompatibility ? 3 : 4;
-}
-
-bool IsWordPart(char c) {
-  return std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '_' || c == '.' || c == '-' ||
-         c == '/' || c == ':';
-}
-
-// What two values share that differ only in names and numbers: quoted texts and words with a digit
-// become one sign each.
-std::string Masked(const std::string& text) {
-  std::string pattern;
-  for (size_t at = 0; at < text.size();) {
-    if (text[at] == '"') {
-      const size_t end = std::min(text.find('"', at + 1), text.size() - 1);
-      pattern += '"';
-      at = end + 1;
-      continue;
-    }
-    size_t end = at;
-    while (end < text.size() && IsWordPart(text[end])) ++end;
-    const std::string word = text.substr(at, std::max<size_t>(end - at, 1));
-    pattern += word.find_first_of("0123456789") == std::string::npos ? word : "#";
-    at += word.size();
-  }
-  return pattern;
 }
 
 // A crash is shown under the weakest model, and then in the shortest workload.
@@ -61,9 +35,8 @@ std::string SharedKeyOf(const Failure& failure) {
   if (finding.is_layout) return "layout " + finding.requirement;
   if (finding.is_harmless) {
     if (failure.verdict().self) return CauseKeyOf(failure);
-    return finding.oracle == verdict::Oracle::kDisk
-               ? "layout " + finding.requirement
-               : "difference " + Masked(finding.expected + '\n' + verdict::SeenOf(finding));
+    return finding.oracle == verdict::Oracle::kDisk ? "layout " + finding.requirement
+                                                    : "difference " + KindOf(finding);
   }
   if (verdict::IsReadablePayload(finding) || finding.symptom == verdict::kPlaintextSymptom)
     return "plaintext";
@@ -88,23 +61,13 @@ std::string CauseKeyOf(const Failure& failure) {
   const verdict::Finding& finding = failure.finding();
   const std::string kind = verdict::ShownKind(failure.kind(), failure.suite()) + std::string("\n");
   // Each scenario cites it for another requirement, and sees it in other streams.
-  if (finding.is_without_change && !finding.symptom.empty()) return "control\n" + finding.symptom;
-  if (finding.is_without_change && finding.cause.empty()) {
-    std::string text = verdict::Summary(finding);
-    for (const verdict::Impact& impact : finding.impacts) {
-      for (size_t at = 0; !impact.stream.empty() && (at = text.find(impact.stream)) != text.npos;)
-        text.erase(at, impact.stream.size());
-    }
-    return "control\n" + Masked(text);
-  }
+  if (finding.is_without_change && finding.cause.empty())
+    return "control\n" + (finding.oracle == verdict::Oracle::kDisk ? finding.requirement : "") +
+           finding.symptom;
   if (finding.crash) return kind + "crash\n" + finding.crash->cause;
   if (!finding.cause.empty()) return kind + finding.cause;
-  // The files of different streams and nodes are alike if one entry of a list would cover them.
-  const std::string values = finding.oracle == verdict::Oracle::kDisk
-                                 ? verdict::MessagePattern(finding.message)
-                                 : finding.expected + '\n' + verdict::SeenOf(finding);
   return kind + verdict::NameOf(finding.oracle) + '\n' + finding.requirement + '\n' +
-         Masked(values);
+         KindOf(finding);
 }
 
 std::vector<Cause> CausesOf(const verdict::RunSummary& summary) {

@@ -45,6 +45,8 @@ TEST(CausesTest, FindingsThatDifferInPlacesNamesAndNumbersAreOneCause) {
       AtStep("first", "the payload \"x y\"", "\"z\""),
       AtStep("second", "the payload \"a\"", "\"\""),
       Failed(Suite::kConformance, "foo:1 was published with encryption on, but is lost")};
+  summary.verdicts[0].primary.symptom = summary.verdicts[2].primary.symptom = "must be sealed";
+  summary.verdicts[5].primary.symptom = "is lost";
   const auto causes = CausesOf(summary);
   ASSERT_EQ(causes.size(), 3);
   EXPECT_THAT(causes[0].members, ElementsAre(0, 2));

@@ -3,9 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "harness/conformance/suite/glob.h"
 #include "harness/scenario/history_facts.h"
-#include "harness/scenario/verdict/crash.h"
 
 namespace atrest::policy {
 namespace {
@@ -130,11 +128,9 @@ bool Describes(const DefectForm& form, const FindingPart& part) {
   if (std::ranges::count(form.effects, part.impact.effect) > 0) return true;
   if (part.impact.effect != Effect::kNone) return false;
   const Finding& finding = part.finding;
-  const bool has_bare = finding.crash && !finding.crash->bare_message.empty();
   return std::ranges::count(form.requirements, finding.requirement) > 0 ||
-         std::ranges::any_of(form.messages, [&](const std::string& pattern) {
-           return suite::MatchesGlob(pattern, finding.message) ||
-                  (has_bare && suite::MatchesGlob(pattern, finding.crash->bare_message));
+         std::ranges::any_of(form.failures, [&](const suite::FactPattern& pattern) {
+           return pattern.Matches(finding, {.any_further_effect = true});
          });
 }
 

@@ -302,7 +302,8 @@ TEST(SignatureTest, AMisspeltWordOrAnUnboundedLossIsRefused) {
       {R"("findings": ["consumer_rewound"], "history": ["kill"])", "needs a bound"},
       {R"("findings": ["messages_lost"], "history": ["kill"], "harm": ["stream"])",
        "needs a bound"},
-      {R"("findings": ["acked and lost: *"])", "needs a form with an effect"},
+      {R"("findings": ["J-kept is_refused"])", "needs a form with an effect"},
+      {R"("findings": ["acked and lost: *"])", "there is no fact"},
       {R"("findings": ["J-kept"], "histories": [])", "histories"}};
   for (const auto& [form, complaint] : forms) {
     env::MemFileSystem files;

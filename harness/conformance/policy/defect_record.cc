@@ -6,6 +6,7 @@
 
 #include "harness/conformance/suite/glob.h"
 #include "harness/scenario/verdict/crash.h"
+#include "harness/scenario/verdict/identity.h"
 #include "harness/scenario/verdict/known_race.h"
 
 namespace atrest::policy {
@@ -24,7 +25,9 @@ bool IsOfExperiment(const Finding& finding) {
 
 // Whether `reported` stands for `seen` in the reports.
 bool StandsFor(const Finding& reported, const Finding& seen) {
-  return reported.message == (seen.crash ? seen.crash->group : seen.message);
+  if (!reported.beyond_defect.empty()) return false;
+  return seen.crash ? reported.crash && reported.crash->group == seen.crash->group
+                    : IsSameHarm(reported, seen);
 }
 
 // The primary finding comes first, if it is a failure.
@@ -103,7 +106,12 @@ class Assessment {
                                : verdict_.requirements.front(),
             .message = beyond + seen.message,
             .place = IsHeldToEnd(seen.check) ? seen.place : "",
+            .symptom = seen.symptom,
+            .evidence = seen.evidence,
+            .trigger = seen.trigger,
+            .count = seen.count,
             .harm = verdict::HarmOf(seen),
+            .file = seen.file,
             .crash = crash,
             .impacts = seen.impacts,
             .step = seen.step,
@@ -187,7 +195,11 @@ void DefectRecord::Name(Verdict& verdict) const {
   Assessment assessment({rules_.defects, releases_}, verdict);
   assessment.NameFindings();
   for (Finding& excess : assessment.Excess(*this)) {
-    if (std::ranges::count(verdict.findings, excess.message, &Finding::message) == 0)
+    const auto is_same = [&](const Finding& other) {
+      return other.beyond_defect == excess.beyond_defect && other.trigger == excess.trigger &&
+             IsSameHarm(other, excess);
+    };
+    if (std::ranges::none_of(verdict.findings, is_same))
       verdict.findings.push_back(std::move(excess));
   }
 }
@@ -220,6 +232,7 @@ void DefectRecord::RefuseUnobserved(Verdict& verdict) const {
   }
   verdict.kind = verdict.unobserved->kind;
   verdict.primary = {.message = message};
+  if (verdict.kind == verdict::Kind::kTimeout) verdict.primary.symptom = NameOf(verdict.kind);
   verdict.unobserved.reset();
 }
 

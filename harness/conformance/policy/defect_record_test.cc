@@ -24,14 +24,14 @@ class DefectRecordTest : public testing::Test {
   }
 
   static verdict::Verdict Named(const DefectRecord& record, const std::string& scenario,
-                                const std::string& message) {
+                                const std::string& symptom) {
     verdict::Verdict verdict;
     verdict.scenario = scenario;
     verdict.kind = verdict::Kind::kFail;
-    verdict.primary.message = message;
+    verdict.primary = {.symptom = symptom, .count = 4};
     verdict.findings = {{.oracle = verdict::Oracle::kDisk,
                          .requirement = "H-names",
-                         .message = "seen a name",
+                         .symptom = "clear",
                          .suite = verdict::Suite::kHardening}};
     record.Name(verdict);
     return verdict;
@@ -43,26 +43,28 @@ class DefectRecordTest : public testing::Test {
 
 TEST_F(DefectRecordTest, ANameExcusesNothing) {
   const verdict::Verdict verdict =
-      Named(RecordOf({first_ + "a # lost 3\n", second_ + "* H-names # seen *\n"}), "a", "lost 4");
+      Named(RecordOf({first_ + "a - lost messages=3 must-fail\n", second_ + "* H-names clear\n"}),
+            "a", "lost");
   EXPECT_EQ(verdict.primary.defect, "js-1");
   EXPECT_EQ(verdict.findings.front().defect, "js-2");
   EXPECT_EQ(verdict.primary.known + verdict.findings.front().known, "");
 }
 
 TEST_F(DefectRecordTest, TheNearestListDecides) {
-  EXPECT_EQ(
-      Named(RecordOf({second_ + "a # lost\n", first_ + "a # lost\n"}), "a", "lost").primary.defect,
-      "js-2");
+  EXPECT_EQ(Named(RecordOf({second_ + "a - lost must-fail\n", first_ + "a - lost must-fail\n"}),
+                  "a", "lost")
+                .primary.defect,
+            "js-2");
 }
 
-TEST_F(DefectRecordTest, AnotherScenarioOrMessageHasNoName) {
-  const DefectRecord record = RecordOf({first_ + "a # lost\n"});
+TEST_F(DefectRecordTest, AnotherScenarioOrSymptomHasNoName) {
+  const DefectRecord record = RecordOf({first_ + "a - lost must-fail\n"});
   EXPECT_EQ(Named(record, "b", "lost").primary.defect, "");
   EXPECT_EQ(Named(record, "a", "changed").primary.defect, "");
 }
 
 TEST_F(DefectRecordTest, KnowsWhichScenariosDependOnARace) {
-  const DefectRecord record = RecordOf({first_ + "a may-pass # lost*\nb # lost\n"});
+  const DefectRecord record = RecordOf({first_ + "a - lost may-pass\nb - lost must-fail\n"});
   EXPECT_TRUE(record.IsRace("a", "js-1"));
   EXPECT_FALSE(record.IsRace("a", "js-2"));
   EXPECT_FALSE(record.IsRace("b", "js-1"));

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "harness/conformance/suite/glob.h"
 #include "harness/scenario/json_cursor.h"
 #include "reference/base/assign.h"
 
@@ -23,17 +22,21 @@ Dispute ParseDispute(JsonCursor cursor) {
   dispute.source = cursor.Need("source").Text();
   for (const JsonCursor& item : cursor.Need("scenarios").Items())
     dispute.scenarios.push_back(item.Text());
-  if (const auto message = cursor.Find("message")) dispute.message = message->Text();
-  if (dispute.message.has_value() == dispute.scenarios.empty())
-    cursor.Fail("scenarios and a message are given together or not at all");
+  if (const auto facts = cursor.Find("facts")) {
+    auto pattern = suite::FactPattern::Parse(dispute.claim + ' ' + facts->Text());
+    if (!pattern.ok()) facts->Fail(pattern.status().message());
+    dispute.facts = std::move(pattern).value();
+  }
+  if (dispute.facts.has_value() == dispute.scenarios.empty())
+    cursor.Fail("scenarios and facts are given together or not at all");
   cursor.Finish();
   return dispute;
 }
 
 bool Explains(const Dispute& dispute, const verdict::Verdict& verdict) {
-  return dispute.claim == verdict.primary.requirement && dispute.message &&
+  return dispute.facts &&
          std::ranges::find(dispute.scenarios, verdict.scenario) != dispute.scenarios.end() &&
-         suite::MatchesGlob(*dispute.message, verdict.primary.message);
+         dispute.facts->Matches(verdict.primary, {});
 }
 
 }  // namespace

@@ -10,6 +10,7 @@
 #include <string_view>
 #include <vector>
 
+#include "harness/conformance/suite/fact_pattern.h"
 #include "harness/scenario/verdict/verdict.h"
 #include "reference/base/status.h"
 #include "reference/env/env.h"
@@ -23,9 +24,9 @@ struct Dispute {
   std::string server;                  // what 0.25.6 does
   std::string source;                  // where that was measured
   std::vector<std::string> scenarios;  // those that show it
-  // Failures of the claim in them that it explains: a pattern of their messages. nullopt: no
+  // Failures of the claim in them that it explains: a pattern of their facts. nullopt: no
   // scenario can show it on the machines that we know.
-  std::optional<std::string> message;
+  std::optional<suite::FactPattern> facts;
 };
 
 class Disputes {

@@ -15,35 +15,33 @@ using verdict::Kind;
 
 constexpr char kRegister[] = R"([
   {"id": "X-1", "claim": "D-01", "document": "d", "server": "s", "source": "e", "scenarios": ["a"],
-   "message": "foo:? must be sealed*"},
+   "facts": "must_be_sealed"},
   {"id": "X-2", "claim": "D-07", "document": "d", "server": "s", "source": "e", "scenarios": []}])";
 
 verdict::Verdict Settled(Kind kind, verdict::Suite suite, const std::string& requirement,
-                         const std::string& message, const std::string& scenario = "a") {
+                         const std::string& symptom, const std::string& scenario = "a") {
   verdict::Verdict verdict;
   verdict.scenario = scenario;
   verdict.kind = kind;
   verdict.suite = suite;
   verdict.primary.requirement = requirement;
-  verdict.primary.message = message;
+  verdict.primary.symptom = symptom;
   return Decide(verdict, {Disputes::Parse("register", kRegister).value()});
 }
 
 TEST(DisputesTest, AFailureThatAnEntryExplainsIsADispute) {
-  const auto verdict = Settled(Kind::kFail, verdict::Suite::kConformance, "D-01",
-                               "foo:1 must be sealed, but is not");
+  const auto verdict = Settled(Kind::kFail, verdict::Suite::kConformance, "D-01", "must be sealed");
   EXPECT_EQ(verdict.kind, Kind::kDisputed);
   EXPECT_EQ(verdict.dispute, "X-1");
 }
 
 TEST(DisputesTest, NothingElseIs) {
   const auto kind_of = [](Kind kind, verdict::Suite suite, const char* requirement,
-                          const char* message) {
-    return Settled(kind, suite, requirement, message).kind;
+                          const char* symptom) {
+    return Settled(kind, suite, requirement, symptom).kind;
   };
-  constexpr char kSealed[] = "foo:1 must be sealed";
-  EXPECT_EQ(kind_of(Kind::kFail, verdict::Suite::kConformance, "D-01", "foo:1 is lost"),
-            Kind::kFail);
+  constexpr char kSealed[] = "must be sealed";
+  EXPECT_EQ(kind_of(Kind::kFail, verdict::Suite::kConformance, "D-01", "is lost"), Kind::kFail);
   EXPECT_EQ(Settled(Kind::kFail, verdict::Suite::kConformance, "D-01", kSealed, "b").kind,
             Kind::kFail);
   EXPECT_EQ(kind_of(Kind::kFail, verdict::Suite::kConformance, "D-02", kSealed), Kind::kFail);
@@ -53,9 +51,9 @@ TEST(DisputesTest, NothingElseIs) {
 }
 
 TEST(DisputesTest, OneThatTheReferenceShowsIsNamedAsFarAsItCanBe) {
-  EXPECT_EQ(Settled(Kind::kDisputed, verdict::Suite::kConformance, "D-01", "foo:2 must be sealed")
-                .dispute,
-            "X-1");
+  EXPECT_EQ(
+      Settled(Kind::kDisputed, verdict::Suite::kConformance, "D-01", "must be sealed").dispute,
+      "X-1");
   EXPECT_EQ(Settled(Kind::kDisputed, verdict::Suite::kConformance, "D-09", "x").dispute,
             "unregistered");
 }
@@ -67,7 +65,7 @@ TEST(DisputesTest, AMalformedRegisterIsRefused) {
   EXPECT_EQ(error("[{}]"), "register: /0: member \"id\" is missing");
   EXPECT_EQ(error(R"([{"id": "X", "claim": "D-01", "document": "d", "server": "s", "source": "e",
                        "scenarios": ["a"]}])"),
-            "register: /0: scenarios and a message are given together or not at all");
+            "register: /0: scenarios and facts are given together or not at all");
 }
 
 TEST(DisputesTest, OursCitesClaimsAndScenariosThatExist) {

@@ -8,7 +8,6 @@
 #include "harness/conformance/suite/variants.h"
 #include "harness/scenario/verdict/circumstances.h"
 #include "harness/scenario/verdict/known_race.h"
-#include "harness/scenario/verdict/weight.h"
 
 namespace atrest::policy {
 namespace {
@@ -38,37 +37,6 @@ void NoteListing(const Lists& lists, const Verdict& verdict, Finding& finding) {
   for (const KnownFailures& list : lists.unmeasured->lists) {
     if (listing.reason.empty()) listing = list.ListingOf(failure);
   }
-}
-
-// A list may have a finding about the layout as the failure of its scenario. Checks that speak only
-// at the end of a scenario are then additional.
-void RestoreListedLayout(const Lists& lists, Verdict& verdict) {
-  const Finding& own = verdict.primary;
-  const bool is_late = verdict.kind == verdict::Kind::kFail && IsHeldToEnd(own.check);
-  const bool yields = verdict::IsPass(verdict) || is_late || own.oracle == verdict::Oracle::kDisk ||
-                      own.oracle == verdict::Oracle::kExperiment;
-  // One with an effect is no longer marked if clients have confirmed it.
-  const auto is_set_aside = [](const Finding& it) {
-    return it.is_layout || (it.oracle == verdict::Oracle::kDisk && verdict::HasEffect(it));
-  };
-  if (!yields || !verdict.scenario.starts_with("jetstream/") || !lists.known ||
-      lists.known->Names(verdict) || std::ranges::none_of(verdict.findings, is_set_aside))
-    return;
-  Verdict failed;
-  failed.scenario = verdict.scenario;
-  failed.kind = verdict::Kind::kFail;
-  const auto names_it = [&](const KnownFailures& list) { return list.Names(failed); };
-  const auto listed = std::ranges::find_if(verdict.findings, [&](const Finding& finding) {
-    failed.primary = finding;
-    return is_set_aside(finding) &&
-           (names_it(*lists.known) || std::ranges::any_of(lists.of_named, names_it) ||
-            (IsLeftToRegister(lists) && std::ranges::any_of(lists.unmeasured->lists, names_it)));
-  });
-  if (listed == verdict.findings.end()) return;
-  std::swap(verdict.primary, *listed);
-  listed->suite = verdict::SuiteOfFurtherFinding(listed->requirement, listed->level, verdict.suite);
-  if (std::exchange(verdict.kind, verdict::Kind::kFail) != verdict::Kind::kFail)
-    verdict.findings.erase(listed);
 }
 
 void NoteDispute(const Lists& lists, Verdict& verdict) {
@@ -134,7 +102,7 @@ void NoteSignatures(const Lists& lists, const Question& question, Verdict& verdi
     }
     if (defect == nullptr || !matched->listing.reason.empty() || !matched->beyond_defect.empty() ||
         lists.rejected.contains(defect->id) ||
-        (is_workload && !Precedes(verdict::Check::kRefusal, matched->check)))
+        (is_workload && matched->check == verdict::Check::kCrashStates))
       continue;
     NoteSignature(*matched, *defect, verdict);
   }
@@ -198,7 +166,6 @@ bool MayAcceptBySignature(const Failure& failure, const Lists& lists) {
 
 Verdict WithFacts(Verdict verdict, const Lists& lists, const Question& question) {
   const bool is_run = question.kind == Question::Kind::kRun;
-  if (is_run) RestoreListedLayout(lists, verdict);
   if (is_run) NoteDispute(lists, verdict);
   NoteListing(lists, verdict, verdict.primary);
   for (Finding& finding : verdict.findings) NoteListing(lists, verdict, finding);

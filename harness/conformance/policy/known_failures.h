@@ -1,14 +1,7 @@
-// The list of a target's known failures (scenarios/known_failures/TARGET.txt,
-// docs/test-a-server.md). It has four kinds of entry:
-//
-//   DEFECT # COMMENT                   This known defect may show anywhere, within its bounds.
-//   ID # MESSAGE                       The scenario must fail with exactly this message.
-//   ID may-pass # PATTERN              Its failure depends on a race, so a pass proves nothing.
-//   SCENARIOS REQUIREMENT # PATTERN    These scenarios may show this finding, but need not.
-//
-// An entry also accepts the same failure in the variants of its scenario, which need not show it.
-// What the list has fails no run. An unlisted failure does, and so does an entry of the second kind
-// whose scenario passes, is skipped or fails differently.
+// The list of a target's known failures (docs/reference/known-defects.md). A line is the id of a
+// known defect, which may then show anywhere within its bounds, or an entry (list_entry.h).
+// What the list has fails no run. An unlisted failure does, and so does a certain one that does not
+// show.
 // Errors: kInvalid "FILE:LINE: why".
 // Threads: values.
 #pragma once
@@ -21,6 +14,7 @@
 #include <vector>
 
 #include "harness/conformance/policy/failure.h"
+#include "harness/conformance/policy/list_entry.h"
 #include "harness/conformance/suite/scorecard_rules.h"
 #include "harness/scenario/verdict/verdict.h"
 #include "reference/base/status.h"
@@ -36,8 +30,6 @@ class KnownFailures {
     kOtherRelease,  // any listed failure may pass, and its names and numbers may differ
   };
   static constexpr char kUnreviewed[] = "unreviewed";
-  static constexpr char kAnyScenario[] = "*";
-  static constexpr char kMayPass[] = "may-pass";
 
   static Result<KnownFailures> Parse(const std::string& file, std::string_view text);
 
@@ -57,9 +49,9 @@ class KnownFailures {
   std::set<std::string> NamedDefects() const;
   std::set<std::string> CitedDefects() const;
   // Whether it is from a release that could not name defects.
-  bool has_older_format() const {
-    return named_.empty() && (has_suite_mark_ || !CitedDefects().empty());
-  }
+  bool has_older_format() const;
+  // How many entries quote a message and cite no defect. Only a run can convert them.
+  size_t CountUnconverted() const;
   // From now on it names exactly these defects, in place of the entries that cite them.
   void NameDefects(const std::set<std::string>& ids, const suite::ScorecardRules& rules);
   // The defects that any whole run shows according to this list, and that the user's list neither
@@ -68,8 +60,6 @@ class KnownFailures {
 
   // The entry that matches. A scenario that may pass has one even if it has passed.
   verdict::Listing ListingOf(const Failure& failure) const;
-  // Whether an entry for this very scenario matches its failure.
-  bool Names(const verdict::Verdict& verdict) const;
 
   // How VERDICT, which is decided, is not as the list says.
   std::optional<verdict::Departure> DepartureOf(const verdict::Verdict& verdict) const;
@@ -88,7 +78,7 @@ class KnownFailures {
   // unchanged entry keeps its reason. A new one takes the reason that this list or the first of
   // RELATED gives for the same failure, or that which REASONS have for the id of its defect, or
   // else is "unreviewed". Entries for findings stay even if they did not show, as some depend on
-  // timing.
+  // timing. An entry that quotes a message is replaced by the facts of what it has matched.
   KnownFailures Updated(const std::vector<verdict::Verdict>& verdicts,
                         const std::vector<KnownFailures>& related = {},
                         const std::map<std::string, std::string>& reasons = {}) const;
@@ -96,7 +86,7 @@ class KnownFailures {
   void DropUnknown(const std::set<std::string>& all);
   // Drops the entries that cite one of these defects.
   void DropDefects(const std::set<std::string>& defects);
-  bool empty() const { return named_.empty() && entries_.empty() && findings_.empty(); }
+  bool empty() const { return named_.empty() && entries_.empty(); }
 
   // A line for each entry that was added to BEFORE, changed or dropped to come to this list.
   std::vector<std::string> ChangesFrom(const KnownFailures& before) const;
@@ -110,47 +100,30 @@ class KnownFailures {
  private:
   class Updater;
 
-  struct Entry {
-    std::string message;
+  struct NamedDefect {
+    std::string comment;
     std::string reason;  // its lines, without the signs of a comment
   };
-  struct FindingEntry {
-    std::string scenarios;  // a glob pattern
-    std::string requirement;  // or kMayPass
-    std::string pattern;
-    std::string reason;
 
-    std::string Line() const;
-    bool Matches(const verdict::Verdict& verdict, const verdict::Finding& finding) const;
-    // Whether this is a may-pass entry that accepts VERDICT, which may be a failure or a pass.
-    bool IsRaceOf(const verdict::Verdict& verdict) const;
-  };
-
-  // A message as an entry has it.
-  static std::string Listed(const std::string& message);
   // Whether it was skipped for lack of an older server, or of something else in the user's set-up.
   static bool IsUnasked(const verdict::Verdict& verdict);
-  // Whether ENTRY may be of something on disk that the run of VERDICT could not see.
-  static bool MayBeUnseen(const Entry& entry, const verdict::Verdict& verdict);
 
-  Status Add(const std::string& subject, const std::string& message, const std::string& reason);
-  // The entry that lists MESSAGE as the failure of SCENARIO; null if there is none.
-  const Entry* FindFailure(const std::string& scenario, const std::string& message) const;
-  // The same for a verdict. A variant without an entry has those of what it was derived from.
-  const Entry* FindFailure(const verdict::Verdict& verdict) const;
+  Status Add(ListEntry entry);
+  bool Matches(const ListEntry& entry, const Failure& failure) const;
+  bool Shows(const ListEntry& entry, const verdict::Verdict& verdict) const;
+  // These return null if there is no such entry.
+  const ListEntry* Find(const Failure& failure) const;
+  const ListEntry* FindOfKind(ListEntry::Kind kind, const std::string& scenario) const;
   verdict::Listing ListingFor(const std::string& reason) const;
-  const FindingEntry* FindFinding(const verdict::Verdict& verdict,
-                                  const verdict::Finding& finding) const;
-  const FindingEntry* FindRace(const verdict::Verdict& verdict) const;
-  bool MayPass(const Entry& entry, const verdict::Verdict& verdict) const;
+  bool MayPass(const ListEntry& entry, const verdict::Verdict& verdict) const;
 
   Origin origin_ = Origin::kUser;
   bool has_suite_mark_ = false;
-  std::string head_;                              // what stands above everything, as a comment
-  std::map<std::string, Entry> named_;            // by the id of the defect
-  std::map<std::string, Entry> entries_;          // by id
-  std::map<std::string, FindingEntry> findings_;  // by line
-  std::map<std::string, std::string> defects_;    // by reason
+  std::string head_;                            // what stands above everything, as a comment
+  std::map<std::string, NamedDefect> named_;    // by the id of the defect
+  std::map<std::string, ListEntry> entries_;    // by their keys
+  std::map<std::string, std::string> defects_;  // by reason
+  std::set<std::string> bounded_;               // The reasons whose defect bounds every effect.
 };
 
 }  // namespace atrest::policy

@@ -9,21 +9,23 @@ namespace atrest::policy {
 namespace {
 
 using testing::ElementsAre;
+using testing::EndsWith;
 using testing::IsEmpty;
+using testing::StartsWith;
 using verdict::Kind;
 
 constexpr char kList[] = R"(# Of the target T.
 
 # It does not check the order: standalone.md 3.7
-b/two # sequence 2 is lost
-a/one # step "all": accepted # silently
+b/two - lost evidence="sequence 2" must-fail # an earlier wording
+a/one - lost evidence="step \"all\": accepted # silently" must-fail
 )";
 
-verdict::Verdict Of(const std::string& id, Kind kind, const std::string& message = "") {
+verdict::Verdict Of(const std::string& id, Kind kind, const std::string& evidence = "") {
   verdict::Verdict verdict;
   verdict.scenario = id;
   verdict.kind = kind;
-  verdict.primary.message = message;
+  verdict.primary = {.message = evidence, .symptom = "lost", .evidence = evidence};
   return verdict;
 }
 
@@ -52,8 +54,9 @@ TEST(KnownFailuresTest, WhatFailsAsListedIsMarkedWithItsReason) {
   EXPECT_THAT(DeparturesOf({verdict, Of("c", Kind::kPass)}), IsEmpty());
 }
 
-TEST(KnownFailuresTest, ALibraryMayAddDetailsToAListedMessage) {
-  const KnownFailures known = Parsed("# x.md\na # refused: file size too small\n");
+TEST(KnownFailuresTest, ALibraryMayAddDetailsToAListedError) {
+  const KnownFailures known =
+      Parsed("# x.md\na - lost evidence=\"refused: file size too small\"\n");
   auto reworded = Of("a", Kind::kFail, "refused: file size too small 4096");
   Mark(known, reworded);
   EXPECT_EQ(reworded.primary.known, "x.md");
@@ -69,7 +72,7 @@ TEST(KnownFailuresTest, ControlCharactersOfAMessageAreEscaped) {
 }
 
 TEST(KnownFailuresTest, AListIsReadHoweverItWasSaved) {
-  const std::string clean = "# x.md\na # it refused:\n\n# y.md\nb # lost\n";
+  const std::string clean = "# x.md\na # it refused:\n\n# y.md\nb -\tLost Must-Fail\n";
   const auto marks = [&](const std::string& text) {
     auto first = Of("a", Kind::kFail, "it refused: ");
     auto second = Of("b", Kind::kFail, "lost");
@@ -104,8 +107,8 @@ TEST(KnownFailuresTest, EverythingElseDeparts) {
               ElementsAre("b/two: listed, but its verdict is skipped"));
   EXPECT_THAT(DeparturesOf({Of("b/two", Kind::kDisputed)}),
               ElementsAre("b/two: listed, but its verdict is disputed"));
-  EXPECT_THAT(DeparturesOf({Of("b/two", Kind::kFail, "sequence 3 is lost")}),
-              ElementsAre("b/two: fail otherwise than listed: sequence 3 is lost"));
+  EXPECT_THAT(DeparturesOf({Of("b/two", Kind::kFail, "sequence 3")}),
+              ElementsAre("b/two: fail otherwise than listed: sequence 3"));
   EXPECT_THAT(DeparturesOf({}, {"a/one"}),
               ElementsAre("b/two: listed, but there is no such scenario"));
 }
@@ -124,29 +127,31 @@ TEST(KnownFailuresTest, AnEntryNeedsAReasonWithALink) {
   EXPECT_EQ(ErrorOf("# https://example.org/7\na # m\n"), "");
   EXPECT_EQ(ErrorOf("# (see wire.md, 2.1)\na # m\n"), "");
   EXPECT_EQ(ErrorOf("# x.md\na\n"),
-            "T.txt:2: an entry is the id of a defect, such as js-21, or \"SCENARIO # MESSAGE\"");
+            "T.txt:2: an entry is the id of a defect, such as js-21, or \"SCENARIOS REQUIREMENT "
+            "EFFECT\"");
   EXPECT_EQ(ErrorOf("# x.md\na # m\n# y.md\na # n\n"), "T.txt:4: a is listed twice");
 }
 
 TEST(KnownFailuresTest, AnUpdateKeepsTheHeadAndTheReasonsOfWhatFailsAsListed) {
   const KnownFailures before = Parsed(std::string(kList) + "d # m\n");
-  const auto updated =
-      before.Updated({Of("c", Kind::kFail, "new"), Of("b/two", Kind::kFail, "sequence 3 is lost"),
-                      Of("a/one", Kind::kPass), Of("d", Kind::kCrashed, "m")});
+  const auto updated = before.Updated({Of("c", Kind::kFail, "new"), Of("b/two", Kind::kFail, "gap"),
+                                       Of("a/one", Kind::kPass), Of("d", Kind::kCrashed, "m")});
   constexpr char kWanted[] = R"(# Of the target T.
 
 # It does not check the order: standalone.md 3.7
-d # m
+d - lost evidence=m must-fail # m
 
 # unreviewed
-b/two # sequence 3 is lost
-c # new
+b/two - lost evidence=gap must-fail # gap
+c - lost evidence=new must-fail # new
 )";
   EXPECT_EQ(updated.Print(), kWanted);
   EXPECT_EQ(Parsed(kWanted).Print(), kWanted);
-  EXPECT_THAT(updated.ChangesFrom(before),
-              ElementsAre("changed: b/two # sequence 3 is lost, it was: sequence 2 is lost",
-                          "added: c # new", "dropped: a/one # step \"all\": accepted # silently"));
+  EXPECT_THAT(
+      updated.ChangesFrom(before),
+      ElementsAre(StartsWith("changed: b/two - lost evidence=gap must-fail # gap, it was: b"),
+                  "added: c - lost evidence=new must-fail # new", EndsWith("it was: d # m"),
+                  StartsWith("dropped: a/one")));
   EXPECT_THAT(updated.ChangesFrom(updated), IsEmpty());
 }
 
@@ -169,7 +174,8 @@ TEST(KnownFailuresTest, NoListIsMadeOfARunThatSaysNothingLasting) {
 
 TEST(KnownFailuresTest, AHeadAloneStaysOne) {
   const auto updated = Parsed("# Of the target T.\n").Updated({Of("c", Kind::kFail, "m")});
-  EXPECT_EQ(updated.Print(), "# Of the target T.\n\n# unreviewed\nc # m\n");
+  EXPECT_EQ(updated.Print(),
+            "# Of the target T.\n\n# unreviewed\nc - lost evidence=m must-fail # m\n");
 }
 
 }  // namespace

@@ -8,10 +8,10 @@
 
 #include "harness/base/printable.h"
 #include "harness/conformance/policy/known_failures.h"
+#include "harness/conformance/policy/quoted_entry.h"
 #include "harness/conformance/suite/choose.h"
 #include "harness/conformance/suite/glob.h"
 #include "harness/conformance/suite/variants.h"
-#include "harness/scenario/verdict/message_pattern.h"
 #include "harness/scenario/verdict/requirement_traits.h"
 
 namespace atrest::policy {
@@ -19,6 +19,52 @@ namespace atrest::policy {
 using verdict::Verdict;
 
 namespace {
+
+using Kind = ListEntry::Kind;
+using Reach = suite::FactPattern::Reach;
+
+bool Cites(const Failure& failure) {
+  return std::ranges::count(failure.verdict().requirements, failure.finding().requirement) > 0;
+}
+
+// A failure is certain only if the scenario is about it, and has shown it in every attempt.
+Kind KindFor(const Failure& failure) {
+  const verdict::Finding& finding = failure.finding();
+  if (!failure.is_primary()) return Kind::kOccasional;
+  if (finding.recurrence.seen < finding.recurrence.attempts) return Kind::kRace;
+  const bool is_in_passing =
+      IsHeldToEnd(finding.check) || finding.oracle == verdict::Oracle::kCrash ||
+      finding.oracle == verdict::Oracle::kExperiment ||
+      suite::IsEnumeration(failure.verdict().scenario) ||
+      (finding.oracle == verdict::Oracle::kDisk &&
+       (!Cites(failure) || finding.check == verdict::Check::kRecordedWrites));
+  return is_in_passing && failure.kind() == verdict::Kind::kFail ? Kind::kOccasional
+                                                                 : Kind::kCertain;
+}
+
+// The stream and the extent are left open where timing or the bound of a search decides them.
+ListEntry EntryFor(const Failure& failure, const std::string& scenarios, Kind kind,
+                   const std::string& reason) {
+  const verdict::Finding& finding = failure.finding();
+  const bool varies = kind == Kind::kRace || scenarios != failure.verdict().scenario ||
+                      finding.oracle == verdict::Oracle::kCrash || finding.failed_case;
+  const auto facts =
+      suite::FactPattern::Of(finding, varies ? Reach::kAnyStreamAndExtent : Reach::kThisHarm);
+  return {scenarios,
+          kind,
+          facts,
+          kind == Kind::kOccasional ? facts.requirement() : "",
+          AsComment(finding.message),
+          reason};
+}
+
+// A loss and a secret in the log do not tell their cause, so an entry for any scenario would hide
+// every other such defect.
+bool MayBeListedForAll(const Failure& failure) {
+  const verdict::Finding& finding = failure.finding();
+  return finding.oracle == verdict::Oracle::kDisk && finding.requirement != "H-secret-in-log" &&
+         !verdict::TraitsOf(finding.requirement).any_store && !Cites(failure);
+}
 
 bool HasRun(const std::string& scenarios, const std::vector<Verdict>& verdicts) {
   return std::ranges::any_of(verdicts, [&](const Verdict& verdict) {
@@ -32,21 +78,24 @@ class KnownFailures::Updater {
  public:
   Updater(const KnownFailures& before, const std::vector<KnownFailures>& related,
           const std::map<std::string, std::string>& reasons)
-      : before_(before), sources_{&before}, reasons_(reasons) {
-    for (const KnownFailures& list : related) sources_.push_back(&list);
-    list_.head_ = before.head_;
-    list_.named_ = before.named_;
-  }
+      : before_(before), related_(related), reasons_(reasons), list_(before) {}
 
   KnownFailures From(const std::vector<Verdict>& verdicts) {
-    KeepFindings(verdicts);
-    list_.entries_ = before_.entries_;
-    for (const Verdict& verdict : verdicts) list_.entries_.erase(verdict.scenario);
+    std::vector<Failure> failures;
     for (const Verdict& verdict : verdicts) {
-      AddFailure(verdict);
-      for (const verdict::Finding& finding : verdict.findings) NoteFinding(verdict, finding);
+      DropOutdated(verdict);
+      for (const Failure& failure : FailuresOf(verdict)) {
+        const bool has_failed = !failure.is_primary() || verdict::IsFailure(verdict);
+        if (has_failed && !IsNamed(failure.finding())) failures.push_back(failure);
+      }
     }
-    for (const auto& [defect, scenarios] : unlisted_) AddFinding(defect, scenarios);
+    // The entry of an original covers its variants, so it is made first.
+    std::ranges::stable_sort(failures, {}, [](const Failure& failure) {
+      return suite::LineageOf(failure.verdict().scenario).size();
+    });
+    for (const Failure& failure : failures) Convert(failure);
+    for (const Failure& failure : failures) Note(failure);
+    for (const auto& [facts, alike] : occasional_) AddOccasional(alike);
     return std::move(list_);
   }
 
@@ -54,172 +103,124 @@ class KnownFailures::Updater {
   // A finding on disk that this many scenarios show is listed for all scenarios.
   static constexpr size_t kWidespread = 5;
 
-  using Defect = std::pair<std::string, std::string>;  // the requirement and the message pattern
-  struct Scenarios {
-    std::map<std::string, std::string> ids;  // with the reason that the register gives
-    std::set<std::string> incidental;  // those of them that an entry for any scenario may cover
-    bool depends_on_timing = false;
-  };
-
-  static bool Cites(const Verdict& verdict, const std::string& requirement) {
-    return std::ranges::find(verdict.requirements, requirement) != verdict.requirements.end();
-  }
-
   bool IsNamed(const verdict::Finding& finding) const {
     return !finding.known.empty() && finding.beyond_defect.empty() &&
            list_.named_.contains(AcceptedDefectOf(finding));
   }
 
   // In the corpus, in variants and in short histories, signatures accept findings.
-  bool NeedsNoEntry(const Verdict& verdict, const verdict::Finding& finding) const {
-    if (IsNamed(finding)) return true;
-    if (finding.known.empty()) return Failure(verdict, finding).is_flaky();
-    const std::string& id = verdict.scenario;
+  static bool NeedsNoEntry(const Failure& failure) {
+    if (failure.is_new()) return failure.is_flaky();
+    const std::string& id = failure.verdict().scenario;
     const bool is_derived = suite::IsEnumeration(id) || suite::OriginalOf(id) != id;
     return suite::IsCorpus(id) ||
-           (is_derived && finding.accepted_by == verdict::Rule::kKnownDefect);
+           (is_derived && failure.finding().accepted_by == verdict::Rule::kKnownDefect);
   }
 
-  void KeepFindings(const std::vector<Verdict>& verdicts) {
-    for (auto [line, entry] : before_.findings_) {
-      if (entry.reason == kUnreviewed && HasRun(entry.scenarios, verdicts))
-        entry.reason = ReasonFor({entry.requirement, entry.pattern});
-      list_.findings_[line] = entry;
-    }
+  void Insert(ListEntry entry) {
+    const std::string key = entry.Key();
+    list_.entries_.try_emplace(key, std::move(entry));
   }
 
-  // One run cannot show that a failure is certain. A scenario therefore keeps its may-pass mark, or
-  // takes it from a related list. Returns whether VERDICT is a failure of such a scenario.
-  bool AddRace(const Verdict& verdict) {
-    if (!verdict::IsFailure(verdict) || before_.entries_.contains(verdict.scenario)) return false;
-    for (const KnownFailures* source : sources_) {
-      if (const FindingEntry* race = source->FindRace(verdict)) {
-        // The original of a variant may have a certain failure in this list.
-        if (list_.entries_.contains(race->scenarios)) continue;
-        list_.findings_[race->Line()] = *race;
-        return true;
-      }
-    }
-    const bool may_pass = std::ranges::any_of(list_.findings_, [&](const auto& item) {
-      return item.second.requirement == kMayPass && item.second.scenarios == verdict.scenario;
-    });
-    const verdict::Recurrence& counts = verdict.primary.recurrence;
-    const bool is_unsteady = counts.seen < counts.attempts;
-    if (!may_pass && !is_unsteady) return false;
-    const std::string message = Listed(verdict.primary.message);
-    const FindingEntry entry{verdict.scenario, kMayPass,
-                             is_unsteady ? verdict::MessagePattern(message) : message,
-                             RecordedReason(verdict.primary)};
-    if (before_.FindFinding(verdict, verdict.primary) == nullptr)
-      list_.findings_[entry.Line()] = entry;
-    return true;
+  void DropOutdated(const Verdict& verdict) {
+    const ListEntry* const entry = before_.FindOfKind(Kind::kCertain, verdict.scenario);
+    if (entry != nullptr && !before_.Shows(*entry, verdict) && !IsUnasked(verdict) &&
+        !entry->MayBeUnseen(verdict))
+      list_.entries_.erase(entry->Key());
   }
 
-  // A failure needs an exact entry if the scenario is about it. What a further check has found is
-  // listed as a finding.
-  void AddFailure(const Verdict& verdict) {
-    if (IsNamed(verdict.primary) || AddRace(verdict)) return;
-    const bool is_failure = verdict::IsFailure(verdict);
-    const bool is_further =
-        is_failure && Precedes(verdict::Check::kExpectation, verdict.primary.check);
-    const auto old = before_.entries_.find(verdict.scenario);
-    if (old != before_.entries_.end() &&
-        (IsUnasked(verdict) || is_further || MayBeUnseen(old->second, verdict)))
-      list_.entries_.insert(*old);
-    if (!is_failure) return;
-    const verdict::Finding& own = verdict.primary;
-    const bool is_listed = before_.FindFailure(verdict.scenario, own.message) != nullptr;
-    // The entry of its original covers a variant, if that entry stays.
-    if (!is_listed && before_.FindFailure(verdict) != nullptr &&
-        list_.FindFailure(verdict) != nullptr)
+  void Convert(const Failure& failure) {
+    const ListEntry* const quoted = before_.Find(failure);
+    if (quoted == nullptr || quoted->facts) return;
+    const bool is_first = list_.entries_.erase(quoted->Key()) > 0;
+    if (quoted->kind == Kind::kCertain && !is_first) return;
+    if (list_.Find(failure) == nullptr)
+      Insert(EntryFor(failure, quoted->scenarios, quoted->kind, quoted->reason));
+  }
+
+  void Note(const Failure& failure) {
+    const std::string& id = failure.verdict().scenario;
+    const ListEntry* const reviewed = ReviewedEntryFor(failure);
+    if (const ListEntry* own = list_.Find(failure)) {
+      if (own->reason == kUnreviewed && reviewed != nullptr)
+        list_.entries_.at(own->Key()).reason = reviewed->reason;
       return;
-    if (!is_listed && NeedsNoEntry(verdict, own)) return;
-    const bool is_incidental =
-        verdict.primary.oracle == verdict::Oracle::kDisk && !Cites(verdict, own.requirement);
-    const bool has_pattern = std::ranges::any_of(sources_, [&](const KnownFailures* list) {
-      return list->FindFinding(verdict, own) != nullptr;
-    });
-    const bool is_finding =
-        verdict.kind == verdict::Kind::kFail && (is_further || is_incidental || has_pattern);
-    if (is_finding && !is_listed) return NoteFinding(verdict, own);
-    const std::string message = Listed(own.message);
-    const std::string reason = ReasonFor(verdict.scenario, message);
-    list_.entries_[verdict.scenario] = {
-        message, reason != kUnreviewed || is_listed ? reason : RecordedReason(own)};
-  }
-
-  void NoteFinding(const Verdict& verdict, const verdict::Finding& finding) {
-    if (NeedsNoEntry(verdict, finding) || list_.FindFinding(verdict, finding) != nullptr) return;
+    }
+    if (NeedsNoEntry(failure)) return;
+    const std::string reason = ReasonFor(failure);
+    // One run cannot show that a failure is certain, so a scenario keeps its may-pass mark.
+    const bool was_race = list_.FindOfKind(Kind::kRace, id) != nullptr ||
+                          (reviewed != nullptr && reviewed->kind == Kind::kRace);
+    Kind kind = failure.is_primary() && was_race ? Kind::kRace : KindFor(failure);
+    if (list_.FindOfKind(Kind::kCertain, id) != nullptr) kind = Kind::kOccasional;
     // A related list may have a pattern that somebody has adjusted.
-    for (const KnownFailures* source : sources_) {
-      const FindingEntry* entry = source->FindFinding(verdict, finding);
-      if (entry == nullptr || entry->reason == kUnreviewed) continue;
-      list_.findings_[entry->Line()] = *entry;
-      return;
-    }
-    Scenarios& scenarios =
-        unlisted_[{finding.requirement, verdict::MessagePattern(Listed(finding.message))}];
-    scenarios.ids.emplace(verdict.scenario, RecordedReason(finding));
-    // The messages about lost data and about a secret in the log do not name the cause, so an entry
-    // for any scenario would hide every other such defect.
-    const bool names_cause = finding.oracle == verdict::Oracle::kDisk &&
-                             finding.requirement != "H-secret-in-log" &&
-                             !verdict::TraitsOf(finding.requirement).any_store;
-    if (names_cause && !Cites(verdict, finding.requirement))
-      scenarios.incidental.insert(verdict.scenario);
-    // Which scenario shows a weakness of a Raft log depends on the elections.
-    scenarios.depends_on_timing = finding.suite == verdict::Suite::kHardening &&
-                                  finding.file.find("/_js_/") != std::string::npos;
-  }
-
-  void AddFinding(const Defect& defect, const Scenarios& scenarios) {
-    const bool is_widespread =
-        scenarios.depends_on_timing || scenarios.incidental.size() >= kWidespread;
-    const std::string reason = ReasonFor(defect);
-    for (const auto& [id, recorded] : scenarios.ids) {
-      const bool is_covered = is_widespread && scenarios.incidental.contains(id);
-      const FindingEntry entry{is_covered ? kAnyScenario : id, defect.first, defect.second,
-                               reason != kUnreviewed ? reason : recorded};
-      list_.findings_[entry.Line()] = entry;
+    const bool is_copied = reviewed != nullptr && reviewed->facts &&
+                           (reviewed->kind == Kind::kOccasional ||
+                            (kind == Kind::kRace && reviewed->kind == kind &&
+                             list_.FindOfKind(Kind::kCertain, reviewed->scenarios) == nullptr));
+    if (is_copied && list_.Matches(*reviewed, failure)) {
+      Insert(*reviewed);
+    } else if (kind != Kind::kOccasional) {
+      Insert(EntryFor(failure, id, kind, reason));
+    } else {
+      const auto facts = suite::FactPattern::Of(failure.finding(), Reach::kAnyStreamAndExtent);
+      occasional_[facts.Print()].push_back(failure);
     }
   }
 
-  // Harm beyond a defect is not on record.
-  std::string RecordedReason(const verdict::Finding& finding) const {
-    const auto found = reasons_.find(finding.defect);
-    return found == reasons_.end() || !finding.beyond_defect.empty() ? kUnreviewed : found->second;
-  }
-
-  // In the list itself only the same message counts: its author reviewed that one and no other.
-  std::string ReasonFor(const std::string& scenario, const std::string& message) const {
-    for (const KnownFailures* source : sources_) {
-      const Entry* entry = source->FindFailure(scenario, message);
-      if (entry != nullptr && entry->reason != kUnreviewed) return entry->reason;
+  void AddOccasional(const std::vector<Failure>& alike) {
+    std::set<std::string> in_passing;
+    for (const Failure& failure : alike) {
+      if (MayBeListedForAll(failure)) in_passing.insert(failure.verdict().scenario);
     }
-    return kUnreviewed;
+    for (const Failure& failure : alike) {
+      // Which scenario shows a weakness of a Raft log depends on the elections.
+      const verdict::Finding& finding = failure.finding();
+      const bool is_widespread =
+          in_passing.size() >= kWidespread || (finding.suite == verdict::Suite::kHardening &&
+                                               finding.file.find("/_js_/") != std::string::npos);
+      const bool is_for_all = is_widespread && MayBeListedForAll(failure);
+      if (list_.Find(failure) != nullptr) continue;
+      Insert(EntryFor(failure, is_for_all ? ListEntry::kAnyScenario : failure.verdict().scenario,
+                      Kind::kOccasional, ReasonFor(failure)));
+    }
   }
 
-  // Only the messages of the disk oracle, which name their requirement, identify a defect without
-  // their scenario.
-  std::string ReasonFor(const Defect& defect) const {
-    if (defect.second.find("(" + defect.first + ")") == std::string::npos) return kUnreviewed;
-    for (const KnownFailures* source : sources_) {
-      for (const auto& [line, entry] : source->findings_) {
-        if (entry.reason != kUnreviewed && entry.pattern == defect.second) return entry.reason;
-      }
-      for (const auto& [id, entry] : source->entries_) {
-        if (entry.reason != kUnreviewed && verdict::MessagePattern(entry.message) == defect.second)
+  const ListEntry* ReviewedEntryFor(const Failure& failure) const {
+    for (const KnownFailures& list : related_) {
+      const ListEntry* const entry = list.Find(failure);
+      if (entry != nullptr && entry->reason != kUnreviewed) return entry;
+    }
+    return nullptr;
+  }
+
+  std::string ReasonFor(const Failure& failure) const {
+    if (const ListEntry* reviewed = ReviewedEntryFor(failure)) return reviewed->reason;
+    const verdict::Finding& finding = failure.finding();
+    if (!finding.beyond_defect.empty()) return kUnreviewed;
+    if (const auto found = reasons_.find(finding.defect); found != reasons_.end())
+      return found->second;
+    // Only a finding about a file identifies a defect without its scenario.
+    const auto reason_in = [&](const KnownFailures& list) -> std::string {
+      for (const auto& [key, entry] : list.entries_) {
+        if (entry.reason != kUnreviewed && entry.facts && entry.facts->Has("file") &&
+            entry.facts->Matches(finding, {}))
           return entry.reason;
       }
+      return kUnreviewed;
+    };
+    std::string reason = reason_in(list_);
+    for (const KnownFailures& list : related_) {
+      if (reason == kUnreviewed) reason = reason_in(list);
     }
-    return kUnreviewed;
+    return reason;
   }
 
   const KnownFailures& before_;
-  std::vector<const KnownFailures*> sources_;  // of reasons, the best first
+  const std::vector<KnownFailures>& related_;  // The best source of reasons comes first.
   const std::map<std::string, std::string>& reasons_;
   KnownFailures list_;
-  std::map<Defect, Scenarios> unlisted_;
+  std::map<std::string, std::vector<Failure>> occasional_;  // By their facts.
 };
 
 KnownFailures KnownFailures::Updated(const std::vector<Verdict>& verdicts,
@@ -249,7 +250,6 @@ void KnownFailures::DropDefects(const std::set<std::string>& defects) {
     return defects.contains(ListingFor(item.second.reason).defect);
   };
   std::erase_if(entries_, cites_one);
-  std::erase_if(findings_, cites_one);
   std::erase_if(defects_, [&](const auto& item) { return defects.contains(item.second); });
 }
 
@@ -258,8 +258,7 @@ void KnownFailures::DropUnknown(const std::set<std::string>& all) {
     return id.find_first_of("*?") == std::string::npos && !suite::IsWorkload(id) &&
            !suite::IsEnumeration(id) && !all.contains(suite::OriginalOf(id));
   };
-  std::erase_if(entries_, [&](const auto& item) { return is_unknown(item.first); });
-  std::erase_if(findings_, [&](const auto& item) { return is_unknown(item.second.scenarios); });
+  std::erase_if(entries_, [&](const auto& item) { return is_unknown(item.second.scenarios); });
 }
 
 // An entry for harm beyond a defect stays, and so does a reason in the user's own words.
@@ -268,35 +267,32 @@ void KnownFailures::NameDefects(const std::set<std::string>& ids,
   std::erase_if(named_, [&](const auto& item) { return !ids.contains(item.first); });
   for (const std::string& id : ids) {
     if (const suite::Defect* defect = rules.DefectNamed(id))
-      named_.try_emplace(id, Entry{defect->summary, ""});
+      named_.try_emplace(id, NamedDefect{defect->summary, ""});
   }
-  const auto is_replaced = [&](const std::string& text, const std::string& reason) {
+  const auto is_replaced = [&](const auto& item) {
+    const ListEntry& entry = item.second;
+    const std::string& reason = entry.reason;
     const auto named = named_.find(ListingFor(reason).defect);
-    if (named == named_.end() || text.find("beyond") != std::string::npos) return false;
-    const std::string& summary = named->second.message;
+    if (named == named_.end() ||
+        (entry.facts ? entry.facts->Has("beyond") : QuotesHarmBeyondDefect(entry)))
+      return false;
+    const std::string& summary = named->second.comment;
     std::string& own = named->second.reason;
     if (!reason.starts_with(summary.substr(0, summary.rfind('.'))) && own.find(reason) == own.npos)
       own += (own.empty() ? "" : "\n") + reason;
     return true;
   };
-  std::erase_if(entries_,
-                [&](const auto& it) { return is_replaced(it.second.message, it.second.reason); });
-  std::erase_if(findings_,
-                [&](const auto& it) { return is_replaced(it.second.pattern, it.second.reason); });
+  std::erase_if(entries_, is_replaced);
 }
 
 std::vector<std::string> KnownFailures::Unseen(const std::vector<Verdict>& verdicts) const {
   std::vector<std::string> lines;
-  for (const auto& item : findings_) {
-    const auto shows_it = [&](const Verdict& verdict) {
-      const auto matches = [&](const verdict::Finding& finding) {
-        return item.second.Matches(verdict, finding);
-      };
-      if (item.second.IsRaceOf(verdict)) return verdict::IsFailure(verdict);
-      return matches(verdict.primary) || std::ranges::any_of(verdict.findings, matches);
-    };
-    if (HasRun(item.second.scenarios, verdicts) && std::ranges::none_of(verdicts, shows_it))
-      lines.push_back(item.first);
+  for (const auto& item : entries_) {
+    const ListEntry& entry = item.second;
+    const auto shows_it = [&](const Verdict& verdict) { return Shows(entry, verdict); };
+    if (entry.kind != Kind::kCertain && HasRun(entry.scenarios, verdicts) &&
+        std::ranges::none_of(verdicts, shows_it))
+      lines.push_back(entry.Line());
   }
   return lines;
 }

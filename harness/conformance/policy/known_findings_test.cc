@@ -18,9 +18,9 @@ using verdict::Kind;
 using verdict::Verdict;
 using Origin = KnownFailures::Origin;
 
-constexpr char kIndex[] = "clear (H-names) js/G/streams/A/msgs/index.db at 0: in plaintext";
+constexpr char kIndex[] = "js/G/streams/A/msgs/index.db";
 constexpr char kIndexEntry[] =
-    "H-names # clear (H-names) */streams/*/msgs/index.db at *: in plaintext\n";
+    "H-names clear file=*/streams/*/msgs/index.db # js/G/streams/A/msgs/index.db\n";
 
 Result<KnownFailures> Read(const std::string& text) { return KnownFailures::Parse("T.txt", text); }
 
@@ -39,17 +39,20 @@ Verdict Passing(const std::string& id) {
   return verdict;
 }
 
-Verdict Failing(const std::string& id, const std::string& message) {
+Verdict Failing(const std::string& id, const std::string& symptom, uint64_t count = 0) {
   Verdict verdict = Passing(id);
   verdict.kind = Kind::kFail;
-  verdict.primary.requirement = "J-kept";
-  verdict.primary.message = message;
+  verdict.primary = {
+      .requirement = "J-kept", .message = symptom, .symptom = symptom, .count = count};
   return verdict;
 }
 
-Verdict With(Verdict verdict, const std::string& requirement, const std::string& message) {
-  verdict.findings.push_back(
-      {.oracle = verdict::Oracle::kDisk, .requirement = requirement, .message = message});
+Verdict With(Verdict verdict, const std::string& requirement, const std::string& file) {
+  verdict.findings.push_back({.oracle = verdict::Oracle::kDisk,
+                              .requirement = requirement,
+                              .message = file,
+                              .symptom = "clear",
+                              .file = file});
   return verdict;
 }
 
@@ -68,7 +71,7 @@ Verdict Marked(const KnownFailures& list, Verdict verdict) {
 
 TEST(KnownFindingsTest, AnEntryCoversItsDefectInAnyScenarioAndNothingElse) {
   Verdict verdict = With(Passing("a"), "H-names", kIndex);
-  verdict = With(verdict, "H-names", "clear (H-names) js/G/streams/A/meta.inf at 0: in plaintext");
+  verdict = With(verdict, "H-names", "js/G/streams/A/meta.inf");
   verdict = Marked(List(Anywhere()), With(verdict, "H-other", kIndex));
   EXPECT_EQ(verdict.findings[0].known, "Why: x.md");
   EXPECT_EQ(verdict.findings[1].known, "");
@@ -77,8 +80,9 @@ TEST(KnownFindingsTest, AnEntryCoversItsDefectInAnyScenarioAndNothingElse) {
 }
 
 TEST(KnownFindingsTest, AnEntryForAnyScenarioDoesNotExcuseOneThatCitesTheRequirement) {
-  Verdict verdict = Failing("a", kIndex);
+  Verdict verdict = Failing("a", "clear");
   verdict.primary.requirement = "H-names";
+  verdict.primary.file = kIndex;
   EXPECT_EQ(Marked(List(Anywhere()), verdict).primary.known, "Why: x.md");
   verdict.requirements = {"H-names"};
   EXPECT_EQ(Marked(List(Anywhere()), verdict).primary.known, "");
@@ -86,7 +90,37 @@ TEST(KnownFindingsTest, AnEntryForAnyScenarioDoesNotExcuseOneThatCitesTheRequire
             "Own: x.md");
 }
 
-TEST(KnownFindingsTest, AnEntryCoversOnlyTheSameFailureInTheVariantsOfItsScenario) {
+TEST(KnownFindingsTest, AnEntryCoversNoGreaterFailureInTheVariantsOfItsScenario) {
+  const KnownFailures list = List("# Why: x.md\njetstream/a J-kill lost messages=2 must-fail\n");
+  for (const char* id : {"jetstream/a+kill", "jetstream/a@TWO+kill", "jetstream/old/a"}) {
+    EXPECT_NE(Marked(list, Failing(id, "lost", 2)).primary.known, "") << id;
+    EXPECT_EQ(Marked(list, Failing(id, "lost", 3)).primary.known, "") << id;
+    EXPECT_FALSE(list.DepartureOf(Passing(id))) << id;
+  }
+  EXPECT_EQ(Marked(list, Failing("jetstream/a", "lost", 2)).primary.known, "");
+}
+
+TEST(KnownFindingsTest, ACertainFailureNeedNotBeThePrimaryOne) {
+  const KnownFailures list = List("# Why: x.md\na H-names clear must-fail\n");
+  const Verdict verdict = Marked(list, With(Passing("a"), "H-names", kIndex));
+  EXPECT_EQ(verdict.findings[0].known, "Why: x.md");
+  EXPECT_FALSE(list.DepartureOf(verdict));
+  EXPECT_THAT(list.Fixed({verdict}), IsEmpty());
+  EXPECT_EQ(list.Fixed({Passing("a")}).size(), 1u);
+}
+
+TEST(KnownFindingsTest, UpdateReplacesQuotationsByFactsAndKeepsTheirReasons) {
+  const KnownFailures list =
+      List("# Why: x.md\na # lost\nb may-pass # go*\n* H-names # */index.db\nd J-kept # rare\n");
+  EXPECT_EQ(list.CountUnconverted(), 4u);
+  const std::vector<Verdict> run = {Failing("a", "lost", 2), Failing("b", "gone", 2),
+                                    With(Passing("c"), "H-names", kIndex), Passing("d")};
+  EXPECT_EQ(list.Updated(run).Print(), Anywhere() +
+                                           "a J-kept lost messages=2 must-fail # lost\n"
+                                           "b J-kept gone may-pass # gone\nd J-kept # rare\n");
+}
+
+TEST(KnownFindingsTest, AQuotationCoversOnlyTheSameMessageInTheVariantsOfItsScenario) {
   const KnownFailures list = List("# Why: x.md\njetstream/a # log at 7: 1 lost\nb+kill # lost\n");
   const auto is_accepted = [&](const char* id, const char* message) {
     Verdict verdict = Failing(id, message);
@@ -114,10 +148,10 @@ TEST(KnownFindingsTest, AListedFailureDoesNotHideAnotherFinding) {
 }
 
 TEST(KnownFindingsTest, MalformedAndStaleEntriesAreReported) {
-  EXPECT_THAT(Read("# x.md\n* H-a more # m\n").status().message(),
-              HasSubstr("T.txt:2: an entry for a finding is"));
-  EXPECT_EQ(Read("# x.md\n* H-a # m\n* H-a # m\n").status().message(),
-            "T.txt:3: * H-a is listed twice");
+  EXPECT_THAT(Read("# x.md\n* H-a clear more # m\n").status().message(),
+              HasSubstr("T.txt:2: there is no fact"));
+  EXPECT_EQ(Read("# x.md\n* H-a clear # m\n* H-a clear # n\n").status().message(),
+            "T.txt:3: * H-a clear is listed twice");
   EXPECT_THAT(Departures(List("# x.md\ngone H-a # m\nb/* H-a # m\n"), {}, {"a"}),
               ElementsAre("gone: listed, but there is no such scenario"));
 }
@@ -127,22 +161,22 @@ TEST(KnownFindingsTest, UpdateWidensOnlyAWidespreadFinding) {
             std::string("# unreviewed\ns0 ") + kIndexEntry + "s1 " + kIndexEntry);
   EXPECT_EQ(List("").Updated(Several(80, "H-names", kIndex)).Print(),
             std::string("# unreviewed\n* ") + kIndexEntry);
-  EXPECT_THAT(List("").Updated(Several(9, "H-secret-in-log", "a key")).Print(),
-              HasSubstr("\ns8 H-secret-in-log # a key\n"));
+  EXPECT_THAT(List("").Updated(Several(9, "H-secret-in-log", "(output)")).Print(),
+              HasSubstr("\ns8 H-secret-in-log clear "));
   EXPECT_THAT(List("").Updated(Several(9, "J-acked-stored", "lost")).Print(),
-              HasSubstr("\ns8 J-acked-stored # lost\n"));
+              HasSubstr("\ns8 J-acked-stored clear "));
 }
 
 TEST(KnownFindingsTest, UpdateWidensAWeaknessOfARaftLogAtOnce) {
   std::vector<Verdict> run = Several(1, "H-nonce", "a/_js_/_meta_/msgs/1.blk");
-  run[0].findings[0].file = "a/_js_/_meta_/msgs/1.blk";
-  EXPECT_EQ(List("").Updated(run).Print(), "# unreviewed\n* H-nonce # */_js_/_meta_/msgs/*.blk\n");
+  EXPECT_THAT(List("").Updated(run).Print(),
+              HasSubstr("\n* H-nonce clear file=*/_js_/_meta_/msgs/*.blk #"));
 }
 
-TEST(KnownFindingsTest, UpdateAdoptsAPatternForAFailureWhoseMessageVaries) {
-  const std::string text = "# Why: x.md\na J-kept # lost: *\n";
-  EXPECT_EQ(List("").Updated({Failing("a", "lost: one")}, {List(text)}).Print(), text);
-  EXPECT_EQ(List(text).Updated({Failing("a", "lost: two")}).Print(), text);
+TEST(KnownFindingsTest, UpdateAdoptsAPatternForAFailureWhoseExtentVaries) {
+  const std::string text = "# Why: x.md\na J-kept lost\n";
+  EXPECT_EQ(List("").Updated({Failing("a", "lost", 1)}, {List(text)}).Print(), text);
+  EXPECT_EQ(List(text).Updated({Failing("a", "lost", 2)}).Print(), text);
 }
 
 TEST(KnownFindingsTest, UpdateKeepsAFindingThatDidNotShow) {
@@ -154,25 +188,19 @@ TEST(KnownFindingsTest, UpdateKeepsAFindingThatDidNotShow) {
 }
 
 TEST(KnownFindingsTest, UpdateTakesReasonsFromTheListsOfOtherReleases) {
-  const KnownFailures other =
-      List(Anywhere() + "\n# Lost: y.md\na # 3 are lost\nb # gone\n", Origin::kOtherRelease);
-  const std::vector<Verdict> run = {With(Failing("a", "4 are lost"), "H-names", kIndex),
-                                    Passing("b"), Failing("c", "gone")};
+  const KnownFailures other = List(
+      Anywhere() + "\n# Lost: y.md\na J-kept lost messages=3 must-fail\nb J-kept gone must-fail\n",
+      Origin::kOtherRelease);
+  const std::vector<Verdict> run = {With(Failing("a", "lost", 4), "H-names", kIndex), Passing("b"),
+                                    Failing("c", "gone")};
   EXPECT_EQ(List("").Updated(run, {other}).Print(),
-            Anywhere() + "\n# Lost: y.md\na # 4 are lost\n\n# unreviewed\nc # gone\n");
-}
-
-TEST(KnownFindingsTest, AFailureByANewerCheckIsListedSoThatAnOlderSuiteMayPass) {
-  Verdict verdict = Failing("a", "3 files vanished");
-  verdict.primary.check = verdict::Check::kStreamRules;
-  const KnownFailures list = List("").Updated({verdict});
-  EXPECT_EQ(list.Print(), "# unreviewed\na J-kept # * files vanished\n");
-  EXPECT_EQ(Marked(list, verdict).primary.known, "unreviewed");
-  EXPECT_THAT(Departures(list, {Passing("a")}, {"a"}), IsEmpty());
+            Anywhere() +
+                "\n# Lost: y.md\na J-kept lost messages=4 must-fail # lost\n\n"
+                "# unreviewed\nc J-kept gone must-fail # gone\n");
 }
 
 TEST(KnownFindingsTest, AListFitsRunsWithAndWithoutAnOlderServer) {
-  const std::string text = "# Why: x.md\nup # lost\n";
+  const std::string text = "# Why: x.md\nup J-kept lost must-fail\n";
   Verdict upgrade = Passing("up");
   upgrade.needs_older_server = true;
   EXPECT_THAT(Departures(List(text, Origin::kShipped), {upgrade}, {"up"}), IsEmpty());
@@ -183,18 +211,20 @@ TEST(KnownFindingsTest, AListFitsRunsWithAndWithoutAnOlderServer) {
 }
 
 TEST(KnownFindingsTest, OnlyNewFailuresDepartFromTheListOfAnotherRelease) {
-  const KnownFailures list =
-      List("# Why: x.md\na # 3 are lost\nb # lost\nc # lost\n", Origin::kOtherRelease);
+  const KnownFailures list = List(
+      "# Why: x.md\na J-kept lost messages=3 must-fail\n"
+      "b J-kept lost must-fail\nc J-kept lost must-fail\n",
+      Origin::kOtherRelease);
   Verdict slow = Passing("d");
   slow.kind = Kind::kTimeout;
   EXPECT_THAT(Departures(list,
-                         {Marked(list, Failing("a", "4 are lost")), Passing("b"),
+                         {Marked(list, Failing("a", "lost", 4)), Passing("b"),
                           Marked(list, Failing("c", "in plaintext")), slow},
                          {"a", "b", "c", "d"}),
               ElementsAre("c: fail otherwise than listed: in plaintext"));
 }
 
-constexpr char kRaceList[] = "# Why: x.md\na may-pass # lost *\n";
+constexpr char kRaceList[] = "# Why: x.md\na J-kept lost may-pass\n";
 
 TEST(KnownRaceTest, AcceptsAPassAndTheListedFailureOnly) {
   const auto is_known = [](Verdict verdict, Kind kind) {
@@ -205,10 +235,10 @@ TEST(KnownRaceTest, AcceptsAPassAndTheListedFailureOnly) {
     return !verdict.primary.known.empty();
   };
   EXPECT_TRUE(is_known(Passing("a"), Kind::kPass));
-  EXPECT_TRUE(is_known(Failing("a", "lost 2"), Kind::kFail));
-  EXPECT_TRUE(is_known(Failing("a", "lost 2"), Kind::kCrashed));
+  EXPECT_TRUE(is_known(Failing("a", "lost", 2), Kind::kFail));
+  EXPECT_TRUE(is_known(Failing("a", "lost", 2), Kind::kCrashed));
   EXPECT_FALSE(is_known(Failing("a", "other"), Kind::kFail));
-  EXPECT_FALSE(is_known(Failing("b", "lost 2"), Kind::kFail));
+  EXPECT_FALSE(is_known(Failing("b", "lost", 2), Kind::kFail));
   EXPECT_FALSE(is_known(Passing("a"), Kind::kSkipped));
   EXPECT_FALSE(is_known(Passing("b"), Kind::kPass));
 }
@@ -224,12 +254,12 @@ TEST(KnownRaceTest, APassExcusesNoFurtherFinding) {
 TEST(KnownRaceTest, AnUpdateKeepsTheMarkAndTakesItFromARelatedList) {
   const KnownFailures list = List(kRaceList);
   EXPECT_EQ(list.Updated({Passing("a")}).Print(), kRaceList);
-  EXPECT_THAT(list.Unseen({Passing("a")}), ElementsAre("a may-pass # lost *"));
-  EXPECT_EQ(list.Updated({Failing("a", "lost 2")}).Print(), kRaceList);
-  EXPECT_THAT(list.Unseen({Failing("a", "lost 2")}), IsEmpty());
+  EXPECT_THAT(list.Unseen({Passing("a")}), ElementsAre("a J-kept lost may-pass"));
+  EXPECT_EQ(list.Updated({Failing("a", "lost", 2)}).Print(), kRaceList);
+  EXPECT_THAT(list.Unseen({Failing("a", "lost", 2)}), IsEmpty());
   EXPECT_EQ(list.Updated({Failing("a", "other")}).Print(),
-            std::string(kRaceList) + "\n# unreviewed\na may-pass # other\n");
-  EXPECT_EQ(List("").Updated({Failing("a", "lost 2")}, {list}).Print(), kRaceList);
+            std::string(kRaceList) + "\n# unreviewed\na J-kept other may-pass # other\n");
+  EXPECT_EQ(List("").Updated({Failing("a", "lost", 2)}, {list}).Print(), kRaceList);
   EXPECT_EQ(List("").Updated({Passing("a")}, {list}).Print(), "");
 }
 

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "harness/base/parse_json.h"
+#include "harness/base/shell_word.h"
 #include "harness/base/text.h"
 #include "harness/conformance/policy/listed_failures.h"
 #include "harness/conformance/suite/release.h"
@@ -299,7 +300,9 @@ class ListChooser {
       std::ranges::move(supplied, std::back_inserter(build.lists));
     }
     if (lists_.known && lists_.known->origin() == Origin::kUser && !request_.is_update) {
-      lists_.record.Inherit(Measured(), &lists_.named);
+      std::set<std::string> listed = lists_.known->CitedDefects();
+      listed.insert(lists_.named.begin(), lists_.named.end());
+      lists_.record.Inherit(Measured(), &listed);
     } else {
       lists_.record = build.record;
     }
@@ -375,6 +378,7 @@ class ListChooser {
       if (rules_.DefectNamed(id) == nullptr)
         return {Code::kInvalid, lists_.name + ": there is no known defect " + id};
     }
+    NoteUnconverted();
     if (is_adapter()) return {};
     lists_.named = users.has_older_format() ? users.CitedDefects() : users.NamedDefects();
     std::set<std::string> others;
@@ -388,19 +392,31 @@ class ListChooser {
     // An update learns from the supplied lists which defects the run has shown.
     if (request_.is_update) return {};
     lists_.rejected = users.has_older_format() ? ConvertOlderList() : others;
+    // Its signature accepts a defect that an entry cites in variants and generated tests.
+    for (const std::string& cited : users.CitedDefects()) lists_.rejected.erase(cited);
     others.insert("");
     for (KnownFailures& list : lists_.of_named) list.DropDefects(others);
     return {};
+  }
+
+  void NoteUnconverted() {
+    const size_t count = lists_.known->CountUnconverted();
+    if (count == 0 || request_.is_update) return;
+    lists_.notice = lists_.name + " has " + Counted(count, "entry", "entries") +
+                    " with a quoted message, which only a run can convert, and which a later "
+                    "release may word differently. Run `atrest run --known-failures " +
+                    report::ShellWord(request_.file) + " --update` with the options of this run.";
   }
 
   // Such a list had no entries for what shows only now and then, or only in generated tests.
   // Returns the defects that it rejects.
   std::set<std::string> ConvertOlderList() {
     if (!lists_.named.empty()) {
-      lists_.notice = lists_.name + " has entries for " +
-                      Counted(lists_.named.size(), "known defect") +
-                      ", which are now accepted in every scenario. To replace these entries by the "
-                      "ids of the defects, add `--update`.";
+      lists_.notice +=
+          (lists_.notice.empty() ? "" : " ") + lists_.name + " has entries for " +
+          Counted(lists_.named.size(), "known defect") +
+          ", which are now accepted in every scenario. To replace these entries by the "
+          "ids of the defects, add `--update`.";
     }
     if (lists_.of_named.empty() || request_.of == ListsOf::kCrashes) return {};
     return lists_.of_named.front().DefectsLeftOutBy(*lists_.known);

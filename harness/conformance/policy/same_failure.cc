@@ -8,6 +8,7 @@
 #include "harness/base/text.h"
 #include "harness/scenario/history_facts.h"
 #include "harness/scenario/verdict/crash.h"
+#include "harness/scenario/verdict/identity.h"
 #include "harness/scenario/verdict/stable_text.h"
 
 namespace atrest::policy {
@@ -21,20 +22,6 @@ using verdict::Impact;
 // Harm that is within one of these bounds is smaller, although its sequences are the same.
 constexpr Bound kMildBounds[] = {Bound::kOneNode, Bound::kSomeNodes, Bound::kOnce,
                                  Bound::kBlocksKept, Bound::kDamagedFiles};
-
-// What tells a finding from others if no sequences do. One check can fail in many ways in one step,
-// so unless it names a message or a crash's symptom, the descriptions must be equal too.
-std::string IdentityOfFinding(const Finding& finding) {
-  const std::string check = NameOf(finding.check) + std::string("\n");
-  // The secret has reached the disk, whatever became of the file afterwards.
-  if (finding.check == verdict::Check::kRecordedWrites && !finding.place.empty()) {
-    return check + finding.requirement + '\n' +
-           verdict::StableText(finding.expected + '\n' + finding.place, /*has_offsets=*/true);
-  }
-  if (!finding.symptom.empty() && (finding.crash || !finding.record.empty()))
-    return check + finding.symptom + '\n' + finding.record;
-  return check + verdict::StableText(finding.message, finding.oracle == verdict::Oracle::kDisk);
-}
 
 bool HasKnownExtent(const Impact& impact) {
   return !impact.sequences.empty() || impact.effect == Effect::kStreamLost ||
@@ -55,17 +42,11 @@ bool NeedsWorseCrash(const Finding& other, const Finding& finding) {
   return finding.crash && other.crash && other.crash->model > finding.crash->model;
 }
 
-// The message of a crash state is "MODEL, TRIGGER: SYMPTOM", and may end with a line of the log.
-// One request has many states, so one that differs in both has another bug behind it.
+// One request has many states, so one that differs in its trigger and in the warning that the
+// server logs has another bug behind it.
 bool HasOtherCause(const Finding& other, const Finding& finding) {
-  if (!finding.crash || !other.crash) return false;
-  const auto trigger = [](const std::string& message) {
-    const size_t begin = std::min(message.find(", "), message.size());
-    return message.substr(begin, message.find(": ", begin) - begin);
-  };
-  const size_t logged = finding.message.find(verdict::kLogOfCrash);
-  return logged != std::string::npos && !other.message.ends_with(finding.message.substr(logged)) &&
-         trigger(other.message) != trigger(finding.message);
+  return finding.crash && other.crash && verdict::HasEffect(finding) && !finding.evidence.empty() &&
+         other.evidence != finding.evidence && other.trigger != finding.trigger;
 }
 
 bool IsSameKindOfHarm(const Finding& finding, const Impact& impact, const Finding& other,
@@ -74,7 +55,7 @@ bool IsSameKindOfHarm(const Finding& finding, const Impact& impact, const Findin
       verdict::StableText(seen.consumer) != verdict::StableText(impact.consumer))
     return false;
   if (impact.effect == Effect::kNone && !verdict::HasEffect(finding))
-    return IdentityOfFinding(other) == IdentityOfFinding(finding);
+    return IdentityOf(other) == IdentityOf(finding);
   return HasKnownExtent(impact) || verdict::IsLoss(impact) || other.symptom == finding.symptom;
 }
 
@@ -154,8 +135,8 @@ FailureComparison::FailureComparison(const verdict::Verdict& own, const verdict:
   for (const Finding& seen : own.survey) {
     const auto is_it = [&](const Failure& failure) {
       const Finding& finding = failure.finding();
-      return finding.step == seen.step && finding.message == seen.message &&
-             finding.impacts == seen.impacts;
+      return finding.step == seen.step && finding.impacts == seen.impacts &&
+             IsSameHarm(finding, seen);
     };
     if (std::ranges::none_of(reported, is_it) && !seen.is_layout && !IsInOther(seen) &&
         !IsAboutEarlierLoss(seen))
@@ -164,7 +145,7 @@ FailureComparison::FailureComparison(const verdict::Verdict& own, const verdict:
 }
 
 FailureComparison::Parts FailureComparison::PartsOf(const Finding& finding) {
-  if (finding.impacts.empty()) return {{IdentityOfFinding(finding), Part{&finding, nullptr}}};
+  if (finding.impacts.empty()) return {{IdentityOf(finding), Part{&finding, nullptr}}};
   Parts parts;
   for (const Impact& impact : finding.impacts) {
     std::string key = verdict::NameIn(verdict::kEffects, impact.effect);
@@ -174,7 +155,7 @@ FailureComparison::Parts FailureComparison::PartsOf(const Finding& finding) {
     if (impact.effect == Effect::kNone && verdict::HasEffect(finding)) {
       key += finding.symptom;  // The other impacts give the extent.
     } else if (!HasKnownExtent(impact)) {
-      key += IdentityOfFinding(finding);
+      key += IdentityOf(finding);
     }
     parts.emplace(std::move(key), Part{&finding, &impact});
   }
@@ -241,8 +222,7 @@ std::vector<size_t> SizesOfHarm(const Finding& finding, const verdict::Verdict& 
   for (const Failure& failure : FailuresOf(verdict)) all.push_back(&failure.finding());
   for (const Finding& seen : verdict.survey) all.push_back(&seen);
   const auto is_same = [&](const Finding* other) {
-    return !NeedsWorseCrash(*other, finding) &&
-           IdentityOfFinding(*other) == IdentityOfFinding(finding);
+    return !NeedsWorseCrash(*other, finding) && IdentityOf(*other) == IdentityOf(finding);
   };
   if (finding.impacts.empty()) return {std::ranges::any_of(all, is_same) ? size_t{1} : size_t{0}};
   std::vector<size_t> sizes;

@@ -35,8 +35,8 @@ class UnmeasuredTest : public testing::Test {
     verdict::Verdict verdict;
     verdict.scenario = "jetstream/cluster/wrong_key";
     verdict.kind = verdict::Kind::kFail;
-    verdict.primary.message =
-        R"(acked and lost: ORDERS:1, "order number one" on ORDERS, and 2 more)";
+    verdict.primary = {.requirement = "J-wrong-key",
+                       .impacts = {{verdict::Effect::kMessagesLost, "ORDERS", "", {1, 2, 3}}}};
     return !Decide(verdict, lists).primary.known.empty();
   }
 
@@ -111,8 +111,8 @@ TEST_F(UnmeasuredTest, ATiedDefectIsKnownFromTheListOfAnyRelease) {
   verdict::Verdict verdict;
   verdict.scenario = "jetstream/consumers/literal_beside_wildcard";
   verdict.kind = verdict::Kind::kFail;
-  verdict.primary.message =
-      R"(skipped by the consumer: ORDERS:21, "paid order#000001" on orders.eu.paid)";
+  verdict.primary = {.requirement = "J-kept",
+                     .impacts = {{verdict::Effect::kMessagesUndelivered, "ORDERS", "", {21}}}};
   EXPECT_EQ(AcceptedDefectOf(Decide(verdict, ListsOfBuild("2.12.3")).primary), "js-91");
   for (const char* version : {"2.12.15", "2.15.0-dev"})
     EXPECT_EQ(Decide(verdict, ListsOfBuild(version)).primary.known, "") << version;

@@ -68,7 +68,6 @@ std::string Lines(const std::string& head, const std::vector<std::string>& lines
   return text;
 }
 
-// It is the one that a list matches, except that a known race is explained.
 std::string MessageOf(const policy::Failure& failure) {
   return failure.is_primary() ? verdict::ShownMessage(failure.verdict())
                               : failure.finding().message;

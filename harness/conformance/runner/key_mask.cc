@@ -110,7 +110,8 @@ void KeyMask::Hide(std::string& text) const {
 }
 
 void KeyMask::Hide(verdict::Finding& finding) const {
-  for (std::string* text : {&finding.message, &finding.expected, &finding.seen, &finding.cause})
+  for (std::string* text :
+       {&finding.message, &finding.expected, &finding.seen, &finding.cause, &finding.evidence})
     Hide(*text);
 }
 

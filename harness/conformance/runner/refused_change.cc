@@ -55,6 +55,7 @@ Status RefusedChange::After(size_t index, const scenario::Step& step,
               .message = "the cluster refuses " + change + ", which a single server accepts: " +
                          started->refused_switch.value_or(started->refusal),
               .symptom = "the cluster refuses",
+              .evidence = started->refused_switch.value_or(started->refusal),
               .step = index};
   return {};
 }

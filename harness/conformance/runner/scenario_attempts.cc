@@ -19,6 +19,7 @@
 #include "harness/drivers/process/interruption.h"
 #include "harness/scenario/needs.h"
 #include "harness/scenario/print.h"
+#include "harness/scenario/verdict/identity.h"
 
 namespace atrest::runner {
 namespace {
@@ -307,7 +308,7 @@ void NameFixes(const Verdict& baseline, const RunContext& context, Verdict& verd
   const Verdict named = Settled(baseline, context);
   for (verdict::Finding& fix : verdict.fixes) {
     for (const policy::Failure& failure : policy::FailuresOf(named)) {
-      if (failure.finding().message == fix.message) fix.defect = failure.finding().defect;
+      if (IsSameHarm(failure.finding(), fix)) fix.defect = failure.finding().defect;
     }
   }
 }

@@ -143,6 +143,9 @@ Json CommonMembersOf(const verdict::Finding& finding) {
                {"cause", finding.cause},
                {"file", finding.file},
                {"record", finding.record}};
+  if (!finding.lacks_facts) json["evidence"] = finding.evidence;
+  if (!finding.trigger.empty()) json["trigger"] = finding.trigger;
+  if (finding.count > 0) json["count"] = finding.count;
   if (finding.harm) json["harm"] = verdict::NameIn(kHarmNames, *finding.harm);
   for (const verdict::Impact& impact : finding.impacts) json["impacts"].push_back(ToJson(impact));
   json["step"] = finding.step;
@@ -190,6 +193,10 @@ bool ReadCommonMembers(const Json& json, verdict::Finding& finding) {
   finding.expected = json.value("expected", "");
   finding.seen = json.value("seen", "");
   finding.symptom = json.value("symptom", "");
+  finding.lacks_facts = !json.contains("evidence");
+  finding.evidence = json.value("evidence", "");
+  finding.trigger = json.value("trigger", "");
+  finding.count = json.value("count", uint64_t{0});
   finding.cause = json.value("cause", "");
   finding.file = json.value("file", "");
   finding.record = json.value("record", "");

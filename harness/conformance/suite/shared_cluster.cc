@@ -10,6 +10,7 @@
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/needs.h"
 #include "harness/scenario/print.h"
+#include "harness/scenario/verdict/identity.h"
 
 namespace atrest::suite {
 namespace {
@@ -138,7 +139,7 @@ void SharedCluster::Add(Step step, std::optional<size_t> owner) {
 }
 
 std::optional<size_t> SharedCluster::OwnerOf(const verdict::Finding& finding) const {
-  std::string names = finding.file + finding.message;
+  std::string names = FileOf(finding) + finding.evidence;
   for (const verdict::Impact& impact : finding.impacts) names += impact.stream;
   for (size_t member = 0; member < members_; ++member) {
     if (names.find(AccountOfSharer(member)) != std::string::npos) return member;

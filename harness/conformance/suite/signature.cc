@@ -27,7 +27,11 @@ std::vector<JsonCursor> ItemsOf(JsonCursor& object, const char* name) {
 
 void AddFinding(const JsonCursor& item, DefectForm& form) {
   const std::string text = item.Text();
-  if (text.find(' ') != std::string::npos) return form.messages.push_back(text);
+  if (text.find(' ') != std::string::npos) {
+    auto pattern = FactPattern::Parse(text);
+    if (!pattern.ok()) item.Fail(pattern.status().message());
+    return form.failures.push_back(std::move(pattern).value());
+  }
   if (!text.empty() && std::isupper(static_cast<unsigned char>(text.front())) != 0)
     return form.requirements.push_back(text);
   if (text.empty() || !verdict::FindIn(verdict::kEffects, text, form.effects.emplace_back()))

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/conformance/suite/fact_pattern.h"
 #include "harness/conformance/suite/release.h"
 #include "harness/scenario/verdict/impact.h"
 
@@ -22,7 +23,7 @@ using Condition = std::vector<std::vector<std::string>>;
 struct DefectForm {
   std::vector<verdict::Effect> effects = {};
   // Only a finding without an effect can match one of these patterns or requirements.
-  std::vector<std::string> messages = {};
+  std::vector<FactPattern> failures = {};
   std::vector<std::string> requirements = {};
   std::vector<ReleaseRange> releases = {};  // If there are any, they narrow those of the defect.
   std::vector<Condition> history = {};      // In this order. The last is the trigger.

@@ -8,57 +8,56 @@
 namespace atrest::verdict {
 namespace {
 
+enum class Timing { kAtOnce, kHeldToEnd, kMayBeConsequence };
 struct CheckRow {
   Check check;
-  int rank;  // The findings of the lowest are reported first.
   const char* name;
-  bool is_held_to_end = false;
+  Timing timing = Timing::kAtOnce;
 };
-constexpr bool kHeldToEnd = true;
 constexpr CheckRow kCheckTable[] = {
-    {Check::kNone, 2, ""},
-    {Check::kNote, 2, "note"},
-    {Check::kExpectation, 2, "expectation"},
-    {Check::kChannels, 2, "channels"},
-    {Check::kHardening, 2, "hardening"},
-    {Check::kStreams, 2, "streams"},
-    {Check::kFiles, 2, "files"},
-    {Check::kReference, 2, "reference"},
-    {Check::kReplicas, 2, "replicas"},
-    {Check::kMeasured, 2, "measured"},
-    {Check::kStreamRules, 3, "stream-rules"},
-    {Check::kJetstreamFiles, 3, "jetstream-files"},
-    {Check::kKeystreamReuse, 3, "keystream-reuse"},
-    {Check::kRecordedWrites, 3, "recorded-writes"},
-    {Check::kCrashStates, 3, "crash-states"},
-    {Check::kPlaintextCopy, 3, "plaintext-copy"},
-    {Check::kCiphertexts, 6, "ciphertexts"},
-    {Check::kForbiddenUpdate, 6, "forbidden-update"},
-    {Check::kRefusal, 6, "refusal"},
-    {Check::kFilesAfterDamage, 7, "files-after-damage"},
-    {Check::kStateAfterCrash, 7, "state-after-crash"},
-    {Check::kDamagedAnswer, 7, "damaged-answer"},
-    {Check::kRefusalAfterStall, 7, "refusal-after-stall"},
-    {Check::kChannelSurvey, 7, "channel-survey"},
-    {Check::kExtentOfHarm, 7, "extent-of-harm"},
-    {Check::kReportedState, 7, "reported-state", kHeldToEnd},
-    {Check::kFinalState, 7, "final-state", kHeldToEnd},
-    {Check::kStreamsAfterDamage, 7, "streams-after-damage", kHeldToEnd},
-    {Check::kCopiedQueue, 7, "copied-queue", kHeldToEnd},
-    {Check::kSettledAcks, 7, "settled-acks", kHeldToEnd},
-    {Check::kMissingKey, 7, "missing-key", kHeldToEnd},
-    {Check::kClusterStart, 8, "cluster-start"},
-    {Check::kExactRules, 8, "exact-rules", kHeldToEnd},
-    {Check::kDefinitions, 8, "definitions", kHeldToEnd},
-    {Check::kHiddenHarm, 8, "hidden-harm", kHeldToEnd},
-    {Check::kOverlap, 8, "overlap"},
-    {Check::kKeptState, 9, "kept-state"},
-    {Check::kAfterDifference, 9, "after-difference"},
-    {Check::kRefusedChange, 9, "refused-change"},
-    {Check::kNarrowDoubts, 9, "narrow-doubts", kHeldToEnd},
-    {Check::kTwin, 10, "twin"},
-    {Check::kWithoutCrash, 11, "without-crash"},
-    {Check::kWiderSearch, 11, "wider-search"},
+    {Check::kNone, ""},
+    {Check::kNote, "note"},
+    {Check::kExpectation, "expectation"},
+    {Check::kChannels, "channels"},
+    {Check::kHardening, "hardening"},
+    {Check::kStreams, "streams"},
+    {Check::kFiles, "files"},
+    {Check::kReference, "reference"},
+    {Check::kReplicas, "replicas"},
+    {Check::kMeasured, "measured"},
+    {Check::kStreamRules, "stream-rules"},
+    {Check::kJetstreamFiles, "jetstream-files"},
+    {Check::kKeystreamReuse, "keystream-reuse"},
+    {Check::kRecordedWrites, "recorded-writes"},
+    {Check::kCrashStates, "crash-states"},
+    {Check::kPlaintextCopy, "plaintext-copy"},
+    {Check::kCiphertexts, "ciphertexts"},
+    {Check::kForbiddenUpdate, "forbidden-update"},
+    {Check::kRefusal, "refusal"},
+    {Check::kFilesAfterDamage, "files-after-damage"},
+    {Check::kStateAfterCrash, "state-after-crash"},
+    {Check::kDamagedAnswer, "damaged-answer"},
+    {Check::kRefusalAfterStall, "refusal-after-stall"},
+    {Check::kChannelSurvey, "channel-survey"},
+    {Check::kExtentOfHarm, "extent-of-harm"},
+    {Check::kReportedState, "reported-state", Timing::kHeldToEnd},
+    {Check::kFinalState, "final-state", Timing::kHeldToEnd},
+    {Check::kStreamsAfterDamage, "streams-after-damage", Timing::kHeldToEnd},
+    {Check::kCopiedQueue, "copied-queue", Timing::kHeldToEnd},
+    {Check::kSettledAcks, "settled-acks", Timing::kHeldToEnd},
+    {Check::kMissingKey, "missing-key", Timing::kHeldToEnd},
+    {Check::kClusterStart, "cluster-start"},
+    {Check::kExactRules, "exact-rules", Timing::kMayBeConsequence},
+    {Check::kDefinitions, "definitions", Timing::kMayBeConsequence},
+    {Check::kHiddenHarm, "hidden-harm", Timing::kMayBeConsequence},
+    {Check::kOverlap, "overlap"},
+    {Check::kKeptState, "kept-state"},
+    {Check::kAfterDifference, "after-difference"},
+    {Check::kRefusedChange, "refused-change"},
+    {Check::kNarrowDoubts, "narrow-doubts", Timing::kMayBeConsequence},
+    {Check::kTwin, "twin"},
+    {Check::kWithoutCrash, "without-crash"},
+    {Check::kWiderSearch, "wider-search"},
 };
 
 const CheckRow& RowOfCheck(Check check) {
@@ -69,9 +68,9 @@ const CheckRow& RowOfCheck(Check check) {
 
 }  // namespace
 
-bool Precedes(Check one, Check other) { return RowOfCheck(one).rank < RowOfCheck(other).rank; }
+bool MayBeConsequence(Check check) { return RowOfCheck(check).timing == Timing::kMayBeConsequence; }
 
-bool IsHeldToEnd(Check check) { return RowOfCheck(check).is_held_to_end; }
+bool IsHeldToEnd(Check check) { return RowOfCheck(check).timing != Timing::kAtOnce; }
 
 const char* NameOf(Check check) { return RowOfCheck(check).name; }
 

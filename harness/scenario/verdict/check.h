@@ -53,10 +53,10 @@ enum class Check {
   kWiderSearch,      // Plaintext from before the key at any stop, and encoded plaintext in a trial.
 };
 
-// Whether the findings of the first check are reported before those of the second.
-bool Precedes(Check one, Check other);
 // Its findings wait for the end of the scenario (conformance/judge/jetstream/state_findings.h).
 bool IsHeldToEnd(Check check);
+// They are also dropped if other harm to the same stream explains them.
+bool MayBeConsequence(Check check);
 
 const char* NameOf(Check check);
 std::optional<Check> CheckNamed(std::string_view name);

@@ -12,9 +12,6 @@
 
 namespace atrest::verdict {
 
-// In the message of a crash state, it precedes the warning that tells the cause.
-inline constexpr char kLogOfCrash[] = "; the log has ";
-
 // What a crash can do to files. Each model allows all states of the models before it.
 // docs/crash-testing.md defines them.
 enum class CrashModel { kKill, kTorn, kExt4, kXfs };
@@ -59,11 +56,9 @@ struct CrashExample {
   std::string report = {};                     // The path of the saved report, if there is one.
   // The example is that of another finding, and only its comparison with no encryption is new.
   bool is_comparison = false;
-  // The finding's message without what the store tools have said about the data. A list's entry
-  // may match either, so that it applies whether or not the tools were run.
+  // The finding's message without what the store tools have said, as older lists may quote it.
   std::string bare_message = {};
-  // The message of the finding that reports this state.
-  std::string group = {};
+  std::string group = {};  // It is the same for all states that one finding reports.
 };
 
 }  // namespace atrest::verdict

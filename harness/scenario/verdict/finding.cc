@@ -56,7 +56,7 @@ Finding OtherFormatAt(const std::string& place) {
   return finding;
 }
 
-// The message of a crash is a pattern for lists, so people get a sentence instead.
+// The message of a crash is terse, so people get a sentence instead.
 const std::string& SeenOf(const Finding& finding) {
   if (finding.crash && !finding.crash->summary.empty()) return finding.crash->summary;
   return finding.seen.empty() ? finding.message : finding.seen;
@@ -77,7 +77,7 @@ Harm HarmOf(const Finding& finding) {
 bool IsPanic(const Finding& finding) {
   constexpr std::string_view kEnds[] = {"exit 2",   "exit 101", "signal 4", "signal 6",
                                         "signal 7", "signal 8", "signal 11"};
-  const std::string text = finding.message + ' ';
+  const std::string text = ": " + finding.evidence + ' ';
   const auto has = [&](const std::string& part) { return text.find(part) != std::string::npos; };
   if (has("out of memory")) return false;
   return has(" panic: ") || has(" fatal error: ") ||

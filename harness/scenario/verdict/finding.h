@@ -50,14 +50,19 @@ struct Finding {
   Check check = Check::kNone;    // The judge accepts no finding of an oracle without one.
   std::string requirement = {};  // An oracle leaves it empty to mean the scenario's first.
   Level level = Level::kMust;
-  // The whole finding in one line. Lists of known defects match it, so its wording is promised.
+  // The whole finding in one line. It is for people, and no decision may read it (identity.h).
   std::string message = {};
-  // The same for people. Each may be empty, and without `seen`, reports show the message.
+  // The same in parts. Each may be empty, and without `seen`, reports show the message.
   std::string place = {};
   std::string expected = {};
   std::string seen = {};
-  // A constant phrase for the kind of failure, which stays the same while a scenario is shrunk.
+  // Names the way in which the check has failed. It is an identifier, which users' lists may hold.
   std::string symptom = {};
+  // What the server has said or stored: its error, its exit status, a warning or a wrong value.
+  std::string evidence = {};
+  // The label of the step that was expected to go otherwise, or the damage that led to the finding.
+  std::string trigger = {};
+  uint64_t count = 0;  // How many messages are concerned, if no impact has their sequences.
   // It overrides the requirement's. Read it with HarmOf, which also looks at the effects.
   std::optional<Harm> harm = {};
   // If it is set, reports show all findings with this cause as one, whatever they violate.
@@ -80,6 +85,7 @@ struct Finding {
   // JetStream's files differ from those of nats-server, but nothing shows a loss or an exposure.
   bool is_layout = false;
   bool is_without_change = false;  // It also shows without the change of encryption.
+  bool lacks_facts = false;        // Release 0.11 or earlier has saved it (policy/quoted_entry.h).
 
   // The policy gathers these facts before it applies its rules.
   Listing listing = {};

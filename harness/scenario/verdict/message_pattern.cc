@@ -77,9 +77,4 @@ std::string MessagePattern(const std::string& message) {
   return pattern;
 }
 
-bool IsSameDefect(const Finding& one, const Finding& other) {
-  return one.requirement == other.requirement &&
-         MessagePattern(one.message) == MessagePattern(other.message);
-}
-
 }  // namespace atrest::verdict

@@ -53,8 +53,8 @@ void EraseQuotedBytes(std::string& message) {
 }
 
 // Any node may lead, a repetition has longer time limits, and Raft groups have random names.
-std::string StableWord(const std::string& previous, const std::string& word, bool has_offsets) {
-  if (previous == "node" || previous == "within" || (has_offsets && previous == "at")) return "*";
+std::string StableWord(const std::string& previous, const std::string& word) {
+  if (previous == "node" || previous == "within") return "*";
   if (word.find("/_js_/") != std::string::npos) return MessagePattern(word);
   const size_t store = word.find("/jetstream/");
   return WithoutRandomTokens(store == std::string::npos ? word : word.substr(store));
@@ -62,12 +62,12 @@ std::string StableWord(const std::string& previous, const std::string& word, boo
 
 }  // namespace
 
-std::string StableText(std::string text, bool has_offsets) {
+std::string StableText(std::string text) {
   EraseQuotedBytes(text);
   std::istringstream words(text);
   std::string stable;
   for (std::string previous, word; words >> word; previous = word)
-    stable += StableWord(previous, word, has_offsets) + ' ';
+    stable += StableWord(previous, word) + ' ';
   return stable;
 }
 

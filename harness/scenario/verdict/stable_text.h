@@ -1,4 +1,4 @@
-// Masks what a server makes up anew in each execution, in the descriptions that quote it.
+// Masks what a server makes up anew in each execution, in its paths and its words.
 // Threads: pure functions.
 #pragma once
 
@@ -7,7 +7,6 @@
 namespace atrest::verdict {
 
 // Names, counts and sequences stay, because they may be all that says where harm is and how large.
-// With `has_offsets`, the number after "at" is masked too.
-std::string StableText(std::string text, bool has_offsets = false);
+std::string StableText(std::string text);
 
 }  // namespace atrest::verdict

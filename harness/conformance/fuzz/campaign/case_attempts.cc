@@ -205,6 +205,7 @@ Result<Verdict> VerdictOfLostCase(const std::string& how, int64_t case_ms) {
     verdict.primary.symptom = std::string(kLostProcess) + "exception";
   } else if (how.starts_with(runner::kSignalled)) {
     verdict.primary.message = verdict.primary.symptom = kLostProcess + how;
+    verdict.primary.evidence = how;
   } else {
     return Status(Code::kIo, "a job ended without a word: " + how);
   }

@@ -16,8 +16,9 @@ std::optional<Fingerprint> FingerprintOf(const verdict::Verdict& verdict) {
       return Fingerprint{verdict.suite, verdict::NameOf(verdict.kind), verdict.primary.oracle,
                          verdict.primary.requirement, verdict.primary.symptom};
     case Kind::kCrashed:
-      // "the target ended by itself: signal 11": how it ended is part of which failure it is.
-      return Fingerprint{verdict.suite, verdict.primary.message, Oracle::kNone, "", ""};
+      // How it ended is part of which failure it is.
+      return Fingerprint{verdict.suite, verdict::NameOf(verdict.kind), Oracle::kNone, "",
+                         verdict.primary.evidence};
     case Kind::kTimeout:
     case Kind::kUndecided:
     case Kind::kHarnessError:

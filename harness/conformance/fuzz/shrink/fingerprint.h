@@ -14,11 +14,11 @@ namespace atrest::shrink {
 
 struct Fingerprint {
   verdict::Suite suite = verdict::Suite::kConformance;
-  std::string kind;         // verdict::NameOf the verdict's kind; a crash's with how it ended
+  std::string kind;  // verdict::NameOf the verdict's kind
   verdict::Oracle oracle = verdict::Oracle::kNone;
   std::string requirement;  // "" where no oracle spoke
-  // Which of the failures that have no requirement of their own: the finding's symptom, ""
-  // for none.
+  // Which of the failures that have no requirement of their own: the finding's symptom, or
+  // how the target has crashed.
   std::string about;
 
   bool operator==(const Fingerprint&) const = default;

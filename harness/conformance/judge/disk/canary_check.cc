@@ -361,6 +361,7 @@ void CanaryCheck::Report(const Secret& secret, const std::string& how, size_t of
        secret.is_key ? "no key in any file" : "no payload published under encryption in any file",
        secret.what + ", " + how + where, ""});
   pass.findings.back().secret = secret.what;
+  pass.findings.back().is_encoded = how != kAsItIs;
 }
 
 }  // namespace atrest::disktruth

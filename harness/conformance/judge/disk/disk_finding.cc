@@ -45,6 +45,7 @@ verdict::Finding ForVerdict(const Finding& finding) {
   if (finding.is_exposure) harm = verdict::Harm::kExposure;
   std::string place = finding.file == "(output)" ? "the server's output" : FileAndOffsetOf(finding);
   if (!finding.written_to.empty()) place = finding.written_to;
+  const char* const kind = finding.written_to.empty() ? NameOf(finding.check) : "passing write";
   return {.oracle = verdict::Oracle::kDisk,
           .check = finding.reported_as,
           .requirement = finding.requirement,
@@ -53,6 +54,9 @@ verdict::Finding ForVerdict(const Finding& finding) {
           .place = place,
           .expected = finding.expected,
           .seen = finding.seen,
+          .symptom = finding.symptom.empty() ? kind : finding.symptom,
+          .evidence = finding.evidence.empty() ? finding.secret : finding.evidence,
+          .count = finding.count,
           .harm = harm,
           .cause = finding.cause,
           .file = finding.file,

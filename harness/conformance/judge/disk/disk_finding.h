@@ -36,6 +36,10 @@ struct Finding {
   bool is_layout = false;    // As in verdict::Finding.
   std::string secret = {};  // For a text that was found, the description that the search was given.
   std::string written_to = {};  // For a recorded write, whose file may no longer exist.
+  std::string symptom = {};     // As in verdict::Finding. Without one, the check names it.
+  std::string evidence = {};    // Likewise. Without any, the secret is the evidence.
+  uint64_t count = 0;           // As in verdict::Finding.
+  bool is_encoded = false;      // The secret was not found as it is.
 };
 using Findings = std::vector<Finding>;
 

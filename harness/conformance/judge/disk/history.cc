@@ -144,6 +144,7 @@ void History::JudgeMissing(const std::string& name, Channel& channel, Findings& 
                         Size(publication) + ", acked as number " + std::to_string(number) +
                             " of its channel, in the store",
                         "no record of it", ""});
+    findings.back().evidence = "message " + std::to_string(number);
   }
 }
 
@@ -167,6 +168,7 @@ void History::JudgeDelivered(const std::string& name, Channel& channel, Findings
                         "what is delivered as sequence " + std::to_string(delivery.sequence) +
                             " to be stored under it",
                         "no such record with this payload", ""});
+    findings.back().evidence = "sequence " + std::to_string(delivery.sequence);
   }
   channel.delivered.clear();
 }

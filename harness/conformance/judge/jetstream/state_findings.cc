@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "harness/conformance/judge/model/jetstream/definitions.h"
+#include "harness/scenario/verdict/identity.h"
 
 namespace atrest::judge {
 namespace {
@@ -59,8 +60,7 @@ void StateFindings::Add(Found found) {
   // The same harm shows in every later reading, and makes the stream's numbers wrong.
   const bool is_repeated = std::ranges::any_of(held_, [&](const Found& other) {
     const verdict::Impact& earlier = other.finding.impacts.front();
-    if (earlier.stream != impact.stream || Precedes(found.finding.check, other.finding.check))
-      return false;
+    if (earlier.stream != impact.stream) return false;
     if (impact.effect == verdict::Effect::kWrongNumber && earlier.effect != impact.effect)
       return true;
     return other.finding.symptom == found.finding.symptom && earlier.effect == impact.effect &&
@@ -92,20 +92,23 @@ std::vector<Found> StateFindings::Take() {
   std::erase_if(held_, [&](const Found& found) { return FollowsFrom(harm_, found.finding); });
   for (Found& found : held_) {
     verdict::Finding& finding = found.finding;
-    if (std::ranges::count(harm_, finding.impacts.front().stream, &Impact::stream) > 0)
-      finding.check = std::max(finding.check, Check::kHiddenHarm, verdict::Precedes);
+    if (std::ranges::count(harm_, finding.impacts.front().stream, &Impact::stream) > 0 &&
+        !MayBeConsequence(finding.check))
+      finding.check = Check::kHiddenHarm;
   }
-  std::ranges::stable_sort(held_, verdict::Precedes,
-                           [](const Found& found) { return found.finding.check; });
+  // Causes come before what they may explain.
+  std::ranges::stable_sort(held_, {},
+                           [](const Found& it) { return MayBeConsequence(it.finding.check); });
   std::vector<Found> taken;
   for (Found& found : std::exchange(held_, {})) {
-    const bool is_late = Precedes(Check::kReportedState, found.finding.check);
+    const bool is_late = MayBeConsequence(found.finding.check);
     if (is_late && FollowsFrom(harm_, found.finding)) continue;
     // A consumer that was created again can be lost again, and for another reason.
     if (!is_late || found.finding.impacts.front().effect != Effect::kConsumerLost)
       NoteOther(found.finding);
     taken.push_back(std::move(found));
   }
+  std::ranges::stable_sort(taken, verdict::IsGraver, &Found::finding);
   return taken;
 }
 

@@ -16,6 +16,12 @@ constexpr size_t kEnvelopeOverhead = 29;
 class Judgement {
  public:
   explicit Judgement(const Expectation& expectation) : expectation_(expectation) {}
+  // The failures that follow are about this, and the server has answered `evidence`.
+  Judgement& About(const char* symptom, std::string evidence = "") {
+    symptom_ = symptom;
+    evidence_ = std::move(evidence);
+    return *this;
+  }
   // The result is valid until the next failure.
   Finding& Fail(const std::string& text, Oracle oracle = Oracle::kExpectation) {
     const std::string step = "step \"" + expectation_.step + "\"";
@@ -24,9 +30,11 @@ class Judgement {
                                           .requirement = expectation_.requirement,
                                           .message = step + ": " + text,
                                           .place = step,
-                                          .seen = text});
+                                          .seen = text,
+                                          .symptom = symptom_,
+                                          .evidence = evidence_,
+                                          .trigger = expectation_.step});
   }
-  // TEXT is what lists match, and the other two are for people.
   Finding& Fail(const std::string& text, const std::string& expected, const std::string& seen) {
     Finding& finding = Fail(text);
     finding.expected = expected;
@@ -48,6 +56,8 @@ class Judgement {
 
  private:
   const Expectation& expectation_;
+  const char* symptom_ = "";
+  std::string evidence_;
   std::vector<Finding> findings_;
 };
 
@@ -97,21 +107,23 @@ bool IsText(std::string_view expected, std::string_view text) {
 
 void JudgeStart(const Expectation& expected, const verdict::Started& seen, Judgement& judgement) {
   if (expected.started && *expected.started != seen.ok) {
-    judgement.Expected(seen.ok ? "a refusal" : "a start",
-                       seen.ok ? "it started" : "it refused: " + seen.refusal);
+    judgement.About(seen.ok ? "not refused" : "must start", seen.refusal)
+        .Expected(seen.ok ? "a refusal" : "a start",
+                  seen.ok ? "it started" : "it refused: " + seen.refusal);
   }
   if (expected.exit_code && expected.exit_code != seen.exit_code) {
-    judgement.Expected(
-        "exit code " + std::to_string(*expected.exit_code),
-        seen.exit_code ? "it is " + std::to_string(*seen.exit_code) : "it did not exit");
+    judgement.About("other exit code", seen.exit_code ? std::to_string(*seen.exit_code) : "")
+        .Expected("exit code " + std::to_string(*expected.exit_code),
+                  seen.exit_code ? "it is " + std::to_string(*seen.exit_code) : "it did not exit");
   }
   if (!expected.refusal) return;
   if (seen.ok) {
-    judgement.Expected("the refusal \"" + *expected.refusal + "\"", "it started");
+    judgement.About("not refused")
+        .Expected("the refusal \"" + *expected.refusal + "\"", "it started");
   } else if (!IsText(*expected.refusal,
                      scenario::WithLibraryWordingOf(*expected.refusal, seen.refusal))) {
-    judgement.Expected("the refusal \"" + *expected.refusal + "\"",
-                       "it was \"" + seen.refusal + "\"");
+    judgement.About("other refusal", seen.refusal)
+        .Expected("the refusal \"" + *expected.refusal + "\"", "it was \"" + seen.refusal + "\"");
   }
 }
 
@@ -148,7 +160,8 @@ std::string Show(const scenario::ExpectedDelivery& expected) {
 void JudgeReceives(std::vector<scenario::ExpectedDelivery> expected, const verdict::Read& seen,
                    const History& history, Judgement& judgement) {
   if (!seen.error.empty()) {
-    judgement.Expected("a subscription", "it was refused: " + seen.error);
+    judgement.About("is refused", seen.error)
+        .Expected("a subscription", "it was refused: " + seen.error);
     return;
   }
   const auto deliveries = FirstDeliveries(seen);
@@ -163,13 +176,14 @@ void JudgeReceives(std::vector<scenario::ExpectedDelivery> expected, const verdi
     if (is_paired && Matches(expected[i], deliveries[i])) continue;
     const std::string wanted = i < expected.size() ? Show(expected[i]) : "nothing more";
     if (i >= deliveries.size()) {
-      judgement.Fail(wanted + " is expected, but nothing more came", wanted,
-                     "nothing more was delivered");
+      judgement.About("too few deliveries", std::to_string(expected[i].sequence))
+          .Fail(wanted + " is expected, but nothing more came", wanted,
+                "nothing more was delivered");
       return;
     }
-    Finding& finding =
-        judgement.Fail(wanted + " is expected, but " + Show(deliveries[i], " came: "), wanted,
-                       Show(deliveries[i], " was delivered as "));
+    Finding& finding = judgement.About("other delivery", std::to_string(deliveries[i].sequence))
+                           .Fail(wanted + " is expected, but " + Show(deliveries[i], " came: "),
+                                 wanted, Show(deliveries[i], " was delivered as "));
     // A message that is late is at the end, but one that was skipped is lost.
     if (is_paired && deliveries[i].sequence > expected[i].sequence)
       finding.harm = verdict::Harm::kLoss;
@@ -189,8 +203,8 @@ void JudgeRedelivered(const std::vector<uint64_t>& expected, const verdict::Read
     if (delivery.redelivered) marked.push_back(delivery.sequence);
   }
   if (marked == expected) return;
-  judgement.Fail("marked as redelivered are expected:" + list(expected) +
-                 ", but were:" + list(marked));
+  judgement.About("other redeliveries", list(marked))
+      .Fail("marked as redelivered are expected:" + list(expected) + ", but were:" + list(marked));
 }
 
 void JudgeAnswer(const std::string& expected, const verdict::Answered& seen, Judgement& judgement) {
@@ -198,11 +212,13 @@ void JudgeAnswer(const std::string& expected, const verdict::Answered& seen, Jud
   const auto show = [](const std::string& error) {
     return error.empty() ? std::string("acceptance") : "the error \"" + error + "\"";
   };
-  judgement.Expected(show(expected), "it was " + show(seen.error));
+  judgement.About("other answer", seen.error)
+      .Expected(show(expected), "it was " + show(seen.error));
 }
 
 void JudgeReply(const std::string& expected, const verdict::Reply& seen, Judgement& judgement) {
   if (seen.answered && expected == seen.bytes) return;
+  judgement.About(seen.answered ? "other reply" : "no reply", oracle::Show(seen.bytes));
   const std::string wanted = "the reply " + oracle::Show(expected);
   if (seen.answered) {
     judgement.Expected(wanted, "it was " + oracle::Show(seen.bytes));
@@ -221,6 +237,7 @@ void JudgeLog(const char* level, const std::vector<std::string>& expected,
     return wanted == scenario::WithLibraryWordingOf(wanted, line);
   };
   if (std::ranges::equal(expected, logged, is_same)) return;
+  judgement.About("other log", level + (' ' + List(logged)));
   Finding& finding = judgement.Fail(std::string(level) + " lines are expected to say " +
                                     List(expected) + ", but say " + List(logged));
   const auto first = [](const std::vector<std::string>& lines) {
@@ -250,6 +267,7 @@ uint64_t CounterOf(const std::string& nonce) {
 
 void JudgeNonce(const scenario::ExpectedDiskMessage& expected, const verdict::DiskMessage& found,
                 const verdict::Disk& disk, const std::string& where, Judgement& judgement) {
+  judgement.About("other nonce");
   if (expected.nonce_counter &&
       (found.nonce.empty() || CounterOf(found.nonce) != *expected.nonce_counter)) {
     Finding& finding = judgement.ExpectedAt(
@@ -275,11 +293,12 @@ void JudgeMessage(const scenario::ExpectedDiskMessage& expected, const verdict::
   const std::string where = expected.channel + ":" + std::to_string(expected.sequence);
   const auto* found = Find(disk, expected.channel, expected.sequence);
   if (found == nullptr) {
-    judgement.Fail(where + " is expected on disk, but is not there");
+    judgement.About("not on disk", where).Fail(where + " is expected on disk, but is not there");
     return;
   }
   const auto differ = [&](const std::string& what, const std::string& wanted,
                           const std::string& got) {
+    judgement.About("other record", what + ' ' + got);
     Finding& finding = judgement.ExpectedAt(where, what + " " + wanted, "it is " + got);
     finding.record = where;
     if (found->cipher.empty() && !expected.cipher.value_or("").empty())
@@ -318,6 +337,7 @@ void JudgeEntry(const scenario::ExpectedLogEntry& expected, const verdict::Disk&
            std::ranges::find(entry.sequences, expected.sequence) != entry.sequences.end();
   });
   const bool is_there = found != disk.entries.end();
+  judgement.About("other Raft entry", expected.channel + ":" + std::to_string(expected.sequence));
   if (!is_there && expected.is_there && HasUndecryptedEntries(disk, expected.is_freed)) {
     judgement.Fail(where +
                    ": no readable entry holds the message, and some entries are encrypted under "
@@ -328,9 +348,9 @@ void JudgeEntry(const scenario::ExpectedLogEntry& expected, const verdict::Disk&
   if (!is_there) return;
   const auto or_none = [](const std::string& name) { return name.empty() ? "none" : name; };
   if (expected.cipher && *expected.cipher != found->cipher) {
-    judgement.ExpectedAt(where, "cipher " + or_none(*expected.cipher),
-                         "it is " + or_none(found->cipher))
-        .symptom = found->cipher.empty() ? verdict::kPlaintextSymptom : "";
+    judgement
+        .ExpectedAt(where, "cipher " + or_none(*expected.cipher), "it is " + or_none(found->cipher))
+        .symptom = found->cipher.empty() ? verdict::kPlaintextSymptom : "other cipher";
   }
   if (expected.opened_by && *expected.opened_by != found->opened_by) {
     judgement.ExpectedAt(where, "opened by " + List(*expected.opened_by),
@@ -346,9 +366,11 @@ void JudgeTexts(const Expectation& expected, const verdict::Disk& disk, Judgemen
     auto places = hit.contents;
     for (const std::string& name : hit.names) places.push_back("the name of " + name);
     if (wanted->second) {
-      judgement.Fail(oracle::Show(hit.text) + " is expected on disk, but is nowhere");
+      judgement.About("not on disk", oracle::Show(hit.text))
+          .Fail(oracle::Show(hit.text) + " is expected on disk, but is nowhere");
       continue;
     }
+    judgement.About("on disk", List(places));
     const std::string owed = oracle::Show(hit.text) + " must not be on disk";
     Finding& finding =
         judgement.Fail(owed + ", but stands in " + List(places), owed, "it is in " + List(places));
@@ -366,7 +388,11 @@ void JudgeSizes(const Expectation& expected, const verdict::Disk& disk, Judgemen
     const auto found =
         std::ranges::find(disk.sizes, path, &std::pair<std::string, uint64_t>::first);
     const auto seen = found == disk.sizes.end() ? std::optional<uint64_t>() : found->second;
-    if (seen != size) judgement.ExpectedAt(path, shown(size), "it is " + shown(seen));
+    if (seen == size) continue;
+    judgement
+        .About(seen ? "other file size" : "file is missing",
+               path + (seen ? ' ' + std::to_string(*seen) : ""))
+        .ExpectedAt(path, shown(size), "it is " + shown(seen));
   }
 }
 
@@ -375,25 +401,28 @@ void JudgeDisk(const Expectation& expected, const verdict::Disk& disk, const His
   for (const auto& message : expected.messages) JudgeMessage(message, disk, history, judgement);
   for (const auto& entry : expected.entries) JudgeEntry(entry, disk, judgement);
   if (expected.snapshots && *expected.snapshots != disk.snapshots) {
-    judgement.Expected(std::to_string(*expected.snapshots) + " snapshots",
-                       "there are " + std::to_string(disk.snapshots), " are");
+    judgement.About("other snapshots", std::to_string(disk.snapshots))
+        .Expected(std::to_string(*expected.snapshots) + " snapshots",
+                  "there are " + std::to_string(disk.snapshots), " are");
   }
   if (expected.configurations && *expected.configurations != disk.configurations) {
-    judgement.Expected(std::to_string(*expected.configurations) + " configurations in the Raft log",
-                       "there are " + std::to_string(disk.configurations), " are");
+    judgement.About("other configurations", std::to_string(disk.configurations))
+        .Expected(std::to_string(*expected.configurations) + " configurations in the Raft log",
+                  "there are " + std::to_string(disk.configurations), " are");
   }
   if (expected.damage) {
     std::vector<std::string> kinds;
     for (const verdict::DiskDamage& damage : disk.damage) kinds.push_back(damage.kind);
     if (kinds != *expected.damage)
-      judgement.Expected("damage " + List(*expected.damage), "it is " + List(kinds));
+      judgement.About("other damage", List(kinds))
+          .Expected("damage " + List(*expected.damage), "it is " + List(kinds));
   }
   if (expected.nonces_unique && *expected.nonces_unique != disk.nonce_reuse.empty()) {
     if (*expected.nonces_unique) {
-      judgement.Fail("a nonce was used twice: " + List(disk.nonce_reuse)).symptom =
-          verdict::kNonceReuseSymptom;
+      judgement.About(verdict::kNonceReuseSymptom)
+          .Fail("a nonce was used twice: " + List(disk.nonce_reuse));
     } else {
-      judgement.Expected("a nonce used twice", "none was");
+      judgement.About("no nonce reused").Expected("a nonce used twice", "none was");
     }
   }
   JudgeTexts(expected, disk, judgement);
@@ -410,12 +439,14 @@ void JudgeTampering(const scenario::Read& read, const verdict::Read& seen, const
     case TamperingOutcome::kDetected:
       return;
     case TamperingOutcome::kAcceptedSilently:
-      judgement.Fail("accepted silently: something was delivered that was never published so",
-                     Oracle::kTampering);
+      judgement.About("accepted silently")
+          .Fail("accepted silently: something was delivered that was never published so",
+                Oracle::kTampering);
       return;
     case TamperingOutcome::kDataLost:
-      judgement.Fail("data lost: a published message is missing, and nothing was reported",
-                     Oracle::kTampering);
+      judgement.About("lost silently")
+          .Fail("data lost: a published message is missing, and nothing was reported",
+                Oracle::kTampering);
       return;
   }
 }
@@ -451,8 +482,9 @@ std::vector<Finding> Judge(const scenario::Expectation& expectation, const scena
   } else if (const auto* published = std::get_if<verdict::Published>(&seen.outcome)) {
     const bool all = published->acked == std::get<scenario::Publish>(action).payloads.size();
     if (expectation.published && *expectation.published != all) {
-      all ? judgement.Expected("a refusal", "all were acked")
-          : judgement.Fail("an ack is expected, but: " + published->error);
+      all ? judgement.About("not refused").Expected("a refusal", "all were acked")
+          : judgement.About("must be acked", published->error)
+                .Fail("an ack is expected, but: " + published->error);
     }
     if (expectation.answer) JudgeAnswer(*expectation.answer, {published->error}, judgement);
   } else if (const auto* read = std::get_if<verdict::Read>(&seen.outcome)) {
@@ -463,7 +495,8 @@ std::vector<Finding> Judge(const scenario::Expectation& expectation, const scena
       JudgeTampering(std::get<scenario::Read>(action), *read, past, judgement);
     }
     if (expectation.tampering_noticed && !WasTold(*read, past))
-      judgement.Fail("accepted silently: the change was noticed by nothing", Oracle::kTampering);
+      judgement.About("not noticed")
+          .Fail("accepted silently: the change was noticed by nothing", Oracle::kTampering);
   } else if (const auto* answered = std::get_if<verdict::Answered>(&seen.outcome)) {
     if (expectation.answer) JudgeAnswer(*expectation.answer, *answered, judgement);
   } else if (const auto* reply = std::get_if<verdict::Reply>(&seen.outcome)) {

@@ -312,7 +312,8 @@ void Model::Follow(const scenario::Start& start, const verdict::Started& started
                       .message = "the server must start, but refused: " + started.refusal,
                       .expected = "the server must start",
                       .seen = "it refused: " + started.refusal,
-                      .symptom = "must start"});
+                      .symptom = "must start",
+                      .evidence = started.refusal});
 }
 
 // What a server of another cluster id, or with another polynomial, does with a store that is there
@@ -397,7 +398,8 @@ void Model::JudgeRefusal(const scenario::Publish& publish, const verdict::Publis
                       .message = owed + ", but was not: " + published.error,
                       .expected = owed,
                       .seen = "it was not: " + published.error,
-                      .symptom = "must be acked"});
+                      .symptom = "must be acked",
+                      .evidence = published.error});
 }
 
 }  // namespace atrest::oracle

@@ -50,7 +50,8 @@ void Model::JudgeRead(const scenario::Read& read, const verdict::Read& seen,
         {.oracle = Oracle::kModel,
          .check = verdict::Check::kChannels,
          .message = "a subscription to " + read.channel + " was refused: " + seen.error,
-         .symptom = "was refused"});
+         .symptom = "was refused",
+         .evidence = seen.error});
   }
   std::set<uint64_t> before;
   for (const verdict::Delivery& delivery : seen.deliveries) {

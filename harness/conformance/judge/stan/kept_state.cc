@@ -224,7 +224,7 @@ void KeptState::Start(const scenario::Settings& settings, const verdict::Observa
     ReportLoss("no longer opens",
                (seen.node.empty() ? "the store" : "node " + seen.node) +
                    " no longer opens with the right settings: " + started.refusal,
-               {verdict::Effect::kStreamUnavailable});
+               {verdict::Effect::kStreamUnavailable}, started.refusal);
   }
   const std::pair limits(mode.max_messages, settings.max_inactivity_ms.value_or(0) > 0);
   if (!seen.node.empty() && nodes_.Running() > 1)

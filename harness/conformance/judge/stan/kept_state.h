@@ -100,7 +100,8 @@ class KeptState {
   void CheckRead(const scenario::Read& read, const verdict::Read& seen);
   void CheckReceived(const std::string& subscription, const verdict::Read& seen);
   void CheckFiles(const NodeKey& node, const verdict::Disk& disk);
-  void ReportLoss(const char* symptom, const std::string& text, const verdict::Impact& impact);
+  void ReportLoss(const char* symptom, const std::string& text, const verdict::Impact& impact,
+                  const std::string& evidence = "");
   void ReportExposure(verdict::Oracle oracle, const char* requirement, const std::string& text);
 
   const scenario::Scenario& scenario_;

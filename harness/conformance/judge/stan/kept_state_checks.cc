@@ -68,7 +68,7 @@ void KeptState::CheckServed(const std::string& request, const std::string& error
       !nodes_.AllRunning([](const NodeKey& node) { return !node.is_mixed; }))
     return;
   ReportLoss("is refused", request + " is refused: " + error,
-             {.effect = Effect::kStreamUnavailable, .may_be_late = true});
+             {.effect = Effect::kStreamUnavailable, .may_be_late = true}, error);
 }
 
 void KeptState::CheckDeliveries(const std::string& name, const verdict::Read& seen) {
@@ -198,13 +198,14 @@ void KeptState::CheckFiles(const NodeKey& node, const verdict::Disk& disk) {
 }
 
 void KeptState::ReportLoss(const char* symptom, const std::string& text,
-                           const verdict::Impact& impact) {
+                           const verdict::Impact& impact, const std::string& evidence) {
   if (is_silent_ || harm_) return;
   harm_ = {.oracle = verdict::Oracle::kModel,
            .check = verdict::Check::kKeptState,
            .requirement = cause_,
            .message = (leader_.empty() ? "" : "through node " + leader_ + ", ") + text,
            .symptom = symptom,
+           .evidence = evidence,
            .harm = impact.may_be_late ? verdict::Harm::kNone : verdict::Harm::kLoss,
            .impacts = {impact},
            .step = step_,

@@ -29,6 +29,7 @@ TrialFindings AlteredStoreFinding(const char* requirement, verdict::Level level,
       verdict::Contrast(verdict::Oracle::kExperiment, requirement, place, expected, seen);
   finding.level = level;
   finding.symptom = seen;
+  finding.trigger = place;
   return {std::move(finding)};
 }
 

@@ -163,7 +163,8 @@ void ScrambledScenario::RestoreMessages(verdict::Verdict& verdict) const {
     const std::string from = oracle::Show(replacement);
     const std::string to = oracle::Show(original);
     const auto restore = [&](verdict::Finding& finding) {
-      for (std::string* text : {&finding.message, &finding.expected, &finding.seen})
+      for (std::string* text :
+           {&finding.message, &finding.expected, &finding.seen, &finding.evidence})
         ReplaceEach(from, to, *text);
     };
     restore(verdict.primary);

@@ -29,7 +29,7 @@ class ScrambledScenario {
 
   const scenario::Scenario& scenario() const { return scenario_; }
 
-  // Puts the scenario's own payloads back into the messages, because lists match those.
+  // Puts the scenario's own payloads back into the findings.
   void RestoreMessages(verdict::Verdict& verdict) const;
 
  private:

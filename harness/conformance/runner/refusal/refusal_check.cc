@@ -12,6 +12,7 @@
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/needs.h"
 #include "harness/scenario/sql.h"
+#include "harness/scenario/verdict/identity.h"
 #include "harness/scenario/verdict/known_race.h"
 #include "reference/base/assign.h"
 
@@ -133,10 +134,12 @@ Status RefusalCheck::Examine(const ExperimentSetup& setup, const Episode& episod
   }
   ATREST_ASSIGN(auto findings, trial.Conclude());
   // Several places in one file often have the same effect.
-  std::set<std::string> messages;
-  if (writes_)
-    std::erase_if(findings, [&](const auto& one) { return !messages.insert(one.message).second; });
-  std::ranges::move(findings, std::back_inserter(result.findings));
+  const auto first = static_cast<std::ptrdiff_t>(result.findings.size());
+  for (verdict::Finding& finding : findings) {
+    const auto is_same = [&](const verdict::Finding& other) { return IsSameHarm(other, finding); };
+    if (!writes_ || std::none_of(result.findings.begin() + first, result.findings.end(), is_same))
+      result.findings.push_back(std::move(finding));
+  }
   return tried;
 }
 

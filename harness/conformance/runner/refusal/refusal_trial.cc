@@ -205,6 +205,7 @@ verdict::Finding RefusalTrial::FindingOf(const Loss& loss, size_t probe,
           .expected = "everything back",
           .seen = "the loss of " + lost + ", because " + deed,
           .symptom = asked.consumer.empty() ? "messages destroyed" : "a consumer destroyed",
+          .trigger = loss.damage,
           .impacts = {impact},
           .step = start_};
 }

@@ -61,12 +61,12 @@ const std::vector<StreamScript::StepKind>& StreamScript::StepKinds() {
       {&S::Compact,
        1,
        {{"compact", kWrites, kShrinksBlock, &S::Compact, kLimitForLargeBlocks},
-        {"trim", kWrites, kTrims, &S::Trim, kLimitForLargeBlocks, 'T'}}},
+        {"trim", kWrites, kTrims, &S::Trim, kLimitForLargeBlocks}}},
       // The timers of a round run out together, so they are no move of a single stream.
       {nullptr,
        0,
-       {{"expire", kNeeds, kRemoves, &S::Expire, kLimitForTinyBlocks, 'S', /*is_timed=*/true},
-        {"lapse", kEndsRun, kLapses, &S::Lapse, kLimitForTinyBlocks, 'S', /*is_timed=*/true}}}};
+       {{"expire", kNeeds, kRemoves, &S::Expire, kLimitForTinyBlocks, /*is_timed=*/true},
+        {"lapse", kEndsRun, kLapses, &S::Lapse, kLimitForTinyBlocks, /*is_timed=*/true}}}};
   return kKinds;
 }
 

@@ -71,8 +71,7 @@ class StreamScript {
     StepEffect effect;
     Move write;
     uint64_t max_bytes = kLimitForTinyBlocks;  // Its stream needs this from the beginning.
-    char series = 'S';                         // For these two, see ShortStep.
-    bool is_timed = false;
+    bool is_timed = false;                     // See ShortStep.
   };
   struct StepKind {
     Move draw;

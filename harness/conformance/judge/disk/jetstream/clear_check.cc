@@ -14,6 +14,7 @@ void CheckKey(const std::string& file, const Metafile& meta, Findings& findings)
   findings.push_back({Check::kCipher, "J-key-files", verdict::Level::kMust, file, 0,
                       "a configuration that opens with the meta.key beside it",
                       "one that was encrypted with another", ""});
+  findings.back().symptom = "key file does not fit";
 }
 
 void CheckMeta(const std::string& file, const Metafile& meta, bool must_seal, Findings& findings) {

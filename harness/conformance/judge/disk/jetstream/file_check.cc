@@ -81,14 +81,21 @@ const char* EncryptionRequirement(FileKind kind) {
   return kind == FileKind::kIndex || kind == FileKind::kBlockIndex ? "J-index-encrypted" : nullptr;
 }
 
-std::string HowRewritten(const FileVersion& write, const DataKey& key) {
-  if (write.file.kind == FileKind::kBlockIndex) return "a block index was written again";
-  if (!write.file.is_temporary) return "a block was overwritten in place";
+struct Rewrite {
+  const char* symptom;
+  const char* text;
+};
+
+Rewrite HowRewritten(const FileVersion& write, const DataKey& key) {
+  if (write.file.kind == FileKind::kBlockIndex)
+    return {"index rewritten", "a block index was written again"};
+  if (!write.file.is_temporary) return {"overwritten", "a block was overwritten in place"};
   const ByteView part = write.bytes.first(std::min(write.bytes.size(), kCompressionHeaderMax));
   Bytes head(part.begin(), part.end());
   js::Decrypt(key.seed, write.offset, head);
-  return AsText(head).starts_with("cmp\x01") ? "a block was replaced with a compressed copy"
-                                             : "a block was replaced with a compacted copy";
+  if (AsText(head).starts_with("cmp\x01"))
+    return {"compressed", "a block was replaced with a compressed copy"};
+  return {"compacted", "a block was replaced with a compacted copy"};
 }
 
 // Names the cause of the bytes at OFFSET of a block, which do not decrypt to a record.
@@ -156,6 +163,7 @@ const DataKey* FileCheck::CheckEncrypted(const FileVersion& version, Findings& f
 
 void FileCheck::ReportOtherKey(const FileVersion& version, Findings& findings) const {
   const StoreFile& file = version.file;
+  const char* symptom = keys_.Of(file).empty() ? "no key file" : "does not open";
   std::string why = keys_.Of(file).empty() ? " has no key file that opens"
                                            : " does not open with the data key in its key file";
   // Nothing else shows that payloads are encrypted, so a block must open.
@@ -166,11 +174,13 @@ void FileCheck::ReportOtherKey(const FileVersion& version, Findings& findings) c
     why = std::string(" is encrypted with the ") +
           (file.kind == FileKind::kBlock ? "keystream" : "data key") + " that belongs to " +
           all[i].file.Description();
+    symptom = "key of another file";
     is_layout = false;
     break;
   }
   findings.push_back(
       FindingAbout(file, Check::kCipher, "J-file-keys", kOwnKey, file.Description() + why));
+  findings.back().symptom = symptom;
   findings.back().is_layout = is_layout;
   if (is_layout) findings.back().unparsed = verdict::Unparsed::kFile;
 }
@@ -186,9 +196,11 @@ void FileCheck::CheckKeystream(const FileVersion& write, const DataKey& key, Fin
   if (!Equal(now.first(common), ByteView(before).subspan(offset, common))) {
     StoreFile file = write.file;
     file.shown.resize(file.shown.rfind('/'));
+    const Rewrite how = HowRewritten(write, key);
     findings.push_back(FindingAbout(file, Check::kNonces, "H-js-keystream",
                                     "a new key or nonce for new contents",
-                                    HowRewritten(write, key) + " under the same key and nonce"));
+                                    how.text + std::string(" under the same key and nonce")));
+    findings.back().symptom = how.symptom;
   }
   before.resize(std::max(before.size(), offset + now.size()));
   std::ranges::copy(now, before.begin() + static_cast<std::ptrdiff_t>(offset));

@@ -167,6 +167,7 @@ void JetstreamHistory::JudgeDeleted(const std::string& stream, const Copies& cop
     ReportHistory("J-erased", "erased" + of + " written over",
                   std::to_string(readable) + " that the key still opens, or nobody sealed",
                   {Effect::kNone, stream}, findings);
+    findings.back().count = readable;
   }
 }
 

@@ -76,22 +76,24 @@ void JetstreamKeyFiles::Judge(const std::vector<JetstreamMode>& modes, bool has_
 void JetstreamKeyFiles::JudgeOne(const std::string& path, const JetstreamKeyFile& file,
                                  const std::vector<JetstreamMode>& modes, bool has_changed,
                                  Findings& findings) {
-  const auto say = [&](const char* requirement, verdict::Level level, const std::string& expected,
+  const auto say = [&](const char* requirement, const char* symptom, const std::string& expected,
                        const std::string& seen) {
-    findings.push_back({Check::kCipher, requirement, level, path, 0, expected, seen, ""});
+    findings.push_back(
+        {Check::kCipher, requirement, verdict::Level::kMust, path, 0, expected, seen, ""});
+    findings.back().symptom = symptom;
   };
   const auto cipher = stores::jetstream::CipherOfKeyFile(file.bytes.size());
   const std::string opens = "a key file that opens with the configured key";
   if (!cipher) {
-    return say("J-key-files", verdict::Level::kMust, opens,
+    return say("J-key-files", "wrong size", opens,
                "a file of " + std::to_string(file.bytes.size()) + " bytes");
   }
   if (!file.opened) {
-    return say("J-key-files", verdict::Level::kMust, opens, "one that no key of the run opens");
+    return say("J-key-files", "unknown key", opens, "one that no key of the run opens");
   }
   const bool is_by_present = IsOneOf(modes, file.opened->by->key);
   if (!is_by_present && !modes.empty() && (file.is_new || has_changed)) {
-    say("J-key-files", verdict::Level::kMust, opens,
+    say("J-key-files", file.is_orphan ? "orphan of other key" : "other key", opens,
         "one that opens with " + file.opened->by->name +
             (file.is_orphan ? ", left behind by a deleted block" : ""));
   }
@@ -101,7 +103,7 @@ void JetstreamKeyFiles::JudgeOne(const std::string& path, const JetstreamKeyFile
   if (is_chosen) return;
   const std::string expected = std::string("a key for ") + stores::NameOf(*modes.back().cipher);
   const std::string seen = std::string("one for ") + stores::NameOf(*cipher);
-  if (!file.is_raft) return say("J-cipher", verdict::Level::kMust, expected, seen);
+  if (!file.is_raft) return say("J-cipher", "other cipher", expected, seen);
   if (has_said_raft_cipher_) return;
   has_said_raft_cipher_ = true;
   findings.push_back({Check::kCipher, "H-js-raft-cipher", verdict::Level::kShould, "", 0,

@@ -123,7 +123,7 @@ std::vector<std::string> SecretSearch::KeyMaterialIn(ByteView bytes) const {
   const bool has_whole_key = std::ranges::any_of(FindIn(canaries_, bytes), IsAboutKey);
   std::vector<std::string> seen;
   for (const Finding& finding : found) {
-    if (!has_whole_key || !finding.seen.starts_with("a part")) seen.push_back(finding.seen);
+    if (!has_whole_key || !finding.secret.starts_with("a part")) seen.push_back(finding.seen);
   }
   return seen;
 }
@@ -166,6 +166,7 @@ void SecretSearch::SearchForTexts(const StoreFile& file, ByteView bytes, Finding
       findings.push_back(FindingAbout(file, Check::kCanary,
                                       IsAboutKey(finding) ? "H-key-on-disk" : "J-encrypted",
                                       finding.expected, finding.seen + where));
+      findings.back().evidence = finding.secret;
     }
   }
 }
@@ -179,6 +180,7 @@ void SecretSearch::SearchLines(std::string_view lines, bool logs_payloads,
     if (!IsAboutKey(found) && logs_payloads) continue;
     Finding& finding = findings.emplace_back(FindingAbout(output, Check::kCanary, "H-secret-in-log",
                                                           found.expected, found.seen + place));
+    finding.evidence = found.secret;
     finding.reported_as = verdict::Check::kFiles;
   }
   for (const std::string& seen : KeyMaterialIn(AsBytes(lines))) {

@@ -249,7 +249,7 @@ TEST_F(KnownServerTest, ABugIsWrongInEachReleaseButTheCheckOfOneThatHasItIsNewer
   }
 }
 
-TEST_F(KnownServerTest, ALossThatOnlyANewerCheckFindsChangesNoOtherFinding) {
+TEST_F(KnownServerTest, ALossInDoubtIsReportedAtOnceOnlyBesideCertainHarm) {
   stream_.max_messages = 2;
   stream_.discard = Config::Discard::kNew;
   Begin({10, 29});
@@ -260,7 +260,8 @@ TEST_F(KnownServerTest, ALossThatOnlyANewerCheckFindsChangesNoOtherFinding) {
   EXPECT_EQ(findings_.at(0).check, verdict::Check::kStreams);
   EXPECT_EQ(findings_.at(0).impacts.size(), 2U);
   EXPECT_THAT(Try([&] { return ReadOf("S", {Numbered(2, "s.b", 7)}); }),
-              HasSubstr("not as published"));
+              HasSubstr("acked and lost"));
+  EXPECT_EQ(findings_.at(0).impacts.back().effect, verdict::Effect::kMessagesAltered);
   EXPECT_EQ(findings_.at(0).check, verdict::Check::kStreams);
   EXPECT_THAT(Publish({3}), HasSubstr("the stream is full"));
   EXPECT_EQ(findings_.at(0).check, verdict::Check::kNarrowDoubts);

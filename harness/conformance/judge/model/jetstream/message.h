@@ -24,21 +24,22 @@ struct Objection {
   verdict::Check check = verdict::Check::kStreamRules;
   const char* symptom = "";                   // As in verdict::Finding.
   std::vector<verdict::Impact> impacts = {};  // The model fills in their stream and consumer.
+  std::string evidence = {};                  // If it is not the error of the current step.
+  uint64_t count = 0;                         // As in verdict::Finding.
 
   explicit operator bool() const { return !text.empty(); }
 };
 
-// Objections that concern a whole stream or consumer. The text continues after its name.
-inline Objection AboutStream(const std::string& name, const std::string& text,
+// Objections that concern a whole stream or consumer. The symptom and the details follow its name.
+inline Objection AboutStream(const std::string& name, const char* symptom,
+                             const std::string& details = "",
                              verdict::Check check = verdict::Check::kStreamRules) {
-  return {.text = "the stream " + name + text, .check = check, .symptom = "the stream"};
+  return {"the stream " + name + ' ' + symptom + details, check, symptom};
 }
 inline Objection AboutConsumer(const std::string& name, const std::string& stream,
-                               const std::string& text,
+                               const char* symptom, const std::string& details = "",
                                verdict::Check check = verdict::Check::kStreamRules) {
-  return {.text = "the consumer " + name + " of " + stream + text,
-          .check = check,
-          .symptom = "the consumer"};
+  return {"the consumer " + name + " of " + stream + ' ' + symptom + details, check, symptom};
 }
 
 enum class Presence {

@@ -94,6 +94,8 @@ std::vector<Finding> JetstreamModel::Observe(const scenario::Action& action,
                                              const std::string& node, ListedAnswer listed) {
   findings_.clear();
   effect_of_error_ = verdict::Effect::kNone;
+  const auto* started = std::get_if<verdict::Started>(&seen.outcome);
+  error_ = started == nullptr ? "" : started->refusal;
   const auto* wait = std::get_if<scenario::Wait>(&action);
   const int64_t waited_ms = wait == nullptr ? 0 : wait->ms;
   now_.waited_ms += waited_ms;
@@ -137,9 +139,9 @@ std::vector<Finding> JetstreamModel::Observe(const scenario::Action& action,
   FollowDefinitions(action, seen);
   if (seen.state && !is_state_first) JudgeState(*seen.state);
   if (!contents_.damaged.empty()) {
-    for (Finding& finding : findings_)
-      finding.check =
-          std::max(verdict::Check::kStreamsAfterDamage, finding.check, verdict::Precedes);
+    for (Finding& finding : findings_) {
+      if (!MayBeConsequence(finding.check)) finding.check = verdict::Check::kStreamsAfterDamage;
+    }
   }
   return std::move(findings_);
 }
@@ -444,6 +446,8 @@ void JetstreamModel::Report(Change change, const Objection& objection, const std
                        .requirement = kRequirements[static_cast<size_t>(change)],
                        .message = objection.text,
                        .symptom = objection.symptom,
+                       .evidence = objection.evidence.empty() ? error_ : objection.evidence,
+                       .count = objection.count,
                        .impacts = std::move(impacts)});
 }
 
@@ -465,8 +469,8 @@ void JetstreamModel::Report(const Held& held, Change change, Objection objection
   const bool is_missing = effect == verdict::Effect::kMessagesLost ||
                           effect == verdict::Effect::kMessagesNotFound ||
                           effect == verdict::Effect::kMessagesUndelivered;
-  if (held.stream.is_copied() && is_missing)
-    objection.check = std::max(objection.check, verdict::Check::kCopiedQueue, verdict::Precedes);
+  if (held.stream.is_copied() && is_missing && !IsHeldToEnd(objection.check))
+    objection.check = verdict::Check::kCopiedQueue;
   Report(static_cast<const Protection&>(held), change, objection, held.stream.name());
 }
 

@@ -242,7 +242,8 @@ class JetstreamModel {
   bool is_silent_ = false;
   bool is_interrupted_ = false;  // An interrupt is armed, or has come in this run.
   StepClock now_;
-  verdict::Effect effect_of_error_ = verdict::Effect::kNone;  // In the current step.
+  std::string error_;  // In the current step.
+  verdict::Effect effect_of_error_ = verdict::Effect::kNone;
   std::vector<Finding> findings_;
 };
 

@@ -29,12 +29,15 @@ void JetstreamModel::FollowClient(const scenario::Action& action, const verdict:
     using Step = std::decay_t<decltype(step)>;
     if constexpr (kIsOneOf<Step, scenario::Read, scenario::Fetch, scenario::GetObject,
                            scenario::MqttReceive, scenario::LookUp, scenario::ListStream>) {
-      effect_of_error_ = verdict::EffectOfError(std::get<verdict::Read>(outcome).error);
+      error_ = std::get<verdict::Read>(outcome).error;
+      effect_of_error_ = verdict::EffectOfError(error_);
       Follow(step, std::get<verdict::Read>(outcome));
     } else if constexpr (kIsOneOf<Step, scenario::Publish, scenario::MqttPublish>) {
+      error_ = std::get<verdict::Published>(outcome).error;
       Follow(step, std::get<verdict::Published>(outcome));
     } else if constexpr (!kIsOneOf<Step, scenario::UseAccount, scenario::CheckState>) {
-      effect_of_error_ = verdict::EffectOfError(std::get<verdict::Answered>(outcome).error);
+      error_ = std::get<verdict::Answered>(outcome).error;
+      effect_of_error_ = verdict::EffectOfError(error_);
       Follow(step, std::get<verdict::Answered>(outcome).error);
     }
   };
@@ -194,15 +197,15 @@ void JetstreamModel::Follow(const scenario::Read& read, const verdict::Read& see
     const bool is_of_others = std::ranges::any_of(
         contents_.streams, [&](const auto& entry) { return entry.first.second == read.channel; });
     if (former != contents_.former.end() && std::exchange(former->second, false))
-      Report(Change::kNone, AboutStream(name, " was deleted and is back"), name);
+      Report(Change::kNone, AboutStream(name, "was deleted and is back"), name);
     if (former == contents_.former.end() && is_of_others)
-      Report(Change::kNone, AboutStream(name, " can be read, but only another account has it"));
+      Report(Change::kNone, AboutStream(name, "can be read", ", but only another account has it"));
     return;
   }
   if (!seen.error.empty()) {
     if (!IsServed(held->stream.config().replicas)) return;
     const std::string count = std::to_string(held->stream.log().at_least().count);
-    Objection loss = AboutStream(name, " is lost (messages: " + count + "): " + seen.error,
+    Objection loss = AboutStream(name, "is lost", " (messages: " + count + "): " + seen.error,
                                  verdict::Check::kStreams);
     loss.impacts = {{verdict::Effect::kStreamUnavailable}};  // Unless the error says more.
     Report(*held, held->change, loss);
@@ -278,24 +281,24 @@ void JetstreamModel::Follow(const scenario::MakeStream& step, const std::string&
     const bool is_same = held->stream.config() == EffectiveConfig(step) &&
                          !(step.mirror && step.duplicate_window_ms != 0);
     if (!error.empty() && must_succeed && is_same && held->access == Access::kReadable) {
-      Objection refusal = AboutStream(NameOf(step.stream), ", made as before, is refused: " + error,
+      Objection refusal = AboutStream(NameOf(step.stream), "cannot be made as before", ": " + error,
                                       verdict::Check::kStreams);
-      refusal.symptom = "made as before";
       Report(*held, held->change, refusal);
     }
   } else if (error.empty()) {
     if (IsForbiddenConfig(step, server_)) {
       const std::string name = NameOf(step.stream);
       Report(Change::kNone,
-             AboutStream(name, " is made although its options contradict each other",
+             AboutStream(name, "is made", " although its options contradict each other",
                          verdict::Check::kExactRules),
              name);
     }
     Add(JetstreamStream(step, NameOf(step.stream), now_));
   } else if (must_succeed && !IsInTheWay(step)) {
-    Report(Change::kNone,
-           AboutStream(NameOf(step.stream), " cannot be made: " + error, verdict::Check::kStreams),
-           NameOf(step.stream));
+    Report(
+        Change::kNone,
+        AboutStream(NameOf(step.stream), "cannot be made", ": " + error, verdict::Check::kStreams),
+        NameOf(step.stream));
   } else if (NodesDown() > 0) {
     contents_.former[{account_, step.stream}] = false;  // The cluster may yet create it.
   }
@@ -314,7 +317,7 @@ void JetstreamModel::Follow(const scenario::UpdateStream& step, const std::strin
       const bool is_exact = WhyUpdateIsForbidden(held->stream.config(), step, {}).empty();
       Report(
           *held, held->change,
-          AboutStream(held->stream.name(), " is updated although " + reason,
+          AboutStream(held->stream.name(), "is updated", " although " + reason,
                       is_exact ? verdict::Check::kExactRules : verdict::Check::kForbiddenUpdate));
     }
     held->stream.Update(step);
@@ -369,7 +372,7 @@ void JetstreamModel::Follow(const scenario::RestoreStream& step, const std::stri
   } else if (is_known && IsServed(1) && !contents_.streams.contains(key) &&
              !IsInTheWay(backup->second.config())) {
     Report(Change::kNone,
-           AboutStream(NameOf(step.stream), " cannot be restored from its backup: " + error),
+           AboutStream(NameOf(step.stream), "cannot be restored", " from its backup: " + error),
            NameOf(step.stream));
   }
 }
@@ -458,7 +461,7 @@ void JetstreamModel::Follow(const scenario::Fetch& step, const verdict::Read& se
     held->consumer_change = Change::kNone;
   } else if (stream.HasConsumer(step.consumer)) {
     if (IsServed(stream.ReplicasOf(step.consumer))) {
-      Objection loss = AboutConsumer(step.consumer, stream.name(), " is lost: " + seen.error,
+      Objection loss = AboutConsumer(step.consumer, stream.name(), "is lost", ": " + seen.error,
                                      verdict::Check::kStreams);
       loss.impacts = {{verdict::Effect::kConsumerLost}};
       Report(*held, held->consumer_change, loss, step.consumer);

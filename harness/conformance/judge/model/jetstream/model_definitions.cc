@@ -71,8 +71,9 @@ void JetstreamModel::JudgeDefinition(Held& held, const std::string& consumer,
   using verdict::Effect;
   JetstreamStream& stream = held.stream;
   const auto report = [&](const std::string& text, const std::string& symptom, Effect effect) {
-    Objection objection = consumer.empty() ? AboutStream(stream.name(), text)
-                                           : AboutConsumer(consumer, stream.name(), text);
+    Objection objection = consumer.empty() ? AboutStream(stream.name(), "", text)
+                                           : AboutConsumer(consumer, stream.name(), "", text);
+    objection.evidence = error;
     objection.check = verdict::Check::kDefinitions;
     objection.impacts = stream.ImpactsOf(effect);
     objection.impacts.front().consumer = consumer;
@@ -82,16 +83,15 @@ void JetstreamModel::JudgeDefinition(Held& held, const std::string& consumer,
   };
   const auto seen = reading.settings.find(consumer);
   if (!error.empty() && verdict::EffectOfError(error) == Effect::kNone) {
-    report(" does not report its state: " + error, kUnreadStateSymptom, Effect::kNone);
+    report("does not report its state: " + error, kUnreadStateSymptom, Effect::kNone);
   } else if (!error.empty() || seen == reading.settings.end()) {
     if (stream.definitions().NoteMissing(consumer))
-      report(" no longer exists", "no longer exists",
+      report("no longer exists", "no longer exists",
              consumer.empty() ? Effect::kStreamLost : Effect::kConsumerLost);
   } else if (const auto change = stream.definitions().Adopt(consumer, seen->second)) {
     const std::string symptom = verdict::kChangedSetting + change->name;
-    report(
-        " " + symptom + " from " + ShownSetting(change->from) + " to " + ShownSetting(change->to),
-        symptom, Effect::kNone);
+    report(symptom + " from " + ShownSetting(change->from) + " to " + ShownSetting(change->to),
+           symptom, Effect::kNone);
   }
 }
 

@@ -26,7 +26,7 @@ void JetstreamModel::ReportState(const std::string& stream,
     if (finding.impacts.front().effect == verdict::Effect::kWrongNumber)
       finding.requirement = kRightNumbers;
     if (requirement != nullptr) finding.requirement = requirement;
-    finding.check = std::max(verdict::Check::kReportedState, finding.check, verdict::Precedes);
+    if (!MayBeConsequence(finding.check)) finding.check = verdict::Check::kReportedState;
     finding.place = kReportedState;
   }
 }
@@ -86,7 +86,8 @@ void JetstreamModel::JudgeService(verdict::StreamReading reading) {
   const JetstreamStream& stream = held->stream;
   if (!reading.error.empty()) {
     const verdict::Effect effect = verdict::EffectOfError(reading.error);
-    Objection failure = AboutStream(name, " cannot be checked: " + reading.error);
+    Objection failure = AboutStream(name, "cannot be checked", ": " + reading.error);
+    failure.evidence = reading.error;
     failure.impacts = stream.ImpactsOf(effect);
     return ReportState(name, {failure});
   }
@@ -97,7 +98,7 @@ void JetstreamModel::JudgeService(verdict::StreamReading reading) {
   for (const auto& [consumer, acknowledged] : stored.consumers) {
     if (std::ranges::count(reading.consumers, consumer, &verdict::ConsumerReading::name) > 0)
       continue;
-    Objection loss = AboutConsumer(consumer, name, " is not listed");
+    Objection loss = AboutConsumer(consumer, name, "is not listed");
     loss.impacts = {{verdict::Effect::kConsumerLost, name, consumer}};
     ReportState(name, {loss});
   }

@@ -79,6 +79,7 @@ Objection MqttState::Receive(const scenario::MqttReceive& step, const verdict::R
       queued->is_owed = false;
       if (step.ack) queued->acknowledged = now;
     } else if (!objection) {
+      objection.symptom = "neither retained nor queued";
       objection.text = "an MQTT message is delivered that is neither retained nor queued: " +
                        Show(delivery.payload) + " on " + delivery.subject;
     }
@@ -87,6 +88,7 @@ Objection MqttState::Receive(const scenario::MqttReceive& step, const verdict::R
   const bool has_waited = seen.deliveries.size() < step.count;
   for (Queued& queued : session.queue) {
     if (std::exchange(queued.is_owed, false) && has_waited && !objection) {
+      objection.symptom = "queued and lost";
       objection.text = "the MQTT session " + step.session +
                        " has lost a queued message: " + Show(queued.payload) + " on " +
                        queued.topic;

@@ -139,11 +139,11 @@ std::vector<Objection> DisagreementsIn(const StreamReading& reading, const std::
   const auto number =
       std::ranges::find_if_not(reading.replicas, &verdict::ReplicaNumber::is_agreed);
   if (number == reading.replicas.end()) return {};
-  std::string text = " has settled replicas that disagree on " + number->bound + ":";
+  std::string text = "has settled replicas that disagree on " + number->bound + ":";
   for (const auto& [node, value] : number->by_node)
     text += (text.ends_with(':') ? " " : ", ") + std::to_string(value) + " on node " + node;
-  Objection objection = number->consumer.empty() ? AboutStream(name, text)
-                                                 : AboutConsumer(number->consumer, name, text);
+  Objection objection = number->consumer.empty() ? AboutStream(name, "", text)
+                                                 : AboutConsumer(number->consumer, name, "", text);
   objection.symptom = "replicas disagree";
   objection.impacts = {{verdict::Effect::kWrongNumber, name, number->consumer}};
   if (const auto bound = verdict::BoundNamed(number->bound)) objection.impacts[0].bounds = {*bound};
@@ -176,8 +176,9 @@ std::vector<Objection> FailedProbesIn(const StreamReading& reading, const std::s
     found.push_back(std::move(objection));
   };
   if (!reading.overdue.empty()) {
-    add(AboutStream(name, " keeps message " + std::to_string(reading.overdue.front()) +
-                              ", whose timer has run out"),
+    add(AboutStream(name, "",
+                    "keeps message " + std::to_string(reading.overdue.front()) +
+                        ", whose timer has run out"),
         "has stopped a timer",
         {verdict::Effect::kMessagesBack, name, "", reading.overdue, {Bound::kOverdue}});
   }
@@ -186,25 +187,26 @@ std::vector<Objection> FailedProbesIn(const StreamReading& reading, const std::s
     const auto consumer =
         std::ranges::find(reading.consumers, probe.consumer, &verdict::ConsumerReading::name);
     if (!probe.error.empty()) {
-      add(AboutStream(name, " refuses a new message: " + probe.error), "refuses a new message");
+      add(AboutStream(name, "", "refuses a new message: " + probe.error), "refuses a new message");
+      found.back().evidence = probe.error;
     } else if (probe.origin.empty() && probe.sequence <= highest) {
-      add(AboutStream(name, " gives a new message a sequence that is not above its others"),
+      add(AboutStream(name, "", "gives a new message a sequence that is not above its others"),
           "reuses a sequence", {verdict::Effect::kSequenceReused, name, "", {probe.sequence}});
     } else if (probe.has_arrived) {
       continue;
     } else if (consumer != reading.consumers.end()) {
-      add(AboutConsumer(probe.consumer, name, " does not deliver a new message"),
+      add(AboutConsumer(probe.consumer, name, "", "does not deliver a new message"),
           "does not deliver a new message",
           ImpactOfUndelivered(reading, *consumer, probe.sequence));
     } else if (probe.origin.empty()) {
-      add(AboutStream(name, " does not serve a new message"), "does not serve a new message");
+      add(AboutStream(name, "", "does not serve a new message"), "does not serve a new message");
     } else {
       verdict::Impact impact{.effect = verdict::Effect::kMessagesUndelivered,
                              .sequences = {probe.sequence},
                              .first_step = SIZE_MAX};
       if (probe.is_behind_copy) impact.bounds.insert(Bound::kBehindCopy);
-      add(AboutStream(name, " does not copy a new message from " + probe.origin), "does not copy",
-          impact);
+      add(AboutStream(name, "", "does not copy a new message from " + probe.origin),
+          "does not copy", impact);
     }
   }
   return found;

@@ -193,7 +193,8 @@ Objection JetstreamStream::Publish(const scenario::Publish& publish, const verdi
   Objection objection;
   const std::string denial = AdmitBatch(publish, message, StateFor(message)).must_refuse;
   if (acked > 0 && !denial.empty())
-    objection.text = "a batch for " + name_ + " is accepted although " + denial;
+    objection = {.text = "a batch for " + name_ + " is accepted although " + denial,
+                 .symptom = "batch accepted"};
   for (size_t i = 0; i < acked; ++i) {
     message.payload = publish.payloads[i];
     const uint64_t sequence = has_sequences ? seen.sequences[i] : 0;
@@ -255,10 +256,11 @@ Objection JetstreamStream::AcceptDuplicate(const StreamMessage& message,
   if (server_.is_exact_and_alone() && IsComplete() && !HasArrivals() && log_.IsPresent(original) &&
       acked_sequence != original)
     return {"a duplicate of " + NameOf(original) + " is acknowledged as " + NameOf(acked_sequence),
-            verdict::Check::kExactRules};
+            verdict::Check::kExactRules, "duplicate of another message"};
   if (id != nullptr && (message_ids_.contains(*id) || may_have_more_)) return {};
-  return {"a message for " + name_ +
-          " is dropped as a duplicate, but none had its ID: " + Show(message.payload)};
+  return {.text = "a message for " + name_ +
+                  " is dropped as a duplicate, but none had its ID: " + Show(message.payload),
+          .symptom = "dropped as a duplicate"};
 }
 
 Objection JetstreamStream::Accept(StreamMessage message, uint64_t acked_sequence) {
@@ -266,11 +268,15 @@ Objection JetstreamStream::Accept(StreamMessage message, uint64_t acked_sequence
   const AdmissionState state = StateFor(message);
   if (const std::string reason = Admit(message, state).must_refuse; !reason.empty()) {
     objection.text = "a message for " + name_ + " is accepted although " + reason;
+    objection.symptom = "message accepted";
     if (AdmitOnAnyRelease(message, state).must_refuse.empty())
       objection.check = verdict::Check::kExactRules;
     // The server has room, or another last message, if it has lost one of these.
-    for (const uint64_t sequence : log_.live())
-      objection.check = std::max(objection.check, CheckThatKeeps(sequence), verdict::Precedes);
+    for (const uint64_t sequence : log_.live()) {
+      const verdict::Check keeper = CheckThatKeeps(sequence);
+      if (IsHeldToEnd(keeper) && objection.check != verdict::Check::kNarrowDoubts)
+        objection.check = keeper;
+    }
   }
   const uint64_t sequence = SequenceFor(acked_sequence);
   if (const std::string* id = FindHeader(message.headers, "Nats-Msg-Id")) {
@@ -282,6 +288,7 @@ Objection JetstreamStream::Accept(StreamMessage message, uint64_t acked_sequence
         !now_.MayHavePassed(duplicate_window_ms_, earlier.stored)) {
       objection.text = "a duplicate of " + NameOf(earlier.sequence) +
                        " is stored within the duplicate window, as " + NameOf(sequence);
+      objection.symptom = "duplicate stored";
       objection.check = log_.IsPresent(earlier.sequence) ? verdict::Check::kStreamRules
                                                          : verdict::Check::kExactRules;
     }
@@ -303,6 +310,7 @@ uint64_t JetstreamStream::SequenceFor(uint64_t acked_sequence) {
     last_ = acked_sequence - 1;
   } else if (acked_sequence < next || (acked_sequence > next && IsComplete() && is_last_exact_)) {
     if (!late_objection_) {
+      late_objection_.symptom = "sequences do not continue";
       late_objection_.text = "the sequences of " + name_ + " do not continue: after " +
                              std::to_string(last_) + ", a message is acknowledged as " +
                              std::to_string(acked_sequence);
@@ -380,9 +388,11 @@ Objection JetstreamStream::Remove(const scenario::RemoveMessages& step, const st
   }
   if (!error.empty() && are_present)
     return {.text = "messages of " + name_ + " that it holds cannot be deleted: " + error,
+            .symptom = "messages cannot be deleted",
             .impacts = ImpactsOf(verdict::Effect::kMessagesNotFound, step.sequences)};
   if (error.empty() && config_.deny_delete && !distinct.empty())
-    return {"messages of " + name_ + " are deleted although its configuration denies that"};
+    return {.text = "messages of " + name_ + " are deleted although its configuration denies that",
+            .symptom = "messages deleted"};
   return back;
 }
 
@@ -391,7 +401,7 @@ Objection JetstreamStream::Purge(const scenario::Purge& step, const std::string&
   if (!error.empty()) {
     DoubtAll(step.subject, step.before);
     KeepBy(verdict::Check::kNarrowDoubts);
-    return AboutStream(name_, " cannot be purged: " + error);
+    return AboutStream(name_, "cannot be purged", ": " + error);
   }
   if (step.before == 1) KeepBy(server_.CheckOfFix({12, 10}, {14, 2}), step.subject);
   const bool is_vague = step.keep != 0 && !IsComplete();
@@ -407,7 +417,7 @@ Objection JetstreamStream::Purge(const scenario::Purge& step, const std::string&
   }
   Disturb(step.subject);
   if (!config_.deny_purge) return {};
-  return AboutStream(name_, " is purged although its configuration denies that");
+  return AboutStream(name_, "is purged", " although its configuration denies that");
 }
 
 // Changes to the stream as a whole

@@ -434,7 +434,9 @@ std::optional<Objection> JetstreamStream::Await(const scenario::AwaitStream& ste
     std::string goal = "catch up with its origins";
     if (step.last_sequence) goal = "reach the sequence " + std::to_string(*step.last_sequence);
     if (step.messages) goal = "come to hold " + std::to_string(*step.messages) + " messages";
-    return AboutStream(name_, " does not " + goal + ": " + error);
+    Objection late = AboutStream(name_, "", "does not " + goal + ": " + error);
+    late.symptom = "does not catch up";
+    return late;
   }
   if (step.last_sequence.value_or(0) != 0) Settle(*step.last_sequence);
   if (!step.last_sequence && !step.messages) Settle(0);
@@ -444,13 +446,14 @@ std::optional<Objection> JetstreamStream::Await(const scenario::AwaitStream& ste
     Settle(config_.mirror ? UINT64_MAX : last_ + arrivals_.size());
   MakeRoomForArrivals();
   if (!step.messages) return Objection();
-  const std::string holds = " holds " + std::to_string(*step.messages) + " messages, ";
+  const std::string holds = ": " + std::to_string(*step.messages);
   if (*step.messages < log_.at_least().count)
-    return AboutStream(name_,
-                       holds + "but must hold at least " + std::to_string(log_.at_least().count),
+    return AboutStream(name_, "holds too few messages",
+                       holds + " instead of at least " + std::to_string(log_.at_least().count),
                        is_copied() ? verdict::Check::kCopiedQueue : verdict::Check::kStreamRules);
   if (*step.messages > at_most && !may_have_more_ && !repeats)
-    return AboutStream(name_, holds + "but may hold at most " + std::to_string(at_most));
+    return AboutStream(name_, "holds too many messages",
+                       holds + " instead of at most " + std::to_string(at_most));
   if (*step.messages > log_.at_least().count) return Objection();
   for (const uint64_t sequence : log_.Select("")) {
     if (!log_.IsPresent(sequence))

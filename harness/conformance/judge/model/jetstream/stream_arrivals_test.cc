@@ -155,7 +155,7 @@ TEST_F(JetstreamArrivalsTest, AWaitThatTheModelCannotJudgeIsReportedAsUnchecked)
   Do(stream_);
   EXPECT_NE(Answer(scenario::AwaitStream{"S", 5}, "stuck"), "");
   EXPECT_EQ(findings_.front().oracle, Oracle::kUnchecked);
-  EXPECT_THAT(Answer(scenario::AwaitStream{"S", 5}), EndsWith("but may hold at most 0"));
+  EXPECT_THAT(Answer(scenario::AwaitStream{"S", 5}), EndsWith("5 instead of at most 0"));
 }
 
 }  // namespace

@@ -37,7 +37,7 @@ Objection JetstreamStream::MakeConsumer(const scenario::MakeConsumer& step,
     };
     if (is_unknown || (is_queue && (has_unknown_consumers_ || overlaps)) || !is_valid(server_))
       return {};
-    return AboutConsumer(step.consumer, name_, " cannot be made: " + error,
+    return AboutConsumer(step.consumer, name_, "cannot be made", ": " + error,
                          is_valid({}) ? verdict::Check::kStreams : verdict::Check::kExactRules);
   }
   if (unplaced_.contains(step.consumer) && unplaced_.at(step.consumer).config() != step)
@@ -45,15 +45,15 @@ Objection JetstreamStream::MakeConsumer(const scenario::MakeConsumer& step,
   if (is_unknown) return {};  // It may have kept any part of its state.
   Objection objection;
   if (!is_new && server_.is_exact() && IsForbiddenUpdate(existing->second.config(), step)) {
-    objection = AboutConsumer(step.consumer, name_,
-                              " is updated although its start and its ack policy cannot change",
+    objection = AboutConsumer(step.consumer, name_, "is updated",
+                              " although its start and its ack policy cannot change",
                               verdict::Check::kExactRules);
   }
   // Earlier releases notice only a filter that contains another.
   if (is_new && is_queue && server_.is_exact() &&
       (!SuitsWorkQueue(step) || (overlaps && server_.IsAtLeast(10, 27))))
-    objection = AboutConsumer(step.consumer, name_, " is made although the work queue forbids it",
-                              verdict::Check::kExactRules);
+    objection = AboutConsumer(step.consumer, name_, "is made",
+                              " although the work queue forbids it", verdict::Check::kExactRules);
   if (!is_new) {
     const bool has_other_filters = existing->second.config().filters != step.filters;
     const bool has_other_limit = existing->second.config().max_deliver != step.max_deliver;
@@ -79,7 +79,7 @@ Objection JetstreamStream::RemoveConsumer(const std::string& consumer, const std
   if (!error.empty()) {
     if (!HasConsumer(consumer)) return {};
     ForgetConsumer(consumer);
-    return AboutConsumer(consumer, name_, " cannot be deleted: " + error);
+    return AboutConsumer(consumer, name_, "cannot be deleted", ": " + error);
   }
   const auto removed = consumers_.extract(consumer);
   former_consumers_[consumer] = true;
@@ -103,8 +103,8 @@ Objection JetstreamStream::PauseConsumer(const scenario::PauseConsumer& step,
     return {};
   }
   ForgetConsumer(step.consumer);
-  return AboutConsumer(step.consumer, name_,
-                       (step.resume ? " cannot be resumed: " : " cannot be paused: ") + error);
+  return AboutConsumer(step.consumer, name_, step.resume ? "cannot be resumed" : "cannot be paused",
+                       ": " + error);
 }
 
 // Only a consumer that begins at the first message can be reset to any sequence.
@@ -123,7 +123,7 @@ Objection JetstreamStream::ResetConsumer(const scenario::ResetConsumer& step,
   }
   ForgetConsumer(step.consumer);
   if (!is_plain) return {};
-  return AboutConsumer(step.consumer, name_, " cannot be reset: " + error);
+  return AboutConsumer(step.consumer, name_, "cannot be reset", ": " + error);
 }
 
 std::vector<std::string> JetstreamStream::ConsumerNames() const {

@@ -68,9 +68,9 @@ std::vector<Objection> JetstreamStream::JudgeSequences(
   std::vector<Objection> found = {AboutLoss(lost, verdict::Effect::kMessagesLost), JudgeGone(back)};
   std::erase_if(found, [](const Objection& objection) { return !objection; });
   if (found.empty() && seen.last < last_ && !may_reuse_sequences_) {
-    found.push_back(AboutStream(name_, " has gone back from the last sequence " +
-                                           std::to_string(last_) + " to " +
-                                           std::to_string(seen.last)));
+    found.push_back(AboutStream(
+        name_, "has gone back",
+        " from the last sequence " + std::to_string(last_) + " to " + std::to_string(seen.last)));
     found.back().impacts = ImpactsOf(verdict::Effect::kSequenceReused);
   }
   return found;

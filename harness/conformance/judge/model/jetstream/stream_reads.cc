@@ -7,30 +7,37 @@
 #include "harness/conformance/judge/model/jetstream/state_rules.h"
 #include "harness/conformance/judge/model/jetstream/stream.h"
 #include "harness/scenario/jetstream/buckets.h"
+#include "harness/scenario/verdict/identity.h"
 
 namespace atrest::oracle {
 namespace {
 
 using verdict::Effect;
 
-// Known-failure lists match the messages of these checks, so they go before all others.
 Objection AboutContents(const char* symptom, std::string text) {
   return {.text = std::move(text), .check = verdict::Check::kStreams, .symptom = symptom};
 }
 
-// The result also has the impacts of the others, so that a known defect cannot hide them.
-Objection FirstOf(std::initializer_list<Objection> objections) {
+bool IsGraver(const Objection& one, const Objection& other) {
+  return verdict::IsGraver({.impacts = one.impacts}, {.impacts = other.impacts});
+}
+
+// The gravest also gets the impacts of the others, so that a known defect cannot hide them. It
+// waits for the end of the scenario only if all of them would.
+Objection GravestOf(std::initializer_list<Objection> objections) {
   const Objection* first = nullptr;
   for (const Objection& objection : objections) {
-    if (objection && (first == nullptr || Precedes(objection.check, first->check)))
-      first = &objection;
+    if (objection && (first == nullptr || IsGraver(objection, *first))) first = &objection;
   }
   if (first == nullptr) return {};
   Objection all = *first;
   if (all.impacts.empty()) all.impacts.emplace_back();
   for (const Objection& other : objections) {
-    if (other && &other != first)
-      all.impacts.insert(all.impacts.end(), other.impacts.begin(), other.impacts.end());
+    if (!other || &other == first) continue;
+    all.impacts.insert(all.impacts.end(), other.impacts.begin(), other.impacts.end());
+    // What is listed later may only follow from it.
+    if (other.impacts.empty() && &other < first) all.impacts.emplace_back();
+    if (IsHeldToEnd(all.check) && !IsHeldToEnd(other.check)) all.check = other.check;
   }
   return all;
 }
@@ -74,7 +81,7 @@ Objection JetstreamStream::AboutMissing(const char* symptom, Effect effect,
   for (const auto& [check, missing] : by_check) {
     Objection part = About(symptom, symptom, effect, missing);
     if (check != verdict::Check::kNone) part.check = check;
-    all = FirstOf({all, part});
+    all = GravestOf({all, part});
   }
   return all;
 }
@@ -142,11 +149,12 @@ Objection JetstreamStream::JudgeDeliveries(const std::vector<verdict::Delivery>&
     const std::string difference = HeaderDifference(*message, delivery);
     if (difference.empty()) continue;
     about_headers.impacts.front().sequences.push_back(delivery.sequence);
+    about_headers.symptom = "other headers";
     if (!about_headers)
       about_headers.text = "not as published: " + NameOf(delivery.sequence) + " " + difference;
   }
   if (first) first.impacts = {ImpactOfWrong(deliveries, wrong)};
-  return FirstOf({first, about_headers});
+  return GravestOf({first, about_headers});
 }
 
 Objection JetstreamStream::JudgeGone(const std::vector<verdict::Delivery>& deliveries) const {
@@ -179,11 +187,12 @@ Objection JetstreamStream::JudgeArrivals() {
                              : arrival.kind == Arrival::Kind::kScheduled
                                  ? "the scheduled message"
                                  : "the copy from " + arrival.origin;
-    objection = AboutStream(
-        name_, " lacks " + what + ": " + Show(message.payload) + " on " + message.subject);
+    objection = AboutStream(name_, "lacks",
+                            ' ' + what + ": " + Show(message.payload) + " on " + message.subject);
     if (arrival.kind == Arrival::Kind::kCopy)
       objection.impacts = {{Effect::kMessagesLost, name_, "", {}, {Bound::kCopies}}};
   }
+  objection.count = missing;
   if (missing > 1) objection.text += ", and " + std::to_string(missing - 1) + " more";
   if (std::erase_if(arrivals_, [](const Arrival& arrival) { return arrival.has_arrived; }) != 0)
     is_last_exact_ = false;
@@ -258,8 +267,8 @@ Objection JetstreamStream::JudgeRead(const scenario::Read& read, const verdict::
   }
   const bool is_whole = from <= 1 && !is_cut;
   const Objection loss = AboutLoss(lost, Effect::kMessagesLost);
-  Objection objection = FirstOf({loss, JudgeGone(deliveries), JudgeDeliveries(deliveries), disorder,
-                                 is_whole ? JudgeArrivals() : Objection()});
+  Objection objection = GravestOf({loss, JudgeGone(deliveries), JudgeDeliveries(deliveries),
+                                   disorder, is_whole ? JudgeArrivals() : Objection()});
   for (const uint64_t sequence : absent)
     log_.Set(sequence, Presence::kGone, log_.Find(sequence)->removal);
   for (const verdict::Delivery& delivery : deliveries) Adopt(delivery);
@@ -320,11 +329,11 @@ Objection JetstreamStream::JudgeLookUp(const scenario::LookUp& step, const verdi
   // Only the search may be at fault, so the messages stay owed until a read decides.
   Objection missed = AboutLoss(MissedBy(step, seen), Effect::kMessagesNotFound);
   if (missed && step.before > last_ + 1) missed.impacts.front().bounds.insert(Bound::kBeyondEnd);
-  Objection objection = FirstOf({missed,
-                                 JudgeGone(seen.deliveries),
-                                 JudgeDeliveries(seen.deliveries),
-                                 {.text = Listed("found but not asked for", unwanted),
-                                  .symptom = "found but not asked for"}});
+  Objection objection = GravestOf({missed,
+                                   JudgeGone(seen.deliveries),
+                                   JudgeDeliveries(seen.deliveries),
+                                   {.text = Listed("found but not asked for", unwanted),
+                                    .symptom = "found but not asked for"}});
   for (const verdict::Delivery& delivery : seen.deliveries) Adopt(delivery);
   if (!was_complete) log_.EnforceAllLimits();
   return objection;
@@ -372,7 +381,7 @@ Objection JetstreamStream::JudgeFetch(const scenario::Fetch& fetch, const verdic
   const auto former = former_consumers_.find(fetch.consumer);
   Objection revived;
   if (former != former_consumers_.end() && former->second) {
-    revived = AboutConsumer(fetch.consumer, name_, " was deleted and is back");
+    revived = AboutConsumer(fetch.consumer, name_, "was deleted and is back");
     ForgetConsumer(fetch.consumer);
   }
   Objection other{.text = Listed(faults.other.what, faults.other.sequences),
@@ -383,10 +392,10 @@ Objection JetstreamStream::JudgeFetch(const scenario::Fetch& fetch, const verdic
   for (verdict::Impact& impact : missing.impacts) {
     if (faults.were_delivered) impact.bounds.insert(Bound::kUnacknowledged);
   }
-  Objection objection = FirstOf({About("acked and handed out", "acked and handed out again",
-                                       Effect::kConsumerRewound, faults.acknowledged),
-                                 JudgeGone(seen.deliveries), missing,
-                                 JudgeDeliveries(seen.deliveries), revived, other});
+  Objection objection = GravestOf({About("acked and handed out", "acked and handed out again",
+                                         Effect::kConsumerRewound, faults.acknowledged),
+                                   JudgeGone(seen.deliveries), missing,
+                                   JudgeDeliveries(seen.deliveries), revived, other});
   if (!objection) {
     objection = About("acked and handed out", "acked and handed out again",
                       Effect::kConsumerRewound, faults.stored);
@@ -414,8 +423,11 @@ Objection JetstreamStream::JudgeObject(const scenario::GetObject& get,
       descriptions.empty() ? "" : log_.Find(*descriptions.rbegin())->payload;
   if (description.empty() || description.find(R"("deleted":true)") != std::string::npos) {
     if (seen.error == scenario::kNoSuchObject) return {};
-    if (!seen.error.empty()) return {what + " cannot be looked up: " + seen.error};
-    return {what + " is there although it was deleted or never stored"};
+    if (!seen.error.empty())
+      return {.text = what + " cannot be looked up: " + seen.error,
+              .symptom = "no lookup of object"};
+    return {.text = what + " is there although it was deleted or never stored",
+            .symptom = "object is back"};
   }
   std::string data;
   for (const uint64_t sequence : chunks) {
@@ -425,12 +437,16 @@ Objection JetstreamStream::JudgeObject(const scenario::GetObject& get,
   if (chunks.size() != ChunkCountIn(description)) return {};  // A client has removed some.
   if (!seen.error.empty() || seen.deliveries.empty())
     return {.text = what + " is lost: " + seen.error,
+            .symptom = "object is lost",
             .impacts = ImpactsOf(Effect::kMessagesNotFound, {chunks.begin(), chunks.end()})};
   const std::string& payload = seen.deliveries.front().payload;
   if (payload == data) return {};
   const auto at = std::ranges::mismatch(payload, data).in1 - payload.begin();
-  return {what + " is not as it was stored: it has " + std::to_string(payload.size()) + " of " +
-          std::to_string(data.size()) + " bytes, and differs from byte " + std::to_string(at)};
+  return {.text = what + " is not as it was stored: it has " + std::to_string(payload.size()) +
+                  " of " + std::to_string(data.size()) + " bytes, and differs from byte " +
+                  std::to_string(at),
+          .symptom = "object is altered",
+          .evidence = std::to_string(payload.size()) + " bytes"};
 }
 
 }  // namespace atrest::oracle
