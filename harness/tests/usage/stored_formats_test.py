@@ -13,11 +13,22 @@ import shutil
 import subprocess
 import unittest
 
-from support import program, stan_store, stored
+from support import ROOT, program, stan_store, stored
 from support.jetstream_client import SERVER, Client, Server, server_version
 
 ROUND_TRIP = "crypto/round_trip/aes_restart"
+GOLDEN = (ROOT / "fixtures/jetstream/2.15.1/aes/store", "--key", "golden-key-1")
 needs_server = unittest.skipUnless(SERVER, "there is no nats-server")
+
+
+def members(value, path=""):
+    """The paths of all members of a JSON value."""
+    if isinstance(value, list):
+        return {it for item in value for it in members(item, path)}
+    if not isinstance(value, dict):
+        return set()
+    return {it for name, item in value.items()
+            for it in (f"{path}/{name}", *members(item, f"{path}/{name}"))}
 
 
 class StoredTest(program.ProgramTest):
@@ -41,6 +52,19 @@ class HarnessTest(StoredTest):
             _, report = self.report("judge", run, "--known-failures", "none")
             self.assertEqual({one["id"]: one["message"]
                               for one in report["scenarios"]}, recorded, run)
+
+    def test_the_known_defects_of_a_saved_run_stay_accepted(self):
+        shipped = ROOT / "scenarios/known_failures/jetstream-2.10.27.txt"
+        run = stored.unpacked(stored.STORED / "0.11.0/kept_jetstream.tar.xz", self.folder)
+        for code, known in ((0, shipped), (1, "none")):
+            self.ended(code, "judge", run, "--known-failures", known)
+
+    def test_a_report_has_the_members_of_its_scorecard(self):
+        _, report = self.report("run", "--ci", ROUND_TRIP, "crypto/tampering/detect_off",
+                                "--target", "inproc")
+        for saved in self.files("scorecard.json"):
+            scorecard = json.loads(saved.read_text())["scorecard"]
+            self.assertEqual(members(scorecard) - members(report["scorecard"]), set())
 
     def test_a_saved_failure_fails_again(self):
         for run in self.files("kept_failures.tar.xz"):
@@ -106,6 +130,15 @@ class HarnessTest(StoredTest):
             self.ended(0, *job, known, "--update")
             self.ended(0, *job, known)
 
+    @needs_server
+    def test_the_list_of_a_gate_accepts_its_failures(self):
+        if server_version() != "2.10.27":
+            self.skipTest("no list of this release is kept")
+        job = ("run", "--gate", "jetstream/keys/*", "jetstream/disk/*", "--server", SERVER)
+        self.ended(1, *job, "--known-failures", "none")
+        for known in self.files("known_gate_2.10.27.txt"):
+            self.ended(0, *job, "--known-failures", known)
+
     def test_recorded_events_give_the_store_that_they_gave(self):
         key = "the key of a session"
         for session in self.files("session.tar.xz"):
@@ -119,6 +152,32 @@ class HarnessTest(StoredTest):
 
 
 class ToolsTest(StoredTest):
+    def test_export_writes_the_lines_that_it_wrote(self):
+        lines = self.ended(0, "export", *GOLDEN).stdout.splitlines()
+        for saved in self.files("export.jsonl"):
+            self.assertEqual(list(map(json.loads, lines)),
+                             list(map(json.loads, saved.read_text().splitlines())))
+
+    def test_an_audit_has_its_members_and_metrics(self):
+        def series(metrics):
+            return {line.rpartition(" ")[0] for line in metrics.read_text().splitlines()
+                    if not line.startswith("#")}
+        metrics = self.folder / "audit.prom"
+        report = json.loads(self.ended(0, "audit", *GOLDEN, "--json", "--prometheus",
+                                       metrics).stdout)
+        for saved in self.files("audit.json"):
+            self.assertEqual(members(json.loads(saved.read_text())) - members(report), set())
+        for saved in self.files("audit.prom"):
+            self.assertEqual(series(saved) - series(metrics), set())
+
+    def test_lost_and_found_has_its_messages(self):
+        for folder in self.files("lost+found.tar.xz"):
+            index = map(json.loads, (folder / "index.jsonl").read_text().splitlines())
+            saved = [line for entry in index
+                     for line in (folder / entry["saved_as"]).read_text().splitlines()]
+            self.assertTrue(saved)
+            self.assertEqual(self.ended(0, "export", folder).stdout.splitlines(), saved)
+
     def test_a_backup_has_its_messages(self):
         for backup in self.files("backup.tar.xz"):
             lines = self.ended(0, "export", backup).stdout.splitlines()
