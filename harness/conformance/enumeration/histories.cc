@@ -47,10 +47,13 @@ std::vector<size_t> Vocabulary::StepsNamed(const std::vector<std::string>& names
 
 void ForEachHistory(const Vocabulary& words, size_t depth,
                     const std::function<bool(ShortHistory)>& visit) {
-  size_t count = 0;
+  size_t empty = 0;
+  size_t used = 0;
   std::vector<size_t> steps;
   const auto on_kind = [&](size_t kind) {
-    return visit({'S' + std::to_string(++count), kind, steps});
+    const bool is_used = !words.kinds[kind].prelude.empty();
+    return visit(
+        {is_used ? 'U' + std::to_string(++used) : 'S' + std::to_string(++empty), kind, steps});
   };
   const auto on_each_empty_kind = [&] {
     for (size_t kind = 0; kind < words.kinds.size(); ++kind) {

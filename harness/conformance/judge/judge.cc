@@ -149,9 +149,7 @@ bool Judge::EndsByOutcome(const Observation& seen) {
   if (!ending) return false;
   verdict_.obstacle = ending->obstacle;
   verdict_.feature = ending->feature;
-  End(ending->kind, OfNode(seen) + ending->message);
-  verdict_.primary.evidence = ending->evidence;
-  return true;
+  return End(ending->kind, OfNode(seen) + ending->message, ending->evidence);
 }
 
 bool Judge::CanDo(size_t index, const scenario::Step& step) {
@@ -576,9 +574,9 @@ void Judge::Blame(const oracle::Finding& finding) {
   verdict::CiteByDefault(scenario_.requirements.front(), verdict_.primary);
 }
 
-bool Judge::End(Kind kind, const std::string& message) {
+bool Judge::End(Kind kind, const std::string& message, const std::string& evidence) {
   verdict_.kind = kind;
-  verdict_.primary = {.message = message, .step = now_};
+  verdict_.primary = {.message = message, .evidence = evidence, .step = now_};
   if (kind == Kind::kCrashed || kind == Kind::kTimeout) verdict_.primary.symptom = NameOf(kind);
   return true;
 }

@@ -78,7 +78,7 @@ class Judge {
   // What kept the target from any step.
   void ObserveTrouble(const verdict::Observation& trouble);
   // Something else ends the scenario, WHY the harness's own failure in this step. Always true.
-  bool End(verdict::Kind kind, const std::string& message);
+  bool End(verdict::Kind kind, const std::string& message, const std::string& evidence = "");
   bool BreakOff(const std::string& why);
   // The target lacks the capability NEED. WHY is empty unless the user's set-up withholds it.
   bool EndForLackOf(const std::string& need, const std::string& why);

@@ -34,9 +34,10 @@ Dispute ParseDispute(JsonCursor cursor) {
 }
 
 bool Explains(const Dispute& dispute, const verdict::Verdict& verdict) {
-  return dispute.facts &&
-         std::ranges::find(dispute.scenarios, verdict.scenario) != dispute.scenarios.end() &&
-         dispute.facts->Matches(verdict.primary, {});
+  const verdict::Finding& finding = verdict.primary;
+  if (!dispute.facts || std::ranges::count(dispute.scenarios, verdict.scenario) == 0) return false;
+  return finding.lacks_facts ? finding.requirement == dispute.claim
+                             : dispute.facts->Matches(finding, {});
 }
 
 }  // namespace

@@ -193,8 +193,9 @@ bool ReadCommonMembers(const Json& json, verdict::Finding& finding) {
   finding.expected = json.value("expected", "");
   finding.seen = json.value("seen", "");
   finding.symptom = json.value("symptom", "");
+  // Up to 0.11, the server's words were only a part of the message.
   finding.lacks_facts = !json.contains("evidence");
-  finding.evidence = json.value("evidence", "");
+  finding.evidence = json.value("evidence", finding.message);
   finding.trigger = json.value("trigger", "");
   finding.count = json.value("count", uint64_t{0});
   finding.cause = json.value("cause", "");

@@ -70,7 +70,7 @@ class FindingsTest(ProgramTest):
         self.run_on(1, PASSES, "--strict", "--known-failures", "none", logs_key=True)
 
     def test_update_makes_a_finding_known_and_it_need_not_show_again(self):
-        self.assertIn(f"added: {PASSES} H-secret-in-log # ",
+        self.assertIn(f"added: {PASSES} H-secret-in-log canary ",
                       self.run_on(0, "--update", "--strict", logs_key=True))
         self.assertIn("# Reviewed: README.md\n", self.list.read_text())
         self.assertIn("\nKnown defects that ", self.run_on(0, "--strict", logs_key=True))
@@ -92,7 +92,7 @@ class FindingsTest(ProgramTest):
     def test_the_list_of_a_new_release_takes_its_reasons_from_the_nearest(self):
         self.run_on(0, "--update", suffix="-RC.1")
         written = (self.lists / f"jetstream-{self.release}-RC.1.txt").read_text()
-        self.assertIn(f"# Reviewed: README.md\n{CRASHES} # ", written)
+        self.assertIn(f"# Reviewed: README.md\n{CRASHES} - crashed ", written)
         self.run_on(64, "--update", "--known-failures", "none")
 
 

@@ -31,9 +31,9 @@ CHANGES = {
     "rotation": ("key-rotation", "has prev_key"),
     "wrong_key": ("wrong-key", "has pG6kXe9uNa1Q"),
     "no_key": ("wrong-key", "! has '^ *key:' && is_encrypted")}
-# U1 is "used: no step", and T1 is "plain: trim". Each is cut off before its tombstones.
-RETURN = ("forget S; rm -f {U1,T1}/msgs/{index.db,*.idx}; truncate -cs '<14036' U1/msgs/3.blk; "
-          "truncate -cs '<304' T1/msgs/1.blk")
+# U1 is "used: no step", and TRIM is "plain: trim". Each is cut off before its tombstones.
+RETURN = ("forget S; rm -f {U1,TRIM}/msgs/{index.db,*.idx}; truncate -cs '<14036' U1/msgs/3.blk; "
+          "truncate -cs '<304' TRIM/msgs/1.blk")
 HARMS = {
     "lost stream": "forget S; rm -rf U1 ORDERS",
     "lost consumer": "forget C; rm -rf */obs/*",
@@ -74,8 +74,10 @@ def gate_test_of(change, harm, is_cluster):
 @unittest.skipUnless(SERVER, "there is no nats-server")
 class Table(ProgramTest):
     def failed_rows(self, number, change, harm, is_cluster):
+        empty_kinds = 1 if is_cluster else 4 if server_series() < (2, 10) else 6
+        script = HARMS[harm].replace("TRIM", f"S{8 * empty_kinds + 1}")
         build = self.write(f"build{number}", WRAPPER.replace("WHEN", CHANGES[change][1])
-                           .replace("HARM", HARMS[harm]).replace("SERVER", shlex.quote(SERVER))
+                           .replace("HARM", script).replace("SERVER", shlex.quote(SERVER))
                            .replace("ATREST", shlex.quote(ATREST)), is_program=True)
         self.write(f"build{number}.key", KEY)
         test = gate_test_of(change, harm, is_cluster)

@@ -281,8 +281,8 @@ class KnownFailuresTest(RunTest):
         self.assertIn("\nadded: ", done.stdout)
         self.assertEqual(self.report(*arguments, "--strict")[0], 0)
         text = known.read_text()
-        self.assertTrue(text.startswith(
-            f"# mine: https://example.org/7\n{self.SWAP} # {self.MESSAGE}\n\n"), text)
+        self.assertTrue(text.startswith(f"# mine: https://example.org/7\n{self.SWAP} "), text)
+        self.assertIn(f" must-fail # {self.MESSAGE}\n\n", text)
         self.assertIn("# unreviewed\n", text)
 
     def test_no_update_of_a_target_in_trouble(self):

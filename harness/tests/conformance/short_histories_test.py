@@ -187,7 +187,7 @@ exec "{SERVER}" "$@"
         self.ended(0, "run", "short/first_key/after_stop", "--depth", 1, "--server", build)
         # These are "plain: compact" and "plain: trim".
         compacted, trimmed = ((seen / name / "msgs/1.blk").read_bytes()
-                              for name in (f"S{7 * empty_kinds() + 1}", "T1"))
+                              for name in (f"S{step * empty_kinds() + 1}" for step in (7, 8)))
         self.assertEqual((compacted.count(b"#000001"), compacted.count(b"#000004")), (0, 1))
         self.assertEqual((trimmed.count(b"#000001"), trimmed.count(b"#000004")),
                          (int(server_series() >= (2, 10)), 1))

@@ -27,14 +27,14 @@ class ListsTest(unittest.TestCase):
     def test_what_is_listed_for_a_temporary_file_is_listed_for_the_file_that_it_becomes(self):
         # A recording shows the temporary file first, and the defect is reported only once.
         for path in LISTS.glob("*.txt"):
-            lines = path.read_text().splitlines()
+            lines = [line.partition(" # ")[0] for line in path.read_text().splitlines()]
             for line in lines:
-                permanent = line.replace(".tmp at", " at").replace("a temporary copy of ", "")
+                permanent = line.replace(".key.tmp", ".key")
                 self.assertTrue(permanent in lines, f"{path.name} lacks {permanent}")
 
     def test_no_pattern_ends_in_the_details_of_a_panic(self):
         for path in LISTS.rglob("*.txt"):
-            self.assertEqual(re.findall(r"(?m)^[^#\s]+ [^#\s]+ # .*runtime error: .*[^*\n]$",
+            self.assertEqual(re.findall(r'evidence="[^"]*runtime error: [^"]*[^*"]"(?! must-fail)',
                                         path.read_text()), [], path.name)
 
 

@@ -183,7 +183,7 @@ verdict::Verdict VerdictOfAnswers(const scenario::Scenario& scenario,
   }
   // A crash needs no model, which may have given up before it.
   if (const auto* crashed = answers.empty() ? nullptr : CrashIn(*answers.back()))
-    judge.End(verdict::Kind::kCrashed, "the target ended by itself: " + crashed->how);
+    judge.End(verdict::Kind::kCrashed, "the target ended by itself: " + crashed->how, crashed->how);
   verdict::Verdict verdict = campaign::VerdictOfCase(judge.Conclude());
   if (!verdict.history) verdict.history = std::make_shared<const verdict::History>(judge.History());
   return verdict;

@@ -5,6 +5,17 @@ namespace atrest::shrink {
 using verdict::Kind;
 using verdict::Oracle;
 
+namespace {
+
+// Several checks read the same files, and each may be the first to see one fault.
+std::string SymptomOf(const verdict::Finding& finding) {
+  return finding.oracle == Oracle::kDisk && finding.check != verdict::Check::kChannels
+             ? ""
+             : finding.symptom;
+}
+
+}  // namespace
+
 std::optional<Fingerprint> FingerprintOf(const verdict::Verdict& verdict) {
   switch (verdict.kind) {
     case Kind::kPass:
@@ -14,7 +25,7 @@ std::optional<Fingerprint> FingerprintOf(const verdict::Verdict& verdict) {
     case Kind::kFail:
     case Kind::kDisputed:
       return Fingerprint{verdict.suite, verdict::NameOf(verdict.kind), verdict.primary.oracle,
-                         verdict.primary.requirement, verdict.primary.symptom};
+                         verdict.primary.requirement, SymptomOf(verdict.primary)};
     case Kind::kCrashed:
       // How it ended is part of which failure it is.
       return Fingerprint{verdict.suite, verdict::NameOf(verdict.kind), Oracle::kNone, "",
@@ -29,7 +40,7 @@ std::optional<Fingerprint> FingerprintOf(const verdict::Verdict& verdict) {
 
 Fingerprint FingerprintOf(verdict::Suite suite, const oracle::Finding& finding) {
   return {suite, verdict::NameOf(Kind::kFail), finding.oracle, finding.requirement,
-          finding.symptom};
+          SymptomOf(finding)};
 }
 
 std::string Show(const Fingerprint& fingerprint) {

@@ -50,7 +50,7 @@ TEST_F(ReproduceTest, WritesAScenarioThatFailsAndTheStoreBeforeIt) {
   const Bench bench = On("canary:lazy-key");
   const auto failure = FailureOf(bench, Twice()).value();
   ASSERT_TRUE(failure);
-  EXPECT_EQ(Show(*failure), "conformance: fail D-01 (disk), canary");
+  EXPECT_EQ(Show(*failure), "conformance: fail D-01 (disk)");
   const auto minimum =
       Reproduce(bench, Twice(), *failure, {}, files_, {"/found.json", "/found.store-before"});
   ASSERT_TRUE(minimum.ok()) << minimum.status().message();
