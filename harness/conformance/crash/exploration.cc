@@ -442,7 +442,7 @@ verdict::Finding FindingOf(const std::string& requirement, const std::string& te
           .check = verdict::Check::kCrashStates,
           .requirement = requirement,
           .message = message,
-          .symptom = text.substr(0, colon),
+          .symptom = Generalised(text.substr(0, colon)),
           .evidence = colon == std::string::npos ? "" : text.substr(colon + 2),
           .crash = example ? std::make_shared<const verdict::CrashExample>(*std::move(example))
                            : nullptr,

@@ -78,10 +78,12 @@ class KnownFailures {
   // unchanged entry keeps its reason. A new one takes the reason that this list or the first of
   // RELATED gives for the same failure, or that which REASONS have for the id of its defect, or
   // else is "unreviewed". Entries for findings stay even if they did not show, as some depend on
-  // timing. An entry that quotes a message is replaced by the facts of what it has matched.
+  // timing. An entry that quotes a message is replaced by the facts of what it has matched; if it
+  // is for a pattern of scenarios, only by a whole run.
   KnownFailures Updated(const std::vector<verdict::Verdict>& verdicts,
                         const std::vector<KnownFailures>& related = {},
-                        const std::map<std::string, std::string>& reasons = {}) const;
+                        const std::map<std::string, std::string>& reasons = {},
+                        bool is_whole = true) const;
   // Drops the entries of the scenarios that are not among ALL, and of their variants.
   void DropUnknown(const std::set<std::string>& all);
   // Drops the entries that cite one of these defects.

@@ -12,6 +12,7 @@
 #include "harness/conformance/suite/choose.h"
 #include "harness/conformance/suite/glob.h"
 #include "harness/conformance/suite/variants.h"
+#include "harness/scenario/verdict/message_pattern.h"
 #include "harness/scenario/verdict/requirement_traits.h"
 
 namespace atrest::policy {
@@ -42,20 +43,27 @@ Kind KindFor(const Failure& failure) {
                                                                  : Kind::kCertain;
 }
 
-// The stream and the extent are left open where timing or the bound of a search decides them.
+bool HasWildcard(const std::string& text) { return text.find_first_of("*?") != std::string::npos; }
+
+// The stream is left open where the bound of a search or the place of a crash decides it.
 ListEntry EntryFor(const Failure& failure, const std::string& scenarios, Kind kind,
-                   const std::string& reason) {
+                   const std::string& reason, bool has_steady_extent) {
   const verdict::Finding& finding = failure.finding();
-  const bool varies = kind == Kind::kRace || scenarios != failure.verdict().scenario ||
-                      finding.oracle == verdict::Oracle::kCrash || finding.failed_case;
-  const auto facts =
-      suite::FactPattern::Of(finding, varies ? Reach::kAnyStreamAndExtent : Reach::kThisHarm);
-  return {scenarios,
-          kind,
-          facts,
-          kind == Kind::kOccasional ? facts.requirement() : "",
-          AsComment(finding.message),
-          reason};
+  ListEntry entry{.scenarios = scenarios,
+                  .kind = kind,
+                  .requirement = kind == Kind::kOccasional ? finding.requirement : "",
+                  .comment = AsComment(finding.message),
+                  .reason = reason};
+  if (finding.lacks_facts) {
+    if (kind != Kind::kCertain) entry.comment = verdict::MessagePattern(entry.comment);
+    return entry;
+  }
+  const bool is_anywhere = finding.oracle == verdict::Oracle::kCrash || finding.failed_case ||
+                           scenarios == ListEntry::kAnyScenario;
+  entry.facts = suite::FactPattern::Of(finding, is_anywhere         ? Reach::kAnyStreamAndExtent
+                                                : has_steady_extent ? Reach::kThisHarm
+                                                                    : Reach::kAnyExtent);
+  return entry;
 }
 
 // A loss and a secret in the log do not tell their cause, so an entry for any scenario would hide
@@ -77,8 +85,8 @@ bool HasRun(const std::string& scenarios, const std::vector<Verdict>& verdicts) 
 class KnownFailures::Updater {
  public:
   Updater(const KnownFailures& before, const std::vector<KnownFailures>& related,
-          const std::map<std::string, std::string>& reasons)
-      : before_(before), related_(related), reasons_(reasons), list_(before) {}
+          const std::map<std::string, std::string>& reasons, bool is_whole)
+      : before_(before), related_(related), reasons_(reasons), is_whole_(is_whole), list_(before) {}
 
   KnownFailures From(const std::vector<Verdict>& verdicts) {
     std::vector<Failure> failures;
@@ -131,11 +139,16 @@ class KnownFailures::Updater {
 
   void Convert(const Failure& failure) {
     const ListEntry* const quoted = before_.Find(failure);
-    if (quoted == nullptr || quoted->facts) return;
+    if (quoted == nullptr || quoted->facts || failure.finding().lacks_facts) return;
+    const bool has_all_forms = HasWildcard(quoted->scenarios)
+                                   ? is_whole_
+                                   : quoted->scenarios == failure.verdict().scenario ||
+                                         !list_.entries_.contains(quoted->Key());
+    if (!has_all_forms) return;
     const bool is_first = list_.entries_.erase(quoted->Key()) > 0;
-    if (quoted->kind == Kind::kCertain && !is_first) return;
-    if (list_.Find(failure) == nullptr)
-      Insert(EntryFor(failure, quoted->scenarios, quoted->kind, quoted->reason));
+    if ((quoted->kind == Kind::kCertain && !is_first) || list_.Find(failure) != nullptr) return;
+    Insert(EntryFor(failure, quoted->scenarios, quoted->kind, quoted->reason,
+                    quoted->kind == Kind::kCertain || !HasWildcard(quoted->comment)));
   }
 
   void Note(const Failure& failure) {
@@ -161,7 +174,7 @@ class KnownFailures::Updater {
     if (is_copied && list_.Matches(*reviewed, failure)) {
       Insert(*reviewed);
     } else if (kind != Kind::kOccasional) {
-      Insert(EntryFor(failure, id, kind, reason));
+      Insert(EntryFor(failure, id, kind, reason, kind == Kind::kCertain));
     } else {
       const auto facts = suite::FactPattern::Of(failure.finding(), Reach::kAnyStreamAndExtent);
       occasional_[facts.Print()].push_back(failure);
@@ -182,7 +195,7 @@ class KnownFailures::Updater {
       const bool is_for_all = is_widespread && MayBeListedForAll(failure);
       if (list_.Find(failure) != nullptr) continue;
       Insert(EntryFor(failure, is_for_all ? ListEntry::kAnyScenario : failure.verdict().scenario,
-                      Kind::kOccasional, ReasonFor(failure)));
+                      Kind::kOccasional, ReasonFor(failure), /*has_steady_extent=*/true));
     }
   }
 
@@ -219,14 +232,16 @@ class KnownFailures::Updater {
   const KnownFailures& before_;
   const std::vector<KnownFailures>& related_;  // The best source of reasons comes first.
   const std::map<std::string, std::string>& reasons_;
+  const bool is_whole_;
   KnownFailures list_;
   std::map<std::string, std::vector<Failure>> occasional_;  // By their facts.
 };
 
 KnownFailures KnownFailures::Updated(const std::vector<Verdict>& verdicts,
                                      const std::vector<KnownFailures>& related,
-                                     const std::map<std::string, std::string>& reasons) const {
-  return Updater(*this, related, reasons).From(verdicts);
+                                     const std::map<std::string, std::string>& reasons,
+                                     bool is_whole) const {
+  return Updater(*this, related, reasons, is_whole).From(verdicts);
 }
 
 // Only a person can tell a server that hangs from a slow machine, and list it.

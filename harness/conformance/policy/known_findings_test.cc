@@ -120,6 +120,20 @@ TEST(KnownFindingsTest, UpdateReplacesQuotationsByFactsAndKeepsTheirReasons) {
                                            "b J-kept gone may-pass # gone\nd J-kept # rare\n");
 }
 
+TEST(KnownFindingsTest, AQuotationStaysUnlessTheRunShowsAllItsFacts) {
+  const std::string text = "# Why: x.md\na # lost\nb* J-kept # lost\nc # lost\n";
+  Verdict saved = Failing("c", "lost");
+  saved.primary.lacks_facts = true;
+  const std::vector<Verdict> run = {Failing("a+kill", "lost"), Failing("b1", "lost"), saved};
+  EXPECT_EQ(List(text).Updated(run, {}, {}, /*is_whole=*/false).Print(), text);
+  EXPECT_EQ(Marked(List("# Why: x.md\nb* # lost\n"), run[1]).primary.known, "");
+}
+
+TEST(KnownFindingsTest, AnExactQuotationOfARaceKeepsItsExtent) {
+  EXPECT_THAT(List("# Why: x.md\na may-pass # lost\n").Updated({Failing("a", "lost", 2)}).Print(),
+              HasSubstr("a J-kept lost messages=2 may-pass"));
+}
+
 TEST(KnownFindingsTest, AQuotationCoversOnlyTheSameMessageInTheVariantsOfItsScenario) {
   const KnownFailures list = List("# Why: x.md\njetstream/a # log at 7: 1 lost\nb+kill # lost\n");
   const auto is_accepted = [&](const char* id, const char* message) {

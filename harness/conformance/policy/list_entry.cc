@@ -100,7 +100,7 @@ std::string ListEntry::Line() const {
 
 bool ListEntry::AppliesTo(const verdict::Verdict& verdict) const {
   return std::ranges::any_of(suite::LineageOf(verdict.scenario), [&](const std::string& id) {
-    return suite::MatchesGlob(scenarios, id);
+    return kind == Kind::kOccasional ? suite::MatchesGlob(scenarios, id) : scenarios == id;
   });
 }
 

@@ -63,7 +63,7 @@ class ListUpdater {
       answers = AnswersUnder(named, summary);
       related.insert(related.begin(), before);
     }
-    list = list.Updated(answers, related, reasons_);
+    list = list.Updated(answers, related, reasons_, update_.is_whole);
     if (update_.is_whole && lists_.scenario_ids) list.DropUnknown(*lists_.scenario_ids);
     ATREST_ASSIGN(Lists next, Write(list));
     std::vector<std::string> changes = list.ChangesFrom(before);

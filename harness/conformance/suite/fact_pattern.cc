@@ -13,6 +13,7 @@
 #include "harness/scenario/verdict/crash.h"
 #include "harness/scenario/verdict/identity.h"
 #include "harness/scenario/verdict/message_pattern.h"
+#include "harness/scenario/verdict/stable_text.h"
 #include "reference/base/utf8.h"
 
 namespace atrest::suite {
@@ -51,12 +52,29 @@ uint64_t ExtentOf(const Impact& impact, const Finding& finding) {
   return std::max<uint64_t>(impact.sequences.size(), finding.count);
 }
 
+std::vector<std::string> ItemsOf(const std::string& list) {
+  std::vector<std::string> all;
+  std::istringstream items(list);
+  for (std::string item; std::getline(items, item, ',');) all.push_back(item);
+  return all;
+}
+
 bool MatchesOneOf(const std::string& patterns, const std::string& text) {
-  std::istringstream items(patterns);
-  for (std::string pattern; std::getline(items, pattern, ',');) {
-    if (MatchesGlob(pattern, report::Printable(text))) return true;
-  }
-  return false;
+  return std::ranges::any_of(ItemsOf(patterns), [&](const std::string& pattern) {
+    return MatchesGlob(pattern, report::Printable(text));
+  });
+}
+
+// Beside others, an impact without an effect and a stream only marks harm that has no measure.
+bool IsPlaceholder(const Impact& impact, const Finding& finding) {
+  return impact.effect == Effect::kNone && impact.stream.empty() && verdict::HasEffect(finding);
+}
+
+// A server makes up the names of some consumers.
+std::string ConsumerPattern(const std::string& name) {
+  std::string pattern = verdict::StableText(name);
+  if (pattern.ends_with(' ')) pattern.pop_back();
+  return pattern;
 }
 
 std::string AsAlternatives(const std::set<std::string>& names) {
@@ -80,10 +98,10 @@ bool NeedsSymptom(const Finding& finding) {
 Result<FactPattern> FactPattern::Parse(const std::string& text) {
   FactPattern pattern;
   std::istringstream words(text);
-  if (!(words >> pattern.requirement_ >> pattern.effects_) ||
-      pattern.effects_.find('=') != std::string::npos)
+  std::string effects;
+  if (!(words >> pattern.requirement_ >> effects) || effects.find('=') != std::string::npos)
     return Status(Code::kInvalid, "a requirement and an effect must come before the other facts");
-  pattern.effects_ = ToLower(pattern.effects_);
+  pattern.effects_ = ItemsOf(ToLower(effects));
   for (std::string name; std::getline(words >> std::ws, name, '=');) {
     name = ToLower(name);
     if (std::ranges::count(kFactNames, name) == 0)
@@ -93,12 +111,18 @@ Result<FactPattern> FactPattern::Parse(const std::string& text) {
       return Status(Code::kInvalid, "the fact " + name + " has no value, or an open quote");
     if (!pattern.facts_.emplace(name, value).second)
       return Status(Code::kInvalid, "the fact " + name + " is given twice");
-    if (name != "messages") continue;
-    const char* const end = value.data() + value.size();
-    const auto read = std::from_chars(value.data(), end, pattern.messages_max_.emplace());
+  }
+  if (!pattern.Has("messages")) return pattern;
+  std::vector<uint64_t>& bounds = pattern.messages_max_;
+  for (const std::string& item : ItemsOf(pattern.facts_.at("messages"))) {
+    const char* const end = item.data() + item.size();
+    const auto read = std::from_chars(item.data(), end, bounds.emplace_back());
     if (read.ec != std::errc() || read.ptr != end)
       return Status(Code::kInvalid, "the fact messages must be a number");
   }
+  if (bounds.size() == 1) bounds.resize(pattern.effects_.size(), bounds.front());
+  if (bounds.size() != pattern.effects_.size())
+    return Status(Code::kInvalid, "the fact messages needs one number, or one for each effect");
   return pattern;
 }
 
@@ -107,22 +131,24 @@ FactPattern FactPattern::Of(const Finding& finding, Reach reach) {
   const auto add = [&](const char* name, const std::string& value) {
     if (!value.empty()) pattern.facts_[name] = report::Printable(value);
   };
-  std::set<std::string> effects;
+  std::map<std::string, uint64_t> extents;  // By the effect.
   std::set<std::string> streams;
   std::set<std::string> consumers;
-  uint64_t extent = 0;
   for (const Impact& impact : ImpactsOf(finding)) {
-    effects.insert(EffectOf(impact, finding));
-    streams.insert(impact.stream);
-    consumers.insert(impact.consumer);
+    uint64_t& extent = extents[EffectOf(impact, finding)];
     extent = std::max(extent, ExtentOf(impact, finding));
+    if (IsPlaceholder(impact, finding)) continue;
+    streams.insert(impact.stream);
+    consumers.insert(ConsumerPattern(impact.consumer));
   }
   pattern.requirement_ = RequirementOf(finding);
-  pattern.effects_ = AsAlternatives(effects);
+  for (const auto& [effect, extent] : extents) pattern.effects_.push_back(effect);
   add("beyond", finding.beyond_defect);
   if (NeedsSymptom(finding)) add("symptom", SymptomOf(finding));
   add("file", verdict::MessagePattern(FileOf(finding)));
-  if (!verdict::HasEffect(finding) || finding.crash)
+  // The server's timers decide which secret a passing write holds.
+  if ((!verdict::HasEffect(finding) || finding.crash) &&
+      finding.check != verdict::Check::kRecordedWrites)
     add("evidence", verdict::MessagePattern(finding.evidence));
   // Many crashes lead to one symptom, and which is the simplest depends on timing.
   if (!finding.crash) add("trigger", finding.trigger);
@@ -131,7 +157,14 @@ FactPattern FactPattern::Of(const Finding& finding, Reach reach) {
   if (reach == Reach::kAnyStreamAndExtent) return pattern;
   if (!streams.contains("")) add("stream", AsAlternatives(streams));
   if (!consumers.contains("")) add("consumer", AsAlternatives(consumers));
-  if (extent > 0) add("messages", std::to_string(pattern.messages_max_.emplace(extent)));
+  const auto is_counted = [](const auto& item) { return item.second > 0; };
+  if (reach == Reach::kAnyExtent || std::ranges::none_of(extents, is_counted)) return pattern;
+  std::string bounds;
+  for (const auto& [effect, extent] : extents) {
+    pattern.messages_max_.push_back(extent);
+    bounds += (bounds.empty() ? "" : ",") + std::to_string(extent);
+  }
+  add("messages", bounds);
   return pattern;
 }
 
@@ -145,11 +178,16 @@ bool FactPattern::Allows(const char* name, const std::string& value) const {
 
 bool FactPattern::Covers(const Impact& impact, const Finding& finding,
                          const Latitude& latitude) const {
-  if (!MatchesOneOf(effects_, EffectOf(impact, finding))) return false;
+  const auto effect = std::ranges::find_if(effects_, [&](const std::string& pattern) {
+    return MatchesGlob(pattern, EffectOf(impact, finding));
+  });
+  if (effect == effects_.end()) return false;
   if (latitude.any_extent) return true;
+  if (IsPlaceholder(impact, finding)) return !latitude.any_further_effect || !Has("stream");
+  const auto index = static_cast<size_t>(effect - effects_.begin());
   return (!Has("stream") || MatchesOneOf(facts_.at("stream"), impact.stream)) &&
          (!Has("consumer") || MatchesOneOf(facts_.at("consumer"), impact.consumer)) &&
-         ExtentOf(impact, finding) <= messages_max_.value_or(UINT64_MAX);
+         (messages_max_.empty() || ExtentOf(impact, finding) <= messages_max_[index]);
 }
 
 bool FactPattern::Matches(const Finding& finding, const Latitude& latitude) const {
@@ -169,7 +207,9 @@ bool FactPattern::Matches(const Finding& finding, const Latitude& latitude) cons
 
 std::string FactPattern::Print() const {
   std::ostringstream text;
-  text << requirement_ << ' ' << effects_;
+  text << requirement_;
+  for (const std::string& effect : effects_)
+    text << (&effect == effects_.data() ? ' ' : ',') << effect;
   for (const char* name : kFactNames) {
     const auto fact = facts_.find(name);
     if (fact == facts_.end()) continue;

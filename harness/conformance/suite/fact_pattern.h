@@ -9,7 +9,6 @@
 
 #include <cstdint>
 #include <map>
-#include <optional>
 #include <string>
 #include <vector>
 
@@ -26,7 +25,7 @@ class FactPattern {
     bool any_extent = false;          // Names and numbers differ in another release.
     bool any_further_effect = false;  // A defect's signature bounds the other effects.
   };
-  enum class Reach { kThisHarm, kAnyStreamAndExtent };
+  enum class Reach { kThisHarm, kAnyExtent, kAnyStreamAndExtent };
 
   static Result<FactPattern> Parse(const std::string& text);
   // The result matches the finding.
@@ -44,9 +43,9 @@ class FactPattern {
               const Latitude& latitude) const;
 
   std::string requirement_;
-  std::string effects_;  // Separated by commas.
+  std::vector<std::string> effects_;
   std::map<std::string, std::string> facts_;
-  std::optional<uint64_t> messages_max_;
+  std::vector<uint64_t> messages_max_;  // For each effect, unless there are none.
 };
 
 }  // namespace atrest::suite

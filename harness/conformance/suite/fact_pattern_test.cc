@@ -57,6 +57,17 @@ TEST(FactPattern, EveryEffectMustBeNamedUnlessASignatureBoundsIt) {
   EXPECT_TRUE(Matches("J-kept messages_lost", finding, {.any_further_effect = true}));
 }
 
+TEST(FactPattern, EachEffectHasItsOwnBoundAndThePlaceholderNeedsNoStream) {
+  Finding finding = Loss();
+  finding.impacts.push_back({Effect::kMessagesUndelivered, "ORDERS", "", {3, 4, 5}});
+  finding.impacts.emplace_back();
+  const std::string text = FactPattern::Of(finding, Reach::kThisHarm).Print();
+  EXPECT_EQ(text, "J-kept messages_lost,messages_undelivered,other stream=ORDERS messages=2,3,0");
+  EXPECT_TRUE(Matches(text, finding));
+  finding.impacts.front().sequences.push_back(3);
+  EXPECT_FALSE(Matches(text, finding));
+}
+
 TEST(FactPattern, HarmBeyondADefectMustBeNamedAsSuch) {
   Finding finding = Loss();
   finding.beyond_defect = "js-4";

@@ -50,6 +50,7 @@ std::string KindOf(const Finding& finding) {
 
 bool IsSameKind(const Finding& one, const Finding& other) {
   return one.requirement == other.requirement && one.trigger == other.trigger &&
+         StableText(FirstImpactOf(one).consumer) == StableText(FirstImpactOf(other).consumer) &&
          StreamWithSequences(one) == StreamWithSequences(other) && KindOf(one) == KindOf(other);
 }
 

@@ -16,7 +16,8 @@ const std::string& FileOf(const Finding& finding);
 // What has gone wrong, in whichever scenario, stream and step. Reports group findings by it.
 std::string KindOf(const Finding& finding);
 
-// Whether they also share the requirement, the trigger and the stream whose messages are harmed.
+// Whether they also share the requirement, the trigger, the consumer and the stream whose messages
+// are harmed.
 bool IsSameKind(const Finding& one, const Finding& other);
 
 // The kind with its exact place. It leaves out the step and the sequences, which are compared by

@@ -51,6 +51,13 @@ TEST(Identity, OneKindCoversTheFilesOfAllStreamsAndNodes) {
   EXPECT_FALSE(IsSameKind(index, in("jetstream/$G/streams/ORDERS/msgs/1.blk")));
 }
 
+TEST(Identity, TheLossOfASecondConsumerIsNoRepetition) {
+  const auto of = [](const char* consumer) {
+    return Finding{.impacts = {{Effect::kConsumerLost, "ORDERS", consumer}}};
+  };
+  EXPECT_FALSE(IsSameKind(of("billing"), of("audit")));
+}
+
 TEST(Identity, FindingsAreRankedByTheirHarm) {
   const std::vector<Finding> gravest_first = {Loss(),
                                               {.harm = Harm::kExposure},

@@ -9,9 +9,7 @@ namespace {
 
 // Several checks read the same files, and each may be the first to see one fault.
 std::string SymptomOf(const verdict::Finding& finding) {
-  return finding.oracle == Oracle::kDisk && finding.check != verdict::Check::kChannels
-             ? ""
-             : finding.symptom;
+  return finding.oracle == Oracle::kDisk ? "" : finding.symptom;
 }
 
 }  // namespace

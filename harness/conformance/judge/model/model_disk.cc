@@ -88,6 +88,8 @@ void Model::JudgeDisk(const scenario::Inspect& inspect, const verdict::Disk& dis
                         "the payload " + Show(hit.text) +
                             " was published with encryption on, but stands in " +
                             Join(hit.contents)});
+    findings.back().symptom = "payload in a file";
+    findings.back().evidence = Join(hit.contents);
   }
 }
 
@@ -134,9 +136,11 @@ void Model::JudgeCopies(const std::string& channel, uint64_t sequence, const Ent
   }
   for (const verdict::DiskMessage* copy : copies) {
     if (copy->cipher.empty()) {
-      findings.push_back(
-          AboutStored(where, "D-01", "was published with encryption on, but is not stored sealed",
-                      copy->payload == entry.payload ? Harm::kExposure : Harm::kNone));
+      const bool is_readable = copy->payload == entry.payload;
+      findings.push_back(AboutStored(where, "D-01",
+                                     "was published with encryption on, but is not stored sealed",
+                                     is_readable ? Harm::kExposure : Harm::kNone,
+                                     is_readable ? verdict::kPlaintextSymptom : "not encrypted"));
       return;
     }
   }
@@ -150,6 +154,7 @@ void Model::JudgeSealed(const std::string& where, const Entry& entry,
     findings.push_back(StoredOtherwise(where, entry.cipher_chosen ? "D-08" : "D-07",
                                        "must be sealed with " + entry.cipher,
                                        "is with " + stored.cipher));
+    findings.back().symptom = "other cipher";
   }
   for (const std::string& name : inspect.keys) {
     const bool opens = Contains(stored.opened_by, name);
@@ -157,15 +162,18 @@ void Model::JudgeSealed(const std::string& where, const Entry& entry,
     if (is_the_key && !opens) {
       findings.push_back(
           StoredOtherwise(where, "D-01", "must open under the key <" + name + ">", "does not"));
+      findings.back().symptom = "does not open";
     }
     if (!is_the_key && opens) {
       findings.push_back(AboutStored(
-          where, "D-14", "opens under the key <" + name + ">, which it was not sealed with"));
+          where, "D-14", "opens under the key <" + name + ">, which it was not sealed with",
+          Harm::kNone, "opens under another key"));
     }
     if (is_the_key && opens && stored.payload != entry.payload) {
       findings.push_back(AboutStored(
           where, "D-01",
-          "opens as " + Show(stored.payload.value_or("")) + " instead of " + Show(entry.payload)));
+          "opens as " + Show(stored.payload.value_or("")) + " instead of " + Show(entry.payload),
+          Harm::kNone, "opens as another payload"));
     }
   }
   if (stored.data_size <= entry.payload.size()) {

@@ -97,9 +97,9 @@ void Model::JudgeDelivery(const std::string& channel, const verdict::Delivery& d
         where, "was delivered with the subject \"" + delivery.subject + "\"", "with the subject"));
   }
   if (duty == Duty::kMustNotDeliver) {
-    findings.push_back(DeliveredOtherwise(where,
-                                          "was stored under another key and must not be delivered",
-                                          "was, as " + Show(delivery.payload), "", "D-14"));
+    findings.push_back(
+        DeliveredOtherwise(where, "was stored under another key and must not be delivered",
+                           "was, as " + Show(delivery.payload), "under another key", "D-14"));
   } else if (delivery.payload != entry.payload) {
     const bool sealed = entry.storage == Entry::Storage::kSealed;
     const bool detected = !sealed && mode_.encryption == Mode::Encryption::kOn;

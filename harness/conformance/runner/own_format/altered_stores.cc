@@ -24,11 +24,11 @@ constexpr char kDamagedFile[] = "H-damaged-file";
 
 TrialFindings AlteredStoreFinding(const char* requirement, verdict::Level level,
                                   const std::string& place, const char* expected,
-                                  const char* seen) {
+                                  const char* symptom) {
   verdict::Finding finding =
-      verdict::Contrast(verdict::Oracle::kExperiment, requirement, place, expected, seen);
+      verdict::Contrast(verdict::Oracle::kExperiment, requirement, place, expected, symptom);
   finding.level = level;
-  finding.symptom = seen;
+  finding.symptom = symptom;
   finding.trigger = place;
   return {std::move(finding)};
 }

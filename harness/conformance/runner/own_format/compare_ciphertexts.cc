@@ -46,11 +46,11 @@ Status CheckComparable(RunComparison comparison) {
 }
 
 verdict::Finding EqualBytesFinding(const char* requirement, verdict::Level level,
-                                   const char* expected, const char* seen) {
+                                   const char* expected, const char* symptom) {
   verdict::Finding finding =
-      verdict::Contrast(verdict::Oracle::kDisk, requirement, "stored bytes", expected, seen);
+      verdict::Contrast(verdict::Oracle::kDisk, requirement, "stored bytes", expected, symptom);
   finding.level = level;
-  finding.symptom = seen;
+  finding.symptom = symptom;
   return finding;
 }
 
