@@ -147,13 +147,17 @@ bool KnownFailures::Shows(const ListEntry& entry, const verdict::Verdict& verdic
                              [&](const Failure& failure) { return Matches(entry, failure); });
 }
 
-// The entry that says most about a scenario is for its own failure, and the least for the others.
+// An entry for this very scenario comes first. The kind that says most about a scenario is for its
+// own failure, and the one that says least for the others.
 const ListEntry* KnownFailures::Find(const Failure& failure) const {
+  const auto rank = [&](const ListEntry& entry) {
+    const int kind = static_cast<int>(entry.kind);
+    return std::pair(entry.scenarios == failure.verdict().scenario,
+                     failure.is_primary() ? kind : -kind);
+  };
   const ListEntry* best = nullptr;
   for (const auto& [key, entry] : entries_) {
-    const bool is_better = best == nullptr || (failure.is_primary() ? entry.kind > best->kind
-                                                                    : entry.kind < best->kind);
-    if (is_better && Matches(entry, failure)) best = &entry;
+    if ((best == nullptr || rank(entry) > rank(*best)) && Matches(entry, failure)) best = &entry;
   }
   return best;
 }

@@ -153,7 +153,8 @@ std::string AnswerText(const Analysis& analysis, const char* label) {
                               : ". Do not start a server on the only copy of this store.");
       break;
     case Answer::kUnknown:
-      text = only_exposes ? "UNKNOWN. It is not certain that " + server + " encrypts everything."
+      text = only_exposes ? "UNKNOWN with " + server +
+                                ". It serves every message, but may not encrypt them all."
              : loses_nothing
                  ? "UNKNOWN. No message is lost, but clients may get wrong answers from " + server +
                        "."

@@ -106,9 +106,13 @@ Result<Printed> Tool::Run(const Words& arguments, std::string& log) const {
 void AddAnswer(const Printed& printed, Answer& answer) {
   // A node without messages is of no concern if another one has some.
   const auto rank = [](int code) { return code == kNothingWritten ? -1 : code; };
-  if (!answer.text.empty() && rank(printed.exit_code) <= rank(answer.exit_code)) return;
-  answer.exit_code = printed.exit_code;
-  answer.text = "\"" + Excerpt(printed.err.empty() ? printed.out : printed.err) + "\"";
+  const std::string text = Excerpt(printed.err.empty() ? printed.out : printed.err);
+  // With this answer, `inspect` objects only to plaintext, and is held to its word on the messages.
+  const bool serves_all = text.find("It serves every message") != std::string::npos;
+  const int code = serves_all ? 0 : printed.exit_code;
+  if (!answer.text.empty() && rank(code) <= rank(answer.exit_code)) return;
+  answer.exit_code = code;
+  answer.text = "\"" + text + "\"";
 }
 
 Status AddExport(const Printed& printed, Exported& exported) {
