@@ -125,10 +125,7 @@ class KnownFailures::Updater {
            (is_derived && failure.finding().accepted_by == verdict::Rule::kKnownDefect);
   }
 
-  void Insert(ListEntry entry) {
-    const std::string key = entry.Key();
-    list_.entries_.try_emplace(key, std::move(entry));
-  }
+  void Insert(const ListEntry& entry) { list_.entries_.try_emplace(entry.Key(), entry); }
 
   void DropOutdated(const Verdict& verdict) {
     const ListEntry* const entry = before_.FindOfKind(Kind::kCertain, verdict.scenario);

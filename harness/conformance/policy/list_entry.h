@@ -36,7 +36,7 @@ struct ListEntry {
   // Whether it may be of something on disk that the run of the verdict could not see.
   bool MayBeUnseen(const verdict::Verdict& verdict) const;
 
-  std::string scenarios;  // A glob pattern.
+  std::string scenarios = {};  // A glob pattern.
   Kind kind = Kind::kOccasional;
   // An entry of release 0.11 or earlier has none, and quotes a message (quoted_entry.h).
   std::optional<suite::FactPattern> facts = {};
