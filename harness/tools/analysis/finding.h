@@ -24,7 +24,7 @@ enum class Effect {
   kNoStart,        // It refuses to start, or crashes.
   kUnpredictable,  // What it does cannot be determined.
   // Only `inspect` gives this one, because the other commands write or check their own output.
-  kExposed,  // Data that is meant to be encrypted can be read without a secret.
+  kExposed,  // Data that is meant to be encrypted can be read without the current secret.
 };
 
 struct Finding {

@@ -31,6 +31,7 @@ inline constexpr char kOnlyKeyForm[] = "only-key-form";
 inline constexpr char kOverLimit[] = "over-limit";
 inline constexpr char kOverConfiguredLimit[] = "over-configured-limit";
 inline constexpr char kOverlappingSubjects[] = "overlapping-subjects";
+inline constexpr char kPlaintextNotChecked[] = "plaintext-not-checked";
 inline constexpr char kReusedSequences[] = "reused-sequences";
 inline constexpr char kStartRefused[] = "start-refused";
 inline constexpr char kStoreInUse[] = "store-in-use";

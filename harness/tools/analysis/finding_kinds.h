@@ -21,7 +21,7 @@ enum Trait : unsigned {
   kHidesChannel = 1U << 9,       // The store has the channel, but clients may not reach it.
   kNotRehearsed = 1U << 10,      // It concerns settings that a rehearsal server does not get.
   kLosesNothing = 1U << 11,      // A server serves something wrongly, but keeps every message.
-  kExposes = 1U << 12,           // It loses nothing, but leaves data in plaintext despite a key.
+  kExposes = 1U << 12,           // It concerns data that the current key does not protect.
 };
 
 bool Has(const Finding& finding, Trait trait);

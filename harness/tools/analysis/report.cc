@@ -11,6 +11,7 @@
 #include "harness/base/paragraphs.h"
 #include "harness/base/printable.h"
 #include "harness/base/text.h"
+#include "harness/tools/analysis/finding_ids.h"
 #include "harness/tools/analysis/finding_kinds.h"
 #include "harness/tools/analysis/next_step.h"
 #include "reference/base/utf8.h"
@@ -137,7 +138,7 @@ std::string AnswerText(const Analysis& analysis, const char* label) {
     return IsSafe(it.effect) || it.effect == Effect::kExposed || Has(it, kLosesNothing);
   });
   const bool only_exposes = std::ranges::all_of(analysis.findings, [](const Finding& it) {
-    return IsSafe(it.effect) || it.effect == Effect::kExposed;
+    return IsSafe(it.effect) || it.effect == Effect::kExposed || it.id == ids::kPlaintextNotChecked;
   });
   std::string text;
   switch (analysis.answer()) {

@@ -1,7 +1,7 @@
 // Audits the copy of a store before and after a server has run on it, as `atrest audit` would, and
 // decides which plaintext the planned change is responsible for.
-// Plaintext that an encrypted stream already had is only noted. So are the subjects that a server
-// never encrypts, unless the key is new to a plaintext store.
+// The subjects that a server never encrypts count too, unless an encrypted store already listed
+// subjects in plaintext. Other metadata that no setting encrypts is noted, as in an audit's pass.
 // Errors: none. What cannot be audited becomes a finding. Threads: those of the workers.
 #pragma once
 

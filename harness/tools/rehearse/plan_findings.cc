@@ -4,6 +4,7 @@
 
 #include "harness/base/shell_word.h"
 #include "harness/base/text.h"
+#include "harness/tools/analysis/finding_ids.h"
 
 namespace atrest::rehearse {
 
@@ -102,7 +103,7 @@ analysis::Finding SilentSourceFinding(const std::string& stream) {
 }
 
 analysis::Finding PlaintextUnknownFinding(const std::string& reason) {
-  return UntestedFinding("plaintext-not-checked",
+  return UntestedFinding(analysis::ids::kPlaintextNotChecked,
                          "It is unknown whether the server stores messages in plaintext, because "
                          "its copy of the store could not be audited afterwards (" +
                              reason + ").",

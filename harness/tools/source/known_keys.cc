@@ -183,13 +183,15 @@ class StanKeySearch : public stores::MessageVisitor {
   uint64_t misses_ = 0;
 };
 
-constexpr char kPreviousKey[] = "prev_key";
+struct ServerKey : keys::GivenKey {
+  bool is_previous = false;
+};
 
 // Returns the keys that the servers of REQUEST are configured with, named after their settings.
-std::vector<keys::GivenKey> KeysOfServers(const Source& source, const Request& request) {
-  std::vector<keys::GivenKey> found;
-  const auto add = [&](const std::string& key, const std::string& name) {
-    if (!key.empty()) found.push_back({stores::Secret(AsBytes(key)), name});
+std::vector<ServerKey> KeysOfServers(const Source& source, const Request& request) {
+  std::vector<ServerKey> found;
+  const auto add = [&](const std::string& key, const std::string& name, bool is_previous = false) {
+    if (!key.empty()) found.push_back({{stores::Secret(AsBytes(key)), name}, is_previous});
   };
   for (const Request& node : ForEachConfig(request)) {
     const std::string of =
@@ -198,7 +200,7 @@ std::vector<keys::GivenKey> KeysOfServers(const Source& source, const Request& r
       add(StanKeyOf(forecast::ChooseServer("store", StartedHere(node.server_options))), "key" + of);
     } else if (const auto config = analysis::ReadServerConfig(node.server_options); config.ok()) {
       add(config.value().encryption.key.value_or(""), "key" + of);
-      add(config.value().encryption.previous_key.value_or(""), kPreviousKey + of);
+      add(config.value().encryption.previous_key.value_or(""), "prev_key" + of, true);
     }
   }
   return found;
@@ -228,18 +230,23 @@ analysis::Finding WipedKeyFinding(const std::string& channel, uint64_t messages)
           .messages = messages};
 }
 
-// IS_USED tells whether KEY, which has this NAME, decrypts any data.
-analysis::Finding KnownKeyFinding(const stores::Secret& key, const std::string& name,
-                                  bool is_used) {
+enum class KeyUse {
+  kDecrypts,
+  kWillEncrypt,  // It is a server's current key, but no data was found under it.
+  kIdle,         // It is a previous key that decrypts nothing. A server encrypts nothing under it.
+};
+
+analysis::Finding KnownKeyFinding(const stores::Secret& key, const std::string& name, KeyUse use) {
   const keys::KnownKey kind = keys::WhyKnown(key).value_or(keys::KnownKey::kPlaceholder);
-  // A server encrypts nothing under its previous key.
-  const bool is_idle = !is_used && name.starts_with(kPreviousKey);
+  const bool is_used = use == KeyUse::kDecrypts;
+  const bool is_idle = use == KeyUse::kIdle;
   analysis::Finding finding{"known-key",
                             is_idle ? analysis::Effect::kHarmless : analysis::Effect::kExposed};
   finding.cause = is_used ? "Data is encrypted under the " + name + ". That is " + Describe(kind) +
                                 " and no secret, so anybody can decrypt the data."
                           : "The " + name + " is " + Describe(kind) +
                                 " and no secret. No data was found under it.";
+  if (is_idle) finding.cause += " A server encrypts nothing under it, so it exposes nothing here.";
   finding.advice = is_used ? "Stop the server, and write a store under a secret key as shown "
                              "below. Start the server on that store, with the secret key."
                            : "Replace that setting with the key that was meant. Remove a prev_key "
@@ -267,7 +274,7 @@ std::vector<keys::GivenKey> FindKnownKeys(const Source& source, const Request& r
 void AddKnownKeyFindings(const Source& source, Request request, analysis::Analysis& result) {
   const analysis::Commands commands = QuestionAbout(source, request).commands;
   const stores::NamedKeys given = exporting::AllReadings(request.keys);
-  const std::vector<keys::GivenKey> configured = KeysOfServers(source, request);
+  const std::vector<ServerKey> configured = KeysOfServers(source, request);
   request.keys.insert(request.keys.end(), configured.begin(), configured.end());
   const auto is_suspect = [](const auto& it) { return IsWipedKey(it.key) || IsKnown(it.key); };
   if (!MayLackKey(source, result) &&
@@ -297,7 +304,7 @@ void AddKnownKeyFindings(const Source& source, Request request, analysis::Analys
                                        is_guessed                ? "text " + text
                                        : own != configured.end() ? own->source
                                                                  : form->name,
-                                       true));
+                                       KeyUse::kDecrypts));
   }
   if (stan) {
     for (const auto& [channel, count] : stan->messages_by_channel())
@@ -305,10 +312,11 @@ void AddKnownKeyFindings(const Source& source, Request request, analysis::Analys
   }
   for (analysis::Finding& finding : findings)
     finding.command = commands.Of("reseal", options + "--new-key-file REAL_KEY_FILE --out DIR");
-  for (const keys::GivenKey& own : configured) {
+  for (const ServerKey& own : configured) {
     if (IsKnown(own.key) && !is_explained(own.key) &&
         !found.contains(std::string(AsText(own.key.view()))))
-      findings.push_back(KnownKeyFinding(own.key, own.source, false));
+      findings.push_back(KnownKeyFinding(own.key, own.source,
+                                         own.is_previous ? KeyUse::kIdle : KeyUse::kWillEncrypt));
   }
   if (is_urgent && !findings.empty()) result.next = {findings[0].advice, findings[0].command};
   result.findings.insert(result.findings.end(), findings.begin(), findings.end());

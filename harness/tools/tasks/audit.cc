@@ -361,7 +361,10 @@ audit::Statement EncryptionStatement(const Source& store, const source::Request&
   audit::Settings settings{keys, ledger};
   if (HasAlikeMessages(store, found)) settings.depth = audit::Depth::kFirstMessage;
   const Status status = FillLedger(store, directories, request, settings);
-  if (!status.ok()) return {"Whether the store is encrypted is unknown: " + status.message() + "."};
+  if (!status.ok()) {
+    return {"Whether the store is encrypted is unknown: " + status.message() + ".",
+            audit::Statement::Kind::kUnread};
+  }
   if (store.kind != Kind::kJetStream) EnterMissingRaftLogs(StanNodeIds({store}, request), ledger);
   BlameKnownKeys(store.kind != Kind::kJetStream, keys, ledger);
   return StatementOf(ledger, keys);

@@ -170,14 +170,26 @@ void AddExposures(const Source& store, const source::Request& request, source::A
     return it.effect == analysis::Effect::kExposed && !it.depends_on_release;
   };
   for (analysis::Finding& finding : result.findings) {
-    if (Has(finding, analysis::kExposes)) finding.effect = analysis::Effect::kExposed;
+    if (Has(finding, analysis::kExposes) && IsSafe(finding.effect))
+      finding.effect = analysis::Effect::kExposed;
   }
-  if (statement.is_exposed && std::ranges::none_of(result.findings, is_certain)) {
+  if (statement.kind == audit::Statement::Kind::kExposed &&
+      std::ranges::none_of(result.findings, is_certain)) {
     result.findings.push_back({.id = "partly-encrypted",
                                .effect = analysis::Effect::kExposed,
                                .cause = "Some messages can be read without a secret key.",
                                .advice = reseal.advice,
                                .command = reseal.command});
+  }
+  // Any other answer already names what is unread, or keeps the operator from starting a server.
+  if (statement.kind == audit::Statement::Kind::kUnread &&
+      result.answer() == analysis::Answer::kSafe) {
+    result.findings.push_back(
+        {.id = analysis::ids::kPlaintextNotChecked,
+         .effect = analysis::Effect::kUnpredictable,
+         .cause = "A part of the store could not be searched for plaintext.",
+         .advice = "Make it readable, and run this command again. This names the files:",
+         .command = QuestionAbout(store, request).commands.Of("audit", "")});
   }
   if (was_safe && result.answer() != analysis::Answer::kSafe) {
     const auto worst = std::ranges::find_if(result.findings, is_certain);

@@ -109,7 +109,7 @@ Consequence ConsequenceOf(Unconverted state) {
               " Anyone can read their payloads without a key."};
     case Unconverted::kPreviousKey:
       return {"blocks-keep-previous-key", "js-81", "under the previous key",
-              " Their messages are LOST when prev_key is removed."};
+              " That key still decrypts their messages, which are LOST when prev_key is removed."};
     case Unconverted::kOtherCipher:
       break;
   }

@@ -1,6 +1,8 @@
 """Samples of JetStream blocks that are in plaintext, or that a server does not convert."""
+import hmac
 import shutil
 
+from cryptography.hazmat.primitives.ciphers.aead import AESGCM
 from jetstream_edits import KEY, configured, golden, inspect, update
 from jetstream_seal import highway, open_file, open_key_file
 from samples import FIXTURES, Arguments, Bench, sample
@@ -23,6 +25,13 @@ def plaintext_records_within_a_stray_file(bench: Bench) -> Arguments:
     store = bench.copy("jetstream/2.9.10/aes/store")
     (store / "jetstream/notes").write_bytes(
         b"#" + (FIXTURES / "jetstream/2.9.10/plain/store" / ORDERS / "msgs/1.blk").read_bytes())
+    return ["inspect", store, "--key", "golden-key-1", "--json"]
+
+
+@sample("plaintext-not-checked:unpredictable")
+def file_that_cannot_be_searched_for_plaintext(bench: Bench) -> Arguments:
+    store = bench.copy("jetstream/2.9.10/aes/store")
+    (store / "notes").symlink_to("on-a-volume-that-is-not-mounted")
     return ["inspect", store, "--key", "golden-key-1", "--json"]
 
 
@@ -52,6 +61,18 @@ def change_with_a_plaintext_index(bench: Bench, settings: str) -> Arguments:
 @sample("blocks-keep-previous-key:deleted")
 def key_change_of_an_old_stream_that_was_encrypted_later(bench: Bench) -> Arguments:
     return change_with_a_plaintext_index(bench, f'key: "the next key"\nprev_key: "{KEY}"')
+
+
+@sample("blocks-keep-previous-key:exposed")
+def key_change_that_has_left_closed_blocks_behind(bench: Bench) -> Arguments:
+    store, stream = golden(bench, "2.15.1/blocks-aes", "BLK")
+    key_file = stream / "msgs/1.key"
+    seed = open_key_file(key_file.read_bytes(), KEY.encode(), "$G", "BLK:1")
+    assert seed
+    retired = AESGCM(hmac.digest(b"the retired key", b"$GBLK:1", "sha256"))
+    key_file.write_bytes(seed.nonce + retired.encrypt(seed.nonce, seed.key, None))
+    settings = f'key: "{KEY}"\nprev_key: "the retired key"\ncipher: aes'
+    return inspect(store, *configured(bench, store, settings), release="2.15.1")
 
 
 @sample("blocks-keep-cipher:harmless")

@@ -278,12 +278,18 @@ Statement StatementOf(const Ledger& ledger, const Keys& keys) {
       Counted(exposed, "file holds", "files hold") + " messages in PLAINTEXT.";
   const std::string hint = " `atrest audit` has the details.";
   if (exposed > 0 && DecryptsAnything(report))
-    return {"The store is only PARTLY encrypted: " + plaintext + hint, true};
+    return {"The store is only PARTLY encrypted: " + plaintext + hint, Statement::Kind::kExposed};
   if (exposed > 0 && Needs(report, Remedy::kGiveKey))
-    return {"The store is at most PARTLY encrypted: " + plaintext + hint, true};
+    return {"The store is at most PARTLY encrypted: " + plaintext + hint,
+            Statement::Kind::kExposed};
   if (exposed > 0 || WasWrittenWithoutKey(report)) return {"The store is not encrypted."};
   if (Decisive(report, ExposureKind::kKnownKey).amount.bytes > 0)
-    return {"The store is NOT PROTECTED, because anybody knows its key." + hint, true};
+    return {"The store is NOT PROTECTED, because anybody knows its key." + hint,
+            Statement::Kind::kExposed};
+  if (DecryptsAnything(report) && Needs(report, Remedy::kReread)) {
+    return {"No plaintext payload was seen, but a part of the store could not be read." + hint,
+            Statement::Kind::kUnread};
+  }
   if (const uint64_t unknown = Decisive(report, ExposureKind::kUnknown).files; unknown > 0) {
     return {"No plaintext payload was seen, but encryption is not proved for " +
             Counted(unknown, "file") + "." + hint};

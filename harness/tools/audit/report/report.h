@@ -113,8 +113,13 @@ Report Conclude(const Ledger& ledger, const Keys& keys, const Policy& policy,
 void AddCoverage(const Coverage& coverage, Report& report);
 
 struct Statement {
+  enum class Kind {
+    kSearched,  // No plaintext payload was found, or the store is not meant to be encrypted.
+    kExposed,   // It is encrypted, but payloads can be read without a secret.
+    kUnread,    // It is encrypted, but a part of it could not be searched for plaintext.
+  };
   std::string text;
-  bool is_exposed = false;  // The store is encrypted, but payloads can be read without a secret.
+  Kind kind = Kind::kSearched;
 };
 
 // Says in a sentence or two whether the store is encrypted. It counts only files, so it also holds
