@@ -116,7 +116,6 @@ MAY_DECIDE = "|".join([
     r"harness/conformance/runner/verdict_json\.cc",
     # This divides the findings of a shared cluster among its histories.
     r"harness/conformance/runner/sharing\.cc",
-    # This leaves out the checks that the suite of a saved run did not have.
     # These answer the question of one file, which is narrower than that of a run.
     r"harness/conformance/(fuzz/campaign/recognition|answer/file_question)\.cc",
 ])

@@ -207,8 +207,7 @@ void DefectRecord::Name(Verdict& verdict) const {
 // A user's list that accepts a failure for a reason of its own promises nothing about its extent.
 bool DefectRecord::IsBounded(const Finding& finding) const {
   const suite::Defect* const defect = Find(finding.defect);
-  return defect != nullptr && !defect->signature.empty() &&
-         defect->cost != suite::DefectCost::kExposed &&
+  return defect != nullptr && defect->BoundsHarm() &&
          verdict::HarmOf(finding) != verdict::Harm::kExposure &&
          (finding.listing.reason.empty() || finding.listing.defect == defect->id);
 }

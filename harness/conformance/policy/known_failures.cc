@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "harness/conformance/suite/choose.h"
+#include "harness/conformance/suite/glob.h"
 #include "harness/conformance/suite/variants.h"
 #include "harness/scenario/verdict/known_race.h"
 #include "reference/base/saved_text.h"
@@ -176,7 +177,7 @@ void KnownFailures::ResolveDefects(const suite::ScorecardRules& rules) {
     const suite::Defect* const defect = rules.DefectOf(InOneLine(reason));
     if (defect == nullptr) continue;
     id = defect->id;
-    if (!defect->signature.empty()) bounded_.insert(reason);
+    if (defect->BoundsHarm()) bounded_.insert(reason);
   }
 }
 
@@ -246,7 +247,7 @@ bool KnownFailures::MayPass(const ListEntry& entry, const verdict::Verdict& verd
 std::set<std::string> KnownFailures::NamedScenarios() const {
   std::set<std::string> named;
   for (const auto& [key, entry] : entries_) {
-    if (entry.scenarios.find_first_of("*?") == std::string::npos) named.insert(entry.scenarios);
+    if (!suite::HasWildcard(entry.scenarios)) named.insert(entry.scenarios);
   }
   std::erase_if(named, IsWorkload);
   std::erase_if(named, suite::IsEnumeration);

@@ -43,8 +43,6 @@ Kind KindFor(const Failure& failure) {
                                                                  : Kind::kCertain;
 }
 
-bool HasWildcard(const std::string& text) { return text.find_first_of("*?") != std::string::npos; }
-
 // The stream is left open where the bound of a search or the place of a crash decides it.
 ListEntry EntryFor(const Failure& failure, const std::string& scenarios, Kind kind,
                    const std::string& reason, bool has_steady_extent) {
@@ -137,7 +135,7 @@ class KnownFailures::Updater {
   void Convert(const Failure& failure) {
     const ListEntry* const quoted = before_.Find(failure);
     if (quoted == nullptr || quoted->facts || failure.finding().lacks_facts) return;
-    const bool has_all_forms = HasWildcard(quoted->scenarios)
+    const bool has_all_forms = suite::HasWildcard(quoted->scenarios)
                                    ? is_whole_
                                    : quoted->scenarios == failure.verdict().scenario ||
                                          !list_.entries_.contains(quoted->Key());
@@ -145,7 +143,7 @@ class KnownFailures::Updater {
     const bool is_first = list_.entries_.erase(quoted->Key()) > 0;
     if ((quoted->kind == Kind::kCertain && !is_first) || list_.Find(failure) != nullptr) return;
     Insert(EntryFor(failure, quoted->scenarios, quoted->kind, quoted->reason,
-                    quoted->kind == Kind::kCertain || !HasWildcard(quoted->comment)));
+                    quoted->kind == Kind::kCertain || !suite::HasWildcard(quoted->comment)));
   }
 
   void Note(const Failure& failure) {
@@ -267,8 +265,8 @@ void KnownFailures::DropDefects(const std::set<std::string>& defects) {
 
 void KnownFailures::DropUnknown(const std::set<std::string>& all) {
   const auto is_unknown = [&](const std::string& id) {
-    return id.find_first_of("*?") == std::string::npos && !suite::IsWorkload(id) &&
-           !suite::IsEnumeration(id) && !all.contains(suite::OriginalOf(id));
+    return !suite::HasWildcard(id) && !suite::IsWorkload(id) && !suite::IsEnumeration(id) &&
+           !all.contains(suite::OriginalOf(id));
   };
   std::erase_if(entries_, [&](const auto& item) { return is_unknown(item.second.scenarios); });
 }

@@ -79,7 +79,7 @@ Result<ListEntry> ListEntry::Parse(const std::string& line, const std::string& r
     ReadQuotedEntry(facts, entry);
   }
   const bool needs_id = entry.kind == Kind::kRace || (entry.kind == Kind::kCertain && entry.facts);
-  if (needs_id && entry.scenarios.find_first_of("*?") != std::string::npos) {
+  if (needs_id && suite::HasWildcard(entry.scenarios)) {
     return Status(Code::kInvalid, std::string("a ") +
                                       (entry.kind == Kind::kRace ? kMayPass : kMustFail) +
                                       " entry names one scenario, without * or ?");

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "harness/conformance/suite/choose.h"
+#include "harness/conformance/suite/glob.h"
 #include "harness/conformance/suite/suite.h"
 #include "harness/conformance/suite/variants.h"
 #include "harness/scenario/verdict/enumeration.h"
@@ -16,10 +17,6 @@ namespace atrest::policy {
 namespace {
 
 using verdict::ListedFailure;
-
-bool HasWildcard(const std::string& pattern) {
-  return pattern.find_first_of("*?") != std::string::npos;
-}
 
 // The scenarios of the suite that an id, a folder or a pattern stands for. A variant, a workload
 // or an exhaustive test has no file, and stands for itself.
@@ -80,7 +77,7 @@ ListedFailures WithReproducers(const ListedFailures& entries,
   };
   for (const ListedFailure& entry : entries) {
     const suite::Defect* const defect = rules.DefectNamed(entry.defect);
-    if (defect == nullptr || !HasWildcard(entry.scenarios) ||
+    if (defect == nullptr || !suite::HasWildcard(entry.scenarios) ||
         suite::IsEnumeration(entry.scenarios)) {
       listed.insert(entry);
     } else {
@@ -126,7 +123,7 @@ std::vector<ListedDefect> ListedDefectsOf(const ListedFailures& listed,
 std::string OmittedScenarioOf(const ListedDefect& defect, const verdict::RunSummary& summary) {
   bool is_answered = summary.has_own_format;
   for (const std::string& pattern : defect.scenarios) {
-    const bool is_id = !HasWildcard(pattern);
+    const bool is_id = !suite::HasWildcard(pattern);
     bool is_run = summary.left_out.contains(pattern);
     for (const verdict::Verdict& verdict : summary.verdicts) {
       if (is_id ? verdict.scenario != pattern : !suite::MatchesPattern(pattern, verdict.scenario))

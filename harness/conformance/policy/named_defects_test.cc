@@ -6,6 +6,7 @@
 #include <string>
 
 #include "harness/conformance/policy/decision.h"
+#include "harness/conformance/policy/testing/departures.h"
 
 namespace atrest::policy {
 namespace {
@@ -66,6 +67,26 @@ TEST_F(NamedDefectsTest, AnIdAcceptsItsDefectAndNothingBeyondIt) {
   EXPECT_TRUE(is_accepted("js-21", ""));
   EXPECT_FALSE(is_accepted("js-9", ""));
   EXPECT_FALSE(is_accepted("js-21", "js-21"));
+}
+
+TEST(CitedDefectTest, OnlyADefectThatBoundsItsHarmLetsAnEntryOmitAnEffect) {
+  const auto accepts_further_loss = [](suite::DefectCost cost) {
+    suite::ScorecardRules rules{.defects = {{.id = "js-9", .cost = cost, .summary = "Nine."}}};
+    rules.defects.front().signature.emplace_back();
+    KnownFailures list =
+        KnownFailures::Parse("list", "# docs/server-defects.md#js-9\na/b - messages_back\n")
+            .value();
+    list.ResolveDefects(rules);
+    verdict::Verdict verdict;
+    verdict.scenario = "a/b";
+    verdict.kind = verdict::Kind::kFail;
+    verdict.primary.impacts = {{.effect = verdict::Effect::kMessagesBack},
+                               {.effect = verdict::Effect::kStreamLost}};
+    Mark(list, verdict);
+    return !verdict.primary.known.empty();
+  };
+  EXPECT_TRUE(accepts_further_loss(suite::DefectCost::kDataLost));
+  EXPECT_FALSE(accepts_further_loss(suite::DefectCost::kExposed));
 }
 
 }  // namespace

@@ -70,6 +70,8 @@ struct Defect {
   bool Affects(const std::string& release) const;
   // Its summary and its link, as the reason of an entry in a list.
   std::string Reason() const;
+  // Whether its signature limits the messages that it can harm. An exposure has no such measure.
+  bool BoundsHarm() const { return !signature.empty() && cost != DefectCost::kExposed; }
 
   std::string id;  // Its anchor in the manual; empty if it is not in the register.
   DefectCost cost = DefectCost::kUnrated;

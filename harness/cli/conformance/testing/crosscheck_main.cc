@@ -108,7 +108,7 @@ Status Prepare(Arguments& arguments) {
       driver::VersionOf(run.servers.stan).find("version") == std::string::npos)
     return Status(Code::kInvalid, arguments.stan_server + " is not a server that can be run");
   for (const std::string& server : arguments.servers) ATREST_TRY(run.servers.Add(server));
-  ATREST_ASSIGN(run.tool, Tool::At(arguments.atrest));
+  run.tool = {arguments.atrest};
   run.verbs.insert(arguments.verbs.begin(), arguments.verbs.end());
   const auto* const ending = std::ranges::find(kEndingNames, arguments.ending);
   if (ending != std::end(kEndingNames))

@@ -129,10 +129,9 @@ class Examiner {
     const auto has = [&](const char* label) {
       return std::ranges::count(trial_.scenario.steps, label, &scenario::Step::label) > 0;
     };
-    return CheckMerges(
-        {setup_, folder_, scratch_.path(), options, before, trial_.HasRunOnDamage(),
-         has(kAccidentLabel), has(kPartialPurgeLabel), trial_.scenario.steps, tool_.has_undelete},
-        Caller());
+    return CheckMerges({setup_, folder_, scratch_.path(), options, before, trial_.HasRunOnDamage(),
+                        has(kAccidentLabel), has(kPartialPurgeLabel), trial_.scenario.steps},
+                       Caller());
   }
 
   void Note(const std::string& verb, Result<Disagreements> found) {
@@ -215,7 +214,9 @@ class Examiner {
     Words words = {verb};
     Append(words, stores);
     AppendOptions(key_options_, words);
-    if (!is_stan_ && tool_.with_server_version.contains(verb))
+    const bool takes_release =
+        verb == "inspect" || verb == "export" || verb == "reseal" || verb == "rescue";
+    if (!is_stan_ && takes_release)
       Append(words, {"--server-version", servers_.releases[trial_.LastRelease()].name});
     return words;
   }
@@ -243,7 +244,7 @@ class Examiner {
   Result<Disagreements> Inspect() {
     Words options;
     // The options are those of the server's last start, which its files cannot show.
-    if (is_stan_ && tool_.has_same_limits) options.emplace_back("--same-limits");
+    if (is_stan_) options.emplace_back("--same-limits");
     if (is_stan_) Append(options, ServerOptionsOf(setup_));
     Answer answer;
     for (const std::string& store : stores_)
@@ -322,7 +323,7 @@ class Examiner {
       options = {"--new-key-file", folder_ + "/new.key", "--cipher",
                  resealed.settings.cipher.value_or("")};
     }
-    if (is_stan_ && tool_.has_same_limits) Append(options, ServerOptionsOf(resealed));
+    if (is_stan_) Append(options, ServerOptionsOf(resealed));
     return Rewrite("reseal", options, resealed);
   }
 
@@ -341,8 +342,8 @@ class Examiner {
   Result<Disagreements> Rehearse() {
     const Setup planned = PlanChange(trial_, servers_);
     Words options = {"--json", "--server", planned.target.program};
-    // No planned change concerns the limits. Release 0.2 lacks the option.
-    if (is_stan_ && tool_.has_same_limits) options.emplace_back("--same-limits");
+    // No planned change concerns the limits.
+    if (is_stan_) options.emplace_back("--same-limits");
     if (is_stan_) Append(options, ServerOptionsOf(planned));
     for (size_t node = 0; !is_stan_ && node < stores_.size(); ++node) {
       const std::string file = "planned-" + std::to_string(node + 1) + ".conf";

@@ -73,20 +73,6 @@ void AddNamedSequences(const std::string& sentence,
 
 }  // namespace
 
-Result<Tool> Tool::At(const std::string& program) {
-  Tool tool{program};
-  std::string log;
-  for (const std::string verb : {"inspect", "export", "reseal", "rescue"}) {
-    ATREST_ASSIGN(const Printed help, tool.Run({verb, "--help"}, log));
-    if (help.exit_code != 0) return Status(Code::kIo, program + " has no command " + verb);
-    if (help.out.find("--server-version") != std::string::npos)
-      tool.with_server_version.insert(verb);
-    if (help.out.find("--same-limits") != std::string::npos) tool.has_same_limits = true;
-    if (help.out.find("--undelete") != std::string::npos) tool.has_undelete = true;
-  }
-  return tool;
-}
-
 Result<Printed> Tool::Run(const Words& arguments, std::string& log) const {
   log += "$ atrest";
   for (const std::string& argument : arguments) log += " " + report::ShellWord(argument);

@@ -1,12 +1,11 @@
 // Runs the `atrest` under test as a program, and reads what its commands print. Only documented
-// output is read, so that any release can be checked.
+// output is read.
 // Errors: kIo if the program cannot be run, hangs, crashes or reports a failure of its own, and
 // kCorrupt if its output is malformed.
 // Threads: one.
 #pragma once
 
 #include <functional>
-#include <set>
 #include <string>
 #include <vector>
 
@@ -25,12 +24,7 @@ struct Printed {
 
 struct Tool {
   std::string program;
-  std::set<std::string> with_server_version = {};  // The commands that have that option.
-  // `inspect` and `rehearse` have --same-limits, and `reseal` takes the server's options.
-  bool has_same_limits = false;
-  bool has_undelete = false;
 
-  static Result<Tool> At(const std::string& program);
   // Appends the command and an excerpt of its output to `log`.
   Result<Printed> Run(const Words& arguments, std::string& log) const;
 };

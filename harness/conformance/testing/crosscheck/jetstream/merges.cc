@@ -221,10 +221,8 @@ class RecoveryCheck : MergeCommands {
       std::ranges::reverse(inputs);
     }
     ATREST_TRY(RecoverWithEachCommand(inputs, StreamsWithAccidents(trial_.steps)));
-    if (trial_.has_undelete) {
-      ATREST_TRY(Undelete("rescue", inputs));
-      ATREST_TRY(Undelete("backup", today));
-    }
+    ATREST_TRY(Undelete("rescue", inputs));
+    ATREST_TRY(Undelete("backup", today));
     return std::move(found_);
   }
 

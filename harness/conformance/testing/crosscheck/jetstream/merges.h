@@ -22,7 +22,6 @@ struct MergeTrial {
   bool has_accident = false;  // See kAccidentLabel.
   bool has_partial_purge = false;
   std::vector<scenario::Step> steps = {};
-  bool has_undelete = false;  // The tool has that option.
 };
 
 // `merged` is what the output of a merge has, and `report` what the command said about it. The
