@@ -30,6 +30,7 @@ describe() {
     clang) echo "clang 14 or later (optional; the quick build needs it)" ;;
     mold) echo "mold (optional; the quick build needs it)" ;;
     python3) echo "Python 3.11 or later" ;;
+    libboost-url*) echo "the compiled library url of Boost" ;;
     libboost*) echo "Boost 1.81 or later (from 1.86 on, with its compiled library process)" ;;
     libbotan*) echo "Botan 2.19 or 3" ;;
     nlohmann-json3-dev) echo "nlohmann-json 3" ;;
@@ -50,9 +51,9 @@ if [ -r /etc/os-release ]; then
   distribution=$(. /etc/os-release && echo "${ID:-}-${VERSION_ID:-}")
 fi
 if [ "$distribution" = debian-12 ]; then
-  boost=(libboost1.81-dev) botan=libbotan-2-dev clang=14
+  boost=(libboost1.81-dev libboost-url1.81-dev) botan=libbotan-2-dev clang=14
 else
-  boost=(libboost-dev) botan=libbotan-3-dev clang=19
+  boost=(libboost-dev libboost-url-dev) botan=libbotan-3-dev clang=19
 fi
 
 programs=(g++ cmake ninja-build pkg-config ccache mold python3 "${boost[@]}" "$botan"

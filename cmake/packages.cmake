@@ -20,7 +20,7 @@ pkg_check_modules(NATS REQUIRED IMPORTED_TARGET GLOBAL libnats>=3.4)
 # Its header declares the streaming client only where this is defined.
 target_compile_definitions(PkgConfig::NATS INTERFACE NATS_HAS_STREAMING)
 add_library(atrest::nats ALIAS PkgConfig::NATS)
-find_package(Boost 1.81 REQUIRED CONFIG)
+find_package(Boost 1.81 REQUIRED CONFIG COMPONENTS url)
 # Boost.Process consists only of headers up to 1.85, and has a compiled part from 1.86 on.
 add_library(atrest::boost_process INTERFACE IMPORTED GLOBAL)
 target_link_libraries(atrest::boost_process INTERFACE Boost::headers)

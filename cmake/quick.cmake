@@ -75,7 +75,7 @@ function(atrest_precompile_all)
     FOR harness_base_options harness_cli_program atrest-load atrest-crosscheck)
   atrest_precompile(harness HEADER harness.h AFTER base
     FOR harness_running harness_exploring harness_cli_conformance
-        harness_conformance_testing_crosscheck)
+        harness_testing atrest-selftest)
   if(ATREST_TESTS)
     atrest_precompile(test HEADER test.h AFTER base
       FOR reference_test reference_transport_test tools_test harness_embedded_test)

@@ -49,6 +49,7 @@ atrest_python_test(manual SCRIPT harness/tests/usage/manual_test.py
   ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
 atrest_python_test(each_command SCRIPT harness/tests/usage/commands_test.py
   ARGS "$<TARGET_FILE:atrest>" "$<IF:$<BOOL:${ATREST_QUICK}>,quick,optimised>" LABELS nats-server)
+atrest_python_test(limits SCRIPT harness/tests/usage/limits_test.py ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(exit_codes SCRIPT harness/tests/usage/exit_codes_test.py
   ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
 atrest_python_test(scenarios_tree SCRIPT ci/data/scenarios_tree.py)
@@ -373,10 +374,9 @@ if(TARGET portable_launcher)
   atrest_python_test(portable SCRIPT packaging/portable/portable_test.py
     ARGS ${CMAKE_BINARY_DIR} ${CMAKE_COMMAND} LABELS nats-server)
 endif()
-atrest_python_test(kill_figure SCRIPT ci/data/kill_figure.py ARGS --check)
 set(prove_test SCRIPT harness/tests/conformance/prove_test.py
   ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-server>")
-atrest_python_test(prove_program ${prove_test} ProveTest FaultTest FigureTest)
+atrest_python_test(prove_program ${prove_test} ProveTest FaultTest)
 atrest_python_test(prove_gate ${prove_test} GateTest LABELS long)
 math(EXPR timeout_s "${ATREST_TEST_TIMEOUT_S} * 12")
 set_tests_properties(all_stores_of_server suite_on_postgres suite_on_mysql adapters_suites

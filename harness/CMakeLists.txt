@@ -51,13 +51,15 @@ atrest_begin_union(harness_exploring)
 atrest_add_folders(conformance/sim conformance/targets conformance/runner/capture
                    conformance/fuzz/generate conformance/fuzz/shrink conformance/fuzz/campaign
                    conformance/fuzz/compare conformance/enumeration conformance/crash
-                   conformance/prove conformance/bench conformance/answer)
+                   conformance/bench conformance/answer)
 atrest_end_union()
 set(cold harness_running harness_exploring harness_tools harness_conformance_bench_load
          harness_stores_keys)
 if(ATREST_TESTS)
-  add_subdirectory(conformance/testing/crosscheck)
-  list(APPEND cold harness_conformance_testing_crosscheck)
+  atrest_begin_union(harness_testing)
+  atrest_add_folders(conformance/testing/crosscheck conformance/prove conformance/runner/measured)
+  atrest_end_union()
+  list(APPEND cold harness_testing)
 endif()
 
 # The store tools.

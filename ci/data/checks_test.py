@@ -2,8 +2,7 @@
 """What scenarios/checks.json says is so: checks_test.py PATH-TO-ATREST [TARGET].
 
 Every id that it names exists, every cell of its matrix shows on TARGET (inproc if left out, a
-model of 0.25.6) what it says, no tampering scenario of the suite `hardening` is left out, and
-`atrest list --checks` prints all of it.
+model of 0.25.6) what it says, and no tampering scenario of the suite `hardening` is left out.
 """
 import json
 import pathlib
@@ -85,16 +84,6 @@ class ChecksTest(unittest.TestCase):
         judged = {name: outcome for name, outcome in shown.items() if outcome is not None}
         self.assertEqual(judged, {name: expected[name] for name in judged})
         self.assertGreater(len(judged), len(expected) * 9 // 10)
-
-    def test_all_of_it_is_printed(self):
-        done = subprocess.run([ATREST, "list", "--checks"], cwd=ROOT, check=True, text=True,
-                              capture_output=True, timeout=60)
-        for table in ("shipped", "ranked", "catalogue"):
-            for row in DATA[table]:
-                for name in row["by"]:
-                    self.assertIn(name, done.stdout)
-        for _, cell in cells():
-            self.assertIn(f"{cell['outcome']}  ({cell['scenario']})", done.stdout)
 
 
 if __name__ == "__main__":

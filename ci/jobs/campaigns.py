@@ -34,15 +34,15 @@ def job_campaign(run: Run) -> None:
 def job_prove(run: Run) -> None:
     """Check that the tests detect every injected fault, and accept every conforming variant."""
     run.install()
-    run.build("release", "atrest", "atrest-server")
+    run.build("release", "atrest-selftest", "atrest-server")
     REPORTS.mkdir(parents=True, exist_ok=True)
     page, json = (REPORTS.relative_to(ROOT) / f"kill_matrix.{suffix}" for suffix in ("md", "json"))
     # A trial mostly waits for its server, so more of them run than there are processors.
-    prove = [ATREST, "prove", "--jobs", min(4 * cores(), JOBS_MAX), "--quiet"]
+    prove = [f"{ATREST}-selftest", "prove", "--jobs", min(4 * cores(), JOBS_MAX), "--quiet"]
     try:
         run.step(*prove, "--markdown", page, "--json-file", json)
     finally:
-        say(f"reports: {page}, {json}; ci/data/kill_figure.py puts them into the tree")
+        say(f"reports: {page}, {json}")
     run.step(*prove, "--match", "variant/*", "--rounds", 20)
 
 

@@ -36,7 +36,6 @@ def job_deb(run: Run) -> None:
     # The packaged programs have no fault injection. Like the real server, atrest-server answers an
     # unknown option with its usage and exit code 0; an unknown fault would give 1.
     run.step("build/package/bin/atrest-server", "--fault", "no/such-fault")
-    run.step(PACKAGED, "prove", ok=(USAGE,))
     run.step(PACKAGED, "list", "--faults")
     run.step(PACKAGED, "run", "--target", "inproc", "--fault", "key/without-channel", ok=(USAGE,))
     run.step(PACKAGED, "run", "--target", "inproc", "--jobs", cores(), "--quiet")

@@ -10,10 +10,12 @@
 
 #include "reference/base/bytes.h"
 #include "reference/base/status.h"
+#include "reference/env/env.h"
 
 namespace atrest::input {
 
 Result<Bytes> ReadFile(const std::string& path, uint64_t limit);
+Result<Bytes> ReadFile(env::FileSystem& files, const std::string& path, uint64_t limit);
 
 // Returns a path under which this process and its children can read the file any number of times:
 // PATH itself, or that of a copy in memory if PATH is a pipe.

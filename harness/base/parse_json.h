@@ -4,7 +4,6 @@
 // Threads: pure functions.
 #pragma once
 
-#include <cstddef>
 #include <nlohmann/json.hpp>
 #include <string>
 #include <string_view>
@@ -13,22 +12,16 @@
 
 namespace atrest {
 
-// Deeper than any document of ours. The library can read what is deeper, but copies and prints it
-// by recursion, a frame for each level.
-inline constexpr int kNestingMax = 100;
-
 Result<nlohmann::json> ParseJsonFile(const std::string& file, std::string_view bytes);
 
 // JSON that a program writes, as it is. Errors: kInvalid, why alone.
 Result<nlohmann::json> ParseJsonMessage(std::string_view text);
 
-// Whether TEXT has more than kNestingMax levels.
-bool IsTooDeep(std::string_view text);
+// Refuses TEXT if it exceeds the nesting or the number of items of limits.h. ParseJsonMessage
+// checks only the former, because the metadata of a store may have any size.
+Status CheckJsonLimits(std::string_view text);
 
 // Parses with the members in their order, of any depth; is_discarded() where TEXT is no JSON.
 nlohmann::ordered_json ParseOrderedJson(std::string_view text);
-
-// Where byte AT of TEXT is: "line 3, column 14", both from 1, columns in characters.
-std::string PlaceOf(std::string_view text, size_t at);
 
 }  // namespace atrest

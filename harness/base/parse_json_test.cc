@@ -2,27 +2,25 @@
 
 #include <gtest/gtest.h>
 
+#include "harness/base/limits.h"
+
 namespace atrest {
 namespace {
 
 std::string ErrorOf(std::string_view bytes) { return ParseJsonFile("f", bytes).status().message(); }
 
-TEST(ParseJsonTest, TheUsualMistakesAreNamedWithTheirPlace) {
-  EXPECT_EQ(ErrorOf("{\"a\": 1,\n \"b\": [1, 2,],\n}"),
-            "f: line 2, column 13: a comma before the closing ] is one too many");
-  EXPECT_EQ(ErrorOf("{\"a\": 1,\r\n}"),
-            "f: line 2, column 1: a comma before the closing } is one too many");
-  EXPECT_EQ(ErrorOf("{\n  // what it is\n  \"a\": 1}"),
-            "f: line 2, column 3: JSON has no comments");
-  EXPECT_EQ(ErrorOf("{'a': 1}"),
-            "f: line 1, column 2: a text stands in double quotes, \"like this\"");
-  EXPECT_EQ(ErrorOf("{\"a\": [1, 2"),
-            "f: line 1, column 12: the text ends too early; is a bracket or a quote not closed?");
+TEST(ParseJsonTest, AMemberMayNotBeNamedTwice) {
   EXPECT_EQ(ErrorOf("{\"a\": 1, \"a\": 2}"), "f: member \"a\" is given twice");
   EXPECT_EQ(ErrorOf(R"([{"b": "\":\\", "a": {}, "\u0061": 2}])"), "f: member \"a\" is given twice");
-  EXPECT_EQ(ErrorOf(" \n"), "f: line 2, column 1: the file is empty");
-  EXPECT_EQ(ErrorOf("{\"a\": \"\xC3\xBC\", \"b\": \"\xFC\"}"),
-            "f: line 1, column 18: a byte that is no UTF-8; save the file as UTF-8");
+  EXPECT_EQ(ErrorOf(R"({"b": [{"b": 1}, {"c": {"d": 1, "d": 2}}]})"),
+            "f: member \"d\" is given twice");
+}
+
+TEST(ParseJsonTest, AnErrorQuotesNothing) {
+  for (const char* text : {R"({"password": "secret)", R"({"password": "secret\q"})"}) {
+    EXPECT_TRUE(ErrorOf(text).starts_with("f: line 1, column ")) << ErrorOf(text);
+    EXPECT_EQ(ErrorOf(text).find("secret"), std::string::npos) << ErrorOf(text);
+  }
 }
 
 TEST(ParseJsonTest, WhatTheLibrarySaysComesWithoutItsName) {
@@ -43,10 +41,10 @@ TEST(ParseJsonTest, NestingHasABound) {
   const auto nested = [](size_t levels) {
     return std::string(levels, '[') + std::string(levels, ']');
   };
-  EXPECT_TRUE(ParseJsonMessage(nested(kNestingMax)).ok());
+  EXPECT_TRUE(ParseJsonMessage(nested(limits::kJsonLevels)).ok());
   EXPECT_TRUE(ParseJsonMessage(R"(["\")" + std::string(1000, '[') + R"("])").ok());
   EXPECT_FALSE(ParseJsonMessage(R"(["\\",)" + nested(1000) + "]").ok());
-  for (const size_t levels : {size_t{kNestingMax} + 2, size_t{1'000'000}}) {
+  for (const size_t levels : {size_t{limits::kJsonLevels} + 2, size_t{1'000'000}}) {
     EXPECT_EQ(ParseJsonMessage(nested(levels)).status().message(),
               "it is nested more than 100 levels deep");
     EXPECT_EQ(ErrorOf(nested(levels)), "f: it is nested more than 100 levels deep");

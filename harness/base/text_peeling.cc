@@ -7,17 +7,10 @@ namespace {
 
 constexpr std::string_view kNoBreakSpace = "\u00a0";
 
-// By its mark or, for text that begins in Latin, by a zero byte.
-bool LooksLikeUtf16(std::string_view text) {
-  if (text.size() < 2) return false;
-  return text.starts_with("\xFF\xFE") || text.starts_with("\xFE\xFF") ||
-         (text[0] == '\0') != (text[1] == '\0');
-}
-
 }  // namespace
 
 std::optional<std::string> FromUtf16(std::string_view text) {
-  if (!LooksLikeUtf16(text)) return std::nullopt;
+  if (!text.starts_with("\xFF\xFE") && !text.starts_with("\xFE\xFF")) return std::nullopt;
   const auto saved = SavedText(text);
   return saved.ok() ? std::optional(saved.value()) : std::nullopt;
 }

@@ -11,7 +11,7 @@ namespace atrest::keys {
 
 // Each returns nullopt where TEXT has nothing of the kind.
 
-// UTF-16 of either order as UTF-8, its line ends as LF. nullopt too where it is not valid.
+// UTF-16 with a byte order mark as UTF-8, its line ends as LF. nullopt too where it is not valid.
 std::optional<std::string> FromUtf16(std::string_view text);
 std::optional<std::string> WithoutBom(std::string_view text);
 // Without the last line end: LF, CR LF or CR.

@@ -49,8 +49,20 @@ struct Command {
   void (*add)(options::Verb program, RunVerb& chosen);
 };
 
-// The commands of this program, in the order of the help.
-std::span<const Command> Commands();
+using MainFunction = int (*)(int argc, char** argv);
+
+struct Program {
+  std::string_view name;
+  std::string_view summary;
+  std::span<const Command> commands;  // In the order of the help.
+  // Calls the function that parses and runs the command line.
+  int (*call)(int, char**, MainFunction) = [](int argc, char** argv, MainFunction run) {
+    return run(argc, argv);
+  };
+};
+
+// Each executable defines this.
+const Program& ThisProgram();
 
 // Each adds its sub-command to PROGRAM and, once that is chosen, leaves its work in CHOSEN.
 void AddRunCommand(options::Verb program, RunVerb& chosen);
@@ -58,8 +70,6 @@ void AddCompareCommand(options::Verb program, RunVerb& chosen);
 void AddCrashCommand(options::Verb program, RunVerb& chosen);
 void AddBenchCommand(options::Verb program, RunVerb& chosen);
 void AddFuzzCommand(options::Verb program, RunVerb& chosen);
-void AddMeasuredCommand(options::Verb program, RunVerb& chosen);
-void AddProveCommand(options::Verb program, RunVerb& chosen);
 void AddJudgeCommand(options::Verb program, RunVerb& chosen);
 void AddListCommand(options::Verb program, RunVerb& chosen);
 void AddSmokeCommand(options::Verb program, RunVerb& chosen);
@@ -80,7 +90,7 @@ void AddSimulateCommand(options::Verb program, RunVerb& chosen);
 
 // Calls RUN, which parses and runs the command line. If that is an audit with --prometheus, its
 // file is written however RUN ends; see tools/metrics_file.h.
-int WithMetricsFile(int argc, char** argv, int (*run)(int argc, char** argv));
+int WithMetricsFile(int argc, char** argv, MainFunction run);
 
 // The directory with scenarios/ and fixtures/: GIVEN, or else the nearest that has both, upwards
 // from the working directory, then what was installed with this program, then upwards from where it

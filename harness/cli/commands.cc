@@ -15,12 +15,16 @@ constexpr Command kCommands[] = {
     {"backup", AddBackupCommand},     {"restore", AddRestoreCommand},
     {"move", AddMoveCommand},         {"judge", AddJudgeCommand},
     {"minimise", AddMinimiseCommand}, {"capture", AddCaptureCommand},
-    {"record", AddRecordCommand},     {"measured", AddMeasuredCommand},
-    {"prove", AddProveCommand},       {"simulate", AddSimulateCommand},
+    {"record", AddRecordCommand},     {"simulate", AddSimulateCommand},
 };
 
 }  // namespace
 
-std::span<const Command> Commands() { return kCommands; }
+const Program& ThisProgram() {
+  static constexpr Program kProgram{
+      "atrest", "Test encryption at rest in JetStream and NATS Streaming, and recover stores",
+      kCommands, WithMetricsFile};
+  return kProgram;
+}
 
 }  // namespace atrest::cli

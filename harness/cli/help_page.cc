@@ -2,11 +2,12 @@
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
-#include <cctype>
+#include <boost/algorithm/string/case_conv.hpp>
 #include <sstream>
 #include <string_view>
 #include <vector>
 
+#include "harness/base/terminal.h"
 #include "harness/base/text.h"
 #include "harness/cli/help_texts.h"
 #include "harness/cli/number_values.h"
@@ -15,31 +16,11 @@
 namespace atrest::cli {
 namespace {
 
-constexpr size_t kWidth = 80;
 constexpr size_t kColumn = 24;  // where descriptions begin
 constexpr size_t kVerbColumn = 12;
 constexpr size_t kExitCodeColumn = 6;
 constexpr size_t kExampleColumn = 6;
 constexpr char kRange[] = " in [";
-
-// TEXT in lines that end before kWidth, all but the first indented; the first begins at AT.
-std::string Wrapped(const std::string& text, size_t at, size_t indent) {
-  std::string out;
-  std::istringstream words(text);
-  for (std::string word; words >> word;) {
-    const bool is_first = out.empty();
-    if (!is_first && at + 1 + word.size() >= kWidth) {
-      out += "\n" + std::string(indent, ' ');
-      at = indent;
-    } else if (!is_first) {
-      out += ' ';
-      ++at;
-    }
-    out += word;
-    at += word.size();
-  }
-  return out;
-}
 
 // A name and what it means, in two columns.
 std::string Row(const std::string& name, const std::string& what, size_t column = kColumn) {
@@ -47,7 +28,7 @@ std::string Row(const std::string& name, const std::string& what, size_t column 
   if (what.empty()) return row + "\n";
   if (row.size() + 2 > column) row += "\n";
   const size_t last = row.size() - (row.rfind('\n') + 1);
-  return row + std::string(column - last, ' ') + Wrapped(what, column, column) + "\n";
+  return row + std::string(column - last, ' ') + terminal::Wrap(what, column, column) + "\n";
 }
 
 // The summary as a sentence, then the other paragraphs of the description.
@@ -56,7 +37,7 @@ std::string Description(const std::string& description) {
   std::istringstream lines(description);
   for (std::string paragraph; std::getline(lines, paragraph);) {
     if (paragraph.empty()) continue;
-    text += "\n" + Wrapped(text.empty() ? paragraph + "." : paragraph, 0, 0) + "\n";
+    text += "\n" + terminal::Wrap(text.empty() ? paragraph + "." : paragraph, 0, 0) + "\n";
   }
   return text;
 }
@@ -77,11 +58,6 @@ std::string Verbs(const CLI::App& app, const std::string& command) {
   }
   if (text.empty()) return text;
   return text + "\nRun `" + command + " COMMAND --help` for the details of a command.\n";
-}
-
-std::string UpperCase(std::string text) {
-  for (char& c : text) c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
-  return text;
 }
 
 bool IsFlag(const CLI::Option& option) { return option.get_items_expected_max() == 0; }
@@ -197,7 +173,8 @@ std::string ShortHelpPage(const CLI::App& app, const std::string& command) {
 
 std::string SynopsisOf(const CLI::App& verb, const CLI::Option& option) {
   const bool is_many = option.get_expected_max() >= CLI::detail::expected_max_vector_size;
-  if (IsPositional(option)) return UpperCase(option.get_name(true)) + (is_many ? "..." : "");
+  if (IsPositional(option))
+    return boost::to_upper_copy(option.get_name(true)) + (is_many ? "..." : "");
   const std::string names = Join(ShownNamesOf(verb, option));
   if (IsFlag(option)) return names;
   const std::string type = option.get_type_name();

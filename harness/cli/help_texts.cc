@@ -163,16 +163,6 @@ constexpr VerbText kVerbs[] = {
      "Runs a scenario twice against a server that you trust (the target). Whatever is observed in "
      "both runs becomes the expected result of the scenario and replaces any existing "
      "expectations. Review the output before you use it as a test."},
-    {"measured", kDevelopers,
-     "The directory fixtures/ contains stores and client sessions that were recorded from "
-     "NATS Streaming 0.25.6, together with that server's responses. This command repeats "
-     "each recorded case against the server under test (the target) and reports every response "
-     "that differs."},
-    {"prove", kDevelopers,
-     "Tests atrest itself. The reference server (atrest-server) has deliberate bugs, called "
-     "faults, that can be switched on one at a time. The harness must detect every fault. The "
-     "server also has conforming variants, which behave differently but correctly, and the harness "
-     "must accept all of them. `atrest list --faults` describes both."},
     {"simulate", kDevelopers,
      "Runs a cluster of reference servers (atrest-server) in one process, with a simulated clock, "
      "network and disks. Clients publish and subscribe while faults such as crashes and network "
@@ -246,12 +236,6 @@ constexpr VerbExample kExamples[] = {
     {"bench",
      {"atrest bench --target my-server.json --against reference --backend postgres",
       "Compare two servers on one private PostgreSQL with default settings."}},
-    {"prove",
-     {"atrest prove --quick --target inproc",
-      "Check that each fault in the storage layer is detected."}},
-    {"prove",
-     {"atrest prove --quick --match 'sql/*'",
-      "Check that each fault in the SQL store is detected, on PostgreSQL or MariaDB."}},
     {"judge",
      {"atrest judge saved-run", "Report the results of `atrest run --keep saved-run` again."}},
     {"judge",
@@ -272,9 +256,6 @@ constexpr VerbExample kExamples[] = {
     {"fuzz",
      {"atrest fuzz --target nats-server --property '*/history' --cases 5 --steps 300",
       "Run five long operation sequences that mix the features of JetStream."}},
-    {"measured",
-     {"atrest measured 'stores/*' --target reference",
-      "Check that the target reads the recorded stores as NATS Streaming 0.25.6 did."}},
     {"smoke", {"atrest smoke --target 'stdio:python3 adapter.py'", "Check an adapter."}},
     {"smoke", {"atrest smoke --target ./my-server.json", "Check a target file."}},
     {"list", {"atrest list 'crypto/*'", "List the scenarios about encryption."}},
@@ -371,15 +352,14 @@ constexpr VerbExitCode kExitCodes[] = {
      {"64",
       "The input is not a store, atrest cannot test this configuration, or there is not enough "
       "space for a copy."}},
-    {"run crash judge fuzz measured", {"0", "There was no failure, apart from known defects."}},
+    {"run crash judge fuzz", {"0", "There was no failure, apart from known defects."}},
     {"run crash judge",
      {"1", "A failure is not a known defect, or the results do not match your list."}},
     {"fuzz", {"1", "A failure is not a known defect."}},
-    {"measured", {"1", "A response differs from that of NATS Streaming 0.25.6."}},
-    {"run crash judge fuzz measured",
+    {"run crash judge fuzz",
      {"2",
       "There was no failure, but a result was inconclusive, for example because of a timeout."}},
-    {"run crash judge fuzz measured", {"3", "Nothing was run."}},
+    {"run crash judge fuzz", {"3", "Nothing was run."}},
     {"replay", {"0", "The bug is absent."}},
     {"replay", {"1", "The bug is present."}},
     {"replay", {"2", "The test is inconclusive, for example because the server cannot run it."}},
@@ -398,8 +378,7 @@ constexpr VerbExitCode kExitCodes[] = {
     {"bench", {"0", "The measurement was completed."}},
     {"bench", {"1", "A server lost, changed or rejected a message, or stored it in plaintext."}},
     {"bench", {"2", "A server refused to start, or stored nothing on disk."}},
-    {"bench",
-     {"64", "The command line is invalid, or a target is not a server program."}},
+    {"bench", {"64", "The command line is invalid, or a target is not a server program."}},
     {"minimise", {"0", "The reduced scenario was written."}},
     {"minimise",
      {"2", "The scenario is inconclusive, or its failure did not repeat; try --confirm."}},
@@ -409,9 +388,6 @@ constexpr VerbExitCode kExitCodes[] = {
     {"record", {"0", "The scenario was written."}},
     {"record",
      {"2", "The target could not complete the scenario, or there was nothing to record."}},
-    {"prove", {"0", "Every fault was detected, and every conforming variant was accepted."}},
-    {"prove", {"1", "A fault was missed, or a conforming variant was rejected."}},
-    {"prove", {"3", "No fault matches."}},
     {"simulate", {"0", "All checks passed."}},
     {"simulate",
      {"1", "A check failed; for example, a message was lost or the cluster did not recover."}},

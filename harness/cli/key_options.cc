@@ -4,13 +4,13 @@
 #include <filesystem>
 
 #include "harness/base/input_file.h"
+#include "harness/base/limits.h"
 #include "harness/cli/command.h"
 #include "harness/stores/keys/new_key.h"
 
 namespace atrest::cli {
 namespace {
 
-constexpr uint64_t kKeyFileMax = 1u << 20;
 
 stores::Secret KeyFromEnvironment(const std::string& name, const std::string& option) {
   const char* value = std::getenv(name.c_str());
@@ -30,7 +30,7 @@ stores::Secret KeyFromFile(const std::string& path, const std::string& option = 
       !(directory.has_relative_path() && std::filesystem::is_directory(directory, error))) {
     throw CommandError{ExitCode::kUsage, "the key file named by " + option + " does not exist"};
   }
-  return stores::Secret(ValueOr(input::ReadFile(path, kKeyFileMax)));
+  return stores::Secret(ValueOr(input::ReadFile(path, limits::kSmallFileBytes)));
 }
 
 // Adds the options STEM-file, STEM-env and STEM. Keys are numbered in the order given across the

@@ -80,7 +80,7 @@ void PrintError(const std::string& message) {
 
 int MainOrError(int argc, char** argv) {
   try {
-    return atrest::cli::WithMetricsFile(argc, argv, Main);
+    return atrest::cli::ThisProgram().call(argc, argv, Main);
   } catch (const atrest::cli::CommandError& error) {
     PrintError(error.message);
     return static_cast<int>(error.code);

@@ -22,7 +22,7 @@ struct TimeType {
   std::string_view type;
   std::string_view unit;
 };
-constexpr TimeType kTimeTypes[] = {{kSeconds, "s"}, {kMilliseconds, "ms"}, {kMicroseconds, "us"}};
+constexpr TimeType kTimeTypes[] = {{kSeconds, "s"}, {kMilliseconds, "ms"}};
 
 double MicrosecondsIn(std::string_view unit) {
   const auto* const found = std::ranges::find(kUnits, unit, &Unit::name);
@@ -34,11 +34,6 @@ bool IsDigits(std::string_view text) {
 }
 
 [[noreturn]] void Refuse(const std::string& why) { throw CLI::ValidationError(why); }
-
-// Digits in front of which no zero means "octal".
-std::string WithoutZeros(const std::string& digits) {
-  return digits.substr(std::min(digits.find_first_not_of('0'), digits.size() - 1));
-}
 
 std::string Number(const std::string& text, uint64_t max) {
   if (text.starts_with('-')) Refuse("the number must not be negative: " + text);
@@ -55,7 +50,7 @@ std::string Number(const std::string& text, uint64_t max) {
 }
 
 std::string Time(const std::string& text, const std::string& own_unit) {
-  if (IsDigits(text)) return Number(WithoutZeros(text), std::numeric_limits<int64_t>::max());
+  if (IsDigits(text)) return Number(text, std::numeric_limits<int64_t>::max());
   const size_t unit_at = std::min(text.find_first_not_of("0123456789."), text.size());
   double number = 0;
   const auto parsed = std::from_chars(text.data(), text.data() + unit_at, number);

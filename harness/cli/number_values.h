@@ -15,7 +15,6 @@ namespace atrest::cli {
 // Type names that make an option one for a time, which then may have a unit: "90s", "1.5h".
 inline constexpr char kSeconds[] = "SECONDS";
 inline constexpr char kMilliseconds[] = "MILLISECONDS";
-inline constexpr char kMicroseconds[] = "MICROSECONDS";
 
 bool IsTime(const CLI::Option& option);
 // Of a time without a unit: "s", "ms", "us"; "" for an option that is none.

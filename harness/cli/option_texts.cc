@@ -26,7 +26,7 @@ constexpr OptionSet kValueNames[] = {
      "--stream --suite"},
     {"NAMES", "--features --inject"},
     {"PATH", "--out"},
-    {"PATTERN", "--match --property"},
+    {"PATTERN", "--property"},
     {"POSITION", "--rewind"},
     {"PROGRAM", "--older-server --server --server-a --server-b"},
     {"TARGET", "--target"},
@@ -86,8 +86,6 @@ constexpr OptionSet kShortHelp[] = {
     {"minimise", "--target --server --out --time"},
     {"capture", "--key-file --out"},
     {"record", "--target --server --out"},
-    {"measured", "--target --server --jobs"},
-    {"prove", "--match --quick --jobs"},
     {"simulate", "--seed --seeds --inject --trace --jobs"},
 };
 

@@ -104,8 +104,8 @@ std::string WhyKeyMayBeSplit(const std::vector<std::string>& words, const CLI::A
 
 // FIRST is the first argument. If it names a command, the parser has only that one.
 std::unique_ptr<CLI::App> MakeParser(std::string_view first, bool is_help_short, RunVerb& chosen) {
-  auto parser = std::make_unique<CLI::App>(
-      "Test encryption at rest in JetStream and NATS Streaming, and recover stores", "atrest");
+  const auto& [name, summary, commands, call] = ThisProgram();
+  auto parser = std::make_unique<CLI::App>(std::string(summary), std::string(name));
   CLI::App& app = *parser;
   app.set_version_flag("--version", std::string("atrest ") + suite::kVersion,
                        "Print the version and exit");
@@ -116,8 +116,8 @@ std::unique_ptr<CLI::App> MakeParser(std::string_view first, bool is_help_short,
   });
   const options::Verb program(&app);
   // Setting up all commands costs more than inspecting a small store.
-  const bool is_named = std::ranges::count(Commands(), first, &Command::name) > 0;
-  for (const Command& command : Commands()) {
+  const bool is_named = std::ranges::count(commands, first, &Command::name) > 0;
+  for (const Command& command : commands) {
     if (!is_named || command.name == first) command.add(program, chosen);
   }
   for (CLI::App* verb : app.get_subcommands({})) {
@@ -127,7 +127,7 @@ std::unique_ptr<CLI::App> MakeParser(std::string_view first, bool is_help_short,
   }
   options::AddOptionsJson(app, ShownNamesOf);
   TakeNumbersAsWritten(app);
-  Describe(app, "");
+  if (name == "atrest") Describe(app, "");
   for (CLI::App* verb : app.get_subcommands({})) Describe(*verb, verb->get_name());
   return parser;
 }
@@ -146,7 +146,7 @@ std::string WhyRefused(const CLI::App& parser, const std::string& first,
           extra, [](const std::string& word) { return word.starts_with('-'); });
       why = WhyExtra(option == extra.end() ? extra.front() : *option, verb);
     }
-    return why + "\nRun `atrest " + verb.get_name() + " --help` for usage.";
+    return why + "\nRun `" + parser.get_name() + " " + verb.get_name() + " --help` for usage.";
   }
   std::vector<std::string> names;
   for (const CLI::App* verb : parser.get_subcommands({})) names.push_back(verb->get_name());
@@ -156,7 +156,7 @@ std::string WhyRefused(const CLI::App& parser, const std::string& first,
   const bool may_quote = first.find_first_of("@=") == std::string::npos;
   if (!first.empty() && !first.starts_with('-') && may_quote)
     why = "there is no command \"" + first + "\"" + DidYouMean(first, names);
-  return why + "\nRun `atrest --help` for a list of commands.";
+  return why + "\nRun `" + parser.get_name() + " --help` for a list of commands.";
 }
 
 bool StartsTargets(const CLI::App& parser) {

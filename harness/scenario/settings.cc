@@ -157,6 +157,14 @@ void Reset(Settings& settings, const Setting& setting) {
   std::visit([&](const auto member) { settings.*member = Settings().*member; }, setting.member);
 }
 
+void CopyEncryption(const Settings& from, Settings& settings) {
+  settings.encrypt = from.encrypt;
+  for (const auto member : {&Settings::cipher, &Settings::key_variable, &Settings::key_option,
+                            &Settings::previous_key, &Settings::key_spelling, &Settings::key_source,
+                            &Settings::previous_key_spelling, &Settings::previous_key_source})
+    settings.*member = from.*member;
+}
+
 Settings Reloaded(Settings running, const Reload& reload) {
   const std::optional<std::string> config = running.config;
   for (const Setting& setting : AllSettings()) {

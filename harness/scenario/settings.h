@@ -63,6 +63,9 @@ void Set(Settings& settings, const Setting& setting, const SettingValue& value);
 // As if it were never given.
 void Reset(Settings& settings, const Setting& setting);
 
+// Gives `settings` the keys and the cipher of `from`.
+void CopyEncryption(const Settings& from, Settings& settings);
+
 // Returns the settings that `reload` writes for a server that runs with `running`. A setting that
 // the step gives replaces the old one, except that `accounts` and `config` are appended.
 Settings Reloaded(Settings running, const Reload& reload);

@@ -12,6 +12,13 @@ std::string ToBase64(ByteView bytes) {
   return std::string(AsText(ByteView(text).first(static_cast<size_t>(size))));
 }
 
+std::string ForUrls(std::string text) {
+  std::ranges::replace(text, '+', '-');
+  std::ranges::replace(text, '/', '_');
+  std::erase(text, '=');
+  return text;
+}
+
 std::optional<Bytes> FromBase64(const std::string& text) {
   Bytes bytes(text.size() / 4 * 3);
   const int size =

@@ -10,6 +10,8 @@
 namespace atrest::stores {
 
 std::string ToBase64(ByteView bytes);
+// Returns base64 TEXT in the alphabet for URLs, without padding.
+std::string ForUrls(std::string text);
 // nullopt unless TEXT is what ToBase64 gives of some bytes.
 std::optional<Bytes> FromBase64(const std::string& text);
 

@@ -13,11 +13,6 @@ Inflater::Inflater(Format format) : stream_(std::make_unique<z_stream>()) {
   if (inflateInit2(stream_.get(), window_bits) != Z_OK) throw std::bad_alloc();
 }
 
-Inflater::Inflater(const Inflater& other)
-    : stream_(std::make_unique<z_stream>()), is_between_members_(other.is_between_members_) {
-  if (inflateCopy(stream_.get(), other.stream_.get()) != Z_OK) throw std::bad_alloc();
-}
-
 Inflater::~Inflater() { inflateEnd(stream_.get()); }
 
 Inflater::Step Inflater::Inflate(ByteView input, std::span<uint8_t> output) {

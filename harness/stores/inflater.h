@@ -25,8 +25,7 @@ class Inflater {
   };
 
   explicit Inflater(Format format);
-  // The copy continues from the same place.
-  Inflater(const Inflater& other);
+  Inflater(const Inflater&) = delete;
   Inflater& operator=(const Inflater&) = delete;
   ~Inflater();
 

@@ -1,5 +1,5 @@
 // Decompresses Zstandard frames step by step, and verifies the checksums of those that have one.
-// It is used like an Inflater, whose members correspond to frames, but it cannot be copied.
+// It is used like an Inflater, whose members correspond to frames.
 // Memory: the window of a frame, which may be up to 128 MiB, as for the zstd program.
 // Errors: damage is reported in the result; std::bad_alloc. Threads: one at a time.
 #pragma once

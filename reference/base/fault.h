@@ -1,5 +1,5 @@
 // Deliberate defects of the reference, and lawful differences from it ("variants"), that
-// `atrest prove` and `--fault NAME` switch on one at a time: a harness is worth what it catches.
+// `atrest-selftest prove` and `--fault NAME` switch on one at a time: a harness is worth what it catches.
 // A row in faults_AREA.inc says what each is; the code it changes asks for it by name:
 //     if (fault::On(Fault::kKeyWithoutChannel)) channel = "";
 // On() is false, and the branch gone, where ATREST_FAULTS is not defined (packages). Else it is one
@@ -57,6 +57,7 @@ struct Row {
 
 // Whether any can be switched on.
 bool AreBuiltIn();
+inline constexpr char kNotBuiltIn[] = "this program was built without faults (ATREST_FAULTS)";
 // In the order of the table, also where they are compiled out.
 std::span<const Row> Rows();
 // nullptr if there is none of that name that can be switched on.

@@ -30,8 +30,6 @@ TEST(SavedTextTest, Utf16OfEitherOrderIsRead) {
                  "a\0\r\0\n\0\xE9\0"s),
             "a\n\xC3\xA9");
   EXPECT_EQ(Read("\xFE\xFF\0a\0\r\0\n\0\xE9"s), "a\n\xC3\xA9");
-  EXPECT_EQ(Read("a\0b\0"s), "ab");
-  EXPECT_EQ(Read("\0a\0b"s), "ab");
   EXPECT_EQ(Read("\xFE\xFF\xD8\x3D\xDD\x11\x20\xAC"s), "\xF0\x9F\x94\x91\xE2\x82\xAC");
   EXPECT_EQ(Read("\xFF\xFE"), "");
 }
@@ -46,7 +44,7 @@ TEST(SavedTextTest, HalfACharacterIsAnErrorThatNamesTheEncoding) {
 
 TEST(SavedTextTest, OtherBytesStayAsTheyAre) {
   EXPECT_EQ(Read("caf\xE9\n"), "caf\xE9\n");
-  EXPECT_EQ(Read("\0\0"s), "\0\0"s);
+  EXPECT_EQ(Read("\0a\0b"s), "\0a\0b"s);
 }
 
 }  // namespace

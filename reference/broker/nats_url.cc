@@ -4,9 +4,9 @@
 #include <optional>
 
 #include "reference/base/assign.h"
-#include "reference/base/bytes.h"
 #include "reference/base/go_quote.h"
 #include "reference/base/host_port.h"
+#include "reference/base/percent_coding.h"
 #include "reference/base/utf8.h"
 
 namespace atrest::broker {
@@ -32,9 +32,10 @@ Result<uint16_t> ParsePort(const std::string& text, const std::string& url) {
 
 Status TakeCredentials(std::string_view credentials, const std::string& text, NatsUrl& url) {
   const size_t colon = credentials.find(':');
-  const auto first = UnescapeUrl(credentials.substr(0, colon));
-  const auto second =
-      colon == std::string_view::npos ? std::string() : UnescapeUrl(credentials.substr(colon + 1));
+  const auto first = PercentDecoded(credentials.substr(0, colon));
+  const auto second = colon == std::string_view::npos
+                          ? std::string()
+                          : PercentDecoded(credentials.substr(colon + 1));
   if (!first || !second) return Invalid("parse " + GoQuote(text) + ": invalid URL escape");
   url.has_credentials = true;
   if (colon == std::string_view::npos) {
@@ -80,21 +81,6 @@ std::string Trim(std::string_view text) {
 }
 
 }  // namespace
-
-std::optional<std::string> UnescapeUrl(std::string_view text) {
-  std::string plain;
-  for (size_t at = 0; at < text.size(); ++at) {
-    if (text[at] != '%') {
-      plain += text[at];
-      continue;
-    }
-    const auto byte = at + 2 < text.size() ? FromHex(text.substr(at + 1, 2)) : std::nullopt;
-    if (!byte) return std::nullopt;
-    plain += AsText(*byte);
-    at += 2;
-  }
-  return plain;
-}
 
 Result<std::vector<NatsUrl>> ParseNatsUrls(const std::string& value) {
   std::vector<std::string> texts;

@@ -30,9 +30,6 @@ struct NatsUrl {
 // port; any other is scheme://host:port.
 Result<std::vector<NatsUrl>> ParseNatsUrls(const std::string& value);
 
-// What %XX in TEXT stand for; nullopt if one is wrong.
-std::optional<std::string> UnescapeUrl(std::string_view text);
-
 // TEXT with "[REDACTED]" in place of its credentials.
 std::string RedactUrl(const std::string& text);
 

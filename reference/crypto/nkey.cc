@@ -12,6 +12,8 @@
 #include <memory>
 #include <vector>
 
+#include "reference/crypto/base64.h"
+
 namespace atrest::crypto {
 namespace {
 
@@ -148,7 +150,7 @@ std::string SignNonce(const Secret& seed, std::string_view nonce) {
 }
 
 std::string Base64Url(ByteView bytes) {
-  std::string text = Botan::base64_encode(bytes.data(), bytes.size());
+  std::string text = ToBase64(bytes);
   std::ranges::replace(text, '+', '-');
   std::ranges::replace(text, '/', '_');
   std::erase(text, '=');

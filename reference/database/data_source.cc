@@ -7,6 +7,7 @@
 
 #include "reference/base/bytes.h"
 #include "reference/base/host_port.h"
+#include "reference/base/percent_coding.h"
 
 namespace atrest::database {
 namespace {
@@ -114,21 +115,10 @@ Result<DataSource> Finish(DataSource source) {
   return source;
 }
 
-Result<std::string> PercentDecoded(std::string_view text, bool plus_is_space = false) {
-  std::string decoded;
-  for (size_t i = 0; i < text.size(); ++i) {
-    if (text[i] != '%') {
-      decoded += plus_is_space && text[i] == '+' ? ' ' : text[i];
-      continue;
-    }
-    const auto byte = FromHex(text.substr(i + 1, 2));
-    if (!byte || byte->size() != 1 || byte->front() == 0) {
-      return BadSource("invalid URL escape in the data source");
-    }
-    decoded += AsText(*byte);
-    i += 2;
-  }
-  return decoded;
+Result<std::string> Unescaped(std::string_view text, bool plus_is_space = false) {
+  const auto decoded = PercentDecoded(text, plus_is_space);
+  if (decoded && decoded->find('\0') == kNowhere) return *decoded;
+  return BadSource("invalid URL escape in the data source");
 }
 
 Status ParseQuery(std::string_view query, Settings& settings) {
@@ -137,7 +127,7 @@ Status ParseQuery(std::string_view query, Settings& settings) {
     TakePrefix(query, "&");
     const std::string name(TakeUntil(pair, "="));
     if (!TakePrefix(pair, "=")) continue;
-    auto value = PercentDecoded(pair, true);
+    auto value = Unescaped(pair, true);
     if (!value.ok()) return value.status();
     settings[name] = std::move(value).value();
   }
@@ -178,7 +168,7 @@ Result<Settings> ParseUrl(std::string_view text) {
                                                                        {"dbname", path}};
   Settings settings;
   for (const auto& [name, part] : parts) {
-    auto value = PercentDecoded(part);
+    auto value = Unescaped(part);
     if (!value.ok()) return value.status();
     settings[name] = std::move(value).value();
   }

@@ -1,5 +1,7 @@
 #include "reference/env/env.h"
 
+#include <algorithm>
+
 #include "reference/base/assign.h"
 
 namespace atrest::env {
@@ -10,17 +12,23 @@ Status File::AppendPieces(std::span<const ByteView> pieces) {
   return Append(whole);
 }
 
+Result<Bytes> File::ReadUpTo(uint64_t count) {
+  ATREST_ASSIGN(const auto size, Size());
+  Bytes bytes(static_cast<size_t>(std::min(size, count)));
+  ATREST_ASSIGN(const auto read, ReadAt(0, bytes));
+  bytes.resize(read);
+  return bytes;
+}
+
 Result<Bytes> ReadWhole(FileSystem& files, const std::string& path, uint64_t limit) {
   ATREST_ASSIGN(auto file, files.Open(path, FileSystem::Mode::kRead));
   ATREST_ASSIGN(const auto size, file->Size());
-  if (size > limit) {
-    return Status(Code::kCorrupt, "read " + path + ": " + std::to_string(size) +
-                                      " bytes are more than the limit of " + std::to_string(limit));
+  if (size <= limit) {
+    auto bytes = file->ReadUpTo(limit + (limit < UINT64_MAX ? 1 : 0));
+    if (!bytes.ok() || bytes.value().size() <= limit) return bytes;
   }
-  Bytes bytes(static_cast<size_t>(size));
-  ATREST_ASSIGN(const auto count, file->ReadAt(0, bytes));
-  bytes.resize(count);
-  return bytes;
+  return Status(Code::kCorrupt, "read " + path + ": it is larger than the limit of " +
+                                    std::to_string(limit) + " bytes");
 }
 
 Status WriteWhole(FileSystem& files, const std::string& path, ByteView bytes) {

@@ -34,6 +34,8 @@ class File {
   virtual ~File() = default;
   // Reads up to INTO.size() bytes at OFFSET; fewer only at the end of the file, 0 at or behind it.
   virtual Result<size_t> ReadAt(uint64_t offset, std::span<uint8_t> into) const = 0;
+  // Reads a file that has just been opened to its end, but no more than COUNT bytes.
+  virtual Result<Bytes> ReadUpTo(uint64_t count);
   // Null where the file cannot be mapped: ReadAt does then. REQUIRES: the bytes are in the file.
   virtual std::unique_ptr<Mapping> Map(uint64_t /*offset*/, size_t /*size*/) const { return {}; }
   // Writes all of BYTES at OFFSET, growing the file (with zeros in between) where needed.
@@ -113,7 +115,7 @@ struct Env {
   Entropy& entropy;
 };
 
-// All of a file's bytes. Fails with kCorrupt if it is larger than LIMIT bytes.
+// All bytes of a file or a pipe. Fails with kCorrupt if it is larger than LIMIT bytes.
 Result<Bytes> ReadWhole(FileSystem& files, const std::string& path, uint64_t limit);
 // Makes PATH hold exactly BYTES; not atomic, not synced.
 Status WriteWhole(FileSystem& files, const std::string& path, ByteView bytes);

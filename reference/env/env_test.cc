@@ -27,7 +27,7 @@ TEST(ReadWholeTest, RefusesMoreThanTheLimit) {
   ASSERT_TRUE(WriteWhole(files, "a", AsBytes("12345")).ok());
   const Status status = ReadWhole(files, "a", 4).status();
   EXPECT_EQ(status.code(), Code::kCorrupt);
-  EXPECT_EQ(status.message(), "read a: 5 bytes are more than the limit of 4");
+  EXPECT_EQ(status.message(), "read a: it is larger than the limit of 4 bytes");
 }
 
 TEST(ReadWholeTest, PassesFailuresOn) {

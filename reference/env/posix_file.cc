@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <array>
 #include <climits>
 #include <utility>
 #include <vector>
@@ -29,6 +30,7 @@ class PosixFile : public File {
   std::unique_ptr<Mapping> Map(uint64_t offset, size_t size) const override {
     return MapPosixFile(descriptor_, offset, size);
   }
+  Result<Bytes> ReadUpTo(uint64_t count) override;
   Status WriteAt(uint64_t offset, ByteView bytes) override;
   Status Append(ByteView bytes) override;
   Status AppendPieces(std::span<const ByteView> pieces) override;
@@ -60,6 +62,21 @@ Result<size_t> PosixFile::ReadAt(uint64_t offset, std::span<uint8_t> into) const
     done += static_cast<size_t>(count);
   }
   return done;
+}
+
+// The size of a pipe is unknown, and so is that of many files in /proc.
+Result<Bytes> PosixFile::ReadUpTo(uint64_t count) {
+  if (const auto size = Size(); !size.ok() || size.value() > 0) return File::ReadUpTo(count);
+  Bytes bytes;
+  std::array<uint8_t, 4096> piece;
+  while (bytes.size() < count) {
+    const size_t wanted = std::min<uint64_t>(piece.size(), count - bytes.size());
+    const ssize_t read = Uninterrupted([&] { return ::read(descriptor_, piece.data(), wanted); });
+    if (read < 0) return SystemError("read", path_, errno);
+    if (read == 0) break;
+    bytes.insert(bytes.end(), piece.begin(), piece.begin() + read);
+  }
+  return bytes;
 }
 
 // Appending is left to the kernel, so that the records of two processes on one file never overlap.

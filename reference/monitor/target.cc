@@ -1,31 +1,13 @@
 #include "reference/monitor/target.h"
 
 #include <algorithm>
-#include <charconv>
 #include <system_error>
 #include <utility>
 
+#include "reference/base/percent_coding.h"
+
 namespace atrest::monitor {
 namespace {
-
-// PLUS_IS_BLANK: as in queries.
-std::optional<std::string> Unescape(std::string_view text, bool plus_is_blank) {
-  std::string plain;
-  for (size_t i = 0; i < text.size(); ++i) {
-    if (text[i] != '%') {
-      plain += text[i] == '+' && plus_is_blank ? ' ' : text[i];
-      continue;
-    }
-    const std::string_view digits = text.substr(i + 1, 2);
-    uint8_t byte = 0;
-    const auto [end, error] =
-        std::from_chars(digits.data(), digits.data() + digits.size(), byte, 16);
-    if (digits.size() != 2 || error != std::errc() || end != digits.data() + 2) return std::nullopt;
-    plain += static_cast<char>(byte);
-    i += 2;
-  }
-  return plain;
-}
 
 // Up to END, which is taken away with it.
 std::string_view Cut(std::string_view& rest, char end) {
@@ -39,8 +21,8 @@ std::map<std::string, std::string> ParseQuery(std::string_view query) {
   while (!query.empty()) {
     std::string_view value = Cut(query, '&');
     if (value.empty() || value.find(';') != std::string_view::npos) continue;
-    auto name = Unescape(Cut(value, '='), true);
-    auto plain = Unescape(value, true);
+    auto name = PercentDecoded(Cut(value, '='), true);
+    auto plain = PercentDecoded(value, true);
     if (name && plain) parameters.emplace(*std::move(name), *std::move(plain));
   }
   return parameters;
@@ -74,7 +56,7 @@ std::optional<Target> ParseTarget(std::string_view text) {
     text.remove_prefix(scheme + 3);
     text.remove_prefix(std::min(text.find('/'), text.size()));
   }
-  auto path = Unescape(Cut(text, '?'), false);
+  auto path = PercentDecoded(Cut(text, '?'), false);
   if (!path) return std::nullopt;
   return Target{*std::move(path), ParseQuery(text)};
 }

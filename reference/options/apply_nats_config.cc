@@ -9,6 +9,7 @@
 #include "reference/base/go_duration.h"
 #include "reference/base/go_quote.h"
 #include "reference/base/host_port.h"
+#include "reference/base/percent_coding.h"
 #include "reference/base/utf8.h"
 #include "reference/options/config_value.h"
 #include "reference/options/go_values.h"
@@ -86,23 +87,6 @@ constexpr RefusedKeys kRefusedInCluster[] = {
     {"no_advertise", IsFalse},
     {"connect_retries", IsNever},
 };
-
-// TEXT as it stands in a URL.
-std::string Escaped(std::string_view text) {
-  constexpr char kDigits[] = "0123456789ABCDEF";
-  std::string escaped;
-  for (const char c : text) {
-    const bool is_plain =
-        (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
-    if (is_plain) {
-      escaped += c;
-    } else {
-      const auto byte = static_cast<unsigned char>(c);
-      escaped.append({'%', kDigits[byte >> 4], kDigits[byte & 15]});
-    }
-  }
-  return escaped;
-}
 
 // Numbers of the embedded server of which 0 is the default.
 constexpr int64_t Options::*kZeroIsDefault[] = {
@@ -339,7 +323,8 @@ void Reader::Cluster(const ConfigMember& section) {
   for (const ConfigMember& member : *map) ClusterKey(member, given);
   if (given.port == 0) return;
   const std::string login =
-      given.user.empty() ? "" : Escaped(given.user) + ":" + Escaped(given.password) + "@";
+      given.user.empty() ? ""
+                         : PercentEncoded(given.user) + ":" + PercentEncoded(given.password) + "@";
   options_.cluster_url = "nats://" + login + JoinHostPort(given.host, given.port);
 }
 

@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "reference/base/json.h"
+#include "reference/crypto/base64.h"
 #include "reference/wire/json_text.h"
 
 namespace atrest::raftlog {
@@ -11,44 +12,8 @@ namespace {
 
 using Kind = Json::Kind;
 
-constexpr std::string_view kBase64 =
-    "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-
-std::string ToBase64(ByteView bytes) {
-  std::string text;
-  for (size_t at = 0; at < bytes.size(); at += 3) {
-    uint32_t group = 0;
-    for (size_t i = 0; i < 3; ++i)
-      group = group << 8 | (at + i < bytes.size() ? bytes[at + i] : 0u);
-    for (size_t i = 0; i < 4; ++i) {
-      text.push_back(at + i <= bytes.size() ? kBase64[group >> (18 - 6 * i) & 0x3F] : '=');
-    }
-  }
-  return text;
-}
-
-// Four characters at a time, padding at the end.
-std::optional<Bytes> FromBase64(std::string_view text) {
-  if (text.size() % 4 != 0) return std::nullopt;
-  Bytes bytes;
-  for (size_t at = 0; at < text.size(); at += 4) {
-    std::string_view group = text.substr(at, 4);
-    while (at + 4 == text.size() && group.size() > 2 && group.back() == '=') group.remove_suffix(1);
-    uint32_t value = 0;
-    for (size_t i = 0; i < 4; ++i) {
-      const size_t digit = i < group.size() ? kBase64.find(group[i]) : 0;
-      if (digit == kBase64.npos) return std::nullopt;
-      value = value << 6 | static_cast<uint32_t>(digit);
-    }
-    for (size_t i = 0; i + 1 < group.size(); ++i) {
-      bytes.push_back(static_cast<uint8_t>(value >> (16 - 8 * i)));
-    }
-  }
-  return bytes;
-}
-
 std::string BytesJson(ByteView bytes) {
-  return bytes.empty() ? "null" : '"' + ToBase64(bytes) + '"';
+  return bytes.empty() ? "null" : '"' + crypto::ToBase64(bytes) + '"';
 }
 
 std::string ServersJson(const std::vector<RaftServer>& servers) {
@@ -92,7 +57,7 @@ Status ReadString(const Json& object, std::string_view name, std::string& to) {
 Status ReadBytes(const Json& object, std::string_view name, Bytes& to) {
   std::string text;
   ATREST_TRY(ReadString(object, name, text));
-  auto bytes = FromBase64(text);
+  auto bytes = crypto::FromBase64(text);
   if (!bytes) return WrongType(name);
   to = std::move(*bytes);
   return Status();

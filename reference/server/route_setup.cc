@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "reference/base/host_port.h"
+#include "reference/base/percent_coding.h"
 #include "reference/broker/nats_url.h"
 #include "reference/options/go_values.h"
 
@@ -30,8 +31,8 @@ Result<ClusterUrl> ReadClusterUrl(const std::string& text) {
     if (colon == std::string_view::npos) {
       return Status(Code::kInvalid, "expected cluster password to be set");
     }
-    const auto user = broker::UnescapeUrl(login.substr(0, colon));
-    const auto password = broker::UnescapeUrl(login.substr(colon + 1));
+    const auto user = PercentDecoded(login.substr(0, colon));
+    const auto password = PercentDecoded(login.substr(colon + 1));
     if (!user || !password)
       return Status(Code::kInvalid, "invalid URL escape in the cluster's URL");
     url.user = *user;

@@ -1,8 +1,8 @@
 atrest_commands(harness_cli_conformance
   SOURCES campaign_progress.cc fuzz_arguments.cc fuzz_rounds.cc
           bench_command.cc capture_command.cc compare_command.cc crash_command.cc fuzz_command.cc
-          judge_command.cc list_command.cc measured_command.cc minimise_command.cc prove_command.cc
-          record_command.cc registers.cc replay_command.cc replay_defect.cc run_workloads.cc
+          judge_command.cc list_command.cc minimise_command.cc
+          record_command.cc replay_command.cc replay_defect.cc run_workloads.cc
           scenario_file.cc simulate_command.cc smoke_command.cc smoke_jetstream.cc
           answer_printer.cc replay_answer.cc row_properties.cc smoke_rows.cc
           run_command.cc run_format.cc run_histories.cc run_lists.cc run_reporters.cc run_saving.cc
@@ -13,7 +13,7 @@ atrest_commands(harness_cli_conformance
        harness_conformance_enumeration
        harness_conformance_fuzz_campaign harness_conformance_fuzz_compare
        harness_conformance_fuzz_shrink harness_conformance_judge harness_conformance_judge_cluster
-       harness_conformance_policy harness_conformance_prove harness_conformance_report
+       harness_conformance_policy harness_conformance_report
        harness_conformance_runner
        harness_conformance_runner_capture harness_conformance_sim harness_conformance_suite
        harness_conformance_targets harness_drivers_process harness_drivers_server
@@ -28,4 +28,10 @@ if(ATREST_TESTS)
     DEPS harness_base harness_conformance_testing_crosscheck harness_drivers_process
          harness_drivers_server reference_base reference_env CLI11::CLI11)
   atrest_unoptimised(atrest-crosscheck)
+  # Mutation testing and the recordings of NATS Streaming. This program is not installed either.
+  atrest_executable(atrest-selftest
+    SOURCES testing/measured_command.cc testing/prove_command.cc testing/selftest_commands.cc
+    DEPS harness_cli_conformance harness_cli_program harness_conformance_prove
+         harness_conformance_runner_measured)
+  atrest_unoptimised(atrest-selftest)
 endif()

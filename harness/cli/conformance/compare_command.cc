@@ -1,10 +1,12 @@
 #include <algorithm>
 #include <filesystem>
-#include <system_error>
 #include <iostream>
 #include <memory>
 #include <optional>
+#include <system_error>
 
+#include "harness/base/input_file.h"
+#include "harness/base/limits.h"
 #include "harness/base/printable.h"
 #include "harness/base/text.h"
 #include "harness/cli/command.h"
@@ -29,7 +31,6 @@ namespace {
 
 using compare::Case;
 
-constexpr uint64_t kReplayFileMax = 1u << 24;
 constexpr uint64_t kHistoriesPerCase = 8;
 constexpr uint64_t kUsualCases = 20;
 
@@ -154,7 +155,8 @@ compare::Comparison CompareInJobs(const CompareArguments& arguments, compare::Pl
 // Performs the case of a file as it is, and keeps the stores where that was asked for.
 compare::Comparison Replay(const CompareArguments& arguments, compare::Plan plan) {
   compare::Pair& pair = plan.pair;
-  const auto json = ValueOr(env::ReadWhole(pair.fixtures, arguments.replay, kReplayFileMax));
+  const auto json =
+      ValueOr(input::ReadFile(pair.fixtures, arguments.replay, limits::kScenarioBytes));
   const Case one =
       ValueOr(compare::LoadCase(arguments.replay, AsText(json), pair.suite.requirements()));
   for (auto* target : {&pair.left, &pair.right}) {

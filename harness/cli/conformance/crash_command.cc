@@ -7,12 +7,13 @@
 #include <iterator>
 #include <map>
 #include <memory>
-#include <optional>
 #include <set>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "harness/base/input_file.h"
+#include "harness/base/limits.h"
 #include "harness/cli/command.h"
 #include "harness/cli/conformance/run_lists.h"
 #include "harness/cli/conformance/run_reporters.h"
@@ -43,16 +44,12 @@ using Workloads = std::vector<scenario::Scenario>;
 
 constexpr uint64_t kGeneratedByDefault = 2;
 constexpr uint64_t kCrashCountMax = 1'000'000;
-constexpr uint64_t kWorkloadFileMax = 16u << 20;
 constexpr char kGeneratedPrefix[] = "crash/generated/";
 
 struct CrashArguments {
   std::vector<std::string> patterns;
   std::string model = "xfs";
-  std::optional<uint64_t> generate;
-  uint64_t repeat = 1;
   uint64_t max_states = crash::ExplorationOptions().states_max;
-  uint64_t rescued_starts = crash::StateJudgeOptions().rescued_starts_max;
   uint64_t seed = 1;
   uint64_t jobs = 0;  // With 0, the target decides.
   bool unsynced_acks = false;
@@ -78,7 +75,7 @@ void CheckCrashUsage(const CrashArguments& arguments) {
                        "crash cannot test an SQL store, because the database writes its files. "
                        "`atrest run sql/outage` kills the server and the database instead"};
   }
-  const bool chooses = !arguments.patterns.empty() || arguments.generate || arguments.repeat > 1;
+  const bool chooses = !arguments.patterns.empty();
   if (!arguments.replay.empty() && (chooses || arguments.update))
     throw CommandError{ExitCode::kUsage, "--state tests one saved state, and takes no workloads"};
   if (arguments.update && (chooses || arguments.known == "none" || arguments.model != "xfs")) {
@@ -102,7 +99,7 @@ class CrashCommand {
     Workloads workloads;
     crash::SavedState saved;
     if (arguments_.replay.empty()) {
-      workloads = Repeated(Chosen());
+      workloads = Chosen();
       options.confirms_alone = true;
       options.examine = [&](const scenario::Scenario& workload, bool is_first) {
         env::SystemClock clock;
@@ -164,7 +161,7 @@ class CrashCommand {
                                   .release = runner::ReleaseOf(target_),
                                   .launcher = *LauncherFor(arguments_.target, root_)};
     crash::ExplorationOptions& exploration = options.exploration;
-    exploration.judge = {make_driver_, arguments_.seed, "", arguments_.rescued_starts};
+    exploration.judge = {make_driver_, arguments_.seed};
     const bool has_known_format = HasCapability(target_, "format:jetstream") ||
                                   HasCapability(target_, scenario::kNeedsStanFiles);
     if (has_known_format && !arguments_.no_tools) exploration.judge.tools = OwnProgram();
@@ -185,8 +182,7 @@ class CrashCommand {
       std::ranges::copy_if(all, std::back_inserter(chosen),
                            [&](const auto& one) { return IsForTarget(one); });
     for (const std::string& pattern : arguments_.patterns) AddMatching(pattern, all, chosen);
-    const uint64_t generated =
-        arguments_.generate.value_or(arguments_.patterns.empty() ? kGeneratedByDefault : 0);
+    const uint64_t generated = arguments_.patterns.empty() ? kGeneratedByDefault : 0;
     for (uint64_t i = 0; i < generated; ++i)
       chosen.push_back(crash::GeneratedWorkload(arguments_.seed + i, target_));
     std::set<std::string> ids;
@@ -234,7 +230,7 @@ class CrashCommand {
   }
 
   scenario::Scenario LoadFile(const std::string& path) {
-    const Bytes text = ValueOr(env::ReadWhole(files_, path, kWorkloadFileMax));
+    const Bytes text = ValueOr(input::ReadFile(files_, path, limits::kScenarioBytes));
     const std::string name = path.substr(path.rfind('/') + 1);
     const std::string id = "crash/file/" + name.substr(0, name.rfind('.'));
     command_names_.emplace(id, path);
@@ -244,19 +240,6 @@ class CrashCommand {
   std::string CommandNameOf(const std::string& id) const {
     const auto found = command_names_.find(id);
     return found == command_names_.end() ? id : found->second;
-  }
-
-  Workloads Repeated(const Workloads& workloads) {
-    Workloads repeated = workloads;
-    for (uint64_t round = 2; round <= arguments_.repeat; ++round) {
-      for (scenario::Scenario workload : workloads) {
-        const std::string name = CommandNameOf(workload.id);
-        workload.id += "/recording-" + std::to_string(round);
-        command_names_[workload.id] = name;
-        repeated.push_back(std::move(workload));
-      }
-    }
-    return repeated;
   }
 
   // A saved state is replayed to see its defect, so it has no list unless the user names one.
@@ -293,21 +276,16 @@ class CrashCommand {
 void AddWorkloadOptions(options::Verb verb, CrashArguments& arguments) {
   verb.Take("scenario", arguments.patterns,
             "Workloads: scenario files, or IDs and patterns of scenarios and of the default "
-            "workloads, such as crash/jetstream/new_block (default: all default workloads)");
+            "workloads, such as crash/jetstream/new_block. crash/generated/SEED is a random "
+            "operation sequence (default: all default workloads)");
   verb.Take("--model", arguments.model,
             "The kind of crash: a kill, a kill with a partial last write (torn), or a power loss "
             "on ext4 or XFS. Each model includes those before it")
       .OneOf({"kill", "torn", "ext4", "xfs"})
       .ShowDefault();
-  verb.Take("--generate", arguments.generate,
-            "Also test N random operation sequences (default: 2 if no workload is named)")
-      .Within(0, 10'000);
   verb.Take("--seed", arguments.seed,
             "Seed of the first random operation sequence, and of the target")
       .ShowDefault();
-  verb.Take("--repeat", arguments.repeat,
-            "Record each workload N times, to catch states that depend on a race")
-      .Within(1, 100);
   verb.Take("--max-states", arguments.max_states,
             "Test an evenly spaced sample of N states if a workload has more")
       .ShowDefault()
@@ -318,11 +296,6 @@ void AddWorkloadOptions(options::Verb verb, CrashArguments& arguments) {
             "Do not repeat failing workloads without encryption");
   verb.Flag("--no-tools", arguments.no_tools,
             "Do not test the store tools of atrest on the states");
-  verb.Take("--rescued-starts", arguments.rescued_starts,
-            "For each symptom in each workload, rescue N states and start the server on the "
-            "result. Other rescued states are only read back")
-      .ShowDefault()
-      .Within(0, kCrashCountMax);
 }
 
 }  // namespace

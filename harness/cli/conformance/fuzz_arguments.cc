@@ -108,8 +108,6 @@ void AddFuzzOptions(options::Verb verb, FuzzArguments& arguments) {
             "Directory that contains scenarios/ and fixtures/ (default: the enclosing atrest "
             "checkout, or else the installed files)");
   AddStrictOption(verb, arguments.strict);
-  verb.Flag("--no-oracles", arguments.no_oracles,
-            "Run the steps without checking the results, to measure how much time the checks take");
   verb.Flag("--verbose", arguments.verbose,
             "Also show the settings, the coverage, and the failures that do not count");
   verb.Flag("--list", arguments.list, "List the properties and exit");

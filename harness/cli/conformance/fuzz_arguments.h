@@ -39,7 +39,6 @@ struct FuzzArguments {
   bool has_steps = false;
   bool has_jobs = false;
   bool list = false;
-  bool no_oracles = false;
   bool strict = false;
   bool verbose = false;
 };

@@ -83,7 +83,6 @@ std::vector<std::pair<std::string, std::string>> OptionsOf(const FuzzArguments& 
       {"jobs", std::to_string(arguments.jobs.jobs)},
       {"shard", arguments.shard},
       {"property", patterns.empty() ? "*" : patterns},
-      {"oracles", arguments.no_oracles ? "none" : "all"},
       {"driver seed", std::to_string(arguments.driver_seed)}};
   if (arguments.messages != 0) all.emplace_back("messages", std::to_string(arguments.messages));
   if (!arguments.features.empty()) all.emplace_back("features", arguments.features);
@@ -236,7 +235,6 @@ std::set<std::string> GuestCapabilities(const generate::GenerateOptions& options
 void SetCaseOptions(const FuzzArguments& arguments, const driver::TargetInfo& info,
                     const std::string& root, campaign::CaseOptions& options) {
   options.driver_seed = arguments.driver_seed;
-  options.oracles = !arguments.no_oracles;
   options.is_strict = arguments.strict;
   options.case_ms = arguments.case_ms;
   options.generate.steps = arguments.steps;
@@ -263,7 +261,7 @@ void SetCaseOptions(const FuzzArguments& arguments, const driver::TargetInfo& in
       std::ranges::all_of(options.properties, [](size_t index) {
         return generate::Properties()[index].suite == verdict::Suite::kCompatibility;
       });
-  if (!info.is_reference && options.oracles && compares) {
+  if (!info.is_reference && compares) {
     TargetArguments reference;
     reference.store = arguments.target.store;
     reference.name = reference.store.empty() ? kReference : "reference";
@@ -433,7 +431,6 @@ ExitCode Fuzz(FuzzArguments arguments) {
   SayTarget(arguments, report);
   report.capabilities = options.generate.capabilities;
   report.is_verbose = arguments.verbose;
-  report.has_oracles = options.oracles;
   report.steps = arguments.steps;
   report.history_steps = options.generate.history.steps;
   report.features = FeaturesOf(options);
@@ -461,8 +458,7 @@ ExitCode Fuzz(FuzzArguments arguments) {
     return EndWith(campaign::ConclusionOf(report));
   }
   std::optional<Rounds> rounds;
-  if (can_compare && (asks_for_rounds || (words.empty() && options.oracles)))
-    rounds = {baseline, has_only_rounds};
+  if (can_compare && (asks_for_rounds || words.empty())) rounds = {baseline, has_only_rounds};
   return RunCampaign(arguments, rounds, options, cases, report, json);
 }
 

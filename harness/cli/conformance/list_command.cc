@@ -9,15 +9,14 @@
 #include "harness/base/print_json.h"
 #include "harness/base/printable.h"
 #include "harness/cli/command.h"
-#include "harness/cli/conformance/registers.h"
 #include "harness/cli/conformance/run_reporters.h"
 #include "harness/cli/conformance/run_scorecard.h"
 #include "harness/conformance/policy/disputes.h"
-#include "harness/conformance/prove/matrix.h"
 #include "harness/conformance/suite/row_selection.h"
 #include "harness/conformance/suite/suite.h"
 #include "harness/conformance/targets/registry.h"
 #include "harness/scenario/verdict/requirement_traits.h"
+#include "reference/base/fault.h"
 #include "reference/env/posix_env.h"
 
 namespace atrest::cli {
@@ -27,7 +26,6 @@ using Json = nlohmann::ordered_json;
 using Scenarios = std::vector<scenario::Scenario>;
 
 constexpr size_t kNameWidth = 24;  // of targets, and the gap behind them
-constexpr uint64_t kRegisterMax = 16 << 20;
 
 struct ListArguments {
   std::vector<std::string> patterns;
@@ -37,8 +35,6 @@ struct ListArguments {
   bool disputes = false;
   bool faults = false;
   bool targets = false;
-  bool checks = false;
-  bool kills = false;
 };
 
 Json ToJson(const scenario::Scenario& scenario) {
@@ -143,19 +139,28 @@ void PrintTargets(bool json) {
   });
 }
 
-void PrintRegister(env::FileSystem& files, const suite::Suite& suite,
-                   const ListArguments& arguments) {
-  const std::string name = arguments.checks ? "checks.json" : "kill_matrix.json";
-  const auto json =
-      ValueOr(env::ReadWhole(files, suite.root() + "/scenarios/" + name, kRegisterMax),
-              ExitCode::kHarnessFailed);
-  const std::string text(AsText(json));
-  const auto print = arguments.checks ? ChecksText : KillsText;
-  const auto printed = arguments.json ? Result<std::string>(text) : print(text);
-  if (!printed.ok()) {
-    throw CommandError{ExitCode::kHarnessFailed, name + ": " + printed.status().message()};
+void PrintFaultRows(bool variants) {
+  for (const fault::Row& row : fault::Rows()) {
+    if ((row.kind == fault::Kind::kVariant) != variants) continue;
+    std::cout << "| `" << row.name << "` | " << row.what << " | " << row.requirements << " | ";
+    if (!variants) std::cout << fault::NameOf(row.kind) << " | ";
+    std::cout << row.why << " | " << fault::NameOf(row.place) << " |\n";
   }
-  std::cout << printed.value();
+}
+
+void PrintFaults() {
+  std::cout << "# Faults of the reference server\n\n"
+               "A fault is a deliberate bug. The option `--fault NAME` of `atrest` and "
+               "`atrest-server` switches one on;\npackaged builds contain none.\n\n"
+               "## Faults\n\n"
+               "| fault | what is wrong | requirement violated | must be detected in | why it is "
+               "easy to miss | runs in |\n"
+               "|---|---|---|---|---|---|\n";
+  PrintFaultRows(false);
+  std::cout << "\n## Conforming variants\n\n"
+               "| variant | what is different | may differ in | why it conforms | runs in |\n"
+               "|---|---|---|---|---|\n";
+  PrintFaultRows(true);
 }
 
 ExitCode List(const ListArguments& arguments) {
@@ -164,8 +169,9 @@ ExitCode List(const ListArguments& arguments) {
     return ExitCode::kAsExpected;
   }
   if (arguments.faults) {
-    std::cout << prove::FaultsText();
-    if (!fault::AreBuiltIn()) std::cerr << "atrest: " << prove::kNoFaults << ": none can be used\n";
+    PrintFaults();
+    if (!fault::AreBuiltIn())
+      std::cerr << "atrest: " << fault::kNotBuiltIn << ": none can be used\n";
     return ExitCode::kAsExpected;
   }
   env::PosixFileSystem files;
@@ -174,10 +180,6 @@ ExitCode List(const ListArguments& arguments) {
   if (arguments.disputes) {
     PrintDisputes(ValueOr(policy::Disputes::Load(files, suite.root()), ExitCode::kHarnessFailed),
                   arguments.json);
-    return ExitCode::kAsExpected;
-  }
-  if (arguments.checks || arguments.kills) {
-    PrintRegister(files, suite, arguments);
     return ExitCode::kAsExpected;
   }
   const bool shows_rows = arguments.patterns.empty() && !arguments.json && !arguments.requirements;
@@ -223,10 +225,6 @@ void AddListCommand(options::Verb program, RunVerb& chosen) {
             "List the deliberate bugs (faults) that can be switched on in the reference server, as "
             "Markdown");
   verb.Flag("--targets", arguments->targets, "List the targets that can be tested");
-  verb.Flag("--checks", arguments->checks,
-            "List published bugs and known weaknesses, with the scenarios that test for them");
-  verb.Flag("--kills", arguments->kills,
-            "List which checks detected each fault in the last recorded run of `atrest prove`");
   verb.Take("--root", arguments->root,
             "Directory that contains scenarios/ and fixtures/ (default: the enclosing atrest "
             "checkout, or else the installed files)");

@@ -50,7 +50,6 @@ struct RunArguments {
   bool quick = false;
   bool slow = false;
   std::optional<uint64_t> depth;
-  std::optional<uint64_t> shuffle;
   std::string known;
   std::string baseline;
   bool update = false;
@@ -160,10 +159,6 @@ Scenarios Chosen(const RunArguments& arguments, const suite::Suite& suite,
         is_simulated ? suite::QuickOf(all, also) : suite::QuickOnServers(all, also), all);
     configuration["quick"] = "yes";
   }
-  if (arguments.shuffle) {
-    suite::Shuffle(*arguments.shuffle, all);
-    configuration["shuffle"] = std::to_string(*arguments.shuffle);
-  }
   return all;
 }
 
@@ -188,10 +183,10 @@ size_t DepthOf(const RunArguments& arguments) {
   return arguments.depth.value_or(is_short ? 1 : enumeration::kDefaultDepth);
 }
 
-TrialDepth DepthsOf(const RunArguments& arguments) {
-  if (!arguments.gate || arguments.quick || arguments.depth)
+TrialDepth DepthsOf(const RunArguments& arguments, const std::optional<suite::Gate>& gate) {
+  if (!gate || arguments.quick || arguments.depth)
     return [depth = DepthOf(arguments)](const std::string& /*trial*/) { return depth; };
-  return suite::Gate::DepthOf;
+  return [&gate](const std::string& test) { return gate->DepthOf(test); };
 }
 
 void CheckPatterns(const RunArguments& arguments, const suite::Suite& suite,
@@ -209,7 +204,8 @@ void CheckPatterns(const RunArguments& arguments, const suite::Suite& suite,
 }
 
 // Replaces the names of rows among the patterns by what a whole run has of those rows.
-void ResolveRows(RunArguments& arguments, suite::ScorecardRules& rules) {
+void ResolveRows(RunArguments& arguments, const std::optional<suite::Gate>& gate,
+                 suite::ScorecardRules& rules) {
   suite::ScenarioRows available = rules.scenario_rows;
   if (!arguments.slow)
     std::erase_if(available, [](const auto& it) { return suite::IsSlow(it.first); });
@@ -227,8 +223,7 @@ void ResolveRows(RunArguments& arguments, suite::ScorecardRules& rules) {
   const suite::RowSelection selection = suite::SelectRows(arguments.patterns, rules, available);
   arguments.names_scenarios = !arguments.patterns.empty() && !selection.has_only_rows;
   if (selection.has_only_rows) rules.asked_rows = selection.rows;
-  if (arguments.gate && arguments.patterns.empty())
-    rules.asked_rows = suite::Gate(rules).Rows();
+  if (gate && arguments.patterns.empty()) rules.asked_rows = gate->categories();
   const auto raft_logs = rules.RowNamed("cluster");
   if (arguments.gate && raft_logs && !rules.asked_rows.empty()) rules.asked_rows.insert(*raft_logs);
   arguments.given_patterns = arguments.patterns = selection.patterns;
@@ -381,13 +376,14 @@ ExitCode RunScenarios(RunArguments arguments) {
   const auto suite = ValueOr(suite::Suite::Open(files, root), ExitCode::kHarnessFailed);
   CheckUsage(arguments);
   auto rules = ScorecardRulesOf(suite);
-  ResolveRows(arguments, rules);
+  std::optional<suite::Gate> gate;
+  if (arguments.gate) gate = ValueOr(suite::Gate::Load(files, root, rules));
+  ResolveRows(arguments, gate, rules);
   const auto chosen = Load(arguments, suite, rules, arguments.options);
   // A wrong target among several is told before any is judged.
   for (const TargetArguments& target : arguments.targets) (void)OptionsFor(arguments, target, root);
 
-  const suite::Gate gate(rules);
-  const TrialDepth depths = DepthsOf(arguments);
+  const TrialDepth depths = DepthsOf(arguments, gate);
   runner::Shared<runner::Profile> profile;
   const auto run = [&](const TargetArguments& target, const runner::RunEvents& events) {
     runner::RunOptions options = OptionsFor(arguments, target, root);
@@ -398,7 +394,7 @@ ExitCode RunScenarios(RunArguments arguments) {
     if (HasShortHistories(arguments, rules))
       AddShortHistories(arguments, options, scenarios);
     std::erase_if(scenarios, [&](const auto& each) {
-      return arguments.gate && !(arguments.names_scenarios ? gate.Admits(each) : gate.Has(each));
+      return gate && !(arguments.names_scenarios ? gate->Admits(each) : gate->Has(each));
     });
     RunSaving saving(arguments.saving);
     std::map<std::string, std::string>& identity = saving.results().identity;
@@ -478,8 +474,6 @@ void AddRunCommand(options::Verb program, RunVerb& chosen) {
       program.Add("run", "Run the test scenarios against a server and report the results");
   auto arguments = std::make_shared<RunArguments>();
   AddSelectionOptions(verb, *arguments);
-  verb.Take("--shuffle", arguments->shuffle,
-            "Run the scenarios in random order, with N as the seed");
   verb.Take("--jobs", arguments->jobs,
             "Run this many scenarios in parallel. The default is 1, or 3 per CPU (at most 12) if "
             "--target is `nats-server`, `nats-streaming-server` or `reference`")

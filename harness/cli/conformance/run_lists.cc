@@ -44,6 +44,10 @@ RunLists::RunLists(const suite::Suite& suite, const std::string& target, const D
     : suite_(suite),
       register_(RowRulesOf(suite)),
       request_{target, describe, driver::IsTargetFile, file, is_update, of} {
+  std::error_code error;
+  if (is_update && std::filesystem::is_other(file, error))
+    throw CommandError{ExitCode::kUsage,
+                       file + " cannot be updated, because it is no regular file"};
   env::PosixFileSystem files;
   disputes_ = ValueOr(policy::Disputes::Load(files, suite.root()), ExitCode::kHarnessFailed);
   lists_ = ValueOr(Choose(request_));

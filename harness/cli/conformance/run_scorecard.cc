@@ -8,6 +8,7 @@
 #include "harness/cli/command.h"
 #include "harness/conformance/report/html_detail.h"
 #include "harness/conformance/suite/row_selection.h"
+#include "reference/base/percent_coding.h"
 #include "reference/env/posix_env.h"
 
 namespace atrest::cli {
@@ -33,7 +34,8 @@ void LocateDefectPage(const std::filesystem::path& root, suite::ScorecardRules& 
     if (error) continue;
     const std::string relative = std::filesystem::relative(page, error).string();
     rules.page = error || relative.starts_with("..") ? page.string() : relative;
-    if (folder == kCheckoutDocs) rules.page_url = "file://" + report::PercentEncoded(page.string());
+    if (folder == kCheckoutDocs)
+      rules.page_url = "file://" + PercentEncoded(page.string(), report::kKeptInLinks);
     return;
   }
 }

@@ -2,13 +2,14 @@
 
 #include <algorithm>
 
+#include "harness/base/input_file.h"
+#include "harness/base/limits.h"
 #include "harness/conformance/runner/calibrate.h"
 #include "harness/scenario/loader.h"
 
 namespace atrest::cli {
 namespace {
 
-constexpr uint64_t kFileMax = 64u << 20;
 constexpr char kJson[] = ".json";
 
 std::string StemOf(const std::string& file) {
@@ -45,7 +46,8 @@ ScenarioFile::ScenarioFile(const FileArguments& arguments)
     : arguments_(arguments),
       root_(FindRoot(arguments.root)),
       suite_(ValueOr(suite::Suite::Open(files_, root_), ExitCode::kHarnessFailed)),
-      text_(AsText(ValueOr(env::ReadWhole(files_, arguments.file, kFileMax), ExitCode::kUsage))),
+      text_(AsText(ValueOr(input::ReadFile(files_, arguments.file, limits::kScenarioBytes),
+                           ExitCode::kUsage))),
       scenario_(ValueOr(scenario::LoadScenario(arguments.file, StemOf(arguments.file), text_,
                                                suite_.requirements()),
                         ExitCode::kUsage)) {}

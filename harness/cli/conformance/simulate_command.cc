@@ -13,7 +13,6 @@
 #include "harness/cli/number_values.h"
 #include "harness/cli/output_file.h"
 #include "harness/conformance/judge/cluster/cluster_checks.h"
-#include "harness/conformance/prove/matrix.h"
 #include "harness/conformance/runner/summary.h"
 #include "harness/conformance/sim/simulation.h"
 #include "harness/drivers/process/jobs.h"
@@ -44,10 +43,7 @@ struct SimulateArguments {
   std::string json_file;
   uint64_t jobs = 1;
   int64_t time_s = 0;
-  int64_t idle_s = 0;
-  int64_t gap_us = 0;
   bool trace = false;
-  bool no_checks = false;
   bool lists_faults = false;
 };
 
@@ -93,8 +89,6 @@ bool TakeSwarm(std::string& faults) {
 sim::SimOptions OptionsOfSeed(const SimulateArguments& arguments, uint64_t seed) {
   sim::SimOptions given = arguments.options;
   given.seed = seed;
-  given.idle_ns = arguments.idle_s * kNsPerSecond;
-  if (arguments.gap_us > 0) given.op_gap_ns = arguments.gap_us * 1000;
   std::string names = arguments.faults;
   const bool swarm = TakeSwarm(names);
   auto faults = sim::ParseFaults(names);
@@ -109,8 +103,6 @@ std::string ReplayOf(const SimulateArguments& arguments, uint64_t seed) {
   return "atrest simulate --seed " + std::to_string(seed) + " --node-count " +
          std::to_string(arguments.options.nodes) + " --ops " +
          std::to_string(arguments.options.ops) + " --inject " + runner::Quoted(arguments.faults) +
-         (arguments.idle_s > 0 ? " --idle " + std::to_string(arguments.idle_s) : "") +
-         (arguments.gap_us > 0 ? " --op-gap " + std::to_string(arguments.gap_us) : "") +
          (arguments.fault.empty() ? "" : " --fault " + arguments.fault);
 }
 
@@ -156,7 +148,7 @@ json JsonOf(const sim::SimResult& result, uint64_t seed) {
 Fault FaultOf(const std::string& name) {
   if (name.empty()) return Fault::kNone;
   const fault::Row* row = fault::Find(name);
-  if (!fault::AreBuiltIn()) Usage(prove::kNoFaults);
+  if (!fault::AreBuiltIn()) Usage(fault::kNotBuiltIn);
   if (row == nullptr) Usage("no fault is named \"" + name + "\"");
   if (row->place != fault::Place::kStore && row->place != fault::Place::kCluster)
     Usage("the fault " + name + " is in the server only");
@@ -168,9 +160,7 @@ json RunSeed(const SimulateArguments& arguments, uint64_t seed) {
   const fault::Scope fault(FaultOf(arguments.fault));
   const sim::SimOptions options = OptionsOfSeed(arguments, seed);
   const cluster::ClusterChecks checks;
-  std::vector<cluster::Checker*> checkers;
-  if (!arguments.no_checks) checkers = checks.all();
-  sim::Simulation simulation(options, checkers, arguments.trace ? &std::cout : nullptr);
+  sim::Simulation simulation(options, checks.all(), arguments.trace ? &std::cout : nullptr);
   const sim::SimResult result = simulation.Run();
   std::cout << std::flush;
   if (!arguments.keep.empty() && (arguments.seeds.empty() || !result.violations.empty())) {
@@ -286,7 +276,6 @@ class SimulateRun {
   Conclusion ConclusionOfSeeds() const {
     Conclusion conclusion = conclusion_;
     if (failed_ > 0) conclusion.failures.push_back(Counted(failed_, "seed") + " failed");
-    if (arguments_.no_checks) conclusion.doubts.emplace_back("--no-checks judges nothing");
     if (run_ == 0) conclusion.nothing = "no simulation was run";
     conclusion.scope = std::to_string(run_) + " of " + Counted(answers_.size(), "seed") + " run" +
                        (is_cut_ ? " in the time of --time" : "");
@@ -402,15 +391,6 @@ void AddSimulateCommand(options::Verb program, RunVerb& chosen) {
       .ShowDefault();
   verb.Take("--fault", arguments->fault,
             "Switch on a deliberate bug in the reference server (see `atrest list --faults`)");
-  verb.Take("--idle", arguments->idle_s, "Simulated time before the clients start")
-      .Called(kSeconds)
-      .ShowDefault()
-      .Within(0, 10'000'000);
-  verb.Take("--op-gap", arguments->gap_us,
-            "Average simulated time between client operations; 0 lets the simulator choose")
-      .Called(kMicroseconds)
-      .ShowDefault()
-      .Within(0, 1'000'000'000);
   AddJobsOption(verb, arguments->jobs, "Number of simulations to run in parallel");
   verb.Take("--keep", arguments->keep,
             "Save the files of the nodes in DIR. With --seeds, only failed runs are saved");
@@ -420,8 +400,6 @@ void AddSimulateCommand(options::Verb program, RunVerb& chosen) {
       .ShowDefault()
       .Within(0, 1'000'000);
   verb.Take("--json-file", arguments->json_file, "Write a JSON report to FILE");
-  verb.Flag("--no-checks", arguments->no_checks,
-            "Run without checking the results, to measure how much time the checks take");
   verb.Flag("--trace", arguments->trace, "Print one line per event (see below)");
   verb.Flag("--list-faults", arguments->lists_faults,
             "List the faults that --inject accepts and exit");

@@ -7,10 +7,10 @@
 
 #include "harness/conformance/crash/requirements.h"
 #include "harness/conformance/fuzz/generate/properties.h"
-#include "harness/conformance/runner/control.h"
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/loader.h"
 #include "harness/scenario/needs.h"
+#include "harness/scenario/settings.h"
 #include "reference/base/assign.h"
 #include "reference/env/folders.h"
 
@@ -121,7 +121,7 @@ std::optional<Scenario> Unencrypted(Scenario workload) {
   for (scenario::Step& step : workload.steps) {
     if (auto* start = std::get_if<scenario::Start>(&step.action)) {
       has_key = has_key || !KeyNamesOf(start->settings).empty();
-      runner::CopyEncryption({}, start->settings);
+      scenario::CopyEncryption({}, start->settings);
     }
   }
   if (!has_key) return std::nullopt;

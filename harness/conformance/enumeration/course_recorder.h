@@ -15,7 +15,7 @@
 #include "harness/conformance/enumeration/leak_watch.h"
 #include "harness/conformance/enumeration/store_plan.h"
 #include "harness/conformance/fuzz/compare/dense/arguments.h"
-#include "harness/conformance/fuzz/shrink/reproduce.h"
+#include "harness/conformance/runner/execute.h"
 #include "harness/conformance/runner/perform.h"
 #include "harness/conformance/runner/profile.h"
 
@@ -55,7 +55,7 @@ struct Performance {
 
 // How the histories of one store are performed.
 struct StoreBench {
-  const shrink::Bench& bench;
+  const runner::Bench& bench;
   env::Clock& clock;
   const Vocabulary& words;
   std::span<const ShortHistory> histories;

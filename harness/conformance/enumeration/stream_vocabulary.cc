@@ -3,7 +3,6 @@
 #include <utility>
 
 #include "harness/conformance/enumeration/histories.h"
-#include "harness/conformance/judge/model/jetstream/clock.h"
 #include "harness/nats/release.h"
 #include "harness/scenario/jetstream/old_stores.h"
 
@@ -91,7 +90,7 @@ Vocabulary StreamVocabulary(const driver::TargetInfo& target, uint64_t replicas)
     }
     if (replicas > 1) added.steps_max = 0;
   }
-  words.settling_ms = oracle::StepClock::kFlushMs;
+  words.settling_ms = scenario::kFlushMs;
   words.script_of = [forms, replicas, kinds = words.kinds](const ShortHistory& history) {
     StreamConfig config{history.name, {history.name + ".>"}};
     config.replicas = replicas;

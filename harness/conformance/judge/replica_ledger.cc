@@ -50,13 +50,12 @@ void ReplicaLedger::Follow(const scenario::Action& action, const verdict::Outcom
 // Both servers confirm a consumer's acknowledgement before they store it. JetStream replicates it
 // at once, so it is owed after a further publish; a single replica writes it after a short delay.
 void ReplicaLedger::AgeAcks(const scenario::Action& action, bool is_kill_pending) {
-  constexpr int64_t kFlushMs = 500;
   const auto* wait = std::get_if<scenario::Wait>(&action);
   const bool may_lose =
       is_kill_pending || scenario::Is<scenario::Stop, scenario::Kill, scenario::Pause,
                                       scenario::Elect, scenario::StepDown>(action);
   for (auto& [name, channel] : channels_) {
-    const bool stores = (wait != nullptr && wait->ms >= kFlushMs) ||
+    const bool stores = (wait != nullptr && wait->ms >= scenario::kFlushMs) ||
                         (channel.config.replicas > 1 &&
                          scenario::Is<scenario::Publish, scenario::CheckReplicas>(action));
     for (auto& [consumer_name, consumer] : channel.consumers) {

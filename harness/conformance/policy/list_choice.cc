@@ -7,6 +7,8 @@
 #include <utility>
 #include <vector>
 
+#include "harness/base/input_file.h"
+#include "harness/base/limits.h"
 #include "harness/base/parse_json.h"
 #include "harness/base/shell_word.h"
 #include "harness/base/text.h"
@@ -24,7 +26,6 @@ using Origin = KnownFailures::Origin;
 
 constexpr char kListFolder[] = "scenarios/known_failures/";
 constexpr std::string_view kListEnding = ".txt";
-constexpr uint64_t kListBytesMax = uint64_t{16} << 20;
 constexpr nats::Release kMeasuredStreaming = {0, 25, 6};
 
 // The lists of a target that has one for each release.
@@ -232,7 +233,7 @@ class ListChooser {
       std::string path = target;
       const size_t suffix = store.empty() ? std::string::npos : path.rfind("-" + store);
       if (suffix != std::string::npos) path.erase(suffix, store.size() + 1);
-      const auto text = env::ReadWhole(files_, path, kListBytesMax);
+      const auto text = input::ReadFile(files_, path, limits::kListBytes);
       if (!text.ok()) continue;
       const auto file = ParseJsonFile(path, AsText(text.value()));
       if (!file.ok() || !file.value().contains("extends")) break;
@@ -244,7 +245,7 @@ class ListChooser {
 
   Result<KnownFailures> Read(const std::string& path, const std::string& name,
                              Origin origin) const {
-    ATREST_ASSIGN(const auto text, env::ReadWhole(files_, path, kListBytesMax));
+    ATREST_ASSIGN(const auto text, input::ReadFile(files_, path, limits::kListBytes));
     ATREST_ASSIGN(auto list, KnownFailures::Parse(name, AsText(text)));
     list.set_origin(origin);
     list.ResolveDefects(rules_);

@@ -1,6 +1,6 @@
 // What the evidence comes to: which fault was noticed by which checks, whether for the reason given
 // and by whom; which checks noticed nothing; which lawful variants were blamed all the same. The
-// gate of `atrest prove`.
+// gate of `prove`.
 // Threads: pure functions.
 #pragma once
 
@@ -90,10 +90,5 @@ void PrintMatrix(const Matrix& matrix, std::ostream& out);
 std::string JsonOf(const Matrix& matrix);
 // The kill matrix as a page for people.
 std::string MarkdownOf(const Matrix& matrix);
-
-// What verbs on faults say where none are built in.
-inline constexpr char kNoFaults[] = "this program was built without faults (ATREST_FAULTS)";
-// The table of faults and variants as markdown.
-std::string FaultsText();
 
 }  // namespace atrest::prove

@@ -22,14 +22,6 @@ Suite SuiteOf(Kind kind) {
   return kind == Kind::kHardening ? Suite::kHardening : Suite::kCompatibility;
 }
 
-TEST(FaultsTest, ArePrinted) {
-  const std::string text = FaultsText();
-  for (const fault::Row& row : fault::Rows()) {
-    EXPECT_NE(text.find("| `" + std::string(row.name) + "` | " + std::string(row.what)),
-              std::string::npos);
-  }
-}
-
 TEST(FaultsTest, HaveNamesOfTheirOwnAndSayWhatTheyAre) {
   std::map<std::string_view, int> names;
   const std::regex form("[a-z]+/[a-z0-9]+(-[a-z0-9]+)*");

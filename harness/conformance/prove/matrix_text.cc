@@ -119,15 +119,6 @@ void MarkdownUndecided(const Matrix& matrix, std::ostream& out) {
   }
 }
 
-void FaultRows(bool variants, std::ostream& out) {
-  for (const fault::Row& row : fault::Rows()) {
-    if ((row.kind == fault::Kind::kVariant) != variants) continue;
-    out << "| `" << row.name << "` | " << row.what << " | " << row.requirements << " | ";
-    if (!variants) out << fault::NameOf(row.kind) << " | ";
-    out << row.why << " | " << fault::NameOf(row.place) << " |\n";
-  }
-}
-
 }  // namespace
 
 void PrintMatrix(const Matrix& matrix, std::ostream& out) {
@@ -150,7 +141,7 @@ void PrintMatrix(const Matrix& matrix, std::ostream& out) {
 std::string MarkdownOf(const Matrix& matrix) {
   std::ostringstream out;
   const Figures figures = FiguresOf(matrix);
-  out << "# Kill matrix\n\nWritten by `atrest prove` " << matrix.version << " on "
+  out << "# Kill matrix\n\nWritten by `atrest-selftest prove` " << matrix.version << " on "
       << matrix.date.substr(0, matrix.date.find('T')) << " (";
   for (const auto& [name, value] : matrix.options)
     out << (name == matrix.options.front().first ? "" : ", ") << name << " " << value;
@@ -167,26 +158,6 @@ std::string MarkdownOf(const Matrix& matrix) {
   MarkdownList("Thin: killed by one check only", thin, out);
   MarkdownList("Toothless: checks that noticed no fault", ToothlessOf(matrix), out);
   MarkdownUndecided(matrix, out);
-  return out.str();
-}
-
-std::string FaultsText() {
-  std::ostringstream out;
-  out << "# Faults of the reference server\n\n"
-         "A fault is a deliberate bug. The option `--fault NAME` of `atrest` and `atrest-server` "
-         "switches one on;\n"
-         "packaged builds contain none. `atrest prove` tests all faults, and `atrest list --kills` "
-         "shows\n"
-         "which checks detected each one.\n\n"
-         "## Faults\n\n"
-         "| fault | what is wrong | requirement violated | must be detected in | why it is easy to "
-         "miss | runs in |\n"
-         "|---|---|---|---|---|---|\n";
-  FaultRows(false, out);
-  out << "\n## Conforming variants\n\n"
-         "| variant | what is different | may differ in | why it conforms | runs in |\n"
-         "|---|---|---|---|---|\n";
-  FaultRows(true, out);
   return out.str();
 }
 

@@ -162,9 +162,11 @@ std::string TargetTitle(const RunSummary& summary) {
 
 std::string CircumstancesOfRun(const RunSummary& summary) {
   constexpr std::pair<const char*, const char*> kWithValue[] = {
-      {"store", "with the backend "},        {"model", "under the crash model "},
-      {"shuffle", "in the random order "},   {"seed", "with the seed "},
-      {"baseline", "against the baseline "}, {"shard", "as shard "}};
+      {"store", "with the backend "},
+      {"model", "under the crash model "},
+      {"seed", "with the seed "},
+      {"baseline", "against the baseline "},
+      {"shard", "as shard "}};
   std::map<std::string, std::string> settings = summary.configuration;
   if (settings["seed"] == "1") settings["seed"].clear();
   std::vector<std::string> parts;

@@ -9,10 +9,11 @@
 #include "harness/base/text.h"
 #include "harness/conformance/report/crash_report.h"
 #include "harness/conformance/report/explanation.h"
-#include "harness/conformance/report/steps_of_harm.h"
-#include "harness/scenario/verdict/known_race.h"
 #include "harness/conformance/report/short_histories.h"
+#include "harness/conformance/report/steps_of_harm.h"
 #include "harness/scenario/verdict/enumeration.h"
+#include "harness/scenario/verdict/known_race.h"
+#include "reference/base/percent_coding.h"
 
 namespace atrest::report {
 namespace {
@@ -127,16 +128,6 @@ pugi::xml_node AddElement(pugi::xml_node parent, const char* name, const std::st
   return node;
 }
 
-std::string PercentEncoded(const std::string& text) {
-  std::string encoded;
-  for (const char c : text) {
-    const bool is_plain = std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '/' ||
-                          c == '.' || c == '-' || c == '_';
-    encoded += is_plain ? std::string(1, c) : '%' + Hex(std::string(1, c));
-  }
-  return encoded;
-}
-
 pugi::xml_node AddLink(pugi::xml_node parent, const std::string& text, const std::string& url) {
   pugi::xml_node link = AddElement(parent, "a", "", text);
   link.append_attribute("href") = url.c_str();
@@ -144,7 +135,7 @@ pugi::xml_node AddLink(pugi::xml_node parent, const std::string& text, const std
 }
 
 void AddSearch(pugi::xml_node parent, const std::string& text) {
-  AddLink(parent, text, "#q=" + PercentEncoded(text));
+  AddLink(parent, text, "#q=" + PercentEncoded(text, kKeptInLinks));
 }
 
 void AddSearches(pugi::xml_node parent, const std::string& label,

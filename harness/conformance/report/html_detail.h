@@ -17,7 +17,7 @@ pugi::xml_node AddElement(pugi::xml_node parent, const char* name, const std::st
                           const std::string& text = "");
 
 // TEXT as part of a URL. Slashes stay as they are.
-std::string PercentEncoded(const std::string& text);
+inline constexpr char kKeptInLinks[] = "/.-_";  // What a link does not percent-encode.
 
 pugi::xml_node AddLink(pugi::xml_node parent, const std::string& text, const std::string& url);
 

@@ -12,12 +12,11 @@ atrest_library(harness_conformance_runner
           refusal/refusal_trial.cc refusal/undo.cc refusal/write_starts.cc evidence_notes.cc
           own_format/selection.cc sharing.cc snapshot_watch.cc own_format/keyless_file.cc
           recognition.cc key_mask.cc join_shards.cc run_results.cc control.cc
-          jetstream/disk.cc measured/measured.cc measured/measured_damage.cc
-          measured/measured_judge.cc measured/measured_stores.cc measured/measured_transcripts.cc
+          jetstream/disk.cc
   TESTS calibrate_test.cc cluster_scenarios_test.cc execute_test.cc kept_run_test.cc
         kill_ladder_test.cc misbehaving_test.cc other_platform_test.cc own_format_test.cc
         record_evidence_test.cc retry_test.cc runner_test.cc workspace_test.cc
-        jetstream/disk_test.cc measured/measured_test.cc saved_secrets_test.cc
+        jetstream/disk_test.cc saved_secrets_test.cc
         own_format/experiment_test.cc own_format/alterations_test.cc own_format/equal_runs_test.cc
         own_format/scrambled_scenario_test.cc refusal/undo_test.cc sharing_test.cc
         key_mask_test.cc loss_watch_test.cc run_results_test.cc

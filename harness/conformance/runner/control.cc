@@ -7,6 +7,7 @@
 #include "harness/conformance/policy/same_failure.h"
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/needs.h"
+#include "harness/scenario/settings.h"
 
 namespace atrest::runner {
 namespace {
@@ -30,15 +31,6 @@ bool MayBeShared(const policy::Failure& failure) {
 
 }  // namespace
 
-void CopyEncryption(const scenario::Settings& from, scenario::Settings& settings) {
-  using scenario::Settings;
-  settings.encrypt = from.encrypt;
-  for (const auto member : {&Settings::cipher, &Settings::key_variable, &Settings::key_option,
-                            &Settings::previous_key, &Settings::key_spelling, &Settings::key_source,
-                            &Settings::previous_key_spelling, &Settings::previous_key_source})
-    settings.*member = from.*member;
-}
-
 std::optional<scenario::Scenario> ControlOf(scenario::Scenario scenario) {
   if (!scenario::IsOfJetstream(scenario) ||
       std::ranges::any_of(scenario.steps, DependsOnEncryption))
@@ -52,7 +44,7 @@ std::optional<scenario::Scenario> ControlOf(scenario::Scenario scenario) {
     bool has_changed = false;
     for (scenario::Settings* settings : starts) {
       const scenario::Settings before = *settings;
-      CopyEncryption(encryption, *settings);
+      scenario::CopyEncryption(encryption, *settings);
       has_changed = has_changed || *settings != before;
     }
     return has_changed;

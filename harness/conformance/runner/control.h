@@ -10,9 +10,6 @@
 
 namespace atrest::runner {
 
-// Gives `settings` the keys and the cipher of `from`.
-void CopyEncryption(const scenario::Settings& from, scenario::Settings& settings);
-
 // The same steps, judged by the model alone. Every start has the encryption of the first, or none
 // if the scenario never changes it. There is no control if the steps depend on the encryption.
 std::optional<scenario::Scenario> ControlOf(scenario::Scenario scenario);

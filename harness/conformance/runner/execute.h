@@ -6,6 +6,8 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
+#include <functional>
 #include <vector>
 
 #include "harness/conformance/judge/judge.h"
@@ -58,6 +60,18 @@ struct ExecuteOptions : judge::Options {
   bool ends_at_loss = false;
   // Is told of those steps, whose indices follow the scenario's. The files are then put back.
   StepObserver* survey_keeper = nullptr;
+};
+
+// What scenarios are executed with. Everything is borrowed.
+struct Bench {
+  const suite::Suite& suite;
+  env::FileSystem& fixtures;  // that SUITE was opened on
+  driver::DriverFactory make_driver;
+  // The reference, for the oracle of that name. It may be empty.
+  driver::DriverFactory make_reference;
+  uint64_t seed = 1;  // of the target's entropy
+  // If it is set, it removes from a candidate's result the failures that are not looked for.
+  std::function<void(const scenario::Scenario&, Executed&)> sift = {};
 };
 
 // FIXTURES is the file system that SUITE was opened on. The verdict's replay and seconds are left

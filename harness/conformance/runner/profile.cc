@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "harness/base/table.h"
-#include "harness/conformance/runner/summary.h"
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/verdict/enumeration.h"
 
@@ -31,7 +30,7 @@ void Profile::Add(const Profile& other, size_t shares) {
 
 std::map<std::string, double> Profile::Seconds() const {
   std::map<std::string, double> seconds;
-  for (size_t i = 0; i < kPhases; ++i) seconds[kPhaseMembers[i]] = SecondsOf(ns[i]);
+  for (size_t i = 0; i < kPhases; ++i) seconds[kPhaseMembers[i]] = static_cast<double>(ns[i]) / 1e9;
   return seconds;
 }
 

@@ -3,6 +3,8 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
+#include "harness/base/input_file.h"
+#include "harness/base/limits.h"
 #include "harness/base/parse_json.h"
 #include "harness/base/print_json.h"
 #include "harness/conformance/runner/observation_json.h"
@@ -29,7 +31,6 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Piece, id, shard, requirements, is_for_other_
 namespace {
 
 constexpr char kResultsFormat[] = "atrest-results-1";
-constexpr uint64_t kResultsBytesMax = uint64_t{1} << 30;
 constexpr verdict::Named<verdict::Evidence> kEvidenceNames[] = {
     {verdict::Evidence::kAnyScenario, "any-scenario"},
     {verdict::Evidence::kOwnFormat, "own-format"},
@@ -125,8 +126,9 @@ Result<RunResults> ReadResults(env::FileSystem& files, const std::string& path) 
   const auto fail = [&](const std::string& why) {
     return Status(Code::kInvalid, path + ": " + why);
   };
-  ATREST_ASSIGN(const Bytes bytes, env::ReadWhole(files, path, kResultsBytesMax));
+  ATREST_ASSIGN(const Bytes bytes, input::ReadFile(files, path, limits::kResultsBytes));
   if (bytes.empty()) return fail("is empty, so its run has not ended");
+  ATREST_TRY(CheckJsonLimits(AsText(bytes)).WithPrefix(path + ": "));
   auto document = ParseJsonMessage(AsText(bytes));
   if (!document.ok()) return fail("is not JSON, or is cut short");
   nlohmann::json& json = document.value();

@@ -55,8 +55,7 @@ void DrawNetwork(Random& random, SimOptions& options) {
 void DrawSizes(Random& random, SimOptions& options) {
   constexpr int64_t kTimeoutsMs[] = {200, 500, 1000, 2000};
   options.raft_timeout_ns = kTimeoutsMs[random.Below(4)] * kNsPerMs;
-  const int64_t gap_ns = Between(random, 20, 160) * kNsPerMs;
-  if (options.op_gap_ns == SimOptions().op_gap_ns) options.op_gap_ns = gap_ns;
+  options.op_gap_ns = Between(random, 20, 160) * kNsPerMs;
   options.fault_gap_ns = Between(random, 500, 4000) * kNsPerMs;
   options.down_max_ns = Between(random, 1, 8) * kNsPerSecond;
   options.clients = 2 + random.Below(5);
@@ -102,7 +101,6 @@ std::vector<std::pair<std::string, std::string>> OptionsText(const SimOptions& o
       {"seed", number(options.seed)},
       {"nodes", number(options.nodes)},
       {"ops", number(options.ops)},
-      {"idle", GoDurationText(options.idle_ns)},
       {"faults", FaultsText(options.faults)},
       {"clients", number(options.clients)},
       {"channels", number(options.channels)},

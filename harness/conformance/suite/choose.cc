@@ -9,7 +9,6 @@
 
 #include "harness/scenario/needs.h"
 #include "harness/scenario/overlap.h"
-#include "reference/base/random.h"
 
 namespace atrest::suite {
 namespace {
@@ -197,12 +196,6 @@ std::vector<size_t> StartingOrder(const std::vector<Scenario>& scenarios, uint64
   }
   std::ranges::stable_sort(order, [&](size_t a, size_t b) { return costs[a] > costs[b]; });
   return order;
-}
-
-void Shuffle(uint64_t seed, std::vector<Scenario>& scenarios) {
-  Random random(seed);
-  for (size_t left = scenarios.size(); left > 1; --left)
-    std::swap(scenarios[left - 1], scenarios[random.Below(left)]);
 }
 
 }  // namespace atrest::suite

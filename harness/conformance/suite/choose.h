@@ -48,7 +48,4 @@ std::vector<scenario::Scenario> WithOneOfEach(const std::vector<std::set<std::st
 // that no job is left waiting for one of them at the end. The rest keep their order.
 std::vector<size_t> StartingOrder(const std::vector<scenario::Scenario>& scenarios, uint64_t jobs);
 
-// In an order that only SEED decides.
-void Shuffle(uint64_t seed, std::vector<scenario::Scenario>& scenarios);
-
 }  // namespace atrest::suite

@@ -115,20 +115,6 @@ TEST(StartingOrderTest, SeveralJobsStartTheLongestFirst) {
   EXPECT_THAT(StartingOrder(all, 1), ElementsAre(0, 1, 2, 3));
 }
 
-TEST(ShuffleTest, TheSeedDecides) {
-  std::vector<Scenario> scenarios;
-  for (int i = 0; i < 20; ++i) scenarios.push_back(Citing("s" + std::to_string(i), {}, 0));
-  const auto shuffled = [&](uint64_t seed) {
-    auto copy = scenarios;
-    Shuffle(seed, copy);
-    return IdsOf(copy);
-  };
-  EXPECT_EQ(shuffled(1), shuffled(1));
-  EXPECT_NE(shuffled(1), shuffled(2));
-  EXPECT_NE(shuffled(1), IdsOf(scenarios));
-  EXPECT_THAT(shuffled(1), testing::UnorderedElementsAreArray(IdsOf(scenarios)));
-}
-
 TEST(PatternTest, IdsFoldersAndGlobs) {
   EXPECT_TRUE(MatchesPattern("crypto/a", "crypto/a"));
   EXPECT_TRUE(MatchesPattern("crypto", "crypto/a/b"));

@@ -1,6 +1,8 @@
 #include "harness/conformance/suite/fact_pattern.h"
 
 #include <algorithm>
+#include <boost/algorithm/string/classification.hpp>
+#include <boost/algorithm/string/split.hpp>
 #include <charconv>
 #include <iomanip>
 #include <set>
@@ -54,9 +56,7 @@ uint64_t ExtentOf(const Impact& impact, const Finding& finding) {
 
 std::vector<std::string> ItemsOf(const std::string& list) {
   std::vector<std::string> all;
-  std::istringstream items(list);
-  for (std::string item; std::getline(items, item, ',');) all.push_back(item);
-  return all;
+  return boost::split(all, list, boost::is_any_of(","));
 }
 
 bool MatchesOneOf(const std::string& patterns, const std::string& text) {

@@ -1,31 +1,16 @@
 #include "harness/conformance/suite/glob.h"
 
-#include <cstddef>
+#include <fnmatch.h>
+
+#include <boost/algorithm/string/replace.hpp>
+#include <string>
 
 namespace atrest::suite {
 
-// Greedy matching with one point of return: linear in the product of the lengths at worst.
 bool MatchesGlob(std::string_view pattern, std::string_view text) {
-  size_t p = 0;
-  size_t t = 0;
-  size_t star = std::string_view::npos;
-  size_t star_text = 0;
-  while (t < text.size()) {
-    if (p < pattern.size() && pattern[p] == '*') {
-      star = p++;
-      star_text = t;
-    } else if (p < pattern.size() && (pattern[p] == '?' || pattern[p] == text[t])) {
-      ++p;
-      ++t;
-    } else if (star != std::string_view::npos) {
-      p = star + 1;
-      t = ++star_text;
-    } else {
-      return false;
-    }
-  }
-  while (p < pattern.size() && pattern[p] == '*') ++p;
-  return p == pattern.size();
+  // A bracket and a backslash stand for themselves.
+  const std::string escaped = boost::replace_all_copy(std::string(pattern), "[", "[[]");
+  return ::fnmatch(escaped.c_str(), std::string(text).c_str(), FNM_NOESCAPE) == 0;
 }
 
 }  // namespace atrest::suite

@@ -157,6 +157,16 @@ void ParseDefect(JsonCursor& object, ScorecardRules& rules) {
   rules.defects.push_back(std::move(defect));
 }
 
+std::string CitedAnchor(const std::string& reason) {
+  const std::string mark = std::string(ScorecardRules::kPage) + '#';
+  const size_t at = reason.find(mark);
+  if (at == std::string::npos) return "";
+  const std::string rest = reason.substr(at + mark.size());
+  return rest.substr(0, rest.find_first_not_of(kAnchorCharacters));
+}
+
+}  // namespace
+
 Status LoadEntries(env::FileSystem& files, const std::string& path,
                    const std::function<void(std::vector<JsonCursor>&)>& parse) {
   if (!files.Exists(path)) return {};
@@ -171,16 +181,6 @@ Status LoadEntries(env::FileSystem& files, const std::string& path,
     return {Code::kInvalid, error.message};
   }
 }
-
-std::string CitedAnchor(const std::string& reason) {
-  const std::string mark = std::string(ScorecardRules::kPage) + '#';
-  const size_t at = reason.find(mark);
-  if (at == std::string::npos) return "";
-  const std::string rest = reason.substr(at + mark.size());
-  return rest.substr(0, rest.find_first_not_of(kAnchorCharacters));
-}
-
-}  // namespace
 
 const char* NameOf(DefectCost cost) { return verdict::NameIn(kDefectCosts, cost); }
 

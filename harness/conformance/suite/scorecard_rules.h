@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstddef>
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -17,6 +18,10 @@
 #include "harness/scenario/verdict/verdict.h"
 #include "reference/base/status.h"
 #include "reference/env/env.h"
+
+namespace atrest::scenario {
+class JsonCursor;
+}  // namespace atrest::scenario
 
 namespace atrest::suite {
 
@@ -98,6 +103,10 @@ struct Defect {
   // Patterns for the compatibility scenarios that pass only if the server does its harm.
   std::vector<std::string> expected_by = {};
 };
+
+// Passes the objects of the JSON array at `path` to `parse`, unless there is no such file.
+Status LoadEntries(env::FileSystem& files, const std::string& path,
+                   const std::function<void(std::vector<scenario::JsonCursor>&)>& parse);
 
 struct ScorecardRules {
   static constexpr char kPage[] = "server-defects.md";

@@ -75,9 +75,9 @@ TEST(ShardsTest, TrialsThatAreFarMoreThanOneShareAreDivided) {
 }
 
 TEST(ShardsTest, TheOrderOfTheRunChangesNothing) {
-  std::vector<scenario::Scenario> shuffled = MixedScenarios();
-  Shuffle(7, shuffled);
-  EXPECT_EQ(ShardsById(shuffled, 3), ShardsById(MixedScenarios(), 3));
+  std::vector<scenario::Scenario> reversed = MixedScenarios();
+  std::ranges::reverse(reversed);
+  EXPECT_EQ(ShardsById(reversed, 3), ShardsById(MixedScenarios(), 3));
 }
 
 TEST(ShardsTest, WithMoreShardsThanScenariosEachHasAtMostOne) {

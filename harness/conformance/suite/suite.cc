@@ -7,6 +7,7 @@
 #include <sstream>
 #include <utility>
 
+#include "harness/base/limits.h"
 #include "harness/conformance/suite/choose.h"
 #include "harness/conformance/suite/glob.h"
 #include "harness/conformance/suite/release.h"
@@ -20,12 +21,11 @@
 namespace atrest::suite {
 namespace {
 
-constexpr uint64_t kJsonMax = 16u << 20;
 constexpr char kSuffix[] = ".json";
 // In scenarios/, but not scenarios.
 constexpr const char* kOtherFiles[] = {"requirements.json", "schema.json", "disputes.json",
-                                       "clauses.json",      "checks.json", "kill_matrix.json",
-                                       "scorecard.json",    "defects.json"};
+                                       "clauses.json",      "checks.json", "scorecard.json",
+                                       "defects.json",      "gate.json"};
 constexpr char kRefusals[] = "jetstream/refusal/";
 constexpr char kRegularVariants[] = "/scenarios/old_stores.txt";
 
@@ -47,7 +47,7 @@ Result<std::map<std::string, std::string>> ReadSelection(env::FileSystem& files,
   constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
   std::map<std::string, std::string> selection;
   if (!files.Exists(path)) return selection;
-  ATREST_ASSIGN(const auto text, env::ReadWhole(files, path, kJsonMax));
+  ATREST_ASSIGN(const auto text, env::ReadWhole(files, path, limits::kScenarioBytes));
   std::string contents(AsText(text));
   std::ranges::replace(contents, '\r', '\n');
   std::istringstream lines(contents);
@@ -90,7 +90,7 @@ std::string HashOf(std::string_view bytes) { return ToHex(stores::Sha256({AsByte
 Result<Suite> Suite::Open(env::FileSystem& files, const std::string& root) {
   Suite suite(files, root);
   const std::string path = root + "/scenarios/requirements.json";
-  ATREST_ASSIGN(const auto json, env::ReadWhole(files, path, kJsonMax));
+  ATREST_ASSIGN(const auto json, env::ReadWhole(files, path, limits::kScenarioBytes));
   ATREST_ASSIGN(suite.requirements_, scenario::Requirements::Parse(path, AsText(json)));
   return suite;
 }
@@ -156,8 +156,8 @@ std::vector<std::string> Suite::CitedBy(const std::string& id) const {
 Result<std::string> Suite::TextOf(const std::string& id) const {
   const bool is_variant = id.starts_with(kOldFolder);
   const std::string file = is_variant && OriginalOf(id) == id ? LineageOf(id).back() : id;
-  ATREST_ASSIGN(const auto json,
-                env::ReadWhole(*files_, root_ + "/scenarios/" + file + kSuffix, kJsonMax));
+  ATREST_ASSIGN(const auto json, env::ReadWhole(*files_, root_ + "/scenarios/" + file + kSuffix,
+                                                limits::kScenarioBytes));
   std::string text(AsText(json));
   if (const size_t brace = text.find('{'); is_variant && brace != std::string::npos)
     text.insert(brace + 1, "\n  \"" + std::string(scenario::kOldStores) + "\": true,");
@@ -192,7 +192,8 @@ Result<std::set<std::string>> Suite::LoadCiVariants(const std::string& version) 
 
 // A comment gives the reason for the patterns that follow it.
 std::string Suite::WhyOnlyForFiles(const std::string& id) const {
-  const auto text = env::ReadWhole(*files_, root_ + "/scenarios/file_store_only.txt", kJsonMax);
+  const auto text =
+      env::ReadWhole(*files_, root_ + "/scenarios/file_store_only.txt", limits::kScenarioBytes);
   if (!text.ok()) return "";
   std::istringstream lines{std::string(AsText(text.value()))};
   std::string reason;
@@ -210,14 +211,14 @@ Result<scenario::KnownStore> Suite::KnownContents(const std::string& golden) con
   if (IsOfJetstream(golden)) return scenario::KnownStore();
   if (scenario::IsGoldenCluster(golden)) {
     const std::string file = root_ + "/fixtures/" + golden + "/expect.json";
-    ATREST_ASSIGN(const auto json, env::ReadWhole(*files_, file, kJsonMax));
+    ATREST_ASSIGN(const auto json, env::ReadWhole(*files_, file, limits::kScenarioBytes));
     return scenario::LoadKnownCluster(file, AsText(json));
   }
   const std::string stores = root_ + "/fixtures/stores/";
   const std::string plans_file = stores + "plans.json";
   const std::string expect_file = stores + golden + "/expect.json";
-  ATREST_ASSIGN(const auto plans, env::ReadWhole(*files_, plans_file, kJsonMax));
-  ATREST_ASSIGN(const auto expect, env::ReadWhole(*files_, expect_file, kJsonMax));
+  ATREST_ASSIGN(const auto plans, env::ReadWhole(*files_, plans_file, limits::kScenarioBytes));
+  ATREST_ASSIGN(const auto expect, env::ReadWhole(*files_, expect_file, limits::kScenarioBytes));
   ATREST_ASSIGN(auto messages, scenario::LoadKnownStore(plans_file, AsText(plans), golden,
                                                         expect_file, AsText(expect)));
   return scenario::KnownStore{std::move(messages)};

@@ -7,6 +7,8 @@
 #include <cstring>
 #include <filesystem>
 
+#include "harness/base/input_file.h"
+#include "harness/base/limits.h"
 #include "harness/base/threads.h"
 #include "harness/conformance/targets/inproc/targets.h"
 #include "harness/conformance/targets/preflight.h"
@@ -33,7 +35,6 @@
 namespace atrest::driver {
 namespace {
 
-constexpr uint64_t kTargetFileMax = 1u << 20;
 const std::string kSystem = "/usr/sbin/";
 
 // Whether the system would run PROGRAM, a path or a name in PATH.
@@ -89,7 +90,7 @@ Result<TargetFile> ReadTargetFile(const std::string& path, const DriverOptions& 
   // The program may be started at once, to find out what it is.
   ATREST_TRY(WatchDisk(TemporaryParent()));
   env::PosixFileSystem files;
-  const auto json = env::ReadWhole(files, path, kTargetFileMax);
+  const auto json = input::ReadFile(files, path, limits::kSmallFileBytes);
   auto target = json.ok() ? ParseDerivedTargetFile(path, AsText(json.value()), options.targets)
                           : json.status();
   if (!target.ok() && !path.ends_with(".json") && CanRun(path).ok()) {
@@ -322,7 +323,7 @@ bool IsProgram(const std::string& target, const DriverOptions& options) {
     return false;
   // On some file systems, every target file is executable.
   env::PosixFileSystem files;
-  const auto json = env::ReadWhole(files, target, kTargetFileMax);
+  const auto json = input::ReadFile(files, target, limits::kSmallFileBytes);
   return !json.ok() || !ParseDerivedTargetFile(target, AsText(json.value()), options.targets).ok();
 }
 

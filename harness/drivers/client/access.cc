@@ -22,14 +22,6 @@ nlohmann::json InfoInGreeting(std::string_view line) {
   return info.ok() ? std::move(info).value() : nlohmann::json::object();
 }
 
-std::string UnpaddedBase64Url(ByteView bytes) {
-  std::string text = stores::ToBase64(bytes);
-  std::ranges::replace(text, '+', '-');
-  std::ranges::replace(text, '/', '_');
-  std::erase(text, '=');
-  return text;
-}
-
 std::string LoginAdvice(const Access& access) {
   const bool has_file = !access.file.empty();
   if (!access.has_login()) {
@@ -136,7 +128,7 @@ Result<std::string> Access::LoginMembers(std::string_view greeting) const {
   if (!key.seed.empty()) {
     const NkeyPair pair{key.seed, key.public_key};
     ATREST_ASSIGN(const Bytes signature, pair.Sign(TextOf(info, "nonce")));
-    members["sig"] = UnpaddedBase64Url(signature);
+    members["sig"] = stores::ForUrls(stores::ToBase64(signature));
   }
   const std::string object = JsonText(members);
   return object.substr(1, object.size() - 2);

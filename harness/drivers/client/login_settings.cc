@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "harness/base/input_file.h"
+#include "harness/base/limits.h"
 #include "harness/base/parse_json.h"
 #include "harness/base/text.h"
 #include "harness/drivers/client/jetstream/api.h"
@@ -24,8 +25,7 @@ constexpr std::string_view kFileReference = "file://";
 constexpr std::string_view kVariableReference = "env://";
 
 Result<std::string> ReadSmallFile(const std::string& path) {
-  constexpr uint64_t kFileBytesMax = uint64_t{1} << 20;
-  const Result<Bytes> bytes = input::ReadFile(path, kFileBytesMax);
+  const Result<Bytes> bytes = input::ReadFile(path, limits::kSmallFileBytes);
   if (!bytes.ok()) return Status(Code::kInvalid, bytes.status().message());
   return std::string(AsText(bytes.value()));
 }

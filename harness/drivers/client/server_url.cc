@@ -4,25 +4,17 @@
 #include <cctype>
 #include <charconv>
 #include <string_view>
+#include <utility>
+
+#include "reference/base/percent_coding.h"
 
 namespace atrest::client {
 namespace {
 
 constexpr std::string_view kSchemeEnd = "://";
 
-// A percent sign without two hexadecimal digits stands for itself.
-std::string PercentDecoded(const std::string& text) {
-  std::string decoded;
-  for (size_t at = 0; at < text.size(); ++at) {
-    unsigned char byte = 0;
-    const char* const digits = text.data() + at + 1;
-    const bool is_escape = text[at] == '%' && at + 2 < text.size() &&
-                           std::from_chars(digits, digits + 2, byte, 16).ptr == digits + 2;
-    decoded += is_escape ? static_cast<char>(byte) : text[at];
-    if (is_escape) at += 2;
-  }
-  return decoded;
-}
+// A login with a percent sign that begins no escape has not been encoded.
+std::string Decoded(const std::string& text) { return PercentDecoded(text).value_or(text); }
 
 // Returns the length of the scheme with its "://", or 0.
 size_t SchemeLength(std::string_view text) {
@@ -53,7 +45,7 @@ size_t EndOfFirstUrl(std::string_view list) {
 }
 
 void SetLogin(ServerUrl& url, bool decodes) {
-  const auto read = [&](const std::string& text) { return decodes ? PercentDecoded(text) : text; };
+  const auto read = [&](const std::string& text) { return decodes ? Decoded(text) : text; };
   const size_t colon = url.written_login.find(':');
   url.user = read(url.written_login.substr(0, colon));
   if (colon != std::string::npos) url.password = read(url.written_login.substr(colon + 1));
@@ -101,8 +93,9 @@ std::optional<uint16_t> ServerUrl::port_number() const {
 }
 
 bool ServerUrl::UndoDecoding() {
+  const auto decoded = std::pair(user, password);
   SetLogin(*this, false);
-  return PercentDecoded(written_login) != written_login;
+  return decoded != std::pair(user, password);
 }
 
 std::vector<ServerUrl> ParseServerUrls(const std::string& urls) {

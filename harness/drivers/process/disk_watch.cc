@@ -22,7 +22,7 @@
 namespace atrest::driver {
 namespace {
 
-// No server is started on a disk that has less. docs/reference/disk-space.md gives these numbers.
+// No server is started on a disk that has less. docs/reference/limits.md gives these numbers.
 constexpr uint64_t kStartingBytesMin = uint64_t{32} << 20;
 constexpr uint64_t kStartingInodesMin = 4'000;
 constexpr uint64_t kBytesPerJob = uint64_t{20} << 20;
@@ -194,7 +194,7 @@ void NoteDiskShortage(const std::string& directory, const std::string& problem) 
   if (index >= kDisksMax) return;
   auto& slot = watched_disks->messages.at(index);
   ("inconclusive: the disk of " + AsUserKnowsIt(directory) + " " + problem +
-   ". Make room there, or give TMPDIR and --keep a larger disk (docs/reference/disk-space.md)")
+   ". Make room there, or give TMPDIR and --keep a larger disk (docs/reference/limits.md)")
       .copy(slot.data(), slot.size() - 1);
   const char* none = nullptr;
   watched_disks->shortage.compare_exchange_strong(none, slot.data());

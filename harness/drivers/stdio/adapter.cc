@@ -193,13 +193,12 @@ Trouble StdioAdapter::NoMoreOutput(const std::string& what) {
 }
 
 StdioAdapter::Answer StdioAdapter::Parsed(const std::string& line, uint64_t id) {
-  auto parsed = ParseJsonMessage(line);
+  const Status limits = CheckJsonLimits(line);
+  auto parsed = limits.ok() ? ParseJsonMessage(line) : limits;
   if (!parsed.ok() || !parsed.value().is_object()) {
-    const bool is_nested = !parsed.ok() && IsTooDeep(line);
-    return Violate(
-        "a JSON object in one line was expected, but it wrote: " + Shown(line) + " (" +
-        (is_nested ? parsed.status().message() : "write nothing else to the standard output") +
-        ")");
+    return Violate("a JSON object in one line was expected, but it wrote: " + Shown(line) + " (" +
+                   (limits.ok() ? "write nothing else to the standard output" : limits.message()) +
+                   ")");
   }
   Json answer = std::move(parsed).value();
   const auto found = answer.find("id");

@@ -17,6 +17,9 @@
 
 namespace atrest::scenario {
 
+// A server writes down an acknowledgement or a delivery within this time.
+inline constexpr int64_t kFlushMs = 500;
+
 // A stream of the same account from which a mirror or a sourcing stream copies messages.
 struct StreamSource {
   std::string name;

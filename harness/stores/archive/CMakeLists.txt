@@ -1,6 +1,6 @@
 atrest_library(harness_stores_archive
-  SOURCES expansion.cc gzip.cc mounts.cc packing.cc piece_spool.cc store_search.cc tar.cc volume.cc
-          zstd_file.cc
+  SOURCES compressed_file.cc expansion.cc mounts.cc packing.cc piece_spool.cc store_search.cc
+          tar.cc volume.cc
   TESTS expansion_test.cc
   DEPS harness_stores reference_base reference_env atrest::archive
   LABELS codec)

@@ -1,5 +1,5 @@
-// Random access to the decompressed contents of a file, without a temporary file. The first pass
-// notes where each piece of 64 KiB or more begins, so that it can be decompressed again.
+// Random access to the decompressed contents of a file. The first pass notes where each piece of
+// 64 KiB or more begins, so that it can be decompressed again.
 // Memory: all expansions of the process share one cache of 48 MiB.
 // Errors: damage is data, and is listed in flaws(). A Status comes from the disk, or is kInvalid if
 // the contents exceed the limit.
@@ -93,7 +93,6 @@ class PiecewiseExpansion : public Expansion {
   Result<Bytes> ReadFile(uint64_t offset, uint64_t size) const;
   uint64_t file_size() const { return file_.size; }
   uint64_t expanded() const { return bounds_.back(); }
-  const PieceCache& cache() const { return cache_; }
 
  private:
   Status ExpandPast(uint64_t offset);

@@ -7,18 +7,18 @@
 #include <optional>
 #include <string>
 #include <utility>
+#include <vector>
 
-#include "harness/stores/archive/gzip.h"
+#include "harness/stores/archive/compressed_file.h"
 #include "harness/stores/archive/piece_spool.h"
-#include "harness/stores/archive/zstd_file.h"
 #include "harness/stores/checksum.h"
 #include "harness/stores/zstd_decoder.h"
+#include "reference/env/posix_env.h"
 #include "reference/env/temporary_directory.h"
 
 namespace atrest::stores::archive {
 namespace {
 
-// The gzip files have only stored blocks, so the bytes read measure the decompression.
 class MeteredArchiveTree : public MemoryTree {
  public:
   Result<Bytes> Read(const TreeEntry& entry, uint64_t from) override {
@@ -96,20 +96,17 @@ class ExpansionTest : public testing::Test {
   std::unique_ptr<Expansion> contents_;
 };
 
-TEST_F(ExpansionTest, GzipIsDecompressedLessThanTwiceForReadsInRandomOrder) {
+TEST_F(ExpansionTest, GzipIsReadOnlyOnce) {
   Open(StoredGzip, OpenGzip);
-  ReadMembers(kMembers, 1);
-  const uint64_t in_order = std::exchange(tree_.bytes_read, 0);
-  EXPECT_EQ(TemporaryFile(), "");
-  Open(StoredGzip, OpenGzip);
-  ReadMembers(2 * kMembers, kScattered);
-  EXPECT_LT(tree_.bytes_read, 2 * in_order);
+  ReadMembers(kMembers, kScattered);
+  EXPECT_EQ(tree_.bytes_read, 0U);
 }
 
-TEST_F(ExpansionTest, GzipIsReadWithoutATemporaryDirectory) {
+TEST_F(ExpansionTest, OnlyWhatExceedsTheMemoryNeedsATemporaryDirectory) {
   ::setenv("TMPDIR", (folder_.path() + "/missing").c_str(), 1);
-  Open(StoredGzip, OpenGzip);
-  ReadMembers(kMembers / 4, kScattered);
+  PieceSpool spool(4);
+  EXPECT_TRUE(spool.Add(ToBytes("four")).ok());
+  EXPECT_THAT(spool.Add(ToBytes("more")).message(), testing::HasSubstr("TMPDIR"));
 }
 
 TEST_F(ExpansionTest, ZstdIsReadOnlyOnce) {
@@ -119,16 +116,16 @@ TEST_F(ExpansionTest, ZstdIsReadOnlyOnce) {
 }
 
 TEST_F(ExpansionTest, TheTemporaryFileIsUnnamedEncryptedAndAuthenticated) {
-  PieceSpool spool(PieceSpool::Limit::kNone);
-  ASSERT_TRUE(spool.Put(3, AsBytes("a secret payload")).ok());
-  EXPECT_FALSE(spool.Has(2));
-  EXPECT_EQ(spool.Get(3).value(), ToBytes("a secret payload"));
+  PieceSpool spool(4);
+  const std::vector<std::string> pieces = {"one", "a secret payload", "3"};
+  for (const std::string& piece : pieces) ASSERT_TRUE(spool.Add(ToBytes(piece)).ok());
+  for (size_t i = 0; i < pieces.size(); ++i) EXPECT_EQ(spool.Get(i).value(), ToBytes(pieces[i]));
   EXPECT_TRUE(std::filesystem::is_empty(folder_.path()));
   env::PosixFileSystem files;
   const Bytes stored = env::ReadWhole(files, TemporaryFile(), kTotal).value();
   EXPECT_THAT(std::string(AsText(stored)), testing::Not(testing::HasSubstr("secret")));
   std::filesystem::resize_file(TemporaryFile(), stored.size() / 2);
-  EXPECT_FALSE(spool.Get(3).ok());
+  EXPECT_FALSE(spool.Get(2).ok());
 }
 
 }  // namespace

@@ -8,11 +8,10 @@
 #include <utility>
 
 #include "harness/stores/address.h"
-#include "harness/stores/archive/gzip.h"
+#include "harness/stores/archive/compressed_file.h"
 #include "harness/stores/archive/packing.h"
 #include "harness/stores/archive/store_search.h"
 #include "harness/stores/archive/volume.h"
-#include "harness/stores/archive/zstd_file.h"
 #include "harness/stores/live/view.h"
 #include "harness/stores/volume_files.h"
 #include "reference/base/assign.h"

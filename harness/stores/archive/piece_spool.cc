@@ -1,55 +1,46 @@
 #include "harness/stores/archive/piece_spool.h"
 
 #include <cstdlib>
-#include <filesystem>
 #include <string>
 #include <utility>
 
 #include "harness/stores/encode.h"
 #include "reference/base/assign.h"
+#include "reference/env/posix_env.h"
 
 namespace atrest::stores::archive {
 
-Status PieceSpool::CreateFile() {
-  const char* given = std::getenv("TMPDIR");
-  const std::string directory = given != nullptr && *given != '\0' ? given : "/tmp";
-  if (limit_ == Limit::kQuarterOfFreeSpace) {
-    std::error_code error;
-    size_max_ = std::filesystem::space(directory, error).available / 4;
-    if (error) return {Code::kIo, directory + ": " + error.message()};
+Status PieceSpool::Add(Bytes piece) {
+  if (file_ != nullptr || piece.size() > room_) {
+    return Write(piece).WithPrefix(
+        "a large compressed archive needs a temporary file of about its own size in TMPDIR: ");
   }
-  env::SystemEntropy().Fill(key_);
-  std::string path;
-  ATREST_ASSIGN(file_, disk_.CreateTemporary(directory, "atrest-archive-", &path));
-  return disk_.Remove(path);
-}
-
-Status PieceSpool::Put(size_t number, ByteView piece) {
-  const std::lock_guard lock(mutex_);
-  if (file_ == nullptr) ATREST_TRY(CreateFile());
-  if (number >= extents_.size()) extents_.resize(number + 1);
-  if (extents_[number].size > 0) return {};
-  // The offset is the nonce, so it is not used again even if the write fails.
-  const Extent extent{size_, piece.size() + kOverheadBytes};
-  size_ += extent.size;
-  if (size_ > size_max_) return {Code::kIo, "the temporary file has reached its limit"};
-  ATREST_TRY(
-      file_->WriteAt(extent.offset, Sealed(Cipher::kAes, key_, Nonce(0, extent.offset), piece)));
-  extents_[number] = extent;
+  room_ -= piece.size();
+  held_.push_back(std::move(piece));
   return {};
 }
 
-PieceSpool::Extent PieceSpool::ExtentOf(size_t number) const {
-  const std::lock_guard lock(mutex_);
-  return number < extents_.size() ? extents_[number] : Extent();
+Status PieceSpool::Write(ByteView piece) {
+  if (file_ == nullptr) {
+    const char* given = std::getenv("TMPDIR");
+    env::PosixFileSystem disk;
+    env::SystemEntropy().Fill(key_);
+    std::string path;
+    ATREST_ASSIGN(file_, disk.CreateTemporary(given != nullptr && *given != '\0' ? given : "/tmp",
+                                              "atrest-archive-", &path));
+    ATREST_TRY(disk.Remove(path));
+  }
+  const Bytes sealed = Sealed(Cipher::kAes, key_, Nonce(0, writes_++), piece);
+  ATREST_TRY(file_->WriteAt(bounds_.back(), sealed));
+  bounds_.push_back(bounds_.back() + sealed.size());
+  return {};
 }
 
-bool PieceSpool::Has(size_t number) const { return ExtentOf(number).size > 0; }
-
 Result<Bytes> PieceSpool::Get(size_t number) const {
-  const Extent extent = ExtentOf(number);
-  Bytes sealed(extent.size);
-  ATREST_TRY(file_->ReadAt(extent.offset, sealed).status());
+  if (number < held_.size()) return held_[number];
+  number -= held_.size();
+  Bytes sealed(bounds_[number + 1] - bounds_[number]);
+  ATREST_TRY(file_->ReadAt(bounds_[number], sealed).status());
   auto piece = Opener(key_).Open(sealed);
   if (!piece) return Status(Code::kIo, "a temporary file in TMPDIR is damaged");
   return std::move(*piece);

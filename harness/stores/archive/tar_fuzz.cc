@@ -4,9 +4,8 @@
 #include <cstddef>
 #include <cstdint>
 
-#include "harness/stores/archive/gzip.h"
+#include "harness/stores/archive/compressed_file.h"
 #include "harness/stores/archive/store_search.h"
-#include "harness/stores/archive/zstd_file.h"
 #include "reference/base/check.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {

@@ -8,7 +8,8 @@
 #include "harness/stores/archive/packing.h"
 #include "harness/stores/inflater.h"
 #include "harness/stores/zstd_decoder.h"
-#include "reference/base/utf8.h"
+#include "reference/base/assign.h"
+#include "reference/base/saved_text.h"
 
 namespace atrest::stores::sql {
 namespace {
@@ -162,21 +163,16 @@ DumpInput::Pull Decompressed(DumpInput& source, Compression compression, Expansi
 
 DumpInput::Pull FromUtf16(DumpInput& source, bool is_big_endian) {
   return [&source, is_big_endian](std::span<char> into) -> Result<size_t> {
-    constexpr size_t kCharacterBytesMax = 4;
-    std::string text;
-    while (text.size() + kCharacterBytesMax <= into.size()) {
-      const std::string_view bytes = source.Peek(kCharacterBytesMax);
-      if (bytes.size() < 2) break;
-      const auto unit = [&](size_t at) {
-        const uint32_t first = static_cast<uint8_t>(bytes[at]);
-        const uint32_t second = static_cast<uint8_t>(bytes[at + 1]);
-        return is_big_endian ? first << 8 | second : second << 8 | first;
-      };
-      const bool is_pair = (unit(0) & 0xFC00) == 0xD800 && bytes.size() >= kCharacterBytesMax;
-      AppendUtf8(is_pair ? 0x10000 + ((unit(0) & 0x3FF) << 10 | (unit(2) & 0x3FF)) : unit(0), text);
-      source.Skip(is_pair ? 4 : 2);
+    constexpr size_t kPairBytes = 4;
+    // Two bytes become at most three. An incomplete pair is left for the next call.
+    std::string_view bytes = source.Peek(kPairBytes).substr(0, into.size() / 2);
+    if (bytes.size() >= kPairBytes) {
+      bytes.remove_suffix(bytes.size() % 2);
+      if ((bytes[bytes.size() - (is_big_endian ? 2 : 1)] & 0xFC) == 0xD8) bytes.remove_suffix(2);
     }
-    if (text.empty()) ATREST_TRY(source.status());
+    if (bytes.empty()) ATREST_TRY(source.status());
+    ATREST_ASSIGN(const std::string text, Utf16ToUtf8(bytes, is_big_endian));
+    source.Skip(bytes.size());
     return text.copy(into.data(), text.size());
   };
 }

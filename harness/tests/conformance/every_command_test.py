@@ -39,7 +39,7 @@ SOURCES = {"rounds": ("fuzz", ()), "trials": ("run", ("short/",)),
            "scenarios": ("run", ("jetstream/",)), "fuzz": ("fuzz", ()), "compare": ("compare", ()),
            "files": ("replay minimise", ()), "crash_states": ("crash", ("crash/",))}
 # They take a server, but make no cases for it.
-NO_SOURCES = {"smoke", "list", "bench", "record", "measured", "prove"}
+NO_SOURCES = {"smoke", "list", "bench", "record"}
 
 
 def scenario(has_key):

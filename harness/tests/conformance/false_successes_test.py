@@ -42,11 +42,6 @@ class RefusingTargetTest(program.ProgramTest):
         self.ended(0, "replay", scenario, "--target", "inproc")
         self.assert_undecided("replay", scenario, "--target", self.refusing("publish"))
 
-    def test_fuzz_without_oracles(self):
-        for request in ("start", "publish"):
-            self.assert_undecided("fuzz", "--target", self.refusing(request), "--no-oracles",
-                                  "--cases", 3, "--property", "property/crypto/round_trip")
-
     def test_a_comparison_of_two_targets_that_refuse_alike(self):
         for request in ("start", "publish"):
             done = self.ended(UNDECIDED, "compare", *[self.refusing(request)] * 2, "--cases", 3)

@@ -68,8 +68,8 @@ class ChoiceTest(ProgramTest):
                 self.assertEqual("not_in_gate" in defect, bool(needs_reason))
 
     def test_each_scenario_that_the_gate_names_exists(self):
-        source = (ROOT / "harness/conformance/suite/gate.cc").read_text().split("kLeftToCi")[0]
-        named = set(re.findall(r'"((?:jetstream|cluster|crypto|crash)/[\w/]+)"', source))
+        entries = json.loads((ROOT / "scenarios/gate.json").read_text())
+        named = {name for entry in entries for name in entry.get("add", [])}
         self.assertGreater(len(named), 30)
         self.assertEqual(named - self.plan(), set())
 

@@ -1,10 +1,11 @@
 #!/usr/bin/env python3
-"""`atrest prove` as its users meet it, and the gate: in its quick form, on all targets.
+"""`atrest-selftest prove` as a program, and the gate: in its quick form, on all targets.
 Usage: prove_test.py ATREST ATREST-SERVER [TEST...]"""
 import functools
 import json
 import os
 import pathlib
+import re
 import subprocess
 import sys
 import tempfile
@@ -12,9 +13,6 @@ import unittest
 
 from support import program
 from support.program import ROOT
-
-sys.path.insert(0, str(ROOT / "ci/data"))
-import kill_figure  # pylint: disable=wrong-import-position
 
 SERVER = sys.argv.pop(1) if len(sys.argv) > 1 else ""
 CONFORMANCE_FAILED = 1
@@ -25,7 +23,8 @@ LIMIT_S = 7000
 
 
 def atrest(*arguments):
-    return program.atrest(*arguments, "--root", ROOT, timeout=LIMIT_S)
+    chosen = program.SELFTEST if arguments[0] == "prove" else program.ATREST
+    return program.atrest(*arguments, "--root", ROOT, timeout=LIMIT_S, program=chosen)
 
 
 def prove(*arguments):
@@ -149,6 +148,13 @@ class FaultTest(unittest.TestCase):
         self.assertEqual(done.returncode, USAGE, done.stderr)
         self.assertIn('no fault is named "no/such"', done.stderr)
 
+    def test_each_is_listed(self):
+        listed = atrest("list", "--faults").stdout
+        tables = "".join(it.read_text() for it in ROOT.glob("reference/base/faults_*.inc"))
+        names = re.findall(r'^ATREST_FAULT\(\s*\w+,\s*"([^"]+)"', tables, re.M)
+        self.assertGreater(len(names), 200)
+        self.assertEqual([name for name in names if f"| `{name}` | " not in listed], [])
+
     def test_the_server_knows_them(self):
         done = subprocess.run([SERVER, "--fault", "no/such"], check=False, capture_output=True,
                               text=True, timeout=60)
@@ -160,31 +166,6 @@ class FaultTest(unittest.TestCase):
         done = atrest("run", scenario, "--target", "inproc", "--fault", "key/without-channel")
         self.assertEqual(done.returncode, CONFORMANCE_FAILED, done.stdout)
         self.assertIn("--fault key/without-channel", done.stdout)
-
-
-class FigureTest(unittest.TestCase):
-    KILL = {"check": "crypto/a", "oracle": "disk", "requirement": "D-01", "stated": True}
-    FAULT = {"name": "key/a", "kind": "conformance", "outcome": "killed",
-             "kills": [{**KILL, "check": "property/b", "requirement": "", "stated": False}, KILL]}
-    REPORT = {"date": "2026-01-02T03:04:05Z", "version": "0.1.0", "early_end": False,
-              "faults": [FAULT], "toothless": [],
-              "figures": {"killed": 1, "faults": 1, "quick": 1, "lawful": 2, "variants": 3}}
-
-    def test_the_record_has_each_fault_and_what_killed_it(self):
-        [fault] = kill_figure.record(self.REPORT)["faults"]
-        self.assertEqual((fault["scenarios"], fault["properties"]), (1, 1))
-        self.assertEqual(fault["first"], "crypto/a (D-01)")
-        with self.assertRaisesRegex(SystemExit, "--quick"):
-            kill_figure.record({**self.REPORT, "early_end": True})
-
-    def test_the_record_must_have_the_current_faults(self):
-        kept = kill_figure.record(self.REPORT)
-        self.assertEqual(kill_figure.check(kept, {"key/a"}), [])
-        self.assertEqual(len(kill_figure.check(kept, {"key/b"})), 2)
-
-    def test_a_missing_report_is_said_in_a_line(self):
-        with self.assertRaisesRegex(SystemExit, "^none.json is missing: ci/run.py prove"):
-            kill_figure.read(ROOT / "none.json")
 
 
 if __name__ == "__main__":

@@ -9,7 +9,7 @@ import signal
 import subprocess
 import unittest
 
-from support.program import ATREST, ROOT, TIMEOUT_S, ProgramTest, atrest, is_alive, wait_until
+from support.program import ATREST, ROOT, SELFTEST, TIMEOUT_S, ProgramTest, atrest, is_alive, wait_until
 
 # What the reference cannot do.
 LACKING = [f'the target lacks the capability "{name}"'
@@ -67,7 +67,10 @@ class ReferenceTest(Case):
         self.keep_and_judge("--quick")
 
     def test_everything_measured_comes_out_as_measured(self):
-        self.check(*self.report("measured", "--target", "reference"), at_least=160)
+        self.check(*self.report("measured", "--target", "reference", program=SELFTEST),
+                   at_least=160)
+        self.ended(1, "measured", "stores/aes", "--target", "inproc", "--fault",
+                   "key/without-channel", program=SELFTEST)
 
 
 class TargetFileTest(ProgramTest):
@@ -76,8 +79,7 @@ class TargetFileTest(ProgramTest):
         return done.returncode, done.stdout + done.stderr
 
     def test_a_malformed_one_is_told(self):
-        for text, why in (("{", "line 1, column 2: the text ends too early; is a bracket or a "
-                                "quote not closed?"), ("[]", "/: an object is expected"),
+        for text, why in (("[]", "/: an object is expected"),
                           ("{}", '/: "name" and "program" are needed'),
                           ('{"name": "x", "program": "y", "colour": "red"}',
                            '/colour: unknown member'),

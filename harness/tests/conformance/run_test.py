@@ -197,18 +197,6 @@ class ChoiceTest(RunTest):
         self.assertEqual(rows["key-rotation"], ("not-tested", True, "not supported"))
         self.assertEqual(rows["cipher-switch"], ("not-tested", False, "not tested"))
 
-    def test_a_shuffled_run_has_the_same_verdicts_in_another_order(self):
-        sample = ("crypto/ideal", "crypto/round_trip", "--target", "inproc")
-        plain = self.report(*sample)[1]["scenarios"]
-        document = self.report(*sample, "--shuffle", 5)[1]
-        shuffled = document["scenarios"]
-        self.assertEqual(document["configuration"]["shuffle"], "5")
-
-        def verdicts(scenarios):
-            return [(each["id"], each["verdict"], each["message"]) for each in scenarios]
-        self.assertNotEqual(verdicts(plain), verdicts(shuffled))
-        self.assertEqual(sorted(verdicts(plain)), sorted(verdicts(shuffled)))
-
     def test_one_suite(self):
         document = self.report("crypto/ideal", "crypto/round_trip", "--target", "inproc",
                                "--suite", "hardening")[1]

@@ -12,6 +12,7 @@ from typing import Any, Callable
 from support import ROOT, waiting
 
 ATREST = os.path.abspath(sys.argv.pop(1)) if len(sys.argv) > 1 else ""
+SELFTEST = os.path.join(os.path.dirname(ATREST), "atrest-selftest")
 TIMEOUT_S = 900
 # `move` needs the options of the server that wrote a file store. These go last.
 DEFAULT_LIMITS = ("--", "-store", "file")
@@ -19,9 +20,10 @@ wait_until = waiting.wait_until
 
 
 def atrest(*arguments: object, cwd: object = ROOT, before: Callable[[], None] | None = None,
-           timeout: float = TIMEOUT_S, **environment: str) -> subprocess.CompletedProcess[str]:
+           timeout: float = TIMEOUT_S, program: str = ATREST,
+           **environment: str) -> subprocess.CompletedProcess[str]:
     """Runs it, by default in the root of the checkout; returns what subprocess.run does."""
-    return subprocess.run([ATREST, *map(str, arguments)], cwd=str(cwd), preexec_fn=before,
+    return subprocess.run([program, *map(str, arguments)], cwd=str(cwd), preexec_fn=before,
                           capture_output=True, text=True, timeout=timeout,
                           env={**os.environ, **environment}, check=False)
 

@@ -64,11 +64,6 @@ class CommandsTest(program.ProgramTest):
         self.ended(0, "replay", root / "scenarios/captured.json", "--root", root, "--target",
                    "inproc")
 
-    def test_the_reference_answers_as_measured_and_its_planted_fault_is_found(self):
-        self.ended(0, "measured", "stores/aes/1", "--target", "reference")
-        self.ended(0, "prove", "--match", "key/without-channel", "--target", "inproc", "--quick",
-                   "--cases", 5, "--rounds", 1)
-
     def test_a_start_is_rehearsed(self):
         config = self.write("planned.conf", f'jetstream {{ store_dir: "{STORE}" }}\n')
         done = self.ended(0, "rehearse", STORE, "--server", SERVER, "--config", config)

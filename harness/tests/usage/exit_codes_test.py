@@ -20,7 +20,6 @@ IMPOSSIBLE = {
     "record": {HARMFUL},  # It trusts its target.
     "minimise": {HARMFUL},  # A failure is its good input.
     "smoke": {INCONCLUSIVE},  # A target that does not answer is what it looks for.
-    "prove": {HARMFUL, INCONCLUSIVE},  # Its target is atrest itself; see prove_test.py.
     "simulate": {INCONCLUSIVE}}  # The simulated cluster cannot keep it waiting.
 # They print data or figures, and no answer.
 WITHOUT_LAST_LINE = {"list", "capture", "record", "minimise", "bench"}
@@ -235,16 +234,6 @@ class ExitCodesTest(program.ProgramTest):
         yield GOOD, ROOT / "scenarios/jetstream/restart/consumer_goes_on.json", "--server", SERVER
         yield INCONCLUSIVE, FILE, *self.dead_server()
         yield INVALID, self.path(), "--target", "inproc"
-
-    def inputs_of_measured(self):
-        yield GOOD, "stores/aes/1", "--target", "inproc"
-        yield HARMFUL, "stores/aes", "--target", "inproc", "--fault", "key/without-channel"
-        yield INCONCLUSIVE, "stores/aes/1", *self.dead_server()
-        yield INVALID, "--target", "no-such-target"
-
-    def inputs_of_prove(self):
-        yield GOOD, "--match", "key/without-channel", "--target", "inproc", "--quick", "--cases", 5
-        yield INVALID, "--target", "no-such-target"
 
     def inputs_of_simulate(self):
         yield GOOD, "--ops", 50

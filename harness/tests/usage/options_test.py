@@ -52,8 +52,7 @@ class HelpTest(unittest.TestCase):
 
     def test_the_short_help_lacks_only_the_commands_for_developers(self):
         words = set(re.findall(r"\w+", atrest("-h").stdout))
-        self.assertEqual({verb["name"] for verb in self.verbs} - words,
-                         {"measured", "prove", "record", "simulate"})
+        self.assertEqual({verb["name"] for verb in self.verbs} - words, {"record", "simulate"})
 
     def test_every_store_command_takes_a_configuration(self):
         lacking = {verb["name"]: all("--config" not in it["shown"] for it in verb["options"])

@@ -5,9 +5,8 @@
 #include <nlohmann/json.hpp>
 
 #include "harness/base/parse_json.h"
-#include "harness/stores/archive/gzip.h"
+#include "harness/stores/archive/compressed_file.h"
 #include "harness/stores/archive/packing.h"
-#include "harness/stores/archive/zstd_file.h"
 #include "harness/stores/jetstream/s2_file.h"
 #include "harness/stores/tree_source.h"
 #include "harness/stores/volume_files.h"

@@ -29,7 +29,6 @@ struct Report {
   const JobsOutcome* outcome = nullptr;
   std::set<std::string> capabilities;
   bool has_baseline = false;
-  bool has_oracles = true;
   int signal = 0;           // The one that has interrupted the campaign or its reductions.
   bool is_verbose = false;  // Otherwise only what fails the run is shown in full.
   size_t steps = 20;

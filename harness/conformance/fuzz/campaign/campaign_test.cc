@@ -131,14 +131,6 @@ TEST_F(CampaignTest, ManyJobsFindWhatOneFinds) {
   }
 }
 
-TEST_F(CampaignTest, WithoutOraclesTheStepsAreDoneAndNothingIsFound) {
-  On("inproc", {"property/tamper/swap"});
-  options_.oracles = false;
-  const JobsOutcome outcome = Jobs(options_, Of(5));
-  EXPECT_EQ(outcome.tally.cases, 5u);
-  EXPECT_EQ(outcome.tally.failure_count(), 0u);
-}
-
 // Also where the oracle counts a requirement of one suite in another.
 TEST_F(CampaignTest, WhateverSuiteAFailureIsOfItsScenarioCanBeLoaded) {
   const CaseOptions& options = On("inproc", {"property/store/full_disk"});
@@ -318,11 +310,6 @@ TEST_F(CampaignReportTest, AFailureOfAnySuiteCounts) {
   EXPECT_EQ(Exit(), ExitCode::kUndecided);
   Fail(Suite::kHardening, "H-swap");
   EXPECT_EQ(Exit(), ExitCode::kFailed);
-}
-
-TEST_F(CampaignReportTest, CasesWithoutOraclesProveNothing) {
-  report_.has_oracles = false;
-  EXPECT_EQ(Exit(), ExitCode::kUndecided);
 }
 
 TEST_F(CampaignReportTest, ACaseWithoutAnAnswerDoesNotHideARegression) {

@@ -212,7 +212,6 @@ Conclusion ConclusionOf(const Report& report) {
   if (failures > 0)
     conclusion.failures.push_back(found + " in " + std::exchange(conclusion.scope, ""));
   if (failures == 0) conclusion.scope.insert(0, found + " in ");
-  if (!report.has_oracles) conclusion.doubts.emplace_back("--no-oracles judges no answer or file");
   if (tally.cases == tally.skipped && report.compared.totals.empty() && report.signal == 0)
     conclusion.nothing = "no case was decided";
   // Ctrl-C keeps a failure that has been found, but an unfinished campaign has not passed.

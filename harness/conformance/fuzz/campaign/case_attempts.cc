@@ -139,7 +139,7 @@ class CaseAttempts {
     made.patience = reason == Retry::kNone ? 1 : kRepeatingPatience;
     ATREST_ASSIGN(const auto target, make(made));
     runner::ExecuteOptions how;
-    how.oracles = options_.oracles ? Oracles::kAll : Oracles::kNone;
+    how.oracles = Oracles::kAll;
     how.trace = false;
     std::unique_ptr<driver::Driver> reference;
     if (cases_.HasReference(scenario_)) {
@@ -153,12 +153,6 @@ class CaseAttempts {
       verdict.kind = executed.publishes.has_stored() ? Kind::kPass : Kind::kSkipped;
       verdict.primary = {};
       verdict.unchecked.emplace_back(kCutShort);
-    }
-    // Only an oracle can tell that it was right to refuse a start.
-    if (!options_.oracles && verdict.kind == Kind::kRejectedAsExpected &&
-        !executed.publishes.has_stored()) {
-      verdict.kind = Kind::kUndecided;
-      verdict.primary.message = executed.publishes.WhyNothingWasTested();
     }
     if (is_own && !options_.stores.empty()) SaveStore(verdict, *target);
     return runner::AttemptOf(std::move(verdict), executed, *target);

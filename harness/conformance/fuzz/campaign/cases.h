@@ -30,7 +30,6 @@ struct CaseOptions {
   uint64_t driver_seed = 1;  // of the target's entropy
   // The reference, for the same steps beside; null where it is the target itself.
   driver::DriverFactory make_reference;
-  bool oracles = true;             // else the steps are only done
   std::vector<size_t> properties;  // PropertiesFor, at least one
   generate::GenerateOptions generate;
   policy::Lists known = {};     // Only its record applies. By default, every failure is new.

@@ -25,7 +25,7 @@ Bytes Sealed(const std::string& text, std::array<uint8_t, 4> prefix, uint64_t co
   return envelope.Seal(AsBytes(text));
 }
 
-std::string Shown(const Bytes& data) {
+std::string NormalForm(const Bytes& data) {
   Normaliser normaliser = Fresh();
   return normaliser.Payload("foo", data);
 }
@@ -73,13 +73,13 @@ TEST(Normaliser, N2TimesAreComparedByTheirOrder) {
 }
 
 TEST(Normaliser, N3N4NonceAndCiphertextAreReplacedByWhatTheyHold) {
-  EXPECT_EQ(Shown(Sealed("hello", {1, 2, 3, 4}, 7)), Shown(Sealed("hello", {9, 9, 9, 9}, 7)));
+  EXPECT_EQ(NormalForm(Sealed("hello", {1, 2, 3, 4}, 7)), NormalForm(Sealed("hello", {9, 9, 9, 9}, 7)));
 }
 
 TEST(Normaliser, N3RandomNoncesDifferOnlyFromCounters) {
-  const std::string random = Shown(Sealed("hello", {1, 2, 3, 4}, 0x8f31c2a4779b01de));
-  EXPECT_EQ(random, Shown(Sealed("hello", {9, 9, 9, 9}, 0x1c55e0937ab2f460)));
-  EXPECT_NE(random, Shown(Sealed("hello", {1, 2, 3, 4}, 7)));
+  const std::string random = NormalForm(Sealed("hello", {1, 2, 3, 4}, 0x8f31c2a4779b01de));
+  EXPECT_EQ(random, NormalForm(Sealed("hello", {9, 9, 9, 9}, 0x1c55e0937ab2f460)));
+  EXPECT_NE(random, NormalForm(Sealed("hello", {1, 2, 3, 4}, 7)));
 }
 
 TEST(Normaliser, N10OnlyTheIndexOfARaftEntryIsLeftOut) {
@@ -88,7 +88,7 @@ TEST(Normaliser, N10OnlyTheIndexOfARaftEntryIsLeftOut) {
 }
 
 TEST(Normaliser, N3CountersAndRepeatedPrefixesAreSeen) {
-  EXPECT_NE(Shown(Sealed("hello", {1, 2, 3, 4}, 7)), Shown(Sealed("hello", {1, 2, 3, 4}, 8)));
+  EXPECT_NE(NormalForm(Sealed("hello", {1, 2, 3, 4}, 7)), NormalForm(Sealed("hello", {1, 2, 3, 4}, 8)));
   Normaliser same = Fresh();
   Normaliser anew = Fresh();
   EXPECT_EQ(same.Payload("foo", Sealed("a", {1, 1, 1, 1}, 1)),
@@ -98,20 +98,20 @@ TEST(Normaliser, N3CountersAndRepeatedPrefixesAreSeen) {
 }
 
 TEST(Normaliser, N4ContentsKeyAndCipherAreSeen) {
-  const std::string usual = Shown(Sealed("hello", {1, 2, 3, 4}, 1));
-  EXPECT_NE(usual, Shown(Sealed("hallo", {1, 2, 3, 4}, 1)));
-  EXPECT_NE(usual, Shown(Sealed("hello", {1, 2, 3, 4}, 1, "another")));
-  EXPECT_NE(usual, Shown(Sealed("hello", {1, 2, 3, 4}, 1, "a key", crypto::Cipher::kChaCha)));
-  EXPECT_NE(usual, Shown(ToBytes("hello")));
+  const std::string usual = NormalForm(Sealed("hello", {1, 2, 3, 4}, 1));
+  EXPECT_NE(usual, NormalForm(Sealed("hallo", {1, 2, 3, 4}, 1)));
+  EXPECT_NE(usual, NormalForm(Sealed("hello", {1, 2, 3, 4}, 1, "another")));
+  EXPECT_NE(usual, NormalForm(Sealed("hello", {1, 2, 3, 4}, 1, "a key", crypto::Cipher::kChaCha)));
+  EXPECT_NE(usual, NormalForm(ToBytes("hello")));
 }
 
 TEST(Normaliser, N4AChangedCodeByteIsSeenAndTheRestStillOpened) {
   Bytes left = Sealed("hello", {1, 2, 3, 4}, 1);
   Bytes right = Sealed("hello", {9, 9, 9, 9}, 1);
   left[0] = right[0] = 0x81;
-  EXPECT_EQ(Shown(left), Shown(right));
+  EXPECT_EQ(NormalForm(left), NormalForm(right));
   right[0] = 0x03;
-  EXPECT_NE(Shown(left), Shown(right));
+  EXPECT_NE(NormalForm(left), NormalForm(right));
 }
 
 TEST(Normaliser, N4DamageUnderAChangedCodeByteIsKnownByItsPrefix) {
@@ -123,7 +123,7 @@ TEST(Normaliser, N4DamageUnderAChangedCodeByteIsKnownByItsPrefix) {
   of_left[0] = of_right[0] = 0x81;
   of_left.back() = static_cast<uint8_t>(of_left.back() ^ 1);
   of_right.back() = static_cast<uint8_t>(of_right.back() ^ 1);
-  EXPECT_NE(Shown(of_left), Shown(of_right));
+  EXPECT_NE(NormalForm(of_left), NormalForm(of_right));
   EXPECT_EQ(left.Payload("foo", of_left), right.Payload("foo", of_right));
 }
 
@@ -140,11 +140,11 @@ TEST(Normaliser, N4DamageIsComparedByLengthAndCounter) {
   Bytes left = Sealed("hello", {1, 2, 3, 4}, 1);
   Bytes right = Sealed("hello", {9, 9, 9, 9}, 1);
   left.back() = static_cast<uint8_t>(left.back() ^ 1);
-  EXPECT_NE(Shown(left), Shown(right));
+  EXPECT_NE(NormalForm(left), NormalForm(right));
   right.back() = static_cast<uint8_t>(right.back() ^ 1);
-  EXPECT_EQ(Shown(left), Shown(right));
+  EXPECT_EQ(NormalForm(left), NormalForm(right));
   right.pop_back();
-  EXPECT_NE(Shown(left), Shown(right));
+  EXPECT_NE(NormalForm(left), NormalForm(right));
 }
 
 TEST(Normaliser, N4WhatTheCasePublishedIsComparedByteForByte) {

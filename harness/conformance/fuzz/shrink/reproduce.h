@@ -19,17 +19,7 @@
 
 namespace atrest::shrink {
 
-// What scenarios are executed with. Everything is borrowed.
-struct Bench {
-  const suite::Suite& suite;
-  env::FileSystem& fixtures;  // that SUITE was opened on
-  driver::DriverFactory make_driver;
-  // The reference, for the oracle of that name. It may be empty.
-  driver::DriverFactory make_reference;
-  uint64_t seed = 1;  // of the target's entropy
-  // If it is set, it removes from a candidate's result the failures that are not looked for.
-  std::function<void(const scenario::Scenario&, runner::Executed&)> sift = {};
-};
+using runner::Bench;
 
 // Executes SCENARIO on a fresh target. With ALL_ORACLES every oracle speaks whatever the suite.
 Result<runner::Executed> ExecuteOn(const Bench& bench, const scenario::Scenario& scenario,

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "harness/conformance/judge/disk/unescape.h"
+#include "harness/stores/base64.h"
 #include "reference/base/check.h"
 
 namespace atrest::disktruth {
@@ -49,22 +50,11 @@ bool CannotBeChance(std::string_view text) {
 
 // The part of the base64 of TEXT that does not depend on what stands before and behind it, where
 // BEFORE bytes (modulo 3) stand before it.
-std::string Base64(std::string_view text, size_t before, std::string_view last_two) {
-  static constexpr std::string_view kLetters =
-      "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";
+std::string Base64(std::string_view text, size_t before) {
   const std::string bytes = std::string(before, '\0') + std::string(text);
-  const size_t begin = (before * 8 + 5) / 6;
-  const size_t end = bytes.size() * 8 / 6;
-  std::string encoded;
-  encoded.reserve(end - begin);
-  for (size_t at = begin; at < end; ++at) {
-    const size_t bit = at * 6;
-    const unsigned high = static_cast<uint8_t>(bytes[bit / 8]);
-    const unsigned low = bit / 8 + 1 < bytes.size() ? static_cast<uint8_t>(bytes[bit / 8 + 1]) : 0;
-    const unsigned value = (high << 8 | low) >> (10 - bit % 8) & 63;
-    encoded += value < 62 ? kLetters[value] : last_two[value - 62];
-  }
-  return encoded;
+  return stores::ToBase64(AsBytes(bytes))
+      .substr(0, bytes.size() * 8 / 6)
+      .substr((before * 8 + 5) / 6);
 }
 
 std::string Hex(std::string_view text, std::string_view digits) {
@@ -241,8 +231,8 @@ void CanaryCheck::AddForms(const std::string& part, size_t secret) {
   };
   add(part, kAsItIs);
   for (size_t before = 0; before < 3; ++before) {
-    std::string usual = Base64(part, before, "+/");
-    std::string for_urls = Base64(part, before, "-_");
+    std::string usual = Base64(part, before);
+    std::string for_urls = stores::ForUrls(usual);
     if (for_urls != usual) add(std::move(for_urls), "in base64 for URLs");
     add(std::move(usual), "in base64");
   }

@@ -43,7 +43,7 @@ Result<verdict::RunSummary> RunMeasured(const Suite& suite, const std::vector<Me
     return std::make_unique<MeasuredJudge>(*measured.at(scenario.id));
   };
   options.settle = [&](verdict::Verdict& verdict) {
-    verdict.replay = "atrest measured " + verdict.scenario + TargetArguments(options);
+    verdict.replay = "atrest-selftest measured " + verdict.scenario + TargetArguments(options);
     // A refusal that was measured is what is asked for.
     if (verdict.kind == verdict::Kind::kRejectedAsExpected) verdict.kind = verdict::Kind::kPass;
     if (verdict.kind != verdict::Kind::kFail) return;

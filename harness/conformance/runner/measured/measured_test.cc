@@ -81,7 +81,8 @@ TEST(MeasuredTest, ATargetThatKeepsNothingDiffers) {
             "step \"step 3\": sequence 1 as hex 01dbb932b100000000000000013");
   EXPECT_EQ(first.primary.oracle, verdict::Oracle::kMeasured);
   EXPECT_EQ(first.primary.requirement, "fixtures/stores");
-  EXPECT_EQ(first.replay, "atrest measured " + first.scenario + " --target canary:nothing");
+  EXPECT_EQ(first.replay,
+            "atrest-selftest measured " + first.scenario + " --target canary:nothing");
 }
 
 TEST(MeasuredTest, TranscriptsNeedAProgram) {

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "harness/base/input_file.h"
+#include "harness/base/limits.h"
 #include "harness/stores/sql/database_rows.h"
 #include "harness/stores/sql/dump_rows.h"
 #include "harness/stores/sql/store.h"
@@ -14,8 +15,6 @@
 
 namespace atrest::source {
 namespace {
-
-constexpr uint64_t kPasswordBytesMax = 64 << 10;
 
 // The rows of a dump keep a reference to it.
 env::FileSystem& DumpFiles() {
@@ -38,7 +37,7 @@ SqlAddress KindOfAddress(const std::string& address) {
 Result<Source> OpenLiveDatabase(const std::string& address, const Request& request) {
   ATREST_ASSIGN(database::DataSource source, stores::sql::ParseAnyDataSource(address));
   if (!request.password_file.empty()) {
-    const auto bytes = input::ReadFile(request.password_file, kPasswordBytesMax);
+    const auto bytes = input::ReadFile(request.password_file, limits::kSmallFileBytes);
     // The password itself may have been given in place of the path.
     if (!bytes.ok()) return Status(Code::kInvalid, "the file of --password-file cannot be read");
     source.password = AsText(bytes.value());

@@ -8,6 +8,8 @@
 #include <cstddef>
 #include <cstdint>
 
+#include "harness/scenario/jetstream/steps.h"
+
 namespace atrest::oracle {
 
 inline constexpr int64_t kMsPerSecond = 1000;
@@ -15,8 +17,7 @@ inline constexpr int64_t kMsPerSecond = 1000;
 struct StepClock {
   // A machine may stall this long on top of the allowances.
   static constexpr int64_t kStallMs = 30'000;
-  // A server writes down an acknowledgement or a delivery within this time.
-  static constexpr int64_t kFlushMs = 500;
+  static constexpr int64_t kFlushMs = scenario::kFlushMs;
   // It writes a consumer's state ten times a second, so even a kill spares what is this old.
   static constexpr int64_t kStoredMs = 2000;
 

@@ -5,8 +5,8 @@
 
 #include "harness/base/text.h"
 #include "harness/base/version.h"
-#include "harness/cli/command.h"
 #include "harness/cli/conformance/run_reporters.h"
+#include "harness/cli/conformance/testing/selftest_commands.h"
 #include "harness/cli/output_file.h"
 #include "harness/conformance/crash/workloads.h"
 #include "harness/conformance/prove/crash_trial.h"
@@ -305,7 +305,7 @@ bool AreAnyThere(const Rows& rows, const ProveArguments& arguments) {
 
 ExitCode ProveAll(ProveArguments arguments) {
   CheckTargets(arguments);
-  if (!fault::AreBuiltIn()) throw CommandError{ExitCode::kUsage, prove::kNoFaults};
+  if (!fault::AreBuiltIn()) throw CommandError{ExitCode::kUsage, fault::kNotBuiltIn};
   const Rows rows = RowsFor(arguments.patterns);
   if (!AreAnyThere(rows, arguments)) {
     std::cerr << "atrest: no fault that was asked for is in that target\n";
@@ -330,7 +330,12 @@ ExitCode ProveAll(ProveArguments arguments) {
 }  // namespace
 
 void AddProveCommand(options::Verb program, RunVerb& chosen) {
-  const options::Verb verb = program.Add("prove", "Check that the harness detects deliberate bugs");
+  const options::Verb verb = program.Add(
+      "prove",
+      "Check that the harness detects deliberate bugs\n\n"
+      "The harness must detect every fault of the reference server, and accept all of its "
+      "conforming variants. `atrest list --faults` describes both.");
+  verb.Footer("Examples:\n  atrest-selftest prove --quick --target inproc\n");
   auto arguments = std::make_shared<ProveArguments>();
   verb.Take("--match", arguments->patterns,
             "Test only the faults whose name matches this pattern, in which * matches any text; "
@@ -344,8 +349,7 @@ void AddProveCommand(options::Verb program, RunVerb& chosen) {
   verb.Take("--seed", arguments->seed,
             "Seed of the first random test case, and of the target's random number generator")
       .ShowDefault();
-  verb.Take("--rounds", arguments->seeds,
-            "Number of rounds, each with different random test cases")
+  verb.Take("--rounds", arguments->seeds, "Number of rounds, each with different random test cases")
       .ShowDefault()
       .Within(1, 10'000);
   verb.Take("--cases", arguments->cases,

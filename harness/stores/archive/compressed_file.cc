@@ -1,12 +1,11 @@
-// A frame can only be read from its beginning, and libzstd cannot save its state as zlib can. The
-// first pass therefore compresses each piece again, as a frame of its own, and keeps that.
-#include "harness/stores/archive/zstd_file.h"
+// The file is decompressed once, from its beginning. Each piece is compressed again, as a Zstandard
+// frame of its own, and kept for the reads that follow.
+#include "harness/stores/archive/compressed_file.h"
 
 #include <algorithm>
 #include <span>
 #include <string>
 #include <utility>
-#include <vector>
 
 #include "harness/stores/archive/piece_spool.h"
 #include "harness/stores/zstd_decoder.h"
@@ -15,39 +14,15 @@
 namespace atrest::stores::archive {
 namespace {
 
-// Keeps the first frames in memory, and the others in a temporary file.
-class FrameShelf {
+// The files of a volume are read in any order, and each read costs at least one piece.
+constexpr size_t kVolumePieceBytes = 64 << 10;
+
+template <typename Decoder>
+class CompressedFile : public PiecewiseExpansion {
  public:
-  Status Add(Bytes frame) {
-    constexpr uint64_t kHeldBytesMax = 32 << 20;
-    if (spooled_ == 0 && held_bytes_ + frame.size() <= kHeldBytesMax) {
-      held_bytes_ += frame.size();
-      held_.push_back(std::move(frame));
-      return {};
-    }
-    ATREST_TRY(
-        spool_.Put(spooled_, frame)
-            .WithPrefix(
-                "a large zstd archive needs a temporary file of about its own size in TMPDIR: "));
-    ++spooled_;
-    return {};
-  }
-
-  Result<Bytes> At(size_t number) const {
-    if (number < held_.size()) return held_[number];
-    return spool_.Get(number - held_.size());
-  }
-
- private:
-  std::vector<Bytes> held_;
-  uint64_t held_bytes_ = 0;
-  PieceSpool spool_{PieceSpool::Limit::kNone};
-  size_t spooled_ = 0;
-};
-
-class ZstdFile : public PiecewiseExpansion {
- public:
-  using PiecewiseExpansion::PiecewiseExpansion;
+  template <typename... Arguments>
+  CompressedFile(Tree& tree, const TreeEntry& file, std::string format, Arguments... of_decoder)
+      : PiecewiseExpansion(tree, file), format_(std::move(format)), decoder_(of_decoder...) {}
 
  private:
   // Returns the number of bytes written to OUTPUT, which are the contents from offset AT on.
@@ -69,7 +44,7 @@ class ZstdFile : public PiecewiseExpansion {
     unused_ = unused_.subspan(step.consumed);
     consumed_ += step.consumed;
     if (step.damage != nullptr) {
-      End(at + step.produced, "its zstd data cannot be decoded after byte " +
+      End(at + step.produced, "its " + format_ + " data is damaged near byte " +
                                   std::to_string(consumed_) + " (" + step.damage + ")");
     } else if (step.needs_input) {
       End(at, "it is cut off after " + std::to_string(file_size()) + " bytes");
@@ -101,24 +76,29 @@ class ZstdFile : public PiecewiseExpansion {
   }
 
   Result<Bytes> ExpandAgain(size_t number) override {
-    ATREST_ASSIGN(const Bytes frame, frames_.At(number));
+    ATREST_ASSIGN(const Bytes frame, frames_.Get(number));
     Bytes piece(kVolumePieceBytes);
     piece.resize(ZstdDecoder().Inflate(frame, piece).produced);
     return piece;
   }
 
-  ZstdDecoder decoder_;
+  const std::string format_;
+  Decoder decoder_;
   Bytes input_;
   ByteView unused_;  // The end of input_.
   uint64_t consumed_ = 0;
   bool has_ended_ = false;
-  FrameShelf frames_;
+  PieceSpool frames_;
 };
 
 }  // namespace
 
 std::unique_ptr<Expansion> OpenZstd(Tree& tree, const TreeEntry& file) {
-  return std::make_unique<ZstdFile>(tree, file);
+  return std::make_unique<CompressedFile<ZstdDecoder>>(tree, file, "zstd");
+}
+
+std::unique_ptr<Expansion> OpenGzip(Tree& tree, const TreeEntry& file) {
+  return std::make_unique<CompressedFile<Inflater>>(tree, file, "gzip", Inflater::Format::kGzip);
 }
 
 }  // namespace atrest::stores::archive

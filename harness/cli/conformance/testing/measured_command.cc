@@ -1,9 +1,9 @@
 #include <algorithm>
 #include <memory>
 
-#include "harness/cli/command.h"
 #include "harness/cli/conformance/run_reporters.h"
 #include "harness/cli/conformance/run_saving.h"
+#include "harness/cli/conformance/testing/selftest_commands.h"
 #include "harness/conformance/policy/exit_code.h"
 #include "harness/conformance/runner/measured/measured.h"
 #include "reference/env/posix_env.h"
@@ -47,8 +47,12 @@ ExitCode PlayMeasured(const MeasuredArguments& arguments) {
 }  // namespace
 
 void AddMeasuredCommand(options::Verb program, RunVerb& chosen) {
-  const options::Verb verb =
-      program.Add("measured", "Check a server against recordings of nats-streaming-server");
+  const options::Verb verb = program.Add(
+      "measured",
+      "Check a server against recordings of nats-streaming-server\n\n"
+      "Repeats the stores and client sessions in fixtures/, which were recorded from NATS "
+      "Streaming 0.25.6, and reports every response that differs.");
+  verb.Footer("Examples:\n  atrest-selftest measured 'stores/*' --target reference\n");
   auto arguments = std::make_shared<MeasuredArguments>();
   verb.Take("case", arguments->patterns,
             "Case IDs (stores/NAME/N, damage/NAME or transcripts/NAME), directories, or patterns "
