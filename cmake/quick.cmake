@@ -68,7 +68,7 @@ endfunction()
 function(atrest_precompile_all)
   atrest_precompile(base HEADER base.h OPTIMISE -O1
     FOR harness_reading harness_formats harness_tools harness_stores_keys harness_cli
-        harness_cli_tools harness_conformance_bench_load reference_basics reference_storing
+        harness_cli_tools harness_conformance_tasks_bench_load reference_basics reference_storing
         reference_serving atrest atrest-server atrest-database atrest-workloads atrest_embedded
         example-adapter fuzz_replay)
   atrest_precompile(options HEADER options.h AFTER base

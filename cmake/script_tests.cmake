@@ -175,8 +175,8 @@ atrest_python_test(simulate_program SCRIPT harness/tests/conformance/simulate_te
                    ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(simulated_hashes SCRIPT harness/tests/conformance/simulated_hashes.py
                    ARGS "$<TARGET_FILE:atrest>")
-atrest_python_test(continued_clusters SCRIPT harness/conformance/sim/continued_test.py
-  ARGS "$<TARGET_FILE:harness_conformance_sim_test>" "$<TARGET_FILE:atrest>")
+atrest_python_test(continued_clusters SCRIPT harness/conformance/execute/simulator/continued_test.py
+  ARGS "$<TARGET_FILE:harness_conformance_execute_simulator_test>" "$<TARGET_FILE:atrest>")
 atrest_python_test(database_instance SCRIPT harness/drivers/database/instance_test.py
   ARGS "$<TARGET_FILE:atrest-database>")
 atrest_python_test(option_spellings SCRIPT harness/tests/usage/options_test.py
@@ -289,7 +289,7 @@ atrest_python_test(failing_hooks ${failing_hooks_test} JetstreamTest LABELS nats
 atrest_python_test(failing_hooks_stan ${failing_hooks_test} StreamingTest)
 atrest_python_test(supplied_lists SCRIPT harness/tests/conformance/supplied_lists_test.py
   ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-server>" LABELS nats-server)
-atrest_python_test(cluster_target SCRIPT harness/conformance/targets/cluster_target_test.py
+atrest_python_test(cluster_target SCRIPT harness/conformance/execute/targets/cluster_target_test.py
   ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-server>")
 atrest_python_test(cluster_faults SCRIPT harness/tests/conformance/cluster_faults_test.py
   ARGS "$<TARGET_FILE:atrest>")
@@ -387,9 +387,9 @@ set_tests_properties(all_stores_of_server suite_on_postgres suite_on_mysql prove
   reference_over_the_wire_long PROPERTIES RESOURCE_LOCK many_servers)
 atrest_python_test(soak_test SCRIPT ci/bench/soak_test.py)
 atrest_python_test(flake_test SCRIPT ci/bench/flake_test.py)
-atrest_python_test(load_program SCRIPT harness/conformance/bench/load/load_program_test.py
+atrest_python_test(load_program SCRIPT harness/conformance/tasks/bench/load/load_program_test.py
   ARGS "$<TARGET_FILE:atrest-load>" "$<TARGET_FILE:atrest-server>")
-atrest_python_test(hostile_clients SCRIPT harness/conformance/bench/load/hostile_test.py
+atrest_python_test(hostile_clients SCRIPT harness/conformance/tasks/bench/load/hostile_test.py
   ARGS "$<TARGET_FILE:atrest-server>" "$<TARGET_FILE:atrest-load>")
 # The longest begin first, also where no earlier run has told which they are.
 math(EXPR timeout_s "${ATREST_TEST_TIMEOUT_S} * 5 / 2")

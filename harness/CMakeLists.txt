@@ -19,7 +19,7 @@ endmacro()
 # What `atrest run` needs for a server program.
 atrest_begin_union(harness_reading)
 atrest_add_folders(base nats stores stores/stan stores/raftlog stores/jetstream stores/archive)
-set(scenario_folders scenario/verdict conformance/judge/disk scenario drivers/tamper)
+set(scenario_folders scenario/verdict conformance/oracles/disk scenario drivers/tamper)
 if(ATREST_SANITIZE)
   atrest_add_folders(${scenario_folders})
 endif()
@@ -31,9 +31,10 @@ if(NOT ATREST_SANITIZE)
 endif()
 atrest_add_folders(drivers/process drivers/client drivers/database drivers/server drivers/stdio
                    drivers/stan drivers/jetstream)
-atrest_add_folders(conformance/judge/model conformance/judge/cluster conformance/judge
-                   conformance/suite conformance/policy conformance/engine conformance/report
-                   conformance/runner conformance/reproduction)
+atrest_add_folders(conformance/cases/suite conformance/execute conformance/oracles/model
+                   conformance/oracles/cluster conformance/oracles conformance/oracles/run
+                   conformance/decide/policy conformance/decide/engine conformance/decide/attempt
+                   conformance/report conformance/report/reproduction conformance/tasks/run)
 atrest_end_union()
 
 # What both products need besides.
@@ -46,18 +47,21 @@ atrest_end_union()
 atrest_add_folders(stores/keys)
 
 # The load generator, the simulator, and the other conformance commands.
-atrest_add_folders(conformance/bench/load)
+atrest_add_folders(conformance/tasks/bench/load)
 atrest_begin_union(harness_exploring)
-atrest_add_folders(conformance/sim conformance/targets conformance/runner/capture
-                   conformance/fuzz/generate conformance/fuzz/shrink conformance/fuzz/campaign
-                   conformance/fuzz/compare conformance/enumeration conformance/crash
-                   conformance/bench conformance/answer)
+atrest_add_folders(conformance/cases/random conformance/cases/rounds conformance/cases/exhaustive
+                   conformance/cases/crash conformance/execute/simulator conformance/execute/targets
+                   conformance/oracles/crash conformance/oracles/exhaustive conformance/oracles/peer
+                   conformance/decide/shrink conformance/decide/generated conformance/tasks/capture
+                   conformance/tasks/fuzz conformance/tasks/compare conformance/tasks/exhaustive
+                   conformance/tasks/crash conformance/tasks/bench conformance/tasks/replay)
 atrest_end_union()
-set(cold harness_running harness_exploring harness_tools harness_conformance_bench_load
+set(cold harness_running harness_exploring harness_tools harness_conformance_tasks_bench_load
          harness_stores_keys)
 if(ATREST_TESTS)
   atrest_begin_union(harness_testing)
-  atrest_add_folders(conformance/testing/crosscheck conformance/prove conformance/runner/measured)
+  atrest_add_folders(conformance/testing/crosscheck conformance/testing/prove
+                     conformance/testing/measured)
   atrest_end_union()
   list(APPEND cold harness_testing)
 endif()

@@ -38,10 +38,11 @@ install(DIRECTORY ${PROJECT_SOURCE_DIR}/docs DESTINATION ${CMAKE_INSTALL_DOCDIR}
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/reference/spec
         DESTINATION ${CMAKE_INSTALL_DOCDIR}/reference)
 # The manual and CONTRIBUTING.md link to the notes in these folders.
-foreach(folder IN ITEMS ci/jobs ci/servers reference/server harness/conformance/enumeration
-        harness/conformance/fuzz/compare harness/conformance/judge harness/conformance/policy
-        harness/conformance/prove harness/conformance/runner harness/conformance/sim
-        harness/conformance/suite)
+foreach(folder IN ITEMS ci/jobs ci/servers reference/server harness/conformance
+        harness/conformance/cases/suite harness/conformance/decide/policy
+        harness/conformance/execute/simulator harness/conformance/oracles
+        harness/conformance/oracles/run harness/conformance/tasks/compare
+        harness/conformance/tasks/exhaustive harness/conformance/testing/prove)
   install(FILES ${PROJECT_SOURCE_DIR}/${folder}/README.md
           DESTINATION ${CMAKE_INSTALL_DOCDIR}/${folder})
 endforeach()

@@ -76,7 +76,7 @@ PLANTED = {
 # The other faults of the manual, with the tests that plant them and their names there.
 PLANTED_ELSEWHERE = {
     "A payload in plaintext in any file": ("sqlcipher_test.py", "SearchIndex"),
-    "A key in a file": ("../../harness/conformance/runner/own_format_test.cc", "with-key"),
+    "A key in a file": ("../../harness/conformance/tasks/run/own_format_test.cc", "with-key"),
     "A declared data key in a file": ("faulty_log_test.py", "KeyInFile"),
     "A key in the log": ("sqlcipher_test.py", "LogsSettings"),
     "A replica in plaintext": ("replicated_log_test.py", "plain-catch-up"),

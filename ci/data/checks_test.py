@@ -23,7 +23,7 @@ SHIPPED = 10
 
 def properties():
     """The ids of all properties."""
-    table = ROOT / "harness/conformance/fuzz/generate/properties_table.cc"
+    table = ROOT / "harness/conformance/cases/random/properties_table.cc"
     return set(re.findall(r'"(property/[a-z0-9_/]+)"', table.read_text()))
 
 

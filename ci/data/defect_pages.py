@@ -19,8 +19,8 @@ It also needs a reproducer, or the reason why none can exist:
     scenarios, workloads            What reproduces it, with `atrest run` and `atrest crash`.
     no_reproducer                   The reason, in one sentence.
 
-It needs at least one of these two, which harness/conformance/suite/README.md defines. A defect of
-nats-server that loses data always needs the first:
+It needs at least one of these two, which harness/conformance/cases/suite/README.md defines.
+A defect of nats-server that loses data always needs the first:
 
     signature                       The forms in which it shows in any history.
     tied                            Why it is recognised only in its scenarios, in one sentence.
@@ -42,7 +42,7 @@ The other members are optional:
     follows                         The ids of its causes. Exactly the consequences have it.
     upstream                        The URLs of upstream's reports and fixes of this very defect.
     see                             Related URLs, and paths from the root of the repository.
-    row, reasons                    See harness/conformance/suite/scorecard_rules.h.
+    row, reasons                    See harness/conformance/cases/suite/scorecard_rules.h.
 """
 import graphlib
 import json

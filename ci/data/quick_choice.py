@@ -4,8 +4,8 @@
 Reads build/reports/kill_matrix.json of `ci/run.py prove` and writes scenarios/quick.txt: again and
 again the scenario that kills, for the stated reason, most of the faults that none chosen before
 kills. Together they kill all that any scenario kills. What `--quick` takes to cover requirements is
-not counted on: it depends on this choice (harness/conformance/suite/choose.h) and changes with each
-scenario that is added. The choice may only be made anew with a new release of the scenarios.
+not counted on: it depends on this choice (harness/conformance/cases/suite/choose.h)
+and changes with each scenario that is added.
 """
 import json
 import pathlib

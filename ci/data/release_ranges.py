@@ -1,7 +1,7 @@
 """The releases that have a defect, as the member `releases` of scenarios/defects.json gives them.
 
 A range is one release ("2.9.10"), two that are both included ("2.12.15..2.14.5"), or a release and
-all later ones ("2.15.1.."). harness/conformance/suite/release.h reads the same notation.
+all later ones ("2.15.1.."). harness/conformance/cases/suite/release.h reads the same notation.
 """
 import functools
 import re

@@ -20,10 +20,11 @@ REGISTER = "scenarios/requirements.json"
 CLAUSES = "scenarios/clauses.json"
 CLAIM_PREFIX = "D-"
 # The checkers that judge a requirement which no scenario cites. They name what they judge.
-CHECKERS = ("harness/conformance/judge/cluster/*.cc", "harness/conformance/sim/*.cc",
-            "harness/conformance/crash/requirements.h",
-            "harness/conformance/fuzz/campaign/reduce_failure.cc",
-            "harness/conformance/runner/own_format/plaintext_copy.h",
+CHECKERS = ("harness/conformance/oracles/cluster/*.cc",
+            "harness/conformance/execute/simulator/*.cc",
+            "harness/conformance/cases/crash/requirements.h",
+            "harness/conformance/tasks/fuzz/reduce_failure.cc",
+            "harness/conformance/oracles/run/opaque/plaintext_copy.h",
             "harness/scenario/verdict/finding.h")
 # Requirements that are in the register before their first scenario. Empty at a release; one that
 # has a scenario must not be here.

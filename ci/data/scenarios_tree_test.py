@@ -43,7 +43,7 @@ class TreeTest(unittest.TestCase):
         self.assertEqual(self.errors(awaited=["K-y"]), [])
 
     def test_a_checker_of_clusters_will_do_for_a_requirement_but_not_for_a_claim(self):
-        checker = self.root / "harness/conformance/judge/cluster/x_check.cc"
+        checker = self.root / "harness/conformance/oracles/cluster/x_check.cc"
         checker.parent.mkdir(parents=True)
         checker.write_text('Say(node, "K-y", "D-02");')
         self.assertEqual(self.errors(), [

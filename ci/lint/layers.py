@@ -55,26 +55,30 @@ HARNESS: dict[str, set[str]] = {
     "harness/cli": SHARED | harness("cli/conformance cli/tools"),
 }
 
+# The folders of harness/conformance, in the order in which data flows. Each may use only those
+# before it, except in tests. After the five stages come the tasks that connect them for a command.
+STAGES = ["cases", "execute", "oracles", "decide", "report", "tasks", "testing"]
+
 # Libraries that may use less than the rest of their layer: only what is listed here.
 RESTRICTED: dict[str, set[str]] = {
     # These headers are installed without the rest of the source.
     "harness/properties": set(),
     "harness/scenario/verdict": reference("base"),
     # The model shares no code with the reference that it judges.
-    "harness/conformance/judge/model": harness("scenario"),
-    "harness/conformance/judge/disk": reference("base") | harness("scenario/verdict stores"),
-    "harness/conformance/fuzz/generate": reference("base") | harness("base nats scenario"),
+    "harness/conformance/oracles/model": harness("scenario"),
+    "harness/conformance/oracles/disk": reference("base") | harness("scenario/verdict stores"),
+    "harness/conformance/cases/random": reference("base") | harness("base nats scenario"),
     "harness/conformance/report":
         (reference("base env")
-         | harness("base conformance/suite conformance/policy scenario/verdict")),
+         | harness("base conformance/cases/suite conformance/decide/policy scenario/verdict")),
     # The engine knows no kind of case, so every generator gets the same treatment.
-    "harness/conformance/engine":
-        reference("base") | harness("conformance/policy drivers/process scenario/verdict"),
-    "harness/conformance/policy":
-        reference("base env") | harness("base conformance/suite drivers/server scenario"),
+    "harness/conformance/decide/engine":
+        reference("base") | harness("conformance/decide/policy drivers/process scenario/verdict"),
+    "harness/conformance/decide/policy":
+        reference("base env") | harness("base conformance/cases/suite drivers/server scenario"),
     # The load generator is a client of any server.
-    "harness/conformance/bench/load": (reference("base wire")
-                                       | harness("base nats drivers/client drivers/process")),
+    "harness/conformance/tasks/bench/load":
+        reference("base wire") | harness("base nats drivers/client drivers/process"),
 }
 
 # The harness may use only these libraries of the reference, so that no oracle shares a parser or a
@@ -84,8 +88,12 @@ TEST = r"(.*_test\.cc|testing/.*|.*/testing/.*)"
 # (the files, what else they may use)
 EXCEPTIONS = [
     # These run the reference in the harness's own process.
-    (r"harness/conformance/targets/inproc/.*", reference("crypto store raftlog stan options")),
-    (r"harness/conformance/sim/.*", reference("wire crypto store raftlog raft stan node")),
+    (r"harness/conformance/execute/targets/inproc/.*",
+     reference("crypto store raftlog stan options")),
+    (r"harness/conformance/execute/simulator/.*",
+     reference("wire crypto store raftlog raft stan node")),
+    # A script repeats what the drivers have done.
+    (r"harness/conformance/report/reproduction/.*", SHARED | harness("conformance/execute")),
     # This runs the reference in a user's process.
     (r"harness/embedded/.*", reference("server")),
     # These predict what a server would do, or read configuration files as a server does.
@@ -97,11 +105,11 @@ EXCEPTIONS = [
     # The reference's database writes the new Raft log, and harness/stores reads it back.
     (r"harness/tools/(reseal|rescue)/raftlog/.*", reference("raftlog")),
     # Tests may use the reference to make their input.
-    (rf"harness/(drivers|conformance/(targets|runner|fuzz/compare)|tools)/{TEST}",
+    (rf"harness/(drivers|conformance/(execute|oracles/(run|peer)|tasks)|tools)/{TEST}",
      reference("crypto wire store raftlog")),
-    (rf"harness/conformance/judge/disk/{TEST}", reference("env") | harness("drivers/tamper")),
-    (rf"harness/drivers/{TEST}", harness("conformance/targets")),
-    (rf"harness/conformance/fuzz/generate/{TEST}",
+    (rf"harness/conformance/oracles/disk/{TEST}", reference("env") | harness("drivers/tamper")),
+    (rf"harness/drivers/{TEST}", harness("conformance/execute/targets")),
+    (rf"harness/conformance/cases/random/{TEST}",
      INFRASTRUCTURE | SHARED | harness("conformance")),
     (rf"reference/stan/({TEST}|\w+_fuzz\.cc)", reference("env crypto")),
     (rf"reference/raftlog/({TEST}|\w+_fuzz\.cc)", reference("raft")),
@@ -111,24 +119,22 @@ EXCEPTIONS = [
 # findings, the engine counts them, and the policy decides them.
 MAY_DECIDE = "|".join([
     r"(?!harness/(cli/)?conformance/).*", TEST,
-    r"harness/conformance/(judge|engine|policy|fuzz/generate)/.*",
+    r"harness/conformance/(oracles/(?!run/|crash/|exhaustive/|peer/)|cases/random/).*",
+    r"harness/conformance/decide/(engine|policy)/.*",
     # This reads what the policy has decided in another process.
-    r"harness/conformance/runner/verdict_json\.cc",
+    r"harness/conformance/tasks/run/verdict_json\.cc",
     # This divides the findings of a shared cluster among its histories.
-    r"harness/conformance/runner/sharing\.cc",
+    r"harness/conformance/tasks/run/sharing\.cc",
     # These answer the question of one file, which is narrower than that of a run.
-    r"harness/conformance/(fuzz/campaign/recognition|answer/file_question)\.cc",
+    r"harness/conformance/(decide/generated/recognition|tasks/replay/file_question)\.cc",
 ])
 
 # Dependencies that end at one header, the interface of a library. Tests may go past it.
 INTERFACES = {
-    ("harness/conformance/judge", "harness/drivers/server"): "harness/drivers/server/driver.h",
-    ("harness/conformance/policy", "harness/drivers/server"): "harness/drivers/server/driver.h",
-    ("harness/conformance/runner", "harness/drivers/server"): "harness/drivers/server/driver.h",
-    ("harness/conformance/enumeration", "harness/drivers/server"):
-        "harness/drivers/server/driver.h",
-    ("harness/conformance/fuzz/compare", "harness/drivers/server"):
-        "harness/drivers/server/driver.h",
+    **{(f"harness/conformance/{library}", "harness/drivers/server"):
+       "harness/drivers/server/driver.h"
+       for library in ("execute oracles oracles/run oracles/exhaustive oracles/peer decide/policy "
+                       "decide/attempt tasks/run tasks/exhaustive tasks/compare").split()},
     # Snapshots name clients and subscriptions as the store's records do.
     ("reference/raftlog", "reference/store"): "reference/store/journal.h",
 }
@@ -141,8 +147,16 @@ def is_within(path: str, folders: set[str]) -> bool:
 @functools.cache
 def layer_of(path: str) -> str | None:
     """The row of REFERENCE or HARNESS that a file or folder belongs to."""
+    if stage_of(path) == len(STAGES):
+        return None
     rows = [row for row in REFERENCE | HARNESS if is_within(path, {row})]
     return max(rows, key=len) if rows else None
+
+
+def stage_of(path: str) -> int:
+    """The position in STAGES. It is -1 outside them, and beyond the last for an unknown folder."""
+    match = re.match(r"harness/conformance/([^/]+)", path)
+    return [*STAGES, match[1]].index(match[1]) if match else -1
 
 
 @functools.cache
@@ -150,6 +164,8 @@ def may_use(file: str, target: str) -> bool:
     """Whether a file may include or link what lies in the folder `target`."""
     if any(re.fullmatch(files, file) and is_within(target, more) for files, more in EXCEPTIONS):
         return True
+    if 0 <= stage_of(file) < stage_of(target) and not re.fullmatch(TEST, file):
+        return False
     for library, allowed in RESTRICTED.items():
         if is_within(file, {library}):
             return is_within(target, allowed | {library})

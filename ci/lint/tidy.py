@@ -38,7 +38,7 @@ LIBRARIES = [
     (r"snappy", r"harness/tools/backup/archive_writer\.cc", "Snappy compresses backups"),
     (r"libdeflate", r"reference/base/crc32\.cc", "libdeflate is the checksum of the reference"),
     (r"isa-l", r"harness/stores/checksum\.cc", "ISA-L is the checksum of harness/stores"),
-    (r"zlib", r"harness/conformance/judge/disk/.*|harness/stores/inflater\.cc",
+    (r"zlib", r"harness/conformance/oracles/disk/.*|harness/stores/inflater\.cc",
      "zlib stays in the disk oracle and the inflater of the store readers"),
     (r"zstd(_errors)?\.h", r"harness/stores/zstd_decoder\.cc", "libzstd serves the store readers"),
     (r"archive(_entry)?\.h", r"harness/stores/archive/tar\.cc", "libarchive reads tar headers"),
@@ -47,10 +47,10 @@ LIBRARIES = [
     (r"boost/process", LAUNCHER, "Boost.Process stays in harness/drivers/process/launcher.cc"),
     (r"boost/asio|boost/beast", rf"reference/(broker|monitor|server)/.*|{LAUNCHER}|{SERVER_THREAD}",
      "Boost.Asio stays in the reference's broker, monitor and server, and in their launchers"),
-    (r"nlohmann/", r"harness/(?!scenario/verdict/|conformance/judge/model/).*"
+    (r"nlohmann/", r"harness/(?!scenario/verdict/|conformance/oracles/model/).*"
                    rf"|reference/monitor/answers\.cc|{TEST}",
      "JSON stays in harness (not verdict, not model), in the answers of monitoring and in tests"),
-    (r"CLI/", r"harness/(cli|base/options)/.*|harness/conformance/bench/load/load_main\.cc",
+    (r"CLI/", r"harness/(cli|base/options)/.*|harness/conformance/tasks/bench/load/load_main\.cc",
      "CLI11 stays in the command lines of programs"),
     (r"pugixml", r"harness/conformance/report/.*", "pugixml stays in harness/conformance/report"),
     (r"google/protobuf|(.*/)?\w+\.pb\.h", HELPED, "protobuf is the independent check in tests"),
@@ -60,8 +60,8 @@ LIBRARIES = [
     (r"gtest/|gmock/", rf"{TEST}|{PROPERTIES}", "GoogleTest stays in tests"),
 ]
 
-OUTSIDE_WORLD = (r"reference/env/posix_.*|harness/(drivers|conformance/targets)/.*"
-                 rf"|harness/conformance/bench/load/event_loop.*|{PROPERTIES_PROCESS}")
+OUTSIDE_WORLD = (r"reference/env/posix_.*|harness/(drivers|conformance/execute/targets)/.*"
+                 rf"|harness/conformance/tasks/bench/load/event_loop.*|{PROPERTIES_PROCESS}")
 # (regular expression, the files that may use it, what to use instead)
 BANNED_IN_CODE = [
     (r"\b(system|steady|high_resolution|utc|file)_clock\b|\bclock_gettime\b|\bgettimeofday\b"
@@ -83,7 +83,7 @@ BANNED_IN_CODE = [
      "ChildProcess, which starts programs with Boost.Process"),
     (r"(\.|->)(known|accepted_by|is_outvoted) = |(\.|->)findings\.(clear|erase|pop_back|resize)\b"
      r"|erase(_if)?\(\S*(\.|->)findings\b", layers.MAY_DECIDE,
-     "a rule of conformance/policy/decision.cc: no other code may accept or drop a finding"),
+     "a rule of conformance/decide/policy/decision.cc: no other code may accept or drop a finding"),
     (r"\busing namespace std\b", r"$^", "qualified names"),
     (r"\bstd::(ranges::)?views::|\bstd::ranges::(subrange|unique|remove|remove_if|rotate|partition"
      r"|search|find_end|equal_range)\b", r"$^", "iterators: clang 14 rejects libstdc++ 12's views"),

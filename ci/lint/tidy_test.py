@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """Every check of tidy.py finds what it is for, and nothing in a tree that keeps the rules."""
+import itertools
 import unittest
 
 import layers
@@ -32,7 +33,7 @@ class TidyTest(unittest.TestCase):
             folder("reference/base", bytes__h=HEADER, bytes__cc=include("reference/base/bytes.h"))
             | folder("reference/crypto", envelope__cc="#include <botan/aead.h>\n")
             | folder("reference/env", posix_env__cc="auto t = std::chrono::system_clock::now();\n")
-            | folder("harness/conformance/judge/model",
+            | folder("harness/conformance/oracles/model",
                      model__cc=include("harness/scenario/verdict/verdict.h"))
             | {"CMakeLists.txt": "project(atrest)\n", "README.md": "x" * 200 + "\n"})
 
@@ -47,35 +48,52 @@ class LayerTest(TidyTest):
 
     def test_the_oracle_sees_nothing_of_the_reference(self):
         self.assertError(
-            folder("harness/conformance/judge/model", model__cc=include("reference/base/status.h")),
-            "harness/conformance/judge/model/model.cc", 1,
-            "harness/conformance/judge/model must not include reference/base")
+            folder("harness/conformance/oracles/model",
+                   model__cc=include("reference/base/status.h")),
+            "harness/conformance/oracles/model/model.cc", 1,
+            "harness/conformance/oracles/model must not include reference/base")
 
     def test_only_the_inproc_driver_sees_the_store(self):
         store = include("reference/store/store.h")
-        self.assertClean(folder("harness/conformance/targets/inproc", driver__cc=store))
+        self.assertClean(folder("harness/conformance/execute/targets/inproc", driver__cc=store))
         self.assertError(
             folder("harness/drivers/stan", driver__cc=store), "harness/drivers/stan/driver.cc", 1,
             "harness/drivers/stan must not include reference/store")
 
     def test_the_simulator_has_no_broker(self):
         self.assertError(
-            folder("harness/conformance/sim", world__cc=include("reference/broker/broker.h")),
-            "harness/conformance/sim/world.cc", 1,
-            "harness/conformance/sim must not include reference/broker")
+            folder("harness/conformance/execute/simulator",
+                   world__cc=include("reference/broker/broker.h")),
+            "harness/conformance/execute/simulator/world.cc", 1,
+            "harness/conformance/execute/simulator must not include reference/broker")
 
     def test_the_runner_knows_the_driver_interface_only(self):
-        runner, server = "harness/conformance/runner", "harness/drivers/server"
+        runner, server = "harness/conformance/tasks/run", "harness/drivers/server"
         self.assertClean(folder(runner, run__cc=include(f"{server}/driver.h")))
         self.assertError(folder(runner, run__cc=include(f"{server}/node.h")), f"{runner}/run.cc", 1,
                          f"{runner} may include only {server}/driver.h of {server}")
 
+    def test_a_stage_uses_only_those_before_it(self):
+        stages = [f"harness/conformance/{name}/x"
+                  for name in "cases execute oracles decide report tasks".split()]
+        for earlier, later in itertools.combinations(stages, 2):
+            self.assertError(folder(earlier, a__cc=include(f"{later}/b.h")), f"{earlier}/a.cc", 1,
+                             f"{earlier} must not include {later}")
+            self.assertClean(folder(earlier, a_test__cc=include(f"{later}/b.h")))
+        self.assertClean(folder("harness/conformance/decide/x",
+                                a__cc=include("harness/conformance/cases/x/b.h")))
+
+    def test_the_harness_has_no_further_folder(self):
+        self.assertError(folder("harness/conformance/more", a__cc=include("harness/base/text.h")),
+                         "harness/conformance/more/a.cc", 1,
+                         "harness/conformance/more is in no layer of ci/lint/layers.py")
+
     def test_the_products_never_include_each_other(self):
-        for one, other in (("tools/export", "conformance/runner"),
-                           ("conformance/runner", "tools/export"),
-                           ("cli/tools", "conformance/runner"), ("cli/tools", "cli/conformance"),
+        for one, other in (("tools/export", "conformance/tasks/run"),
+                           ("conformance/tasks/run", "tools/export"),
+                           ("cli/tools", "conformance/tasks/run"), ("cli/tools", "cli/conformance"),
                            ("cli/conformance", "tools/export"), ("cli", "tools/export"),
-                           ("stores", "tools/export"), ("drivers/stan", "conformance/runner")):
+                           ("stores", "tools/export"), ("drivers/stan", "conformance/tasks/run")):
             self.assertError(folder(f"harness/{one}", a__cc=include(f"harness/{other}/b.h")),
                              f"harness/{one}/a.cc", 1,
                              f"harness/{one} must not include harness/{other}")
@@ -157,11 +175,11 @@ class LibraryTest(TidyTest):
                "in tests")
         self.check("nlohmann/json.hpp", "harness/scenario/load.cc", "reference/store/msgs.cc", why)
         self.check("nlohmann/json.hpp", "reference/store/golden_test.cc",
-                   "harness/conformance/judge/model/model.cc",
+                   "harness/conformance/oracles/model/model.cc",
                    why)
 
     def test_cli11(self):
-        self.check("CLI/CLI.hpp", "harness/cli/options.cc", "harness/conformance/runner/runner.cc",
+        self.check("CLI/CLI.hpp", "harness/cli/options.cc", "harness/conformance/tasks/run/a.cc",
                    "CLI11 stays in the command lines of programs")
 
     def test_pugixml(self):
@@ -177,8 +195,8 @@ class LibraryTest(TidyTest):
                    "libnats stays in harness/drivers")
 
     def test_rapidcheck(self):
-        self.check("rapidcheck.h", "harness/conformance/fuzz/generate/steps_test.cc",
-                   "harness/conformance/fuzz/generate/steps.cc", "RapidCheck stays in tests")
+        self.check("rapidcheck.h", "harness/conformance/cases/random/steps_test.cc",
+                   "harness/conformance/cases/random/steps.cc", "RapidCheck stays in tests")
 
     def test_googletest(self):
         self.check("gtest/gtest.h", "reference/base/status_test.cc", "reference/base/status.cc",
@@ -200,14 +218,14 @@ class BannedTest(TidyTest):
                    "harness/conformance/report/junit.cc")
 
     def test_only_the_policy_and_the_engine_decide(self):
-        instead = ("a rule of conformance/policy/decision.cc: "
+        instead = ("a rule of conformance/decide/policy/decision.cc: "
                    "no other code may accept or drop a finding")
         for line, found in (("verdict.findings.clear();", ".findings.clear"),
                             ("std::erase_if(it->findings, is_odd);", "erase_if(it->findings"),
                             ('finding.known = "rare";', ".known ="),
                             ("counts.is_outvoted = true;", ".is_outvoted =")):
-            self.check(line, found, instead, "harness/conformance/enumeration/tally.cc")
-            self.assertClean(folder("harness/conformance/policy", decision__cc=line + "\n"))
+            self.check(line, found, instead, "harness/conformance/tasks/exhaustive/tally.cc")
+            self.assertClean(folder("harness/conformance/decide/policy", decision__cc=line + "\n"))
 
     def test_starting_programs(self):
         instead = "ChildProcess, which starts programs with Boost.Process"

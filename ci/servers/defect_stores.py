@@ -227,7 +227,7 @@ def of_scenario(atrest: pathlib.Path, defect: str, name: str, servers: list[path
 
 
 def digest(payload: bytes) -> int:
-    """As in harness/conformance/judge/disk/content_digest.h."""
+    """As in harness/stores/content_digest.h."""
     multiplier, mask = 0x9E3779B97F4A7C15, 2**64 - 1
     value, end = len(payload), len(payload) // 8 * 8
     for at in range(0, end, 8):

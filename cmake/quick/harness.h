@@ -2,10 +2,10 @@
 // below recompiles the whole harness, so name only those that nearly all of its groups include.
 #pragma once
 
-#include "harness/conformance/judge/judge.h"
-#include "harness/conformance/runner/execute.h"
-#include "harness/conformance/suite/scorecard_rules.h"
-#include "harness/conformance/suite/suite.h"
+#include "harness/conformance/cases/suite/scorecard_rules.h"
+#include "harness/conformance/cases/suite/suite.h"
+#include "harness/conformance/oracles/judge.h"
+#include "harness/conformance/oracles/run/execute.h"
 #include "harness/drivers/server/driver.h"
 #include "harness/drivers/server/target_file.h"
 #include "harness/scenario/scenario.h"

@@ -1,6 +1,6 @@
 // The number of a release. What each release does is in two independent tables: that of the store
 // tools (stores/jetstream/releases.h) and that of the conformance harness
-// (conformance/fuzz/generate/jetstream/features.h).
+// (conformance/cases/random/jetstream/features.h).
 // Threads: values and pure functions.
 #pragma once
 

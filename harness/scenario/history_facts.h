@@ -1,5 +1,5 @@
 // Describes each step of a scenario in words such as "key_change" or "compressed". The signatures
-// of known defects use these words, and harness/conformance/suite/README.md defines them.
+// of known defects use these words, and harness/conformance/cases/suite/README.md defines them.
 // Threads: pure functions.
 #pragma once
 

@@ -203,7 +203,7 @@ Result<Scenario> LoadScenario(const std::string& file, const std::string& id, st
     CheckSteps(steps, scenario);
     if (const auto old = cursor.Find(kOldStores); old && old->Bool())
       scenario = Aged(*old, std::move(scenario));
-    cursor.Allow("compare");  // conformance/fuzz/compare/case.h reads it.
+    cursor.Allow("compare");  // conformance/cases/rounds/case.h reads it.
     if (const auto accepts = cursor.Find("accept_known_defects")) accepts->Bool();  // For `replay`.
     cursor.Finish();
     return scenario;

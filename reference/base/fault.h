@@ -1,6 +1,6 @@
 // Deliberate defects of the reference, and lawful differences from it ("variants"), that
-// `atrest-selftest prove` and `--fault NAME` switch on one at a time: a harness is worth what it catches.
-// A row in faults_AREA.inc says what each is; the code it changes asks for it by name:
+// `atrest-selftest prove` and `--fault NAME` switch on one at a time: a harness is worth what it
+// catches. A row in faults_AREA.inc says what each is; the code it changes asks for it by name:
 //     if (fault::On(Fault::kKeyWithoutChannel)) channel = "";
 // On() is false, and the branch gone, where ATREST_FAULTS is not defined (packages). Else it is one
 // comparison of a word in memory. Ask last, after whatever else decides whether the defect would

@@ -1,6 +1,6 @@
 // Nodes of a cluster: the Raft log and its seals, its file, snapshots, what is fetched from the
 // leader, and who leads. Shown by runs of the simulator, to the checkers of
-// harness/conformance/judge/cluster and harness/conformance/sim.
+// harness/conformance/oracles/cluster and harness/conformance/execute/simulator.
 ATREST_FAULT(RaftlogOnlyPublishes, "raftlog/only-publishes-sealed", kConformance, kCluster, "D-10",
              "of the commands only publishes are sealed in the Raft log",
              "no payload is in clear; client ids, subjects and inboxes are")

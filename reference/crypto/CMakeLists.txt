@@ -1,5 +1,6 @@
 atrest_library(reference_crypto
-  SOURCES aead.cc base64.cc cipher.cc envelope.cc envelope_faults.cc key_faults.cc nkey.cc nonce.cc secret.cc
+  SOURCES aead.cc base64.cc cipher.cc envelope.cc envelope_faults.cc key_faults.cc nkey.cc nonce.cc
+          secret.cc
   DEPS reference_base atrest::botan
   TESTS cipher_test.cc envelope_test.cc envelope_vectors_test.cc nonce_test.cc secret_test.cc
   TEST_DEPS nlohmann_json::nlohmann_json

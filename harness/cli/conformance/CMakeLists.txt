@@ -8,18 +8,21 @@ atrest_commands(harness_cli_conformance
           run_command.cc run_format.cc run_histories.cc run_lists.cc run_reporters.cc run_saving.cc
           run_scorecard.cc saved_reports.cc baseline_option.cc target_launcher.cc
           target_runs.cc
-  DEPS harness_base harness_base_options harness_cli harness_conformance_answer
-       harness_conformance_bench harness_conformance_crash harness_conformance_engine
-       harness_conformance_enumeration
-       harness_conformance_fuzz_campaign harness_conformance_fuzz_compare
-       harness_conformance_fuzz_shrink harness_conformance_judge harness_conformance_judge_cluster
-       harness_conformance_policy harness_conformance_report
-       harness_conformance_runner
-       harness_conformance_runner_capture harness_conformance_sim harness_conformance_suite
-       harness_conformance_targets harness_drivers_process harness_drivers_server
-       harness_drivers_stan
+  DEPS harness_base harness_base_options harness_cli harness_conformance_cases_crash
+       harness_conformance_cases_random harness_conformance_cases_rounds
+       harness_conformance_cases_suite harness_conformance_decide_generated
+       harness_conformance_decide_policy harness_conformance_decide_shrink
+       harness_conformance_execute harness_conformance_execute_simulator
+       harness_conformance_execute_targets harness_conformance_oracles
+       harness_conformance_oracles_cluster harness_conformance_oracles_crash
+       harness_conformance_oracles_run harness_conformance_report
+       harness_conformance_report_reproduction harness_conformance_tasks_bench
+       harness_conformance_tasks_capture harness_conformance_tasks_compare
+       harness_conformance_tasks_crash harness_conformance_tasks_exhaustive
+       harness_conformance_tasks_fuzz harness_conformance_tasks_replay harness_conformance_tasks_run
+       harness_drivers_client harness_drivers_process harness_drivers_server harness_drivers_stan
        harness_drivers_stdio harness_scenario harness_scenario_verdict harness_stores_keys
-       harness_conformance_reproduction reference_base reference_env nlohmann_json::nlohmann_json)
+       reference_base reference_env nlohmann_json::nlohmann_json)
 
 if(ATREST_TESTS)
   # Real servers judge the store tools. This program is not installed.
@@ -31,7 +34,7 @@ if(ATREST_TESTS)
   # Mutation testing and the recordings of NATS Streaming. This program is not installed either.
   atrest_executable(atrest-selftest
     SOURCES testing/measured_command.cc testing/prove_command.cc testing/selftest_commands.cc
-    DEPS harness_cli_conformance harness_cli_program harness_conformance_prove
-         harness_conformance_runner_measured)
+    DEPS harness_cli_conformance harness_cli_program harness_conformance_testing_prove
+         harness_conformance_testing_measured)
   atrest_unoptimised(atrest-selftest)
 endif()

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "harness/base/printable.h"
-#include "harness/conformance/policy/exit_code.h"
+#include "harness/conformance/decide/policy/exit_code.h"
 #include "harness/conformance/report/console_text.h"
 #include "harness/conformance/report/explanation.h"
 #include "harness/scenario/verdict/known_race.h"

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "harness/cli/conformance/run_reporters.h"
-#include "harness/conformance/suite/scorecard_rules.h"
+#include "harness/conformance/cases/suite/scorecard_rules.h"
 
 namespace atrest::cli {
 

@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <variant>
 
-#include "harness/conformance/runner/failure_text.h"
-#include "harness/conformance/targets/registry.h"
+#include "harness/conformance/execute/targets/registry.h"
+#include "harness/conformance/tasks/run/failure_text.h"
 #include "harness/scenario/needs.h"
 
 namespace atrest::cli {

@@ -4,7 +4,7 @@
 
 #include "harness/cli/command.h"
 #include "harness/cli/key_options.h"
-#include "harness/conformance/runner/capture/capture.h"
+#include "harness/conformance/tasks/capture/capture.h"
 #include "harness/stores/keys/key_check.h"
 #include "reference/env/posix_env.h"
 

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "harness/cli/conformance/run_reporters.h"
-#include "harness/conformance/fuzz/campaign/campaign_jobs.h"
+#include "harness/conformance/tasks/fuzz/campaign_jobs.h"
 
 namespace atrest::cli {
 

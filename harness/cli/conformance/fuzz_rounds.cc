@@ -8,10 +8,10 @@
 #include "harness/base/threads.h"
 #include "harness/cli/conformance/campaign_progress.h"
 #include "harness/cli/conformance/run_lists.h"
-#include "harness/conformance/fuzz/compare/comparison_report.h"
-#include "harness/conformance/fuzz/compare/dense/round.h"
-#include "harness/conformance/runner/calibrate.h"
-#include "harness/conformance/runner/summary.h"
+#include "harness/conformance/cases/rounds/round.h"
+#include "harness/conformance/execute/calibrate.h"
+#include "harness/conformance/tasks/compare/comparison_report.h"
+#include "harness/conformance/tasks/run/summary.h"
 
 namespace atrest::cli {
 namespace {

@@ -6,7 +6,7 @@
 #include <cstdint>
 
 #include "harness/cli/conformance/fuzz_arguments.h"
-#include "harness/conformance/fuzz/campaign/campaign_report.h"
+#include "harness/conformance/tasks/fuzz/campaign_report.h"
 
 namespace atrest::cli {
 

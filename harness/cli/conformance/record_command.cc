@@ -3,7 +3,7 @@
 
 #include "harness/cli/conformance/scenario_file.h"
 #include "harness/cli/output_file.h"
-#include "harness/conformance/runner/capture/expectation_recorder.h"
+#include "harness/conformance/tasks/capture/expectation_recorder.h"
 #include "harness/scenario/print.h"
 
 namespace atrest::cli {

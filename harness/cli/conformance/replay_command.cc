@@ -16,9 +16,9 @@
 #include "harness/cli/conformance/saved_reports.h"
 #include "harness/cli/conformance/scenario_file.h"
 #include "harness/cli/conformance/target_runs.h"
-#include "harness/conformance/fuzz/campaign/recognition.h"
-#include "harness/conformance/fuzz/compare/saved_case.h"
-#include "harness/conformance/runner/summary.h"
+#include "harness/conformance/decide/generated/recognition.h"
+#include "harness/conformance/tasks/compare/saved_case.h"
+#include "harness/conformance/tasks/run/summary.h"
 #include "harness/drivers/process/interruption.h"
 
 namespace atrest::cli {

@@ -6,8 +6,8 @@
 #include "harness/cli/command.h"
 #include "harness/cli/conformance/run_reporters.h"
 #include "harness/cli/conformance/run_scorecard.h"
-#include "harness/conformance/fuzz/generate/properties.h"
-#include "harness/conformance/suite/row_selection.h"
+#include "harness/conformance/cases/random/properties.h"
+#include "harness/conformance/cases/suite/row_selection.h"
 #include "reference/env/posix_env.h"
 
 namespace atrest::cli {

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/conformance/suite/suite.h"
+#include "harness/conformance/cases/suite/suite.h"
 
 namespace atrest::cli {
 

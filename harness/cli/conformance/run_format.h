@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "harness/cli/conformance/run_reporters.h"
-#include "harness/conformance/runner/recognition.h"
-#include "harness/conformance/runner/run.h"
+#include "harness/conformance/oracles/run/recognition.h"
+#include "harness/conformance/tasks/run/run.h"
 
 namespace atrest::cli {
 

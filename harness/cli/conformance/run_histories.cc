@@ -7,10 +7,10 @@
 #include <utility>
 
 #include "harness/cli/command.h"
-#include "harness/conformance/enumeration/enumerate.h"
-#include "harness/conformance/enumeration/saved_store.h"
-#include "harness/conformance/runner/summary.h"
-#include "harness/conformance/suite/choose.h"
+#include "harness/conformance/cases/suite/choose.h"
+#include "harness/conformance/tasks/exhaustive/enumerate.h"
+#include "harness/conformance/tasks/exhaustive/saved_store.h"
+#include "harness/conformance/tasks/run/summary.h"
 #include "reference/env/posix_env.h"
 
 namespace atrest::cli {

@@ -1,4 +1,4 @@
-// Lets a run try every short history beside its scenarios (conformance/enumeration).
+// Lets a run try every short history beside its scenarios (conformance/tasks/exhaustive).
 // Errors: CommandError (command.h).
 // Threads: one.
 #pragma once
@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/conformance/runner/run.h"
+#include "harness/conformance/tasks/run/run.h"
 
 namespace atrest::cli {
 

@@ -8,11 +8,11 @@
 
 #include "harness/base/printable.h"
 #include "harness/cli/conformance/run_scorecard.h"
-#include "harness/conformance/policy/attempts.h"
-#include "harness/conformance/policy/list_update.h"
-#include "harness/conformance/runner/summary.h"
-#include "harness/conformance/suite/suite.h"
-#include "harness/conformance/targets/registry.h"
+#include "harness/conformance/decide/policy/attempts.h"
+#include "harness/conformance/decide/policy/list_update.h"
+#include "harness/conformance/tasks/run/summary.h"
+#include "harness/conformance/cases/suite/suite.h"
+#include "harness/conformance/execute/targets/registry.h"
 #include "reference/base/assign.h"
 #include "reference/env/posix_env.h"
 

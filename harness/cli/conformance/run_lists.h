@@ -1,5 +1,5 @@
-// The lists of known defects of one run of a command, which harness/conformance/policy chooses and
-// applies. This file reads and writes them on the real file system.
+// The lists of known defects of one run of a command, which harness/conformance/decide/policy
+// chooses and applies. This file reads and writes them on the real file system.
 // Errors: CommandError (command.h).
 // Threads: one.
 #pragma once
@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "harness/cli/command.h"
-#include "harness/conformance/policy/decision.h"
-#include "harness/conformance/policy/list_choice.h"
+#include "harness/conformance/decide/policy/decision.h"
+#include "harness/conformance/decide/policy/list_choice.h"
 
 namespace atrest::cli {
 

@@ -14,7 +14,7 @@
 #include "harness/cli/output_file.h"
 #include "harness/conformance/report/console_reporter.h"
 #include "harness/conformance/report/reporter.h"
-#include "harness/conformance/runner/run.h"
+#include "harness/conformance/tasks/run/run.h"
 #include "harness/drivers/client/login_settings.h"
 #include "harness/drivers/server/driver.h"
 

@@ -8,9 +8,9 @@
 #include <utility>
 
 #include "harness/base/text.h"
-#include "harness/conformance/suite/suite.h"
-#include "harness/conformance/suite/variants.h"
-#include "harness/conformance/targets/registry.h"
+#include "harness/conformance/cases/suite/suite.h"
+#include "harness/conformance/cases/suite/variants.h"
+#include "harness/conformance/execute/targets/registry.h"
 #include "harness/drivers/process/child_process.h"
 #include "harness/scenario/needs.h"
 #include "harness/scenario/print.h"

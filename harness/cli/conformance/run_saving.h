@@ -9,8 +9,8 @@
 
 #include "harness/cli/conformance/run_reporters.h"
 #include "harness/cli/output_file.h"
-#include "harness/conformance/runner/run.h"
-#include "harness/conformance/runner/run_results.h"
+#include "harness/conformance/tasks/run/run.h"
+#include "harness/conformance/tasks/run/run_results.h"
 
 namespace atrest::cli {
 

@@ -6,8 +6,8 @@
 #include <string_view>
 
 #include "harness/cli/command.h"
+#include "harness/conformance/cases/suite/row_selection.h"
 #include "harness/conformance/report/html_detail.h"
-#include "harness/conformance/suite/row_selection.h"
 #include "reference/base/percent_coding.h"
 #include "reference/env/posix_env.h"
 

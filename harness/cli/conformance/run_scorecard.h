@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "harness/conformance/suite/scorecard_rules.h"
-#include "harness/conformance/suite/suite.h"
+#include "harness/conformance/cases/suite/scorecard_rules.h"
+#include "harness/conformance/cases/suite/suite.h"
 
 namespace atrest::cli {
 

@@ -3,13 +3,13 @@
 #include <algorithm>
 #include <optional>
 
-#include "harness/conformance/crash/examine.h"
-#include "harness/conformance/crash/requirements.h"
-#include "harness/conformance/crash/workloads.h"
-#include "harness/conformance/runner/failure_text.h"
-#include "harness/conformance/runner/summary.h"
-#include "harness/conformance/suite/choose.h"
-#include "harness/conformance/suite/suite.h"
+#include "harness/conformance/cases/crash/requirements.h"
+#include "harness/conformance/cases/crash/workloads.h"
+#include "harness/conformance/cases/suite/choose.h"
+#include "harness/conformance/cases/suite/suite.h"
+#include "harness/conformance/tasks/crash/examine.h"
+#include "harness/conformance/tasks/run/failure_text.h"
+#include "harness/conformance/tasks/run/summary.h"
 #include "harness/scenario/needs.h"
 
 namespace atrest::cli {

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "harness/cli/conformance/run_reporters.h"
-#include "harness/conformance/runner/run.h"
+#include "harness/conformance/tasks/run/run.h"
 #include "harness/scenario/verdict/crash.h"
 
 namespace atrest::cli {

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "harness/cli/command.h"
-#include "harness/conformance/runner/failure_text.h"
+#include "harness/conformance/tasks/run/failure_text.h"
 #include "harness/scenario/verdict/crash.h"
 
 namespace atrest::cli {

@@ -5,7 +5,7 @@
 
 #include <string>
 
-#include "harness/conformance/suite/scorecard_rules.h"
+#include "harness/conformance/cases/suite/scorecard_rules.h"
 #include "harness/scenario/verdict/verdict.h"
 #include "reference/env/env.h"
 

@@ -4,7 +4,7 @@
 
 #include "harness/base/input_file.h"
 #include "harness/base/limits.h"
-#include "harness/conformance/runner/calibrate.h"
+#include "harness/conformance/execute/calibrate.h"
 #include "harness/scenario/loader.h"
 
 namespace atrest::cli {

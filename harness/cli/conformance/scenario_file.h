@@ -9,8 +9,8 @@
 
 #include "harness/cli/command.h"
 #include "harness/cli/conformance/run_reporters.h"
-#include "harness/conformance/fuzz/shrink/reproduce.h"
-#include "harness/conformance/suite/suite.h"
+#include "harness/conformance/decide/shrink/reproduce.h"
+#include "harness/conformance/cases/suite/suite.h"
 #include "reference/env/posix_env.h"
 
 namespace atrest::cli {

@@ -11,7 +11,7 @@
 #include "harness/base/printable.h"
 #include "harness/base/text.h"
 #include "harness/cli/command.h"
-#include "harness/conformance/judge/trace.h"
+#include "harness/conformance/oracles/trace.h"
 #include "harness/drivers/process/setup_error.h"
 #include "harness/scenario/verdict/observation.h"
 #include "reference/base/status.h"

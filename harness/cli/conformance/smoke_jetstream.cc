@@ -9,7 +9,7 @@
 
 #include "harness/base/text.h"
 #include "harness/cli/command.h"
-#include "harness/conformance/runner/workspace.h"
+#include "harness/conformance/execute/workspace.h"
 #include "harness/scenario/settings.h"
 
 namespace atrest::cli {

@@ -7,12 +7,12 @@
 #include "harness/base/printable.h"
 #include "harness/cli/command.h"
 #include "harness/cli/conformance/run_scorecard.h"
-#include "harness/conformance/crash/recorded_run.h"
-#include "harness/conformance/crash/workloads.h"
-#include "harness/conformance/policy/row_needs.h"
-#include "harness/conformance/runner/execute.h"
-#include "harness/conformance/runner/own_format/selection.h"
-#include "harness/conformance/suite/choose.h"
+#include "harness/conformance/cases/crash/workloads.h"
+#include "harness/conformance/cases/suite/choose.h"
+#include "harness/conformance/decide/policy/row_needs.h"
+#include "harness/conformance/oracles/crash/recorded_run.h"
+#include "harness/conformance/oracles/run/execute.h"
+#include "harness/conformance/oracles/run/opaque/selection.h"
 #include "reference/env/posix_env.h"
 
 namespace atrest::cli {

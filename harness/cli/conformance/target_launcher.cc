@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "harness/cli/command.h"
-#include "harness/conformance/reproduction/failure_folder.h"
-#include "harness/conformance/targets/registry.h"
+#include "harness/conformance/execute/targets/registry.h"
+#include "harness/conformance/report/reproduction/failure_folder.h"
 #include "harness/drivers/server/fill_in.h"
 #include "harness/drivers/server/target_security.h"
 

@@ -6,13 +6,13 @@
 
 #include "harness/cli/conformance/target_launcher.h"
 #include "harness/cli/output_file.h"
-#include "harness/conformance/policy/exit_code.h"
+#include "harness/conformance/decide/policy/exit_code.h"
+#include "harness/conformance/execute/targets/registry.h"
 #include "harness/conformance/report/comparison.h"
 #include "harness/conformance/report/console_scorecard.h"
 #include "harness/conformance/report/html_reporter.h"
 #include "harness/conformance/report/markdown_reporter.h"
-#include "harness/conformance/runner/summary.h"
-#include "harness/conformance/targets/registry.h"
+#include "harness/conformance/tasks/run/summary.h"
 #include "harness/drivers/process/interruption.h"
 
 namespace atrest::cli {

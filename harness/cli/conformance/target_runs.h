@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "harness/cli/conformance/run_reporters.h"
-#include "harness/conformance/runner/run.h"
-#include "harness/conformance/suite/scorecard_rules.h"
+#include "harness/conformance/cases/suite/scorecard_rules.h"
+#include "harness/conformance/tasks/run/run.h"
 
 namespace atrest::cli {
 

@@ -9,7 +9,7 @@
 #include "harness/base/print_json.h"
 #include "harness/base/printable.h"
 #include "harness/base/text.h"
-#include "harness/conformance/policy/exit_code.h"
+#include "harness/conformance/decide/policy/exit_code.h"
 #include "harness/conformance/report/explanation.h"
 #include "harness/conformance/report/json_reporter.h"
 #include "harness/conformance/report/outcome.h"

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/conformance/suite/scorecard_rules.h"
+#include "harness/conformance/cases/suite/scorecard_rules.h"
 #include "harness/scenario/verdict/verdict.h"
 
 namespace atrest::report {

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "harness/base/conclusion.h"
-#include "harness/conformance/policy/failure.h"
+#include "harness/conformance/decide/policy/failure.h"
 #include "harness/conformance/report/reporter.h"
 
 namespace atrest::report {
@@ -54,7 +54,7 @@ class ConsoleReporter : public Reporter {
 // Returns the exit code that the line states.
 ExitCode PrintLastLine(const Conclusion& conclusion, const ConsoleStyle& style, std::ostream& out);
 
-// Names the rule that has decided each failure (policy/decision.h).
+// Names the rule that has decided each failure (decide/policy/decision.h).
 void PrintRules(const verdict::RunSummary& summary, std::ostream& out);
 
 }  // namespace atrest::report

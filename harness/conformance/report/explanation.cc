@@ -7,9 +7,9 @@
 #include <utility>
 
 #include "harness/base/text.h"
-#include "harness/conformance/policy/baseline.h"
-#include "harness/conformance/policy/causes.h"
-#include "harness/conformance/policy/exit_code.h"
+#include "harness/conformance/decide/policy/baseline.h"
+#include "harness/conformance/decide/policy/causes.h"
+#include "harness/conformance/decide/policy/exit_code.h"
 #include "harness/conformance/report/crash_report.h"
 #include "harness/conformance/report/crash_summary.h"
 #include "harness/conformance/report/outcome.h"

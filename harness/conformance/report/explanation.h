@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/conformance/policy/causes.h"
+#include "harness/conformance/decide/policy/causes.h"
 #include "harness/scenario/verdict/verdict.h"
 
 namespace atrest::report {

@@ -5,8 +5,8 @@
 #include <sstream>
 #include <string>
 
-#include "harness/conformance/policy/causes.h"
-#include "harness/conformance/policy/exit_code.h"
+#include "harness/conformance/decide/policy/causes.h"
+#include "harness/conformance/decide/policy/exit_code.h"
 #include "harness/conformance/report/console_reporter.h"
 #include "harness/conformance/report/explanation.h"
 #include "harness/conformance/report/html_reporter.h"

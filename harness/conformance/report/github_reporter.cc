@@ -6,7 +6,7 @@
 
 #include "harness/base/printable.h"
 #include "harness/base/text.h"
-#include "harness/conformance/policy/causes.h"
+#include "harness/conformance/decide/policy/causes.h"
 #include "harness/conformance/report/explanation.h"
 #include "harness/conformance/report/outcome.h"
 

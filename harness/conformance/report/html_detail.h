@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/conformance/policy/failure.h"
+#include "harness/conformance/decide/policy/failure.h"
 #include "harness/scenario/verdict/verdict.h"
 
 namespace atrest::report {

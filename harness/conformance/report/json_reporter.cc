@@ -3,8 +3,8 @@
 #include <nlohmann/json.hpp>
 
 #include "harness/base/print_json.h"
-#include "harness/conformance/policy/decision.h"
-#include "harness/conformance/policy/exit_code.h"
+#include "harness/conformance/decide/policy/decision.h"
+#include "harness/conformance/decide/policy/exit_code.h"
 #include "harness/conformance/report/crash_report.h"
 #include "harness/conformance/report/explanation.h"
 #include "harness/conformance/report/scorecard.h"

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "harness/base/printable.h"
-#include "harness/conformance/policy/causes.h"
+#include "harness/conformance/decide/policy/causes.h"
 #include "harness/conformance/report/crash_report.h"
 #include "harness/conformance/report/explanation.h"
 #include "harness/scenario/verdict/failed_case.h"

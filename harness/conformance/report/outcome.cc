@@ -1,6 +1,6 @@
 #include "harness/conformance/report/outcome.h"
 
-#include "harness/conformance/policy/decision.h"
+#include "harness/conformance/decide/policy/decision.h"
 #include "harness/scenario/verdict/known_race.h"
 
 namespace atrest::report {

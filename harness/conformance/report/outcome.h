@@ -5,7 +5,7 @@
 
 #include <string>
 
-#include "harness/conformance/policy/failure.h"
+#include "harness/conformance/decide/policy/failure.h"
 
 namespace atrest::report {
 

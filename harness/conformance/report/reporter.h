@@ -8,7 +8,7 @@
 #include <ostream>
 #include <string>
 
-#include "harness/conformance/suite/scorecard_rules.h"
+#include "harness/conformance/cases/suite/scorecard_rules.h"
 #include "harness/scenario/verdict/progress.h"
 #include "harness/scenario/verdict/verdict.h"
 

@@ -8,10 +8,10 @@
 #include <utility>
 
 #include "harness/base/text.h"
-#include "harness/conformance/policy/causes.h"
+#include "harness/conformance/cases/suite/choose.h"
+#include "harness/conformance/decide/policy/causes.h"
 #include "harness/conformance/report/difference.h"
 #include "harness/conformance/report/explanation.h"
-#include "harness/conformance/suite/choose.h"
 #include "harness/scenario/verdict/enum_names.h"
 #include "harness/scenario/verdict/missing_controls.h"
 

@@ -1,5 +1,5 @@
-// The score of a run (policy/rows.h) in words, with its failures. Every report format renders the
-// same Scorecard.
+// The score of a run (decide/policy/rows.h) in words, with its failures. Every report format
+// renders the same Scorecard.
 // Threads: pure functions.
 #pragma once
 
@@ -9,9 +9,9 @@
 #include <string>
 #include <vector>
 
-#include "harness/conformance/policy/rows.h"
+#include "harness/conformance/cases/suite/scorecard_rules.h"
+#include "harness/conformance/decide/policy/rows.h"
 #include "harness/conformance/report/short_histories.h"
-#include "harness/conformance/suite/scorecard_rules.h"
 #include "harness/scenario/verdict/verdict.h"
 
 namespace atrest::report {

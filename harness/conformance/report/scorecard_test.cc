@@ -7,7 +7,7 @@
 #include <memory>
 #include <sstream>
 
-#include "harness/conformance/policy/known_failures.h"
+#include "harness/conformance/decide/policy/known_failures.h"
 #include "harness/conformance/report/console_scorecard.h"
 #include "harness/conformance/report/reporter.h"
 #include "harness/scenario/verdict/crash.h"

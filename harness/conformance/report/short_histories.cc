@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "harness/base/text.h"
+#include "harness/conformance/cases/suite/choose.h"
 #include "harness/conformance/report/console_text.h"
-#include "harness/conformance/suite/choose.h"
 #include "harness/scenario/verdict/skip_reasons.h"
 
 namespace atrest::report {

@@ -9,4 +9,4 @@ atrest_library(harness_drivers_jetstream
   DEPS harness_base harness_drivers_client harness_drivers_process harness_drivers_server
        harness_drivers_stan harness_nats harness_scenario harness_scenario_verdict
        nlohmann_json::nlohmann_json Threads::Threads
-  TEST_DEPS harness_conformance_targets)
+  TEST_DEPS harness_conformance_execute_targets)

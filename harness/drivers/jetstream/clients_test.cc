@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "harness/conformance/targets/registry.h"
+#include "harness/conformance/execute/targets/registry.h"
 #include "harness/drivers/jetstream/requests.h"
 #include "harness/scenario/series.h"
 

@@ -10,7 +10,7 @@
 #include <thread>
 #include <vector>
 
-#include "harness/conformance/targets/registry.h"
+#include "harness/conformance/execute/targets/registry.h"
 
 namespace atrest::driver {
 namespace {

@@ -9,7 +9,7 @@
 #include <thread>
 #include <vector>
 
-#include "harness/conformance/targets/registry.h"
+#include "harness/conformance/execute/targets/registry.h"
 #include "harness/drivers/jetstream/configuration.h"
 
 namespace atrest::driver {

@@ -9,7 +9,7 @@
 #include <string>
 #include <variant>
 
-#include "harness/conformance/targets/registry.h"
+#include "harness/conformance/execute/targets/registry.h"
 #include "harness/drivers/client/jetstream/api.h"
 #include "harness/drivers/client/testing/fake_nats.h"
 #include "harness/drivers/jetstream/clients.h"

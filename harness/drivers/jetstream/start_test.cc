@@ -8,7 +8,7 @@
 #include <string>
 #include <utility>
 
-#include "harness/conformance/targets/registry.h"
+#include "harness/conformance/execute/targets/registry.h"
 #include "harness/drivers/client/jetstream/api.h"
 #include "harness/drivers/jetstream/logins.h"
 #include "harness/drivers/process/temporary_folder.h"

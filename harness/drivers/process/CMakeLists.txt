@@ -7,4 +7,4 @@ atrest_library(harness_drivers_process
   TESTS call_recorder_test.cc child_process_test.cc jobs_test.cc platform_test.cc
         reserved_port_test.cc syscall_tracer_test.cc temporary_folder_test.cc
   DEPS harness_scenario reference_base atrest::boost_process Threads::Threads
-  TEST_DEPS harness_conformance_targets reference_env)
+  TEST_DEPS harness_conformance_execute_targets reference_env)

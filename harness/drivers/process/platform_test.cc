@@ -5,7 +5,7 @@
 #include <fstream>
 #include <string>
 
-#include "harness/conformance/targets/registry.h"
+#include "harness/conformance/execute/targets/registry.h"
 #include "reference/env/temporary_directory.h"
 
 namespace atrest::driver {

@@ -1,5 +1,5 @@
-// What becomes of an adapter's command line. What adapters do wrong: harness/conformance/runner's
-// misbehaving ones.
+// What becomes of an adapter's command line. What adapters do wrong:
+// harness/conformance/tasks/run's misbehaving ones.
 #include "harness/drivers/stdio/adapter.h"
 
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-// The bounds within which an oracle can show harm to lie. harness/conformance/suite/README.md
+// The bounds within which an oracle can show harm to lie. harness/conformance/cases/suite/README.md
 // defines them. Their names are promised, so add one sparingly.
 // Threads: pure functions.
 #pragma once

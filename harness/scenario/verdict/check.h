@@ -53,7 +53,7 @@ enum class Check {
   kWiderSearch,      // Plaintext from before the key at any stop, and encoded plaintext in a trial.
 };
 
-// Its findings wait for the end of the scenario (conformance/judge/jetstream/state_findings.h).
+// Its findings wait for the end of the scenario (conformance/oracles/jetstream/state_findings.h).
 bool IsHeldToEnd(Check check);
 // They are also dropped if other harm to the same stream explains them.
 bool MayBeConsequence(Check check);

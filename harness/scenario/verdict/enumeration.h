@@ -52,7 +52,7 @@ struct Enumeration {
   size_t histories = 0;  // Those that the target can perform.
   size_t tried = 0;      // Those that were compared with their twins.
   std::vector<HistoryGroup> groups = {};
-  // By phase (conformance/runner/profile.h). Work that trials share is divided among them.
+  // By phase (conformance/oracles/run/profile.h). Work that trials share is divided among them.
   std::map<std::string, double> seconds = {};
   Effects effects = {};  // It has no steps if an earlier release has saved the run.
 };

@@ -30,7 +30,7 @@ enum class Oracle {
   kReplicas,
   kMeasured,  // The comparison with recordings of the real server.
   kCrash,
-  kExperiment,  // A check that starts further targets (runner/own_format/experiment.h).
+  kExperiment,  // A check that starts further targets (oracles/run/opaque/experiment.h).
   kTwin,        // The comparison with a store that has not met the change of encryption.
   kUnchecked,   // It is no failure: the message says which check could not be made.
 };
@@ -81,11 +81,11 @@ struct Finding {
   // This says where an additional finding counts. A primary one counts as its scenario does.
   Suite suite = Suite::kHardening;
   bool is_disputed = false;  // In a generated case, the reference shows it too.
-  bool is_harmless = false;  // The server only differs from 0.25.6 (judge/stan/harmful_part.h).
+  bool is_harmless = false;  // The server only differs from 0.25.6 (oracles/stan/harmful_part.h).
   // JetStream's files differ from those of nats-server, but nothing shows a loss or an exposure.
   bool is_layout = false;
   bool is_without_change = false;  // It also shows without the change of encryption.
-  bool lacks_facts = false;        // Release 0.11 or earlier has saved it (policy/quoted_entry.h).
+  bool lacks_facts = false;  // Release 0.11 or earlier has saved it (decide/policy/quoted_entry.h).
 
   // The policy gathers these facts before it applies its rules.
   Listing listing = {};

@@ -1,4 +1,5 @@
-// What the policy records about a finding. The table of rules is in conformance/policy/decision.cc.
+// What the policy records about a finding. The table of rules is in
+// conformance/decide/policy/decision.cc.
 // Threads: values.
 #pragma once
 
@@ -35,7 +36,8 @@ struct Recurrence {
   size_t attempts = 0;
   size_t baseline_seen = 0;
   size_t baseline_attempts = 0;
-  bool is_outvoted = false;  // The other attempts speak against it (conformance/policy/attempts.h).
+  bool is_outvoted =
+      false;  // The other attempts speak against it (conformance/decide/policy/attempts.h).
 
   bool is_race() const {
     return is_outvoted || seen < attempts ||

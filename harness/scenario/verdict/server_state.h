@@ -1,5 +1,5 @@
 // What a JetStream server reports about its streams and consumers, as plain data. Drivers read it,
-// and judge/model/jetstream/state_rules.h judges it.
+// and oracles/model/jetstream/state_rules.h judges it.
 // Threads: values.
 #pragma once
 

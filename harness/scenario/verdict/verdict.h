@@ -115,7 +115,7 @@ struct ListedFailure {
   auto operator<=>(const ListedFailure&) const = default;
 };
 
-// Which of the needs that the rows declare apply to a run (conformance/suite/evidence.h).
+// Which of the needs that the rows declare apply to a run (conformance/cases/suite/evidence.h).
 enum class Evidence { kAnyScenario, kOwnFormat, kStreaming, kJetstream };
 
 struct RunSummary {

@@ -1,6 +1,6 @@
 // Which finding fails a scenario: by the requirement that it is about, and the suite of the
 // scenario. The tables in weight.cc are the whole of it; who finds and who runs asks here.
-// What a verdict means for a run is decided in harness/conformance/policy.
+// What a verdict means for a run is decided in harness/conformance/decide/policy.
 // Threads: pure functions.
 #pragma once
 

@@ -9,7 +9,8 @@ import signal
 import subprocess
 import unittest
 
-from support.program import ATREST, ROOT, SELFTEST, TIMEOUT_S, ProgramTest, atrest, is_alive, wait_until
+from support.program import (ATREST, ROOT, SELFTEST, TIMEOUT_S, ProgramTest, atrest, is_alive,
+                             wait_until)
 
 # What the reference cannot do.
 LACKING = [f'the target lacks the capability "{name}"'

@@ -4,8 +4,8 @@
 #include "harness/cli/conformance/run_reporters.h"
 #include "harness/cli/conformance/run_saving.h"
 #include "harness/cli/conformance/testing/selftest_commands.h"
-#include "harness/conformance/policy/exit_code.h"
-#include "harness/conformance/runner/measured/measured.h"
+#include "harness/conformance/decide/policy/exit_code.h"
+#include "harness/conformance/testing/measured/measured.h"
 #include "reference/env/posix_env.h"
 
 namespace atrest::cli {

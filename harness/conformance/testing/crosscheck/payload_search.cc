@@ -4,8 +4,8 @@
 #include <set>
 #include <utility>
 
-#include "harness/conformance/judge/disk/jetstream/secret_search.h"
-#include "harness/conformance/judge/jetstream/sent_texts.h"
+#include "harness/conformance/oracles/disk/jetstream/secret_search.h"
+#include "harness/conformance/oracles/jetstream/sent_texts.h"
 #include "harness/conformance/testing/crosscheck/deployment.h"
 #include "harness/conformance/testing/crosscheck/jetstream/s2_contents.h"
 #include "reference/base/assign.h"

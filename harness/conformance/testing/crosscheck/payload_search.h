@@ -9,8 +9,8 @@
 #include <string_view>
 #include <vector>
 
-#include "harness/conformance/judge/disk/canary_check.h"
-#include "harness/conformance/judge/disk/text_search.h"
+#include "harness/conformance/oracles/disk/canary_check.h"
+#include "harness/conformance/oracles/disk/text_search.h"
 #include "harness/scenario/scenario.h"
 #include "reference/base/status.h"
 

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "harness/base/text.h"
-#include "harness/conformance/fuzz/shrink/minimise.h"
+#include "harness/conformance/decide/shrink/minimise.h"
 #include "harness/conformance/testing/crosscheck/saved_trial.h"
 #include "harness/drivers/process/interruption.h"
 #include "harness/drivers/process/jobs.h"

@@ -5,7 +5,7 @@
 #include <utility>
 #include <variant>
 
-#include "harness/conformance/fuzz/generate/jetstream/history.h"
+#include "harness/conformance/cases/random/jetstream/history.h"
 #include "harness/conformance/testing/crosscheck/damage.h"
 #include "harness/conformance/testing/crosscheck/jetstream/accidents.h"
 #include "harness/conformance/testing/crosscheck/stan/history.h"

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/conformance/fuzz/generate/jetstream/features.h"
+#include "harness/conformance/cases/random/jetstream/features.h"
 #include "harness/scenario/scenario.h"
 #include "reference/base/random.h"
 

@@ -6,8 +6,8 @@
 #include <utility>
 #include <vector>
 
-#include "harness/conformance/fuzz/generate/nasty.h"
-#include "harness/conformance/fuzz/generate/properties.h"
+#include "harness/conformance/cases/random/nasty.h"
+#include "harness/conformance/cases/random/properties.h"
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/needs.h"
 #include "harness/scenario/step_order.h"

@@ -56,7 +56,8 @@ inline Files FilesIn(const std::string& folder) {
 }
 
 // In a saved run, a marker with the offset at which the file continues replaces each long run of
-// zeros (harness/conformance/judge/condensed_file.h). Returns nothing for more than `limit` bytes.
+// zeros (harness/conformance/execute/condensed_file.h). Returns nothing for more than `limit`
+// bytes.
 inline std::optional<std::string> Expanded(std::string_view saved, uintmax_t limit) {
   constexpr std::string_view kMarker =
       "\xF7\xA3\xC9\x9E\xB1\xE5\x8D\xD2\xAB\x96\xEC\xB8\xC4\x91\xDF\xA6";

@@ -1,0 +1,156 @@
+// The kinds and the steps of a channel, for NATS Streaming, the reference and adapters.
+#include <algorithm>
+#include <map>
+#include <set>
+#include <utility>
+
+#include "harness/conformance/cases/exhaustive/histories.h"
+#include "harness/scenario/needs.h"
+#include "harness/scenario/series.h"
+
+namespace atrest::enumeration {
+namespace {
+
+constexpr char kHistoryClient[] = "reader";
+
+class ChannelScript : public HistoryScript {
+ public:
+  using Move = void (ChannelScript::*)();
+
+  ChannelScript(std::string channel, std::vector<Move> moves)
+      : channel_(std::move(channel)), moves_(std::move(moves)) {}
+
+  void BeginPayloadsWith(const std::string& text) override { text_ = text; }
+  Actions Begin() override { return {}; }
+  Actions Take(size_t step) override { return After(moves_[step]); }
+  Actions Gauge() override { return {}; }
+  Actions BeforeEnd() override {
+    if (listener_.empty()) return {};
+    return {scenario::ClientStep(scenario::Receive{std::exchange(listener_, "")})};
+  }
+  Actions AfterStart() override { return {}; }
+  Actions Read() override { return After(&ChannelScript::ReadAll); }
+  Actions Write() override { return After(&ChannelScript::One); }
+  Actions Consume() override { return After(&ChannelScript::ResumeAll); }
+
+  void One() { Publish(1, 40); }
+  void Many() { Publish(5, 300); }
+  void Large() { Publish(1, 70'000); }
+  void Empty() { actions_.emplace_back(scenario::Publish{channel_, {""}}); }
+  void ReadAll() { actions_.emplace_back(scenario::Read{channel_}); }
+  void Acknowledge() { Add(scenario::CloseSubscription{Subscribe(kDurable, /*acks=*/true)}); }
+  void Withhold() { Add(scenario::CloseSubscription{Subscribe(kDurable, /*acks=*/false)}); }
+  void JoinGroup() { Add(scenario::CloseSubscription{Subscribe(kGroup, /*acks=*/false)}); }
+  void Unsubscribe() { Add(scenario::Unsubscribe{Subscribe(kDurable, /*acks=*/true)}); }
+  // The subscription is still open when the server ends.
+  void Listen() {
+    if (!listener_.empty()) return Add(scenario::Receive{listener_});
+    listener_ = Subscribe(kListener, /*acks=*/false);
+  }
+
+ private:
+  static constexpr char kDurable[] = "durable";
+  static constexpr char kGroup[] = "group";
+  static constexpr char kListener[] = "listener";
+
+  Actions After(Move move) {
+    (this->*move)();
+    return std::exchange(actions_, {});
+  }
+  void Add(scenario::ClientStep step) { actions_.emplace_back(std::move(step)); }
+
+  void Publish(uint64_t count, uint64_t size) {
+    const uint64_t first = std::exchange(published_, published_ + count) + 1;
+    actions_.emplace_back(
+        scenario::Publish{channel_, scenario::PayloadsOf({text_, count, size, first})});
+  }
+
+  // Returns the name of the subscription.
+  std::string Subscribe(const std::string& durable, bool acks) {
+    durables_.insert(durable);
+    scenario::Subscribe step;
+    step.client = kHistoryClient;
+    step.name = channel_ + "_" + std::to_string(++subscriptions_);
+    step.channel = channel_;
+    step.from = scenario::From::kFirst;
+    step.durable = durable;
+    step.queue = durable == kGroup ? kGroup : "";
+    step.ack_wait_s = compare::kHourInSeconds;
+    step.manual_acks = !acks;
+    Add(step);
+    Add(scenario::Receive{step.name});
+    return step.name;
+  }
+
+  void ResumeAll() {
+    for (const std::string& durable : std::set(durables_))
+      Add(scenario::CloseSubscription{Subscribe(durable, /*acks=*/true)});
+  }
+
+  const std::string channel_;
+  const std::vector<Move> moves_;  // By the index of the step.
+  std::string text_;
+  uint64_t published_ = 0;
+  uint64_t subscriptions_ = 0;
+  std::set<std::string> durables_;
+  std::string listener_;
+  Actions actions_;
+};
+
+struct ChannelStep {
+  const char* name;
+  StepRole role;
+  StepEffect effect;
+  ChannelScript::Move move;
+  const char* need = nullptr;
+  Restart restart = Restart::kNone;
+};
+constexpr ChannelStep kChannelSteps[] = {
+    {"one", StepRole::kWrites, StepEffect::kStores, &ChannelScript::One},
+    {"many", StepRole::kWrites, StepEffect::kStores, &ChannelScript::Many},
+    {"large", StepRole::kWrites, StepEffect::kStores, &ChannelScript::Large},
+    {"empty", StepRole::kWrites, StepEffect::kStores, &ChannelScript::Empty},
+    {"read", StepRole::kAny, StepEffect::kIsAccepted, &ChannelScript::ReadAll},
+    {"acked", StepRole::kAny, StepEffect::kAcknowledges, &ChannelScript::Acknowledge, "client"},
+    {"unacked", StepRole::kNeeds, StepEffect::kDelivers, &ChannelScript::Withhold, "client"},
+    {"queue", StepRole::kAny, StepEffect::kDelivers, &ChannelScript::JoinGroup, "client"},
+    {"listen", StepRole::kAny, StepEffect::kDelivers, &ChannelScript::Listen, "client"},
+    {"unsubscribe", StepRole::kAny, StepEffect::kIsAccepted, &ChannelScript::Unsubscribe, "client"},
+    {"restart", StepRole::kAny, StepEffect::kRestarts, nullptr, nullptr, Restart::kPlain},
+    {"limit", StepRole::kNeeds, StepEffect::kEvicts, nullptr, nullptr, Restart::kWithLimit},
+    {"expire", StepRole::kNeeds, StepEffect::kEvicts, nullptr, nullptr, Restart::kWithExpiry}};
+
+}  // namespace
+
+Vocabulary ChannelVocabulary(const driver::TargetInfo& target, bool is_cluster) {
+  const auto can = [&](const char* need) {
+    return need == nullptr || std::ranges::count(target.capabilities, need) > 0;
+  };
+  Vocabulary words;
+  words.histories_per_store = 90;  // NATS Streaming allows 100 channels by default.
+  words.kinds = {{"plain"}, {"limited"}};
+  words.kinds.back().settings.max_messages = 4;
+  if (can(scenario::kNeedsStanFiles)) words.kinds.back().settings.slice_max_messages = 2;
+  std::vector<ChannelScript::Move> moves;
+  for (const ChannelStep& step : kChannelSteps) {
+    if (!can(step.need)) {
+      words.lacking_steps.emplace_back(step.name);
+      continue;
+    }
+    words.steps.push_back({step.name, step.role, step.effect, step.restart});
+    moves.push_back(step.move);
+  }
+  const std::vector<size_t> prelude = words.StepsNamed({"many", "acked", "one", "unacked"});
+  words.kinds.push_back({"used", {}, prelude, is_cluster ? 0 : SIZE_MAX});
+  words.kinds.push_back({"unread", {}, prelude, /*steps_max=*/0, /*is_unread=*/true});
+  if (can("client")) words.after_start = {scenario::ClientStep(scenario::Connect{kHistoryClient})};
+  // A restarted cluster may refuse the id of a client that has not said goodbye.
+  if (can("client") && is_cluster)
+    words.before_end = {scenario::ClientStep(scenario::Disconnect{kHistoryClient})};
+  words.script_of = [moves](const ShortHistory& history) {
+    return std::make_unique<ChannelScript>(history.name, moves);
+  };
+  return words;
+}
+
+}  // namespace atrest::enumeration

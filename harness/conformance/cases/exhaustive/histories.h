@@ -1,0 +1,95 @@
+// Every history of one stream or channel up to a number of steps, and the steps that a target has
+// for them (docs/reference/short-histories.md).
+// Threads: values and pure functions.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "harness/conformance/cases/rounds/stream_script.h"
+#include "harness/drivers/server/driver.h"
+#include "harness/scenario/scenario.h"
+#include "harness/scenario/verdict/check.h"
+
+namespace atrest::enumeration {
+
+using compare::StepEffect;
+using compare::StepRole;
+
+// A step that restarts the server is one of all histories in a store.
+enum class Restart { kNone, kPlain, kWithLimit, kWithExpiry };
+
+struct ShortStep {
+  std::string name;
+  StepRole role = StepRole::kAny;
+  StepEffect effect = StepEffect::kIsAccepted;
+  Restart restart = Restart::kNone;
+  bool is_timed = false;  // What it leaves depends on how fast the machine is.
+};
+
+struct ShortKind {
+  std::string name;
+  scenario::Settings settings = {};  // What the server needs for it, besides its encryption.
+  // A kind that is in use begins with these steps. Beyond a bound of one, they count as one step.
+  std::vector<size_t> prelude = {};
+  size_t steps_max = SIZE_MAX;  // Of those that follow the prelude.
+  bool is_unread = false;       // No client touches it until the start after the change.
+};
+
+struct ShortHistory {
+  std::string name;                // Of its stream or channel. It does not depend on the bound.
+  size_t kind = 0;                 // The indices are those of a Vocabulary.
+  std::vector<size_t> steps = {};  // They begin with the prelude of its kind.
+};
+
+// Writes what one history does, in the order in which it is asked.
+class HistoryScript {
+ public:
+  using Actions = std::vector<scenario::Action>;
+
+  virtual ~HistoryScript() = default;
+  virtual void BeginPayloadsWith(const std::string& text) = 0;
+  virtual Actions Begin() = 0;
+  virtual Actions Take(size_t step) = 0;
+  // It only observes what the steps so far have left, and is no part of the history.
+  virtual Actions Gauge() = 0;
+  virtual Actions BeforeEnd() = 0;
+  virtual Actions AfterStart() = 0;
+  // These follow each start that is compared.
+  virtual Actions Read() = 0;
+  virtual Actions Write() = 0;
+  virtual Actions Consume() = 0;
+};
+
+struct Vocabulary {
+  std::vector<ShortKind> kinds;
+  std::vector<ShortStep> steps;
+  std::function<std::unique_ptr<HistoryScript>(const ShortHistory&)> script_of;
+  // A start costs more than in proportion to the streams, and large payloads are held in memory.
+  size_t histories_per_store = 180;
+  // These two are done once for all histories.
+  std::vector<scenario::Action> after_start = {};
+  std::vector<scenario::Action> before_end = {};
+  // After this pause before a stop, the model demands that acknowledgements are kept.
+  int64_t settling_ms = 0;
+  std::vector<std::string> lacking_steps = {};  // The target does not declare what they need.
+
+  // The indices of those of the steps that the target has.
+  std::vector<size_t> StepsNamed(const std::vector<std::string>& names) const;
+};
+Vocabulary StreamVocabulary(const driver::TargetInfo& target, uint64_t replicas);
+Vocabulary ChannelVocabulary(const driver::TargetInfo& target, bool is_cluster = false);
+
+// Visits the shortest first, until `visit` returns false. A history is left out if one of its steps
+// can do nothing, since a shorter one then stands for it.
+void ForEachHistory(const Vocabulary& words, size_t depth,
+                    const std::function<bool(ShortHistory)>& visit);
+
+// An example is "queue: many, purge".
+std::string Describe(const ShortHistory& history, const Vocabulary& words);
+
+}  // namespace atrest::enumeration

@@ -1,0 +1,128 @@
+#include "harness/conformance/cases/rounds/arguments.h"
+
+#include <algorithm>
+#include <iterator>
+#include <nlohmann/json.hpp>
+#include <type_traits>
+#include <vector>
+
+#include "harness/base/parse_json.h"
+#include "harness/conformance/cases/rounds/round.h"
+#include "harness/conformance/cases/rounds/stream_script.h"
+#include "harness/nats/json_members.h"
+#include "harness/scenario/jetstream/buckets.h"
+#include "harness/scenario/kinds.h"
+
+namespace atrest::compare {
+namespace {
+
+size_t IndexAt(uint64_t position, size_t count) {
+  return (std::min(position, kPositions) - 1) * count / kPositions;
+}
+
+bool HasOwnSequences(const std::string& stream) {
+  return stream.ends_with(kScheduleSuffix) || stream.ends_with(kCounterSuffix) ||
+         stream.starts_with(scenario::kBucketPrefix);
+}
+
+// As many neighbours among `all` as there are positions.
+std::vector<uint64_t> RunAt(const std::vector<uint64_t>& positions, const std::set<uint64_t>& all) {
+  if (all.empty()) return {1};
+  std::vector<uint64_t> run(std::min(positions.size(), all.size()));
+  const size_t first = IndexAt(positions.front(), all.size() - run.size() + 1);
+  std::copy_n(std::next(all.begin(), static_cast<ptrdiff_t>(first)), run.size(), run.begin());
+  return run;
+}
+
+// A quarter of the positions mean the next sequence, which may be a gap or lie beyond the end.
+void PlaceSequence(const std::set<uint64_t>& live, uint64_t& position) {
+  if (position != 0) position = RunAt({position}, live).front() + (position % 4 == 0 ? 1 : 0);
+}
+
+// What a damaged key file does to a block depends on the random key, so it is left alone.
+void PlaceDamage(driver::Driver& server, scenario::TamperOperation& operation) {
+  std::string& file = std::visit([](auto& one) -> std::string& { return one.file; }, operation);
+  const std::string folder = file.substr(0, file.rfind('/') + 1);
+  if (file.find_first_not_of("0123456789", folder.size()) != std::string::npos) return;
+  const auto entries = server.files().List(server.directory() + "/" + folder);
+  if (!entries.ok()) return;
+  std::vector<std::string> names;
+  for (const env::DirectoryEntry& entry : entries.value()) {
+    if (entry.name.ends_with(".blk") || entry.name.ends_with(".db")) names.push_back(entry.name);
+  }
+  if (names.empty()) return;
+  std::ranges::sort(names);
+  file = folder + names[IndexAt(std::stoull(file.substr(folder.size())), names.size())];
+  const auto opened =
+      server.files().Open(server.directory() + "/" + file, env::FileSystem::Mode::kRead);
+  const Result<uint64_t> size = opened.ok() ? opened.value()->Size() : opened.status();
+  if (!size.ok() || size.value() == 0) return;
+  if (auto* flip = std::get_if<scenario::FlipByte>(&operation))
+    flip->at %= static_cast<int64_t>(size.value());
+  auto* cut = std::get_if<scenario::Truncate>(&operation);
+  if (cut != nullptr && cut->size) *cut->size %= size.value();
+}
+
+}  // namespace
+
+std::string FilePosition(const std::string& folder, uint64_t position) {
+  return folder + "/msgs/" + std::to_string(position);
+}
+
+void Arguments::Resolve(size_t index, driver::Driver& server) {
+  scenario::Action& action = round_.steps[index].action;
+  const std::string stream = StreamOfStep(action);
+  Sequences& live = live_[stream];
+  const auto* ack = scenario::As<scenario::AckFetched>(action);
+  if (ack != nullptr && fetched_[{ack->stream, ack->consumer}].empty())
+    action = scenario::ListStream{ack->stream};
+  const auto place = [&]<typename Step>(Step& step) {
+    if constexpr (requires { step.start_sequence; }) {
+      if (!HasOwnSequences(stream)) PlaceSequence(live, step.start_sequence);
+    }
+    if constexpr (requires { step.before; }) PlaceSequence(live, step.before);
+    if constexpr (std::is_same_v<Step, scenario::LookUp>) {
+      if (step.before == 1) ++step.before;  // Nothing can lie before the first sequence.
+    } else if constexpr (std::is_same_v<Step, scenario::RemoveMessages>) {
+      step.sequences = RunAt(step.sequences, live);
+    } else if constexpr (std::is_same_v<Step, scenario::AckFetched>) {
+      Sequences& fetched = fetched_[{step.stream, step.consumer}];
+      step.sequences = RunAt(step.sequences, fetched);
+      for (const uint64_t sequence : step.sequences) fetched.erase(sequence);
+    } else if constexpr (std::is_same_v<Step, scenario::MakeConsumer>) {
+      fetched_.erase({step.stream, step.consumer});
+    }
+  };
+  // A driver can acknowledge only what it has really fetched.
+  if (HasOwnSequences(stream) &&
+      !scenario::Is<scenario::AckFetched, scenario::MakeConsumer, scenario::Tamper>(action))
+    return;
+  if (auto* step = std::get_if<scenario::JetstreamStep>(&action)) std::visit(place, *step);
+  if (auto* read = std::get_if<scenario::Read>(&action)) PlaceSequence(live, read->sequence);
+  if (auto* tamper = std::get_if<scenario::Tamper>(&action))
+    PlaceDamage(server, tamper->operations.front());
+}
+
+void Arguments::Learn(size_t index, const verdict::Observation& seen) {
+  const scenario::Action& action = round_.steps[index].action;
+  Sequences& live = live_[StreamOfStep(action)];
+  if (const auto* published = std::get_if<verdict::Published>(&seen.outcome))
+    live.insert(published->sequences.begin(), published->sequences.end());
+  const auto* read = std::get_if<verdict::Read>(&seen.outcome);
+  if (read == nullptr) return;
+  if (const auto* fetch = scenario::As<scenario::Fetch>(action)) {
+    if (!read->error.empty()) fetched_.erase({fetch->stream, fetch->consumer});
+    for (const verdict::Delivery& delivery : read->deliveries)
+      fetched_[{fetch->stream, fetch->consumer}].insert(delivery.sequence);
+  }
+  if (!scenario::Is<scenario::ListStream>(action)) return;
+  for (const verdict::Delivery& gap : read->deliveries) live.erase(gap.sequence);
+  if (seen.answer.empty() && read->error.empty()) return;  // A cluster passes no answer on.
+  const auto info = ParseJsonMessage(seen.answer);
+  if (!info.ok()) return live.clear();
+  const nlohmann::json& state = nats::PartOf(info.value(), "state");
+  live.erase(live.begin(), live.lower_bound(nats::NumberOf(state, "first_seq")));
+  live.erase(live.upper_bound(nats::NumberOf(state, "last_seq")), live.end());
+}
+
+}  // namespace atrest::compare

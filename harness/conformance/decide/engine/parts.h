@@ -1,0 +1,43 @@
+// Settles a verdict that stands for many independent cases, one finding at a time. Each is shrunk,
+// repeated with the cases that have shown it, and tried on the baseline. No finding is lost here:
+// a smaller case replaces a larger one only if it fails in the same way.
+// Errors: those of the plan. What a target does is in the verdicts.
+// Threads: none shared.
+#pragma once
+
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "harness/conformance/decide/engine/settle.h"
+
+namespace atrest::engine {
+
+// The names of some cases. If there is none, all are meant.
+using Members = std::vector<std::string>;
+
+// In these verdicts, each violation and each entry of the survey has a cause and a FailedCase.
+struct Parts {
+  // Executes the members together. For Retry::kOnBaseline, it does so on the baseline.
+  std::function<verdict::Verdict(const Members&, policy::Retry reason)> execute;
+  std::function<void(verdict::Verdict&)> decide;  // It applies the lists of the run.
+  // Gives each violation of the final verdict its command, and saves its case if `saves` is set.
+  std::function<void(verdict::Verdict&)> report;
+  bool saves = false;
+  bool confirms_later = false;  // The run settles what fails it once the machine is quiet.
+};
+
+// `whole` makes the attempts at all cases. If its rules say `is_alone`, its first attempt is the
+// result of an earlier call with `confirms_later`.
+Result<verdict::Verdict> SettleInParts(const Plan& whole, const Parts& parts);
+
+// The first is the primary one, if the verdict has failed.
+std::vector<verdict::Finding> ViolationsOf(const verdict::Verdict& verdict);
+
+// The first violation of conformance fails the verdict, unless it is outvoted or a known defect of
+// a control. A verdict without an answer keeps its kind, so that it cannot pass even if all its
+// violations are accepted. If the target lacks the change, a violation of any suite fails the
+// verdict, which is otherwise skipped.
+verdict::Verdict WithViolations(verdict::Verdict verdict, std::vector<verdict::Finding> violations);
+
+}  // namespace atrest::engine

@@ -1,0 +1,105 @@
+#include "harness/conformance/decide/shrink/search.h"
+
+#include <string>
+#include <utility>
+
+#include "harness/conformance/decide/shrink/ingredients.h"
+#include "harness/conformance/decide/shrink/repair.h"
+#include "harness/scenario/print.h"
+
+namespace atrest::shrink {
+
+using scenario::Scenario;
+
+constexpr int64_t kNsPerMs = 1'000'000;
+
+Search::Search(const Fingerprint& failure, const Run& run, const Limits& limits,
+               const std::function<void(const Minimum&)>& on_better)
+    : failure_(failure), run_(run), limits_(limits), on_better_(on_better) {
+  if (limits_.clock != nullptr) began_ns_ = limits_.clock->NowNs();
+}
+
+bool Search::Begin(const Scenario& scenario) {
+  minimum_.scenario = scenario;
+  size_t step = 0;
+  if (!Fails(scenario, step)) return false;
+  minimum_.reproduced = true;
+  MarkTried(scenario);
+  Take(scenario, step);
+  return true;
+}
+
+Minimum Search::Finish() {
+  minimum_.complete = minimum_.reproduced && !is_over_;
+  return std::move(minimum_);
+}
+
+bool Search::IsOver() {
+  const bool late =
+      limits_.clock != nullptr && limits_.clock->NowNs() - began_ns_ > limits_.time_ms * kNsPerMs;
+  if (late || minimum_.executions >= limits_.executions_max) is_over_ = true;
+  return is_over_;
+}
+
+// Returns whether the candidate is new.
+bool Search::MarkTried(const Scenario& candidate) {
+  return tried_.insert(std::hash<std::string>()(scenario::PrintScenario(candidate))).second;
+}
+
+bool Search::Fails(const Scenario& candidate, size_t& step) {
+  size_t failed = 0;
+  for (size_t i = 0; i < limits_.confirm_of; ++i) {
+    if (failed + (limits_.confirm_of - i) < limits_.confirm_needed || IsOver()) return false;
+    ++minimum_.executions;
+    if (const auto at = run_(candidate)) {
+      step = *at;
+      if (++failed >= limits_.confirm_needed) return true;
+    }
+  }
+  return false;
+}
+
+void Search::Take(Scenario scenario, size_t step) {
+  // What is behind the step that fails has no part in it.
+  if (step + 1 < scenario.steps.size()) {
+    scenario.steps.resize(step + 1);
+    Repair(scenario);
+    MarkTried(scenario);
+  }
+  minimum_.scenario = std::move(scenario);
+  minimum_.step = step;
+  if (on_better_) on_better_(minimum_);
+}
+
+bool Search::Try(Scenario candidate) {
+  if (IsOver()) return false;
+  Repair(candidate);
+  if (!MarkTried(candidate)) return false;
+  if (!CanFail(candidate, failure_)) return false;
+  size_t step = 0;
+  if (!Fails(candidate, step)) return false;
+  Take(std::move(candidate), step);
+  return true;
+}
+
+bool Search::Try(const Change& change) {
+  if (IsOver()) return false;
+  Scenario candidate = best();
+  change(candidate);
+  return Try(std::move(candidate));
+}
+
+void Search::TryMost(const std::vector<Change>& changes) {
+  if (changes.empty() || IsOver()) return;
+  Scenario candidate = best();
+  for (const Change& change : changes) {
+    if (IsOver()) return;
+    change(candidate);
+  }
+  if (Try(std::move(candidate)) || changes.size() == 1) return;
+  const auto middle = changes.begin() + static_cast<ptrdiff_t>(changes.size() / 2);
+  TryMost({changes.begin(), middle});
+  TryMost({middle, changes.end()});
+}
+
+}  // namespace atrest::shrink

@@ -1,4 +1,0 @@
-atrest_library(harness_conformance_engine
-  SOURCES parts.cc settle.cc sightings.cc
-  TESTS parts_test.cc sightings_test.cc
-  DEPS harness_conformance_policy harness_drivers_process harness_scenario_verdict reference_base)

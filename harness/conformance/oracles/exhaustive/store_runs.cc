@@ -1,0 +1,172 @@
+#include "harness/conformance/oracles/exhaustive/store_runs.h"
+
+#include <algorithm>
+#include <filesystem>
+#include <map>
+#include <system_error>
+#include <utility>
+
+#include "harness/scenario/needs.h"
+#include "harness/scenario/sql.h"
+#include "reference/base/assign.h"
+#include "reference/env/folders.h"
+
+namespace atrest::enumeration {
+namespace {
+
+constexpr char kCopiedStore[] = "/store";
+
+// An own format may keep something outside its directory, and a simulated clock begins anew.
+bool CanCopyStore(const driver::TargetInfo& target) {
+  return !scenario::HasOwnFormat(target.capabilities) &&
+         scenario::DatabaseAmong(target.capabilities).empty() &&
+         std::ranges::count(target.capabilities, "clock") == 0;
+}
+
+// Those of the directory and of all that is in it. The files of a target inside atrest have none.
+std::map<std::string, std::filesystem::perms> PermissionsIn(driver::Driver& server) {
+  std::map<std::string, std::filesystem::perms> permissions;
+  auto contents = env::ContentsOf(server.files(), server.directory());
+  if (!contents.ok()) return permissions;
+  contents.value().directories.emplace_back(".");
+  for (const auto* paths : {&contents.value().files, &contents.value().directories}) {
+    for (const std::string& path : *paths) {
+      std::error_code missing;
+      permissions[path] =
+          std::filesystem::status(server.directory() + "/" + path, missing).permissions();
+    }
+  }
+  return permissions;
+}
+
+// What cannot be read counts as changed, and so does a link or a socket, which may be a lock.
+bool HasSameBytes(driver::Driver& server, env::FileSystem& copy) {
+  constexpr uint64_t kComparedFileMax = uint64_t{1} << 30;
+  const auto now = env::ContentsOf(server.files(), server.directory());
+  const auto before = env::ContentsOf(copy, kCopiedStore);
+  if (!now.ok() || !before.ok() || now.value().files != before.value().files ||
+      now.value().directories != before.value().directories || now.value().has_others)
+    return false;
+  return std::ranges::all_of(now.value().files, [&](const std::string& path) {
+    const auto one =
+        env::ReadWhole(server.files(), server.directory() + "/" + path, kComparedFileMax);
+    const auto other = env::ReadWhole(copy, kCopiedStore + ("/" + path), kComparedFileMax);
+    return one.ok() && other.ok() && AsText(one.value()) == AsText(other.value());
+  });
+}
+
+}  // namespace
+
+Result<const CourseRecord*> StoreRuns::Twin(const Trial& trial) {
+  Course course = trial.twin;
+  if (!course.unread.empty()) {
+    ATREST_ASSIGN(const CourseRun* const changed, Through(trial.changed, trial));
+    if (changed->has_changed_nothing) course.unread.clear();
+  }
+  ATREST_ASSIGN(const CourseRun* const twin, Through(course, trial));
+  return &twin->record;
+}
+
+Result<const CourseRecord*> StoreRuns::Changed(const Trial& trial) {
+  ATREST_ASSIGN(const CourseRun* const changed, Through(trial.changed, trial));
+  return changed->has_changed_nothing ? Twin(trial) : &changed->record;
+}
+
+void StoreRuns::Charge(const Trial& trial, runner::Profile& time) const {
+  const auto charge = [&](const Work& work) {
+    if (work.users.contains(&trial)) time.Add(work.time, work.users.size());
+  };
+  std::ranges::for_each(originals_, charge);
+  std::ranges::for_each(runs_, charge);
+}
+
+Result<const StoreRuns::CourseRun*> StoreRuns::Through(const Course& course, const Trial& trial) {
+  auto run = std::ranges::find(runs_, course, &CourseRun::course);
+  if (run == runs_.end()) {
+    std::list<CourseRun> made(1);
+    run = made.begin();
+    run->course = course;
+    ATREST_TRY(Perform(*run, trial));
+    runs_.splice(runs_.end(), made);
+  }
+  run->users.insert(&trial);
+  if (run->original != nullptr) run->original->users.insert(&trial);
+  return &*run;
+}
+
+Result<std::unique_ptr<driver::Driver>> StoreRuns::MakeServer(const Trial& trial) const {
+  driver::DriverOptions options;
+  options.seed = store_.bench.seed;
+  options.patience = store_.patience;
+  ATREST_ASSIGN(auto server, store_.bench.make_driver(options));
+  if (trial.head.cluster) ATREST_TRY(server->MakeNodes(*trial.head.cluster));
+  return server;
+}
+
+// The server that has made an original goes on with the first course, which so needs no copy.
+Status StoreRuns::Perform(CourseRun& run, const Trial& trial) {
+  runner::Stopwatch stopwatch(run.time, store_.clock);
+  ATREST_ASSIGN(const auto server, MakeServer(trial));
+  const auto known = std::ranges::find(originals_, run.course.before, &Original::encryption);
+  if (!CanCopyStore(server->Info()) || (known != originals_.end() && !known->files))
+    return PerformWhole(run, trial, *server, stopwatch);
+  stopwatch.Book(runner::Profile::kSetUp);
+  if (known == originals_.end()) {
+    ATREST_ASSIGN(run.original, MakeOriginal(run.course, trial, *server));
+    stopwatch.Skip();
+  } else {
+    run.original = &*known;
+    ATREST_TRY(env::CopyFolder(*known->files, kCopiedStore, server->files(), server->directory()));
+    stopwatch.Book(runner::Profile::kFiles);
+  }
+  return Visit(run, trial, *server, stopwatch);
+}
+
+Status StoreRuns::PerformWhole(CourseRun& run, const Trial& trial, driver::Driver& server,
+                               runner::Stopwatch& stopwatch) {
+  StorePlan plan =
+      PlanStore(store_.histories, store_.words, run.course.before, trial.is_after_kill);
+  const size_t of_history = plan.histories.steps.size();
+  plan.histories.Append(plan.visits.Through(run.course));
+  Performance& all = performances_.emplace_back(trial, std::move(plan.histories), of_history);
+  return CourseRecorder(store_, run.course, all, server, stopwatch)
+      .RecordUntil(all.steps.size(), run.record);
+}
+
+Result<StoreRuns::Original*> StoreRuns::MakeOriginal(const Course& course, const Trial& trial,
+                                                     driver::Driver& server) {
+  Original& original = originals_.emplace_back();
+  runner::Stopwatch stopwatch(original.time, store_.clock);
+  StorePlan plan = PlanStore(store_.histories, store_.words, course.before, trial.is_after_kill);
+  original.encryption = course.before;
+  original.visits = std::move(plan.visits);
+  const size_t count = plan.histories.steps.size();
+  Performance& histories = performances_.emplace_back(trial, std::move(plan.histories), count);
+  ATREST_TRY(CourseRecorder(store_, course, histories, server, stopwatch)
+                 .RecordUntil(count, original.record));
+  auto files = std::make_unique<env::MemFileSystem>();
+  if (env::CopyFolder(server.files(), server.directory(), *files, kCopiedStore).ok())
+    original.files = std::move(files);
+  stopwatch.Book(runner::Profile::kFiles);
+  return &original;
+}
+
+Status StoreRuns::Visit(CourseRun& run, const Trial& trial, driver::Driver& server,
+                        runner::Stopwatch& stopwatch) {
+  const Original& original = *run.original;
+  run.record = original.record;
+  Performance& visits = performances_.emplace_back(trial, original.visits.Through(run.course), 0);
+  CourseRecorder recorder(store_, run.course, visits, server, stopwatch);
+  if (run.course != trial.twin && !run.course.unread.empty() && original.files) {
+    const auto permissions = PermissionsIn(server);
+    ATREST_TRY(recorder.RecordUntil(2 * run.course.unread.size(), run.record));
+    const auto has_leaks = [](const RecordedStep& step) { return !step.leaks.empty(); };
+    run.has_changed_nothing =
+        !run.record.is_broken && std::ranges::none_of(visits.steps, has_leaks) &&
+        HasSameBytes(server, *original.files) && PermissionsIn(server) == permissions;
+    stopwatch.Book(runner::Profile::kFiles);
+  }
+  return run.has_changed_nothing ? Status() : recorder.RecordUntil(visits.steps.size(), run.record);
+}
+
+}  // namespace atrest::enumeration

@@ -1,0 +1,349 @@
+#include "harness/conformance/tasks/exhaustive/enumerate.h"
+
+#include <algorithm>
+#include <deque>
+#include <map>
+#include <set>
+#include <utility>
+
+#include "harness/conformance/oracles/exhaustive/effects.h"
+#include "harness/conformance/oracles/exhaustive/store_runs.h"
+#include "harness/conformance/tasks/exhaustive/tally.h"
+#include "harness/conformance/tasks/run/scenario_attempts.h"
+#include "harness/scenario/kinds.h"
+#include "harness/scenario/needs.h"
+#include "harness/scenario/verdict/skip_reasons.h"
+#include "reference/base/assign.h"
+
+namespace atrest::enumeration {
+namespace {
+
+using Histories = std::vector<ShortHistory>;
+
+// In one trial, so many further stores may search for the histories that bring a server down.
+constexpr size_t kSearchingStoresMax = 40;
+
+template <typename Outcome>
+const Outcome* EndOf(const CourseRecord& record) {
+  return record.is_broken ? std::get_if<Outcome>(&record.steps.back()->seen.front().outcome)
+                          : nullptr;
+}
+
+// The server has crashed, or has refused a start or a request of all histories.
+bool HasFailed(const CourseRecord& record) {
+  return EndOf<verdict::Crashed>(record) != nullptr || EndOf<verdict::Started>(record) != nullptr ||
+         EndOf<verdict::Answered>(record) != nullptr;
+}
+
+// The starts since the histories have ended.
+std::vector<const RecordedStep*> LaterStartsIn(const CourseRecord& record) {
+  std::vector<const RecordedStep*> starts = record.steps;
+  std::erase_if(starts, [](const RecordedStep* it) {
+    return it->is_of_history || !scenario::Is<scenario::Start>(it->step->action);
+  });
+  return starts;
+}
+
+bool HasMadeChange(const CourseRecord& record) {
+  const std::vector<const RecordedStep*> starts = LaterStartsIn(record);
+  if (starts.empty()) return false;
+  const auto* const started = std::get_if<verdict::Started>(&starts.front()->seen.front().outcome);
+  return started != nullptr && started->ok && !started->refused_switch;
+}
+
+// Without a step, the only messages are those that the first visit has published.
+bool HasReadBack(const CourseRecord& record, size_t depth) {
+  const std::string mark =
+      std::string(compare::kSecretText) + (depth == 0 ? kAfterChange : kBeforeChange);
+  return std::ranges::any_of(record.steps, [&](const RecordedStep* it) {
+    if (it->is_of_history || it->seen.empty() || !scenario::Is<scenario::Read>(it->step->action))
+      return false;
+    const auto* const read = std::get_if<verdict::Read>(&it->seen.front().outcome);
+    return read != nullptr && std::ranges::any_of(read->deliveries, [&](const auto& delivery) {
+             return delivery.payload.starts_with(mark);
+           });
+  });
+}
+
+// Takes the stores of one trial, one after another.
+class TrialRun {
+ public:
+  TrialRun(const Trial& trial, const shrink::Bench& bench, env::Clock& clock,
+           const Vocabulary& words, const EnumerationOptions& options)
+      : trial_(trial), bench_(bench), clock_(clock), words_(words), options_(options) {}
+
+  // The caller charges the work of `runs`, which other trials may share.
+  void Take(const Histories& histories, StoreRuns& runs, JudgedTwins& judged) {
+    tally_.histories += histories.size();
+    if (tally_.ending) return;
+    Status status = Try(histories, runs, judged);
+    while (status.ok() && !waiting_.empty() && !tally_.ending) {
+      const Histories next = std::move(waiting_.back());
+      waiting_.pop_back();
+      // It takes one step at a time, so that a crash shows which history has caused it.
+      StoreRuns own({bench_, clock_, words_, next, patience_});
+      JudgedTwins own_twins;
+      if (!next.empty()) status = Try(next, own, own_twins);
+      Charge(own);
+    }
+    if (!status.ok()) tally_.End(verdict::Kind::kHarnessError, status.message());
+  }
+
+  void Charge(const StoreRuns& runs) {
+    runs.Charge(trial_, time_);
+    runs.Charge(withdrawn_, time_);
+  }
+  const runner::Profile& time() const { return time_; }
+  const TrialTally& tally() const { return tally_; }
+
+ private:
+  Status Try(const Histories& histories, StoreRuns& runs, JudgedTwins& judged) {
+    ATREST_ASSIGN(const CourseRecord* const twin, runs.Twin(trial_));
+    if (lacks_change_) return TakeLeaksOfTwin(*twin, runs.store());
+    if (twin->is_broken) return Judge(trial_, histories, *twin, *twin, runs.store(), judged);
+    ATREST_ASSIGN(const CourseRecord* const changed, runs.Changed(trial_));
+    if (IsRefused(*changed))
+      return TryAfterRefusal(histories, *EndOf<verdict::Started>(*changed), runs, judged);
+    const auto* const lacking = EndOf<verdict::Unimplemented>(*changed);
+    if (lacking == nullptr || changed->steps.back()->is_of_history)
+      return Judge(trial_, histories, *twin, *changed, runs.store(), judged);
+    NoteLackOfChange(lacking->why);
+    return TakeLeaksOfTwin(*twin, runs.store());
+  }
+
+  Status Judge(const Trial& trial, const Histories& histories, const CourseRecord& twin,
+               const CourseRecord& changed, const StoreBench& bench, JudgedTwins& judged) {
+    if (changed.is_broken && !HasFailed(changed)) {
+      TakeLackOfAnswer(histories, changed, bench);
+      return {};
+    }
+    runner::Stopwatch stopwatch(time_, clock_);
+    ATREST_ASSIGN(const auto server, bench_.make_driver({}));
+    const Assessor assessor(trial, bench, twin, changed, options_.rules, *server);
+    StorePrinter printer(trial, bench);
+    const TrialTally::Store store{bench, twin, changed, printer};
+    if (changed.is_broken && histories.size() > 1) {
+      TakeFailedStore(store, assessor, judged);
+      Divide(histories, changed, bench);
+    } else {
+      TakeHistories(store, assessor, judged);
+    }
+    stopwatch.Book(runner::Profile::kJudging);
+    return {};
+  }
+
+  // A server need not accept every store, so a twin that is only refused blames nobody.
+  static bool IsFinding(const TrialTally::Store& store, const Deviation& deviation) {
+    return !store.twin.is_broken || EndOf<verdict::Crashed>(store.twin) != nullptr ||
+           deviation.step != store.twin.steps.back();
+  }
+
+  void TakeHistories(const TrialTally::Store& store, const Assessor& assessor,
+                     JudgedTwins& judged) {
+    for (size_t index = 0; index < store.bench.histories.size(); ++index) {
+      for (const Deviation& deviation : assessor.Assess(index, judged)) {
+        if (IsFinding(store, deviation)) tally_.Add(store, index, deviation);
+      }
+    }
+    if (store.twin.is_broken) {
+      NoteUntried("\"" + Describe(store.bench.histories.front(), words_) +
+                  "\" fails without the change too, at " + TextOfEnd(store.twin));
+      return;
+    }
+    tally_.tried += store.bench.histories.size();
+    CountEffects(store.bench, store.changed, tally_.effects);
+    tally_.has_control = tally_.has_control || store.twin.shows_payloads;
+    tally_.has_read_back = tally_.has_read_back || HasReadBack(store.twin, options_.depth) ||
+                           HasReadBack(store.changed, options_.depth);
+  }
+
+  // Its parts may not fail, so all the harm that the store has shown is recorded first.
+  void TakeFailedStore(const TrialTally::Store& store, const Assessor& assessor,
+                       JudgedTwins& judged) {
+    const RecordedStep* const last = store.changed.steps.back();
+    const size_t owner = last->owner.history == StepOwner::kAll ? 0 : last->owner.history;
+    for (size_t index = 0; index < store.bench.histories.size(); ++index) {
+      for (const Deviation& deviation : assessor.Assess(index, judged)) {
+        if (!deviation.harm || !IsFinding(store, deviation)) continue;
+        if (deviation.step != last) {
+          tally_.Add(store, index, deviation);
+        } else if (index == owner) {
+          tally_.Add(store, StepOwner::kAll, deviation);
+        }
+      }
+    }
+  }
+
+  void NoteUntried(const std::string& why) {
+    if (tally_.why_untried.empty()) tally_.why_untried = why;
+  }
+
+  // An own format may refuse the change altogether, but not after it has made it in another store.
+  bool IsRefused(const CourseRecord& changed) const {
+    return trial_.may_be_refused && (tally_.tried == 0 || tally_.unmade_change) &&
+           EndOf<verdict::Started>(changed) != nullptr && LaterStartsIn(changed).size() == 1;
+  }
+
+  // The refusal is repeated, and then the store must have all that it had.
+  Status TryAfterRefusal(const Histories& histories, const verdict::Started& refusal,
+                         StoreRuns& runs, JudgedTwins& judged) {
+    verdict::Verdict& skipped = SkipChange(
+        "the store refuses the change: " + refusal.refused_switch.value_or(refusal.refusal),
+        verdict::Obstacle::kMissingFeature);
+    skipped.has_refused_conversion = !HasKey(trial_.changed.before);
+    if (HasKey(trial_.changed.before)) skipped.feature = scenario::kNeedsCipherSwitch;
+    ATREST_ASSIGN(const CourseRecord* const twin, runs.Twin(withdrawn_));
+    ATREST_ASSIGN(const CourseRecord* const changed,
+                  twin->is_broken ? Result<const CourseRecord*>(twin) : runs.Changed(withdrawn_));
+    if (twin->is_broken || !HasMadeChange(*changed))
+      return Judge(withdrawn_, histories, *twin, *changed, runs.store(), judged);
+    // It need not open with the old settings any more.
+    NoteUntried("the store refuses the change only sometimes");
+    return {};
+  }
+
+  verdict::Verdict& SkipChange(const std::string& why, verdict::Obstacle obstacle) {
+    verdict::Verdict& skipped = tally_.unmade_change.emplace();
+    skipped.kind = verdict::Kind::kSkipped;
+    skipped.obstacle = obstacle;
+    skipped.primary.message = why;
+    return skipped;
+  }
+
+  void NoteLackOfChange(const std::string& why) {
+    lacks_change_ = true;
+    const bool lacks_rotation = why.ends_with(verdict::kWhyNoPreviousKey);
+    verdict::Verdict& skipped = SkipChange(
+        verdict::kUnimplemented + why,
+        lacks_rotation ? verdict::Obstacle::kMissingFeature : verdict::Obstacle::kUnimplemented);
+    if (lacks_rotation) skipped.feature = scenario::kNeedsKeyRotation;
+  }
+
+  // No other trial may use the cipher of this twin.
+  Status TakeLeaksOfTwin(const CourseRecord& twin, const StoreBench& bench) {
+    ATREST_ASSIGN(const auto server, bench_.make_driver({}));
+    const Assessor assessor(trial_, bench, twin, twin, options_.rules, *server);
+    StorePrinter printer(trial_, bench);
+    for (size_t index = 0; index < bench.histories.size(); ++index) {
+      for (const Deviation& leak : assessor.LeaksOfTwin(index))
+        tally_.Add({bench, twin, twin, printer}, index, leak);
+    }
+    tally_.tried += bench.histories.size();
+    return {};
+  }
+
+  void TakeLackOfAnswer(const Histories& histories, const CourseRecord& record,
+                        const StoreBench& store) {
+    const RecordedStep& last = *record.steps.back();
+    const bool is_late = EndOf<verdict::TimedOut>(record) != nullptr;
+    if (const auto* const lacking = EndOf<verdict::Unimplemented>(record)) {
+      LeaveOut(histories, last, lacking->why);
+    } else if (is_late && store.patience == 1) {
+      patience_ = runner::kConfirmingPatience;
+      waiting_.push_back(histories);
+    } else {
+      const size_t owner = last.owner.history;
+      tally_.End(
+          is_late ? verdict::Kind::kTimeout : verdict::Kind::kUndecided,
+          (owner == StepOwner::kAll ? ""
+                                    : "after \"" + Describe(histories[owner], words_) + "\", ") +
+              TextOfEnd(record));
+    }
+  }
+
+  // The histories that do not bring the server down must still be tried, the shorter ones first.
+  void Divide(const Histories& histories, const CourseRecord& record, const StoreBench& store) {
+    if (!store.is_side_by_side) searching_stores_ += 2;
+    if (!options_.only.empty() || searching_stores_ > kSearchingStoresMax)
+      return NoteUntried("their store fails at " + TextOfEnd(record));
+    const size_t suspect = record.suspect;
+    Histories first;
+    Histories rest;
+    for (size_t index = 0; index < histories.size(); ++index) {
+      const bool is_first =
+          suspect == StepOwner::kAll ? index < histories.size() / 2 : index == suspect;
+      (is_first ? first : rest).push_back(histories[index]);
+    }
+    waiting_.push_back(std::move(rest));
+    waiting_.push_back(std::move(first));
+  }
+
+  // The target lacks the settings of this store, or one of the steps.
+  void LeaveOut(Histories histories, const RecordedStep& last, const std::string& why) {
+    if (!last.is_of_history) {
+      tally_.End(verdict::Kind::kSkipped, verdict::kUnimplemented + why);
+      tally_.ending->obstacle = verdict::Obstacle::kUnimplemented;
+      return;
+    }
+    if (tally_.why_unsupported.empty()) tally_.why_unsupported = why;
+    const size_t left_out = std::erase_if(histories, [&](const ShortHistory& history) {
+      return last.owner.step == StepOwner::kAll ||
+             std::ranges::count(history.steps, last.owner.step) > 0;
+    });
+    tally_.histories -= left_out;
+    tally_.effects.left_out += left_out;
+    waiting_.push_back(std::move(histories));
+  }
+
+  const Trial& trial_;
+  const Trial withdrawn_ = WithChangeWithdrawn(trial_);
+  const shrink::Bench& bench_;
+  env::Clock& clock_;
+  const Vocabulary& words_;
+  const EnumerationOptions& options_;
+  TrialTally tally_{trial_, options_.saves};
+  runner::Profile time_;
+  std::vector<Histories> waiting_;  // The last is next.
+  size_t searching_stores_ = 0;
+  int patience_ = 1;
+  bool lacks_change_ = false;
+};
+
+void TryAllStores(const Vocabulary& words, size_t depth, const std::set<std::string>& only,
+                  const shrink::Bench& bench, env::Clock& clock, std::deque<TrialRun>& trials) {
+  const auto try_store = [&](const Histories& histories) {
+    StoreRuns runs({bench, clock, words, histories, /*patience=*/1, /*is_side_by_side=*/true});
+    JudgedTwins judged;
+    for (TrialRun& trial : trials) trial.Take(histories, runs, judged);
+    for (TrialRun& trial : trials) trial.Charge(runs);
+  };
+  std::map<std::string, Histories> stores;
+  ForEachHistory(words, depth, [&](ShortHistory history) {
+    if (!only.empty() && !only.contains(history.name)) return true;
+    Histories& store = stores[StoreKeyOf(history, words)];
+    store.push_back(std::move(history));
+    if (store.size() == words.histories_per_store) try_store(std::exchange(store, {}));
+    return true;
+  });
+  for (const auto& [key, store] : stores) {
+    if (!store.empty()) try_store(store);
+  }
+}
+
+}  // namespace
+
+std::vector<verdict::Verdict> Enumerate(const std::vector<Trial>& trials,
+                                        const shrink::Bench& bench, env::Clock& clock,
+                                        const EnumerationOptions& options) {
+  const std::optional<scenario::Cluster>& cluster = trials.front().head.cluster;
+  const size_t depth = cluster ? std::min<size_t>(options.depth, 1) : options.depth;
+  auto probe = bench.make_driver({});
+  const driver::TargetInfo target = probe.ok() ? probe.value()->Info() : driver::TargetInfo();
+  if (probe.ok()) probe.value().reset();
+  const Vocabulary words = scenario::IsOfJetstream(trials.front().head)
+                               ? StreamVocabulary(target, cluster ? cluster->nodes : 1)
+                               : ChannelVocabulary(target, cluster.has_value());
+  std::deque<TrialRun> runs;
+  for (const Trial& trial : trials) runs.emplace_back(trial, bench, clock, words, options);
+  TryAllStores(words, depth, options.only, bench, clock, runs);
+  std::vector<verdict::Verdict> verdicts;
+  for (const TrialRun& run : runs) {
+    verdicts.push_back(run.tally().Conclude({.depth = depth, .seconds = run.time().Seconds()},
+                                            /*is_whole=*/options.only.empty()));
+    verdicts.back().self = target.is_reference;
+    if (options.profile != nullptr) options.profile->Add(run.time());
+  }
+  return verdicts;
+}
+
+}  // namespace atrest::enumeration

@@ -1,0 +1,37 @@
+// Executes every short history in some trials (docs/reference/short-histories.md). Memory does not
+// grow with the bound, because the histories are divided among stores as they are enumerated.
+// It only makes findings. The engine (decide/engine/parts.h) repeats and shrinks them.
+// Errors: those of the target and of the harness are in the verdicts.
+// Threads: one.
+#pragma once
+
+#include <cstddef>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "harness/conformance/cases/exhaustive/trials.h"
+#include "harness/conformance/decide/generated/assessment.h"
+#include "harness/conformance/decide/shrink/reproduce.h"
+#include "harness/scenario/verdict/verdict.h"
+
+namespace atrest::enumeration {
+
+inline constexpr size_t kDefaultDepth = 2;
+inline constexpr size_t kDepthMax = 6;
+
+struct EnumerationOptions {
+  size_t depth = kDefaultDepth;  // A cluster takes at most one step.
+  JudgingRules rules = {};
+  bool saves = false;                  // Each finding can write its store as a scenario.
+  runner::Profile* profile = nullptr;  // If it is set, the time of the trials is added to it.
+  // If it has names, only these histories are executed, and a store that fails is not divided.
+  std::set<std::string> only = {};
+};
+
+// Returns a verdict for each trial. REQUIRES: the trials can share their stores.
+std::vector<verdict::Verdict> Enumerate(const std::vector<Trial>& trials,
+                                        const shrink::Bench& bench, env::Clock& clock,
+                                        const EnumerationOptions& options);
+
+}  // namespace atrest::enumeration

@@ -1,0 +1,81 @@
+// What a campaign found, for people, as JSON and as the exit code that follows from the rules of
+// its failures. Layout of the JSON: an object with "options", "cases", "failures" (each
+// with its fingerprint, how often and from which seed on it came, the file of its reproduction and
+// the commands that repeat it), "known_defects", "properties" and "coverage".
+// Threads: pure functions.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <ostream>
+#include <string>
+#include <vector>
+
+#include "harness/base/conclusion.h"
+#include "harness/conformance/tasks/fuzz/campaign_jobs.h"
+#include "harness/conformance/tasks/fuzz/reduce_failure.h"
+#include "harness/scenario/verdict/verdict.h"
+
+namespace atrest::campaign {
+
+struct Report {
+  std::vector<std::pair<std::string, std::string>> options;  // as they were printed first
+  std::string target;                                        // as on the command line
+  // What else its commands need, as a shell takes it: both (" --server P"), one of them.
+  std::string more_arguments;
+  std::string fuzz_arguments;
+  std::string replay_arguments;
+  const JobsOutcome* outcome = nullptr;
+  std::set<std::string> capabilities;
+  bool has_baseline = false;
+  int signal = 0;           // The one that has interrupted the campaign or its reductions.
+  bool is_verbose = false;  // Otherwise only what fails the run is shown in full.
+  size_t steps = 20;
+  size_t history_steps = 0;
+  generate::Features features;  // Those that the campaign's histories can use.
+  std::map<std::string, std::string> summaries;  // Of the known defects, by id.
+  std::map<std::string, suite::DefectCost> costs;  // The same.
+  // By the index of the failure in the tally.
+  std::map<size_t, std::vector<std::string>> whole_cases;  // Their steps, as generated.
+  std::map<size_t, Reduced> reduced;
+  const scenario::Requirements* requirements = nullptr;  // They say what was expected.
+  std::vector<std::string> unchecked;  // A sentence for each check that no case makes.
+  // A failure that belongs to no generated property.
+  struct Further {
+    Failure failure;
+    std::string property = {};
+    std::string again = {};
+    Reduced reduced = {};
+  };
+  // What the comparison with the baseline has come to; the texts are empty if there was none.
+  struct Compared {
+    std::vector<Further> failures;
+    std::string text;
+    std::string totals;
+    std::string json;
+    std::string error;  // Why it has broken off.
+    std::vector<std::string> accepted = {};  // As in Conclusion.
+  } compared;
+};
+
+// Indices of the tally's failures. New ones that fail the run come first, the gravest at the top.
+std::vector<size_t> InOrder(const Tally& tally);
+
+// Those of the comparison, and the lack of evidence if most cases are undecided.
+std::vector<Report::Further> FurtherFailuresOf(const Report& report);
+// The failure of a campaign that has checked too little.
+Failure LackOfEvidence(const std::string& why, uint64_t seed);
+
+// For example "cases (seed 7 has not passed)", for the line of progress.
+std::string ProgressText(const Tally& tally);
+std::string ReplayCommand(const Report& report, const Reduced& reduced);
+// The command that runs the case as it was generated.
+std::string AgainCommand(const Report& report, const Failure& failure);
+
+// Prints each failure once, and then the last line (campaign_text.cc).
+void PrintReport(const Report& report, std::ostream& out);
+std::string JsonOf(const Report& report);
+Conclusion ConclusionOf(const Report& report);
+
+}  // namespace atrest::campaign
