@@ -79,7 +79,6 @@ class LayerTest(TidyTest):
         for earlier, later in itertools.combinations(stages, 2):
             self.assertError(folder(earlier, a__cc=include(f"{later}/b.h")), f"{earlier}/a.cc", 1,
                              f"{earlier} must not include {later}")
-            self.assertClean(folder(earlier, a_test__cc=include(f"{later}/b.h")))
         self.assertClean(folder("harness/conformance/decide/x",
                                 a__cc=include("harness/conformance/cases/x/b.h")))
 

@@ -22,7 +22,7 @@ Series ReadSeries(JsonCursor& cursor) {
   if (const auto first = cursor.Find("first")) series.first = first->Unsigned(kSeriesCountMax);
   if (const auto noise = cursor.Find("noise")) series.noise = noise->Bool();
   const uint64_t bytes = series.count * std::max<uint64_t>(series.size, series.text.size());
-  if (bytes > kSeriesBytesMax) cursor.Fail("the series is too large");
+  if (bytes > kSeriesBytesMax) cursor.Fail("the series exceeds 256 MiB");
   cursor.Expand(bytes + series.count * sizeof(std::string));
   cursor.Finish();
   return series;

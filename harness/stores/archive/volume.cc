@@ -69,9 +69,7 @@ Status Volume::Add(TarEntry entry) {
   constexpr size_t kEntriesMax = 400'000;
   const std::string path = std::exchange(entry.path, {});
   if (std::ranges::count(path, '/') > kDepthMax || path.size() > kPathBytesMax)
-    return {Code::kInvalid, "it has an entry whose path is too long"};
-  if (entries_.size() > kEntriesMax)
-    return {Code::kInvalid, "it has too many entries; unpack it and name the directory"};
+    return {Code::kInvalid, "it has a path with more than 64 folders or 4096 bytes"};
   for (size_t end = path.find('/'); end != std::string::npos; end = path.find('/', end + 1))
     entries_.try_emplace(path.substr(0, end), TarEntry{"", TarEntry::Kind::kDirectory});
   // tar writes a link to itself for a file that it is given twice.
@@ -79,7 +77,8 @@ Status Volume::Add(TarEntry entry) {
     return {};
   if (const TarEntry* earlier = Find(path)) replaced_bytes_ += earlier->stored;
   if (!path.empty()) entries_[path] = std::move(entry);
-  return {};
+  if (entries_.size() - 1 <= kEntriesMax) return {};  // The top directory does not count.
+  return {Code::kInvalid, "it has more than 400000 entries; unpack it and name the directory"};
 }
 
 Status Volume::ResolveLinks(uint64_t file_size) {

@@ -109,6 +109,9 @@ void StreamIndexReader::ReadSubjects(size_t margin) {
 
 bool StreamIndexReader::Add(ByteView piece) {
   constexpr size_t kSubjectEntryMax = 1 << 17;  // A record has 16 bits for the size of its subject.
+  constexpr size_t kBlockTableBytesMax = 128 << 20;
+  if (subjects_left_ == 0 && unread_.size() > kBlockTableBytesMax)
+    has_failed_ = is_too_large_ = true;
   if (!has_failed_) Append(unread_, piece);
   ReadSubjects(kSubjectEntryMax);
   return !has_failed_;
@@ -120,8 +123,11 @@ std::optional<StreamIndex> StreamIndexReader::Finish() {
   std::ranges::sort(index_.subject_starts, {}, &SubjectStart::subject_hash);
   Cursor from(unread_);
   StreamIndex index = std::move(index_);
+  constexpr uint64_t kIndexedBlocksMax = 2'000'000;
   const uint64_t blocks = from.Uvarint();
   for (uint64_t i = 0; i < blocks && !from.failed(); ++i) {
+    is_too_large_ = i == kIndexedBlocksMax;
+    if (is_too_large_) return std::nullopt;
     index.blocks.push_back(ReadBlock(from, index.version, index.first.timestamp_ns));
   }
   // As servers write them; a damaged index may not.

@@ -88,6 +88,8 @@ class StreamIndexReader {
   std::optional<StreamIndex> Finish();
   // Whether the file begins like an index of a version that atrest does not know.
   bool is_later_version() const { return is_later_version_; }
+  // Whether its table of blocks exceeds what atrest reads (docs/reference/limits.md).
+  bool is_too_large() const { return is_too_large_; }
 
  private:
   // Reads the subjects in `unread_`, but stops when fewer than MARGIN bytes are left.
@@ -99,6 +101,7 @@ class StreamIndexReader {
   bool has_head_ = false;
   bool has_failed_ = false;
   bool is_later_version_ = false;
+  bool is_too_large_ = false;
 };
 
 // FILE in clear.

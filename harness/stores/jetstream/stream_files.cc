@@ -237,6 +237,8 @@ class FilesReader {
     }
     found_.is_index_intact = found_.index && is_right;
     if (found_.index || !is_right) return;
+    if (is_plaintext && reader.is_too_large())
+      return NoteUnread(path, "it lists more blocks than atrest's limit");
     if (is_plaintext && reader.is_later_version())
       found_.unknown_versions.insert(folder_.PathOf(path));
     Complain(path, is_plaintext ? "it is not in an index format that atrest knows"

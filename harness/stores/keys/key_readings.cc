@@ -137,13 +137,19 @@ void AddConfiguration(const std::string& text, Readings& readings) {
   }
 }
 
+// A variant counts only if it decrypts something, so this one needs no byte order mark.
+std::optional<std::string> AsUtf16(const std::string& text) {
+  if (text.size() < 2 || (text[0] == 0) == (text[1] == 0)) return FromUtf16(text);
+  return FromUtf16((text[0] == 0 ? "\xFE\xFF" : "\xFF\xFE") + text);
+}
+
 }  // namespace
 
 std::vector<KeyReading> OtherReadings(const stores::Secret& given) {
   if (given.empty()) return {};
   Readings readings(given);
   Peeled peeled{std::string(AsText(given.view())), ""};
-  peeled.Step(FromUtf16(peeled.text), "read as UTF-16", readings);
+  peeled.Step(AsUtf16(peeled.text), "read as UTF-16", readings);
   peeled.Step(WithoutBom(peeled.text), "without its byte order mark", readings);
   peeled.Step(WithoutLineEnd(peeled.text), "without its trailing newline", readings);
   const std::string text = peeled.text;

@@ -35,11 +35,6 @@ def stated_limits():
             for what, number, unit in rows}
 
 
-def cap_memory():
-    if not IS_SANITIZED:
-        resource.setrlimit(resource.RLIMIT_DATA, (MEMORY, MEMORY))
-
-
 def padded(text, size):
     """The JSON TEXT, with its first word "padding" extended so that it has SIZE bytes."""
     return text.replace("padding", "padding" + "x" * (size - len(text)), 1)
@@ -47,6 +42,7 @@ def padded(text, size):
 
 class LimitsTest(program.ProgramTest):
     """The method for a row of the table returns a command whose input has the given size."""
+    memory = MEMORY
 
     def scenario(self, payloads=("one",), size=0):
         text = json.dumps({
@@ -85,7 +81,7 @@ class LimitsTest(program.ProgramTest):
         with gzip.open(path, "wb", compresslevel=6 if size else 1) as out:
             out.write(packed.getvalue()[:end])
             for name in names:
-                out.write(tarfile.TarInfo(name).tobuf())
+                out.write(tarfile.TarInfo(name).tobuf(tarfile.GNU_FORMAT))
             out.write(bytes(1024))
             while out.tell() < size:
                 out.write(bytes(min(MIB, size - out.tell())))
@@ -98,6 +94,7 @@ class LimitsTest(program.ProgramTest):
         return self.loaded([{"repeat": ["x", size]}])
 
     def a_series_of_payloads(self, size):
+        self.memory = 8 * size
         return self.loaded([{"series": "s", "count": 256, "size": -(-size // 256)}])
 
     def saved_results(self, size):
@@ -143,8 +140,7 @@ class LimitsTest(program.ProgramTest):
         return command
 
     def nesting_in_a_configuration(self, levels):
-        return self.configured("V = " + "[" * levels + "]" * levels + "\nW = $V\nserver_tags: []"
-                               .replace("W = $V", "tags_of_nothing = $V") * 0)
+        return self.configured("server_tags: " + "[" * levels + "]" * levels)
 
     def includes(self, count):
         self.write("empty.conf", "")
@@ -152,8 +148,8 @@ class LimitsTest(program.ProgramTest):
 
     def nesting_of_includes(self, levels):
         for level in range(1, levels + 1):
-            self.write(f"{level}.conf", f"include {level + 1}.conf" if level < levels else "")
-        return self.configured("include 1.conf")
+            self.write(f"n{level}.conf", f"include n{level + 1}.conf" if level < levels else "")
+        return self.configured("include n1.conf")
 
     def all_included_files(self, size):
         self.write("wide.conf", "#".ljust(MIB))
@@ -175,26 +171,27 @@ class LimitsTest(program.ProgramTest):
 
     def test_each_limit_from_both_sides(self):
         for name, limit in stated_limits().items():
-            if len(CHOSEN) > 0 and name not in CHOSEN:
-                continue
+            self.memory = MEMORY
             with self.subTest(name):
                 below, above = (self.outcome(getattr(self, name)(size))
                                 for size in (limit, limit + 1))
-                self.assertNotRegex(below, "INVALID|ERROR|exit (64|70)|limit|memory")
-                self.assertNotEqual(above, below)
-                self.assertRegex(above, r"(?s)(limit|more than|too (many|long|deep)|exceed|at most)"
-                                        r".*exit (2|64)$")
+                refusal = "limit of|more than|exceeds|at most"
+                self.assertRegex(below, "exit [012]$")
+                self.assertNotRegex(below, refusal)
+                self.assertRegex(above, "exit (2|64)$")
+                self.assertRegex(above, refusal)
 
     def outcome(self, command):
+        def cap_memory():
+            if not IS_SANITIZED:
+                resource.setrlimit(resource.RLIMIT_DATA, (self.memory, self.memory))
         done = program.atrest(*command, before=cap_memory, timeout=SECONDS)
-        text = f"{done.stdout[-2000:]}{done.stderr[-2000:]}exit {done.returncode}"
-        return text.replace(str(self.folder), "")
+        return " ".join(f"{done.stdout}{done.stderr} exit {done.returncode}".split())
 
     def test_a_huge_index_is_not_loaded(self):
         store = shutil.copytree(ROOT / "fixtures/jetstream/2.15.1/aes/store", self.folder / "store")
-        for size in (500 * MIB, 1500 * MIB):
-            os.truncate(store / "jetstream/$G/streams/ORDERS/msgs/index.db", size)
-            self.assertRegex(self.outcome(("inspect", store, *KEY)), "exit [012]$")
+        os.truncate(store / "jetstream/$G/streams/ORDERS/msgs/index.db", 1100 * MIB)
+        self.assertIn("Exported 13 messages", self.outcome(("export", store, *KEY)))
 
 
 class PipeTest(program.ProgramTest):
@@ -222,6 +219,5 @@ class PipeTest(program.ProgramTest):
         self.assertIn("limit", self.piped(64, "", "replay", "/dev/zero", "--target", "inproc"))
 
 
-CHOSEN = os.environ.get("ONLY", "").split()
 if __name__ == "__main__":
     unittest.main()

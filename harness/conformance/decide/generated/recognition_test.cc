@@ -38,7 +38,8 @@ class RacyDefectTest : public testing::Test, public CampaignFixture {
     const shrink::Bench bench{suite_, files_, make, {}};
     const scenario::Scenario story =
         scenario::LoadScenario("", "story", kEvictedMessageReturns, suite_.requirements()).value();
-    const auto observed = VerdictOfCase(shrink::ExecuteOn(bench, story, /*all_oracles=*/true).value());
+    const auto observed =
+        VerdictOfCase(shrink::ExecuteOn(bench, story, /*all_oracles=*/true).value());
     ConfirmByShrinking(bench, story, observed, record_, /*case_ms=*/600'000, question_);
   }
 

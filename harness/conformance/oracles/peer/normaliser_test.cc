@@ -73,7 +73,8 @@ TEST(Normaliser, N2TimesAreComparedByTheirOrder) {
 }
 
 TEST(Normaliser, N3N4NonceAndCiphertextAreReplacedByWhatTheyHold) {
-  EXPECT_EQ(NormalForm(Sealed("hello", {1, 2, 3, 4}, 7)), NormalForm(Sealed("hello", {9, 9, 9, 9}, 7)));
+  EXPECT_EQ(NormalForm(Sealed("hello", {1, 2, 3, 4}, 7)),
+            NormalForm(Sealed("hello", {9, 9, 9, 9}, 7)));
 }
 
 TEST(Normaliser, N3RandomNoncesDifferOnlyFromCounters) {
@@ -88,7 +89,8 @@ TEST(Normaliser, N10OnlyTheIndexOfARaftEntryIsLeftOut) {
 }
 
 TEST(Normaliser, N3CountersAndRepeatedPrefixesAreSeen) {
-  EXPECT_NE(NormalForm(Sealed("hello", {1, 2, 3, 4}, 7)), NormalForm(Sealed("hello", {1, 2, 3, 4}, 8)));
+  EXPECT_NE(NormalForm(Sealed("hello", {1, 2, 3, 4}, 7)),
+            NormalForm(Sealed("hello", {1, 2, 3, 4}, 8)));
   Normaliser same = Fresh();
   Normaliser anew = Fresh();
   EXPECT_EQ(same.Payload("foo", Sealed("a", {1, 1, 1, 1}, 1)),
