@@ -6,7 +6,7 @@ atrest_commands(harness_cli_conformance
           scenario_file.cc simulate_command.cc smoke_command.cc smoke_jetstream.cc
           answer_printer.cc replay_answer.cc row_properties.cc smoke_rows.cc
           run_command.cc run_format.cc run_histories.cc run_lists.cc run_reporters.cc run_saving.cc
-          run_scorecard.cc saved_reports.cc baseline_option.cc target_launcher.cc
+          run_scorecard.cc saved_reports.cc baseline_option.cc target.cc
           target_runs.cc
   DEPS harness_base harness_base_options harness_cli harness_conformance_cases_crash
        harness_conformance_cases_random harness_conformance_cases_rounds

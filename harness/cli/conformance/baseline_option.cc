@@ -24,8 +24,9 @@ bool IsValueOfTarget(const std::string& given) {
 }
 
 // A program is started as the target's own is. A target brings its own program and hooks.
-TargetArguments BaselineArguments(const std::string& given, TargetArguments target,
+TargetArguments BaselineArguments(const std::string& given, const Target& own,
                                   const std::string& root) {
+  TargetArguments target = static_cast<const TargetArguments&>(own);
   target.fault.clear();
   if (IsValueOfTarget(given)) {
     target.name = given;
@@ -33,19 +34,15 @@ TargetArguments BaselineArguments(const std::string& given, TargetArguments targ
     if (!given.starts_with(driver::kAttachPrefix)) target.hooks = {};
     return target;
   }
-  driver::DriverOptions options;
-  options.targets = FindRoot(root) + "/harness/targets";
-  options.hooks = target.hooks;
-  const auto file = driver::ProgramOf(target.name, options, target.login);
   target.server = given;
-  if (!file.ok()) {
+  if (!own.program) {
     target.name.clear();
     target.hooks = {};
     ResolveTarget(target, root);
     return target;
   }
   // The hook would start the build under test, which would then excuse all its own failures.
-  const std::string& hook = file.value().hooks.start;
+  const std::string& hook = own.program->hooks.start;
   if (!hook.empty() && hook.find("ATREST_PROGRAM") == std::string::npos) {
     RefuseBaseline(
         "the start hook does not mention $ATREST_PROGRAM, so it may not start the baseline; use "
@@ -112,14 +109,12 @@ void AddAcceptOption(options::Verb verb, std::vector<std::string>& kinds) {
       .Called("PATTERN");
 }
 
-Baseline BaselineFor(const std::string& given, const TargetArguments& target,
-                     const std::string& root) {
-  const auto own = ValueOr(FactoryFor(target, FindRoot(root))({}))->Info();
+Baseline BaselineFor(const std::string& given, const Target& target, const std::string& root) {
+  const auto own = ValueOr(target.make({}))->Info();
   try {
-    const TargetArguments baseline = BaselineArguments(given, target, root);
-    const driver::DriverFactory make = FactoryFor(baseline, FindRoot(root));
-    RequireStart(make);
-    const driver::TargetInfo info = ValueOr(make({}))->Info();
+    const Target baseline = OpenTarget(BaselineArguments(given, target, root), FindRoot(root));
+    RequireStart(baseline.make);
+    const driver::TargetInfo info = ValueOr(baseline.make({}))->Info();
     if (HasCapability(info, scenario::kNeedsJetstream) !=
         HasCapability(own, scenario::kNeedsJetstream))
       RefuseBaseline("both the baseline and the target must be JetStream servers, or neither");

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/cli/conformance/run_reporters.h"
+#include "harness/cli/conformance/target.h"
 
 namespace atrest::cli {
 
@@ -16,13 +16,12 @@ void AddBaselineOption(options::Verb verb, std::string& given, TargetArguments& 
 void AddAcceptOption(options::Verb verb, std::vector<std::string>& kinds);
 
 struct Baseline {
-  TargetArguments target;
+  Target target;
   std::string release;  // What it says of itself.
 };
 
 // Resolves the option for the resolved `target`, and starts the baseline once. One that does not
 // start, or is another kind of server, is a usage error. `root` is as it was given.
-Baseline BaselineFor(const std::string& given, const TargetArguments& target,
-                     const std::string& root);
+Baseline BaselineFor(const std::string& given, const Target& target, const std::string& root);
 
 }  // namespace atrest::cli

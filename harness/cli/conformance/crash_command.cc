@@ -20,10 +20,9 @@
 #include "harness/cli/conformance/run_scorecard.h"
 #include "harness/cli/conformance/run_workloads.h"
 #include "harness/cli/conformance/saved_reports.h"
-#include "harness/cli/conformance/target_launcher.h"
+#include "harness/cli/conformance/target.h"
 #include "harness/conformance/cases/crash/workloads.h"
 #include "harness/conformance/decide/policy/exit_code.h"
-#include "harness/conformance/execute/targets/registry.h"
 #include "harness/conformance/tasks/crash/examine.h"
 #include "harness/conformance/tasks/crash/progress_log.h"
 #include "harness/conformance/tasks/run/failure_text.h"
@@ -90,7 +89,7 @@ class CrashCommand {
       : arguments_(arguments),
         root_(FindRoot(arguments.root)),
         suite_(ValueOr(suite::Suite::Open(files_, root_), ExitCode::kHarnessFailed)),
-        make_driver_(FactoryFor(arguments.target, root_)),
+        opened_(OpenTarget(arguments.target, root_)),
         target_(Probe()) {}
 
   ExitCode Run() {
@@ -127,7 +126,7 @@ class CrashCommand {
  private:
   // The probe is gone afterwards, because no thread may exist when jobs are forked.
   driver::TargetInfo Probe() const {
-    const auto probe = ValueOr(make_driver_({}));
+    const auto probe = ValueOr(opened_.make({}));
     driver::TargetInfo info = probe->Info();
     if (probe->Trouble()) return info;  // The run reports it.
     if (!HasCapability(info, "file")) {
@@ -145,9 +144,9 @@ class CrashCommand {
     options.details = DetailsOf(arguments_.target);
     if (!arguments_.root.empty()) options.details += " --root " + runner::Quoted(arguments_.root);
     options.answer_ms = arguments_.target.answer_ms;
-    options.make_driver = make_driver_;
+    options.make_driver = opened_.make;
     options.seed = arguments_.seed;
-    options.jobs = arguments_.jobs != 0 ? arguments_.jobs : driver::DefaultJobs(options.target);
+    options.jobs = arguments_.jobs != 0 ? arguments_.jobs : opened_.default_jobs;
     options.apart = true;
     options.strict = arguments_.strict;
     if (arguments_.replay.empty()) options.configuration["model"] = arguments_.model;
@@ -159,9 +158,9 @@ class CrashCommand {
                                   .keep = arguments_.keep == "none" ? "" : arguments_.keep,
                                   .target_arguments = runner::TargetArguments(run),
                                   .release = runner::ReleaseOf(target_),
-                                  .launcher = *LauncherFor(arguments_.target, root_)};
+                                  .launcher = *opened_.launcher};
     crash::ExplorationOptions& exploration = options.exploration;
-    exploration.judge = {make_driver_, arguments_.seed};
+    exploration.judge = {opened_.make, arguments_.seed};
     const bool has_known_format = HasCapability(target_, "format:jetstream") ||
                                   HasCapability(target_, scenario::kNeedsStanFiles);
     if (has_known_format && !arguments_.no_tools) exploration.judge.tools = OwnProgram();
@@ -268,7 +267,7 @@ class CrashCommand {
   const std::string root_;
   env::PosixFileSystem files_;
   const suite::Suite suite_;
-  const driver::DriverFactory make_driver_;
+  const Target opened_;
   const driver::TargetInfo target_;
   std::map<std::string, std::string> command_names_;  // For the ids that are no valid arguments.
 };

@@ -8,12 +8,13 @@
 #include <vector>
 
 #include "harness/cli/conformance/run_reporters.h"
+#include "harness/cli/conformance/target.h"
 #include "harness/conformance/tasks/fuzz/campaign_jobs.h"
 
 namespace atrest::cli {
 
 struct FuzzArguments {
-  TargetArguments target;
+  Target target;  // The command opens it once it has checked the arguments.
   campaign::JobOptions jobs;
   std::vector<std::string> rows;
   std::vector<std::string> patterns;

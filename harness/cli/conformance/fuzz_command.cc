@@ -17,7 +17,6 @@
 #include "harness/cli/conformance/run_reporters.h"
 #include "harness/cli/conformance/run_scorecard.h"
 #include "harness/cli/conformance/saved_reports.h"
-#include "harness/cli/conformance/target_launcher.h"
 #include "harness/cli/output_file.h"
 #include "harness/conformance/tasks/fuzz/campaign_report.h"
 #include "harness/conformance/report/explanation.h"
@@ -116,7 +115,7 @@ void ReduceFailures(const FuzzArguments& arguments, const campaign::Cases& cases
   campaign::ReduceOptions options;
   options.directory = keeps ? arguments.keep : scratch.path();
   options.has_baseline = report.has_baseline;
-  options.launcher = *LauncherFor(arguments.target, FindRoot(arguments.root));
+  options.launcher = *arguments.target.launcher;
   options.jobs = arguments.jobs.jobs;
   env::PosixFileSystem files;
   std::vector<size_t> failing;
@@ -184,9 +183,9 @@ generate::HistoryOptions HistoryOptionsFor(const FuzzArguments& arguments,
   if (info.lacks.contains(verdict::kMqttLogin)) history.features.erase(generate::Feature::kMqtt);
   history.server = generate::ReleaseIn(info.version);
   if (!arguments.target.older_server.empty()) {
-    TargetArguments older = arguments.target;
+    TargetArguments older = static_cast<const TargetArguments&>(arguments.target);
     older.server = older.older_server;
-    history.older_server = generate::ReleaseIn(Probe(FactoryFor(older, root)).version);
+    history.older_server = generate::ReleaseIn(Probe(OpenTarget(older, root).make).version);
   }
   return history;
 }
@@ -265,26 +264,26 @@ void SetCaseOptions(const FuzzArguments& arguments, const driver::TargetInfo& in
     TargetArguments reference;
     reference.store = arguments.target.store;
     reference.name = reference.store.empty() ? kReference : "reference";
-    options.make_reference = FactoryFor(reference, root);
+    options.make_reference = OpenTarget(reference, root).make;
   }
   // A case of a target in this process is deterministic, and takes less time than a fork.
-  options.is_apart = !driver::IsInProcess(arguments.target.name);
+  options.is_apart = !arguments.target.is_in_process;
   options.attempts = arguments.attempts;
   if (arguments.keep.empty() || !options.is_apart) return;
   // The shards of a campaign may share the folder.
   options.stores = arguments.keep + "/.stores-" + std::to_string(::getpid());
-  options.secrets = LauncherFor(arguments.target, root)->secrets;
+  options.secrets = arguments.target.launcher->secrets;
 }
 
-TargetArguments AddBaseline(FuzzArguments& arguments, campaign::CaseOptions& options,
-                            campaign::Report& report) {
+Target AddBaseline(FuzzArguments& arguments, campaign::CaseOptions& options,
+                   campaign::Report& report) {
   const Baseline baseline = BaselineFor(arguments.baseline, arguments.target, arguments.root);
-  options.make_baseline = FactoryFor(baseline.target, FindRoot(arguments.root));
+  options.make_baseline = baseline.target.make;
   options.is_apart = true;
   report.has_baseline = true;
   report.options.emplace_back("baseline", baseline.release);
   if (!arguments.has_jobs)
-    arguments.jobs.jobs = std::min(arguments.jobs.jobs, driver::DefaultJobs(baseline.target.name));
+    arguments.jobs.jobs = std::min(arguments.jobs.jobs, baseline.target.default_jobs);
   return baseline.target;
 }
 
@@ -412,15 +411,16 @@ ExitCode Fuzz(FuzzArguments arguments) {
   if (!selected) return ExitCode::kNothingRun;
   arguments.selected = *selected;
   campaign::CaseOptions options;
-  options.make_driver = FactoryFor(arguments.target, root);
+  arguments.target = OpenTarget(arguments.target, root);
+  options.make_driver = arguments.target.make;
   const auto info = Probe(options.make_driver);
   SetCaseOptions(arguments, info, root, options);
 
   campaign::Report report;
   LearnKnownDefects(arguments, suite, info, options, report);
   report.options = OptionsOf(arguments, info.version);
-  const TargetArguments baseline =
-      arguments.baseline.empty() ? TargetArguments() : AddBaseline(arguments, options, report);
+  const Target baseline =
+      arguments.baseline.empty() ? Target() : AddBaseline(arguments, options, report);
   const bool can_compare =
       report.has_baseline && options.generate.capabilities.contains(scenario::kNeedsJetstream);
   if (!can_compare && (asks_for_rounds || !arguments.accepted.empty())) {

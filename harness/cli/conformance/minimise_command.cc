@@ -8,7 +8,6 @@
 #include "harness/cli/conformance/baseline_option.h"
 #include "harness/cli/conformance/run_lists.h"
 #include "harness/cli/conformance/scenario_file.h"
-#include "harness/cli/conformance/target_launcher.h"
 #include "harness/cli/number_values.h"
 #include "harness/conformance/tasks/replay/reduction.h"
 #include "harness/conformance/decide/policy/attempts.h"
@@ -106,16 +105,15 @@ class MinimiseRun {
                          "the scenario failed once, and then no more; try --confirm 1/" +
                              std::to_string(std::min<size_t>(10 * limits_.confirm_of, 999))};
     }
-    const bool is_harm = reduction.sought().front().is_harm() && !seen.verdict.self &&
-                         !driver::IsInProcess(arguments_.file.target.name);
+    const bool is_harm =
+        reduction.sought().front().is_harm() && !seen.verdict.self && !file_.target().is_in_process;
     const size_t attempts =
         policy::AttemptsToRepeat(is_harm, {.seen = 1, .attempts = limits_.confirm_of});
     minimum.scenario.attempts = std::max<uint64_t>(minimum.scenario.attempts, attempts);
     Must(env::WriteWhole(file_.files(), output_.scenario,
                          AsBytes(scenario::PrintScenario(minimum.scenario))),
          ExitCode::kUsage);
-    const auto launcher = LauncherFor(arguments_.file.target, FindRoot(arguments_.file.root));
-    Must(runner::SavedSecrets(launcher->secrets, minimum.scenario)
+    Must(runner::SavedSecrets(file_.target().launcher->secrets, minimum.scenario)
              .HideInStore(file_.files(), output_.store_before),
          ExitCode::kHarnessFailed);
     Print(minimum, reduction.is_fixed());
@@ -135,8 +133,8 @@ class MinimiseRun {
   answer::Witness ChooseWitness() {
     if (arguments_.baseline.empty()) return {ShowOn(bench_.make_reference, no_lists_)};
     const FileArguments& given = arguments_.file;
-    const Baseline baseline = BaselineFor(arguments_.baseline, given.target, given.root);
-    const answer::Show show = ShowOn(FactoryFor(baseline.target, FindRoot(given.root)), no_lists_);
+    const Baseline baseline = BaselineFor(arguments_.baseline, file_.target(), given.root);
+    const answer::Show show = ShowOn(baseline.target.make, no_lists_);
     const verdict::Verdict verdict = show(file_.scenario()).verdict;
     if (verdict::IsPass(verdict)) return {show, /*is_given=*/true};
     throw CommandError{ExitCode::kUsage,

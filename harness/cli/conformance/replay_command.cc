@@ -74,10 +74,10 @@ verdict::RunSummary ReplaySaved(const AskSaved& ask, const scenario::Scenario& s
   return summary;
 }
 
-verdict::RunSummary ReplayFileOn(const TargetArguments& target, const ReplayArguments& arguments) {
+verdict::RunSummary ReplayFileOn(const Target& target, const ReplayArguments& arguments) {
   FileArguments given = arguments.file;
-  given.target = target;
-  ScenarioFile file(given);
+  given.target = static_cast<const TargetArguments&>(target);
+  ScenarioFile file(given, target);
   scenario::Scenario scenario = file.scenario();
   // The id becomes the name of the saved folder.
   if (scenario.id.empty() || scenario.id.starts_with('.')) scenario.id = "scenario";
@@ -116,7 +116,7 @@ ExitCode ReplayFile(const std::vector<TargetArguments>& targets, const ReplayArg
   suite::ScorecardRules rules;  // A scenario that passes does not need the register of defects.
   // A saved crash state is not saved again.
   const std::string keep = arguments.state.empty() ? arguments.options.keep : "";
-  const auto run = [&](const TargetArguments& target, const runner::RunEvents& events) {
+  const auto run = [&](const Target& target, const runner::RunEvents& events) {
     verdict::RunSummary summary = ReplayFileOn(target, arguments);
     const auto has_failures = [](const verdict::Verdict& it) {
       return it.kind != verdict::Kind::kPass || !it.findings.empty() || !it.primary.known.empty();
@@ -132,7 +132,8 @@ ExitCode ReplayFile(const std::vector<TargetArguments>& targets, const ReplayArg
   };
   ReportArguments files_only = arguments.reports;
   files_only.quiet = true;
-  const auto runs = RunSideBySide(targets, files_only, {}, run);
+  const auto runs =
+      RunSideBySide(OpenTargets(targets, FindRoot(arguments.file.root)), files_only, {}, run);
   const bool shows_steps =
       !arguments.reports.quiet && (targets.size() == 1 || arguments.reports.each);
   const std::string& name = arguments.state.empty() ? arguments.file.file : arguments.state;

@@ -164,9 +164,8 @@ ExitCode ReplayDefect(const std::string& id, std::vector<TargetArguments> target
   }
   for (TargetArguments& target : targets) {
     if (target.store.empty()) target.store = defect->backend;
-    (void)RunOptionsFor(target, root, options);  // A wrong target is told before any is tested.
   }
-  const auto run = [&](const TargetArguments& target, const runner::RunEvents& events) {
+  const auto run = [&](const Target& target, const runner::RunEvents& events) {
     verdict::RunSummary summary =
         DefectTrial(*defect, suite, files, target, RunOptionsFor(target, root, options)).Run();
     NameDefectsInReports(summary, options.keep, rules, files);
@@ -180,7 +179,7 @@ ExitCode ReplayDefect(const std::string& id, std::vector<TargetArguments> target
   };
   ReportArguments files_only = reports;
   files_only.quiet = true;
-  const auto runs = RunSideBySide(targets, files_only, rules, run);
+  const auto runs = RunSideBySide(OpenTargets(targets, suite.root()), files_only, rules, run);
   printer.Answers(runs);
   if (!policy::ConclusionOf(runs, rules).failures.empty()) printer.Advise(*defect);
   printer.End(runs, rules);

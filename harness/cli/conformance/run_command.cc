@@ -55,7 +55,7 @@ struct RunArguments {
   bool update = false;
   std::string root;
   TargetChoice choice;
-  std::vector<TargetArguments> targets;  // What the choice comes to.
+  std::vector<Target> targets;  // What the choice comes to.
   ReportArguments reports;
   SavingArguments saving;
   std::string selection;  // The arguments that have chosen the scenarios, as a shell takes them.
@@ -85,10 +85,8 @@ std::string SelectionOf(const RunArguments& arguments) {
   return text;
 }
 
-runner::RunOptions OptionsFor(const RunArguments& arguments, const TargetArguments& target,
-                              const std::string& root) {
+runner::RunOptions OptionsFor(const RunArguments& arguments, const Target& target) {
   runner::RunOptions options = RunOptionsFor(target, arguments.root, arguments.options);
-  options.make_reference = ReferenceFactory(root);
   if (arguments.jobs != 0) options.jobs = arguments.jobs;
   options.tries_controls = true;
   options.confirms_alone = true;
@@ -96,8 +94,7 @@ runner::RunOptions OptionsFor(const RunArguments& arguments, const TargetArgumen
   return options;
 }
 
-void CheckUsage(const RunArguments& arguments) {
-  const bool several = arguments.targets.size() > 1;
+void CheckUsage(const RunArguments& arguments, bool several) {
   const bool for_one = !arguments.reports.junit.empty() || !arguments.options.keep.empty() ||
                        !arguments.known.empty() || arguments.update;
   if (several && for_one) {
@@ -125,8 +122,8 @@ void CheckUsage(const RunArguments& arguments) {
 // Several targets share one sample, so that their results can be compared.
 policy::ListedFailures ListedForTargets(const RunArguments& arguments, const suite::Suite& suite) {
   policy::ListedFailures listed;
-  for (const TargetArguments& target : arguments.targets) {
-    const runner::RunOptions options = OptionsFor(arguments, target, suite.root());
+  for (const Target& target : arguments.targets) {
+    const runner::RunOptions options = OptionsFor(arguments, target);
     const auto describe = [&] { return ValueOr(runner::Probe(options))->Info(); };
     const RunLists lists(suite, ListNameOf(target.name, target.store), describe, arguments.known,
                          arguments.update);
@@ -231,9 +228,8 @@ void ResolveRows(RunArguments& arguments, const std::optional<suite::Gate>& gate
 }
 
 // The crash workloads of --ci belong to the conformance suite, and --quick takes a sample of them.
-void AddCiWorkloads(const RunArguments& arguments, const TargetArguments& target,
-                    const suite::Suite& suite, env::FileSystem& files, runner::RunOptions& options,
-                    Scenarios& scenarios) {
+void AddCiWorkloads(const RunArguments& arguments, const Target& target, const suite::Suite& suite,
+                    env::FileSystem& files, runner::RunOptions& options, Scenarios& scenarios) {
   constexpr size_t kSampleStep = 5;
   if (!arguments.suites.empty() && std::ranges::count(arguments.suites, "conformance") == 0) return;
   Scenarios workloads = AddWorkloads(target, arguments.patterns, suite, files, options);
@@ -307,11 +303,11 @@ Scenarios FittedToTarget(const RunArguments& arguments, const suite::Suite& suit
 }
 
 // The baseline is judged as the target is, but without lists, and none of its files are saved.
-TargetArguments AddBaseline(const RunArguments& arguments, const TargetArguments& target,
-                            const suite::Suite& suite, env::FileSystem& files, Scenarios scenarios,
-                            const TrialDepth& depths, runner::RunOptions& options) {
+Target AddBaseline(const RunArguments& arguments, const Target& target, const suite::Suite& suite,
+                   env::FileSystem& files, Scenarios scenarios, const TrialDepth& depths,
+                   runner::RunOptions& options) {
   const Baseline baseline = BaselineFor(arguments.baseline, target, arguments.root);
-  runner::RunOptions other = OptionsFor(arguments, baseline.target, suite.root());
+  runner::RunOptions other = OptionsFor(arguments, baseline.target);
   other.keep.clear();
   SettleFormat(scenarios, baseline.target, other);
   if (arguments.ci) AddCiWorkloads(arguments, baseline.target, suite, files, other, scenarios);
@@ -369,24 +365,24 @@ ExitCode RunScenarios(RunArguments arguments) {
     arguments.options.configuration["gate"] = "yes";
   }
   arguments.selection = SelectionOf(arguments);
-  arguments.targets = TargetsOf(arguments.choice, arguments.root);
+  const std::vector<TargetArguments> named = TargetsOf(arguments.choice, arguments.root);
   const std::string root = FindRoot(arguments.root);
   env::PosixFileSystem files;
   env::SystemClock clock;
   const auto suite = ValueOr(suite::Suite::Open(files, root), ExitCode::kHarnessFailed);
-  CheckUsage(arguments);
+  CheckUsage(arguments, named.size() > 1);
   auto rules = ScorecardRulesOf(suite);
   std::optional<suite::Gate> gate;
   if (arguments.gate) gate = ValueOr(suite::Gate::Load(files, root, rules));
   ResolveRows(arguments, gate, rules);
+  arguments.targets = OpenTargets(named, root);
+  arguments.options.make_reference = ReferenceFactory(root);
   const auto chosen = Load(arguments, suite, rules, arguments.options);
-  // A wrong target among several is told before any is judged.
-  for (const TargetArguments& target : arguments.targets) (void)OptionsFor(arguments, target, root);
 
   const TrialDepth depths = DepthsOf(arguments, gate);
   runner::Shared<runner::Profile> profile;
-  const auto run = [&](const TargetArguments& target, const runner::RunEvents& events) {
-    runner::RunOptions options = OptionsFor(arguments, target, root);
+  const auto run = [&](const Target& target, const runner::RunEvents& events) {
+    runner::RunOptions options = OptionsFor(arguments, target);
     const runner::Recognition recognition = SettleFormat(chosen, target, options);
     driver::TargetInfo info;
     Scenarios scenarios = FittedToTarget(arguments, suite, rules, chosen, options, info);
@@ -398,10 +394,10 @@ ExitCode RunScenarios(RunArguments arguments) {
     });
     RunSaving saving(arguments.saving);
     std::map<std::string, std::string>& identity = saving.results().identity;
-    if (saving.is_shard()) identity["build"] = FingerprintOfBuild(target, root);
+    if (saving.is_shard()) identity["build"] = FingerprintOfBuild(target);
     if (!arguments.baseline.empty()) {
       const auto baseline = AddBaseline(arguments, target, suite, files, chosen, depths, options);
-      if (saving.is_shard()) identity["baseline"] = FingerprintOfBuild(baseline, root);
+      if (saving.is_shard()) identity["baseline"] = FingerprintOfBuild(baseline);
     }
     const auto describe = [&] { return info; };
     RunLists lists(suite, ListNameOf(target.name, target.store), describe, arguments.known,

@@ -12,15 +12,15 @@
 #include <utility>
 
 #include "harness/base/terminal.h"
+#include "harness/cli/conformance/target.h"
 #include "harness/cli/connection_options.h"
 #include "harness/cli/number_values.h"
+#include "harness/conformance/execute/calibrate.h"
+#include "harness/conformance/execute/targets/registry.h"
 #include "harness/conformance/report/console_reporter.h"
 #include "harness/conformance/report/github_reporter.h"
-#include "harness/conformance/execute/calibrate.h"
 #include "harness/conformance/tasks/run/summary.h"
-#include "harness/conformance/execute/targets/registry.h"
 #include "harness/drivers/process/jobs.h"
-#include "harness/drivers/server/own_format.h"
 #include "harness/drivers/stan/attach_server.h"
 #include "harness/scenario/sql.h"
 #include "reference/base/bytes.h"
@@ -83,12 +83,6 @@ void AddDetailOptions(options::Verb verb, TargetArguments& target) {
   });
 }
 
-client::LoginSettings GivenLoginOf(const TargetArguments& target) {
-  client::LoginSettings login = target.login;
-  if (target.urls.contains(target.name)) login.url = target.urls.at(target.name);
-  return login;
-}
-
 // Whoever repeats the command must set a variable for the login, so the hook can refer to that.
 std::string HookWithoutSecrets(const TargetArguments& target, const std::string& hook) {
   if (hook.empty()) return hook;
@@ -136,7 +130,7 @@ std::string TargetOrFallback(TargetArguments target, const std::string& fallback
   target.name = fallback;
   const bool is_fallback =
       driver::CheckTarget(fallback, options).ok() &&
-      !runner::WhyItNeverStarts(FactoryFor(target, FindRoot(root)), /*has_tried_plain=*/false);
+      !runner::WhyItNeverStarts(OpenTarget(target, FindRoot(root)).make, /*has_tried_plain=*/false);
   return is_fallback ? fallback : detected.value();
 }
 
@@ -407,33 +401,10 @@ void RequireTarget(const std::string& name, const driver::DriverOptions& options
                      known.message()};
 }
 
-driver::DriverFactory FactoryFor(const TargetArguments& target, const std::string& root,
-                                 bool must_start) {
-  const auto filled = [target, targets = root + "/harness/targets"](driver::DriverOptions made) {
-    made.targets = targets;
-    made.executables = OwnDirectory();
-    made.server = target.server;
-    made.store = target.store;
-    made.older_server = target.older_server;
-    if (!target.fault.empty()) made.fault = target.fault;
-    made.answer_ms = target.answer_ms;
-    made.platform = target.platform;
-    made.may_record = !target.no_recording;
-    made.hooks = target.hooks;
-    return made;
-  };
-  const client::LoginSettings login = GivenLoginOf(target);
-  RequireTarget(target.name, filled({}), login, must_start);
-  return driver::WithCipherProbe(
-      [filled, login, name = target.name](const driver::DriverOptions& made) {
-        return driver::MakeDriver(name, filled(made), login);
-      });
-}
-
-driver::DriverFactory ReferenceFactory(const std::string& root) {
-  TargetArguments reference;
-  reference.name = "inproc";
-  return FactoryFor(reference, root);
+client::LoginSettings GivenLoginOf(const TargetArguments& target) {
+  client::LoginSettings login = target.login;
+  if (target.urls.contains(target.name)) login.url = target.urls.at(target.name);
+  return login;
 }
 
 }  // namespace atrest::cli

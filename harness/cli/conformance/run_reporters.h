@@ -90,6 +90,8 @@ struct TargetChoice {
 void AddTargetOptions(options::Verb verb, TargetChoice& choice);
 // The result is resolved, and never empty.
 std::vector<TargetArguments> TargetsOf(TargetChoice choice, const std::string& root);
+// Its login, with the one that its URL has had.
+client::LoginSettings GivenLoginOf(const TargetArguments& target);
 // The options that name the details of TARGET again, as a shell takes them: " --server 'A B'".
 std::string DetailsOf(const TargetArguments& target);
 // Sets `store` as in TargetArguments.
@@ -103,10 +105,5 @@ void AddStrictOption(options::Verb verb, bool& is_strict);
 // MUST_START, it also does so for a JetStream server that does not start.
 void RequireTarget(const std::string& name, const driver::DriverOptions& options,
                    const client::LoginSettings& login = {}, bool must_start = true);
-// Fresh targets, with target files found below ROOT. Throws as RequireTarget does.
-driver::DriverFactory FactoryFor(const TargetArguments& target, const std::string& root,
-                                 bool must_start = true);
-// Fresh references to compare with, in this process.
-driver::DriverFactory ReferenceFactory(const std::string& root);
 
 }  // namespace atrest::cli

@@ -40,7 +40,7 @@ std::string FingerprintOfWord(std::string word) {
 std::string FingerprintOfSuite(const suite::Suite& suite,
                                const std::vector<scenario::Scenario>& scenarios) {
   std::set<std::string> hashes;
-  for (const char* name : {"requirements", "scorecard", "defects", "disputes"})
+  for (const char* name : {"requirements", "scorecard", "defects", "disputes", "gate"})
     hashes.insert(HashOfFile(suite.root() + "/scenarios/" + name + ".json"));
   for (const scenario::Scenario& each : scenarios) {
     const auto text = suite.TextOf(suite::LineageOf(each.id).back());
@@ -68,21 +68,15 @@ void AddSavingOptions(options::Verb verb, SavingArguments& arguments) {
             "update a list of known defects from them");
 }
 
-std::string FingerprintOfBuild(const TargetArguments& target, const std::string& root) {
-  constexpr std::string_view kAdapterPrefix = "stdio:";
-  driver::DriverOptions options;
-  options.targets = root + "/harness/targets";
-  options.executables = OwnDirectory();
-  options.server = target.server;
-  options.hooks = target.hooks;
+std::string FingerprintOfBuild(const Target& target) {
   std::vector<std::string> words = {target.older_server, target.fault, target.store};
-  if (const auto file = driver::ProgramOf(target.name, options, target.login); file.ok()) {
-    words.push_back(file.value().program);
+  if (target.program) {
+    words.push_back(target.program->program);
     if (driver::IsTargetFile(target.name)) words.push_back(target.name);
-  } else if (target.name.starts_with(kAdapterPrefix)) {
-    std::istringstream command(target.name.substr(kAdapterPrefix.size()));
+  } else if (!target.adapter.empty()) {
+    std::istringstream command(target.adapter);
     for (std::string word; command >> word;) words.push_back(word);
-  } else if (driver::IsInProcess(target.name)) {
+  } else if (target.is_in_process) {
     words.insert(words.end(), {target.name, "/proc/self/exe"});
   }
   std::ranges::transform(words, words.begin(), FingerprintOfWord);

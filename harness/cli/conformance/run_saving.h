@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "harness/cli/conformance/run_reporters.h"
+#include "harness/cli/conformance/target.h"
 #include "harness/cli/output_file.h"
 #include "harness/conformance/tasks/run/run.h"
 #include "harness/conformance/tasks/run/run_results.h"
@@ -22,7 +23,7 @@ struct SavingArguments {
 void AddSavingOptions(options::Verb verb, SavingArguments& arguments);
 
 // Changes with every file that makes the target what it is, but not with their paths.
-std::string FingerprintOfBuild(const TargetArguments& target, const std::string& root);
+std::string FingerprintOfBuild(const Target& target);
 
 // For the commands without shards: adds the results to the saved run in `keep`, unless that is "".
 void SaveResults(const std::string& keep, const verdict::RunSummary& summary);

@@ -42,7 +42,7 @@ void AddSeedAndRootOptions(options::Verb verb, FileArguments& arguments) {
             "checkout, or else the installed files)");
 }
 
-ScenarioFile::ScenarioFile(const FileArguments& arguments)
+ScenarioFile::ScenarioFile(const FileArguments& arguments, const std::optional<Target>& target)
     : arguments_(arguments),
       root_(FindRoot(arguments.root)),
       suite_(ValueOr(suite::Suite::Open(files_, root_), ExitCode::kHarnessFailed)),
@@ -50,7 +50,8 @@ ScenarioFile::ScenarioFile(const FileArguments& arguments)
                            ExitCode::kUsage))),
       scenario_(ValueOr(scenario::LoadScenario(arguments.file, StemOf(arguments.file), text_,
                                                suite_.requirements()),
-                        ExitCode::kUsage)) {}
+                        ExitCode::kUsage)),
+      target_(target ? *target : OpenTarget(arguments.target, root_)) {}
 
 shrink::Bench ScenarioFile::bench() {
   TargetArguments reference;
@@ -58,13 +59,11 @@ shrink::Bench ScenarioFile::bench() {
   if (scenario_.cluster) reference.name = "sim";
   reference.store = arguments_.target.store;
   if (!reference.store.empty()) reference.name = "reference";
-  return {suite_, files_, FactoryFor(arguments_.target, root_), FactoryFor(reference, root_),
-          arguments_.seed};
+  return {suite_, files_, target_.make, OpenTarget(reference, root_).make, arguments_.seed};
 }
 
 void ScenarioFile::RequireThatTargetStarts() const {
-  const auto why =
-      runner::WhyItNeverStarts(FactoryFor(arguments_.target, root_), /*has_tried_plain=*/false);
+  const auto why = runner::WhyItNeverStarts(target_.make, /*has_tried_plain=*/false);
   if (why) throw CommandError{ExitCode::kUndecided, *why};
 }
 

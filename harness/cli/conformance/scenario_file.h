@@ -5,12 +5,13 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 
 #include "harness/cli/command.h"
-#include "harness/cli/conformance/run_reporters.h"
-#include "harness/conformance/decide/shrink/reproduce.h"
+#include "harness/cli/conformance/target.h"
 #include "harness/conformance/cases/suite/suite.h"
+#include "harness/conformance/decide/shrink/reproduce.h"
 #include "reference/env/posix_env.h"
 
 namespace atrest::cli {
@@ -28,7 +29,8 @@ void AddSeedAndRootOptions(options::Verb verb, FileArguments& arguments);
 // A scenario and all that it is executed with.
 class ScenarioFile {
  public:
-  explicit ScenarioFile(const FileArguments& arguments);
+  // Without TARGET, it opens that of ARGUMENTS.
+  explicit ScenarioFile(const FileArguments& arguments, const std::optional<Target>& target = {});
   ScenarioFile(const ScenarioFile&) = delete;
   ScenarioFile& operator=(const ScenarioFile&) = delete;
 
@@ -39,6 +41,7 @@ class ScenarioFile {
   shrink::Bench bench();
   // Ends the command as inconclusive if the target starts under no settings.
   void RequireThatTargetStarts() const;
+  const Target& target() const { return target_; }
   const suite::Suite& suite() const { return suite_; }
   env::FileSystem& files() { return files_; }
 
@@ -49,6 +52,7 @@ class ScenarioFile {
   suite::Suite suite_;
   const std::string text_;
   scenario::Scenario scenario_;
+  const Target target_;
 };
 
 // FILE with ".json" replaced by ENDING.

@@ -9,8 +9,9 @@
 #include "harness/cli/conformance/smoke_checks.h"
 #include "harness/cli/conformance/smoke_jetstream.h"
 #include "harness/cli/conformance/smoke_rows.h"
-#include "harness/conformance/execute/disk.h"
+#include "harness/cli/conformance/target.h"
 #include "harness/conformance/cases/suite/evidence.h"
+#include "harness/conformance/execute/disk.h"
 #include "harness/drivers/stdio/adapter.h"
 #include "harness/drivers/stdio/driver.h"
 #include "harness/drivers/stdio/messages.h"
@@ -480,7 +481,7 @@ void SmokeProtocol(const std::string& command, const std::string& root, int64_t 
 ExitCode SmokeTarget(const SmokeArguments& arguments) {
   const std::string& target = arguments.target.name;
   const std::string root = FindRoot(arguments.root);
-  const auto make = FactoryFor(arguments.target, root, /*must_start=*/false);
+  const auto make = OpenTarget(arguments.target, root, /*must_start=*/false).make;
   auto driver = ValueOr(make({}));
   const auto can = driver->Info().capabilities;
   Checks checks;
@@ -489,7 +490,7 @@ ExitCode SmokeTarget(const SmokeArguments& arguments) {
       // A cluster needs more time for an answer than an adapter.
       TargetArguments patient = arguments.target;
       patient.answer_ms = std::max(patient.answer_ms, driver::DriverOptions().answer_ms);
-      SmokeJetstream(FactoryFor(patient, root, /*must_start=*/false), checks);
+      SmokeJetstream(OpenTarget(patient, root, /*must_start=*/false).make, checks);
     } else {
       Smoke single(*driver, checks);
       single.All();
@@ -508,7 +509,7 @@ ExitCode SmokeTarget(const SmokeArguments& arguments) {
     // Recording slows the target down, so it gets the time that a run gives it.
     TargetArguments recorded = arguments.target;
     recorded.answer_ms = std::max(recorded.answer_ms, driver::DriverOptions().answer_ms);
-    PrintUntestableRows(FactoryFor(recorded, root), root);
+    PrintUntestableRows(OpenTarget(recorded, root).make, root);
   }
   return EndWith({.scope = "all checks passed, so the target is ready for `atrest run`"});
 }

@@ -4,10 +4,8 @@
 #include <iostream>
 #include <map>
 
-#include "harness/cli/conformance/target_launcher.h"
 #include "harness/cli/output_file.h"
 #include "harness/conformance/decide/policy/exit_code.h"
-#include "harness/conformance/execute/targets/registry.h"
 #include "harness/conformance/report/comparison.h"
 #include "harness/conformance/report/console_scorecard.h"
 #include "harness/conformance/report/html_reporter.h"
@@ -19,9 +17,9 @@ namespace atrest::cli {
 namespace {
 
 // Two target files may give one name, and all builds of a server have the same.
-void NameApart(const std::vector<TargetArguments>& given, std::vector<verdict::RunSummary>& runs) {
+void NameApart(const std::vector<Target>& given, std::vector<verdict::RunSummary>& runs) {
   const bool are_builds = std::ranges::any_of(
-      given, [&](const TargetArguments& target) { return target.server != given.front().server; });
+      given, [&](const Target& target) { return target.server != given.front().server; });
   std::map<std::string, int> uses;
   for (const verdict::RunSummary& run : runs) ++uses[run.target];
   for (size_t i = 0; i < runs.size(); ++i) {
@@ -32,23 +30,22 @@ void NameApart(const std::vector<TargetArguments>& given, std::vector<verdict::R
 
 }  // namespace
 
-runner::RunOptions RunOptionsFor(const TargetArguments& target, const std::string& root,
+runner::RunOptions RunOptionsFor(const Target& target, const std::string& root,
                                  runner::RunOptions options) {
-  const std::string found = FindRoot(root);
   options.target = target.name;
   options.server = target.server;
   options.details = DetailsOf(target);
   if (!root.empty()) options.details += " --root " + runner::Quoted(root);
   options.answer_ms = target.answer_ms;
-  options.make_driver = FactoryFor(target, found);
-  options.launcher = LauncherFor(target, found);
-  options.jobs = driver::DefaultJobs(target.name);
+  options.make_driver = target.make;
+  options.launcher = target.launcher;
+  options.jobs = target.default_jobs;
   options.apart = true;
-  options.may_race = !driver::IsInProcess(target.name);
+  options.may_race = !target.is_in_process;
   return options;
 }
 
-std::vector<verdict::RunSummary> RunSideBySide(const std::vector<TargetArguments>& targets,
+std::vector<verdict::RunSummary> RunSideBySide(const std::vector<Target>& targets,
                                                const ReportArguments& reports,
                                                const suite::ScorecardRules& rules,
                                                const RunTarget& run) {
@@ -69,7 +66,7 @@ std::vector<verdict::RunSummary> RunSideBySide(const std::vector<TargetArguments
                                     .each = reports.each,
                                     .has_scorecard = false};
   std::vector<verdict::RunSummary> runs;
-  for (const TargetArguments& target : targets) {
+  for (const Target& target : targets) {
     RunReporters reporters(progress);
     runs.push_back(run(target, reporters.Events()));
     reporters.Finish(runs.back());

@@ -8,22 +8,22 @@
 #include <string>
 #include <vector>
 
-#include "harness/cli/conformance/run_reporters.h"
+#include "harness/cli/conformance/target.h"
 #include "harness/conformance/cases/suite/scorecard_rules.h"
 #include "harness/conformance/tasks/run/run.h"
 
 namespace atrest::cli {
 
 // Completes `options` for the target. `root` is as it was given. The caller adds a reference.
-runner::RunOptions RunOptionsFor(const TargetArguments& target, const std::string& root,
+runner::RunOptions RunOptionsFor(const Target& target, const std::string& root,
                                  runner::RunOptions options);
 
 using RunTarget =
-    std::function<verdict::RunSummary(const TargetArguments& target, const runner::RunEvents&)>;
+    std::function<verdict::RunSummary(const Target& target, const runner::RunEvents&)>;
 
 // Runs each target in turn, and writes one set of reports with a column for each. The console shows
 // each run, and PrintSideBySide can follow. It ends early if a run is interrupted.
-std::vector<verdict::RunSummary> RunSideBySide(const std::vector<TargetArguments>& targets,
+std::vector<verdict::RunSummary> RunSideBySide(const std::vector<Target>& targets,
                                                const ReportArguments& reports,
                                                const suite::ScorecardRules& rules,
                                                const RunTarget& run);

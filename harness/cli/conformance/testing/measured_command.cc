@@ -3,6 +3,7 @@
 
 #include "harness/cli/conformance/run_reporters.h"
 #include "harness/cli/conformance/run_saving.h"
+#include "harness/cli/conformance/target.h"
 #include "harness/cli/conformance/testing/selftest_commands.h"
 #include "harness/conformance/decide/policy/exit_code.h"
 #include "harness/conformance/testing/measured/measured.h"
@@ -35,7 +36,7 @@ ExitCode PlayMeasured(const MeasuredArguments& arguments) {
   options.target = arguments.target.name;
   options.details = DetailsOf(arguments.target);
   options.strict = true;  // what was measured is all there is here
-  options.make_driver = FactoryFor(arguments.target, root);
+  options.make_driver = OpenTarget(arguments.target, root).make;
   RunReporters reporters(arguments.reports);
   const auto summary =
       ValueOr(runner::RunMeasured(suite, cases, options, reporters.Events(), files, clock));

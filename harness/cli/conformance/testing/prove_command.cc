@@ -6,18 +6,19 @@
 #include "harness/base/text.h"
 #include "harness/base/version.h"
 #include "harness/cli/conformance/run_reporters.h"
+#include "harness/cli/conformance/target.h"
 #include "harness/cli/conformance/testing/selftest_commands.h"
 #include "harness/cli/output_file.h"
 #include "harness/conformance/cases/crash/workloads.h"
+#include "harness/conformance/cases/suite/choose.h"
+#include "harness/conformance/tasks/run/run.h"
+#include "harness/conformance/tasks/run/summary.h"
 #include "harness/conformance/testing/prove/crash_trial.h"
 #include "harness/conformance/testing/prove/matrix.h"
 #include "harness/conformance/testing/prove/prove.h"
 #include "harness/conformance/testing/prove/sim_trial.h"
 #include "harness/conformance/testing/prove/sql/selection.h"
 #include "harness/conformance/testing/prove/trial.h"
-#include "harness/conformance/tasks/run/run.h"
-#include "harness/conformance/tasks/run/summary.h"
-#include "harness/conformance/cases/suite/choose.h"
 #include "harness/drivers/database/instance.h"
 #include "harness/drivers/process/platform.h"
 #include "harness/scenario/needs.h"
@@ -139,7 +140,7 @@ class Proof {
     named.name = target;
     named.store = prove::DatabaseOf(*rows.front());
     prove::TrialOptions options;
-    options.make_driver = FactoryFor(named, root_);
+    options.make_driver = OpenTarget(named, root_).make;
     options.make_reference = ReferenceFactory(root_);
     const bool is_of_nodes = rows.front()->place == fault::Place::kNodes;
     options.cases = named.store.empty() && !is_of_nodes ? CasesOn(target) : arguments_.cases;
@@ -197,7 +198,8 @@ class Proof {
     std::erase_if(workloads, scenario::IsOfJetstream);
     TargetArguments named;
     named.name = kReference;
-    const prove::CrashTrial trial(suite_, files_, FactoryFor(named, root_), std::move(workloads));
+    const prove::CrashTrial trial(suite_, files_, OpenTarget(named, root_).make,
+                                  std::move(workloads));
     const env::TemporaryDirectory traces;
     Say(std::string(kReference) + ": crash states");
     std::ranges::move(Try(trial, kReference, rows, traces.path(), kServerSecondsMax),
