@@ -402,7 +402,7 @@ set_tests_properties(two_builds two_builds_steady_harm two_builds_rare_harm
 set_tests_properties(sqlcipher planted_store baseline adapters faulty_log atrest_program stale_node
   finding_samples file_harm harm cluster_target cluster_faults node_faults ci_job
   key_setups sql_tools manual packaging fuzz_program crash_program rows_by_name demo_program
-  replay_defect other_builds properties_example properties_jetstream prove_program
+  replay_defect other_builds properties_example properties_jetstream prove_program limits
   PROPERTIES COST 100 TIMEOUT ${timeout_s})
 if(TEST portable)
   set_tests_properties(portable PROPERTIES COST 100 TIMEOUT ${timeout_s})

@@ -137,10 +137,10 @@ def faults(commands):
             else:
                 yield f"there is no script {script}"
         elif re.fullmatch(r"build/\w+/bin/.*", words[0]):
-            verb = words[1:2] if program == "atrest" else []
-            if verb and not re.search(rf"(?m)^Usage: .*atrest {verb[0]}\b",
+            verb = words[1:2] if program in ("atrest", "atrest-selftest") else []
+            if verb and not re.search(rf"(?m)^Usage: .*{program} {verb[0]}\b",
                                       output_of(PROGRAMS / program, *verb, "--help")):
-                yield f"atrest has no command {verb[0]}"
+                yield f"{program} has no command {verb[0]}"
             yield from unknown_options(program, words, PROGRAMS / program, *verb)
 
 

@@ -94,6 +94,9 @@ std::string RepeatedNameIn(std::string_view text) {
 
 Result<Json> ParseSaved(std::string_view bytes) {
   ATREST_ASSIGN(const std::string text, SavedText(bytes));
+  // The library would take it for the end of the text.
+  if (text.find('\0') != std::string::npos)
+    return Status(Code::kInvalid, "it has a zero byte; save it as UTF-8");
   const JsonOutline outline = OutlineOf(text);
   ATREST_TRY(CheckLimits(outline));
   try {

@@ -16,6 +16,10 @@ TEST(ParseJsonTest, AMemberMayNotBeNamedTwice) {
             "f: member \"d\" is given twice");
 }
 
+TEST(ParseJsonTest, AZeroByteDoesNotEndTheText) {
+  EXPECT_EQ(ErrorOf(std::string("[1]\0[2]", 7)), "f: it has a zero byte; save it as UTF-8");
+}
+
 TEST(ParseJsonTest, AnErrorQuotesNothing) {
   for (const char* text : {R"({"password": "secret)", R"({"password": "secret\q"})"}) {
     EXPECT_TRUE(ErrorOf(text).starts_with("f: line 1, column ")) << ErrorOf(text);

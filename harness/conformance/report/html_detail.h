@@ -16,7 +16,6 @@ namespace atrest::report {
 pugi::xml_node AddElement(pugi::xml_node parent, const char* name, const std::string& kind = "",
                           const std::string& text = "");
 
-// TEXT as part of a URL. Slashes stay as they are.
 inline constexpr char kKeptInLinks[] = "/.-_";  // What a link does not percent-encode.
 
 pugi::xml_node AddLink(pugi::xml_node parent, const std::string& text, const std::string& url);

@@ -17,7 +17,7 @@ namespace {
 constexpr uint64_t kTarBlockBytes = 512;
 constexpr uint64_t kTarSearchBytes = 256 << 10;
 constexpr uint64_t kTarSizeMax = uint64_t{1} << 60;
-constexpr uint64_t kListingBytesMax = 128 << 20;
+constexpr uint64_t kListingBytesMax = 384 << 20;
 constexpr uint64_t kHeadsBytesMax = 24 << 20;
 
 // Feeds libarchive from some offset on.
@@ -180,7 +180,8 @@ class TarWalk {
     listing_bytes_ += 4 * sizeof(TarEntry) + 2 * entry.path.size() + entry.target.size() +
                       entry.extents.size() * sizeof(TarEntry::Extent);
     if (listing_bytes_ > kListingBytesMax)
-      return Status(Code::kInvalid, "it has too many entries; unpack it and name the directory");
+      return Status(Code::kInvalid,
+                    "its list of entries exceeds 384 MiB; unpack it and name the directory");
     if (entry.extents.empty() && heads_bytes_ < kHeadsBytesMax) {
       const uint64_t wanted = entry.size <= kSmallFileMax ? entry.size : kHeadBytes;
       ATREST_ASSIGN(entry.head, contents_.Read(entry.at, wanted));

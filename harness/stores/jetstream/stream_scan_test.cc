@@ -296,6 +296,18 @@ TEST(StreamScanTest, ALargeEncryptedIndexIsReadInPieces) {
   EXPECT_FALSE(OpenInPieces(seed, file, file.size(), [](ByteView) {}));
 }
 
+TEST(StreamScanTest, AnIndexMayListTwoMillionBlocks) {
+  for (const uint64_t blocks : {2'000'000U, 2'000'001U}) {
+    Bytes index = {11, 1};
+    MadeStream::PutNumbers(index, {0, 0, 1, 0, 0, 0, 0, blocks});
+    index.resize(index.size() + 7 * blocks + 1 + 8);
+    StreamIndexReader reader;
+    reader.Add(index);
+    EXPECT_EQ(reader.Finish().has_value(), blocks == 2'000'000);
+    EXPECT_EQ(reader.is_too_large(), blocks != 2'000'000);
+  }
+}
+
 TEST(StreamScanTest, ALaterIndexVersionIsNotUnderstood) {
   MadeStream stream;
   stream.Publish(1, 1, 1);

@@ -69,9 +69,16 @@ class ChoiceTest(ProgramTest):
 
     def test_each_scenario_that_the_gate_names_exists(self):
         entries = json.loads((ROOT / "scenarios/gate.json").read_text())
-        named = {name for entry in entries for name in entry.get("add", [])}
+        named = {name for entry in entries for name in entry.get("add", [])
+                 if not name.startswith("short/")}
         self.assertGreater(len(named), 30)
         self.assertEqual(named - self.plan(), set())
+
+    def test_a_misspelt_category_is_refused(self):
+        root = self.root_with("crypto/round_trip/aes_restart")
+        (root / "scenarios/gate.json").write_text('[{"why": "", "categories": ["wrong-keys"]}]')
+        done = self.ended(64, "run", "--gate", "--target", "inproc", "--root", root)
+        self.assertIn("no category wrong-keys", done.stderr)
 
     def test_a_named_scenario_runs_although_the_gate_leaves_it_out(self):
         left_out = "short/chacha_to_aes/after_stop"

@@ -27,7 +27,7 @@ class SimulateTest(unittest.TestCase):
         done = simulate("--seed", 3, "--ops", 100)
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
         lines = done.stdout.splitlines()
-        self.assertTrue(lines[0].startswith("simulate: seed 3; nodes 3; ops 100; idle 0s; faults "))
+        self.assertTrue(lines[0].startswith("simulate: seed 3; nodes 3; ops 100; faults "))
         self.assertIn("raft timeout", lines[0])
         self.assertRegex(lines[1], "^hash [0-9a-f]{16}$")
         self.assertEqual(lines[2], "passed, exit 0: 1 of 1 seed run")

@@ -224,6 +224,17 @@ class RaftLogTest(AuditTest):
         mixed = FIXTURES / "cluster/one-node-mixed/a"
         self.audit(FAIL, mixed, keys=(), cause="stan-raft-plaintext-message")
 
+    def test_inspect_fails_the_exposures_of_a_log_without_its_store(self):
+        mixed = FIXTURES / "cluster/one-node-mixed/a/raft/gold"
+        self.assertIn("(partly-encrypted)",
+                      self.ended(FAIL, "inspect", mixed, "--key", "mixed key").stdout)
+        log = shutil.copytree(FIXTURES / "cluster/three-nodes-aes/a/raft/gold", self.new_path())
+        inspect = ("inspect", log, "--key", "cluster key")
+        entries = json.loads(self.ended(PASS, *inspect, "--json").stdout)["entries"]
+        first, second, *_ = (bytes.fromhex(it["nonce"]) for it in entries if it["nonce"])
+        (log / "raft.log").write_bytes((log / "raft.log").read_bytes().replace(second, first))
+        self.assertIn("reused-nonce", self.ended(FAIL, *inspect).stdout)
+
     def test_text_in_the_slack_of_each_page(self):
         log = self.node() / "raft.log"
         original = log.read_bytes()

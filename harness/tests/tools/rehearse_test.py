@@ -93,14 +93,14 @@ class JetstreamTest(RehearsalTest):
         self.assertEqual(destroyed, report["destroyed_when_created"])
         self.assertTrue(report["in_clear"])
 
-    def test_a_server_that_adds_lists_of_subjects_to_an_encrypted_store(self):
+    def test_an_unchanged_plan_is_not_blamed_for_what_the_release_never_encrypts(self):
         self.only_on("2.9.10")
         store = shutil.copytree(JETSTREAM / "2.9.10/aes/store", self.folder / "store")
         for subjects in list(store.rglob("*.fss")):
             subjects.unlink()
         config = self.configured(f'jetstream {{ store_dir: "{store}", key: {KEY}, cipher: aes }}')
-        report = self.rehearsed(1, store, NATS_SERVER, "--config", config)
-        self.assertIn("$G/ORDERS: subjects or other metadata", report["in_clear"])
+        report = self.rehearsed(0, store, NATS_SERVER, "--config", config)
+        self.assertIn("lists the subjects of each block", " ".join(report["notes"]))
 
     def test_an_older_server(self):
         self.only_on("2.9.10")

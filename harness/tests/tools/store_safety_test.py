@@ -60,7 +60,8 @@ class StoreSafetyTest(program.ProgramTest):
 
     def test_a_link_beside_the_store_does_not_matter(self):
         (self.js / "latest.log").symlink_to("/nowhere")
-        self.ended(0, "inspect", self.js, "--check", *KEY)
+        self.assertIn("encryption is not proved for every file",
+                      self.ended(0, "inspect", self.js, *KEY).stdout.splitlines()[-1])
 
     def test_a_linked_channel_is_named(self):
         self.link_away(self.stan / "audit")
@@ -107,7 +108,7 @@ class StoreSafetyTest(program.ProgramTest):
                         "--new-key-file", "/dev/stdin", "--out", self.out],
                        input=KEY[1], text=True, capture_output=True, check=True)
         self.ended(0, "inspect", self.out, "--check", *KEY)
-        self.assertIn("more than", self.ended(64, "inspect", self.js, "--key-file",
+        self.assertIn("the limit", self.ended(64, "inspect", self.js, "--key-file",
                                               "/dev/zero").stderr)
 
     def test_a_new_key_is_the_value_of_a_setting(self):

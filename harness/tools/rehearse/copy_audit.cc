@@ -89,17 +89,14 @@ void CopyAudit::Report(bool was_encrypted, bool has_own_stream, Use& use) const 
   std::string trouble = after_.trouble;
   if (trouble.empty() && has_own_stream && !after_.has_own_message)
     trouble = "the test message is not in the files";
-  // Whoever adds a key expects it to hide the subjects, and a change must not reveal hidden ones.
-  const bool accepts_subject_lists =
-      was_encrypted &&
-      std::ranges::any_of(before_.parts, [](const auto& it) { return it.second.has_subject_list; });
   for (const auto& [name, now] : after_.parts) {
     const auto found = before_.parts.find(name);
     const Exposed before = found == before_.parts.end() ? Exposed() : found->second;
     if (now.has_undecoded_block && !before.has_undecoded_block)
       trouble = "a block of " + name + " can be neither decrypted nor decoded";
     if (IsOwnStream(name) && now.has_payloads) use.in_clear.emplace_back(kEveryNewMessage);
-    const bool has_metadata = now.has_metadata || (now.has_subject_list && !accepts_subject_lists);
+    // Whoever adds a key expects it to hide the subjects.
+    const bool has_metadata = now.has_metadata || (now.has_subject_list && !was_encrypted);
     if (IsOwnStream(name) || (!now.has_payloads && !has_metadata)) continue;
     std::string text = name + ": ";
     text += !now.has_payloads  ? "subjects or other metadata"

@@ -1,7 +1,7 @@
 // Audits the copy of a store before and after a server has run on it, as `atrest audit` would, and
 // decides which plaintext the planned change is responsible for.
-// The subjects that a server never encrypts count too, unless an encrypted store already listed
-// subjects in plaintext. Other metadata that no setting encrypts is noted, as in an audit's pass.
+// The subjects that a server never encrypts count only if the key is new to a plaintext store.
+// Otherwise, what no setting encrypts is noted, as it is in a passed audit.
 // Errors: none. What cannot be audited becomes a finding. Threads: those of the workers.
 #pragma once
 

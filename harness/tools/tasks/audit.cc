@@ -363,7 +363,7 @@ audit::Statement EncryptionStatement(const Source& store, const source::Request&
   const Status status = FillLedger(store, directories, request, settings);
   if (!status.ok()) {
     return {"Whether the store is encrypted is unknown: " + status.message() + ".",
-            audit::Statement::Kind::kUnread};
+            audit::Statement::Kind::kFailed};
   }
   if (store.kind != Kind::kJetStream) EnterMissingRaftLogs(StanNodeIds({store}, request), ledger);
   BlameKnownKeys(store.kind != Kind::kJetStream, keys, ledger);

@@ -125,8 +125,8 @@ void Complain(const std::string& message, const Console& console) {
 }
 
 Ending EndingOfStanFiles(const Source& store, const diagnosis::Diagnosis& found,
-                         const Inspection& inspection, const Console& console) {
-  Conclusion conclusion = ConclusionOf(found.analysis);
+                         Conclusion conclusion, const Inspection& inspection,
+                         const Console& console) {
   const uint64_t sealed = found.summary.sealed();
   const bool has_useless_keys =
       inspection.json ? !inspection.source.keys.empty() && sealed > 0 && found.summary.opened() == 0
@@ -159,8 +159,8 @@ void DoubtAssumedKeys(const source::Request& request, source::Analyzed& found) {
 }
 
 // Lets data that is meant to be encrypted, and is not, decide the answer.
-void AddExposures(const Source& store, const source::Request& request, source::Analyzed& found) {
-  const audit::Statement statement = EncryptionStatement(store, request, found);
+void AddExposures(const Source& store, const source::Request& request,
+                  const audit::Statement& statement, source::Analyzed& found) {
   analysis::Analysis& result = found.analysis;
   const bool was_safe = result.answer() == analysis::Answer::kSafe;
   const analysis::NextStep reseal{
@@ -173,22 +173,23 @@ void AddExposures(const Source& store, const source::Request& request, source::A
     if (Has(finding, analysis::kExposes) && IsSafe(finding.effect))
       finding.effect = analysis::Effect::kExposed;
   }
+  const auto reveals = [](const inspect::NonceReuse& reuse) { return !reuse.same_bytes; };
+  if (found.diagnosis && std::ranges::any_of(found.diagnosis->summary.found.nonce_reuse, reveals))
+    result.findings.push_back(ReusedNonceFinding());
   if (statement.kind == audit::Statement::Kind::kExposed &&
       std::ranges::none_of(result.findings, is_certain)) {
-    result.findings.push_back({.id = "partly-encrypted",
+    result.findings.push_back({.id = analysis::ids::kPartlyEncrypted,
                                .effect = analysis::Effect::kExposed,
                                .cause = "Some messages can be read without a secret key.",
                                .advice = reseal.advice,
                                .command = reseal.command});
   }
-  // Any other answer already names what is unread, or keeps the operator from starting a server.
-  if (statement.kind == audit::Statement::Kind::kUnread &&
-      result.answer() == analysis::Answer::kSafe) {
+  if (statement.kind == audit::Statement::Kind::kFailed) {
     result.findings.push_back(
         {.id = analysis::ids::kPlaintextNotChecked,
          .effect = analysis::Effect::kUnpredictable,
-         .cause = "A part of the store could not be searched for plaintext.",
-         .advice = "Make it readable, and run this command again. This names the files:",
+         .cause = "The store could not be searched for plaintext.",
+         .advice = "Correct the cause that is named in the line \"At rest\", and run the audit:",
          .command = QuestionAbout(store, request).commands.Of("audit", "")});
   }
   if (was_safe && result.answer() != analysis::Answer::kSafe) {
@@ -220,7 +221,8 @@ Ending InspectStore(const Source& store, const Inspection& inspection, const Con
   ATREST_ASSIGN(auto found, Analyze(store, inspection.source, source::Purpose::kServer, observe));
   const auto removals = list.Take(QuestionAbout(store, inspection.source).commands);
   DoubtAssumedKeys(inspection.source, found);
-  AddExposures(store, inspection.source, found);
+  const audit::Statement statement = EncryptionStatement(store, inspection.source, found);
+  AddExposures(store, inspection.source, statement, found);
   if (found.diagnosis) {
     ATREST_TRY(PrintStanFiles(store, found, inspection, console));
   } else if (store.kind == Kind::kStanSql) {
@@ -233,8 +235,11 @@ Ending InspectStore(const Source& store, const Inspection& inspection, const Con
   if (!inspection.json) console.Print("\n" + NextStepText(next));
   console.out.flush();
   if (!is_store) return store.Refusal();
-  if (found.diagnosis) return EndingOfStanFiles(store, *found.diagnosis, inspection, console);
   Conclusion conclusion = ConclusionOf(found.analysis);
+  if (statement.kind == audit::Statement::Kind::kUnproved)
+    conclusion.unchecked.emplace_back("encryption is not proved for every file");
+  if (found.diagnosis)
+    return EndingOfStanFiles(store, *found.diagnosis, conclusion, inspection, console);
   const std::string complaint = KeyComplaint(inspection, found.analysis);
   if (!complaint.empty()) conclusion.doubts.push_back(complaint);
   return {conclusion, complaint};

@@ -8,6 +8,7 @@
 #include "harness/stores/keys/key_readings.h"
 #include "harness/stores/raftlog/inspect.h"
 #include "harness/tools/analysis/conclusion.h"
+#include "harness/tools/analysis/finding_ids.h"
 #include "harness/tools/analysis/next_step.h"
 #include "harness/tools/analysis/report.h"
 #include "harness/tools/inspect/raftlog/json.h"
@@ -78,7 +79,32 @@ std::string RaftKeyComplaint(const std::vector<keys::GivenKey>& given_keys,
   return "no given key decrypts any" + of;
 }
 
+void AddExposuresOfLog(inspect::NamedLog& node, analysis::Findings& findings) {
+  if (node.log.encrypted_count() == 0) return;
+  bool has_plaintext = false;
+  const auto examine = [&](const inspect::StoredEntry& entry) {
+    has_plaintext |= entry.type == stores::EntryType::kCommand && !entry.cipher;
+  };
+  node.log.ForEachEntry(examine);
+  node.log.ForEachFreePage(
+      [&](const inspect::RaftFreePage& page) { std::ranges::for_each(page.entries, examine); });
+  if (has_plaintext) {
+    findings.push_back({.id = analysis::ids::kPartlyEncrypted,
+                        .effect = analysis::Effect::kExposed,
+                        .file = node.name,
+                        .cause = "The log is encrypted, but also holds commands in plaintext."});
+  }
+  if (!node.log.summary().nonce_reuse.empty())
+    findings.emplace_back(ReusedNonceFinding()).file = node.name;
+}
+
 }  // namespace
+
+analysis::Finding ReusedNonceFinding() {
+  return {.id = analysis::ids::kReusedNonce,
+          .effect = analysis::Effect::kExposed,
+          .cause = "A nonce is used twice under one key, which reveals plaintext."};
+}
 
 Ending InspectRaftLogs(const std::vector<std::string>& directories, const Inspection& inspection,
                        const Console& console) {
@@ -86,13 +112,14 @@ Ending InspectRaftLogs(const std::vector<std::string>& directories, const Inspec
   ATREST_ASSIGN(const auto found,
                 Analyze({directories.front(), source::Kind::kRaftLog, directories},
                         inspection.source, source::Purpose::kServer));
-  const analysis::Findings& findings = found.analysis.findings;
+  analysis::Findings findings = found.analysis.findings;
   stores::archive::SourceFileSystem files;
   const std::vector<stores::Secret> keys = source::ExactKeys(inspection.source.keys);
   std::vector<inspect::NamedLog> nodes;
   for (const std::string& directory : directories) {
     ATREST_ASSIGN(auto log, inspect::RaftReader::Open(files, directory, keys, inspection.payloads));
     nodes.push_back({directory, std::move(log)});
+    AddExposuresOfLog(nodes.back(), findings);
   }
   if (nodes.size() > 1) {
     const std::string differences = inspect::RaftDifferences(nodes);

@@ -33,7 +33,9 @@ void Gate::Read(scenario::JsonCursor& entry) {
   Patterns categories;
   AddNames(entry, "categories", categories);
   for (const std::string& id : categories) {
-    if (const auto category = rules_->RowNamed(id)) categories_.insert(*category);
+    const auto category = rules_->RowNamed(id);
+    if (!category) entry.Fail("the scorecard has no category " + id);
+    categories_.insert(*category);
   }
   AddNames(entry, "clusters", clusters_);
   AddNames(entry, "add", added_);

@@ -18,7 +18,7 @@ import sys
 import tempfile
 import unittest
 
-ROOT = pathlib.Path(__file__).resolve().parents[3]
+ROOT = pathlib.Path(__file__).resolve().parents[4]
 SIM_TEST = sys.argv.pop(1) if len(sys.argv) > 1 else ""
 ATREST = sys.argv.pop(1) if len(sys.argv) > 1 else ""
 GOLDEN = ROOT / "fixtures" / "cluster"

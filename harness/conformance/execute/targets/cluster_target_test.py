@@ -11,7 +11,7 @@ import unittest
 
 from support.waiting import wait_until
 
-ROOT = pathlib.Path(__file__).resolve().parents[3]
+ROOT = pathlib.Path(__file__).resolve().parents[4]
 ATREST, SERVER = sys.argv[1:3] if len(sys.argv) > 2 else ("", "")
 del sys.argv[1:3]
 TIMEOUT_S = 500

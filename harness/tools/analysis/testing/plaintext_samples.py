@@ -28,13 +28,6 @@ def plaintext_records_within_a_stray_file(bench: Bench) -> Arguments:
     return ["inspect", store, "--key", "golden-key-1", "--json"]
 
 
-@sample("plaintext-not-checked:unpredictable")
-def file_that_cannot_be_searched_for_plaintext(bench: Bench) -> Arguments:
-    store = bench.copy("jetstream/2.9.10/aes/store")
-    (store / "notes").symlink_to("on-a-volume-that-is-not-mounted")
-    return ["inspect", store, "--key", "golden-key-1", "--json"]
-
-
 @sample("blocks-stay-plaintext:exposed")
 def first_key_for_an_old_stream(bench: Bench) -> Arguments:
     store, _ = golden(bench, "2.15.1/blocks-plain")

@@ -1,10 +1,12 @@
 """Samples of damaged and incomplete files in stores of NATS Streaming."""
+import hashlib
 import shutil
 
+from cryptography.hazmat.primitives.ciphers.aead import AESGCM
 from samples import Arguments, Bench, sample
 from stan_inputs import (INDEX_ENTRY, cut_end, flip_byte, inspect, inspect_recorded, keep_messages,
                          small_store)
-from support.stan_store import framed
+from support.stan_store import TIME_NS, VERSION, field, framed
 
 
 @sample("damaged-journal:harmless", "start-refused:no_start")
@@ -98,3 +100,17 @@ def channel_moved_to_another_volume(bench: Bench) -> Arguments:
     store = bench.copy("stores/aes/store")
     (store / "foo.bar").symlink_to((store / "foo.bar").rename(bench.folder / "volume"))
     return inspect_recorded(store, "aes")
+
+
+@sample("reused-nonce:exposed")
+def two_payloads_under_one_nonce(bench: Bench) -> Arguments:
+    store = small_store(bench)
+    name, nonce = b".orders", bytes(12)
+    derived = bytes(32 + len(name)) + hashlib.sha256(b"a long key").digest() + name
+    cipher = AESGCM(hashlib.sha256(derived).digest())
+    (store.folder / "orders/msgs.1.idx").unlink()
+    (store.folder / "orders/msgs.1.dat").write_bytes(VERSION + b"".join(
+        framed(field(1, sequence) + field(2, "orders")
+               + field(4, b"\1" + nonce + cipher.encrypt(nonce, payload, None)) + field(5, TIME_NS))
+        for sequence, payload in ((1, b"first"), (2, b"other"))))
+    return inspect(store.folder, "--key", "a long key")

@@ -286,13 +286,10 @@ Statement StatementOf(const Ledger& ledger, const Keys& keys) {
   if (Decisive(report, ExposureKind::kKnownKey).amount.bytes > 0)
     return {"The store is NOT PROTECTED, because anybody knows its key." + hint,
             Statement::Kind::kExposed};
-  if (DecryptsAnything(report) && Needs(report, Remedy::kReread)) {
-    return {"No plaintext payload was seen, but a part of the store could not be read." + hint,
-            Statement::Kind::kUnread};
-  }
   if (const uint64_t unknown = Decisive(report, ExposureKind::kUnknown).files; unknown > 0) {
     return {"No plaintext payload was seen, but encryption is not proved for " +
-            Counted(unknown, "file") + "." + hint};
+                Counted(unknown, "file") + "." + hint,
+            Statement::Kind::kUnproved};
   }
   if (!DecryptsAnything(report)) return {"The store holds no payloads."};
   return {"The store is encrypted with " + CiphersText(report.ciphers) +

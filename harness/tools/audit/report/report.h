@@ -114,12 +114,13 @@ void AddCoverage(const Coverage& coverage, Report& report);
 
 struct Statement {
   enum class Kind {
-    kSearched,  // No plaintext payload was found, or the store is not meant to be encrypted.
+    kComplete,  // The store is encrypted throughout or not at all, or holds no payloads.
     kExposed,   // It is encrypted, but payloads can be read without a secret.
-    kUnread,    // It is encrypted, but a part of it could not be searched for plaintext.
+    kUnproved,  // No plaintext was found, but some bytes were not recognised as ciphertext.
+    kFailed,    // The search for plaintext could not be made.
   };
   std::string text;
-  Kind kind = Kind::kSearched;
+  Kind kind = Kind::kComplete;
 };
 
 // Says in a sentence or two whether the store is encrypted. It counts only files, so it also holds
