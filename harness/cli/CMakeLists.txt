@@ -6,8 +6,8 @@ target_compile_definitions(harness_cli PRIVATE $<$<BOOL:${ATREST_QUICK}>:ATREST_
 
 # All of a program except for its commands.
 atrest_commands(harness_cli_program
-  SOURCES help_page.cc help_texts.cc main.cc number_values.cc option_texts.cc
-          overwrite_check.cc parser.cc root.cc
+  SOURCES help_page.cc help_texts.cc number_values.cc option_texts.cc
+          overwrite_check.cc parser.cc program.cc root.cc
   DEPS harness_base harness_base_options harness_drivers_process harness_scenario_verdict
        harness_stores_sql reference_base reference_env CLI11::CLI11)
 

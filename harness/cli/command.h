@@ -1,7 +1,7 @@
 // The verbs of atrest. A verb registers its options with the parser and does its work in Run; to
 // add one: VERB_command.cc and a line in commands.cc.
-// Errors: CommandError ends a verb with its exit code and one line on stderr; main.cc is the only
-// place that catches.
+// Errors: CommandError ends a verb with its exit code and one line on stderr; program.cc is the
+// only place that catches.
 // Threads: one.
 #pragma once
 
@@ -61,7 +61,9 @@ struct Program {
   };
 };
 
-// Each executable defines this.
+// Parses the command line, runs its command, and returns the exit code.
+int RunProgram(const Program& program, int argc, char** argv);
+// The program that RunProgram is running.
 const Program& ThisProgram();
 
 // Each adds its sub-command to PROGRAM and, once that is chosen, leaves its work in CHOSEN.

@@ -18,13 +18,11 @@ constexpr Command kCommands[] = {
     {"record", AddRecordCommand},     {"simulate", AddSimulateCommand},
 };
 
+constexpr Program kAtrest{
+    "atrest", "Test encryption at rest in JetStream and NATS Streaming, and recover stores",
+    kCommands, WithMetricsFile};
+
 }  // namespace
-
-const Program& ThisProgram() {
-  static constexpr Program kProgram{
-      "atrest", "Test encryption at rest in JetStream and NATS Streaming, and recover stores",
-      kCommands, WithMetricsFile};
-  return kProgram;
-}
-
 }  // namespace atrest::cli
+
+int main(int argc, char** argv) { return RunProgram(atrest::cli::kAtrest, argc, argv); }

@@ -33,7 +33,7 @@ if(ATREST_TESTS)
   atrest_unoptimised(atrest-crosscheck)
   # Mutation testing and the recordings of NATS Streaming. This program is not installed either.
   atrest_executable(atrest-selftest
-    SOURCES testing/measured_command.cc testing/prove_command.cc testing/selftest_commands.cc
+    SOURCES testing/measured_command.cc testing/prove_command.cc testing/selftest_main.cc
     DEPS harness_cli_conformance harness_cli_program harness_conformance_testing_prove
          harness_conformance_testing_measured)
   atrest_unoptimised(atrest-selftest)

@@ -24,6 +24,8 @@ namespace {
 
 using atrest::ExitCode;
 
+const atrest::cli::Program* running = nullptr;
+
 // A program inherits from who starts it which signals are ignored and held back. Without these two
 // nobody here learns how a process of ours has ended, and none is ended when its time is over.
 void HearSignals() {
@@ -119,7 +121,10 @@ int RunCommandsFromInput(char* program) {
 
 }  // namespace
 
-int main(int argc, char** argv) {
+const atrest::cli::Program& atrest::cli::ThisProgram() { return *running; }
+
+int atrest::cli::RunProgram(const Program& program, int argc, char** argv) {
+  running = &program;
   if (argc == 2 && std::string_view(argv[1]) == atrest::kToolWorkerArgument)
     return RunCommandsFromInput(argv[0]);
   return MainOrError(argc, argv);
