@@ -116,7 +116,7 @@ TEST(JetstreamMembersTest, InvalidMembersAreRefusedWithAReason) {
       {publish + R"(["a"], "headers": {"A:": "b"}}})", "without spaces and colons"},
       {publish + R"(["a"], "headers": {"A": "b\r\nC: d"}}})", "without control characters"},
       {publish + R"([{"series": "a", "count": 0}]}})", "at least one payload"},
-      {publish + R"([{"series": "a", "count": 9999, "size": 999999}]}})", "too large"},
+      {publish + R"([{"series": "a", "count": 9999, "size": 999999}]}})", "exceeds 256 MiB"},
       {R"({"purge": {"stream": "S", "keep": 1, "before": 1}})", "either \"keep\""},
       {R"({"get_object": {"stream": "S", "object": "o"}})", "OBJ_NAME"},
       {R"({"make_stream": {"stream": "S", "mirror": {"name": "M", "x": 1}}})", "unknown member"},
