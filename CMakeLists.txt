@@ -1,4 +1,4 @@
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 # The only source of the version. It names the release that this tree will become.
 project(atrest VERSION 0.11.0 LANGUAGES NONE)
 
@@ -19,10 +19,7 @@ if(NOT PROJECT_IS_TOP_LEVEL)
   return()
 endif()
 enable_language(CXX)
-
-set(CMAKE_CXX_STANDARD 20)
-set(CMAKE_CXX_STANDARD_REQUIRED ON)
-set(CMAKE_CXX_EXTENSIONS OFF)
+include(cmake/compiler.cmake)
 
 set(ATREST_SANITIZE "" CACHE STRING "Value for -fsanitize=, empty for none")
 option(ATREST_TESTS "Build the tests, which need more packages than the programs" ON)
@@ -32,6 +29,7 @@ option(ATREST_UNITY "Compile the files of a folder in groups: twice as fast, all
 option(ATREST_QUICK "Compile quickly and optimise little, see cmake/quick.cmake" OFF)
 option(ATREST_SYNTAX_ONLY "Only check the sources, see cmake/syntax.cmake" OFF)
 option(ATREST_WERROR "Treat the warnings of any compiler as errors" OFF)
+option(ATREST_STATIC_RUNTIME "Link libstdc++ statically, for systems with an older GCC" OFF)
 option(ATREST_FAULTS "Build in the faults that can be switched on, reference/base/fault.h" ON)
 
 # Huge pages save a compiler a tenth of its time.

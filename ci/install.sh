@@ -9,11 +9,15 @@
 #
 # Debian 12 and 13, as root or with sudo. Nothing missing: it says nothing and touches nothing.
 # On any other system, and without apt, it names the programs and libraries to install, and fails.
+# Neither release of Debian has GCC 16 or CMake 4.4, so these two must be in PATH already.
 # It names the packages before it installs them, and leaves no new service enabled or running.
 # It never removes a package. Debian 12's default Boost (1.74, libboost-dev) excludes the 1.81 that
 # is needed here, so where the former is installed this stops and says so; ATREST_REPLACE=1 lets apt
 # replace what is in the way.
 set -euo pipefail
+
+GCC=16
+CMAKE=4.4
 
 fail() {
   echo "ci/install.sh: $*" >&2
@@ -23,11 +27,10 @@ fail() {
 # What a Debian package provides, in words that hold on any system.
 describe() {
   case "$1" in
-    g++) echo "g++ 12 or later, or clang 14 or later" ;;
-    cmake) echo "CMake 3.25 or later" ;;
+    libc6-dev) echo "the C library" ;;
     ninja-build) echo "Ninja" ;;
     ccache) echo "ccache (optional)" ;;
-    clang) echo "clang 14 or later (optional; the quick build needs it)" ;;
+    clang-22) echo "clang 22, as clang++-22 (optional; the quick build needs it)" ;;
     mold) echo "mold (optional; the quick build needs it)" ;;
     python3) echo "Python 3.11 or later" ;;
     libboost-url*) echo "the compiled library url of Boost" ;;
@@ -51,17 +54,17 @@ if [ -r /etc/os-release ]; then
   distribution=$(. /etc/os-release && echo "${ID:-}-${VERSION_ID:-}")
 fi
 if [ "$distribution" = debian-12 ]; then
-  boost=(libboost1.81-dev libboost-url1.81-dev) botan=libbotan-2-dev clang=14
+  boost=(libboost1.81-dev libboost-url1.81-dev) botan=libbotan-2-dev
 else
-  boost=(libboost-dev libboost-url-dev) botan=libbotan-3-dev clang=19
+  boost=(libboost-dev libboost-url-dev) botan=libbotan-3-dev
 fi
 
-programs=(g++ cmake ninja-build pkg-config ccache mold python3 "${boost[@]}" "$botan"
+programs=(libc6-dev ninja-build pkg-config ccache mold python3 "${boost[@]}" "$botan"
           nlohmann-json3-dev libcli11-dev libhighwayhash-dev libnats-dev libsnappy-dev
           libarchive-dev libdeflate-dev libisal-dev libpugixml-dev libssl-dev zlib1g-dev libpq-dev
           libmariadb-dev libzstd-dev)
 demo=("${programs[@]}" python3-cryptography libgtest-dev libgmock-dev librapidcheck-dev
-      libprotobuf-dev protobuf-compiler nats-server clang)
+      libprotobuf-dev protobuf-compiler nats-server clang-22)
 list=
 exit_after_naming=1
 case "${1:-}" in
@@ -76,10 +79,8 @@ for group in "${@:-build}"; do
                  mariadb-client sqlcipher zstd) ;;
     demo) packages+=("${demo[@]}") ;;
     programs) packages+=("${programs[@]}") ;;
-    clang) packages+=(clang "libclang-rt-$clang-dev") ;;
-    checks)
-      packages+=(flake8 mypy valgrind)
-      [ "$clang" != 14 ] || packages+=(clang-format-14 clang-tidy-14) ;;
+    clang) packages+=(clang-22 libclang-rt-22-dev) ;;
+    checks) packages+=(flake8 mypy valgrind clang-format-22 clang-tidy-22) ;;
     deb) packages+=(dpkg-dev file) ;;
     root) packages+=(mmdebstrap debootstrap) ;;
     arm64) packages+=(g++-aarch64-linux-gnu qemu-user-static mmdebstrap) ;;
@@ -98,10 +99,19 @@ if [[ "$distribution" != debian-1[23] ]] || ! command -v apt-get >/dev/null; the
   {
     echo "ci/install.sh: packages are installed automatically only on Debian 12 and 13 with apt."
     echo "Make sure that this system has the following, each library with its headers:"
+    printf '  %s\n' "GCC $GCC or later" "CMake $CMAKE or later"
     for package in "${packages[@]}"; do echo "  $(describe "$package")"; done
   } >&2
   exit "$exit_after_naming"
 fi
+
+require() {
+  [ "$(printf '%s\n' "$2" "$3" | sort -V | head -n 1)" = "$2" ] ||
+    fail "atrest needs $1 $2 or later, but PATH has ${3:-none}. Debian's package is too old, so" \
+         "install it from its makers or from conda-forge."
+}
+require GCC "$GCC" "$(g++ -dumpfullversion 2>/dev/null)"
+require CMake "$CMAKE" "$(cmake --version 2>/dev/null | sed -n 's/^cmake version //p')"
 
 # One dpkg-query for all of them; that it has never heard of one is no error here.
 installed=$(dpkg-query -W -f '${db:Status-Status} ${Package}\n' "${packages[@]}" 2>/dev/null) ||

@@ -10,13 +10,14 @@ endif()
 if(ATREST_TESTS)
   add_compile_options(-Wall -Wextra -Wconversion -Wimplicit-fallthrough)
 endif()
-# A user's compiler may warn of more than ours, so only those of Debian 12 stop at a warning.
+# A user's compiler may warn of more than ours, so only the releases of CI stop at a warning.
 set(compiler "${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION} ${CMAKE_LIBRARY_ARCHITECTURE}")
-if(ATREST_WERROR OR (ATREST_TESTS AND compiler MATCHES "^(GNU 12.2.0|Clang 14.0.6) x86_64-linux"))
+if(ATREST_WERROR OR (ATREST_TESTS AND compiler MATCHES "^(GNU 16.2.0|Clang 22.1.8) x86_64-linux"))
   add_compile_options(-Werror)
 endif()
-# g++ 12 sees overlapping copies in operator+ of std::string where there are none (GCC bug 105651).
-add_compile_options($<$<CXX_COMPILER_ID:GNU>:-Wno-restrict>)
+if(ATREST_STATIC_RUNTIME)
+  add_link_options(-static-libstdc++)
+endif()
 # Where files are compiled as one, g++ takes each for a header that gives away unnamed types, and
 # sees more values without a beginning in what it inlines (std::optional<std::string>).
 if(ATREST_UNITY)

@@ -10,7 +10,7 @@ set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS cmake/quick/hot.t
 
 # A precompiled header fits only one kind of code, and the shared library needs this kind.
 add_compile_options(-fPIC -fno-semantic-interposition)
-string(APPEND CMAKE_EXE_LINKER_FLAGS " -no-pie")
+string(APPEND CMAKE_EXE_LINKER_FLAGS " -no-pie -Wno-unused-command-line-argument")
 # ccache is not used, because a precompiled header holds the paths of its checkout.
 set(CMAKE_CXX_COMPILER_LAUNCHER env ${ATREST_HUGE_PAGES})
 
@@ -21,13 +21,13 @@ function(atrest_precompile name)
   set(out ${folder}/${name})
   separate_arguments(flags UNIX_COMMAND "${CMAKE_CXX_FLAGS}")
   # An upgraded system header may have an old date. Ninja misses that, but clang would refuse it.
-  execute_process(COMMAND ${CMAKE_CXX_COMPILER} -std=c++20 ${flags} -fPIC -include-pch ${out}.pch
+  execute_process(COMMAND ${CMAKE_CXX_COMPILER} -std=c++23 ${flags} -fPIC -include-pch ${out}.pch
                           -Xclang -fmodules-validate-system-headers -fsyntax-only -x c++ /dev/null
                   RESULT_VARIABLE is_outdated OUTPUT_QUIET ERROR_QUIET)
   if(is_outdated)
     file(REMOVE ${out}.pch)
   endif()
-  set(compile ${CMAKE_CXX_COMPILER_LAUNCHER} ${CMAKE_CXX_COMPILER} -std=c++20 ${flags}
+  set(compile ${CMAKE_CXX_COMPILER_LAUNCHER} ${CMAKE_CXX_COMPILER} -std=c++23 ${flags}
       $<TARGET_PROPERTY:reference_basics,COMPILE_OPTIONS> -w)
   get_directory_property(options COMPILE_DEFINITIONS)
   list(TRANSFORM options PREPEND -D)

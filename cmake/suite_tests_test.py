@@ -95,7 +95,7 @@ class SuiteTestsTest(unittest.TestCase):
             folder = pathlib.Path(name)
             (folder / "script.py").write_text(SCRIPT)
             (folder / "CMakeLists.txt").write_text(
-                "cmake_minimum_required(VERSION 3.22)\nproject(it NONE)\nenable_testing()\n"
+                "cmake_minimum_required(VERSION 4.4)\nproject(it NONE)\nenable_testing()\n"
                 f'set(ATREST_PYTHON "{sys.executable}")\nset(ATREST_TEST_TIMEOUT_S 60)\n'
                 f'include("{FOLDER}/atrest.cmake")\n'
                 + "".join(f"atrest_python_test(case{number} SCRIPT script.py ARGS {tests})\n"

@@ -114,7 +114,7 @@ class RenamingTest(unittest.TestCase):
         with tempfile.TemporaryDirectory() as folder:
             for name, text in texts.items():
                 pathlib.Path(folder, name).write_text(text)
-            subprocess.run(["c++", "-std=c++20", "-fsyntax-only", "-xc++", "-"], cwd=folder,
+            subprocess.run(["c++", "-std=c++23", "-fsyntax-only", "-xc++", "-"], cwd=folder,
                            input=unity_groups.source_of(list(texts), texts), text=True, check=True)
 
     def test_a_name_stays_if_a_macro_could_replace_something_else(self):

@@ -24,7 +24,7 @@ sys.path.append(str(SOURCE / "ci/lint"))
 import citations  # noqa: E402
 
 PROJECT = """\
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(mine LANGUAGES NONE)
 enable_testing()
 add_test(NAME own COMMAND ${{CMAKE_COMMAND}} -E true)

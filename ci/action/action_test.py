@@ -140,6 +140,7 @@ class ReleaseTest(Fixture):
     def release(self, tag):
         (self.home / "archive").write_bytes(self.server.archive)
         write_script(self.home / "apt-get", "")
+        write_script(self.home / "pip", "")
         write_script(self.home / "git", '[ "$1" != clone ] || install -D "$HOME/run.py" ci/run.py')
         write_script(self.home / "run.py",
                      f'install -D "$HOME/archive" "build/$1/{self.NAME}"')

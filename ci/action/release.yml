@@ -11,13 +11,14 @@ permissions:
 jobs:
   build:
     runs-on: ubuntu-latest
-    container: debian:12
+    container: gcc:16 # This is Debian with that compiler.
     timeout-minutes: 180
     steps:
       - name: Install packages
         run: |
           apt-get update
-          apt-get install -y --no-install-recommends ca-certificates git python3
+          apt-get install -y --no-install-recommends ca-certificates git python3 python3-pip
+          pip install --break-system-packages 'cmake==4.4.*'
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v6
         with:

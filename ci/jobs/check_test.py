@@ -24,7 +24,7 @@ from jobs import affected, check, quick_build, regular, runner, servers  # noqa:
 TESTS = {"unit": "", "sweep": "extended", "driver": "nats-server", "first": "script;nats-server",
          "tool": "script;extended", "real": "script;extended;nats-server",
          "soak": "script;long;nats-server"}
-PROJECT = """cmake_minimum_required(VERSION 3.25)
+PROJECT = """cmake_minimum_required(VERSION 4.4)
 project(it NONE)
 enable_testing()
 get_filename_component(preset ${CMAKE_BINARY_DIR} NAME)

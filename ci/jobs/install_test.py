@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """What ./ci/demo and ./ci/test say first, and how they treat the system."""
+import os
 import pathlib
 import shutil
 import subprocess
@@ -9,7 +10,8 @@ import unittest
 
 CI = pathlib.Path(__file__).resolve().parents[1]
 TIMEOUT_S = 120
-LIBRARIES = ("Boost 1.81", "Botan", "nlohmann-json", "libnats", "RapidCheck", "GoogleTest")
+LIBRARIES = ("GCC 16", "CMake 4.4", "Boost 1.81", "Botan", "nlohmann-json", "libnats", "RapidCheck",
+             "GoogleTest")
 
 
 class WithoutAptTest(unittest.TestCase):
@@ -40,6 +42,23 @@ class WithoutAptTest(unittest.TestCase):
             done = self.call(script)
             self.assertRegex(done.stdout, r"(?s)Botan.*This is CMake")
             self.assertEqual(done.returncode, code)
+
+
+@unittest.skipUnless(shutil.which("apt-get"), "other systems only get the names of the packages")
+class OldToolsTest(unittest.TestCase):
+    def test_an_old_compiler_or_cmake_is_named_before_anything_is_installed(self):
+        for name, version, cause in (("g++", "14.2.0", "GCC 16 or later, but PATH has 14.2.0"),
+                                     ("g++", "", "GCC 16 or later, but PATH has none"),
+                                     ("cmake", "cmake version 3.31.6", "CMake 4.4 or later")):
+            with tempfile.TemporaryDirectory() as folder:
+                for program, line in ((name, f"echo {version}"), ("apt-get", "exit 9")):
+                    pathlib.Path(folder, program).write_text(f"#!/bin/sh\n{line}\n")
+                    pathlib.Path(folder, program).chmod(0o755)
+                done = subprocess.run([CI / "install.sh"], check=False, capture_output=True,
+                                      env={"PATH": f"{folder}:{os.environ['PATH']}"}, text=True,
+                                      timeout=TIMEOUT_S)
+            self.assertIn(cause, done.stderr)
+            self.assertEqual(done.returncode, 1)
 
 
 class ServicesTest(unittest.TestCase):

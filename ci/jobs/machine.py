@@ -1,17 +1,26 @@
-"""What this machine, or the container that we are in, has for us: processors and memory.
+"""What this machine, or the container that we are in, has for us: processors, memory and clang.
 
 A container sees the memory of its host in /proc/meminfo; its own limit is that of its control
 group, or of one above it, in version 1 or 2 of cgroups.
 """
 import os
 import pathlib
+import subprocess
 from typing import Iterator
 
+CLANG = 22  # The release of the quick build and of the linters.
 GB_PER_COMPILER = 3  # This suffices for the largest group (cmake/unity_groups.py).
 # Files of a control group: its limit, what it uses, and the line of its statistics that says how
 # much of that the system takes back when memory is short.
 V2 = ("memory.max", "memory.current", "inactive_file")
 V1 = ("memory.limit_in_bytes", "memory.usage_in_bytes", "total_inactive_file")
+
+
+def clang_options() -> list[str]:
+    """They make clang's tools read C++ as cmake/compiler.cmake does."""
+    libgcc = subprocess.run(["g++", "-print-libgcc-file-name"], check=True, text=True,
+                            stdout=subprocess.PIPE).stdout.strip()
+    return ["-std=c++23", f"--gcc-install-dir={os.path.dirname(libgcc)}"]
 
 
 def cores() -> int:

@@ -2,9 +2,11 @@
 import functools
 import os
 import pathlib
+import shutil
 import subprocess
 import tempfile
 
+from jobs.machine import CLANG, clang_options
 from jobs.runner import ROOT, Run, say
 
 COMMAND_MAX_S = 600
@@ -12,7 +14,6 @@ PROBE = """\
 #include <chrono>
 #include <span>
 #include <string>
-static_assert(__clang_major__ >= 14);
 int main() { return std::stoi("0"); }
 """
 
@@ -29,10 +30,11 @@ def output_of(*command: str | pathlib.Path, given: str = "") -> str | None:
 @functools.cache
 def preset() -> str:
     with tempfile.TemporaryDirectory() as folder:
-        if output_of("clang++", "-std=c++20", "-fuse-ld=mold", "-x", "c++", "-", "-o",
-                     f"{folder}/probe", given=PROBE) is not None:
+        if shutil.which("g++") and output_of(
+                f"clang++-{CLANG}", *clang_options(), "-fuse-ld=mold", "-x", "c++", "-", "-o",
+                f"{folder}/probe", given=PROBE) is not None:
             return "quick"
-    say("\nThe quick build needs clang++ 14 or later and mold, which do not work here.\n"
+    say(f"\nThe quick build needs clang++-{CLANG} and mold, which do not work here.\n"
         "The optimised build is made instead, which takes about three times as long.")
     return "release"
 

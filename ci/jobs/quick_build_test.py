@@ -13,16 +13,16 @@ sys.path.insert(0, str(ROOT / "ci"))
 from jobs import quick_build  # noqa: E402
 
 PROJECT = f"""\
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(it CXX)
 include("{ROOT}/cmake/atrest.cmake")
 atrest_executable(atrest SOURCES main.cc)
 """
 PRECOMPILING_PROJECT = f"""\
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(it CXX)
 include("{ROOT}/cmake/quick.cmake")
-add_compile_options(-std=c++20 -isystem${{PROJECT_SOURCE_DIR}})
+add_compile_options(-std=c++23 -isystem${{PROJECT_SOURCE_DIR}})
 add_executable(reference_basics ${{PROJECT_SOURCE_DIR}}/main.cc)
 target_include_directories(reference_basics PRIVATE cmake)
 atrest_precompile(base HEADER base.h FOR reference_basics)
@@ -35,9 +35,10 @@ class QuickBuildTest(program.ProgramTest):
                               timeout=program.TIMEOUT_S).returncode
 
     def test_without_a_working_clang_the_optimised_build_is_made(self):
+        self.write("g++", "#!/bin/sh\n", True)
         for code, preset in ((None, "release"), (1, "release"), (0, "quick")):
             if code is not None:
-                self.write("clang++", f"#!/bin/sh\nexit {code}\n", True)
+                self.write("clang++-22", f"#!/bin/sh\nexit {code}\n", True)
             quick_build.preset.cache_clear()
             with mock.patch.dict(os.environ, PATH=str(self.folder)):
                 self.assertEqual(quick_build.preset(), preset)
@@ -78,7 +79,7 @@ class QuickBuildTest(program.ProgramTest):
         for code in (3, 3, 4):
             header = self.write("system.h", f"inline int Code() {{ return {code}; }}\n")
             os.utime(header, (code, code))
-            self.call("cmake", "-G", "Ninja", "-B", "build", "-DCMAKE_CXX_COMPILER=clang++")
+            self.call("cmake", "-G", "Ninja", "-B", "build", "-DCMAKE_CXX_COMPILER=clang++-22")
             self.assertEqual((self.call("cmake", "--build", "build"), self.call(built)), (0, code))
             times.add(built.stat().st_mtime_ns)
         self.assertEqual(len(times), 2)

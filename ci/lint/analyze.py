@@ -5,7 +5,6 @@ lint.py leaves the analyser out, because it must read each file by itself, which
 """
 import argparse
 import concurrent.futures
-import shutil
 import subprocess
 import sys
 
@@ -13,8 +12,8 @@ import lint
 import lint_cpp
 
 
-def passes(program: str, source: str) -> bool:
-    done = subprocess.run([program, "--quiet", "--checks=-*,clang-analyzer-*", source, "--",
+def passes(source: str) -> bool:
+    done = subprocess.run([lint_cpp.TIDY, "--quiet", "--checks=-*,clang-analyzer-*", source, "--",
                            *lint_cpp.FLAGS], cwd=lint.ROOT, check=False, capture_output=True,
                           text=True)
     print(f"{source}: passed" if done.returncode == 0 else
@@ -26,9 +25,6 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--base", metavar="REV", help="only the files that have changed since REV")
     base = parser.parse_args().base
-    program = "clang-tidy-14" if shutil.which("clang-tidy-14") else "clang-tidy"
-    if not shutil.which(program):
-        sys.exit("analyze.py: install clang-tidy, preferably version 14")
     sources = {name for name in lint.present_files() - lint.exempt_files() if name.endswith(".cc")}
     if base:
         changed = subprocess.run(["git", "diff", "--name-only", base, "--"], cwd=lint.ROOT,
@@ -37,7 +33,7 @@ def main() -> int:
             return changed.returncode
         sources &= set(changed.stdout.splitlines())
     with concurrent.futures.ThreadPoolExecutor(lint_cpp.compilers()) as pool:
-        passed = list(pool.map(lambda source: passes(program, source), sorted(sources)))
+        passed = list(pool.map(passes, sorted(sources)))
     print(f"{passed.count(True)} files passed, {passed.count(False)} failed")
     return 0 if all(passed) else 1
 

@@ -1,13 +1,12 @@
 #!/usr/bin/env python3
 """Runs flake8, mypy, clang-format and clang-tidy on every file not listed in ci/lint_exempt.txt.
 
-Tests need no type annotations. C++ is held to version 14 of the clang tools, and checked where that
-is installed: other versions break lines differently, and have other checks.
+Tests need no type annotations. C++ is held to one release of the clang tools, because other
+releases break lines differently, and have other checks.
 """
 import argparse
 import os
 import pathlib
-import shutil
 import subprocess
 import sys
 
@@ -41,19 +40,17 @@ def main() -> int:
     commands = [["flake8", "--max-line-length=100", *python],
                 ["mypy", "--disallow-untyped-defs", "--follow-imports=silent",
                  f"--cache-dir={os.devnull}",
-                 *(name for name in python if not name.endswith("_test.py"))]]
-    if shutil.which("clang-format-14"):
-        commands.append(["clang-format-14", "--dry-run", "-Werror",
-                         *(name for name in added if name.endswith((".h", ".cc")))])
+                 *(name for name in python if not name.endswith("_test.py"))],
+                [lint_cpp.FORMAT, "--dry-run", "-Werror",
+                 *(name for name in added if name.endswith((".h", ".cc")))]]
     # The sample inputs of the analysis are made with the Python reader of JetStream stores.
     folders = ("harness/stores/jetstream", "cmake", "adapters/kit")
     environment = os.environ | {"MYPYPATH": ":".join(f"{ROOT}/{name}" for name in folders)}
     passed = [subprocess.run(command, cwd=ROOT, env=environment, check=False).returncode == 0
               for command in commands if not options.clang_tidy]
-    if shutil.which("clang-tidy-14"):
-        sources = sorted(name for name in added if name.endswith(".cc"))
-        headers = [name for name in added if name.endswith(".h")]
-        passed.append(lint_cpp.all_pass("clang-tidy-14", sources, headers))
+    sources = sorted(name for name in added if name.endswith(".cc"))
+    headers = [name for name in added if name.endswith(".h")]
+    passed.append(lint_cpp.all_pass(sources, headers))
     return 0 if all(passed) else 1
 
 

@@ -16,10 +16,12 @@ import sys
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 sys.path[:0] = [str(ROOT / "ci"), str(ROOT / "cmake")]
 import unity_groups  # noqa: E402
-from jobs.machine import compilers  # noqa: E402
+from jobs.machine import CLANG, clang_options, compilers  # noqa: E402
 
+FORMAT = f"clang-format-{CLANG}"
+TIDY = f"clang-tidy-{CLANG}"
 WORK = ROOT / "build" / "lint"
-FLAGS = ["-std=c++20", f"-I{ROOT}", "-DATREST_FAULTS", "-DNATS_HAS_STREAMING",
+FLAGS = [*clang_options(), f"-I{ROOT}", "-DATREST_FAULTS", "-DNATS_HAS_STREAMING",
          "-isystem/usr/include/postgresql", "-isystem/usr/include/mariadb",
          "-isystem/usr/include/botan-3", "-isystem/usr/include/botan-2",
          f"-I{ROOT}/harness/embedded/include", f"-I{ROOT}/harness/properties/include",
@@ -74,22 +76,22 @@ def groups_of(sources: list[str]) -> list[list[str]]:
     return sorted(groups.values(), key=len, reverse=True)
 
 
-def check(program: str, group: list[str], headers: list[str]) -> subprocess.CompletedProcess[str]:
+def check(group: list[str], headers: list[str]) -> subprocess.CompletedProcess[str]:
     source = WORK / f"group_of_{group[0].replace('/', '_')}"
     entry = unity_groups.FUZZ_ENTRY  # Every fuzz target defines this function.
     source.write_text("".join(
         f'#define {entry} {entry}{number}\n#include "{name}"  // NOLINT\n#undef {entry}\n'
         for number, name in enumerate(group)))
     checked = json.dumps([{"name": name} for name in (*group, *headers)])
-    return subprocess.run([program, "--quiet", "--checks=-clang-analyzer-*",
+    return subprocess.run([TIDY, "--quiet", "--checks=-clang-analyzer-*",
                            f"--line-filter={checked}", source, "--", *FLAGS],
                           env=os.environ | ALLOCATOR, check=False, capture_output=True, text=True)
 
 
-def all_pass(program: str, sources: list[str], headers: list[str]) -> bool:
+def all_pass(sources: list[str], headers: list[str]) -> bool:
     """Check SOURCES, and those of the headers they include that are among HEADERS."""
     WORK.mkdir(parents=True, exist_ok=True)
-    version = subprocess.run([program, "--version"], check=True, capture_output=True,
+    version = subprocess.run([TIDY, "--version"], check=True, capture_output=True,
                              text=True).stdout
     keys = CacheKeys(ROOT, version + (ROOT / ".clang-tidy").read_text() + " ".join(FLAGS), headers)
     stamps = {name: WORK / keys.of(name) for name in sources}
@@ -98,7 +100,7 @@ def all_pass(program: str, sources: list[str], headers: list[str]) -> bool:
     print(f"clang-tidy: {len(unchecked)} of {len(sources)} files to check", flush=True)
     passed = True
     with concurrent.futures.ThreadPoolExecutor(compilers()) as pool:
-        results = pool.map(lambda group: check(program, group, headers), groups)
+        results = pool.map(lambda group: check(group, headers), groups)
         for number, (group, done) in enumerate(zip(groups, results), 1):
             print(f"clang-tidy: group {number} of {len(groups)} is checked", flush=True)
             if done.returncode == 0:

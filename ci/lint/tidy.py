@@ -85,8 +85,6 @@ BANNED_IN_CODE = [
      r"|erase(_if)?\(\S*(\.|->)findings\b", layers.MAY_DECIDE,
      "a rule of conformance/decide/policy/decision.cc: no other code may accept or drop a finding"),
     (r"\busing namespace std\b", r"$^", "qualified names"),
-    (r"\bstd::(ranges::)?views::|\bstd::ranges::(subrange|unique|remove|remove_if|rotate|partition"
-     r"|search|find_end|equal_range)\b", r"$^", "iterators: clang 14 rejects libstdc++ 12's views"),
 ]
 
 # What a header must include, itself or by one of ours, when it uses the name: which standard header

@@ -263,12 +263,6 @@ class BannedTest(TidyTest):
     def test_using_namespace_std(self):
         self.check("using namespace std;", "using namespace std", "qualified names")
 
-    def test_views(self):
-        why = "iterators: clang 14 rejects libstdc++ 12's views"
-        self.check("for (int i : v | std::views::reverse) f(i);", "std::views::", why)
-        self.check("std::ranges::unique(v);", "std::ranges::unique", why)
-        self.assertClean(folder("reference/base", bytes__cc="std::ranges::sort(v);\n"))
-
     def test_the_outside_world_has_its_places(self):
         clock = "auto t = std::chrono::steady_clock::now();\n"
         self.assertClean(folder("harness/drivers/process", child_process__cc=clock)

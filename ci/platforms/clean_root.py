@@ -2,12 +2,14 @@
 """Installs a minimal Debian in a new folder, and runs ./ci/demo and ./ci/test of HEAD in it.
 
 The source is unpacked from an archive, and the new system has neither git nor Python at first.
+It gets only this machine's GCC and CMake.
 """
 import argparse
 import pathlib
 import subprocess
 import sys
 
+import toolchain
 from packages import execute, in_root
 
 
@@ -29,6 +31,7 @@ def main() -> None:
                            capture_output=True, text=True).stdout
     (root / "etc/apt/apt.conf.d/99proxy").write_text(proxy)
     execute(["git", "archive", "--prefix=atrest/", "--output", str(root / "atrest.tar"), "HEAD"])
+    toolchain.install_in(root)
     before = enabled_services(root)
     # `times` prints the CPU time that the commands have used so far, in its second line.
     in_root(root, """\

@@ -19,6 +19,8 @@ import subprocess
 import sys
 from xml.etree import ElementTree
 
+import toolchain
+
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 ROOTS = ROOT / "build" / "roots"
 PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
@@ -34,7 +36,7 @@ SERVER = "/opt/vendor/streaming-server"
 REPORT = "/project/build/conformance/conformance.xml"
 
 PROJECT = f"""\
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(mine LANGUAGES NONE)
 enable_testing()
 include(FetchContent)
@@ -183,7 +185,7 @@ def main() -> None:
     for suite in options.suites:
         builder = ROOTS / suite / "builder"
         if not builder.exists():
-            copy_of_fresh_root(suite, "builder")
+            toolchain.install_in(copy_of_fresh_root(suite, "builder"))
         use_package(suite, build_package(builder, flags))
         use_repository(builder, flags)
         print(f"\n{suite}: a project runs the conformance test of its server", flush=True)

@@ -32,6 +32,7 @@
 #include <nlohmann/json.hpp>
 #include <numeric>
 #include <optional>
+#include <ranges>
 #include <set>
 #include <span>
 #include <sstream>
@@ -111,6 +112,7 @@ void UseComparable(T& value) {
   Use(Vector(constant.begin(), constant.end()), Vector(at, at));
   Use(vector == constant, vector < constant, std::find(constant.begin(), constant.end(), value));
   Use(std::ranges::find(constant, value), std::ranges::count(constant, value));
+  Use(std::ranges::contains(constant, value));
 }
 
 template <typename T>
@@ -171,6 +173,7 @@ inline void UseTexts(std::string& text, const std::string& other, std::string_vi
   Use(text == other, text == "c", text < other, view == view.substr(1), view == text);
   Use(text.find(other), text.find(""), text.find('c'), text.rfind('c'));
   Use(text.starts_with(""), text.ends_with(""), view.find(view), view.find('c'));
+  Use(text.contains(other), text.contains(""), text.contains('c'), view.contains(view));
 }
 
 inline void UseNumbers(uint64_t number, int64_t difference, uint32_t small, bool flag) {

@@ -13,7 +13,7 @@ using Clauses = std::vector<std::string>;
 
 void AppendDistinct(const Clauses& more, Clauses& clauses) {
   for (const std::string& clause : more) {
-    if (!clause.empty() && std::ranges::count(clauses, clause) == 0) clauses.push_back(clause);
+    if (!clause.empty() && !std::ranges::contains(clauses, clause)) clauses.push_back(clause);
   }
 }
 

@@ -14,7 +14,7 @@ std::string EscapedMarkdown(const std::string& text) {
     // An underscore within a word cannot begin an emphasis.
     const bool is_in_word = c == '_' && !escaped.empty() &&
                             std::isalnum(static_cast<unsigned char>(escaped.back())) != 0;
-    if (kSpecial.find(c) != std::string_view::npos && !is_in_word) escaped += '\\';
+    if (kSpecial.contains(c) && !is_in_word) escaped += '\\';
     escaped += c;
   }
   return escaped;

@@ -119,7 +119,7 @@ void FindAfterMasks(std::string_view text, std::string_view secret, std::vector<
 }  // namespace
 
 void Redactor::Patterns::Add(const std::string& secret) {
-  if (secret.empty() || std::ranges::count(secrets, secret) > 0) return;
+  if (secret.empty() || std::ranges::contains(secrets, secret)) return;
   for (size_t offset = 0; offset + kGramBytes <= secret.size(); ++offset)
     grams.push_back({PackedGram(secret, offset), secrets.size(), offset});
   secrets.push_back(secret);

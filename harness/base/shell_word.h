@@ -12,8 +12,7 @@ namespace atrest::report {
 // Returns TEXT in a form that a POSIX shell reads as exactly one word.
 inline std::string ShellWord(std::string_view text) {
   const auto is_plain = [](unsigned char c) {
-    return std::isalnum(c) != 0 ||
-           std::string_view("/._-+=,:@%").find(static_cast<char>(c)) != std::string_view::npos;
+    return std::isalnum(c) != 0 || std::string_view("/._-+=,:@%").contains(static_cast<char>(c));
   };
   if (!text.empty() && std::ranges::all_of(text, is_plain)) return std::string(text);
   std::string word = "'";

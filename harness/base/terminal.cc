@@ -24,8 +24,8 @@ std::string_view WithoutPadding(std::string_view text) {
 // Words in capitals are red unless they are known to be better. Others are only bold.
 std::string Painted(std::string_view words) {
   const char* colour = words.find_first_not_of(kCapitalsAndSpace) == words.npos ? ";31" : "";
-  if (std::ranges::count(kGoodWords, words) > 0) colour = ";32";
-  if (std::ranges::count(kDoubtfulWords, words) > 0) colour = ";33";
+  if (std::ranges::contains(kGoodWords, words)) colour = ";32";
+  if (std::ranges::contains(kDoubtfulWords, words)) colour = ";33";
   return std::string("\x1b[1") + colour + "m" + std::string(words) + "\x1b[0m";
 }
 

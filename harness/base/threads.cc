@@ -32,7 +32,7 @@ void ParallelFor(size_t count, size_t threads, const std::function<void(size_t)>
   std::vector<std::jthread> helpers;
   try {
     while (helpers.size() + 1 < std::min(count, threads)) helpers.emplace_back(take_all);
-  } catch (const std::system_error&) {
+  } catch (const std::system_error&) {  // NOLINT(bugprone-empty-catch)
     // The system gives no more threads: those that there are do all of it.
   }
   take_all();
@@ -51,7 +51,7 @@ void BackgroundWork::Start(const std::function<void()>& work) {
   Wait();
   try {
     thread_ = std::make_unique<Thread>(Thread{std::jthread(work)});
-  } catch (const std::system_error&) {
+  } catch (const std::system_error&) {  // NOLINT(bugprone-empty-catch)
     work();
   }
 }

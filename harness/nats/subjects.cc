@@ -21,7 +21,7 @@ std::vector<std::string> TokensOfSubject(std::string_view subject) {
 bool IsWellFormedSubject(std::string_view subject) {
   const std::vector<std::string> tokens = TokensOfSubject(subject);
   return subject.find_first_of(" \t\r\n\f") == std::string_view::npos &&
-         std::ranges::count(tokens, "") == 0 &&
+         !std::ranges::contains(tokens, "") &&
          std::count(tokens.begin(), tokens.end() - 1, ">") == 0;
 }
 

@@ -136,7 +136,7 @@ class PropertiesTest(InstalledProject):
                            ("find_package(atrest REQUIRED OPTIONAL_COMPONENTS properties)", 0),
                            ("find_package(atrest REQUIRED COMPONENTS properties)", 1)):
             (self.folder / "CMakeLists.txt").write_text(
-                f"cmake_minimum_required(VERSION 3.25)\nproject(mine NONE)\n{text}\n")
+                f"cmake_minimum_required(VERSION 4.4)\nproject(mine NONE)\n{text}\n")
             output = self.configure(self.folder, *disabled, code=code)
         self.assertIn("RapidCheck", output)
 

@@ -225,8 +225,8 @@ class FactCollector {
       event_.facts.insert("other_limits");
     if (differs(&Settings::sql_no_caching)) event_.facts.insert("other_caching");
     const std::string source = settings.sql_source.value_or("");
-    if (source.find("sql_mode=''") != std::string::npos) event_.facts.insert("lenient_sql");
-    if (source.find("autocommit=0") != std::string::npos) event_.facts.insert("no_autocommit");
+    if (source.contains("sql_mode=''")) event_.facts.insert("lenient_sql");
+    if (source.contains("autocommit=0")) event_.facts.insert("no_autocommit");
   }
 
   void Open(StreamRecord& stream, const std::string& previous_key, Facts& facts) const {
@@ -428,7 +428,7 @@ verdict::History FactsOf(const Scenario& scenario, const std::vector<StepResult>
 }
 
 bool IsFact(std::string_view word) {
-  return std::ranges::count(kFactWords, word) > 0 ||
+  return std::ranges::contains(kFactWords, word) ||
          std::ranges::any_of(StepKinds(), [&](const StepKind* kind) { return kind->name == word; });
 }
 
@@ -444,9 +444,9 @@ verdict::Impact OwnerOfFile(const std::string& path) {
 }
 
 std::string RoleOfFile(const std::string& path) {
-  if (path.find("/_js_/") != std::string::npos || path.ends_with("/$SYS")) return "raft";
-  if (path.find("/obs/") != std::string::npos) return "consumer";
-  if (path.find("/meta.") != std::string::npos) return "configuration";
+  if (path.contains("/_js_/") || path.ends_with("/$SYS")) return "raft";
+  if (path.contains("/obs/")) return "consumer";
+  if (path.contains("/meta.")) return "configuration";
   if (path.ends_with(".key")) return "block_key";
   return path.ends_with(".db") || path.ends_with(".idx") || path.ends_with(".fss") ? "index"
                                                                                    : "block";

@@ -62,7 +62,7 @@ bool EndsInKill(const Action& action) {
 
 std::string WhyUnsuitable(const Overlap& step, const Scenario& scenario) {
   if (IsOfJetstream(scenario)) {
-    const bool lacks_name = std::ranges::count(step.readers, "", &Overlap::Reader::consumer) > 0;
+    const bool lacks_name = std::ranges::contains(step.readers, "", &Overlap::Reader::consumer);
     return lacks_name ? "in JetStream, each reader needs a \"consumer\"" : "";
   }
   if (!RepeatsPayloadOf(step, scenario)) return "";

@@ -6,14 +6,13 @@ namespace atrest::scenario {
 
 std::string DatabaseAmong(const std::vector<std::string>& capabilities) {
   for (const char* name : {kPostgres, kMysql}) {
-    if (std::ranges::count(capabilities, name) > 0) return name;
+    if (std::ranges::contains(capabilities, name)) return name;
   }
   return "";
 }
 
 bool IsOfSql(const Scenario& scenario) {
-  return std::ranges::count(scenario.needs, kNeedsSql) > 0 ||
-         !DatabaseAmong(scenario.needs).empty();
+  return std::ranges::contains(scenario.needs, kNeedsSql) || !DatabaseAmong(scenario.needs).empty();
 }
 
 bool HasRowFiles(const std::string& channel) {

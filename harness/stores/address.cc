@@ -11,8 +11,8 @@ bool ResemblesDataSource(std::string_view text) {
   const size_t at = text.rfind('@');
   const std::string lower = ToLower(text);
   return database::GuessDriver(text).has_value() ||
-         (at != std::string_view::npos && text.find(':') < at) ||
-         lower.find("password=") != std::string::npos || lower.find("pwd=") != std::string::npos;
+         (at != std::string_view::npos && text.find(':') < at) || lower.contains("password=") ||
+         lower.contains("pwd=");
 }
 
 }  // namespace atrest::stores

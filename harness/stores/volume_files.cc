@@ -16,8 +16,7 @@ bool IsNamedLikeLog(std::string_view path) {
   const std::string_view name = LastComponentOf(path);
   // The Raft log of NATS Streaming holds messages, and so does a copy of it.
   if (name.starts_with("raft.log")) return false;
-  return name.ends_with(".log") || name.find(".log.") != std::string_view::npos ||
-         name.find(".log-") != std::string_view::npos;
+  return name.ends_with(".log") || name.contains(".log.") || name.contains(".log-");
 }
 
 bool IsNamedLikeProcessFile(std::string_view path) {
@@ -31,7 +30,7 @@ bool BeginsLikeLogLine(std::string_view text) {
                                                        "[WRN]", "[ERR]", "[FTL]"};
   const size_t letter = text.find_first_not_of("[]0123456789/:.- ");
   if (letter == 0 || letter > kPrefixBytesMax) return false;
-  return std::ranges::count(kLevels, text.substr(letter - 1, kLevels[0].size())) > 0;
+  return std::ranges::contains(kLevels, text.substr(letter - 1, kLevels[0].size()));
 }
 
 bool IsEmptyVolume(env::FileSystem& files, const std::string& directory) {

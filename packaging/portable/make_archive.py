@@ -18,6 +18,8 @@ import tempfile
 PROGRAMS = ("atrest", "atrest-server", "atrest-load")
 # The programs load these with dlopen, so ldd does not list them.
 LOADED_ON_DEMAND = ("libpq.so.5", "libmariadb.so.3")
+# These come with the compiler, which is newer than Debian's.
+GCC_RUNTIME = ("libstdc++.so.6", "libgcc_s.so.1")
 ARCHITECTURES = {"x86_64": "amd64", "aarch64": "arm64"}
 TIMEOUT_S = 600
 
@@ -48,7 +50,9 @@ def libraries_for(programs: list[pathlib.Path]) -> tuple[set[pathlib.Path], list
 
 def copy_licences(libraries: set[pathlib.Path], folder: pathlib.Path) -> None:
     """Writes the copyright file and the source version of each library's Debian package."""
-    patterns = sorted(f"*/{path.resolve().parent.name}/{path.resolve().name}" for path in libraries)
+    runtime = {path for path in libraries if path.name in GCC_RUNTIME}
+    patterns = sorted(f"*/{path.resolve().parent.name}/{path.resolve().name}"
+                      for path in libraries - runtime)
     packages = sorted({line.partition(": ")[0] for line in
                        output_of("dpkg-query", "--search", *patterns).splitlines()
                        if not line.startswith("diversion ")})
@@ -56,11 +60,14 @@ def copy_licences(libraries: set[pathlib.Path], folder: pathlib.Path) -> None:
     for package in packages:
         name = package.partition(":")[0]
         shutil.copy(f"/usr/share/doc/{name}/copyright", folder / f"{name}.copyright")
+    shutil.copy("/usr/share/doc/libstdc++6/copyright", folder / "gcc.copyright")
     shutil.copytree("/usr/share/common-licenses", folder / "common-licenses")
     versions = output_of("dpkg-query", "--show", "--showformat",
                          "${Package}: ${source:Package} ${source:Version}\\n", *packages)
     (folder / "SOURCES.txt").write_text(
-        "The libraries in lib/ are unmodified builds of these Debian source packages.\n\n"
+        f"{' and '.join(GCC_RUNTIME)} are the runtime of the compiler,\n"
+        f"{output_of('g++', '--version').splitlines()[0]}.\n\n"
+        "The other libraries in lib/ are unmodified builds of these Debian source packages.\n\n"
         + versions)
 
 

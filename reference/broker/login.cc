@@ -10,7 +10,7 @@ namespace {
 
 constexpr size_t kGrantsMax = 1 << 20;
 
-const wire::User* FindUser(const BrokerOptions& server, std::string wire::User::*member,
+const wire::User* FindUser(const BrokerOptions& server, std::string wire::User::* member,
                            const std::string& value) {
   const auto found = std::ranges::find(server.users, value, member);
   return value.empty() || found == server.users.end() || !found->may_connect ? nullptr : &*found;

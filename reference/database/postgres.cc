@@ -140,8 +140,7 @@ class PostgresConnection : public Connection {
     values.push_back(nullptr);
     handle_ = pq_.PQconnectStartParams(names.data(), values.data(), 0);
     ATREST_CHECK(handle_ != nullptr);
-    pq_.PQsetNoticeProcessor(
-        handle_, [](void*, const char*) {}, nullptr);
+    pq_.PQsetNoticeProcessor(handle_, [](void*, const char*) {}, nullptr);
     auto state =
         pq_.PQstatus(handle_) == CONNECTION_BAD ? PGRES_POLLING_FAILED : PGRES_POLLING_WRITING;
     while (state != PGRES_POLLING_OK) {
@@ -265,7 +264,7 @@ class PostgresConnection : public Connection {
     if (has_address && text.ends_with("failed: No such file or directory")) {
       return DialError(source, socket, "no such file or directory");
     }
-    if (text.find("server does not support SSL") != std::string::npos) {
+    if (text.contains("server does not support SSL")) {
       return "pq: SSL is not enabled on the server";
     }
     constexpr std::string_view kFatal = "FATAL:  ";

@@ -64,7 +64,7 @@ int ServerProcess::Run(Heap& heap) {
 
 void ServerProcess::WatchSignals() {
   watching_ = true;
-  // The thread sanitizer of g++ 12 allocates its queue of signals in the first call that may block,
+  // The thread sanitizer allocates its queue of signals in the first call that may block,
   // and loses a signal that arrives meanwhile. That call must therefore precede the handlers.
   ::poll(nullptr, 0, 0);
   boost::system::error_code ignored;

@@ -31,7 +31,7 @@ bool IsReadableAttribute(const ASN1_STRING* value) {
   const int type = ASN1_STRING_type(value);
   const auto is_printable = [](unsigned char c) {
     return std::isalnum(c) != 0 ||
-           std::string_view(" '()+,-./:=?*&").find(static_cast<char>(c)) != std::string_view::npos;
+           std::string_view(" '()+,-./:=?*&").contains(static_cast<char>(c));
   };
   if (type == V_ASN1_PRINTABLESTRING) return std::ranges::all_of(ContentOf(value), is_printable);
   if (type == V_ASN1_IA5STRING || type == V_ASN1_NUMERICSTRING) return IsAscii(ContentOf(value));
@@ -76,7 +76,7 @@ Status CheckCurve(const X509* certificate) {
   X509_ALGOR_get0(&kind, &type, &curve, algorithm);
   if (OBJ_obj2nid(kind) != NID_X9_62_id_ecPublicKey) return Status();
   if (type != V_ASN1_OBJECT) return X509Error("invalid ECDSA parameters");
-  if (std::ranges::count(kNistCurves, OBJ_obj2nid(static_cast<const ASN1_OBJECT*>(curve))) == 0)
+  if (!std::ranges::contains(kNistCurves, OBJ_obj2nid(static_cast<const ASN1_OBJECT*>(curve))))
     return X509Error("unsupported elliptic curve");
   if (size > 0 && point[0] == POINT_CONVERSION_UNCOMPRESSED) return Status();
   return X509Error("failed to unmarshal elliptic curve point");
@@ -95,7 +95,7 @@ Status CheckReadable(X509* certificate) {
     if (X509_get_ext_by_OBJ(certificate, id, i) >= 0)
       return X509Error("certificate contains duplicate extension");
     if (X509_EXTENSION_get_critical(extension) != 0 &&
-        std::ranges::count(kNeverCritical, OBJ_obj2nid(id)) > 0)
+        std::ranges::contains(kNeverCritical, OBJ_obj2nid(id)))
       return X509Error(std::string(OBJ_nid2sn(OBJ_obj2nid(id))) + " incorrectly marked critical");
   }
   // This is the only extension that Go decodes and OpenSSL's verification does not.

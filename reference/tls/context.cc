@@ -54,7 +54,7 @@ bool IsPinned(const Settings& settings, const X509* leaf) {
   uint8_t hash[SHA256_DIGEST_LENGTH];
   return ASN1_item_digest(ASN1_ITEM_rptr(X509_PUBKEY), EVP_sha256(), X509_get_X509_PUBKEY(leaf),
                           hash, nullptr) == 1 &&
-         std::ranges::count(settings.pinned_keys, ToHex(hash)) > 0;
+         std::ranges::contains(settings.pinned_keys, ToHex(hash));
 }
 
 }  // namespace

@@ -123,7 +123,7 @@ std::string EscapedValue(const std::string& value) {
   std::string escaped;
   for (size_t at = 0; at < value.size(); ++at) {
     const char c = value[at];
-    if (std::string_view(",+\"\\<>;").find(c) != std::string_view::npos || (c == '#' && at == 0) ||
+    if (std::string_view(",+\"\\<>;").contains(c) || (c == '#' && at == 0) ||
         (c == ' ' && (at == 0 || at + 1 == value.size())))
       escaped += '\\';
     escaped += c;
@@ -173,7 +173,7 @@ Status CheckHost(const X509* certificate, const std::string& host) {
     return X509Error("cannot validate certificate for " + host +
                      " because it doesn't contain any IP SANs");
   }
-  if (std::ranges::count(ValuesOf(X509_get_subject_name(certificate), NID_commonName), host) > 0)
+  if (std::ranges::contains(ValuesOf(X509_get_subject_name(certificate), NID_commonName), host))
     return X509Error("certificate relies on legacy Common Name field, use SANs instead");
   return X509Error("certificate is not valid for any names, but wanted to match " + host);
 }
@@ -192,7 +192,7 @@ std::string MappedUser(const X509* certificate, const std::vector<std::string>& 
   // A user with the same order wins. Otherwise, a user needs as many parts as the subject, and the
   // subject must have each of them.
   const DistinguishedName parts = PartsOf(subject);
-  const auto is_in_subject = [&](const NamePart& it) { return std::ranges::count(parts, it) > 0; };
+  const auto is_in_subject = [&](const NamePart& it) { return std::ranges::contains(parts, it); };
   std::string reordered;
   for (const std::string& user : users) {
     const DistinguishedName wanted = ParseName(user);

@@ -53,7 +53,7 @@ std::vector<PemBlock> PemBlocks(std::string_view file) {
       if (line == "-----END " + open.label + "-----" && DecodeBase64(open.content))
         blocks.push_back(open);
       open = PemBlock();
-    } else if (open.content.empty() && line.find(':') != std::string_view::npos) {
+    } else if (open.content.empty() && line.contains(':')) {
       open.has_headers = true;
     } else {
       Append(open.content, AsBytes(line));

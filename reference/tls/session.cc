@@ -137,8 +137,7 @@ class OpensslSession final : public Session {
   // The text reaches the log, and may quote the peer.
   void Fail(const Status& status) {
     std::string text = status.message();
-    std::ranges::replace_if(
-        text, [](char c) { return c < ' ' || c > '~'; }, '?');
+    std::ranges::replace_if(text, [](char c) { return c < ' ' || c > '~'; }, '?');
     if (failure_.ok()) failure_ = Status(status.code(), text);
   }
 

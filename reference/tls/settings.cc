@@ -59,7 +59,7 @@ std::string OpensslList(std::span<const NamedAlgorithm> table, size_t defaults,
                         const std::vector<uint16_t>& configured) {
   std::string list;
   for (const NamedAlgorithm& row : configured.empty() ? table.first(defaults) : table) {
-    const bool is_wanted = configured.empty() || std::ranges::count(configured, row.code) > 0;
+    const bool is_wanted = configured.empty() || std::ranges::contains(configured, row.code);
     if (is_wanted && !row.in_openssl.empty())
       list.append(list.empty() ? "" : ":").append(row.in_openssl);
   }

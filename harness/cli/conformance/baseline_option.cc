@@ -43,7 +43,7 @@ TargetArguments BaselineArguments(const std::string& given, const Target& own,
   }
   // The hook would start the build under test, which would then excuse all its own failures.
   const std::string& hook = own.program->hooks.start;
-  if (!hook.empty() && hook.find("ATREST_PROGRAM") == std::string::npos) {
+  if (!hook.empty() && !hook.contains("ATREST_PROGRAM")) {
     RefuseBaseline(
         "the start hook does not mention $ATREST_PROGRAM, so it may not start the baseline; use "
         "that variable, or give the baseline a target file of its own");
@@ -52,7 +52,7 @@ TargetArguments BaselineArguments(const std::string& given, const Target& own,
 }
 
 bool HasCapability(const driver::TargetInfo& info, const std::string& name) {
-  return std::ranges::count(info.capabilities, name) > 0;
+  return std::ranges::contains(info.capabilities, name);
 }
 
 std::string WhyNotStarted(const verdict::Outcome& outcome) {

@@ -65,7 +65,7 @@ struct CrashArguments {
 };
 
 bool HasCapability(const driver::TargetInfo& target, const std::string& name) {
-  return std::ranges::count(target.capabilities, name) > 0;
+  return std::ranges::contains(target.capabilities, name);
 }
 
 void CheckCrashUsage(const CrashArguments& arguments) {

@@ -48,7 +48,7 @@ class FileTrial {
     std::string why = answer::WhyQuestionWasNotReached(question_.scenario, verdict, log, control_);
     if (!why.empty()) answer::LeaveUndecided(why, verdict);
     if (IsBugPresent(summary)) return summary;
-    if (std::ranges::count(verdict.unchecked, policy::kUnconfirmedLoss) > 0) {
+    if (std::ranges::contains(verdict.unchecked, policy::kUnconfirmedLoss)) {
       why = "a disturbed attempt lacked data, and it is unknown whether that was lost or late";
       answer::LeaveUndecided(why, verdict);
     }

@@ -101,13 +101,13 @@ class DefectTrial {
 
   bool IsOver() const {
     return summary_.interrupted != 0 ||
-           std::ranges::count(summary_.verdicts, defect_.id, DefectOfVerdict) > 0;
+           std::ranges::contains(summary_.verdicts, defect_.id, DefectOfVerdict);
   }
 
   void Add(verdict::RunSummary more) {
     std::ranges::move(more.verdicts, std::back_inserter(summary_.verdicts));
     for (const std::string& notice : more.notices) {
-      if (std::ranges::count(summary_.notices, notice) == 0) summary_.notices.push_back(notice);
+      if (!std::ranges::contains(summary_.notices, notice)) summary_.notices.push_back(notice);
     }
     summary_.claims.merge(more.claims);
     summary_.seconds += more.seconds;

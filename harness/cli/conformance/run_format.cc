@@ -19,7 +19,7 @@ bool ProbesStanFormat(const std::vector<scenario::Scenario>& scenarios,
     return !scenario::IsOfJetstream(each) && each.suite != verdict::Suite::kCompatibility;
   };
   return !target.is_reference && scenario::DatabaseAmong(target.capabilities).empty() &&
-         std::ranges::count(target.capabilities, scenario::kNeedsStanFiles) > 0 &&
+         std::ranges::contains(target.capabilities, scenario::kNeedsStanFiles) &&
          std::ranges::any_of(scenarios, needs_no_imitation);
 }
 
@@ -35,7 +35,7 @@ runner::Recognition SettleFormat(const std::vector<scenario::Scenario>& scenario
   // The commands that `prove` prints must run their scenario, whatever the fault does to the files.
   const bool shows_fault = !given.fault.empty() && !options.configuration.contains("ci");
   const bool is_stan = !shows_fault && ProbesStanFormat(scenarios, target->Info());
-  if (!is_stan && (std::ranges::count(can, kJetstreamFiles) == 0 ||
+  if (!is_stan && (!std::ranges::contains(can, kJetstreamFiles) ||
                    std::ranges::none_of(scenarios, scenario::IsOfJetstream)))
     return runner::Recognition::kRecognised;
   const runner::Recognition recognition =

@@ -23,7 +23,7 @@ std::optional<verdict::Verdict> CrashObstacleOf(driver::Driver& probe,
   verdict.kind = verdict::Kind::kSkipped;
   verdict.requirements = {crash::kAckedSurvives};
   verdict.primary.message = "crash tests need a single server with a file store";
-  if (!target.store.empty() || std::ranges::count(probe.Info().capabilities, "file") == 0)
+  if (!target.store.empty() || !std::ranges::contains(probe.Info().capabilities, "file"))
     return verdict;
   const Status recording = probe.StartCrashRecording();
   if (recording.ok()) return std::nullopt;

@@ -49,7 +49,7 @@ class JetstreamSmoke {
   using Change = std::pair<const char*, scenario::SettingValue>;
 
   bool Can(const char* capability) const {
-    return std::ranges::count(info_.capabilities, capability) > 0;
+    return std::ranges::contains(info_.capabilities, capability);
   }
 
   void UseEmptyStore() {

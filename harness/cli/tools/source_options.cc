@@ -39,7 +39,7 @@ uint64_t ParseByteCount(const std::string& text) {
 // VALUE follows OPTION on the command line.
 std::string ValueToRepeat(const std::string& option, std::string value) {
   if (option == "--key") return "KEY";
-  if (option == "--to" && value.find('@') != std::string::npos) return "URL";
+  if (option == "--to" && value.contains('@')) return "URL";
   // The shell's <(...) does not outlive the command that it was given to.
   if (value.starts_with("/dev/fd/") || value.starts_with("/proc/self/fd/")) return "FILE";
   if (option != "--out" && option != "--files" && option != "--lost-and-found") return value;

@@ -75,7 +75,7 @@ void KeyMask::Add(const std::string& key, const std::string& mask) {
 
 void KeyMask::Use(const std::string& from, const std::string& to) {
   if (used_.size() > kReplacementsMax ||
-      std::ranges::count(used_, from, &Replacements::value_type::first) > 0)
+      std::ranges::contains(used_, from, &Replacements::value_type::first))
     return;
   const auto is_shorter = [&](const auto& other) { return other.first.size() < from.size(); };
   used_.emplace(std::ranges::find_if(used_, is_shorter), from, to);
@@ -84,7 +84,7 @@ void KeyMask::Use(const std::string& from, const std::string& to) {
 void KeyMask::Observe(const std::string& text) {
   if (text.empty()) return;
   for (const auto& [form, mask] : forms_) {
-    if (text.find(form) != std::string::npos) Use(form, mask);
+    if (text.contains(form)) Use(form, mask);
   }
   // The whole text is replaced, so that the same word stays in the sentences of atrest.
   if (words_.empty()) return;

@@ -107,7 +107,7 @@ Exchange ExchangeOf(const scenario::Action& action, const std::vector<verdict::O
 bool IsStartInQuestion(const scenario::Scenario& scenario, const std::string& label) {
   const auto& expectations = scenario.expectations;
   const auto last = std::find_if(scenario.steps.rbegin(), scenario.steps.rend(), [&](auto& step) {
-    return std::ranges::count(expectations, step.label, &scenario::Expectation::step) > 0;
+    return std::ranges::contains(expectations, step.label, &scenario::Expectation::step);
   });
   return last != scenario.steps.rend() && last->label == label &&
          std::ranges::any_of(expectations, [&](const scenario::Expectation& wanted) {

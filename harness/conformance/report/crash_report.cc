@@ -28,7 +28,7 @@ std::string StatesAt(const CrashPoint& point) {
 // The style of a point. With an example, bad states of other findings are marked less strongly.
 std::string MarkOf(const CrashTimeline& timeline, size_t index, const CrashExample* example) {
   const CrashPoint& point = timeline.points[index];
-  if (example != nullptr && std::ranges::count(example->points, index) > 0)
+  if (example != nullptr && std::ranges::contains(example->points, index))
     return example->points.front() == index ? "bad shown" : "bad";
   if (point.bad > 0) return example == nullptr ? "bad" : "unsure";
   return point.states > 0 ? "good" : "none";

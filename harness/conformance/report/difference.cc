@@ -11,7 +11,7 @@ namespace {
 bool Shows(const std::string& defect, const verdict::RunSummary& summary, const Scorecard& card) {
   const auto has_it = [&](const verdict::Verdict& verdict) {
     return verdict.primary.defect == defect ||
-           std::ranges::count(verdict.findings, defect, &verdict::Finding::defect) > 0;
+           std::ranges::contains(verdict.findings, defect, &verdict::Finding::defect);
   };
   return std::ranges::any_of(summary.verdicts, has_it) ||
          std::ranges::any_of(card.defects, [&](const auto& it) { return it.defect.id == defect; });

@@ -116,7 +116,7 @@ std::vector<std::string> RemarksOn(size_t index, const RunSummary& summary,
   if (row.bound && !row.bound->skipped.empty()) remarks.emplace_back("exhaustive tests skipped");
   for (const verdict::MissingControl& missing : verdict::kMissingControls) {
     const auto lacks_it = [&](const Verdict& verdict) {
-      return std::ranges::count(verdict.unchecked, missing.sentence) > 0 &&
+      return std::ranges::contains(verdict.unchecked, missing.sentence) &&
              rules.RowOfScenario(verdict.scenario, verdict.requirements) == index;
     };
     if (std::ranges::none_of(summary.verdicts, lacks_it)) continue;
@@ -246,7 +246,7 @@ std::vector<ScoredDefect> DefectsOf(const std::vector<Scorecard>& cards) {
       });
       if (same == all.end()) same = all.insert(all.end(), one);
       same->scenarios.insert(one.scenarios.begin(), one.scenarios.end());
-      if (std::ranges::count(same->targets, target) == 0) same->targets.push_back(target);
+      if (!std::ranges::contains(same->targets, target)) same->targets.push_back(target);
     }
   }
   std::ranges::stable_sort(all, {}, [](const ScoredDefect& one) { return one.defect.cost; });

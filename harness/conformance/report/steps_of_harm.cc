@@ -13,7 +13,7 @@ namespace {
 // Experiments have steps of their own, and the reads after a failure are not in the trace.
 std::optional<size_t> WrongStepOf(const verdict::Steps& steps, const verdict::Finding& finding) {
   const bool is_traced = steps.trace_steps.size() == steps.trace.size() &&
-                         std::ranges::count(steps.trace_steps, finding.step + 1) > 0;
+                         std::ranges::contains(steps.trace_steps, finding.step + 1);
   const bool is_of_step = finding.oracle != verdict::Oracle::kExperiment &&
                           finding.oracle != verdict::Oracle::kMeasured &&
                           finding.check != verdict::Check::kCiphertexts &&
@@ -62,7 +62,7 @@ std::vector<ShownStep> StepsOfHarm(const verdict::Verdict& verdict,
   for (ShownStep& step : all) {
     const size_t number = step.number;
     if (number > 1 && (number < first || number > last) &&
-        std::ranges::count(changes, number) == 0) {
+        !std::ranges::contains(changes, number)) {
       left_out.insert(number);
       continue;
     }

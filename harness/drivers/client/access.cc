@@ -54,7 +54,7 @@ Result<Access> WithUrl(Access access, const ServerUrl& url) {
                                       " and " + access.Spelling("tls_key"));
   }
   if (!address.is_secure()) return access;
-  if (address.private_key.find("-----BEGIN") != std::string::npos)
+  if (address.private_key.contains("-----BEGIN"))
     return Status(Code::kInvalid, access.Spelling("tls_key") + " must be the path of a file");
   Result<TlsContext> context = LoadTlsContext(address);
   if (!context.ok()) return context.status().WithPrefix("a file for TLS cannot be used: ");
@@ -84,7 +84,7 @@ Result<Access> Access::WithEnvironment(const LoginSettings& settings, const std:
   ATREST_ASSIGN(Access access, From(Overlay(settings, variables), file));
   ATREST_ASSIGN(const ServerAddress given, AddressOf(settings));
   access.is_tls_optional = !given.is_secure();
-  access.is_login_optional = given.credentials.empty() && given.url.find('@') == std::string::npos;
+  access.is_login_optional = given.credentials.empty() && !given.url.contains('@');
   return access;
 }
 
@@ -98,7 +98,7 @@ Result<TlsContext> Access::TlsOrDefault() const {
 }
 
 Result<bool> Access::NeedsTls(std::string_view greeting) const {
-  if (!tls && greeting.find("tls_required") == std::string_view::npos) return false;
+  if (!tls && !greeting.contains("tls_required")) return false;
   const nlohmann::json info = InfoInGreeting(greeting);
   if (PartOf(info, "tls_required") != true) {
     if (!tls || is_tls_optional) return false;
@@ -148,9 +148,7 @@ Status Access::CheckTls(const Transport& transport) const {
 }
 
 Status Access::CheckServerError(std::string_view error) const {
-  const auto has = [&](std::string_view text) {
-    return error.find(text) != std::string_view::npos;
-  };
+  const auto has = [&](std::string_view text) { return error.contains(text); };
   if (has("Permissions Violation")) return RefusePermission(std::string(error));
   // The rest of the server's text is left out, because it could quote the login.
   for (const char* refusal :

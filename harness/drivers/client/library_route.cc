@@ -75,7 +75,7 @@ Status LibraryRoute::Diagnose(natsStatus connected) const {
   // With TLS 1.3, a server refuses a client's certificate only after the handshake.
   const bool is_cut =
       tunnel_ && (connected == NATS_CONNECTION_CLOSED || connected == NATS_IO_ERROR);
-  if (!is_cut && std::ranges::count(kRefusals, connected) == 0) return {};
+  if (!is_cut && !std::ranges::contains(kRefusals, connected)) return {};
   const Status checked = CheckLogin(server_);
   return checked.code() == Code::kRefused ? checked : Status();
 }

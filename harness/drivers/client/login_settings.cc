@@ -157,7 +157,7 @@ std::string WithSettingsOfUrls(const std::string& urls, const std::string& other
 
 bool LoginSettings::has_login() const {
   return !user.empty() || !token.empty() || !credentials.empty() || !jwt.empty() ||
-         url.find('@') != std::string::npos;
+         url.contains('@');
 }
 
 std::string VariableOrEmpty(const std::string& name) {
@@ -202,8 +202,7 @@ Result<LoginSettings> ReadContext(const std::string& name) {
   std::string path = name;
   if (!name.ends_with(".json") || !std::filesystem::exists(name, error)) {
     path = NatsDirectory() + "/context/" + name + ".json";
-    if (NatsDirectory().empty() || name.find('/') != std::string::npos ||
-        !std::filesystem::exists(path, error)) {
+    if (NatsDirectory().empty() || name.contains('/') || !std::filesystem::exists(path, error)) {
       return Status(Code::kNotFound,
                     "there is no context " + name + "; `nats context ls` lists the contexts");
     }

@@ -35,7 +35,7 @@ Result<ChosenServer> ServerOf(const LayeredSettings& layered) {
   chosen.description = chosen.address.Shown();
   // The library would take a URL without an endpoint for localhost.
   const std::vector<ServerUrl> urls = ParseServerUrls(chosen.address.url);
-  if (urls.empty() || std::ranges::count(urls, std::string(), &ServerUrl::endpoint) > 0) {
+  if (urls.empty() || std::ranges::contains(urls, std::string(), &ServerUrl::endpoint)) {
     return Status(
         Code::kInvalid,
         "no server is named. Use --to URL, set NATS_URL, or name a context that has a URL "
@@ -71,7 +71,7 @@ Result<LoginSettings> ContextOrNothing(const std::string& name) {
 bool WouldGainFrom(const LoginSettings& settings, const LoginSettings& lower) {
   const auto wants_tls = [](const LoginSettings& one) {
     return !one.trusted.empty() || !one.certificate.empty() || one.is_tls_first ||
-           std::ranges::count(ParseServerUrls(one.url), "tls://", &ServerUrl::scheme) > 0;
+           std::ranges::contains(ParseServerUrls(one.url), "tls://", &ServerUrl::scheme);
   };
   return (lower.has_login() && !settings.has_login()) ||
          (wants_tls(lower) && !wants_tls(settings)) || Overlay(settings, lower) != settings;

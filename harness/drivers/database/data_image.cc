@@ -38,7 +38,7 @@ bool IsFitForDatabase(const std::string& parent) {
   std::error_code error;
   std::filesystem::path at = std::filesystem::canonical(parent, error);
   for (; ::geteuid() == 0 && at.has_relative_path(); at = at.parent_path()) {
-    struct stat info {};
+    struct stat info{};
     if (::stat(at.c_str(), &info) != 0 || (info.st_mode & S_IXOTH) == 0) return false;
   }
   return !error;
@@ -97,7 +97,7 @@ Status WriteImageFile(const std::string& path, ByteView bytes,
 // A file that the server has removed meanwhile has no blocks.
 Result<Bytes> WrittenBlocks(const std::string& path, ByteView original) {
   Bytes written;
-  struct stat info {};
+  struct stat info{};
   if (::lstat(path.c_str(), &info) != 0 || info.st_mtime == kCopiedAt) return written;
   const descriptor::Fd file(::open(path.c_str(), O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC));
   if (file.get() < 0 && errno == ENOENT) return written;

@@ -29,8 +29,7 @@ std::string InDatabaseFolder(const char* name) {
 
 // The names of the database's files differ between runs and releases, and findings must not.
 const char* KindOfDatabaseFile(const std::string& path) {
-  if (path.starts_with("pg_wal/") || path.starts_with("ib_logfile") ||
-      path.find("-bin.") != std::string::npos)
+  if (path.starts_with("pg_wal/") || path.starts_with("ib_logfile") || path.contains("-bin."))
     return "transaction-log";
   return path.ends_with(".log") ? "server-log" : "table-files";
 }

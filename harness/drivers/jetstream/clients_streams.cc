@@ -54,7 +54,7 @@ Status JetstreamClients::Perform(const scenario::MakeStream& step) {
 Status JetstreamClients::Perform(const scenario::UpdateStream& step) {
   const Json config = StreamConfig(step);
   Status status = Configure("STREAM.UPDATE." + step.stream, config, config);
-  if (status.message().find("can not change retention policy") != std::string::npos)
+  if (status.message().contains("can not change retention policy"))
     ATREST_TRY(Require({"a change of the retention policy", 10}));
   return status;
 }

@@ -64,7 +64,7 @@ bool IsCopyingReplica(const std::string& output) {
   bool is_copying = false;
   std::istringstream lines(output);
   for (std::string line; std::getline(lines, line);) {
-    const auto has = [&](const char* text) { return line.find(text) != std::string::npos; };
+    const auto has = [&](const char* text) { return line.contains(text); };
     if (has("Error recreating stream") || has("Catchup for stream"))
       is_copying = !has("' complete");
   }

@@ -70,7 +70,7 @@ Result<std::string> LineOf(const KeyMember& key, Configuration& made) {
   }
   if (key.source != "environment")
     return Status(Code::kInvalid, "a key cannot be supplied as \"" + key.source + "\"");
-  if (key.bytes.find('\0') != std::string::npos)
+  if (key.bytes.contains('\0'))
     return Status(Code::kInvalid, "an environment variable cannot hold a key with a zero byte");
   made.environment[key.variable] = key.bytes;
   return line("$" + key.variable);
@@ -173,16 +173,16 @@ std::string QuotedForNats(std::string_view bytes) {
 
 Result<Configuration> ConfigurationOf(const Settings& settings, const Keys& keys,
                                       const ServerResources& resources) {
-  if (std::ranges::count(settings.accounts, SystemAccountOf(settings)) != 0)
+  if (std::ranges::contains(settings.accounts, SystemAccountOf(settings)))
     return Status(Code::kInvalid, "the system account cannot be one of \"accounts\"");
   const std::string own = Replaced(WithKeys(settings.config.value_or(""), keys), "{store}",
                                    QuotedForNats(resources.store));
   Configuration made;
-  if (own.find("jetstream") == std::string::npos) {
+  if (!own.contains("jetstream")) {
     ATREST_TRY(AddJetstreamSection(settings, keys, resources, made));
   } else if (!KeyMembersOf(settings, keys, resources).empty() || settings.cipher ||
              settings.encrypt || settings.sync_interval || settings.domain || settings.tuning ||
-             settings.config->find("{store}") == std::string::npos) {
+             !settings.config->contains("{store}")) {
     return Status(Code::kInvalid,
                   "a configuration with a section \"jetstream\" of its own has all of it, also "
                   "the keys and store_dir: {store}");
@@ -192,7 +192,7 @@ Result<Configuration> ConfigurationOf(const Settings& settings, const Keys& keys
   if (settings.mqtt.value_or(false)) made.text += "server_name: atrest\n";
   made.text += own;
   if (!own.empty() && !own.ends_with('\n')) made.text += '\n';
-  made.has_quota = made.text.find("max_file") != std::string::npos;
+  made.has_quota = made.text.contains("max_file");
   made.text += AccountSections(settings) + ListenersAndLogging(settings, resources);
   return made;
 }
@@ -207,8 +207,7 @@ std::vector<std::string> JetstreamAccountsOf(const Settings& settings) {
 
 std::string OptionTooNewFor(const std::string& version, const std::string& refusal) {
   const auto release = nats::ServerReleaseIn(version);
-  const bool is_old = !release || *release < nats::Release(2, 10, 0) ||
-                      version.find("2.10.0-") != std::string::npos;
+  const bool is_old = !release || *release < nats::Release(2, 10, 0) || version.contains("2.10.0-");
   std::string lower = refusal;
   for (char& c : lower) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
   for (const std::string_view option : kOptionsSince210) {

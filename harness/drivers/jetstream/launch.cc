@@ -40,7 +40,7 @@ scenario::Settings TakeOptions(const TargetFile& target, scenario::Settings& set
 Status CheckKeysOfOptions(const scenario::Settings& options, const scenario::Settings& rest,
                           const std::map<std::string, std::string>& keys) {
   for (const auto* name : {&options.key_option, &options.key_variable, &options.previous_key}) {
-    if (*name && keys.at(**name).find('\0') != std::string::npos)
+    if (*name && keys.at(**name).contains('\0'))
       return {Code::kUnsupported, "an option or a variable cannot hold a key with a zero byte"};
   }
   const bool spells_key =
@@ -67,7 +67,7 @@ Result<JetstreamLaunch> LaunchOf(const TargetFile& target, scenario::Settings se
     }
     return launch;
   }
-  const bool has_own_section = settings.config.value_or("").find("jetstream") != std::string::npos;
+  const bool has_own_section = settings.config.value_or("").contains("jetstream");
   if (has_own_section && (HasStoreOption(target) || target.options.contains("key_option")))
     return Status(Code::kUnsupported, "the target takes its store or its key as an option");
   if (!target.store_inside.empty()) resources.store = target.store_inside;

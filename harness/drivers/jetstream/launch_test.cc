@@ -19,7 +19,7 @@ class LaunchTest : public testing::Test {
                     {"host"});
   }
   bool IsInFile(const char* text) const {
-    return Launch().value().configuration.text.find(text) != std::string::npos;
+    return Launch().value().configuration.text.contains(text);
   }
 
   TargetFile target_;

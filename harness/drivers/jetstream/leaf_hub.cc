@@ -11,7 +11,7 @@ namespace atrest::driver {
 
 Status LeafHub::Start(const TargetFile& target, const Place& place) {
   if (target.config.empty() || !target.hooks.start.empty() || SecurityOf(target).is_secured ||
-      std::ranges::count(target.capabilities, "nodes") == 0) {
+      !std::ranges::contains(target.capabilities, "nodes")) {
     return {Code::kUnsupported,
             "a leaf node needs a target with a configuration file and the capability nodes, and "
             "without hooks or security"};
@@ -38,7 +38,7 @@ Status LeafHub::AwaitLeaf(ChildProcess::Duration limit) {
   const auto until = std::chrono::steady_clock::now() + limit;
   do {
     for (const verdict::LogLine& line : process_->TakeLog()) {
-      if (line.text.find("Leafnode connection created") != std::string::npos) return {};
+      if (line.text.contains("Leafnode connection created")) return {};
     }
   } while (!process_->End(kPause) && std::chrono::steady_clock::now() < until);
   return {Code::kUnsupported, "the hub has logged no connection of the leaf node"};

@@ -42,9 +42,7 @@ class JetstreamStartTest : public testing::Test {
     return answer.ok() ? answer.value().why : answer.status().message();
   }
 
-  static bool Has(const std::string& text, const std::string& part) {
-    return text.find(part) != std::string::npos;
-  }
+  static bool Has(const std::string& text, const std::string& part) { return text.contains(part); }
 
   // Returns the first line of the output that holds an answer of `endpoint`.
   static std::string AnswerOf(const std::string& output, const std::string& endpoint) {

@@ -72,7 +72,7 @@ void AddSetting(const std::string& name, const Json& value, verdict::ReportedSet
   constexpr std::string_view kUnset[] = {
       "", "0", "-1", "false", "null", "none", "[]", "{}", "0001-01-01T00:00:00Z"};
   std::string text = value.is_string() ? value.get<std::string>() : JsonText(value);
-  if (std::ranges::count(kUnset, text) == 0 && !name.starts_with("metadata._nats."))
+  if (!std::ranges::contains(kUnset, text) && !name.starts_with("metadata._nats."))
     settings[name] = std::move(text);
 }
 

@@ -123,7 +123,7 @@ Status WriteProber::ProbeConsumer(const verdict::ConsumerReading& consumer,
       verdict::Read read;
       ATREST_TRY(clients_.Perform(fetch, read));
       probe.has_arrived =
-          std::ranges::count(read.deliveries, probe.sequence, &verdict::Delivery::sequence) > 0;
+          std::ranges::contains(read.deliveries, probe.sequence, &verdict::Delivery::sequence);
       if (probe.has_arrived) return true;
       if (read.deliveries.size() < fetch.max) break;
     }

@@ -58,7 +58,7 @@ struct DiskPlace {
 
 DiskPlace NearestExisting(const std::string& path) {
   std::filesystem::path at = AsAbsolutePath(path);
-  struct stat info {};
+  struct stat info{};
   while (::stat(at.c_str(), &info) != 0 && at.has_relative_path()) at = at.parent_path();
   return {at, info.st_dev};
 }
@@ -73,7 +73,7 @@ void ForEachWatchedDisk(const Visit& visit) {
 
 // A file system without a limit reports no blocks or no inodes at all.
 void CheckRoom(const std::string& path, uint64_t bytes_min, uint64_t inodes_min, bool is_start) {
-  struct statvfs info {};
+  struct statvfs info{};
   if (::statvfs(path.c_str(), &info) != 0) return;
   const uint64_t bytes = uint64_t{info.f_bavail} * info.f_frsize;
   const auto note = [&](const std::string& free, const std::string& needed) {
@@ -133,7 +133,7 @@ Status WatchDisk(const std::string& directory) {
   ForEachWatchedDisk([&](const WatchedDisk& disk) { is_known |= disk.device == place.device; });
   if (is_known) return DiskShortage();
   CheckRoom(place.path, kStartingBytesMin, kStartingInodesMin, /*is_start=*/true);
-  struct rlimit limit {};
+  struct rlimit limit{};
   if (::getrlimit(RLIMIT_FSIZE, &limit) == 0 && limit.rlim_cur < kStartingBytesMin) {
     NoteDiskShortage(place.path, "takes no file above " + SizeOfSpace(limit.rlim_cur) +
                                      " from this process (ulimit -f)");
@@ -169,7 +169,7 @@ Status ProbeDisks() {
 uint64_t JobsWithRoom(uint64_t wanted) {
   uint64_t jobs = wanted;
   ForEachWatchedDisk([&](const WatchedDisk& disk) {
-    struct statvfs info {};
+    struct statvfs info{};
     if (::statvfs(NearestExisting(disk.path.data()).path.c_str(), &info) != 0) return;
     if (info.f_blocks != 0)
       jobs = std::min(jobs, uint64_t{info.f_bavail} * info.f_frsize / kBytesPerJob);
@@ -201,7 +201,7 @@ void NoteDiskShortage(const std::string& directory, const std::string& problem) 
 }
 
 std::optional<uint64_t> FreeBytesAt(const std::string& path) {
-  struct statvfs info {};
+  struct statvfs info{};
   if (::statvfs(NearestExisting(path).path.c_str(), &info) != 0) return std::nullopt;
   return uint64_t{info.f_bavail} * info.f_frsize;
 }

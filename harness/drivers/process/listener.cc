@@ -90,7 +90,8 @@ std::map<pid_t, ProcessStat> DescendantsOf(pid_t child) {
   std::error_code error;
   std::filesystem::directory_iterator entry("/proc", error);
   for (; !error && entry != std::filesystem::directory_iterator(); entry.increment(error)) {
-    const pid_t pid = std::atoi(entry->path().filename().c_str());
+    const pid_t pid =
+        static_cast<pid_t>(std::strtol(entry->path().filename().c_str(), nullptr, 10));
     const auto stat = pid > 0 && pid != child ? ReadProcessStat(pid) : std::nullopt;
     if (stat) others[pid] = *stat;
   }

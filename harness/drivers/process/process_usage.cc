@@ -34,7 +34,8 @@ ProcessUsage UsageOfGroup(int group) {
   std::error_code error;
   for (std::filesystem::directory_iterator entry("/proc", error), end; !error && entry != end;
        entry.increment(error)) {
-    const pid_t process = std::atoi(entry->path().filename().c_str());
+    const pid_t process =
+        static_cast<pid_t>(std::strtol(entry->path().filename().c_str(), nullptr, 10));
     if (process <= 0 || ::getpgid(process) != group) continue;
     usage.processor_ns += ProcessorNs(process);
     const std::string kilobytes = ProcField(entry->path() / "status", "VmHWM");

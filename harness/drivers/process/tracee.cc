@@ -104,7 +104,7 @@ std::optional<Tracee::OpenFile> Tracee::OpenFileOf(uint64_t descriptor) const {
 std::optional<Tracee::FileStatus> Tracee::StatusOf(const std::string& handle, bool follow_link) {
   constexpr uint64_t kNsPerSecond = 1'000'000'000;
   constexpr unsigned kWanted = STATX_TYPE | STATX_INO | STATX_NLINK | STATX_SIZE | STATX_BTIME;
-  struct statx found {};
+  struct statx found{};
   const int flags = follow_link ? 0 : AT_SYMLINK_NOFOLLOW;
   if (::statx(AT_FDCWD, handle.c_str(), flags, kWanted, &found) != 0) return std::nullopt;
   FileStatus status;

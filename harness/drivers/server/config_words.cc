@@ -21,7 +21,7 @@ std::vector<ConfigWord> ConfigWordsOf(const std::string& text) {
         end += first == '"' && text[end] == '\\' ? 2U : 1U;
       words.push_back({text.substr(at + 1, end - at - 1), end + 1, depth});
       ++end;
-    } else if (kPunctuation.find(first) == std::string_view::npos) {
+    } else if (!kPunctuation.contains(first)) {
       end = std::min(text.find_first_of(kPunctuation, at), text.size());
       words.push_back({text.substr(at, end - at), end, depth});
     } else if (first == '{' || first == '}') {

@@ -30,8 +30,7 @@ constexpr LevelNames kLevelNames[] = {
 std::optional<verdict::LogLine> LineAtLevel(const std::string& name, std::string text) {
   const std::string word = " " + AsciiLowered(name) + " ";
   for (const LevelNames& row : kLevelNames) {
-    if (row.names.find(word) != std::string_view::npos)
-      return verdict::LogLine{row.level, std::move(text)};
+    if (row.names.contains(word)) return verdict::LogLine{row.level, std::move(text)};
   }
   return std::nullopt;
 }

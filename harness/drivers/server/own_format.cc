@@ -273,7 +273,7 @@ DriverFactory WithCipherProbe(DriverFactory make) {
     ATREST_ASSIGN(auto made, make(options));
     if (!scenario::HasOwnFormat(made->Info().capabilities)) return made;
     const auto can = [&](const char* name) {
-      return std::ranges::count(made->Info().capabilities, name) > 0;
+      return std::ranges::contains(made->Info().capabilities, name);
     };
     if (can(scenario::kAlwaysEncrypts) && !can(scenario::kNeedsJetstream)) {
       Driver& store = *made;

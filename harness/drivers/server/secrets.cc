@@ -38,7 +38,7 @@ std::vector<std::string> ShellWordsOf(const std::string& command) {
       words.back() += command[++at];
     } else if (quote == 0 ? c == '"' || c == '\'' : c == quote) {
       quote = quote == 0 ? c : '\0';
-    } else if (quote != 0 || kSeparators.find(c) == std::string_view::npos) {
+    } else if (quote != 0 || !kSeparators.contains(c)) {
       words.back() += c;
     } else if (!words.back().empty()) {
       words.emplace_back();

@@ -21,7 +21,7 @@ ChildProcess::Output SecuredServer::Filtered(ChildProcess::Output output, bool h
 Status SecuredServer::CheckFailedStart(const std::string& reason) const {
   if (!access_) return {};
   for (const char* sign : {"nats: Authorization Violation", "nats: secure connection", "x509: "}) {
-    if (reason.find(sign) == std::string::npos) continue;
+    if (!reason.contains(sign)) continue;
     return access_->Refuse(
         "the streaming server cannot connect to NATS (" + reason + "); " +
         (access_->file.empty()

@@ -26,7 +26,7 @@ constexpr std::string_view kTlsSections[] = {"tls"};
 bool IsFlagAmong(std::string_view argument, SettingNames names) {
   if (!argument.starts_with('-')) return false;
   argument.remove_prefix(argument.starts_with("--") ? 2 : 1);
-  return std::ranges::count(names, argument.substr(0, argument.find('='))) > 0;
+  return std::ranges::contains(names, argument.substr(0, argument.find('=')));
 }
 
 bool HasFlagAmong(const ArgumentList& arguments, SettingNames names) {
@@ -36,7 +36,7 @@ bool HasFlagAmong(const ArgumentList& arguments, SettingNames names) {
 
 bool HasSectionAmong(const std::string& config, SettingNames names) {
   return std::ranges::any_of(ConfigWordsOf(config), [&](const ConfigWord& word) {
-    return word.depth == 0 && std::ranges::count(names, AsciiLowered(word.text)) > 0;
+    return word.depth == 0 && std::ranges::contains(names, AsciiLowered(word.text));
   });
 }
 
@@ -87,8 +87,7 @@ Status FillInPlaceholders(const std::string& directory, TargetSecurity& security
   if (!access.user.user.empty()) values["user"] = access.user.user;
   const auto fill = [&](std::string& text) { text = FillIn({text}, values).front(); };
   const auto wants_secret = [](const std::string& text) {
-    return text.find("{password}") != std::string::npos ||
-           text.find("{token}") != std::string::npos;
+    return text.contains("{password}") || text.contains("{token}");
   };
   fill(target.program);
   for (std::string* hook : HooksOf(target)) fill(*hook);
@@ -196,7 +195,7 @@ TargetFile WithoutSecurity(TargetFile target) {
     for (const std::string& argument : std::exchange(*list, {})) {
       if (std::exchange(is_value, false) || IsFlagAmong(argument, kTlsSwitches)) continue;
       if (IsFlagAmong(argument, kUserFlags) || IsFlagAmong(argument, kTlsFileFlags)) {
-        is_value = argument.find('=') == std::string::npos;
+        is_value = !argument.contains('=');
         continue;
       }
       // The flag before a value shows whether that is a secret. A URL can have no brackets.

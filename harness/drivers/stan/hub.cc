@@ -27,7 +27,7 @@ Result<client::Endpoint> SecureHub(const TargetFile& target, const std::string& 
   if (!security.access) return client::Endpoint{port};
   if (!security.config.empty()) {
     // nats-server refuses the section that a streaming server needs for its own login.
-    const bool is_streaming = std::ranges::count(arguments, "-cluster_id") > 0;
+    const bool is_streaming = std::ranges::contains(arguments, "-cluster_id");
     const std::string path = scratch + "/hub.conf";
     env::PosixFileSystem files;
     ATREST_TRY(env::WriteWhole(

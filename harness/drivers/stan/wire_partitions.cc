@@ -53,7 +53,7 @@ Status WireClients::RequireAnswer(const std::string& channel, bool is_publish) {
                       std::to_string(request.size()) + "\r\n" + request + "\r\n"));
   ATREST_TRY(Settle());
   ATREST_TRY(exchange(""));
-  if (received.find("MSG " + inbox) != std::string::npos) return Status();
+  if (received.contains("MSG " + inbox)) return Status();
   return Status(Code::kInvalid, scenario::kNoPartitionAnswers);
 }
 

@@ -58,7 +58,7 @@ bool StdioClusterDriver::Leads(size_t node) {
 }
 
 bool StdioClusterDriver::HasAllOf(size_t leader, size_t node) {
-  return node == leader || std::ranges::count(CurrentStatus().current, NameOf(node)) > 0;
+  return node == leader || std::ranges::contains(CurrentStatus().current, NameOf(node));
 }
 
 bool StdioClusterDriver::Await(Duration bound, const std::function<bool()>& done) {

@@ -1,6 +1,6 @@
 # The project that installed_project.py builds against an installed atrest. EXAMPLES is its folder
 # of examples. With CHECKOUT, the library's own tests are added.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(library_test LANGUAGES CXX)
 
 add_subdirectory(${EXAMPLES}/properties example)

@@ -78,7 +78,7 @@ bool IsPanic(const Finding& finding) {
   constexpr std::string_view kEnds[] = {"exit 2",   "exit 101", "signal 4", "signal 6",
                                         "signal 7", "signal 8", "signal 11"};
   const std::string text = ": " + finding.evidence + ' ';
-  const auto has = [&](const std::string& part) { return text.find(part) != std::string::npos; };
+  const auto has = [&](const std::string& part) { return text.contains(part); };
   if (has("out of memory")) return false;
   return has(" panic: ") || has(" fatal error: ") ||
          std::ranges::any_of(kEnds, [&](auto end) { return has(": " + std::string(end) + ' '); });

@@ -23,7 +23,7 @@ bool IsLoss(const Impact& impact) {
   constexpr Effect kLosses[] = {Effect::kStreamLost, Effect::kStreamUnavailable,
                                 Effect::kConsumerLost, Effect::kMessagesLost,
                                 Effect::kMessagesNotFound};
-  return !impact.may_be_late && std::ranges::count(kLosses, impact.effect) > 0;
+  return !impact.may_be_late && std::ranges::contains(kLosses, impact.effect);
 }
 
 // Observations hold an error of the API as text that ends with its number.

@@ -55,7 +55,7 @@ void EraseQuotedBytes(std::string& message) {
 // Any node may lead, a repetition has longer time limits, and Raft groups have random names.
 std::string StableWord(const std::string& previous, const std::string& word) {
   if (previous == "node" || previous == "within") return "*";
-  if (word.find("/_js_/") != std::string::npos) return MessagePattern(word);
+  if (word.contains("/_js_/")) return MessagePattern(word);
   const size_t store = word.find("/jetstream/");
   return WithoutRandomTokens(store == std::string::npos ? word : word.substr(store));
 }

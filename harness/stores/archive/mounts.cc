@@ -84,7 +84,7 @@ class ArchivedTree : public Tree {
         files.push_back({path, TreeEntry::Kind::kStored, entry->size, 0, 0, entry->modified_ns});
       } else if (entry->kind != TarEntry::Kind::kDirectory) {
         files.push_back({path, TreeEntry::Kind::kOther});
-      } else if (path.find('/') == std::string::npos) {
+      } else if (!path.contains('/')) {
         files.push_back({path, TreeEntry::Kind::kDirectory});
       }
     }

@@ -81,7 +81,7 @@ std::string FindDump(const Volume& volume) {
       if (path.ends_with(ending)) return path;
     }
     for (const std::string_view sign : kSigns) {
-      if (AsText(entry.head).find(sign) != std::string_view::npos) return path;
+      if (AsText(entry.head).contains(sign)) return path;
     }
   }
   return "";

@@ -100,7 +100,7 @@ Result<std::optional<TarEntry>> ReadTarHeader(Expansion& contents, uint64_t offs
 }
 
 Status NormalizePath(TarEntry& entry, OutsidePaths outside) {
-  const bool has_dots = ("/" + entry.path + "/").find("/../") != std::string::npos;
+  const bool has_dots = ("/" + entry.path + "/").contains("/../");
   auto path = has_dots ? std::nullopt : NormalPath(entry.path);
   if (!path && outside == OutsidePaths::kRefused)
     return {Code::kInvalid, "its entry " + entry.path + " points outside the archive"};

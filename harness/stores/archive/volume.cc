@@ -26,7 +26,7 @@ void NameTopDirectory(std::vector<TarEntry>& entries) {
 }
 
 bool LeadsThroughJetStream(const std::string& path) {
-  return ("/" + path + "/").find("/jetstream/") != std::string::npos;
+  return ("/" + path + "/").contains("/jetstream/");
 }
 
 }  // namespace
@@ -135,7 +135,7 @@ bool Volume::HasStoreDir(const std::string& directory) const {
     if (("/" + path).ends_with("/server.dat")) return false;
     // A stream or consumer may have that name too.
     const std::string full = "/" + directory + "/" + path;
-    has_one |= full.ends_with("/jetstream") && full.find("/streams/") == std::string::npos;
+    has_one |= full.ends_with("/jetstream") && !full.contains("/streams/");
   }
   return has_one;
 }

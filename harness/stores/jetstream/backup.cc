@@ -128,7 +128,7 @@ Json WithDescribedSettings(const Json& archived, const Json& described) {
     }
     if (described.contains(name)) {
       merged[name] = item.value();
-    } else if (std::ranges::count(kRecentSettings, name) == 0) {
+    } else if (!std::ranges::contains(kRecentSettings, name)) {
       merged.erase(name);
     }
   }
@@ -270,7 +270,7 @@ Status Backup::AddArchivedFiles(const TarListing& listing) {
   bool has_all_blocks = listing.has_end;
   for (const TarEntry& entry : listing.entries) {
     if (entry.kind == TarEntry::Kind::kDirectory) continue;
-    if (entry.kind != TarEntry::Kind::kFile || entry.path.find('\\') != std::string::npos)
+    if (entry.kind != TarEntry::Kind::kFile || entry.path.contains('\\'))
       return {Code::kInvalid, "its entry " + entry.path + " is no file of a stream"};
     if (entry.path == "errors.txt") {
       note_.damage.emplace_back("the server failed while it wrote the backup");

@@ -165,8 +165,7 @@ std::string WantedType(const ConfigMember& member, const ConfigJson& value) {
     case MemberType::kChoice: {
       // Only the discard policy is read without regard to case.
       const std::string word = member.name == "discard" ? InLowerCase(text) : text;
-      const bool is_listed = word.find(' ') == std::string::npos &&
-                             member.choices.find(" " + word + " ") != std::string_view::npos;
+      const bool is_listed = !word.contains(' ') && member.choices.contains(" " + word + " ");
       const size_t end = member.choices.find_last_not_of(' ') + 1;
       return unless(is_listed, "one of these words:" + std::string(member.choices.substr(0, end)));
     }

@@ -59,7 +59,7 @@ const char* Describe(Leftover leftover) {
 LeftoverFinder::LeftoverFinder(const std::vector<TreeEntry>& files, const std::string& place)
     : top_name_(EndOf(place.substr(0, place.find_last_not_of('/') + 1)).name) {
   for (const TreeEntry& entry : files) {
-    if (entry.path.find("msgs__/") == std::string::npos) continue;
+    if (!entry.path.contains("msgs__/")) continue;
     const PathEnd end = EndOf(entry.path);
     if ((end.folder != kOldFolder && end.folder != kNewFolder) || !IsOfBlocks(end)) continue;
     Purge& purge = purges_[end.above];
@@ -83,7 +83,7 @@ bool LeftoverFinder::IsPurged(const std::string& path) const {
 }
 
 std::string LeftoverFinder::PathAfterPurge(const std::string& path) {
-  if (path.find(kNewFolder) == std::string::npos) return path;
+  if (!path.contains(kNewFolder)) return path;
   const PathEnd end = EndOf(path);
   const bool is_moved = end.folder == kNewFolder && IsOfBlocks(end);
   return is_moved ? end.above + std::string(kLiveFolder) + "/" + end.name : path;

@@ -45,7 +45,7 @@ Overwrites::Edges Overwrites::EdgesOf(const BlockScan& block, Counts& newer) con
     const auto count = newer.find(block.subject_hashes[i]);
     if (count != newer.end() && count->second++ >= kept_) is_removed[i] = true;
   }
-  const auto run = [](auto begin, auto end) {
+  const auto run = [](const auto& begin, const auto& end) {
     return static_cast<size_t>(std::find(begin, end, false) - begin);
   };
   return {run(is_removed.begin(), is_removed.end()), run(is_removed.rbegin(), is_removed.rend())};

@@ -433,10 +433,13 @@ class Recoverer {
   // Whether 2.9 has stopped cleanly, but has left a block index that it rejects itself.
   bool HasOnlyMiscounted() const {
     return release_ < release::kHasStreamIndex && !files_.has_index_file &&
-           std::ranges::all_of(scan_.blocks, [&](const BlockScan& block) {
-             const auto own = files_.block_indexes.find(block.number);
-             return own != files_.block_indexes.end() && own->second.last_hash == block.last_hash;
-           });
+           std::ranges::all_of(
+               scan_.blocks,
+               [&](const BlockScan& block) {
+                 const auto own = files_.block_indexes.find(block.number);
+                 return own != files_.block_indexes.end() &&
+                        own->second.last_hash == block.last_hash;
+               });
   }
 
   std::optional<Doubt> DoubtAboutServed(const HeldMessage& it) const {

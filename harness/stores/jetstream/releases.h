@@ -72,11 +72,11 @@ inline constexpr auto kOtherChanges = std::to_array<Release>({{2, 9, 0},
 
 // These do not compile for a release that the lists above lack.
 consteval Release RecoverySince(int minor, int patch) {
-  if (std::ranges::count(kRecoveryChanges, Release{2, minor, patch}) == 0) std::abort();
+  if (!std::ranges::contains(kRecoveryChanges, Release{2, minor, patch})) std::abort();
   return {2, minor, patch};
 }
 consteval Release Since(int minor, int patch) {
-  if (std::ranges::count(kOtherChanges, Release{2, minor, patch}) == 0)
+  if (!std::ranges::contains(kOtherChanges, Release{2, minor, patch}))
     return RecoverySince(minor, patch);
   return {2, minor, patch};
 }

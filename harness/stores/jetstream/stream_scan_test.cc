@@ -18,6 +18,7 @@ MadeStream ThreeBlocks(const std::string& settings = "") {
 
 Sequences MissingIn(const StreamScan& scan) {
   std::vector<const Sequences*> all;
+  all.reserve(scan.missing.size());
   for (const MissingMessages& missing : scan.missing) all.push_back(&missing.sequences);
   return Sequences::UnionOf(all);
 }

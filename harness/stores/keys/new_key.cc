@@ -20,7 +20,7 @@ bool NamesKeySetting(const std::string& before) {
   name = "_" + name.substr(name.find_last_of(" \t{,:\"=") + 1) + "_";
   for (char& c : name)
     c = c == '-' ? '_' : static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-  return name.find("_key_") != std::string::npos;
+  return name.contains("_key_");
 }
 
 // The values of all key settings in TEXT, each up to the end of its line.

@@ -104,8 +104,7 @@ constexpr std::string_view kBoilerplateLines[] = {
 };
 
 bool IsListedIn(std::string_view list, std::string_view word) {
-  return word.find(' ') == std::string_view::npos &&
-         list.find(" " + std::string(word) + " ") != std::string_view::npos;
+  return !word.contains(' ') && list.contains(" " + std::string(word) + " ");
 }
 
 bool IsMadeOf(std::string_view text, std::string_view characters) {
@@ -114,7 +113,7 @@ bool IsMadeOf(std::string_view text, std::string_view characters) {
 
 bool IsObjectNameByte(char byte) {
   return std::isalnum(static_cast<unsigned char>(byte)) != 0 || (byte & 0x80) != 0 ||
-         std::string_view("_-.:+~@$`\"").find(byte) != std::string_view::npos;
+         std::string_view("_-.:+~@$`\"").contains(byte);
 }
 
 // A space in PATTERN stands for any number of spaces and tabs.
@@ -234,7 +233,7 @@ bool IsBoilerplateLine(std::string_view line) {
                           [&](std::string_view it) { return MatchesLinePattern(it, line); }))
     return true;
   if (RemovePrefix(line, "/*!") || RemovePrefix(line, "/*M!"))
-    return line.find("/*") == std::string_view::npos && IsBoilerplateScript(Dialect::kMysql, line);
+    return !line.contains("/*") && IsBoilerplateScript(Dialect::kMysql, line);
   if (RemovePrefix(line, "-- Dumped from database version ") ||
       RemovePrefix(line, "-- Dumped by pg_dump version "))
     return IsPostgresVersion(line);

@@ -87,7 +87,7 @@ bool IsAlteredName(const std::string& stored, const std::string& subject) {
   std::erase_if(stored_rest, is_replaceable);
   const bool has_replaceable = std::erase_if(subject_rest, is_replaceable) > 0;
   if (stored.size() >= kCutNameBytesMin) return subject_rest.starts_with(stored_rest);
-  if (stored.find('?') != std::string::npos) return has_replaceable && stored_rest == subject_rest;
+  if (stored.contains('?')) return has_replaceable && stored_rest == subject_rest;
   return subject.starts_with(stored) && (subject[stored.size()] & 0x80) != 0;
 }
 

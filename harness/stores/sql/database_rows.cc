@@ -147,12 +147,12 @@ class DatabaseRows : public RowsWithCoverage {
   Result<DeclaredColumns> ColumnsIn(Table table) {
     const std::string name = is_mysql() ? NameOf(table) : ToLower(NameOf(table));
     DeclaredColumns columns;
-    ATREST_TRY(connection_->Query(
-        is_mysql() ? kMysqlColumnsQuery : kPostgresColumnsQuery, {std::string_view(name)},
-        [&](const database::Row& row) {
-          columns.push_back({std::string(row.Text(0)), std::string(row.Text(1))});
-          return Status();
-        }));
+    ATREST_TRY(connection_->Query(is_mysql() ? kMysqlColumnsQuery : kPostgresColumnsQuery,
+                                  {std::string_view(name)}, [&](const database::Row& row) {
+                                    columns.push_back(
+                                        {std::string(row.Text(0)), std::string(row.Text(1))});
+                                    return Status();
+                                  }));
     if (!is_mysql()) return columns;
     // Other engines have no snapshots.
     ATREST_ASSIGN(const auto engines, Texts(kMysqlEngineQuery, name));

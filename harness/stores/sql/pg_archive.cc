@@ -324,7 +324,7 @@ size_t ForeignBytesInTarHeader(std::string header) {
   for (size_t at = 0; at < header.size(); ++at) {
     const bool is_binary_size = at >= kTarSizeOffset && at < kTarSizeOffset + kTarSizeBytes &&
                                 (header[kTarSizeOffset] & 0x80) != 0;
-    if (!is_binary_size && kNumberBytes.find(header[at]) == std::string_view::npos) ++count;
+    if (!is_binary_size && !kNumberBytes.contains(header[at])) ++count;
   }
   return count;
 }

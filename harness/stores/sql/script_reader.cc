@@ -40,9 +40,7 @@ constexpr std::array kSkippedMysqlStatements = {"change", "install", "select", "
 constexpr std::array<std::string_view, 7> kPsqlCommands = {
     "\\.", "\\c", "\\connect", "\\encoding", "\\restrict", "\\set", "\\unrestrict"};
 
-bool HasText(std::string_view text, std::string_view part) {
-  return text.find(part) != std::string_view::npos;
-}
+bool HasText(std::string_view text, std::string_view part) { return text.contains(part); }
 
 // Returns what is between BEFORE and AFTER, or an empty string.
 std::string TextBetween(std::string_view text, std::string_view before, std::string_view after) {
@@ -190,7 +188,7 @@ class ScriptReader {
     if (is_message && (HasText(line, "rror") || HasText(line, "Couldn't")))
       return Status(Code::kCorrupt, "the file has an error message of the program that wrote it");
     if (line.starts_with('\\') &&
-        std::ranges::count(kPsqlCommands, line.substr(0, line.find(' '))) == 0)
+        !std::ranges::contains(kPsqlCommands, line.substr(0, line.find(' '))))
       NoteUnknown(statement_offset_);
     if (line.starts_with("\\connect ")) {
       section_ = {};

@@ -35,7 +35,7 @@ std::string CommandText(std::string_view verb, const std::string& store,
   std::string configs;
   for (const std::string& source : key_sources)
     (IsConfig(source) ? configs : text) += " " + KeyOption(source);
-  if (more.find(kConfigOption) == std::string_view::npos) text += configs;
+  if (!more.contains(kConfigOption)) text += configs;
   return more.empty() ? text : text + " " + std::string(more);
 }
 
@@ -46,7 +46,7 @@ Commands::Commands(const std::string& store, const std::vector<keys::GivenKey>& 
   while (store_.size() > 1 && store_.ends_with('/')) store_.pop_back();
   for (const keys::GivenKey& key : keys) {
     // One file can supply two keys.
-    if (!IsConfig(key.source) || std::ranges::count(key_sources_, key.source) == 0)
+    if (!IsConfig(key.source) || !std::ranges::contains(key_sources_, key.source))
       key_sources_.push_back(key.source);
   }
   key_sources_of_node_ = key_sources_;
@@ -58,7 +58,7 @@ Commands Commands::OfNode(const std::string& directory, const std::string& key_n
   own.node_ = directory;
   std::vector<std::string>& sources = own.key_sources_of_node_;
   const auto is_own = [&](const std::string& source) {
-    return config.empty() ? key_name.find("(" + source + ")") != std::string::npos
+    return config.empty() ? key_name.contains("(" + source + ")")
                           : source == std::string(kConfigOption) + config;
   };
   const auto found = std::ranges::find_if(sources, is_own);
@@ -84,8 +84,8 @@ std::string Commands::OfOneNode(std::string_view verb, std::string_view more) co
 std::string Commands::Rescue(std::string_view more) const {
   std::string suffix = (is_of_node() ? "." + node_ : "") + ".rescued";
   std::ranges::replace(suffix, '/', '.');
-  const bool has_key = std::ranges::any_of(key_sources_of_node_, IsConfig) ||
-                       more.find("--new-key-file") != std::string_view::npos;
+  const bool has_key =
+      std::ranges::any_of(key_sources_of_node_, IsConfig) || more.contains("--new-key-file");
   return OfOneNode("rescue", "--out " + Beside(suffix) + (has_key ? "" : new_key_) +
                                  (more.empty() ? "" : " ") + std::string(more));
 }

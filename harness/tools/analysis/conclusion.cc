@@ -17,7 +17,7 @@ std::vector<std::string> ClauseFor(Answer answer, const char* noun, const Findin
   for (const Finding& finding : findings) {
     if (AnswerOf({finding}) != answer) continue;
     ++count;
-    if (ids.size() <= kIdsMax && std::ranges::count(ids, finding.id) == 0)
+    if (ids.size() <= kIdsMax && !std::ranges::contains(ids, finding.id))
       ids.push_back(ids.size() < kIdsMax ? finding.id : "...");
   }
   if (count == 0) return {};

@@ -20,7 +20,7 @@ stores::NamedKeys FormsOf(const keys::GivenKey& given) {
 
 bool ShareAForm(const stores::NamedKeys& some, const stores::NamedKeys& others) {
   return std::ranges::any_of(some, [&](const stores::NamedKey& form) {
-    return std::ranges::count(others, form.key, &stores::NamedKey::key) > 0;
+    return std::ranges::contains(others, form.key, &stores::NamedKey::key);
   });
 }
 

@@ -24,9 +24,7 @@ constexpr Cause kKeyInLog{
     .text = "A log contains the current key or a retired one. Treat that key as disclosed.",
     .reveals_key = true};
 
-bool ContainsText(std::string_view text, std::string_view part) {
-  return text.find(part) != std::string_view::npos;
-}
+bool ContainsText(std::string_view text, std::string_view part) { return text.contains(part); }
 
 // A short key counts only as a whole word, because it may be a part of one by chance.
 bool ContainsKey(std::string_view text, std::string_view key) {

@@ -164,7 +164,7 @@ bool HasLines(const OlderAccount& it) {
 bool HasUnnamedWith(const MergeAccount& merge, Fate fate) {
   return std::ranges::any_of(merge.streams, [&](const OlderAccount& account) {
     return !account.is_overruled &&
-           std::ranges::count(account.groups, fate, &OlderAccount::Group::fate) > 0;
+           std::ranges::contains(account.groups, fate, &OlderAccount::Group::fate);
   });
 }
 

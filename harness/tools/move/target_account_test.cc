@@ -14,8 +14,7 @@ Result<Limits> Fit(const std::string& account, const std::vector<Demand>& demand
 }
 
 bool IsRefusedWith(const Result<Limits>& result, const std::string& text) {
-  return result.status().code() == Code::kInvalid &&
-         result.status().message().find(text) != std::string::npos;
+  return result.status().code() == Code::kInvalid && result.status().message().contains(text);
 }
 
 TEST(TargetAccountTest, AnAccountWithoutLimitsTakesEverything) {

@@ -28,7 +28,7 @@ std::string LastWordsOf(driver::Server& server) {
 Result<std::vector<std::string>> WarningsIn(const std::vector<verdict::LogLine>& log) {
   std::vector<std::string> warnings;
   for (const verdict::LogLine& line : log) {
-    if (line.text.find("no space left on device") != std::string::npos) {
+    if (line.text.contains("no space left on device")) {
       return Status(Code::kIo,
                     "the rehearsal is invalid because the disk that holds the copy is full; set "
                     "TMPDIR to a directory with more space");

@@ -162,7 +162,7 @@ Status Restorer::RemoveUnfinished(Connection& connection, const Job& job, bool m
   if (!began_ns) return {};
   ATREST_ASSIGN(const Answered names, client::ListAll(connection, "STREAM.NAMES", "streams"));
   if (!names.ok()) return names.refusal("listing the streams");
-  if (std::ranges::count(PartOf(names.body, "streams"), nlohmann::json(name)) > 0) {
+  if (std::ranges::contains(PartOf(names.body, "streams"), nlohmann::json(name))) {
     if (may_be_running) client::Pause(kServerGivesUpAfter);
     ATREST_ASSIGN(const Answered info, AskUntilAnswered(connection, "STREAM.INFO." + name));
     const bool is_absent = info.error == client::kStreamNotFound;

@@ -83,7 +83,7 @@ rescue::Report OnlyRemarks(rescue::Report source) {
 }
 
 void AddRemarksOfStreams(const RestoreReport& report, const char* label,
-                         std::vector<std::string> StreamOutcome::*remarks, bool is_verbose,
+                         std::vector<std::string> StreamOutcome::* remarks, bool is_verbose,
                          diagnosis::Paragraphs& text) {
   size_t count = 0;
   for (const StreamOutcome& stream : report.streams) {
@@ -159,8 +159,8 @@ std::string RestoreReportText(const RestoreReport& report, bool is_verbose) {
   AddRemarksOfStreams(report, "Note", &StreamOutcome::notes, is_verbose, notes);
   diagnosis::Paragraphs next;
   for (const std::string& step : report.source.next) next.Add("Next", step);
-  if (report.error.empty() && std::ranges::count(report.streams, StreamOutcome::Result::kRefused,
-                                                 &StreamOutcome::result) > 0) {
+  if (report.error.empty() && std::ranges::contains(report.streams, StreamOutcome::Result::kRefused,
+                                                    &StreamOutcome::result)) {
     next.Add("Next",
              "The source is unchanged. Fix what CHECK names and run the command again; it skips "
              "finished streams.");

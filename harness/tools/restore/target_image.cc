@@ -220,7 +220,7 @@ Result<Settings> ParseSettings(const std::vector<std::string>& words) {
     const auto parsed = ParseJsonMessage(text);
     nlohmann::json value = parsed.ok() ? parsed.value() : nlohmann::json(text);
     if (value.is_string() && name == "subjects") value = nlohmann::json::array({value});
-    if (value.is_string() && std::ranges::count(kDurations, name) > 0) {
+    if (value.is_string() && std::ranges::contains(kDurations, name)) {
       const auto before_zero = selection::ParseTime(text, 0);
       if (!before_zero.ok() || before_zero.value() > 0)
         return Status(Code::kInvalid, "--set " + name + " needs a duration, such as 36h or 30d");
@@ -240,7 +240,7 @@ Status CheckStreamName(const std::string& name) {
   constexpr size_t kNameBytesMax = 255;
   // Servers accept other control characters.
   const auto is_forbidden = [](char c) {
-    return c == 0 || std::string_view(" \t\r\n\f.*>/\\").find(c) != std::string_view::npos;
+    return c == 0 || std::string_view(" \t\r\n\f.*>/\\").contains(c);
   };
   if (!name.empty() && name.size() <= kNameBytesMax && std::ranges::none_of(name, is_forbidden))
     return {};
@@ -326,7 +326,7 @@ std::vector<std::string> SettingsNotKept(const nlohmann::json& wanted,
   std::vector<std::string> members;
   for (const auto& [name, value] : wanted.items()) {
     // -1 is "no limit", which the limits of the server or the account may replace.
-    const bool is_compared = std::ranges::count(kAdjusted, name) == 0 && value != -1;
+    const bool is_compared = !std::ranges::contains(kAdjusted, name) && value != -1;
     if (is_compared && !Covers(client::PartOf(actual, name.c_str()), value))
       members.push_back(name);
   }

@@ -41,8 +41,7 @@ Result<Analysis> AnalyzeJetStream(const Source& source, const Request& request, 
   // The server that made a backup served its messages, whatever older releases would do to them.
   if (purpose == Purpose::kMessages && listed.is_backup() && !request.releases)
     found.releases.first = found.releases.last;
-  const bool lacks_data =
-      std::ranges::count(found.findings, Effect::kMissing, &Finding::effect) > 0;
+  const bool lacks_data = std::ranges::contains(found.findings, Effect::kMissing, &Finding::effect);
   for (Finding& finding : found.findings) {
     if (lacks_data) finding.command = analysis::WithRescueForReseal(std::move(finding.command));
     // The tools use the form of a key that works, but a server does not.

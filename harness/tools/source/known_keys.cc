@@ -48,7 +48,7 @@ void AddNamesOfGivenKeys(const Request& request, Texts& names) {
     const std::string_view variable = *it;
     const size_t sign = variable.find('=');
     const stores::Secret value(AsBytes(variable.substr(sign + 1)));
-    if (std::ranges::count(forms, value, &stores::NamedKey::key) > 0)
+    if (std::ranges::contains(forms, value, &stores::NamedKey::key))
       names.emplace(variable.substr(0, sign));
   }
 }

@@ -76,8 +76,7 @@ Status StoreAccess::CheckHasNoLinks() const {
 }
 
 Status StoreAccess::CheckIsReadable() const {
-  const bool has_links =
-      std::ranges::count(entries_, TreeEntry::Kind::kOther, &TreeEntry::kind) > 0;
+  const bool has_links = std::ranges::contains(entries_, TreeEntry::Kind::kOther, &TreeEntry::kind);
   std::vector<TreeEntry> followed;
   if (has_links) {
     ATREST_ASSIGN(followed, StoreEntries(directory_, true));

@@ -43,7 +43,7 @@ analysis::Finding ChangedWhileRead(std::string cause) {
 }
 
 bool HasChangedWhileRead(const analysis::Findings& findings) {
-  return std::ranges::count(findings, analysis::ids::kChangedWhileRead, &analysis::Finding::id) > 0;
+  return std::ranges::contains(findings, analysis::ids::kChangedWhileRead, &analysis::Finding::id);
 }
 
 void WithholdVerdicts(const stores::live::View& view, analysis::Findings& findings) {
@@ -65,10 +65,9 @@ void WithholdVerdicts(const stores::live::View& view, analysis::Findings& findin
 void AddUseFindings(const stores::live::View& view, analysis::Findings& findings) {
   using analysis::Finding;
   if (view.is_in_use() &&
-      std::ranges::count(findings, analysis::ids::kStoreInUse, &Finding::id) == 0)
+      !std::ranges::contains(findings, analysis::ids::kStoreInUse, &Finding::id))
     findings.push_back(StoreInUse());
-  if (!view.is_consistent() &&
-      std::ranges::count(findings, kNoConsistentView, &Finding::cause) == 0)
+  if (!view.is_consistent() && !std::ranges::contains(findings, kNoConsistentView, &Finding::cause))
     findings.push_back(ChangedWhileRead(kNoConsistentView));
 }
 

@@ -220,7 +220,7 @@ bool RetireKnownKeys(const std::vector<Source>& stores, const audit::Ledger& led
   for (const Source& store : stores) {
     for (const keys::GivenKey& found : source::FindKnownKeys(store, known)) {
       const stores::NamedKeys forms = exporting::AllReadings(known.keys);
-      if (std::ranges::count(forms, found.key, &stores::NamedKey::key) > 0) continue;
+      if (std::ranges::contains(forms, found.key, &stores::NamedKey::key)) continue;
       known.keys.push_back(found);
       const std::string text(AsText(found.key.view()));
       task.retired_keys.push_back(

@@ -31,7 +31,7 @@ Result<std::vector<nlohmann::json>> ReadLostIndex(env::FileSystem& files,
   for (std::string line; std::getline(lines, line);) {
     const auto entry = ParseJsonMessage(line);
     const std::string name = entry.ok() ? nats::TextOf(entry.value(), "saved_as") : "";
-    if (name.empty() || name.find('/') != std::string::npos) {
+    if (name.empty() || name.contains('/')) {
       return Status(Code::kInvalid, "line " + std::to_string(entries.size() + 1) + " of " + path +
                                         " names no file of a lost-and-found folder");
     }

@@ -38,7 +38,7 @@ constexpr char kUnlessAccident[] =
     "Otherwise the store needs no change.";
 
 bool NoKeyFits(const analysis::Analysis& found) {
-  return std::ranges::count(found.findings, analysis::ids::kNoKeyFits, &analysis::Finding::id) > 0;
+  return std::ranges::contains(found.findings, analysis::ids::kNoKeyFits, &analysis::Finding::id);
 }
 
 // The report stands, but the caller cannot have meant to give keys that decrypt nothing. A
@@ -195,7 +195,7 @@ void AddExposures(const Source& store, const source::Request& request,
   if (was_safe && result.answer() != analysis::Answer::kSafe) {
     const auto worst = std::ranges::find_if(result.findings, is_certain);
     result.next = worst == result.findings.end() ? std::optional<analysis::NextStep>()
-                  : worst->advice.empty()        ? reseal
+                  : worst->advice.empty() ? reseal
                                           : analysis::NextStep{worst->advice, worst->command};
   }
   if (found.diagnosis) {

@@ -50,7 +50,7 @@ bool HasOnlyDirectories(const std::string& path) {
 
 std::vector<std::string> TakeOutEmptyStores(std::vector<source::Source>& stores) {
   using source::Kind;
-  const bool has_streams = std::ranges::count(stores, Kind::kJetStream, &source::Source::kind) > 0;
+  const bool has_streams = std::ranges::contains(stores, Kind::kJetStream, &source::Source::kind);
   std::vector<std::string> notes;
   std::vector<source::Source> rest;
   for (source::Source& store : stores) {

@@ -150,7 +150,7 @@ void RecoveredSource::KeepChosenStreams() {
       std::erase_if(report_.streams, [&](const rescue::Rescued& it) { return !IsChosen(it.name); });
   std::erase_if(report_.judgement.carried_over, [&](const analysis::Finding& finding) {
     return !finding.stream.empty() && !finding.folder.empty() &&
-           finding.folder.find("_js_/") == std::string::npos && !IsChosen(finding.stream);
+           !finding.folder.contains("_js_/") && !IsChosen(finding.stream);
   });
   if (others == 0) return;
   report_.notes.push_back("The source has " + Counted(others, "other stream") +

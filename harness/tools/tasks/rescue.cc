@@ -52,7 +52,7 @@ void PreferKeyOfNode(const std::vector<keys::GivenKey>& keys, stores::NamedKeys&
   }
   // A node in a rotation has data under both of its keys.
   std::stable_partition(configured.begin(), configured.end(),
-                        [&](const auto& it) { return std::ranges::count(previous, it.key) == 0; });
+                        [&](const auto& it) { return !std::ranges::contains(previous, it.key); });
   if (!configured.empty()) standing = std::move(configured);
 }
 

@@ -95,7 +95,7 @@ Scenario GeneratedWorkload(uint64_t seed, const driver::TargetInfo& target) {
 }
 
 Scenario Prepared(Scenario workload) {
-  bool is_tested = std::ranges::count(workload.steps, kCrashFrom, &scenario::Step::label) == 0;
+  bool is_tested = !std::ranges::contains(workload.steps, kCrashFrom, &scenario::Step::label);
   bool runs = false;
   for (const scenario::Step& step : std::exchange(workload.steps, {})) {
     is_tested = is_tested || step.label == kCrashFrom;

@@ -124,7 +124,7 @@ constexpr ChannelStep kChannelSteps[] = {
 
 Vocabulary ChannelVocabulary(const driver::TargetInfo& target, bool is_cluster) {
   const auto can = [&](const char* need) {
-    return need == nullptr || std::ranges::count(target.capabilities, need) > 0;
+    return need == nullptr || std::ranges::contains(target.capabilities, need);
   };
   Vocabulary words;
   words.histories_per_store = 90;  // NATS Streaming allows 100 channels by default.

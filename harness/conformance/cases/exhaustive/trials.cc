@@ -119,7 +119,7 @@ class TrialMaker {
   }
 
  private:
-  bool Can(const char* need) const { return std::ranges::count(target_.capabilities, need) > 0; }
+  bool Can(const char* need) const { return std::ranges::contains(target_.capabilities, need); }
 
   // An own format uses its default cipher, unless the trial is about ciphers.
   scenario::Settings SettingsOf(Keying keying, bool switches) const {

@@ -175,7 +175,7 @@ class NodeFaultBuilder {
   void Damage(const std::string& node) {
     Add(Chance(random_, 50) ? scenario::Action(scenario::Stop{}) : scenario::Kill{}, node);
     const std::string file = AnyFile();
-    const bool is_long = file.ends_with(".blk") || file.find("/msgs.") != std::string::npos;
+    const bool is_long = file.ends_with(".blk") || file.contains("/msgs.");
     const uint64_t distance = 1 + random_.Below(is_long ? 30 : 4);
     std::vector<scenario::TamperOperation> operations = {
         scenario::RemoveFile{file}, scenario::Truncate{file, {}, distance},

@@ -255,7 +255,7 @@ void StreamScript::DefineConsumer(const std::string& name) {
 void StreamScript::Consume() {
   using Reply = scenario::AckFetched::Reply;
   const std::string name = OneIn(3) ? "second" : "first";
-  if (std::ranges::count(consumers_, name) == 0) {
+  if (!std::ranges::contains(consumers_, name)) {
     consumers_.push_back(name);
     return DefineConsumer(name);
   }

@@ -251,7 +251,7 @@ class ClusterWriter {
 
 std::optional<Scenario> InCluster(Scenario history, ClusterFault fault, size_t position,
                                   const std::vector<std::string>& capabilities) {
-  const auto can = [&](const char* name) { return std::ranges::count(capabilities, name) > 0; };
+  const auto can = [&](const char* name) { return std::ranges::contains(capabilities, name); };
   const auto needs = [&](const char* name) { return scenario::HasNeeded(history, name); };
   if (!can("nodes") || needs("clock") || needs("cluster") ||
       (fault == ClusterFault::kEmptyDisk && can(scenario::kNeedsSql)) ||

@@ -8,7 +8,7 @@ namespace atrest::suite {
 
 verdict::Evidence EvidenceFor(const std::vector<std::string>& capabilities) {
   using verdict::Evidence;
-  const bool is_jetstream = std::ranges::count(capabilities, scenario::kNeedsJetstream) > 0;
+  const bool is_jetstream = std::ranges::contains(capabilities, scenario::kNeedsJetstream);
   if (scenario::HasOwnFormat(capabilities) && !is_jetstream) return Evidence::kOwnFormat;
   return is_jetstream ? Evidence::kJetstream : Evidence::kStreaming;
 }
@@ -17,8 +17,8 @@ const RowNeed* NeedServedBy(const std::string& id, const ScorecardRules& rules, 
   for (const ScorecardRow& row : rules.rows) {
     for (const RowNeed& need : row.needs) {
       if (need.target != verdict::Evidence::kOwnFormat) continue;
-      if (std::ranges::count(need.scenarios, id) > 0 ||
-          (ciphers < 2 && std::ranges::count(need.otherwise, id) > 0))
+      if (std::ranges::contains(need.scenarios, id) ||
+          (ciphers < 2 && std::ranges::contains(need.otherwise, id)))
         return &need;
     }
   }

@@ -35,8 +35,7 @@ std::string RequirementOf(const Finding& finding) {
 
 std::string SymptomOf(const Finding& finding) {
   std::string word = finding.symptom.empty() ? "other" : ToLower(finding.symptom);
-  std::ranges::replace_if(
-      word, [](char c) { return c == ' ' || c == ','; }, '_');
+  std::ranges::replace_if(word, [](char c) { return c == ' ' || c == ','; }, '_');
   return report::Printable(word);
 }
 
@@ -99,12 +98,12 @@ Result<FactPattern> FactPattern::Parse(const std::string& text) {
   FactPattern pattern;
   std::istringstream words(text);
   std::string effects;
-  if (!(words >> pattern.requirement_ >> effects) || effects.find('=') != std::string::npos)
+  if (!(words >> pattern.requirement_ >> effects) || effects.contains('='))
     return Status(Code::kInvalid, "a requirement and an effect must come before the other facts");
   pattern.effects_ = ItemsOf(ToLower(effects));
   for (std::string name; std::getline(words >> std::ws, name, '=');) {
     name = ToLower(name);
-    if (std::ranges::count(kFactNames, name) == 0)
+    if (!std::ranges::contains(kFactNames, name))
       return Status(Code::kInvalid, "there is no fact \"" + report::Printable(name) + '"');
     std::string value;
     if (words.peek() == ' ' || !(words >> std::quoted(value)))

@@ -46,7 +46,7 @@ bool IsPreRelease(const Release& build) {
   const std::string suffix = ToLower(build.name.substr(dash + 1));
   const std::string word = suffix.substr(0, suffix.find_first_of("0123456789.-"));
   constexpr std::string_view kWords[] = {"alpha", "beta", "dev", "pre", "preview", "rc"};
-  return std::ranges::count(kWords, word) > 0;
+  return std::ranges::contains(kWords, word);
 }
 
 }  // namespace

@@ -49,7 +49,7 @@ std::string NewAnchor(JsonCursor& object, const std::vector<Entry>& earlier) {
   const std::string id = object.Need("id").Text();
   if (id.empty() || id.find_first_not_of(kAnchorCharacters) != std::string::npos)
     object.Fail("an id consists of lower-case letters, digits and hyphens");
-  if (std::ranges::count(earlier, id, &Entry::id) > 0)
+  if (std::ranges::contains(earlier, id, &Entry::id))
     object.Fail("the id " + id + " is given twice");
   return id;
 }
@@ -221,7 +221,7 @@ size_t ScorecardRules::RowOfScenario(const std::string& id,
   const std::string original = OriginalOf(id);
   for (size_t row = 0; row < rows.size(); ++row) {
     const auto owns = [&](const RowNeed& need) {
-      return need.owns_scenarios && std::ranges::count(need.any, original) > 0;
+      return need.owns_scenarios && std::ranges::contains(need.any, original);
     };
     if (std::ranges::any_of(rows[row].needs, owns)) return row;
     for (const std::string& pattern : rows[row].scenarios) {

@@ -123,13 +123,13 @@ struct ScorecardRules {
   // The defect that the reason of a list's entry refers to; null if there is none.
   const Defect* DefectOf(const std::string& reason) const;
 
-  std::vector<ScorecardRow> rows;
+  std::vector<ScorecardRow> rows = {};
   std::vector<Defect> defects;
   // The caller sets the remaining members.
-  std::map<std::string, size_t> scenario_rows;      // Of the whole suite, by the scenarios' ids.
-  std::set<size_t> asked_rows;                      // Empty unless the user has named only rows.
-  std::string page = std::string("docs/") + kPage;  // The page of defects, as it is printed.
-  std::string page_url = page;                      // The same for a link in HTML.
+  std::map<std::string, size_t> scenario_rows = {};  // Of the whole suite, by the scenarios' ids.
+  std::set<size_t> asked_rows = {};                  // Empty unless the user has named only rows.
+  std::string page = std::string("docs/") + kPage;   // The page of defects, as it is printed.
+  std::string page_url = page;                       // The same for a link in HTML.
 };
 
 }  // namespace atrest::suite

@@ -49,7 +49,7 @@ uint64_t CostOfWorkload(const scenario::Scenario& workload) {
   const auto encryption = [](const scenario::Settings& it) {
     return std::tie(it.key_option, it.key_variable, it.cipher, it.encrypt);
   };
-  bool is_crashed = std::ranges::count(workload.steps, "crash-from", &scenario::Step::label) == 0;
+  bool is_crashed = !std::ranges::contains(workload.steps, "crash-from", &scenario::Step::label);
   const scenario::Settings* before = nullptr;
   for (const scenario::Step& step : workload.steps) {
     is_crashed = is_crashed || step.label == "crash-from";

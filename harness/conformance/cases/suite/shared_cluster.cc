@@ -74,7 +74,7 @@ std::string TreatmentOfNodes(const Scenario& variant) {
 
 void AddMissing(const std::vector<std::string>& more, std::vector<std::string>& words) {
   for (const std::string& word : more) {
-    if (std::ranges::count(words, word) == 0) words.push_back(word);
+    if (!std::ranges::contains(words, word)) words.push_back(word);
   }
 }
 
@@ -142,7 +142,7 @@ std::optional<size_t> SharedCluster::OwnerOf(const verdict::Finding& finding) co
   std::string names = FileOf(finding) + finding.evidence;
   for (const verdict::Impact& impact : finding.impacts) names += impact.stream;
   for (size_t member = 0; member < members_; ++member) {
-    if (names.find(AccountOfSharer(member)) != std::string::npos) return member;
+    if (names.contains(AccountOfSharer(member))) return member;
   }
   return finding.step < owners_.size() ? owners_[finding.step] : std::nullopt;
 }

@@ -27,7 +27,7 @@ std::vector<JsonCursor> ItemsOf(JsonCursor& object, const char* name) {
 
 void AddFinding(const JsonCursor& item, DefectForm& form) {
   const std::string text = item.Text();
-  if (text.find(' ') != std::string::npos) {
+  if (text.contains(' ')) {
     auto pattern = FactPattern::Parse(text);
     if (!pattern.ok()) item.Fail(pattern.status().message());
     return form.failures.push_back(std::move(pattern).value());

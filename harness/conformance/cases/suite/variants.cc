@@ -134,7 +134,7 @@ std::optional<Scenario> ClusterVariant(const Scenario& original, const MarkArgum
 
 std::optional<Scenario> KillVariant(const Scenario& original, const MarkArguments& arguments,
                                     const VariantTarget& target) {
-  if (!arguments.word.empty() || std::ranges::count(target.capabilities, "kill") == 0) return {};
+  if (!arguments.word.empty() || !std::ranges::contains(target.capabilities, "kill")) return {};
   return WithKills(original, arguments.position);
 }
 
@@ -257,7 +257,7 @@ bool HasValidMarks(const std::string& id) {
     if (name == kModeMark || name == kKeyMark) return false;
     const std::string word = ArgumentsOfMark(mark).word;
     const auto is_fault = [&](const auto& it) { return name == "+cluster" && it.first == word; };
-    if (std::ranges::count(kTransformations, name, &Transformation::mark) == 0 ||
+    if (!std::ranges::contains(kTransformations, name, &Transformation::mark) ||
         (!word.empty() && std::ranges::none_of(kClusterFaults, is_fault)))
       return false;
   }

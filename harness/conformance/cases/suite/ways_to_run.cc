@@ -86,8 +86,7 @@ bool MakeKeysPlain(Scenario& variant) {
   std::set<std::string> after;
   for (auto& [name, key] : variant.keys) {
     before.insert(key);
-    std::ranges::replace_if(
-        key, [](unsigned char c) { return std::isalnum(c) == 0; }, '-');
+    std::ranges::replace_if(key, [](unsigned char c) { return std::isalnum(c) == 0; }, '-');
     if (!key.empty()) key.insert(0, "key-");
     after.insert(key);
   }

@@ -44,7 +44,7 @@ Checked ExecuteChecked(const scenario::Scenario& scenario, driver::Driver& targe
   if (options.oracles == ExecuteOptions::Oracles::kNone)
     return {ExecuteWith(scenario, target, suite, fixtures, options)};
   const bool undoes =
-      options.surveys || std::ranges::count(scenario.requirements, kRefusalRequirement) > 0;
+      options.surveys || std::ranges::contains(scenario.requirements, kRefusalRequirement);
   RefusalCheck refusal(scenario, /*may_sweep=*/options.surveys);
   RefusedChange change(scenario);
   Observers observers({options.observer, undoes ? &refusal : nullptr, &change});

@@ -14,8 +14,7 @@ namespace {
 
 bool DependsOnEncryption(const scenario::Step& step) {
   const auto* start = scenario::As<scenario::Start>(step.action);
-  if (start != nullptr)
-    return start->settings.config.value_or("").find("{key:") != std::string::npos;
+  if (start != nullptr) return start->settings.config.value_or("").contains("{key:");
   return scenario::Is<scenario::Tamper, scenario::Interrupt, scenario::UseGolden, scenario::Reload>(
       step.action);
 }

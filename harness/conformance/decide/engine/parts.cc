@@ -68,7 +68,7 @@ Sighting SightingIn(const Verdict& verdict, Finding finding, Members members) {
   Sighting sighting{std::move(finding), std::move(members), {}};
   for (const Finding& seen : verdict.survey) {
     const bool is_member = sighting.members.empty() ||
-                           std::ranges::count(sighting.members, seen.failed_case->subject) > 0;
+                           std::ranges::contains(sighting.members, seen.failed_case->subject);
     if (is_member && seen.cause == sighting.finding.cause) sighting.survey.push_back(seen);
   }
   return sighting;

@@ -37,7 +37,7 @@ class PartsTest : public testing::Test {
   }
 
   static bool Has(const Members& members, const char* name) {
-    return std::ranges::count(members, name) > 0;
+    return std::ranges::contains(members, name);
   }
 
   // The fault strikes in the first execution only.
@@ -55,7 +55,7 @@ class PartsTest : public testing::Test {
     verdict.survey = fault(members.empty() ? all_ : members);
     std::vector<Finding> first_of_each;
     for (const Finding& seen : verdict.survey) {
-      if (std::ranges::count(first_of_each, seen.cause, &Finding::cause) == 0)
+      if (!std::ranges::contains(first_of_each, seen.cause, &Finding::cause))
         first_of_each.push_back(seen);
     }
     return WithViolations(verdict, first_of_each);

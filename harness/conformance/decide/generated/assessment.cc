@@ -123,7 +123,7 @@ std::string KindOfHarm(const verdict::Finding& finding) {
 }
 
 bool HasImpact(const verdict::Finding& finding, verdict::Effect effect) {
-  return std::ranges::count(finding.impacts, effect, &verdict::Impact::effect) > 0;
+  return std::ranges::contains(finding.impacts, effect, &verdict::Impact::effect);
 }
 
 // SIZE_MAX if there is none.
@@ -187,7 +187,7 @@ std::vector<Deviation> HarmIn(const verdict::Verdict& verdict, const RecordedSte
     finding.step = std::min(finding.step, steps.size() - 1);
     Deviation deviation = WithEvidence({KindOfHarm(finding), verdict::Summary(finding), finding},
                                        verdict, steps, /*is_of_twin=*/twin == nullptr);
-    if (std::ranges::count(all, deviation.kind, &Deviation::kind) == 0)
+    if (!std::ranges::contains(all, deviation.kind, &Deviation::kind))
       all.push_back(std::move(deviation));
   }
   return all;

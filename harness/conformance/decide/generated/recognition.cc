@@ -88,7 +88,7 @@ void ConfirmByShrinking(const shrink::Bench& bench, const scenario::Scenario& sc
     // One defect often shows in several ways, and one answer settles them all.
     if (!match.needs_shrinking || question.when_shrunk.contains(match.defect->id)) continue;
     const shrink::Fingerprint fingerprint = FingerprintOf({observed, *finding});
-    if (std::ranges::count(tried, fingerprint) > 0) continue;
+    if (std::ranges::contains(tried, fingerprint)) continue;
     const auto shown = runner::DoApart(kConfirmingMs + case_ms, [&] {
       return DefectWhenShrunk(bench, scenario, record, fingerprint);
     });
@@ -123,7 +123,7 @@ verdict::Verdict VerdictOfSavedCase(const shrink::Bench& bench, const scenario::
   std::erase_if(verdict.findings, [&](const verdict::Finding& finding) {
     const bool is_harm =
         finding.suite == verdict::Suite::kConformance && policy::CountsOnce(finding);
-    return !is_harm && std::ranges::count(scenario.requirements, finding.requirement) == 0;
+    return !is_harm && !std::ranges::contains(scenario.requirements, finding.requirement);
   });
   const auto first = std::ranges::find(verdict.findings, "", &verdict::Finding::known);
   if (first == verdict.findings.end() || verdict.kind == Kind::kCrashed) return verdict;

@@ -202,7 +202,7 @@ void KeepHarm(const Attempt& replaced, size_t attempts, const Mode& mode,
     if (!failure.is_violation() || !CountsOnce(failure.finding()) ||
         std::ranges::any_of(FailuresOf(verdict), is_same))
       continue;
-    if (may_be_late && std::ranges::count(verdict.unchecked, kUnconfirmedLoss) == 0)
+    if (may_be_late && !std::ranges::contains(verdict.unchecked, kUnconfirmedLoss))
       verdict.unchecked.emplace_back(kUnconfirmedLoss);
     if (may_be_late && mode.is_campaign) continue;
     verdict::Finding& kept = verdict.findings.emplace_back(failure.finding());

@@ -23,7 +23,7 @@ struct Grounds {
 
 bool IsInPassing(const Failure& failure, const Question& question) {
   return !failure.is_primary() &&
-         std::ranges::count(question.cited, failure.finding().requirement) == 0;
+         !std::ranges::contains(question.cited, failure.finding().requirement);
 }
 
 bool IsDisputed(const Failure& failure, const Mode& /*mode*/) {

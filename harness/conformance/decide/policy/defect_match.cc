@@ -125,10 +125,10 @@ struct FindingPart {
 };
 
 bool Describes(const DefectForm& form, const FindingPart& part) {
-  if (std::ranges::count(form.effects, part.impact.effect) > 0) return true;
+  if (std::ranges::contains(form.effects, part.impact.effect)) return true;
   if (part.impact.effect != Effect::kNone) return false;
   const Finding& finding = part.finding;
-  return std::ranges::count(form.requirements, finding.requirement) > 0 ||
+  return std::ranges::contains(form.requirements, finding.requirement) ||
          std::ranges::any_of(form.failures, [&](const suite::FactPattern& pattern) {
            return pattern.Matches(finding, {.any_further_effect = true});
          });
@@ -144,7 +144,7 @@ std::pair<bool, size_t> PrecisionOf(const DefectForm& form) {
 bool DestroysStream(const FindingPart& part) {
   return part.form != nullptr && part.impact.effect != Effect::kStreamUnavailable &&
          part.impact.facts.empty() &&
-         std::ranges::count(part.form->harm, std::vector{Bound::kStream}) > 0;
+         std::ranges::contains(part.form->harm, std::vector{Bound::kStream});
 }
 
 class DefectMatcher {

@@ -102,6 +102,7 @@ class AcceptedHarm {
 
   std::vector<std::string> Clauses() const {
     std::vector<suite::DefectCost> costs;
+    costs.reserve(defects_.size());
     for (const suite::Defect* defect : defects_) costs.push_back(defect->cost);
     std::vector<std::string> clauses = ClausesOfDefects(costs);
     if (!others_.empty()) {

@@ -161,7 +161,7 @@ bool MayAcceptBySignature(const Failure& failure, const Lists& lists) {
   const std::string& defect = failure.finding().defect;
   const DefectRecord& record = IsLeftToRegister(lists) ? lists.unmeasured->record : lists.record;
   return lists.known && !lists.rejected.contains(defect) &&
-         std::ranges::count(record.Present(), defect, &suite::Defect::id) > 0;
+         std::ranges::contains(record.Present(), defect, &suite::Defect::id);
 }
 
 Verdict WithFacts(Verdict verdict, const Lists& lists, const Question& question) {

@@ -25,7 +25,7 @@ using Kind = ListEntry::Kind;
 using Reach = suite::FactPattern::Reach;
 
 bool Cites(const Failure& failure) {
-  return std::ranges::count(failure.verdict().requirements, failure.finding().requirement) > 0;
+  return std::ranges::contains(failure.verdict().requirements, failure.finding().requirement);
 }
 
 // A failure is certain only if the scenario is about it, and has shown it in every attempt.
@@ -185,8 +185,8 @@ class KnownFailures::Updater {
       // Which scenario shows a weakness of a Raft log depends on the elections.
       const verdict::Finding& finding = failure.finding();
       const bool is_widespread =
-          in_passing.size() >= kWidespread || (finding.suite == verdict::Suite::kHardening &&
-                                               finding.file.find("/_js_/") != std::string::npos);
+          in_passing.size() >= kWidespread ||
+          (finding.suite == verdict::Suite::kHardening && finding.file.contains("/_js_/"));
       const bool is_for_all = is_widespread && MayBeListedForAll(failure);
       if (list_.Find(failure) != nullptr) continue;
       Insert(EntryFor(failure, is_for_all ? ListEntry::kAnyScenario : failure.verdict().scenario,

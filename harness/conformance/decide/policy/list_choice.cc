@@ -100,7 +100,7 @@ class ListChooser {
   std::set<std::string> ForeignDefects(const suite::PlaceOfBuild& place,
                                        const nats::Release& release,
                                        std::vector<nats::Release> nearer) const {
-    const bool is_neighbour = std::ranges::count(place.neighbours(), release) > 0;
+    const bool is_neighbour = std::ranges::contains(place.neighbours(), release);
     std::ranges::copy(place.neighbours(), std::back_inserter(nearer));
     std::set<std::string> foreign;
     for (const suite::Defect& defect : rules_.defects) {
@@ -219,7 +219,7 @@ class ListChooser {
   // choice, so its kind of server decides. An adapter is no release of any server.
   std::string ShippedTarget() {
     const std::string& target = request_.target;
-    if (std::ranges::count(info().capabilities, scenario::kNeedsJetstream) > 0) return "jetstream";
+    if (std::ranges::contains(info().capabilities, scenario::kNeedsJetstream)) return "jetstream";
     if (!request_.is_target_file(target) && !target.starts_with("attach:")) return target;
     return ListNameOf(info().is_reference ? "reference" : "nats-streaming-server",
                       scenario::DatabaseAmong(info().capabilities));
@@ -317,7 +317,7 @@ class ListChooser {
     std::vector<const suite::Defect*> present = lists_.record.Present();
     std::erase_if(present, [&](const auto* one) { return lists_.rejected.contains(one->id); });
     const auto is_absent = [&](const verdict::ListedFailure& entry) {
-      return std::ranges::count(present, entry.defect, &suite::Defect::id) == 0;
+      return !std::ranges::contains(present, entry.defect, &suite::Defect::id);
     };
     // A supplied list also has what an older server leaves behind in an upgrade.
     if (lists_.known && lists_.known->origin() != Origin::kUser) {

@@ -111,7 +111,7 @@ bool ListEntry::Matches(const Failure& failure, suite::FactPattern::Latitude lat
   // A scenario that cites the requirement shows a case in which the server meets it. If an entry
   // for any scenario applied there too, nothing would notice that the defect has become worse.
   if (scenarios == kAnyScenario &&
-      std::ranges::count(verdict.requirements, failure.finding().requirement) > 0)
+      std::ranges::contains(verdict.requirements, failure.finding().requirement))
     return false;
   latitude.any_extent = latitude.any_extent && kind == Kind::kCertain;
   if (!facts || failure.finding().lacks_facts) return MatchesQuotation(*this, failure);

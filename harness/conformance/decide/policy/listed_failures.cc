@@ -85,7 +85,7 @@ ListedFailures WithReproducers(const ListedFailures& entries,
     }
   }
   for (const suite::Defect* defect : unlisted) {
-    if (std::ranges::count(entries, defect->id, &ListedFailure::defect) == 0)
+    if (!std::ranges::contains(entries, defect->id, &ListedFailure::defect))
       add_reproducers(*defect, "");
   }
   return {listed.begin(), listed.end()};

@@ -91,7 +91,7 @@ void CheckLossForm(const suite::Defect& defect, const suite::DefectForm& form, E
     EXPECT_FALSE(applies && own.Beyond(bounds.front()).Matches()) << NameOf(bounds.front());
   }
   for (const auto& other : verdict::kEffects) {
-    const bool is_listed = std::ranges::count(form.effects, other.value) > 0;
+    const bool is_listed = std::ranges::contains(form.effects, other.value);
     EXPECT_TRUE(is_listed || !own.With(other.value).Matches()) << other.name;
   }
   for (const suite::Condition& condition : form.history) {

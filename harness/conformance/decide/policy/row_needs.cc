@@ -40,13 +40,13 @@ std::optional<EvidenceGap> GapOfScenarios(const std::vector<std::string>& ids,
   std::vector<EvidenceGap> gaps;
   bool has_some = false;
   for (const verdict::Verdict& verdict : verdicts) {
-    if (std::ranges::count(ids, suite::OriginalOf(verdict.scenario)) == 0) continue;
+    if (!std::ranges::contains(ids, suite::OriginalOf(verdict.scenario))) continue;
     const auto gap = GapOfVerdict(verdict);
     if (gap) gaps.push_back(*gap);
     has_some = has_some || !gap;
   }
   for (const std::string& id : ids) {
-    if (std::ranges::count(verdicts, id, &verdict::Verdict::scenario) > 0) continue;
+    if (std::ranges::contains(verdicts, id, &verdict::Verdict::scenario)) continue;
     gaps.push_back({GapCause::kNotRun,
                     suite::IsWorkload(id) ? "only a whole run with --ci has all the crash workloads"
                                           : id + " was not run"});
@@ -88,9 +88,8 @@ bool LacksSighting(const suite::RowNeed& need, const verdict::RunSummary& summar
 // A run that has left out a part of the row says so already.
 void AddMissingSightings(const suite::ScorecardRow& row, const verdict::RunSummary& summary,
                          RowSupport& support) {
-  const bool is_partial =
-      summary.evidence == verdict::Evidence::kOwnFormat &&
-      std::ranges::count(support.gaps, GapCause::kNotRun, &EvidenceGap::why) > 0;
+  const bool is_partial = summary.evidence == verdict::Evidence::kOwnFormat &&
+                          std::ranges::contains(support.gaps, GapCause::kNotRun, &EvidenceGap::why);
   if (!support.has_some || is_partial) return;
   for (const suite::RowNeed& need : row.needs) {
     if (!LacksSighting(need, summary)) continue;

@@ -91,7 +91,7 @@ struct RandomRun {
       env::PosixFileSystem files;
       return suite::ScorecardRules::Load(files, ".").value();
     }();
-    return std::ranges::count(ScoreOf(Judged(), kRules).rows, RowResult::kFails, &Row::result) > 0;
+    return std::ranges::contains(ScoreOf(Judged(), kRules).rows, RowResult::kFails, &Row::result);
   }
 };
 

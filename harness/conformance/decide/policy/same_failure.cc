@@ -188,7 +188,7 @@ bool FailureComparison::IsInOther(const Finding& finding) const {
     // The server's timers decide in which step a file is written.
     if (finding.oracle == verdict::Oracle::kDisk && !verdict::HasEffect(finding))
       return !steps.empty();
-    if (std::ranges::count(steps, finding.step) == 0) return false;
+    if (!std::ranges::contains(steps, finding.step)) return false;
     // What was gone earlier says nothing about this step, unless each step has its own store.
     const bool has_own_store = finding.crash || finding.oracle == verdict::Oracle::kExperiment;
     return has_own_store ||

@@ -28,7 +28,7 @@ class UnmeasuredTest : public testing::Test {
     return Chosen(RequestFor(version, file));
   }
   static bool MayHave(const Lists& lists, const std::string& id) {
-    return std::ranges::count(lists.record.Present(), id, &suite::Defect::id) > 0;
+    return std::ranges::contains(lists.record.Present(), id, &suite::Defect::id);
   }
   // Only the lists of 2.9 and 2.10 have this failure, which is js-20.
   static bool AcceptsLossInCluster(const Lists& lists) {
@@ -93,7 +93,7 @@ TEST_F(UnmeasuredTest, GeneratedCasesFollowTheSameRanges) {
   const auto has = [&](const std::string& version, const std::string& older, const char* id) {
     DefectRecord record = policy::RecordOf(RequestFor(version), rules_, suite_, files_).value();
     if (!older.empty()) record.AddRelease(older);
-    return std::ranges::count(record.Present(), id, &suite::Defect::id) > 0;
+    return std::ranges::contains(record.Present(), id, &suite::Defect::id);
   };
   EXPECT_TRUE(has("2.11.11", "", "js-22"));
   EXPECT_FALSE(has("2.11.18", "", "js-22"));

@@ -14,7 +14,7 @@ namespace atrest::driver {
 Status CheckSecuredStart(TargetFile target) {
   const TargetSecurity& security = SecurityOf(target);
   const auto has = [&](const char* store) {
-    return std::ranges::count(target.capabilities, store) > 0;
+    return std::ranges::contains(target.capabilities, store);
   };
   if (!security.is_secured || !(has("memory") || (has("file") && target.database.empty())))
     return {};

@@ -36,7 +36,7 @@ class RunRecorder : public runner::StepObserver {
       : workload_(workload),
         suite_(suite),
         ledger_(Ledger::For(workload)),
-        is_tested_(std::ranges::count(workload.steps, kCrashFrom, &scenario::Step::label) == 0) {}
+        is_tested_(!std::ranges::contains(workload.steps, kCrashFrom, &scenario::Step::label)) {}
 
   Status Before(size_t index, driver::Driver& driver) override {
     const scenario::Step& step = workload_.steps[index];

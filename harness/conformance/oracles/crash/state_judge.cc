@@ -72,7 +72,7 @@ bool HoldsAnyOf(const Owed& held, const Symptom& symptom) {
   const auto stream = held.find(symptom.stream);
   return stream != held.end() &&
          std::ranges::any_of(stream->second.messages, [&](const auto& message) {
-           return std::ranges::count(symptom.lost, message.second) > 0;
+           return std::ranges::contains(symptom.lost, message.second);
          });
 }
 
@@ -184,7 +184,7 @@ Result<StateJudge::ControlResult> StateJudge::TryControl(const Image& store, con
       repeated = SymptomsOf(again.recovery, owed, plan_.candidates);
   }
   for (const Symptom& symptom : symptoms) {
-    const bool is_steady = std::ranges::count(repeated, symptom.kind, &Symptom::kind) > 0;
+    const bool is_steady = std::ranges::contains(repeated, symptom.kind, &Symptom::kind);
     (is_steady ? result.steady : result.sporadic).push_back(symptom);
     if (symptom.stream.empty()) {
       excused_.everything = true;

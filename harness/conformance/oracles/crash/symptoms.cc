@@ -215,7 +215,7 @@ void JudgeBackground(const Recovery& recovery, const std::string& key,
 void JudgeNumbers(const Recovery& recovery, const std::string& key,
                   std::vector<Symptom>& symptoms) {
   for (const verdict::StreamReading& reading : recovery.readings.at(key)) {
-    if (!reading.is_whole || std::ranges::count(symptoms, key, &Symptom::stream) > 0) continue;
+    if (!reading.is_whole || std::ranges::contains(symptoms, key, &Symptom::stream)) continue;
     const std::vector<oracle::Objection> found = oracle::ContradictionsIn(reading, key);
     if (found.empty()) continue;
     const verdict::Impact& impact = found.front().impacts.front();

@@ -20,7 +20,7 @@ constexpr char kCopiedStore[] = "/store";
 bool CanCopyStore(const driver::TargetInfo& target) {
   return !scenario::HasOwnFormat(target.capabilities) &&
          scenario::DatabaseAmong(target.capabilities).empty() &&
-         std::ranges::count(target.capabilities, "clock") == 0;
+         !std::ranges::contains(target.capabilities, "clock");
 }
 
 // Those of the directory and of all that is in it. The files of a target inside atrest have none.

@@ -20,7 +20,7 @@ std::vector<Impact> MissingBlocks(const oracle::JetstreamModel& model,
   std::vector<Impact> impacts;
   for (const auto& [path, size] : expectation.sizes) {
     if (!size || !path.ends_with(".blk") ||
-        std::ranges::count(disk.sizes, path, &std::pair<std::string, uint64_t>::first) > 0)
+        std::ranges::contains(disk.sizes, path, &std::pair<std::string, uint64_t>::first))
       continue;
     const std::string stream = scenario::OwnerOfFile(path).stream;
     const auto same = std::ranges::find(impacts, stream, &Impact::stream);

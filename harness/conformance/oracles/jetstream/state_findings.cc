@@ -92,7 +92,7 @@ std::vector<Found> StateFindings::Take() {
   std::erase_if(held_, [&](const Found& found) { return FollowsFrom(harm_, found.finding); });
   for (Found& found : held_) {
     verdict::Finding& finding = found.finding;
-    if (std::ranges::count(harm_, finding.impacts.front().stream, &Impact::stream) > 0 &&
+    if (std::ranges::contains(harm_, finding.impacts.front().stream, &Impact::stream) &&
         !MayBeConsequence(finding.check))
       finding.check = Check::kHiddenHarm;
   }

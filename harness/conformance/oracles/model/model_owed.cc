@@ -17,7 +17,7 @@ void Model::NoteLimits(const scenario::Settings& settings) {
     return argument.starts_with("-m") || argument.starts_with("--m");
   };
   has_unknown_limits_ = has_unknown_limits_ || std::ranges::any_of(settings.arguments, is_limit) ||
-                        settings.config.value_or("").find("limits") != std::string::npos;
+                        settings.config.value_or("").contains("limits");
 }
 
 // A limit removes the oldest messages. Stores count a record differently, but none this generously.

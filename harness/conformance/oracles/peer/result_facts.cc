@@ -23,7 +23,7 @@ std::string SearchedPartOf(const std::string& payload) {
 
 bool IsPartOfAny(const std::string& bytes, const std::set<std::string>& payloads) {
   return payloads.contains(bytes) || std::ranges::any_of(payloads, [&](const std::string& payload) {
-           return payload.find(bytes) != std::string::npos;
+           return payload.contains(bytes);
          });
 }
 

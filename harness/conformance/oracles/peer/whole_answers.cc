@@ -21,7 +21,7 @@ bool IsMaskedMember(const std::string& name) {
   constexpr std::string_view kMasked[] = {
       "ts",     "created",         "first_ts",    "last_ts",      "active",
       "leader", "pause_remaining", "last_active", "leader_since", "deliver_subject"};
-  return name.starts_with("_nats.") || std::ranges::count(kMasked, name) > 0;
+  return name.starts_with("_nats.") || std::ranges::contains(kMasked, name);
 }
 
 void AddMembers(const nlohmann::json& value, const std::string& path, Members& members) {
@@ -53,7 +53,7 @@ bool IsOptionalMember(const std::string& path) {
   constexpr std::string_view kOptional[] = {"state.deleted",   "state.num_deleted",
                                             "state.subjects",  "state.num_subjects",
                                             "state.lost.msgs", "state.lost.bytes"};
-  return std::ranges::count(kOptional, path) > 0;
+  return std::ranges::contains(kOptional, path);
 }
 
 // These answers describe a moment of the server's background work.

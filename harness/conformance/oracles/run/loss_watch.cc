@@ -28,7 +28,7 @@ bool DependsOnTime(const scenario::Scenario& scenario, const std::string& stream
 
 bool UsesConsumer(const scenario::Action& action, const std::string& consumer) {
   if (const auto* overlap = scenario::As<scenario::Overlap>(action))
-    return std::ranges::count(overlap->readers, consumer, &scenario::Overlap::Reader::consumer) > 0;
+    return std::ranges::contains(overlap->readers, consumer, &scenario::Overlap::Reader::consumer);
   const auto names_it = [&](const auto& step) {
     if constexpr (requires { step.consumer; }) return step.consumer == consumer;
     return false;

@@ -62,7 +62,7 @@ Status RefusedChange::After(size_t index, const scenario::Step& step,
 
 Result<bool> RefusedChange::IsAcceptedAlone(const driver::DriverFactory& make_driver) const {
   ATREST_ASSIGN(const auto single, make_driver({}));
-  if (std::ranges::count(single->Info().capabilities, "file") == 0) return false;
+  if (!std::ranges::contains(single->Info().capabilities, "file")) return false;
   for (const scenario::Action& action : history_) {
     ATREST_ASSIGN(const auto seen, driver::Do(*single, action, scenario_.keys));
     ATREST_TRY(CheckAnswered(action, seen.outcome));

@@ -25,7 +25,7 @@ void DurableLedger::Adopt(const scenario::KnownDurable& known) {
   Durable& durable = durables_[{known.channel, known.owner, known.name, known.is_group}];
   durable.exists = durable.is_saved = true;
   for (uint64_t sequence = 1; sequence <= known.last_sent; ++sequence) {
-    if (std::ranges::count(known.pending, sequence) == 0) durable.saved.insert(sequence);
+    if (!std::ranges::contains(known.pending, sequence)) durable.saved.insert(sequence);
   }
   durable.sent = durable.saved;
 }

@@ -33,11 +33,9 @@ bool WasSent(const std::string& payload, const scenario::Scenario& scenario) {
   return std::ranges::any_of(scenario.steps, [&](const scenario::Step& step) {
     const auto* request = scenario::As<scenario::Request>(step.action);
     const auto* raw = scenario::As<scenario::Raw>(step.action);
-    const auto has_it = [&](const auto& it) {
-      return std::ranges::count(it.payloads, payload) > 0;
-    };
-    return (request != nullptr && request->payload.find(payload) != std::string::npos) ||
-           (raw != nullptr && raw->bytes.find(payload) != std::string::npos) ||
+    const auto has_it = [&](const auto& it) { return std::ranges::contains(it.payloads, payload); };
+    return (request != nullptr && request->payload.contains(payload)) ||
+           (raw != nullptr && raw->bytes.contains(payload)) ||
            std::ranges::any_of(scenario::PublishesOf(step.action), has_it);
   });
 }
@@ -78,7 +76,7 @@ class DeliveryHarm {
     return std::any_of(steps, steps + static_cast<std::ptrdiff_t>(course_.step),
                        [&](const auto& it) {
                          const auto* ack = scenario::As<scenario::Ack>(it.action);
-                         return ack != nullptr && std::ranges::count(ack->sequences, sequence) > 0;
+                         return ack != nullptr && std::ranges::contains(ack->sequences, sequence);
                        });
   }
 
@@ -109,7 +107,7 @@ class DeliveryHarm {
   bool IsLost(const scenario::ExpectedDelivery& one) const {
     const auto* bytes = std::get_if<std::string>(&one.payload);
     if (bytes == nullptr || !WasPublished(one.sequence, *bytes) ||
-        std::ranges::count(seen_.deliveries, one.sequence, &verdict::Delivery::sequence) > 0)
+        std::ranges::contains(seen_.deliveries, one.sequence, &verdict::Delivery::sequence))
       return false;
     const bool is_reported = course_.has_warned || !seen_.error.empty();
     if (state_.nodes().RunsWithWrongKey() || (state_.latitude().is_damaged && is_reported) ||
@@ -187,7 +185,7 @@ void AddEntries(const Expectation& exact, const verdict::Disk& disk, const Cours
     if (!expected.is_there || expected.is_freed || !IsEncrypted(expected)) continue;
     const auto entry = std::ranges::find_if(disk.entries, [&](const verdict::DiskLogEntry& one) {
       return !one.is_freed && one.channel == expected.channel &&
-             std::ranges::count(one.sequences, expected.sequence) > 0;
+             std::ranges::contains(one.sequences, expected.sequence);
     });
     const auto is_closed = [](const verdict::DiskLogEntry& one) {
       return !one.is_freed && !one.cipher.empty() && one.opened_by.empty();
@@ -262,7 +260,7 @@ Expectation WithRewrittenLog(Expectation exact, const verdict::Observation& seen
   const auto find = [&](const scenario::ExpectedLogEntry& expected) {
     return std::ranges::find_if(disk->entries, [&](const verdict::DiskLogEntry& entry) {
       return entry.is_freed == expected.is_freed && entry.channel == expected.channel &&
-             std::ranges::count(entry.sequences, expected.sequence) > 0;
+             std::ranges::contains(entry.sequences, expected.sequence);
     });
   };
   std::erase_if(exact.entries, [&](const scenario::ExpectedLogEntry& expected) {

@@ -66,8 +66,8 @@ bool WipesNode(const scenario::Action& action) {
 
 // A read would show the deletion too, but it creates the channel anew on every node.
 bool LogsDeletion(const verdict::Observation& seen, const std::string& channel) {
-  return std::ranges::count(seen.log, "Channel \"" + channel + "\" has been deleted",
-                            &verdict::LogLine::text) > 0;
+  return std::ranges::contains(seen.log, "Channel \"" + channel + "\" has been deleted",
+                               &verdict::LogLine::text);
 }
 
 }  // namespace
@@ -216,7 +216,7 @@ void KeptState::Start(const scenario::Settings& settings, const verdict::Observa
     NoteCause(before, node);
   }
   latitude_.may_refuse_start = latitude_.may_refuse_start || may_refuse;
-  const bool has_opened = std::ranges::count(accepted_, settings) > 0;
+  const bool has_opened = std::ranges::contains(accepted_, settings);
   latitude_.must_start = !latitude_.may_refuse_start && has_data && has_opened;
   if (started.ok && !has_opened) accepted_.push_back(settings);
   // The model of the documentation knows what else a store with its own format may refuse.
@@ -340,7 +340,7 @@ void KeptState::Publish(const scenario::Publish& publish, const verdict::Publish
   std::vector<std::optional<KeyId>> keys;
   for (const NodeKey& node : nodes_.all())
     keys.push_back(node.runs ? std::optional(node.key) : std::nullopt);
-  const bool is_plaintext = std::ranges::count(keys, std::optional(kWithoutKey)) > 0;
+  const bool is_plaintext = std::ranges::contains(keys, std::optional(kWithoutKey));
   for (size_t i = 0; i < std::min<size_t>(published.acked, publish.payloads.size()); ++i) {
     const std::string& payload = publish.payloads[i];
     if (!channel.has_unknown_end)

@@ -94,7 +94,7 @@ std::vector<std::string> NamedPayloads(const Transcript& transcript,
   std::vector<std::string> lines;
   const auto add = [&](const std::string& stream, uint64_t sequence) {
     std::string line = messages.LineOf(stream, sequence);
-    if (!line.empty() && lines.size() < kLinesMax && std::ranges::count(lines, line) == 0)
+    if (!line.empty() && lines.size() < kLinesMax && !std::ranges::contains(lines, line))
       lines.push_back(std::move(line));
   };
   if (const size_t colon = finding.record.rfind(':'); colon != std::string::npos)

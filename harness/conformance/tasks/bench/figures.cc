@@ -40,8 +40,8 @@ std::string Rounded(double value) {
 
 std::vector<Metric> Figures::Shown() const {
   if (kind != Kind::kValues) return {kPublish, kReplay, kBoth, kProcessor};
-  std::vector<Metric> all;
-  for (size_t metric = 0; metric < kMetrics; ++metric) all.push_back(static_cast<Metric>(metric));
+  std::vector<Metric> all(kMetrics);
+  for (size_t metric = 0; metric < kMetrics; ++metric) all[metric] = static_cast<Metric>(metric);
   return all;
 }
 

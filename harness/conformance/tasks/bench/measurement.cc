@@ -115,7 +115,7 @@ Status CheckFiles(const std::string& directory, const Workload& workload) {
     if (file.kind != stores::TreeEntry::Kind::kStored || workload.cipher == kNoCipher) continue;
     file.size = std::min(file.size, kHeadBytes);
     ATREST_ASSIGN(const Bytes head, tree.Read(file, 0));
-    if (AsText(head).find(first) != std::string_view::npos) {
+    if (AsText(head).contains(first)) {
       return {Code::kCorrupt,
               "encryption was not measured, because " + file.path + " has a message in plaintext"};
     }

@@ -510,7 +510,7 @@ Result<generate::GenerateOptions> CommonOptions(const Target& left, const Target
   const driver::TargetInfo one = of_left->Info();
   const driver::TargetInfo other = of_right->Info();
   const auto has = [](const driver::TargetInfo& info, const std::string& capability) {
-    return std::ranges::count(info.capabilities, capability) > 0;
+    return std::ranges::contains(info.capabilities, capability);
   };
   if (has(one, scenario::kNeedsJetstream) != has(other, scenario::kNeedsJetstream))
     return Status(Code::kInvalid, "a JetStream server can be compared only with another one");

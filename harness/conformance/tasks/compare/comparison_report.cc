@@ -124,15 +124,14 @@ void PrintDifferences(const Comparison& comparison, const Plan& plan, const Repe
     }
     report::Counterexample example = ExampleOf(divergence, plan.has_baseline);
     example.command = repeat(divergence);
-    if (example.command.find(divergence.file) == std::string::npos)
+    if (!example.command.contains(divergence.file))
       example.lines.emplace_back("saved", divergence.file);
     report::Print(example, plan.is_verbose, out);
   }
   std::vector<std::string> notices(comparison.notices.rbegin(), comparison.notices.rend());
   // What has ended a round matters most.
-  std::ranges::stable_sort(notices, {}, [](const std::string& it) {
-    return it.find("round of seed") == std::string::npos;
-  });
+  std::ranges::stable_sort(notices, {},
+                           [](const std::string& it) { return !it.contains("round of seed"); });
   if (!kinds.empty()) {
     notices.insert(notices.begin(),
                    "The servers have different releases or block sizes, so these differences are "

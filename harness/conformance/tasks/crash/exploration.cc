@@ -425,7 +425,7 @@ SymptomGroup Explorer::GroupOf(const Sighting& sighting) const {
   example.acknowledged = DescribeOwed(moment.owed);
   example.served = sighting.served;
   for (const std::string& line : sighting.warnings) {
-    if (example.log.size() < kWarningsShown && std::ranges::count(example.log, line) == 0)
+    if (example.log.size() < kWarningsShown && !std::ranges::contains(example.log, line))
       example.log.push_back(line);
   }
   return group;

@@ -278,7 +278,7 @@ class TrialRun {
     if (tally_.why_unsupported.empty()) tally_.why_unsupported = why;
     const size_t left_out = std::erase_if(histories, [&](const ShortHistory& history) {
       return last.owner.step == StepOwner::kAll ||
-             std::ranges::count(history.steps, last.owner.step) > 0;
+             std::ranges::contains(history.steps, last.owner.step);
     });
     tally_.histories -= left_out;
     tally_.effects.left_out += left_out;

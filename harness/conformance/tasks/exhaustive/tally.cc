@@ -71,7 +71,7 @@ std::string TextOfEnd(const CourseRecord& record) {
 
 void TrialTally::ReplaceLargerEnd(const std::string& end, const std::string& member) {
   std::erase_if(groups_, [&](const Group& larger) {
-    return larger.end == end && std::ranges::count(larger.failed.members, member) > 0;
+    return larger.end == end && std::ranges::contains(larger.failed.members, member);
   });
 }
 
@@ -92,7 +92,7 @@ void TrialTally::Add(const Store& store, size_t history, const Deviation& deviat
   const size_t steps = is_of_store ? SIZE_MAX : LengthOf(bench.histories[history], bench.words);
   const size_t count = group->shown.count + 1;
   const bool is_elsewhere_too = group->failed.is_elsewhere_too ||
-                                (count > 1 && std::ranges::count(group->failed.members, name) == 0);
+                                (count > 1 && !std::ranges::contains(group->failed.members, name));
   if (count == 1 || steps < group->steps) {
     group->shown = {deviation.summary,
                     is_of_store ? "a store of " + CountedHistories(bench.histories.size())

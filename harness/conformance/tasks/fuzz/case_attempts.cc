@@ -70,7 +70,7 @@ class CaseAttempts {
 
   Result<std::vector<Verdict>> Run(const std::vector<shrink::Fingerprint>& confirmed) {
     const auto is_confirmed = [&](const policy::Failure& failure) {
-      return std::ranges::count(confirmed, FingerprintOf(failure)) > 0;
+      return std::ranges::contains(confirmed, FingerprintOf(failure));
     };
     policy::AttemptRules rules{
         .mode = cases_.mode(), .trusts_timeouts = true, .race_attempts = options_.attempts};
@@ -207,7 +207,7 @@ Result<Verdict> VerdictOfLostCase(const std::string& how, int64_t case_ms) {
 }
 
 bool IsCutShort(const Verdict& verdict) {
-  return std::ranges::count(verdict.unchecked, kCutShort) > 0;
+  return std::ranges::contains(verdict.unchecked, kCutShort);
 }
 
 bool IsLostCase(const Verdict& verdict) {

@@ -63,7 +63,7 @@ bool BreaksTheProperty(const Tally& tally) {
     const Failure& failure = tally.failure(i);
     const generate::Property& property = generate::Properties()[failure.property];
     const bool is_own = property.is_mixed ||
-                        std::ranges::count(property.requirements, failure.requirement.str()) > 0;
+                        std::ranges::contains(property.requirements, failure.requirement.str());
     if (is_own && !failure.disputed()) return true;
   }
   return BreaksConformance(tally);

@@ -143,7 +143,7 @@ Scenario DrawVariant(const generate::Property& property, uint64_t seed,
     for (int j = 0; j < kMarkDrawsMax; ++j) {
       const std::string marks = DrawMarks(*history, is_in_cluster, is_nats, random);
       std::vector<Scenario> variants = suite::VariantsMarked(*history, marks, target);
-      if (variants.empty() || marks.find('+') == std::string::npos) continue;
+      if (variants.empty() || !marks.contains('+')) continue;
       Scenario& variant = variants[random.Below(variants.size())];
       if (!std::ranges::all_of(variant.needs, is_offered)) break;
       if (has_way) variant = suite::InRandomWay(std::move(variant), options.capabilities, of_ways);

@@ -159,8 +159,7 @@ TEST_F(HistoryVariantsTest, AGeneratedHistoryAvoidsWhatIsKnownToStopItsReplicas)
     for (uint64_t seed = 0; seed < 40; ++seed) {
       const auto variant = DrawVariant(generate::Properties()[index], seed, options, suite_, {});
       if (variant.title.starts_with("jetstream/")) continue;  // It is a shipped history.
-      if (scenario::PrintScenario(variant).find("the id of no message") != std::string::npos)
-        return true;
+      if (scenario::PrintScenario(variant).contains("the id of no message")) return true;
     }
     return false;
   };

@@ -14,7 +14,7 @@ bool IsCrashWorkload(const scenario::Scenario& scenario) {
                                              crash::kRightPayload,    crash::kRecovers};
   return std::ranges::find_first_of(scenario.requirements, kOfCrashes) !=
              scenario.requirements.end() ||
-         std::ranges::count(scenario.steps, crash::kCrashFrom, &scenario::Step::label) > 0;
+         std::ranges::contains(scenario.steps, crash::kCrashFrom, &scenario::Step::label);
 }
 
 void LeaveUndecided(const std::string& why, verdict::Verdict& verdict) {

@@ -161,8 +161,8 @@ bool Reduction::IsContradicted(const Symptom& symptom) const {
   return std::ranges::any_of(start_.expectations, [&](const Expectation& expectation) {
     if (expectation.step != LabelAt(start_, symptom.step)) return false;
     const auto is_unlisted = [&](uint64_t sequence) {
-      return std::ranges::count(*expectation.receives, sequence,
-                                &scenario::ExpectedDelivery::sequence) == 0;
+      return !std::ranges::contains(*expectation.receives, sequence,
+                                    &scenario::ExpectedDelivery::sequence);
     };
     return oracle::ListsRefusal(expectation) ||
            (expectation.receives && std::ranges::any_of(symptom.missing, is_unlisted));
@@ -236,9 +236,8 @@ bool Reduction::Accepts(const Scenario& candidate, const Showing& shown) const {
   return std::ranges::none_of(shown.symptoms, [&](const Symptom& symptom) {
     if (symptom.is_listed()) return true;
     if (symptom.fingerprint.oracle == Oracle::kDisk) return false;
-    const bool has_expectation =
-        std::ranges::count(candidate.expectations, LabelAt(candidate, symptom.step),
-                           &Expectation::step) > 0;
+    const bool has_expectation = std::ranges::contains(
+        candidate.expectations, LabelAt(candidate, symptom.step), &Expectation::step);
     return symptom.is_primary ? has_expectation || !IsAmong(symptom, original_)
                               : !symptom.is_harm() && !IsAmong(symptom, original_);
   });

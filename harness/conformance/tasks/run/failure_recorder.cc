@@ -57,7 +57,7 @@ std::vector<std::string> SecretPayloadsOf(const scenario::Scenario& scenario) {
       }
     }
   }
-  std::erase_if(secrets, [&](const auto& text) { return allowed.find(text) != std::string::npos; });
+  std::erase_if(secrets, [&](const auto& text) { return allowed.contains(text); });
   return secrets;
 }
 
@@ -66,8 +66,7 @@ std::optional<reproduction::Leak> FirstLeak(const std::vector<std::string>& secr
                                             std::string_view bytes, const std::string& path) {
   constexpr size_t kSearchedMin = 6;
   for (const std::string& text : secrets) {
-    if (text.size() >= kSearchedMin && reproduction::IsPrintableAscii(text) &&
-        bytes.find(text) != std::string_view::npos)
+    if (text.size() >= kSearchedMin && reproduction::IsPrintableAscii(text) && bytes.contains(text))
       return reproduction::Leak{text, path};
   }
   return std::nullopt;
@@ -175,8 +174,8 @@ std::optional<reproduction::Leak> FailureRecorder::LeakOf(const verdict::Finding
   const auto paths = env::ListFiles(driver.files(), driver.directory());
   if (!is_from_empty || !paths.ok()) return std::nullopt;
   for (const std::string& path : paths.value()) {
-    const bool is_meant = finding.file.empty() ? verdict::IsReadablePayload(finding)
-                                               : finding.file.find(path) != std::string::npos;
+    const bool is_meant =
+        finding.file.empty() ? verdict::IsReadablePayload(finding) : finding.file.contains(path);
     if (!is_meant) continue;
     const auto bytes =
         judge::ReadCondensed(driver.files(), driver.directory() + "/" + path, kSearchedFileMax);

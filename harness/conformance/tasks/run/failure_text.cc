@@ -28,7 +28,7 @@ const char* RestartEvent(const scenario::Settings& before, const scenario::Setti
 std::string CircumstancesOf(const reproduction::Transcript& transcript) {
   std::vector<std::string> events;
   const auto add = [&](const char* event) {
-    if (std::ranges::count(events, event) == 0) events.emplace_back(event);
+    if (!std::ranges::contains(events, event)) events.emplace_back(event);
   };
   const scenario::Settings* settings = nullptr;
   bool has_stopped = false;
@@ -81,7 +81,7 @@ std::vector<policy::Failure> BlamedFailures(const verdict::Verdict& verdict) {
 }
 
 std::string ReleaseOf(const driver::TargetInfo& target) {
-  const bool has_name = target.version.find(' ') != std::string::npos;
+  const bool has_name = target.version.contains(' ');
   return (has_name ? "" : target.name + " ") + target.version + " (" + target.platform + ")";
 }
 

@@ -49,7 +49,7 @@ Status CheckShards(const std::vector<RunResults>& shards) {
 template <typename Item>
 void AddDistinct(const std::vector<Item>& more, std::vector<Item>& items) {
   for (const Item& item : more) {
-    if (std::ranges::count(items, item) == 0) items.push_back(item);
+    if (!std::ranges::contains(items, item)) items.push_back(item);
   }
 }
 

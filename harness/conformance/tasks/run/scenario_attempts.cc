@@ -201,7 +201,7 @@ Attempt JudgeWithoutCluster(const Scenario& scenario, const RunContext& context)
   auto target = context.options.make_driver({});
   if (!target.ok()) return {HarnessError(scenario, target.status().message())};
   const std::vector<std::string> can = target.value()->Info().capabilities;
-  const auto has = [&](const std::string& need) { return std::ranges::count(can, need) > 0; };
+  const auto has = [&](const std::string& need) { return std::ranges::contains(can, need); };
   const bool is_skipped =
       !scenario::IsForKindOfServer(scenario, can) || !std::ranges::all_of(scenario.needs, has);
   if (is_skipped) return JudgeOn(*target.value(), scenario, context);

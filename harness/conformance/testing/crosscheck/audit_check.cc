@@ -78,7 +78,7 @@ class AuditChecker {
 
   void Note(const std::string& name, Disagreement found) {
     found.what = name + ": " + found.what;
-    if (std::ranges::count(audits_.disagreements, found.kind, &Disagreement::kind) == 0)
+    if (!std::ranges::contains(audits_.disagreements, found.kind, &Disagreement::kind))
       audits_.disagreements.push_back(std::move(found));
   }
 

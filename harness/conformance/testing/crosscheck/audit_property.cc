@@ -13,7 +13,7 @@ KeyHistory KeyHistory::Of(const std::vector<scenario::Step>& steps) {
     if (start == nullptr) continue;
     const std::optional<std::string>& key = start->settings.key_option;
     if (!key) history.had_none = true;
-    if (key && std::ranges::count(history.keys, *key) == 0) history.keys.push_back(*key);
+    if (key && !std::ranges::contains(history.keys, *key)) history.keys.push_back(*key);
   }
   return history;
 }

@@ -57,12 +57,12 @@ Changes ChangesInUse(const Truth& truth, const MessageIds& set_aside, const Star
     const Stream* const original = source.first.Find(name);
     const Stream* const copy = output.first.Find(name);
     const bool has_more_room =
-        std::ranges::count(set_aside, name, &MessageIds::value_type::first) > 0;
+        std::ranges::contains(set_aside, name, &MessageIds::value_type::first);
     const bool is_skipped = !is_steady(original) || !is_steady(copy) ||
                             original->last != copy->last || original->hides_subject ||
                             Concerns(at_first, name) || Concerns(source.at_second, name) ||
                             Concerns(source.at_third, name) ||
-                            (has_more_room && std::ranges::count(use.published, 0U) > 0);
+                            (has_more_room && std::ranges::contains(use.published, 0U));
     ++(is_skipped ? counts.skipped : counts.compared);
     if (is_skipped) continue;
     if (!output.uses.contains(name)) {

@@ -42,6 +42,7 @@ Result<Served> StartAndRead(Deployment& deployment, const Setup& setup, int64_t 
 std::vector<std::string> Setup::StoresIn(const std::string& directory) const {
   if (nodes == 0) return {directory};
   std::vector<std::string> stores;
+  stores.reserve(nodes);
   for (uint64_t node = 0; node < nodes; ++node)
     stores.push_back(directory + "/" + static_cast<char>('a' + node));
   return stores;

@@ -127,7 +127,7 @@ class Examiner {
     Words options = Command("rescue", {});
     options.erase(options.begin());
     const auto has = [&](const char* label) {
-      return std::ranges::count(trial_.scenario.steps, label, &scenario::Step::label) > 0;
+      return std::ranges::contains(trial_.scenario.steps, label, &scenario::Step::label);
     };
     return CheckMerges({setup_, folder_, scratch_.path(), options, before, trial_.HasRunOnDamage(),
                         has(kAccidentLabel), has(kPartialPurgeLabel), trial_.scenario.steps},
@@ -186,7 +186,7 @@ class Examiner {
     const auto& damage =
         scenario::As<scenario::Tamper>(trial_.scenario.steps.back().action)->operations;
     const auto* flip = damage.size() == 1 ? std::get_if<scenario::FlipByte>(&damage[0]) : nullptr;
-    if (flip == nullptr || flip->file.find("/obs/") == std::string::npos) return {};
+    if (flip == nullptr || !flip->file.contains("/obs/")) return {};
     const std::string copy = scratch_.path() + "/undamaged";
     ATREST_TRY(env::CopyFolder(files_, folder_ + "/store", files_, copy));
     ATREST_TRY(tamper::Apply(damage, copy, files_));
@@ -262,8 +262,7 @@ class Examiner {
     if (truth_.has_stale_node) static_cast<Answer&>(exported) = Answer{all.exit_code, all.text};
     // Copies of a stream that cannot be merged are named after their directories.
     for (Exported::Line& line : all.lines) {
-      if (line.stream.find("/streams/") == std::string::npos)
-        exported.lines.push_back(std::move(line));
+      if (!line.stream.contains("/streams/")) exported.lines.push_back(std::move(line));
     }
     return {};
   }

@@ -67,7 +67,7 @@ void AddNamedSequences(const std::string& sentence,
     ranges.emplace_back(first, last);
     at = *end == ',' ? end + 1 : end;
   }
-  const bool is_cut = std::string_view(at).find("more") != std::string_view::npos;
+  const bool is_cut = std::string_view(at).contains("more");
   if (is_cut && !ranges.empty()) ranges.back().second = UINT64_MAX;
 }
 
@@ -94,7 +94,7 @@ void AddAnswer(const Printed& printed, Answer& answer) {
   const auto rank = [](int code) { return code == kNothingWritten ? -1 : code; };
   const std::string text = Excerpt(printed.err.empty() ? printed.out : printed.err);
   // With this answer, `inspect` objects only to plaintext, and is held to its word on the messages.
-  const bool serves_all = text.find("It serves every message") != std::string::npos;
+  const bool serves_all = text.contains("It serves every message");
   const int code = serves_all ? 0 : printed.exit_code;
   if (!answer.text.empty() && rank(code) <= rank(answer.exit_code)) return;
   answer.exit_code = code;

@@ -72,8 +72,7 @@ void EndInLastThird(std::vector<Step>& steps, Random& random) {
 void AddNeedsOfLastStep(scenario::Scenario& scenario) {
   for (const std::string& need : scenario::NeedsOf(scenario.steps.back().action)) {
     const bool is_foreign = need == scenario::kNeedsStanFiles && scenario::IsOfJetstream(scenario);
-    if (!is_foreign && std::ranges::count(scenario.needs, need) == 0)
-      scenario.needs.push_back(need);
+    if (!is_foreign && !std::ranges::contains(scenario.needs, need)) scenario.needs.push_back(need);
   }
 }
 
@@ -172,7 +171,7 @@ bool Trial::IsDamaged() const {
 }
 
 bool Trial::KeepsOlderCopy() const {
-  return std::ranges::count(scenario.steps, kOlderCopyLabel, &Step::label) > 0;
+  return std::ranges::contains(scenario.steps, kOlderCopyLabel, &Step::label);
 }
 
 bool Trial::HasRunOnDamage() const {
@@ -185,8 +184,7 @@ bool Trial::Damages(std::string stream) const {
   if (!IsDamaged()) return false;
   const std::string directory = stream.insert(stream.find('/'), "/streams") + "/";
   const auto is_within = [&](const auto& operation) {
-    if constexpr (requires { operation.file; })
-      return operation.file.find(directory) != std::string::npos;
+    if constexpr (requires { operation.file; }) return operation.file.contains(directory);
     return false;
   };
   return std::ranges::any_of(

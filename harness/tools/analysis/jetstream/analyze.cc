@@ -218,8 +218,8 @@ void AddSourceFindings(const js::SourceNotes& notes, const std::vector<js::Strea
 
 // An unset variable may hold the key, so the request to set it replaces the request for a key.
 void AskForVariablesFirst(const ServerConfig& config, Findings& findings) {
-  if (std::ranges::count(config.unset_variables, UnsetVariable::Reach::kSettings,
-                         &UnsetVariable::reach) == 0)
+  if (!std::ranges::contains(config.unset_variables, UnsetVariable::Reach::kSettings,
+                             &UnsetVariable::reach))
     return;
   for (Finding& finding : findings) {
     if (finding.effect != Effect::kNotUnderstood || !Has(finding, kAsksForInput)) continue;

@@ -185,8 +185,7 @@ TEST_F(JetStreamAnalysisTest, AServerLoadsOnlyTheStreamsOfOneKey) {
   Load("2.15.1/aes");
   Move("jetstream/$G/streams/WORK/", "");
   for (const stores::TreeEntry& entry : rotated.List().value()) {
-    if (entry.path.find("/WORK/m") != std::string::npos)
-      tree_.Put(entry.path, rotated.At(entry.path));
+    if (entry.path.contains("/WORK/m")) tree_.Put(entry.path, rotated.At(entry.path));
   }
   EXPECT_EQ(Problems(), FindingIds{"other-key"});
   keys_ = both;

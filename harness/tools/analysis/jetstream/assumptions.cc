@@ -36,7 +36,7 @@ std::string KeyAssumption(const NodeServer& node, const stores::NamedKeys& given
   }
   if (!server.has_key) return "has no key, as its configuration says.";
   const bool is_given =
-      key != nullptr && std::ranges::count(given_keys, key->key, &stores::NamedKey::key) > 0;
+      key != nullptr && std::ranges::contains(given_keys, key->key, &stores::NamedKey::key);
   return "has the key of its configuration" + (is_given ? ", which is " + key->name : "") +
          (server.previous_key.empty() ? "." : ", and its prev_key.");
 }

@@ -21,8 +21,7 @@ class ClusterNodeAnalysis : public testing::Test {
   void Load(const std::string& directory, const std::string& part) {
     stores::PosixTree disk(directory);
     for (const auto& entry : disk.List().value()) {
-      if (entry.kind == stores::TreeEntry::Kind::kStored &&
-          entry.path.find(part) != std::string::npos) {
+      if (entry.kind == stores::TreeEntry::Kind::kStored && entry.path.contains(part)) {
         tree_.Put(entry.path, disk.Read(entry, 0).value());
       }
     }
@@ -30,7 +29,7 @@ class ClusterNodeAnalysis : public testing::Test {
 
   void RemoveAll(const std::string& part) {
     for (const auto& entry : tree_.List().value()) {
-      if (entry.path.find(part) != std::string::npos) tree_.Remove(entry.path);
+      if (entry.path.contains(part)) tree_.Remove(entry.path);
     }
   }
 

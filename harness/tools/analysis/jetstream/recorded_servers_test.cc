@@ -19,7 +19,7 @@ TEST_F(RecordedServersTest, AStoreIsSafeIfAndOnlyIfItsOwnServerGaveAll) {
   size_t visits = 0;
   for (const std::string& name : stores::jetstream::GoldenNames()) {
     // The consumers of a rotated store were lost before its contents were recorded.
-    if (name.find("/cluster-") != std::string::npos || name.ends_with("/rotated")) continue;
+    if (name.contains("/cluster-") || name.ends_with("/rotated")) continue;
     const std::string version = name.substr(0, name.find('/'));
     const auto expect = GoldenJson(name, "expect.json");
     Load(name);
@@ -32,7 +32,7 @@ TEST_F(RecordedServersTest, AStoreIsSafeIfAndOnlyIfItsOwnServerGaveAll) {
     for (const auto& visit : expect.at("opening")) {
       if (visit.at("by") != "nats-server " + version || visit.at("as") != "same") continue;
       ++visits;
-      const bool gave_all = visit.at("gives").dump().find("\"all\"") != std::string::npos;
+      const bool gave_all = visit.at("gives").dump().contains("\"all\"");
       EXPECT_EQ(problems.empty(), gave_all) << name << testing::PrintToString(problems);
     }
     Problems();

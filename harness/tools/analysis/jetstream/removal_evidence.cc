@@ -37,7 +37,7 @@ js::StreamRules BindingRules(const CopyView& holder, const CopyView& other) {
   js::StreamRules rules = js::RulesOf(other.files->meta.json);
   if (!other.is_among_older_copies) return rules;
   const js::StreamRules own_rules = js::RulesOf(holder.files->meta.json);
-  const auto share = [&]<typename T>(T js::StreamRules::*setting, T harmless) {
+  const auto share = [&]<typename T>(T js::StreamRules::* setting, T harmless) {
     if (rules.*setting != own_rules.*setting) rules.*setting = harmless;
   };
   share(&js::StreamRules::max_messages, uint64_t{0});

@@ -180,7 +180,7 @@ void CheckStoreDirs(const std::map<std::string, const NodeServer*>& nodes, Findi
     return node.second->has_own_config ? MatchStoreDir(*node.second->given_config, node.first)
                                        : StoreDirMatch::kUnset;
   };
-  if (std::ranges::count(nodes, StoreDirMatch::kSame, match_of) == 0) return;
+  if (!std::ranges::contains(nodes, StoreDirMatch::kSame, match_of)) return;
   for (const auto& [store_dir, node] : nodes) {
     if (!node->has_own_config) continue;
     Request alone = node->request;
@@ -299,8 +299,8 @@ void AddOtherFileFindings(const js::StoreLayout& layout, Findings& findings) {
   for (const js::OtherFile& file : layout.unknown) {
     const std::string path = "/" + file.entry.path;
     const bool is_beside = is_store_dir && !path.starts_with("/jetstream/");
-    const bool is_among_streams = file.folder || path.find("/streams/") != std::string::npos ||
-                                  path.find("/_js_/") != std::string::npos;
+    const bool is_among_streams =
+        file.folder || path.contains("/streams/") || path.contains("/_js_/");
     if (file.entry.kind == stores::TreeEntry::Kind::kOther && !is_beside) {
       add(file, "unread-link", Effect::kNotUnderstood,
           "This is a symbolic link whose target cannot be reached, a link that forms a loop, or "

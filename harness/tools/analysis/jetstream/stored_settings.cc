@@ -50,7 +50,7 @@ void NoteMember(const std::string& name, bool is_used, std::span<const MembersOf
     if (letter >= 'A' && letter <= 'Z') letter = static_cast<char>(letter - 'A' + 'a');
   }
   for (const auto& [minor, names] : known) {
-    if (names.find(word) == std::string_view::npos) continue;
+    if (!names.contains(word)) continue;
     const Release since = release::Series(minor).first;
     // Every later release writes some of the members of 2.10, whether or not they are set.
     if (is_used && minor > 10) settings.used_members[name] = since;

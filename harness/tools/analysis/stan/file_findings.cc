@@ -44,7 +44,7 @@ class StanFileCheck {
           .effect = Effect::kNotUnderstood;
     }
     for (const std::string& file : summary_.found.other_files) {
-      if (file.find(std::string("/") + stores::kSlicePrefix) == std::string::npos ||
+      if (!file.contains(std::string("/") + stores::kSlicePrefix) ||
           !file.ends_with(stores::kDataSuffix))
         continue;
       AddLoss("unread-slice", file.substr(0, file.find('/')), file,

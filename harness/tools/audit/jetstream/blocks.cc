@@ -17,7 +17,7 @@ bool IsMessageOperation(ByteView operation) {
   constexpr std::array<uint8_t, 4> kCodes = {0x04, 0x0e, 0x10, 0x11};
   constexpr uint8_t kLastKnownCode = 0x12;
   return !operation.empty() &&
-         (operation.front() > kLastKnownCode || std::ranges::count(kCodes, operation.front()) > 0);
+         (operation.front() > kLastKnownCode || std::ranges::contains(kCodes, operation.front()));
 }
 
 // Empty messages are not counted. A record of a Raft log that cannot be decoded counts as one.

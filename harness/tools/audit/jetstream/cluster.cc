@@ -55,9 +55,8 @@ void NoteClusterNodes(const Directory& directory, const Files& files, const Keys
                       Coverage& coverage) {
   coverage.is_of_cluster |= IsInsideNode(directory.place);
   stores::StoreToRead store{directory.tree, {}, directory.place};
-  std::ranges::copy_if(files, std::back_inserter(store.files), [](const stores::TreeEntry& it) {
-    return it.path.find("_js_/") != std::string::npos;
-  });
+  std::ranges::copy_if(files, std::back_inserter(store.files),
+                       [](const stores::TreeEntry& it) { return it.path.contains("_js_/"); });
   if (store.files.empty()) return;
   coverage.is_of_cluster = true;
   js::Keyring keyring(keys.all());

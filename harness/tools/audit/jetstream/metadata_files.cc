@@ -167,7 +167,7 @@ constexpr MetadataFormat kMetadataFormats[] = {
     {".idx", OfBlockIndex},        {"snap.", OfSnapshot}};
 
 bool NameHas(const FileAudit& audit, std::string_view part) {
-  return audit.file.name.find(part) != std::string::npos;
+  return audit.file.name.contains(part);
 }
 
 }  // namespace

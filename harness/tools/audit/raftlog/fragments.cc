@@ -62,8 +62,7 @@ bool IsTextWithFields(ByteView bytes) {
     const uint8_t byte = bytes[at];
     if (byte == 0 || stan::IsTextByte(byte)) starts |= 2;
     if (byte >= 0x80) starts |= 1U << Utf8Length(AsText(bytes.subspan(at)));
-    if (kTags.find(static_cast<char>(byte)) != std::string_view::npos)
-      starts |= 2U << VarintSizeAt(bytes, at + 1);
+    if (kTags.contains(static_cast<char>(byte))) starts |= 2U << VarintSizeAt(bytes, at + 1);
   }
   return (starts & 1) != 0;
 }

@@ -45,7 +45,7 @@ std::optional<Role> RoleOfLeftover(stores::Tree& tree, stores::TreeEntry entry) 
   if (name.starts_with("server")) return Role::kServer;
   if (name.starts_with("clients")) return Role::kClients;
   if (name.starts_with("subs")) return Role::kSubscriptions;
-  return name.find(stores::kIndexSuffix) == std::string::npos ? Role::kMessages : Role::kIndex;
+  return !name.contains(stores::kIndexSuffix) ? Role::kMessages : Role::kIndex;
 }
 
 // The directories of the stores and Raft logs in a tree.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <compare>
+#include <ranges>
 #include <utility>
 #include <vector>
 
@@ -76,8 +77,7 @@ class DeliveryAudit {
           (may_give_up && !start.pending.contains(sequence)))
         count.dead_letters.Add(sequence);
     });
-    std::vector<uint64_t> retried;
-    for (const auto& [sequence, repeats] : now.redelivered) retried.push_back(sequence);
+    auto retried = std::ranges::to<std::vector<uint64_t>>(std::views::keys(now.redelivered));
     count.dead_letters =
         count.dead_letters.With(Sequences::Of(std::move(retried)).SharedWith(count.at_stake));
     const SequenceRange around{count.at_stake.first(), count.passed.last + 1};

@@ -370,7 +370,7 @@ class ConsumerMerge {
     const CopiesOfConsumer all = copies;
     RemoveLosers(copies, IsEarlierConsumer);
     for (const ConsumerCopy& copy : all) {
-      if (std::ranges::count(copies, copy.files, &ConsumerCopy::files) > 0) continue;
+      if (std::ranges::contains(copies, copy.files, &ConsumerCopy::files)) continue;
       LeaveOut(name, copy);
       if (std::ranges::any_of(copies, [&](const ConsumerCopy& it) { return !IsFurther(copy, it); }))
         continue;

@@ -130,10 +130,13 @@ class StorePair {
   // A store that was copied at some time has every stream that existed by then.
   bool Precedes(const StreamsOfStore& earlier, const StreamsOfStore& later) const {
     const int64_t end_ns = LatestIn(earlier);
-    return end_ns < LatestIn(later) && std::ranges::all_of(later, [&](const auto& named) {
-             return common_.contains(named.first) || BeganNs(*named.second) > end_ns ||
-                    (IsBackup(earlier) && !earlier.contains(named.first));
-           });
+    return end_ns < LatestIn(later) &&
+           std::ranges::all_of(
+               later,
+               [&](const auto& named) {
+                 return common_.contains(named.first) || BeganNs(*named.second) > end_ns ||
+                        (IsBackup(earlier) && !earlier.contains(named.first));
+               });
   }
 
   // A stream or consumer that only the first store has is no evidence, since it may be new in that

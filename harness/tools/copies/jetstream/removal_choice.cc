@@ -10,7 +10,7 @@ using stores::jetstream::SequenceRange;
 using stores::jetstream::Sequences;
 using Kind = Removal::Kind;
 
-Sequences UnionOf(const std::vector<Removal>& removals, Sequences Removal::*member) {
+Sequences UnionOf(const std::vector<Removal>& removals, Sequences Removal::* member) {
   std::vector<const Sequences*> sets;
   sets.reserve(removals.size());
   for (const Removal& it : removals) sets.push_back(&(it.*member));

@@ -401,7 +401,7 @@ class RemovalFinder {
   void NoteTraceless() {
     const std::vector<uint64_t> ends = TracelessRuns();
     const auto has_first = [&](const Draft& it) {
-      return std::ranges::count(it.records, recorded_.first(), &Record::sequence) > 0;
+      return std::ranges::contains(it.records, recorded_.first(), &Record::sequence);
     };
     const auto first = std::ranges::find_if(drafts_, has_first);
     const bool is_front_explained = first != drafts_.end() && (first->removal.is_routine ||

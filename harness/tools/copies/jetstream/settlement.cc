@@ -326,7 +326,7 @@ class Settlement {
   void SettleEarlier(const std::vector<StreamCopy*>& copies) {
     const uint64_t messages = HeldByAny(copies).size();
     const bool only_lags =
-        std::ranges::count(merged_.deleted, copies.front()) > 0 && !merged_.may_be_backup;
+        std::ranges::contains(merged_.deleted, copies.front()) && !merged_.may_be_backup;
     const Evidence evidence = only_lags                         ? Evidence::kReplication
                               : merged_.copies.empty()          ? Evidence::kNone
                               : forks_.contains(copies.front()) ? Evidence::kOtherHistory
@@ -342,7 +342,7 @@ class Settlement {
                                              : Fate::kSetAside;
     account_.Add(fate, evidence, messages - appended.size());
     for (StreamCopy* copy : copies) {
-      if (std::ranges::count(merged_.copies, copy) > 0) continue;
+      if (std::ranges::contains(merged_.copies, copy)) continue;
       // The copy may be the backup of a stream whose place a new one has taken.
       if (!merged_.copies.empty())
         SetAside({{Doubt::kOtherStream, copy->contents.held}}, copy->contents);

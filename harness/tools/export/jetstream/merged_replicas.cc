@@ -114,7 +114,7 @@ Result<Shares> SharesOf(rescue::ExaminedStore& examined, const std::set<std::str
       continue;
     const bool is_merged = copies.size() > 1 || merged.is_only_in_older_copies;
     for (const StreamCopy* copy : copies) {
-      const bool is_used = std::ranges::count(merged.copies, copy) > 0;
+      const bool is_used = std::ranges::contains(merged.copies, copy);
       Share& share = shares[copy->folder.shown];
       share.is_deleted = !is_used || merged.may_be_deleted;
       if (is_used && is_merged) share.channel = name;
@@ -281,7 +281,7 @@ void ProofLedger::Add(const std::string& stream, const rescue::StreamContents& m
 rescue::MergeAccount ProofLedger::MergeOf(const std::vector<std::string>& channels) const {
   rescue::MergeAccount chosen = merge_;
   std::erase_if(chosen.streams, [&](const rescue::OlderAccount& it) {
-    return !channels.empty() && std::ranges::count(channels, it.stream) == 0;
+    return !channels.empty() && !std::ranges::contains(channels, it.stream);
   });
   return chosen;
 }

@@ -94,7 +94,7 @@ Group::State GroupProbe::StateOf(Group& asked) {
   const auto info = client::AskApi(*connection_, asked.subject);
   if (!info.ok() || info.value().is_malformed()) return kLeaderless;
   // There is nothing to wait for if the server keeps the stream or consumer offline.
-  if (info.value().why.find("is offline: ") != std::string::npos) return kSettled;
+  if (info.value().why.contains("is offline: ")) return kSettled;
   const nlohmann::json group = info.value().body.value("cluster", nlohmann::json::object());
   if (group.value("leader", "").empty()) return kLeaderless;
   asked.behind.clear();
@@ -220,9 +220,8 @@ bool KeepConsumersInElection(Contents& seen, const Logins& logins, const Content
   for (const auto& consumer : unsettled.leaderless_consumers) led.erase(consumer);
   bool has_any = false;
   for (auto& stream : seen) {
-    std::erase_if(stream.second.silent_consumers, [&](const std::string& name) {
-      return !led.contains({stream.first, name});
-    });
+    std::erase_if(stream.second.silent_consumers,
+                  [&](const std::string& name) { return !led.contains({stream.first, name}); });
     has_any = has_any || !stream.second.silent_consumers.empty();
   }
   return has_any;

@@ -79,7 +79,7 @@ void TakeAccounts(const ConfigMember& section, JetstreamConfig& config) {
 }
 
 void Take(const ConfigMember& member, JetstreamConfig& config) {
-  const bool is_unknown = std::ranges::count(config.planned.not_understood, member.key) > 0;
+  const bool is_unknown = std::ranges::contains(config.planned.not_understood, member.key);
   if (IsSetting(member, "jetstream")) {
     TakeJetstream(member, config);
   } else if (IsSetting(member, "accounts")) {
@@ -130,7 +130,7 @@ std::string AccountsText(const JetstreamConfig& config, const Logins& logins) {
   if (names.empty()) return "";
   std::string text = "accounts {\n";
   for (const std::string& account : names) {
-    const char quote = account.find('"') == std::string::npos ? '"' : '\'';
+    const char quote = !account.contains('"') ? '"' : '\'';
     text += quote + account + quote + " {\n";
     const auto login = logins.find(account);
     if (login != logins.end()) text += UsersText(login->second);

@@ -52,7 +52,7 @@ void NoteOutdated(const std::vector<rescue::StreamCopy*>& copies, const rescue::
       outdated.consumers.erase({name, consumer.name});
     if (!is_certain) {
       std::erase_if(outdated.consumers, [&](const auto& it) { return it.first == name; });
-    } else if (std::ranges::count(merged.copies, copy) == 0) {
+    } else if (!std::ranges::contains(merged.copies, copy)) {
       outdated.streams.insert(name);
     } else {
       NoteRemoved(*copy, held[copy], {merged.copies.begin(), merged.copies.end()}, outdated);

@@ -84,7 +84,7 @@ Result<std::string> RefusalOf(const std::string& program, const std::string& fil
   std::istringstream lines(output.err.empty() ? output.out : output.err);
   for (std::string line; std::getline(lines, line);) {
     // The check also fails for a warning, with which the server starts.
-    if (!line.empty() && line.find(": invalid use of field ") == std::string::npos) return line;
+    if (!line.empty() && !line.contains(": invalid use of field ")) return line;
   }
   return std::string();
 }
@@ -171,7 +171,7 @@ Status JetstreamPlan::CheckFile(analysis::ServerConfig& planned) {
   if (refusal.empty()) return analysis::ReadConfigFile(planned.file, unset).status();
   // The message of a release that cannot parse the key may quote it.
   const auto key = analysis::UnparsableKeyOf(planned.file, analysis::ConfigSyntax::kOldest);
-  const bool is_about_key = key && refusal.find("could not be parsed") != std::string::npos;
+  const bool is_about_key = key && refusal.contains("could not be parsed");
   if (unset.empty()) refused_config_ = is_about_key ? key->refusal : refusal;
   // The program may object only to a placeholder, so its check needs the real values.
   for (analysis::UnsetVariable& variable : unset)
@@ -212,6 +212,7 @@ bool JetstreamPlan::HasAnyKey() const { return std::ranges::any_of(configs_, Has
 
 Status JetstreamPlan::CheckNodes() {
   std::vector<std::string> names;
+  names.reserve(configs_.size());
   for (const JetstreamConfig& config : configs_) names.push_back(config.planned.server_name);
   if (is_cluster()) renamed_ = UnknownNames(planned_names_, stored_.peers);
   if (!renamed_.empty()) return {};
@@ -288,6 +289,7 @@ void JetstreamPlan::FindTrials() {
   }
   const auto with = [&](bool key, bool cipher) {
     std::vector<EncryptionConfig> settings;
+    settings.reserve(configs_.size());
     for (size_t i = 0; i < configs_.size(); ++i)
       settings.push_back(TakenBack(configs_[i].planned.encryption, present_[i], key, cipher));
     return settings;

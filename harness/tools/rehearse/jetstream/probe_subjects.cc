@@ -69,7 +69,7 @@ bool IsRefusedByLimit(const nats::StreamSettings& stream, const client::Answered
   // A full stream answers with the same code as a failed write, and a counter can overflow.
   const bool may_be_full = stream.discards_new() || IsCounter(stream) ||
                            (stream.max_bytes() > 0 && stream.max_bytes() < kProbeBytesMax);
-  return may_be_full || std::ranges::count(kLimitErrors, refusal.error) > 0;
+  return may_be_full || std::ranges::contains(kLimitErrors, refusal.error);
 }
 
 }  // namespace atrest::rehearse

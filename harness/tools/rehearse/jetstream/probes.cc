@@ -317,7 +317,7 @@ class StreamProbe {
 Status StreamProbes::Publish(uint16_t port) {
   AccountClient client{setup_, port};
   for (const auto& [name, stored] : setup_.stored) {
-    if (std::ranges::count(setup_.absent, name) > 0) {
+    if (std::ranges::contains(setup_.absent, name)) {
       use_.Skip(name, "", "the server does not offer it");
       continue;
     }

@@ -20,8 +20,8 @@ constexpr int kTakeOversMax = 10;
 bool Leads(NodeGroup& running, size_t node) {
   bool leads = false;
   for (const verdict::LogLine& line : running.LogOf(node)) {
-    if (line.text.find("finished leader promotion actions") != std::string::npos) leads = true;
-    if (line.text.find("server lost leadership") != std::string::npos) leads = false;
+    if (line.text.contains("finished leader promotion actions")) leads = true;
+    if (line.text.contains("server lost leadership")) leads = false;
   }
   return leads;
 }

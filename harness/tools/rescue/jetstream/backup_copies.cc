@@ -16,7 +16,7 @@ bool HasConsumerNamed(const StreamCopy& copy, const std::string& name) {
 }
 
 bool IsDoubtfulConsumer(const StreamCopy& copy, const std::string& name) {
-  return copy.backup != nullptr && std::ranges::count(copy.backup->doubtful_consumers, name) > 0;
+  return copy.backup != nullptr && std::ranges::contains(copy.backup->doubtful_consumers, name);
 }
 
 }  // namespace

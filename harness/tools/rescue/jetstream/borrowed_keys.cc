@@ -40,8 +40,8 @@ std::vector<std::string> FittingKeyFiles(const StreamCopy& copy, const StreamCop
     const js::KeyFile* own = copy.files.KeyOfBlock(number);
     const bool is_unread =
         (own != nullptr && !own->opened) ||
-        std::ranges::count(copy.contents.damage, copy.folder.BlockEntry(number).path,
-                           &stores::Unread::file) > 0;
+        std::ranges::contains(copy.contents.damage, copy.folder.BlockEntry(number).path,
+                              &stores::Unread::file);
     if (!is_unread || DecryptsBlock(own, copy, number)) continue;
     const auto retired = lender.files.retired_keys.find(number);
     const js::KeyFile* lent = retired != lender.files.retired_keys.end()

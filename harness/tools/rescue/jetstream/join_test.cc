@@ -23,8 +23,7 @@ class JoinedNodes : public testing::Test {
     stores::PosixTree disk("fixtures/" + directory);
     stores::MemoryTree& tree = trees_.emplace_back();
     for (const auto& entry : disk.List().value()) {
-      if (entry.kind == stores::TreeEntry::Kind::kStored &&
-          entry.path.find(without) == std::string::npos) {
+      if (entry.kind == stores::TreeEntry::Kind::kStored && !entry.path.contains(without)) {
         tree.Put(entry.path, disk.Read(entry, 0).value());
       }
     }

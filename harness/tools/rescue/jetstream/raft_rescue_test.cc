@@ -34,7 +34,7 @@ class RescuedNode : public testing::TestWithParam<const char*> {
   std::vector<std::string> MetaFiles(const std::string& part) {
     std::vector<std::string> paths;
     for (const auto& entry : tree_.List().value()) {
-      if (entry.path.starts_with(kMetaPath) && entry.path.find(part) != std::string::npos)
+      if (entry.path.starts_with(kMetaPath) && entry.path.contains(part))
         paths.push_back(entry.path);
     }
     return paths;
@@ -42,7 +42,7 @@ class RescuedNode : public testing::TestWithParam<const char*> {
 
   void RemoveAll(const std::string& part) {
     for (const auto& entry : tree_.List().value()) {
-      if (entry.path.find(part) != std::string::npos) tree_.Remove(entry.path);
+      if (entry.path.contains(part)) tree_.Remove(entry.path);
     }
   }
 
@@ -183,8 +183,7 @@ TEST_P(RescuedNode, PrintsTheWarningAboutMissingMetadataOnce) {
 TEST_P(RescuedNode, WarnsOfAStreamThatTheMetadataDoesNotList) {
   stores::PosixTree disk("fixtures/jetstream/2.10.27/plain/store");
   for (const auto& entry : disk.List().value()) {
-    if (entry.path.find("/WORK/") != std::string::npos)
-      tree_.Put(entry.path, disk.Read(entry, 0).value());
+    if (entry.path.contains("/WORK/")) tree_.Put(entry.path, disk.Read(entry, 0).value());
   }
   ExpectWarning("This concerns $G/WORK");
 }

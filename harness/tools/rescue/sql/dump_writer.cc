@@ -167,7 +167,7 @@ class DumpWriter : public StoreWriter {
   }
 
   std::string Text(const std::string& text) {
-    if (ReplaceBadUtf8(text) != text || text.find('\0') != std::string::npos)
+    if (ReplaceBadUtf8(text) != text || text.contains('\0'))
       Refuse("the name " + text + " is not valid text for a database");
     std::string value;
     for (const char byte : text) {

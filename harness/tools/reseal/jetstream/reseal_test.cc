@@ -33,7 +33,7 @@ class JetstreamResealTest : public testing::Test {
     }
   }
 
-  Result<Summary> Run() {
+  Result<Summary> RunReseal() {
     out_.reset();
     out_ = rescue::OutFolder::Make(files_, folder_.path() + "/new").value();
     Request request{{tree_, tree_.List().value(), "", keys_}};
@@ -44,7 +44,7 @@ class JetstreamResealTest : public testing::Test {
   }
 
   Summary Complete() {
-    const auto summary = Run();
+    const auto summary = RunReseal();
     if (!summary.ok()) {
       ADD_FAILURE() << summary.status().message();
       return {};
@@ -124,7 +124,7 @@ TEST_F(JetstreamResealTest, IsNotStoppedByLeftovers) {
 TEST_F(JetstreamResealTest, IsNotCompleteWithoutAFileThatItDoesNotKnow) {
   Load("2.15.1/plain");
   tree_.Put(orders_ + "msgs/1.blk.saved", tree_.At(orders_ + "msgs/1.blk"));
-  const Summary summary = Run().value();
+  const Summary summary = RunReseal().value();
   EXPECT_FALSE(summary.is_complete());
   EXPECT_THAT(summary.to_check, Contains(HasSubstr("1.blk.saved was not copied")));
   EXPECT_FALSE(IsWritten(orders_ + "msgs/1.blk.saved"));
@@ -137,7 +137,7 @@ TEST_F(JetstreamResealTest, RefusesAStoreThatHasLostData) {
     Bytes bytes = tree_.At(orders_ + file);
     bytes.resize(bytes.size() / 2);
     tree_.Put(orders_ + file, bytes);
-    const Status refusal = Run().status();
+    const Status refusal = RunReseal().status();
     EXPECT_EQ(refusal.code(), Code::kCorrupt) << file;
     EXPECT_THAT(refusal.message(), HasSubstr("atrest rescue")) << file;
   }
@@ -145,7 +145,7 @@ TEST_F(JetstreamResealTest, RefusesAStoreThatHasLostData) {
 
 TEST_F(JetstreamResealTest, NeedsEveryKeyOfAnUnfinishedRotation) {
   Load("2.15.1/rotated");
-  EXPECT_EQ(Run().status().code(), Code::kInvalid);
+  EXPECT_EQ(RunReseal().status().code(), Code::kInvalid);
   keys_.push_back(KeyOf(stores::jetstream::kFirstKey));
   new_key_.reset();
   EXPECT_EQ(Complete().opened_by.size(), 2);
@@ -155,7 +155,7 @@ TEST_F(JetstreamResealTest, NeedsEveryKeyOfAnUnfinishedRotation) {
 TEST_F(JetstreamResealTest, IsNotCompleteIfTheNamedReleaseWouldLoseTheCopy) {
   Load("2.15.1/features-aes");
   question_.releases = analysis::ParseReleases("2.11.17").value();
-  const Summary summary = Run().value();
+  const Summary summary = RunReseal().value();
   EXPECT_FALSE(summary.is_complete());
   EXPECT_THAT(summary.judgement.Text(), HasSubstr("offline"));
 }

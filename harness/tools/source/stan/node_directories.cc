@@ -86,8 +86,7 @@ std::vector<std::string> RankedFor(env::FileSystem& files, const std::string& st
   };
   if (!std::ranges::all_of(logs, is_other)) std::erase_if(logs, is_other);
   std::ranges::stable_sort(logs, std::greater(), [&](const std::string& log) {
-    return std::pair(SharedDepth(store, log),
-                     log.find("/" + server.node_id + "/") != std::string::npos);
+    return std::pair(SharedDepth(store, log), log.contains("/" + server.node_id + "/"));
   });
   return logs;
 }

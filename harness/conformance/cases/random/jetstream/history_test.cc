@@ -49,9 +49,9 @@ Scenario WithShortPayloads(Scenario history) {
 
 const std::vector<Scenario>& SampleHistories() {
   static const std::vector<Scenario> kHistories = [] {
-    std::vector<Scenario> all;
-    for (uint64_t seed = 0; seed < 120; ++seed)
-      all.push_back(GenerateHistory(seed, VariedOptions(seed)));
+    std::vector<Scenario> all(120);
+    for (uint64_t seed = 0; seed < all.size(); ++seed)
+      all[seed] = GenerateHistory(seed, VariedOptions(seed));
     return all;
   }();
   return kHistories;
@@ -92,9 +92,8 @@ TEST(HistoryTest, TheLoaderAcceptsHistoriesAndTheyUseEveryStepAndMember) {
     const auto loaded = scenario::LoadScenario("generated", history.id, json, known.value());
     ASSERT_TRUE(loaded.ok()) << history.title << ": " << loaded.status().message();
     ASSERT_TRUE(scenario::PrintScenario(loaded.value()) == json) << history.title;
-    std::erase_if(missing, [&](const std::string& word) {
-      return json.find('"' + word + '"') != std::string::npos;
-    });
+    std::erase_if(missing,
+                  [&](const std::string& word) { return json.contains('"' + word + '"'); });
     for (const scenario::Step& step : history.steps) {
       if (const auto* action = std::get_if<scenario::JetstreamStep>(&step.action))
         kinds.insert(action->index());

@@ -76,7 +76,7 @@ bool IsHarmedByConversion(const Draft& draft, const StreamState& stream) {
 std::span<const AvoidedDefect> AvoidedDefects() { return kAvoidedDefects; }
 
 bool HasDefect(Release release, std::string_view id) {
-  ATREST_CHECK(std::ranges::count(kAvoidedDefects, id, &AvoidedDefect::id) > 0);
+  ATREST_CHECK(std::ranges::contains(kAvoidedDefects, id, &AvoidedDefect::id));
   return std::ranges::any_of(kAvoidedDefects, [&](const AvoidedDefect& defect) {
     return defect.id == id && defect.first <= release && release < defect.fixed;
   });

@@ -35,7 +35,7 @@ Kind* StepAs(scenario::Action& action) {
 }
 
 template <typename Kind, typename Value>
-OptionReset ToDefault(Value Kind::*member) {
+OptionReset ToDefault(Value Kind::* member) {
   return [member](scenario::Action& action) {
     Kind* step = StepAs<Kind>(action);
     return step != nullptr && std::exchange(step->*member, Kind().*member) != Kind().*member;
@@ -43,7 +43,7 @@ OptionReset ToDefault(Value Kind::*member) {
 }
 
 template <typename Value>
-OptionReset InSources(Value scenario::StreamSource::*member) {
+OptionReset InSources(Value scenario::StreamSource::* member) {
   return [member](scenario::Action& action) {
     auto* made = StepAs<MakeStream>(action);
     if (made == nullptr) return false;

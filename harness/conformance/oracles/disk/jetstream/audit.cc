@@ -62,9 +62,7 @@ bool IsSearched(const FileVersion& version) {
 }
 
 bool HoldsConfiguration(ByteView bytes) {
-  const auto has = [&](std::string_view member) {
-    return AsText(bytes).find(member) != std::string_view::npos;
-  };
+  const auto has = [&](std::string_view member) { return AsText(bytes).contains(member); };
   return (has("\"retention\"") && has("\"max_msgs\"")) ||
          (has("\"ack_policy\"") && has("\"deliver_policy\""));
 }

@@ -63,8 +63,7 @@ std::string OriginOf(const DataKey& key) {
       is_hash_of(AsBytes(key.file.account + context))) {
     return "is derived from the name";
   }
-  const bool holds_nonce =
-      AsText(seed).find(AsText(key.seed.nonce).substr(0, 8)) != std::string::npos;
+  const bool holds_nonce = AsText(seed).contains(AsText(key.seed.nonce).substr(0, 8));
   return holds_nonce || is_hash_of(key.seed.nonce) ? "is derived from its public nonce" : "";
 }
 

@@ -26,7 +26,7 @@ constexpr char kOwnKey[] = "data that is encrypted with the data key in its own 
 
 bool IsCompressedBlock(ByteView bytes) {
   const std::string_view head = AsText(bytes).substr(0, kCompressionHeaderMax);
-  return head.starts_with("cmp\x01") && head.find("S2sTwO") != std::string_view::npos;
+  return head.starts_with("cmp\x01") && head.contains("S2sTwO");
 }
 
 // The size that the record at the start of BYTES claims to have.
@@ -120,7 +120,7 @@ bool IsPlaintext(const FileVersion& version) {
     case FileKind::kBlock:
       return IsCompressedBlock(bytes) || BeginsWithRecord(version.file, bytes);
     case FileKind::kConfiguration:
-      return AsText(bytes).starts_with("{\"") && AsText(bytes).find("\":\"") != std::string::npos;
+      return AsText(bytes).starts_with("{\"") && AsText(bytes).contains("\":\"");
     case FileKind::kConsumerState:
       return js::ReadConsumerState(bytes).has_value();
     case FileKind::kIndex:

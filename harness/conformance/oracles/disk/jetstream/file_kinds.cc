@@ -193,7 +193,7 @@ bool StoreFile::IsPermanent() const {
 
 bool StoreFile::IsBlockInPlace(bool is_of_cluster) const {
   return kind == FileKind::kBlock && !is_temporary && node.empty() != is_of_cluster &&
-         node.find('/') == std::string::npos;
+         !node.contains('/');
 }
 
 bool StoreFile::HoldsNames() const {

@@ -50,8 +50,7 @@ std::string WhyNotRandom(ByteView value) {
   // A byte is printable with a probability of 2^-1.43, and a hexadecimal digit with one of 2^-3.5.
   const bool is_text = std::ranges::all_of(value, [&](uint8_t byte) {
     if (value.size() >= 32) return byte >= ' ' && byte <= '~';
-    return std::string_view("0123456789abcdefABCDEF").find(static_cast<char>(byte)) !=
-           std::string_view::npos;
+    return std::string_view("0123456789abcdefABCDEF").contains(static_cast<char>(byte));
   });
   return is_text ? "consists of text" : "";
 }

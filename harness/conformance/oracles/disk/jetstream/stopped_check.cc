@@ -40,7 +40,7 @@ bool IsByKeyOf(const JetstreamMode& mode, const DataKey& key) {
 
 // Whether BYTES contain the key file of KEY, or are another key file that its wrapping key opens.
 bool HoldsKeyFile(ByteView bytes, const DataKey& key) {
-  return AsText(bytes).find(AsText(key.stored)) != std::string_view::npos ||
+  return AsText(bytes).contains(AsText(key.stored)) ||
          js::OpenKeyFile(bytes, key.wrapping_key).has_value();
 }
 
@@ -48,7 +48,7 @@ bool HoldsKeyFile(ByteView bytes, const DataKey& key) {
 bool HasUnknownFile(const StoppedStore& store, const std::string& stream) {
   return std::ranges::any_of(store, [&](const auto& stored) {
     return stored.second.file.kind == FileKind::kUnknown && !stored.second.bytes.empty() &&
-           stored.first.find("/streams/" + stream + "/") != std::string::npos;
+           stored.first.contains("/streams/" + stream + "/");
   });
 }
 

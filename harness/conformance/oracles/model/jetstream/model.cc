@@ -23,7 +23,7 @@ const std::string* RestoredOf(const scenario::TamperOperation& operation) {
 
 // What free configuration text says of JetStream itself is not read here.
 bool HasOwnSection(const scenario::Settings& settings) {
-  return settings.config && settings.config->find("jetstream") != std::string::npos;
+  return settings.config && settings.config->contains("jetstream");
 }
 
 std::string InLowerCase(std::string name) {

@@ -96,7 +96,7 @@ void JetstreamModel::JudgeService(verdict::StreamReading reading) {
         "A stream kept changing, so its numbers were not compared with its messages."));
   const StoredStream stored = stream.StoredIn(account_);
   for (const auto& [consumer, acknowledged] : stored.consumers) {
-    if (std::ranges::count(reading.consumers, consumer, &verdict::ConsumerReading::name) > 0)
+    if (std::ranges::contains(reading.consumers, consumer, &verdict::ConsumerReading::name))
       continue;
     Objection loss = AboutConsumer(consumer, name, "is not listed");
     loss.impacts = {{verdict::Effect::kConsumerLost, name, consumer}};

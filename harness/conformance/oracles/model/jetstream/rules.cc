@@ -92,7 +92,7 @@ bool IsForbiddenConfig(const StreamConfig& config, const KnownServer& server) {
 }
 
 bool IsValidUpdate(const StreamConfig& from, const StreamConfig& to, const KnownServer& server) {
-  const auto keeps = [&](bool StreamConfig::*option) { return !(from.*option) || to.*option; };
+  const auto keeps = [&](bool StreamConfig::* option) { return !(from.*option) || to.*option; };
   const auto keeps_option = [&](const char* name) {
     return from.options.contains(name) == to.options.contains(name);
   };

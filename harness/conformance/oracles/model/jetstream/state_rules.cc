@@ -151,7 +151,7 @@ std::vector<Objection> DisagreementsIn(const StreamReading& reading, const std::
 }
 
 bool IsAboutMissingOrigin(const std::string& line) {
-  const auto has = [&](const char* text) { return line.find(text) != std::string::npos; };
+  const auto has = [&](const char* text) { return line.contains(text); };
   return (has("mirror consumer") || has("source consumer")) && has("stream not found");
 }
 

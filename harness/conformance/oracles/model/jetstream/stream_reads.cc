@@ -421,7 +421,7 @@ Objection JetstreamStream::JudgeObject(const scenario::GetObject& get,
     return {};
   const std::string description =
       descriptions.empty() ? "" : log_.Find(*descriptions.rbegin())->payload;
-  if (description.empty() || description.find(R"("deleted":true)") != std::string::npos) {
+  if (description.empty() || description.contains(R"("deleted":true)")) {
     if (seen.error == scenario::kNoSuchObject) return {};
     if (!seen.error.empty())
       return {.text = what + " cannot be looked up: " + seen.error,

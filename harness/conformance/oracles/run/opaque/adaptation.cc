@@ -117,7 +117,7 @@ Adaptation::Adaptation(scenario::Scenario original, bool is_judged)
 
 void Adaptation::Adapt() {
   const bool is_jetstream = scenario::IsOfJetstream(scenario_);
-  if (!is_jetstream && std::ranges::count(scenario_.needs, scenario::kNeedsStanFiles) == 0) return;
+  if (!is_jetstream && !std::ranges::contains(scenario_.needs, scenario::kNeedsStanFiles)) return;
   if (HasStepOfKind<scenario::UseGolden>(scenario_)) return;
   if (DamagesCiphertext(scenario_)) {
     UseBlindDamage();

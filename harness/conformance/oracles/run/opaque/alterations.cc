@@ -112,9 +112,7 @@ Alteration SurvivingVersions(const StoreImage& before, const StoreImage& after) 
   Alteration edits;
   for (const FileEdit& edit : DifferencesBetween(after, before)) {
     if (!edit.bytes || edit.bytes->empty() || edit.bytes->size() > kKeyFileBytesMax) continue;
-    const auto holds_it = [&](const auto& file) {
-      return file.second.find(*edit.bytes) != std::string::npos;
-    };
+    const auto holds_it = [&](const auto& file) { return file.second.contains(*edit.bytes); };
     if (std::ranges::any_of(after.files, holds_it)) edits.push_back(edit);
   }
   return edits;
@@ -195,7 +193,7 @@ std::vector<Alteration> LeftoverMixtures(const StoreImage& before, const StoreIm
   std::vector<Alteration> mixtures = moves;
   for (const Alteration& move : moves) {
     for (const std::string& path : changed) {
-      if (std::ranges::count(move, path, &FileEdit::path) > 0) continue;
+      if (std::ranges::contains(move, path, &FileEdit::path)) continue;
       mixtures.push_back(move);
       mixtures.back().push_back({path, std::nullopt});
     }

@@ -34,7 +34,7 @@ std::vector<AlteredFiles> OutcomesOf(const StoreImage& image,
 }
 
 bool IsAmong(const AlteredFiles& wanted, const std::vector<AlteredFiles>& outcomes) {
-  return std::ranges::count(outcomes, wanted) > 0;
+  return std::ranges::contains(outcomes, wanted);
 }
 
 TEST(Alterations, FilesAreExchangedAloneAndTogether) {

@@ -203,9 +203,9 @@ TrialFindings JudgeDamagedAnswer(const TrialAnswer& answer, const Served& intact
                                  const std::string& place, const scenario::Scenario& scenario,
                                  const std::string& channel) {
   const std::vector<uint64_t>& published = intact.digests;
-  const auto is_published = [&](const auto& it) { return std::ranges::count(published, it) > 0; };
+  const auto is_published = [&](const auto& it) { return std::ranges::contains(published, it); };
   const auto is_served = [&](const auto& it) {
-    return std::ranges::count(answer.served.digests, it) > 0;
+    return std::ranges::contains(answer.served.digests, it);
   };
   if (!std::ranges::all_of(answer.served.digests, is_published)) {
     return AlteredStoreFinding(kDamagedFile, verdict::Level::kShould, place,

@@ -104,7 +104,7 @@ void CipherSwitch::ConcludeNamedCiphers(verdict::Verdict& verdict) const {
       verdict.title.replace(at, name.size(), ciphers_.front());
   }
   if (refusal_) verdict.unchecked.emplace_back(kSwitchWasRefused);
-  if (std::ranges::count(verdict.requirements, kReadsAfterSwitch) == 0) return;
+  if (!std::ranges::contains(verdict.requirements, kReadsAfterSwitch)) return;
   if (ciphers_.size() > scenario::kOwnCiphersMax) {
     verdict.unchecked.push_back(
         "Beyond its first " + std::to_string(scenario::kOwnCiphersMax) +

@@ -71,7 +71,7 @@ void ApplyExperiments(const ExperimentResult& result, verdict::Verdict& verdict)
   for (verdict::Finding finding : result.findings) {
     if (verdict::HasEffect(finding))
       verdict.survey.emplace_back(finding).check = verdict::Check::kExtentOfHarm;
-    const bool is_cited = std::ranges::count(verdict.requirements, finding.requirement) > 0;
+    const bool is_cited = std::ranges::contains(verdict.requirements, finding.requirement);
     // Such a refusal would otherwise count as a feature that the store lacks.
     const bool is_refusal = finding.check == verdict::Check::kRefusedChange;
     if (is_refusal) verdict.has_refused_conversion = false;
@@ -85,7 +85,7 @@ void ApplyExperiments(const ExperimentResult& result, verdict::Verdict& verdict)
     verdict.findings.push_back(std::move(finding));
   }
   for (const std::string& sentence : result.unchecked) {
-    if (std::ranges::count(verdict.unchecked, sentence) == 0) verdict.unchecked.push_back(sentence);
+    if (!std::ranges::contains(verdict.unchecked, sentence)) verdict.unchecked.push_back(sentence);
   }
   if (!result.unanswered.empty()) verdict::NoteUnobserved(result.unanswered, verdict);
   if (!result.is_inconclusive || !verdict::IsPass(verdict)) return;

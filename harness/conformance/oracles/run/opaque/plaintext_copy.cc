@@ -95,7 +95,7 @@ Result<bool> StillDelivers(EnabledEncryption enabled, const scenario::Scenario& 
   ATREST_TRY(CheckAnswered(scenario::Read{enabled.channel}, seen.outcome));
   const auto* read = std::get_if<verdict::Read>(&seen.outcome);
   return read != nullptr &&
-         std::ranges::count(read->deliveries, enabled.payload, &verdict::Delivery::payload) > 0;
+         std::ranges::contains(read->deliveries, enabled.payload, &verdict::Delivery::payload);
 }
 
 }  // namespace

@@ -101,7 +101,7 @@ void ScrambledScenario::ScrambleKeys() {
   const auto is_spelled_out = [&](const std::string& key) {
     return std::ranges::any_of(scenario_.steps, [&](const scenario::Step& step) {
       const auto* start = scenario::As<scenario::Start>(step.action);
-      return start != nullptr && start->settings.config.value_or("").find(key) != std::string::npos;
+      return start != nullptr && start->settings.config.value_or("").contains(key);
     });
   };
   for (const auto& [name, key] : scenario_.keys) {
@@ -134,7 +134,7 @@ void ScrambledScenario::ScramblePayloads() {
 // Other texts, such as the name of a channel, are in the store as they are.
 std::string ScrambledScenario::ScrambledIfPart(const std::string& text) const {
   if (const auto whole = payloads_.find(text); whole != payloads_.end()) return whole->second;
-  const auto has_it = [&](const auto& one) { return one.first.find(text) != std::string::npos; };
+  const auto has_it = [&](const auto& one) { return one.first.contains(text); };
   const bool is_part = keys_.contains(text) ||
                        (text.size() >= kSearchedKeyMin && std::ranges::any_of(payloads_, has_it));
   return is_part ? Scrambled(text) : text;

@@ -36,7 +36,7 @@ std::vector<scenario::Scenario> VariantsForRow(const scenario::Scenario& origina
   std::vector<scenario::Scenario> variants = suite::VariantsOf(original, kinds, target);
   if (!has_cluster) return variants;
   const bool kills =
-      kinds.contains(suite::Variant::kKill) && std::ranges::count(target.capabilities, "kill") > 0;
+      kinds.contains(suite::Variant::kKill) && std::ranges::contains(target.capabilities, "kill");
   std::vector<std::string> marks = {"+cluster", kills ? "+kill+cluster.log" : "+cluster.log"};
   if (kinds.contains(suite::Variant::kCipher)) marks.emplace_back("@*+cluster");
   for (const std::string& each : marks)
@@ -54,7 +54,7 @@ void AddRequestedVariants(const scenario::Scenario& original,
     const std::optional<scenario::Scenario> history = suite::BaseOfVariants(original, marks);
     if (!history) continue;
     for (scenario::Scenario& variant : suite::VariantsMarked(*history, marks, target)) {
-      if (std::ranges::count(variants, variant.id, &scenario::Scenario::id) == 0)
+      if (!std::ranges::contains(variants, variant.id, &scenario::Scenario::id))
         variants.push_back(std::move(variant));
     }
   }
@@ -65,7 +65,7 @@ void AddRequestedVariants(const scenario::Scenario& original,
 std::string LackedCapability(const scenario::Scenario& scenario, const driver::TargetInfo& target) {
   const Adaptation adapted(scenario, /*is_judged=*/true);
   for (const std::string& need : adapted.scenario().needs) {
-    if (std::ranges::count(target.capabilities, need) == 0) return need;
+    if (!std::ranges::contains(target.capabilities, need)) return need;
   }
   return "";
 }

@@ -209,7 +209,7 @@ size_t AlterationBudget(const ExperimentSetup& setup, const StoreImage& image) {
 ExperimentResult RunIfCited(
     std::string_view requirement, const ExperimentSetup& setup,
     const std::function<Result<std::vector<verdict::Finding>>(const ExperimentSetup&)>& find) {
-  if (std::ranges::count(setup.scenario.requirements, requirement) == 0) return {};
+  if (!std::ranges::contains(setup.scenario.requirements, requirement)) return {};
   auto findings = scenario::DatabaseAmong(setup.finished.Info().capabilities).empty()
                       ? find(setup)
                       : CannotCheck("an SQL store has no files of its own");

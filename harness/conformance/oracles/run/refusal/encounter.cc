@@ -83,7 +83,7 @@ class EncounterPlanner {
 
   Encounter Finish() {
     std::erase_if(probes_, [&](const StoreProbe& probe) {
-      return std::ranges::count(unstable_, std::pair(probe.account, probe.stream)) > 0;
+      return std::ranges::contains(unstable_, std::pair(probe.account, probe.stream));
     });
     std::ranges::stable_sort(probes_, {}, [](const auto& it) { return !it.consumer.empty(); });
     scenario::Start last = runs_.front().start;
@@ -97,7 +97,7 @@ class EncounterPlanner {
 
   template <typename Made>
   bool Repeats(const Made* made, const Creations<Made>& earlier) const {
-    return made != nullptr && std::ranges::count(earlier, std::pair(account_, *made)) > 0;
+    return made != nullptr && std::ranges::contains(earlier, std::pair(account_, *made));
   }
 
   void AddMessages(const std::string& stream) { Add(stream, "", {scenario::Read{stream}}); }

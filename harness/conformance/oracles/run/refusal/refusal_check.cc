@@ -47,7 +47,7 @@ bool IsStartedOrDone(const verdict::Observation& seen) {
 }
 
 bool CitesRefusalRule(const scenario::Scenario& scenario) {
-  return std::ranges::count(scenario.requirements, kRefusalRequirement) > 0;
+  return std::ranges::contains(scenario.requirements, kRefusalRequirement);
 }
 
 // The damage of a variant on old stores is undone in its original.

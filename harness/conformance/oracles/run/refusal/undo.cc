@@ -149,11 +149,11 @@ std::vector<StoreImage> DamageUndo::Repairs() const {
   StoreImage without_indexes = is_known ? undone_ : earliest;
   std::erase_if(without_indexes.files, [&](const auto& file) {
     const std::string& path = file.first;
-    return is_known ? IsIndex(path) : !IsDamaged(path) && std::ranges::count(changed_, path) > 0;
+    return is_known ? IsIndex(path) : !IsDamaged(path) && std::ranges::contains(changed_, path);
   });
   std::vector<StoreImage> repairs;
   const auto add = [&](const StoreImage& image) {
-    if (std::ranges::count(repairs, image.files, &StoreImage::files) == 0) repairs.push_back(image);
+    if (!std::ranges::contains(repairs, image.files, &StoreImage::files)) repairs.push_back(image);
   };
   add(undone_);
   add(earliest);

@@ -414,8 +414,7 @@ std::vector<std::string> StreamsWithAccidents(const std::vector<scenario::Step>&
   std::set<std::string> names;
   for (const scenario::Step& step : steps) {
     const auto* made = scenario::As<scenario::MakeStream>(step.action);
-    if (made != nullptr && made->stream.find(kAccidentMark) != std::string::npos)
-      names.insert(made->stream);
+    if (made != nullptr && made->stream.contains(kAccidentMark)) names.insert(made->stream);
   }
   return {names.begin(), names.end()};
 }

@@ -49,7 +49,7 @@ bool HasOnlyWarningsOfRepeats(const nlohmann::json& report) {
   }
   return client::PartOf(client::PartOf(report, "source"), "to_check").empty() &&
          !warnings.empty() && std::ranges::all_of(warnings, [](const std::string& warning) {
-           return warning.find("again from its beginning") != std::string::npos;
+           return warning.contains("again from its beginning");
          });
 }
 

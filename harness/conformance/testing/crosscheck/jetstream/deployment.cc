@@ -272,7 +272,7 @@ struct Removals {
     for (auto& [sequence, message] : stream.messages) {
       message.has_returned |=
           message.time_ns < time_ns &&
-          (sequence < state.first || std::ranges::count(state.deleted, sequence) > 0);
+          (sequence < state.first || std::ranges::contains(state.deleted, sequence));
     }
   }
 };

@@ -137,7 +137,7 @@ class MergeCheck : MergeCommands {
 
   void Note(const std::string& what, const Disagreements& more) {
     for (const Disagreement& each : more) {
-      if (std::ranges::count(found_, each.kind, &Disagreement::kind) == 0)
+      if (!std::ranges::contains(found_, each.kind, &Disagreement::kind))
         found_.push_back({each.kind, what + ": " + each.what});
     }
   }
@@ -196,7 +196,7 @@ class MergeCheck : MergeCommands {
 Result<Setup> WithAccountLimits(Setup setup) {
   ATREST_ASSIGN(std::string text, ConfigFileOf(setup, "STORE"));
   text = driver::Replaced(std::move(text), "\"STORE\"", "{store}");
-  if (std::ranges::count(setup.settings.accounts, kStrictAccount) > 0)
+  if (std::ranges::contains(setup.settings.accounts, kStrictAccount))
     text = driver::Replaced(text, "jetstream: enabled", "jetstream: {max_bytes_required: true}");
   setup.settings = {};
   setup.settings.config = std::move(text);
@@ -299,7 +299,7 @@ class RecoveryCheck : MergeCommands {
       const auto same = std::ranges::find(found_, each.kind, &Disagreement::kind);
       if (same == found_.end()) {
         found_.push_back({each.kind, what + ": " + each.what});
-      } else if (same->what.find(each.what) == std::string::npos) {
+      } else if (!same->what.contains(each.what)) {
         same->what += "; " + what + ": " + each.what;
       }
     }

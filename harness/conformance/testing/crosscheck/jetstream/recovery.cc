@@ -19,10 +19,10 @@ using Payloads = std::set<std::string>;  // Digests. No two jobs or values have 
 std::string WithoutAccount(const std::string& name) { return name.substr(name.find('/') + 1); }
 
 bool IsAmong(const std::vector<std::string>& named, const std::string& name) {
-  return std::ranges::count(named, WithoutAccount(name)) > 0;
+  return std::ranges::contains(named, WithoutAccount(name));
 }
 
-bool IsHealthy(const std::string& name) { return name.find(kAccidentMark) == std::string::npos; }
+bool IsHealthy(const std::string& name) { return !name.contains(kAccidentMark); }
 
 template <typename Value>
 const Value& AtOrEmpty(const std::map<std::string, Value>& values, const std::string& name) {

@@ -21,7 +21,7 @@ std::vector<scenario::Scenario> ScenariosForSqlFaults(const std::vector<scenario
     for (const std::string& requirement : fault::RequirementsOf(*row)) {
       std::vector<std::string> others;
       for (const scenario::Scenario& scenario : all) {
-        if (std::ranges::count(scenario.requirements, requirement) == 0) continue;
+        if (!std::ranges::contains(scenario.requirements, requirement)) continue;
         if (scenario::IsOfSql(scenario)) {
           ids.insert(scenario.id);
         } else {

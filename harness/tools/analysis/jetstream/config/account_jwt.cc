@@ -49,7 +49,7 @@ class AccountClaimsReader {
     if (Integer(limits, "exports") == -1 || client::PartOf(limits, "wildcards") == true) return;
     for (const nlohmann::json& exported : client::PartOf(nats, "exports")) {
       const std::string subject = "." + client::TextOf(exported, "subject") + ".";
-      if (subject.find(".*.") != std::string::npos || subject.ends_with(".>."))
+      if (subject.contains(".*.") || subject.ends_with(".>."))
         jwt_.defect = "it exports a wildcard, which its own limits forbid";
     }
   }

@@ -155,7 +155,7 @@ class LinkCheck {
     const std::string subject = TextSettingIn(entry, kind_);
     LinkExport& added = exports_[account][subject];
     for (const std::string& importer : TextsOf(SectionIn(entry, "accounts"))) {
-      if (std::ranges::count(accounts_, importer, &ConfigMember::key) == 0)
+      if (!std::ranges::contains(accounts_, importer, &ConfigMember::key))
         return "names the undefined account " + importer;
       added.importers.insert(importer);
     }

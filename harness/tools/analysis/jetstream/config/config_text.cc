@@ -25,7 +25,7 @@ std::string TextOfMembers(const ConfigMap& members) {
   std::string text;
   for (const ConfigMember& member : members) {
     // Keys know no escapes.
-    const char quote = member.key.find('"') == std::string::npos ? '"' : '\'';
+    const char quote = !member.key.contains('"') ? '"' : '\'';
     text += quote + member.key + quote + ": " + ValueText(member.value) + "\n";
   }
   return text;

@@ -246,8 +246,8 @@ class SettingsReader {
     if (std::holds_alternative<std::string>(member.value.data)) {
       // A server finds these words anywhere in the value, even in the host name of a URL.
       const std::string text = ToLower(Text(member));
-      if (text.find("url") != std::string::npos) resolver = Resolver::kUrl;
-      if (text.find("mem") != std::string::npos) resolver = Resolver::kMemory;
+      if (text.contains("url")) resolver = Resolver::kUrl;
+      if (text.contains("mem")) resolver = Resolver::kMemory;
     }
     // Unlike those of other sections, these keys must be in lower case.
     for (const ConfigMember& setting : SettingsOf(member.value)) {

@@ -27,7 +27,7 @@ constexpr size_t kResolverFilesMax = 200'000;
 std::string WithoutDecoration(const std::string& text) {
   std::istringstream lines(text);
   for (std::string line; std::getline(lines, line);) {
-    if (line.find("---BEGIN") != std::string::npos && std::getline(lines, line)) return line;
+    if (line.contains("---BEGIN") && std::getline(lines, line)) return line;
   }
   return text;
 }

@@ -14,7 +14,7 @@ namespace {
 
 Result<std::string> ReadPemFile(const std::string& path) {
   // A message must not repeat a key that was pasted in place of its path.
-  if (path.find("-----") != std::string::npos)
+  if (path.contains("-----"))
     return Status(Code::kInvalid, "a TLS setting holds PEM text instead of the path of a file");
   Result<std::string> text = OutsideOf("").read_file(path);
   if (text.ok() || text.status().code() == Code::kNotFound) return text;

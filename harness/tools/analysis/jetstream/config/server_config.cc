@@ -85,8 +85,8 @@ void ClearPlaceholder(std::string& setting, UnsetVariable::Reach reach, ServerCo
 }
 
 bool LacksVariable(const ServerConfig& config) {
-  return std::ranges::count(config.unset_variables, UnsetVariable::Reach::kSettings,
-                            &UnsetVariable::reach) > 0;
+  return std::ranges::contains(config.unset_variables, UnsetVariable::Reach::kSettings,
+                               &UnsetVariable::reach);
 }
 
 // A mistake in these settings does not hinder a tool that only needs the keys.

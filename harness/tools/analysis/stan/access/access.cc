@@ -33,7 +33,7 @@ void HidePastedSecrets(AccessPlan& plan) {
   const server::Options& it = plan.options;
   for (const std::string& path :
        {it.nkey_seed_file, it.credentials_file, it.client_key, it.tls_key}) {
-    const bool is_secret = path.find("-----") != std::string::npos || path.starts_with("eyJ") ||
+    const bool is_secret = path.contains("-----") || path.starts_with("eyJ") ||
                            (path.starts_with('S') && client::IsBase32(path));
     for (Finding& finding : plan.findings) {
       const size_t at = is_secret ? finding.cause.find(path) : std::string::npos;

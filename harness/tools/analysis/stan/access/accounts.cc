@@ -42,7 +42,7 @@ void FlattenAccounts(ConfigValue& file, AccessPlan& plan) {
   const ConfigMap accounts = AccountsIn(file);
   const std::string system = TextSettingIn(file, "system_account system");
   if (!system.empty() && system != "$G" && !plan.is_external() &&
-      std::ranges::count(accounts, system, &ConfigMember::key) == 0)
+      !std::ranges::contains(accounts, system, &ConfigMember::key))
     plan.RefuseConfiguration("the system_account is not among the accounts");
   ConfigArray users;
   for (const ConfigMember& account : accounts) AddUsersOfAccount(account.value, users);

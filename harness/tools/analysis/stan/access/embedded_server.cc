@@ -115,7 +115,7 @@ void CheckEmbeddedJetstream(const ConfigValue& file, const ServerConfig& config,
   if (!config.has_cluster_port && !config.has_gateway_port) return;
   if (config.has_cluster_port && (config.server_name.empty() || config.cluster_name.empty()))
     problems.Refuse("JetStream in a cluster needs a server_name and a cluster name");
-  if (options.routes.empty() && std::ranges::count(config.leaf_accounts, system) == 0)
+  if (options.routes.empty() && !std::ranges::contains(config.leaf_accounts, system))
     problems.Refuse("JetStream in a cluster needs routes");
   const std::string hint = ToLower(TextSettingIn(SectionIn(file, "jetstream"), "extension_hint"));
   if (config.has_cluster_port && !hint.empty() && hint != "will_extend" && hint != "no_extend")

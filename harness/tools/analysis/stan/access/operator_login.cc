@@ -102,7 +102,7 @@ bool HasUnjudgedRestriction(const nlohmann::json& rights, const nlohmann::json& 
          !PartOf(rights, "times").empty() ||
          (!types.empty() && std::count(types.begin(), types.end(), "STANDARD") == 0) ||
          (PartOf(rights, "bearer_token") == true && PartOf(limits, "disallow_bearer") == true) ||
-         rights.dump().find("{{") != std::string::npos;
+         rights.dump().contains("{{");
 }
 
 std::vector<wire::SubjectRule> RulesInJwt(const nlohmann::json& list) {

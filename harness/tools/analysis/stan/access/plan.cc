@@ -91,7 +91,7 @@ void ApplyPlannedNatsPart(ConfigMap members, AccessPlan& plan) {
   EraseUnenforcedSettings(file, false);
   const auto found = server::ApplyNatsConfig(SettingsOf(file), plan.outside.file, plan.options);
   for (const std::string& error : found.errors)
-    ReportConfigurationError(error, std::ranges::count(found.unsupported, error) > 0, plan);
+    ReportConfigurationError(error, std::ranges::contains(found.unsupported, error), plan);
   // Unlike those of the flag -routes, the file's routes are ignored without a port.
   if (plan.options.cluster_url.empty()) plan.options.routes.clear();
 }

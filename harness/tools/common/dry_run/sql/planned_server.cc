@@ -24,8 +24,8 @@ Result<SqlServer> SqlServerOf(Settings settings) {
   planned.open_connections_max = options.sql_max_open_conns;
   const std::string source = ToLower(options.sql_source);
   for (const char* off : {"autocommit=0", "autocommit=false", "autocommit=off"})
-    planned.lacks_autocommit |= source.find(off) != std::string::npos;
-  planned.has_timeout = source.find("readtimeout=") != std::string::npos;
+    planned.lacks_autocommit |= source.contains(off);
+  planned.has_timeout = source.contains("readtimeout=");
   return planned;
 }
 
