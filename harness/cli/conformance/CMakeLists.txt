@@ -1,5 +1,5 @@
 atrest_commands(harness_cli_conformance
-  SOURCES campaign_progress.cc fuzz_arguments.cc fuzz_rounds.cc
+  SOURCES campaign_progress.cc campaign_steps.cc fuzz_arguments.cc fuzz_rounds.cc
           bench_command.cc capture_command.cc compare_command.cc crash_command.cc fuzz_command.cc
           judge_command.cc list_command.cc minimise_command.cc
           record_command.cc replay_command.cc replay_defect.cc run_workloads.cc

@@ -40,8 +40,4 @@ void CampaignProgress::Update(uint64_t done, uint64_t planned, const std::string
   std::cout.flush();
 }
 
-void CampaignProgress::Say(const std::string& text) const {
-  std::cout << (style_.is_terminal ? "\r\x1b[K" : "") << text << std::endl;
-}
-
 }  // namespace atrest::cli

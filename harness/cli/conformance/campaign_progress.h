@@ -21,8 +21,6 @@ class CampaignProgress {
 
   // `what` follows the two numbers, as in "3 of 60 cases". `planned` is 0 if it is unknown.
   void Update(uint64_t done, uint64_t planned, const std::string& what);
-  // Prints lines that stay.
-  void Say(const std::string& text) const;
 
  private:
   static constexpr double kFirstLineSeconds = 10;

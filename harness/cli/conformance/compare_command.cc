@@ -11,17 +11,18 @@
 #include "harness/base/text.h"
 #include "harness/cli/command.h"
 #include "harness/cli/conformance/baseline_option.h"
-#include "harness/cli/conformance/campaign_progress.h"
+#include "harness/cli/conformance/campaign_steps.h"
 #include "harness/cli/conformance/row_properties.h"
 #include "harness/cli/conformance/run_lists.h"
 #include "harness/cli/conformance/run_reporters.h"
 #include "harness/conformance/tasks/fuzz/cases.h"
-#include "harness/conformance/tasks/compare/comparison_report.h"
+#include "harness/conformance/tasks/compare/pair_cases.h"
 #include "harness/conformance/cases/rounds/round.h"
 #include "harness/conformance/execute/calibrate.h"
 #include "harness/conformance/tasks/run/summary.h"
 #include "harness/conformance/execute/targets/registry.h"
 #include "harness/drivers/process/interruption.h"
+#include "harness/drivers/process/setup_error.h"
 #include "harness/drivers/server/own_format.h"
 #include "harness/scenario/needs.h"
 #include "reference/env/posix_env.h"
@@ -33,6 +34,7 @@ using compare::Case;
 
 constexpr uint64_t kHistoriesPerCase = 8;
 constexpr uint64_t kUsualCases = 20;
+constexpr int64_t kShrinkMsMax = 24 * 3'600'000;  // Only --shrink-runs is meant to limit it.
 
 struct CompareArguments {
   std::string left;
@@ -90,7 +92,8 @@ policy::DefectRecord RecordFor(const compare::Target& target, const suite::Suite
 }
 
 // A round is repeated with as many histories as it had.
-std::string CommandFor(const compare::Divergence& divergence, const CompareArguments& arguments) {
+std::string CommandFor(const campaign::Failure& failure, const std::string& file,
+                       const CompareArguments& arguments) {
   std::string command =
       "atrest compare " + runner::Quoted(arguments.left) + " " + runner::Quoted(arguments.right);
   const auto add = [&](const char* option, const std::string& value) {
@@ -101,17 +104,18 @@ std::string CommandFor(const compare::Divergence& divergence, const CompareArgum
   add(" --backend ", arguments.store);
   add(" --root ", arguments.root);
   for (const std::string& kind : arguments.accepted) add(" --accept-difference ", kind);
-  add(" --case-file ", divergence.file + arguments.replay);
-  if (!divergence.file.empty() || !arguments.replay.empty()) return command;
-  const uint64_t seed = divergence.seed;
+  add(" --case-file ", file + arguments.replay);
+  if (!file.empty() || !arguments.replay.empty()) return command;
+  const uint64_t seed = failure.seed;
   for (const std::string& row : arguments.rows) add(" ", row);
   add(" --seed ", std::to_string(seed));
   if (arguments.steps != CompareArguments().steps)
     add(" --steps ", std::to_string(arguments.steps));
   constexpr uint64_t kCasesPerRound = compare::kHistoriesPerRound / kHistoriesPerCase;
   const uint64_t left = arguments.cases - (seed - arguments.seed) * kCasesPerRound;
-  if (divergence.is_dense) add(" --cases ", std::to_string(std::min(left, kCasesPerRound)));
-  return command + runner::AttemptsArgument(divergence.attempts);
+  if (failure.difference.is_of_round)
+    add(" --cases ", std::to_string(std::min(left, kCasesPerRound)));
+  return command + runner::AttemptsArgument(failure.attempts);
 }
 
 // The properties that the seeds take in turn. Without rows, there is only the null pointer.
@@ -132,32 +136,12 @@ std::vector<const generate::Property*> PropertiesToCompare(
   return properties;
 }
 
-compare::Comparison CompareInJobs(const CompareArguments& arguments, compare::Plan plan) {
-  const auto options = ValueOr(compare::CommonOptions(plan.pair.left, plan.pair.right, plan.steps));
-  std::cout << "Comparing " << report::Printable(arguments.left) << " (left) with "
-            << report::Printable(arguments.right) << " (right)" << std::endl;
-  plan.properties = PropertiesToCompare(arguments, plan.pair.suite, options);
-  if (plan.properties.empty()) return {};
-  if (arguments.rows.empty() && options.capabilities.contains(scenario::kNeedsJetstream))
-    plan.histories = kHistoriesPerCase * plan.cases;
-  if (!arguments.has_cases && !options.capabilities.contains(scenario::kNeedsJetstream))
-    plan.cases = kUsualCases;
-  CampaignProgress progress(0);
-  const auto repeat = [&](const auto& divergence) { return CommandFor(divergence, arguments); };
-  const compare::Events events{
-      [&](size_t done, size_t all, bool is_shrinking) {
-        progress.Update(done, all, is_shrinking ? "differences shrunk" : "done");
-      },
-      [&](const auto& it) { progress.Say(compare::NewsOf(it, /*has_baseline=*/false, repeat)); }};
-  return ValueOr(compare::RunComparison(plan, events), ExitCode::kHarnessFailed);
-}
-
-// Performs the case of a file as it is, and keeps the stores where that was asked for.
-compare::Comparison Replay(const CompareArguments& arguments, compare::Plan plan) {
+// The case of a file is performed as it is, and its stores are kept where that was asked for.
+void PrepareReplay(const CompareArguments& arguments, compare::Plan& plan) {
   compare::Pair& pair = plan.pair;
   const auto json =
       ValueOr(input::ReadFile(pair.fixtures, arguments.replay, limits::kScenarioBytes));
-  const Case one =
+  plan.saved =
       ValueOr(compare::LoadCase(arguments.replay, AsText(json), pair.suite.requirements()));
   for (auto* target : {&pair.left, &pair.right}) {
     if (arguments.keep.empty()) break;
@@ -169,31 +153,36 @@ compare::Comparison Replay(const CompareArguments& arguments, compare::Plan plan
                                                " is not empty. Choose another directory"};
     }
   }
-  return ValueOr(compare::ReplayCase(plan, one));
 }
 
-Conclusion ConclusionOf(const compare::Comparison& result) {
-  Conclusion conclusion{.signal = runner::Interruption::Signal(),
-                        .scope = std::to_string(result.equal) + " of " +
-                                 Counted(result.cases, "case") + " equal, " +
-                                 compare::ShareText(result),
-                        .accepted = result.AcceptedHarm()};
-  const size_t differences = result.CountFailures();
-  if (differences > 0) {
-    conclusion.failures.push_back(Counted(differences, "difference"));
-    return conclusion;
+bool HasFailed(const campaign::Tally& tally) {
+  return std::ranges::any_of(campaign::InOrder(tally),
+                             [&](size_t index) { return tally.failure(index).blames_target(); });
+}
+
+// What shows in a short case shows in most histories, and would take long to trace in a round.
+std::unique_ptr<campaign::JobsOutcome> CompareInJobs(const CompareArguments& arguments,
+                                                     const compare::Plan& plan,
+                                                     compare::PairCases& cases) {
+  const bool is_jetstream = plan.options.capabilities.contains(scenario::kNeedsJetstream);
+  campaign::JobOptions jobs{.seed = arguments.seed,
+                            .cases = arguments.cases,
+                            .jobs = std::min(arguments.jobs, plan.jobs)};
+  if (!arguments.has_cases && !is_jetstream) jobs.cases = kUsualCases;
+  if (plan.saved) jobs.cases = 1;
+  CampaignProgress progress(0);
+  auto outcome = cases.RunCases(jobs, WatchFor(progress, jobs.cases, "cases"));
+  if (!is_jetstream || plan.saved || !arguments.rows.empty() || !outcome->failed.ok())
+    return outcome;
+  if (HasFailed(outcome->tally)) {
+    outcome->tally.compared.notices.insert(
+        "The rounds were left out, because the cases have failed already.");
+    return outcome;
   }
-  if (const std::string why = result.WhyUndecided(); !why.empty()) conclusion.doubts.push_back(why);
-  if (std::ranges::count(result.divergences, verdict::Rule::kUnanswered,
-                         &compare::Divergence::rule) > 0)
-    conclusion.doubts.emplace_back("a difference could not be examined");
-  if (result.cases == 0) conclusion.nothing = "no case was compared";
-  const size_t accepted = result.divergences.size() + result.accepted.size();
-  if (conclusion.doubts.empty()) {
-    conclusion.scope.insert(
-        0, Counted(accepted, accepted > 0 ? "accepted difference" : "difference") + "; ");
-  }
-  return conclusion;
+  auto of_rounds =
+      cases.RunRounds(jobs, kHistoriesPerCase * jobs.cases, WatchFor(progress, 0, "rounds"));
+  of_rounds->tally.Add(outcome->tally);
+  return of_rounds;
 }
 
 // A server that cannot run twice at once gets one job.
@@ -225,34 +214,39 @@ ExitCode RunCompare(const CompareArguments& arguments) {
   compare::Pair pair{suite, files, TargetOnSide(/*is_left=*/true, left, arguments),
                      TargetOnSide(/*is_left=*/false, right, arguments), arguments.accepted};
   pair.records = {RecordFor(pair.left, suite), RecordFor(pair.right, suite)};
-  const uint64_t usual_jobs = compare::JobsForExaminations(
+  const uint64_t usual_jobs = compare::JobsForRepetitions(
       std::min(driver::DefaultJobs(left.name), driver::DefaultJobs(right.name)));
-  const uint64_t jobs = JobsFor(pair, arguments.has_jobs ? arguments.jobs : usual_jobs);
-  const compare::Plan plan{
+  compare::Plan plan{
       .pair = pair,
+      .options = ValueOr(compare::CommonOptions(pair.left, pair.right, arguments.steps)),
       .is_deterministic = driver::IsInProcess(left.name) && driver::IsInProcess(right.name),
-      .steps = arguments.steps,
-      .seed = arguments.seed,
-      .cases = arguments.cases,
       .attempts = arguments.attempts,
-      .jobs = jobs,
-      .case_jobs = arguments.jobs,
-      .shrink_runs = arguments.shrink_runs_max,
-      .keep = arguments.keep,
+      .jobs = JobsFor(pair, arguments.has_jobs ? arguments.jobs : usual_jobs),
       .is_verbose = arguments.verbose};
-  std::optional<runner::Interruption> interruption;
-  if (arguments.replay.empty()) interruption.emplace();
-  const compare::Comparison result =
-      interruption ? CompareInJobs(arguments, plan) : Replay(arguments, plan);
-  if (const auto why = result.CountFailures() > 0 ? WhyASideNeverStarts(pair) : std::nullopt)
+  campaign::ReduceOptions reducing{.directory = "", .executions_max = 0};
+  if (arguments.replay.empty()) {
+    std::cout << "Comparing " << report::Printable(arguments.left) << " (left) with "
+              << report::Printable(arguments.right) << " (right)" << std::endl;
+    plan.properties = PropertiesToCompare(arguments, suite, plan.options);
+    if (plan.properties.empty()) return EndWith({.nothing = "no case was compared"});
+    reducing = {arguments.keep, kShrinkMsMax, arguments.shrink_runs_max, plan.jobs};
+  } else {
+    PrepareReplay(arguments, plan);
+  }
+  const runner::Interruption interruption;
+  compare::PairCases cases(plan);
+  const auto outcome = CompareInJobs(arguments, plan, cases);
+  Must(driver::SetupError());
+  if (const auto why = HasFailed(outcome->tally) ? WhyASideNeverStarts(pair) : std::nullopt)
     return EndWith({.doubts = {*why}});
-  const auto repeat = [&](const auto& divergence) { return CommandFor(divergence, arguments); };
-  compare::PrintDifferences(result, plan, repeat, std::cout);
-  if (!result.error.empty()) throw CommandError{ExitCode::kHarnessFailed, result.error};
-  std::cout << '\n';
-  const ExitCode code = EndWith(ConclusionOf(result));
-  if (const int signal = runner::Interruption::Signal()) runner::Interruption::EndBy(signal);
-  return code;
+  campaign::Report report;
+  report.outcome = outcome.get();
+  report.is_verbose = arguments.verbose;
+  report.repeat_difference = [&](const campaign::Failure& failure, const campaign::Reduced& saved) {
+    return CommandFor(failure, saved.file, arguments);
+  };
+  ReduceDifferences(cases, reducing, *outcome, report);
+  return EndCampaign(report, nullptr);
 }
 
 }  // namespace

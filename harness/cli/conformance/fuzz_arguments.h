@@ -10,6 +10,7 @@
 #include "harness/cli/conformance/run_reporters.h"
 #include "harness/cli/conformance/target.h"
 #include "harness/conformance/tasks/fuzz/campaign_jobs.h"
+#include "harness/conformance/tasks/fuzz/cases.h"
 
 namespace atrest::cli {
 

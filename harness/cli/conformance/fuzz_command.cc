@@ -9,7 +9,7 @@
 #include "harness/base/text.h"
 #include "harness/cli/command.h"
 #include "harness/cli/conformance/baseline_option.h"
-#include "harness/cli/conformance/campaign_progress.h"
+#include "harness/cli/conformance/campaign_steps.h"
 #include "harness/cli/conformance/fuzz_arguments.h"
 #include "harness/cli/conformance/fuzz_rounds.h"
 #include "harness/cli/conformance/row_properties.h"
@@ -88,24 +88,6 @@ std::vector<std::pair<std::string, std::string>> OptionsOf(const FuzzArguments& 
   return all;
 }
 
-// Reduces the failures with these indices in the tally, within the time that is left.
-void Reduce(const std::vector<size_t>& indices, const campaign::Cases& cases,
-            const campaign::ReduceOptions& options, campaign::JobsOutcome& outcome,
-            campaign::Report& report) {
-  if (indices.empty() || options.time_ms <= 0) return;
-  env::PosixFileSystem files;
-  env::SystemClock clock;
-  std::vector<campaign::Failure> failures;
-  for (const size_t index : indices) failures.push_back(outcome.tally.failure(index));
-  auto all = campaign::ReduceAll(failures, cases, options, files, clock);
-  for (size_t i = 0; i < all.size(); ++i) {
-    // What was found is reported all the same.
-    if (outcome.failed.ok()) outcome.failed = all[i].status();
-    if (all[i].ok() && !all[i].value().file.empty())
-      report.reduced[indices[i]] = std::move(all[i]).value();
-  }
-}
-
 // Each group gets only the time that those before it leave. A case that is not on record is saved
 // even if none is left.
 void ReduceFailures(const FuzzArguments& arguments, const campaign::Cases& cases, int64_t shrink_ms,
@@ -123,13 +105,14 @@ void ReduceFailures(const FuzzArguments& arguments, const campaign::Cases& cases
   std::vector<size_t> known;
   for (const size_t index : campaign::InOrder(outcome.tally)) {
     const campaign::Failure& failure = outcome.tally.failure(index);
+    if (failure.is_difference()) continue;
     if (failure.fails_run())
       report.whole_cases[index] = campaign::StepLines(cases.ScenarioOf(failure.seed));
     // Each execution of a case without an answer would cost a whole time limit.
     if (!keeps && (!failure.fails_run() || failure.rule == verdict::Rule::kUnanswered)) continue;
     (!failure.is_new() ? known : failure.fails_run() ? failing : others).push_back(index);
     if (!failure.is_new() || !keeps) continue;
-    const auto saved = campaign::SaveCase(failure, cases, options, files);
+    const auto saved = cases.Save(failure, options, files);
     if (outcome.failed.ok()) outcome.failed = saved.status();
     if (saved.ok()) (report.reduced[index] = saved.value()).trouble = "there was no time for it";
   }
@@ -144,7 +127,8 @@ void ReduceFailures(const FuzzArguments& arguments, const campaign::Cases& cases
   }
   const suite::ScorecardRules rules = DefectRulesOf(cases.suite());
   for (auto& [index, reduced] : report.reduced) {
-    NameDefectInReport(reduced.report, outcome.tally.failure(index).defect.str(), rules, files);
+    if (outcome.tally.failure(index).is_difference()) continue;
+    NameDefectInReport(reduced.report, outcome.tally.failure(index).defect, rules, files);
     if (!keeps) reduced.file = reduced.report = "";
   }
 }
@@ -324,20 +308,8 @@ std::unique_ptr<campaign::JobsOutcome> RunCases(const campaign::Cases& cases,
                                                 const campaign::JobOptions& jobs) {
   env::SystemClock clock;
   CampaignProgress progress(jobs.time_ms);
-  return RunJobs(cases, jobs, clock, [&](const campaign::JobsOutcome& now) {
-    progress.Update(now.tally.cases, jobs.cases == campaign::kEndless ? 0 : CasesOfShard(jobs),
-                    ProgressText(now.tally));
-  });
-}
-
-ExitCode EndCampaign(campaign::Report& report, OutputFile& json) {
-  report.signal = runner::Interruption::Signal();
-  campaign::PrintReport(report, std::cout);
-  std::cout << std::flush;
-  if (json.is_wanted()) json.Finish(campaign::JsonOf(report));
-  const ExitCode code = Conclude(campaign::ConclusionOf(report)).code;
-  if (code >= ExitCode::kHungUp) runner::Interruption::EndBy(report.signal);
-  return code;
+  const uint64_t planned = jobs.cases == campaign::kEndless ? 0 : CasesOfShard(jobs);
+  return RunJobs(cases, jobs, clock, WatchFor(progress, planned, "cases"));
 }
 
 // Otherwise the second server would be blamed for a port or a folder that the first one has.
@@ -379,19 +351,26 @@ ExitCode RunCampaign(FuzzArguments& arguments, const std::optional<Rounds>& roun
   FitJobsToServers(options, arguments.jobs, report);
   campaign::JobOptions jobs = arguments.jobs;
   int64_t shrink_ms = arguments.shrink_s * kMsPerSecond;
-  if (rounds) CompareWithBaseline(arguments, *rounds, cases, {jobs.time_ms, shrink_ms}, report);
-  if ((rounds && rounds->are_alone) || !report.compared.error.empty()) jobs.cases = 0;
+  const auto compared =
+      rounds ? CompareWithBaseline(arguments, *rounds, cases, {jobs.time_ms, shrink_ms}, report)
+             : nullptr;
+  if ((rounds && rounds->are_alone) || (compared && !compared->failed.ok())) jobs.cases = 0;
   if (jobs.time_ms > 0) {
     options.end_ns =
         env::SystemClock().NowNs() + (jobs.time_ms + campaign::kOvertimeMs) * kNanosecondsPerMs;
   }
   const auto outcome = RunCases(cases, jobs);
-  if (!report.compared.error.empty()) outcome->failed = Status(Code::kIo, report.compared.error);
+  if (compared) {
+    // The differences keep their indices, by which the report knows them.
+    compared->tally.Add(outcome->tally);
+    outcome->tally = compared->tally;
+    if (!compared->failed.ok()) outcome->failed = compared->failed;
+  }
   report.outcome = outcome.get();
   if (driver::SetupError().ok()) ReduceFailures(arguments, cases, shrink_ms, *outcome, report);
   if (!options.stores.empty()) (void)env::PosixFileSystem().RemoveAll(options.stores);
   Must(driver::SetupError());
-  return EndCampaign(report, json);
+  return EndCampaign(report, &json);
 }
 
 ExitCode Fuzz(FuzzArguments arguments) {
@@ -401,7 +380,7 @@ ExitCode Fuzz(FuzzArguments arguments) {
   const auto suite = ValueOr(suite::Suite::Open(files, root), ExitCode::kHarnessFailed);
 
   std::vector<std::string> words = arguments.patterns;
-  const bool asks_for_rounds = std::erase(words, kDenseProperty) > 0;
+  const bool asks_for_rounds = std::erase(words, campaign::kDenseProperty) > 0;
   const bool has_only_rounds = asks_for_rounds && words.empty();
   if (asks_for_rounds && !arguments.write_cases.empty())
     throw CommandError{
@@ -431,6 +410,7 @@ ExitCode Fuzz(FuzzArguments arguments) {
   SayTarget(arguments, report);
   report.capabilities = options.generate.capabilities;
   report.is_verbose = arguments.verbose;
+  report.seed = arguments.jobs.seed;
   report.steps = arguments.steps;
   report.history_steps = options.generate.history.steps;
   report.features = FeaturesOf(options);
@@ -452,8 +432,7 @@ ExitCode Fuzz(FuzzArguments arguments) {
   if (why) {
     const auto empty = std::make_unique<campaign::JobsOutcome>();
     report.outcome = empty.get();
-    report.compared.failures.push_back(
-        {campaign::LackOfEvidence("nothing was tested: " + *why, arguments.jobs.seed)});
+    report.why_untested = "nothing was tested: " + *why;
     if (json.is_wanted()) json.Finish(campaign::JsonOf(report));
     return EndWith(campaign::ConclusionOf(report));
   }

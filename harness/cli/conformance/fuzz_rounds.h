@@ -4,14 +4,12 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 
 #include "harness/cli/conformance/fuzz_arguments.h"
 #include "harness/conformance/tasks/fuzz/campaign_report.h"
 
 namespace atrest::cli {
-
-// As a value of --property, this selects the rounds. Each case is then one dense history.
-inline constexpr char kDenseProperty[] = "property/dense";
 
 struct Rounds {
   TargetArguments baseline;
@@ -25,7 +23,10 @@ struct TimeLeft {
 };
 
 // Gives the rounds half of the campaign's work and time, or all of it if they are alone.
-void CompareWithBaseline(const FuzzArguments& arguments, const Rounds& rounds,
-                         const campaign::Cases& cases, TimeLeft left, campaign::Report& report);
+// The result is null if none could run. The report borrows `arguments`.
+std::unique_ptr<campaign::JobsOutcome> CompareWithBaseline(const FuzzArguments& arguments,
+                                                           const Rounds& rounds,
+                                                           const campaign::Cases& cases,
+                                                           TimeLeft left, campaign::Report& report);
 
 }  // namespace atrest::cli

@@ -17,7 +17,7 @@ class CompareTest(ProgramTest):
     def test_equal_targets(self):
         done = compare("inproc", "inproc", "--cases", 20, "--seed", 7, "--jobs", 3)
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
-        self.assertRegex(done.stdout, r"0 differences; 20 of 20 cases equal, 100% of \d+ answers")
+        self.assertRegex(done.stdout, r"0 failures in 20 cases \(20 equal\), 100% of \d+ answers")
 
     def test_a_difference_is_shown_and_can_be_replayed(self):
         done = compare("inproc", "canary:plain", "--cases", 8, "--keep", self.folder)
@@ -46,7 +46,7 @@ class CompareTest(ProgramTest):
     def test_the_last_line_counts_what_the_user_has_accepted(self):
         done = compare("inproc", "canary:plain", "--accept-difference", "*")
         self.assertRegex(done.stdout.splitlines()[-1],
-                         r" of 20 cases equal, .* may be lost: \w")
+                         r" 20 cases \(\d+ equal\), .* may be lost: \w")
 
     def test_what_cannot_be_done_is_a_usage_error(self):
         for arguments in (["inproc", "nobody"], ["inproc"], ["inproc", "inproc", "--jobs", "0"],

@@ -93,7 +93,7 @@ class CompareTest(ForeignServerTest):
 
     def test_a_release_is_equal_to_itself(self):
         log = self.compare(0, "", "--cases", 2, "--seed", 2, "--steps", 8)
-        self.assertIn("2 of 2 cases equal", log)
+        self.assertIn("2 cases (2 equal)", log)
 
     def test_an_ignored_key_is_found_and_shrunk(self):
         edit, kept = "/key: /d", self.folder / "kept"

@@ -136,7 +136,7 @@ exec {REFERENCE} "$@"
         self.assertIn("js-19", row["defects"])
 
     def test_a_program_is_a_target(self):
-        self.assertIn(" 1 of 1", self.ended(0, "compare", "reference", self.stranger,
+        self.assertIn("(1 equal)", self.ended(0, "compare", "reference", self.stranger,
                                             "--cases", 1,
                                             "--steps", 8).stdout)
         self.ended(0, "run", SCENARIO, "--target", self.stranger)

@@ -64,7 +64,7 @@ class StoreOptionTest(ProgramTest):
                    "--cases", 2, "--steps", 8)
         done = self.ended(0, "compare", "reference", "reference", "--backend", "mysql",
                           "--cases", 2, "--steps", 10)
-        self.assertIn("2 of 2 cases equal", done.stdout)
+        self.assertIn("2 cases (2 equal)", done.stdout)
 
     def test_what_cannot_work_is_refused(self):
         for arguments, text in (

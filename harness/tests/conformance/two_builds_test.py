@@ -89,7 +89,7 @@ class RareHarmTest(ProgramTest):
                 build = damaging(self, name, f'[ -d S1 ] && mkdir "$0.seen" 2>&- && {fault}')
                 log = self.ended(1, *ROUND, "--server", build, "--baseline", SERVER, "--keep",
                                  self.folder / f"{name}s").stdout
-                self.assertIn(f"Found a regression: {name} on the build", log)
+                self.assertIn("failed (regression): the two servers differ", log)
                 self.assertRegex(log, r"seen in 1 of \d attempts, and in 0 of 20 on the baseline")
                 self.assertTrue((self.folder / f"{name}s/new/round-26.json").exists())
 
@@ -100,7 +100,7 @@ class FaultyBaselineTest(ProgramTest):
         build = damaging(self, "build", '[ -d S1 ] && mkdir "$0.seen" 2>&- && rm -rf S1')
         baseline = damaging(self, "baseline", "[ -d S1 -a ! -d S2 ] && rm -r S1")  # Only alone.
         log = self.ended(0, *ROUND, "--server", build, "--baseline", baseline).stdout
-        self.assertIn("races of both servers", log)
+        self.assertIn("a race of both servers", log)
         self.assertRegex(log, NEARLY_ALL)
 
     def test_harm_that_the_baseline_cannot_be_asked_about_is_undecided(self):

@@ -175,7 +175,7 @@ class PartSettler {
       smaller->has_recurred = is_new && smaller->finding.failed_case->subject == subject;
       Finding counted = Counted(*smaller, is_new);
       if (counted.failed_case->subject == subject) counted.seen = found.seen;
-      if (!is_new || FailsRun(counted)) return counted;
+      if (!is_new || FailsRun(counted) || parts_.is_over()) return counted;
     }
     Finding counted = Counted(seen, is_new);
     if (!is_new || FailsRun(counted) || !found.failed_case->is_elsewhere_too) return counted;
@@ -207,6 +207,7 @@ class PartSettler {
   }
 
   std::optional<Sighting> Try(const Finding& sought, const Members& members) {
+    if (parts_.is_over()) return std::nullopt;
     const Verdict verdict = parts_.execute(members, Retry::kAlone);
     NoteFurther(verdict);
     auto finding = RecurrenceOf(sought, verdict);
@@ -224,7 +225,7 @@ class PartSettler {
 
   // If the harmed case does not fail alone, its companions are halved for as long as it does fail.
   std::optional<Sighting> Shrunk(const Sighting& seen) {
-    std::optional<Sighting> best = Alone(seen, kTriesAlone);
+    std::optional<Sighting> best = Alone(seen, std::max(kTriesAlone, rules_.attempts_min));
     if (best) return best;
     const std::string& subject = seen.finding.failed_case->subject;
     Members others = seen.members;
@@ -277,9 +278,14 @@ class PartSettler {
       return without;
     };
     const auto rules = [&](const Verdict& /*latest*/) {
-      return policy::AttemptRules{.mode = rules_.mode, .trusts_timeouts = true, .is_alone = is_new};
+      return policy::AttemptRules{.mode = rules_.mode,
+                                  .trusts_timeouts = true,
+                                  .is_alone = is_new,
+                                  .sightings = rules_.sightings,
+                                  .attempts_min = rules_.attempts_min};
     };
-    const Verdict settled = Settle({make, rules, plan_.has_baseline}).value().front();
+    const Verdict settled =
+        Settle({make, rules, plan_.has_baseline, parts_.is_over}).value().front();
     std::optional<Finding> finding = ViolationWith(cause, settled);
     if (!finding) {
       finding = first.finding;
@@ -308,6 +314,14 @@ class PartSettler {
 
 Result<Verdict> SettleInParts(const Plan& whole, const Parts& parts) {
   return PartSettler(whole, parts).Run();
+}
+
+Finding SettleFinding(const Finding& seen, policy::AttemptRules rules, bool has_baseline,
+                      const Parts& parts) {
+  rules.is_alone = true;
+  const Plan whole{[&](Retry /*reason*/) { return Attempt{WithViolations({}, {seen})}; },
+                   [&](const Verdict& /*latest*/) { return rules; }, has_baseline};
+  return ViolationsOf(SettleInParts(whole, parts).value()).front();
 }
 
 std::vector<Finding> ViolationsOf(const Verdict& verdict) {

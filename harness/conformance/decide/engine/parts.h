@@ -1,6 +1,6 @@
-// Settles a verdict that stands for many independent cases, one finding at a time. Each is shrunk,
-// repeated with the cases that have shown it, and tried on the baseline. No finding is lost here:
-// a smaller case replaces a larger one only if it fails in the same way.
+// Settles a verdict that stands for many independent cases, such as an exhaustive test or a round
+// on two servers, one finding at a time. Each is repeated with the fewest cases that show it, and
+// tried on the baseline. No finding is lost here: fewer cases replace more only if they fail alike.
 // Errors: those of the plan. What a target does is in the verdicts.
 // Threads: none shared.
 #pragma once
@@ -20,16 +20,22 @@ using Members = std::vector<std::string>;
 struct Parts {
   // Executes the members together. For Retry::kOnBaseline, it does so on the baseline.
   std::function<verdict::Verdict(const Members&, policy::Retry reason)> execute;
-  std::function<void(verdict::Verdict&)> decide;  // It applies the lists of the run.
+  // Applies the lists of the run.
+  std::function<void(verdict::Verdict&)> decide = [](verdict::Verdict&) {};
   // Gives each violation of the final verdict its command, and saves its case if `saves` is set.
-  std::function<void(verdict::Verdict&)> report;
+  std::function<void(verdict::Verdict&)> report = [](verdict::Verdict&) {};
   bool saves = false;
   bool confirms_later = false;  // The run settles what fails it once the machine is quiet.
+  std::function<bool()> is_over = [] { return false; };  // As in Plan.
 };
 
 // `whole` makes the attempts at all cases. If its rules say `is_alone`, its first attempt is the
 // result of an earlier call with `confirms_later`.
 Result<verdict::Verdict> SettleInParts(const Plan& whole, const Parts& parts);
+
+// The same for one new finding, which has been seen once. `parts` must show no other.
+verdict::Finding SettleFinding(const verdict::Finding& seen, policy::AttemptRules rules,
+                               bool has_baseline, const Parts& parts);
 
 // The first is the primary one, if the verdict has failed.
 std::vector<verdict::Finding> ViolationsOf(const verdict::Verdict& verdict);

@@ -7,7 +7,9 @@
 #include <optional>
 #include <utility>
 
+#include "harness/conformance/decide/policy/baseline.h"
 #include "harness/conformance/decide/policy/decision.h"
+#include "harness/conformance/decide/policy/difference.h"
 #include "harness/conformance/decide/policy/exit_code.h"
 #include "harness/scenario/verdict/failed_case.h"
 
@@ -68,8 +70,6 @@ class PartsTest : public testing::Test {
                       if (reason == Retry::kOnBaseline) on_baseline_.push_back(members);
                       return Execute(reason == Retry::kOnBaseline ? baseline : build, members);
                     },
-                .decide = [](Verdict&) {},
-                .report = [](Verdict&) {},
                 .confirms_later = baseline != nullptr};
     std::optional<Verdict> doubtful;
     const Plan plan{
@@ -172,6 +172,51 @@ TEST_F(PartsTest, AnUnfinishedVerdictDoesNotPassThoughAllItsHarmIsAccepted) {
   };
   EXPECT_EQ(CodeOf(Settled(fault, fault)), ExitCode::kUndecided);
   EXPECT_EQ(CodeOf(Settled(fault, correct_)), ExitCode::kFailed);
+}
+
+// Each letter is a further attempt, in which "x" shows the difference. The rest lack it.
+std::string SettledDifference(policy::Gravity gravity, const std::string& own,
+                              const std::string& baseline = "") {
+  Finding seen{.oracle = verdict::Oracle::kReference, .cause = "state.first_seq"};
+  seen.suite = verdict::Suite::kConformance;
+  seen.failed_case = std::make_shared<const verdict::FailedCase>();
+  size_t made[2] = {};
+  const auto execute = [&](const Members& /*members*/, Retry reason) {
+    const bool is_own = reason != Retry::kOnBaseline;
+    const size_t at = made[is_own ? 0 : 1]++;
+    return (is_own ? own : baseline).find('x', at) == at ? WithViolations({}, {seen}) : Verdict();
+  };
+  const verdict::Recurrence counts =
+      SettleFinding(seen, {.sightings = policy::SightingsNeeded(gravity), .attempts_min = 5},
+                    /*has_baseline=*/true, {.execute = execute})
+          .recurrence;
+  return policy::NameOfRule(policy::RuleOfRepeated(verdict::Kind::kFail, counts)) +
+         (", " + policy::CountsText(counts));
+}
+
+TEST(SettleFindingTest, TheRarerHarmIsTheMoreOftenTheBaselineMustLackIt) {
+  using enum policy::Gravity;
+  EXPECT_EQ(SettledDifference(kHarm, "----"),
+            "regression, seen in 1 of 5 attempts, and in 0 of 20 on the baseline");
+  EXPECT_EQ(SettledDifference(kHarm, "xx--"),
+            "regression, seen in 3 of 5 attempts, and in 0 of 20 on the baseline");
+  EXPECT_EQ(SettledDifference(kHarm, "-xxx"),
+            "regression, seen in 4 of 5 attempts, and in 0 of 10 on the baseline");
+  EXPECT_EQ(SettledDifference(kHarm, "xxxx"),
+            "regression, seen in 5 of 5 attempts, and in 0 of 5 on the baseline");
+  EXPECT_EQ(SettledDifference(kHarm, "xxxx", "--x"),
+            "baseline, seen in 5 of 5 attempts, and in 1 of 3 on the baseline");
+}
+
+TEST(SettleFindingTest, AFaultNeedsTwoSightingsAndAnAnswerFiveBeforeTheSecondMiss) {
+  using enum policy::Gravity;
+  EXPECT_EQ(SettledDifference(kFault, "--x"), "flaky, seen in 1 of 3 attempts");
+  EXPECT_EQ(SettledDifference(kFault, "-x"),
+            "regression, seen in 2 of 5 attempts, and in 0 of 20 on the baseline");
+  EXPECT_EQ(SettledDifference(kAnswer, "--"), "flaky, seen in 1 of 3 attempts");
+  EXPECT_EQ(SettledDifference(kAnswer, "x-xx-x"), "flaky, seen in 4 of 6 attempts");
+  EXPECT_EQ(SettledDifference(kAnswer, "x-xxx"),
+            "regression, seen in 5 of 6 attempts, and in 0 of 10 on the baseline");
 }
 
 }  // namespace

@@ -7,8 +7,27 @@
 #include "reference/base/assign.h"
 
 namespace atrest::engine {
+namespace {
 
 using policy::Retry;
+
+// The attempts at one case. Nothing else asks the policy whether they are enough.
+class Attempts {
+ public:
+  void Take(Retry reason, policy::Attempt attempt);
+
+  // REQUIRES, for each of these: the target has made an attempt.
+  const verdict::Verdict& latest() const { return own_.back().verdict; }
+  Retry Next(const policy::AttemptRules& rules, bool has_baseline) const;
+  std::vector<verdict::Verdict> Verdicts(const policy::AttemptRules& rules,
+                                         bool has_baseline) const;
+
+ private:
+  bool NeedsComparison(const policy::Mode& mode, bool has_baseline) const;
+
+  std::vector<policy::Attempt> own_;
+  std::vector<verdict::Verdict> baseline_;
+};
 
 void Attempts::Take(Retry reason, policy::Attempt attempt) {
   if (reason == Retry::kOnBaseline) return baseline_.push_back(std::move(attempt.verdict));
@@ -38,6 +57,8 @@ std::vector<verdict::Verdict> Attempts::Verdicts(const policy::AttemptRules& rul
   return verdicts;
 }
 
+}  // namespace
+
 Result<std::vector<verdict::Verdict>> Settle(const Plan& plan) {
   Attempts attempts;
   for (Retry next = Retry::kNone;;) {
@@ -45,7 +66,8 @@ Result<std::vector<verdict::Verdict>> Settle(const Plan& plan) {
     attempts.Take(next, std::move(attempt));
     const policy::AttemptRules rules = plan.rules(attempts.latest());
     next = attempts.Next(rules, plan.has_baseline);
-    if (next == Retry::kNone || runner::Interruption::Signal() != 0)
+    if (next == Retry::kNone || runner::Interruption::Signal() != 0 ||
+        (plan.is_over && plan.is_over()))
       return attempts.Verdicts(rules, plan.has_baseline);
   }
 }

@@ -12,29 +12,12 @@
 
 namespace atrest::engine {
 
-// The attempts at one case. Nothing else asks the policy whether they are enough.
-class Attempts {
- public:
-  // For Retry::kOnBaseline, the attempt is one on the baseline. Any other verdict is decided.
-  void Take(policy::Retry reason, policy::Attempt attempt);
-
-  // REQUIRES, for each of these: the target has made an attempt.
-  const verdict::Verdict& latest() const { return own_.back().verdict; }
-  policy::Retry Next(const policy::AttemptRules& rules, bool has_baseline) const;
-  std::vector<verdict::Verdict> Verdicts(const policy::AttemptRules& rules,
-                                         bool has_baseline) const;
-
- private:
-  bool NeedsComparison(const policy::Mode& mode, bool has_baseline) const;
-
-  std::vector<policy::Attempt> own_;
-  std::vector<verdict::Verdict> baseline_;
-};
-
 struct Plan {
-  std::function<Result<policy::Attempt>(policy::Retry reason)> make;  // For Attempts::Take.
+  // For Retry::kOnBaseline, the attempt is one on the baseline. Any other verdict is decided.
+  std::function<Result<policy::Attempt>(policy::Retry reason)> make;
   std::function<policy::AttemptRules(const verdict::Verdict& latest)> rules;
   bool has_baseline = false;
+  std::function<bool()> is_over = {};  // Whether no further attempt is of use. It may be empty.
 };
 
 // Makes one attempt after the other, and returns the verdicts of the target, as

@@ -51,7 +51,8 @@ struct AttemptRules {
   size_t race_attempts = 1;      // So many are made of a pass, if a race is sought.
   bool is_alone = false;         // It is being confirmed, which a run does after all others.
   size_t sightings = kSightingsOfViolation;  // For the failures to which CountsOnce does not apply.
-  bool seeks_fixes = false;                  // The baseline is tried even if nothing has failed.
+  size_t attempts_min = 0;   // So many measure its rate for a baseline, if that is more than usual.
+  bool seeks_fixes = false;  // The baseline is tried even if nothing has failed.
 };
 
 // Whether it is a loss, an exposure or a panic, which count even if they are seen only once.

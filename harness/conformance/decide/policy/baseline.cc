@@ -289,7 +289,8 @@ Retry NextWithBaseline(std::span<const Attempt> compared, std::span<const Verdic
   const auto timeouts = std::ranges::count(baseline, verdict::Kind::kTimeout, &Verdict::kind);
   if (baseline.size() >= wanted || timeouts >= kBaselineTimeoutsMax) return Retry::kNone;
   // Most failures are settled by the baseline's first attempt, and need no measure of their rate.
-  const bool lacks_rate = has_violation && compared.size() < kAttemptsForRate;
+  const bool lacks_rate =
+      has_violation && compared.size() < std::max(kAttemptsForRate, rules.attempts_min);
   return lacks_rate && !baseline.empty() ? Retry::kAlone : Retry::kOnBaseline;
 }
 

@@ -1,9 +1,12 @@
 #include <gtest/gtest.h>
 
-#include "harness/conformance/tasks/compare/comparison.h"
-#include "harness/conformance/tasks/compare/examination.h"
+#include <fstream>
+
+#include "harness/conformance/tasks/compare/pair_cases.h"
 #include "harness/conformance/tasks/compare/saved_case.h"
 #include "harness/conformance/execute/targets/registry.h"
+#include "harness/conformance/tasks/fuzz/reduce_failure.h"
+#include "harness/drivers/process/temporary_folder.h"
 #include "reference/env/posix_env.h"
 
 namespace atrest::compare {
@@ -22,9 +25,18 @@ class CompareTest : public testing::Test {
     return {suite_, files_, Named(left, 1), Named(right, 2)};
   }
 
-  Comparison Compared(const std::string& left, const std::string& right, uint64_t cases) {
-    return RunComparison({.pair = PairOf(left, right), .cases = cases, .shrink_runs = 150}, {})
-        .value();
+  // Each failure is shrunk into `reduced_`.
+  campaign::Tally Compare(const std::string& left, const std::string& right, uint64_t count) {
+    const Pair pair = PairOf(left, right);
+    PairCases cases({.pair = pair, .options = CommonOptions(pair.left, pair.right, 30).value()});
+    const campaign::Tally tally = cases.RunCases({.cases = count})->tally;
+    env::SystemClock clock;
+    for (size_t i = 0; i < tally.failure_count(); ++i) {
+      EXPECT_TRUE(tally.failure(i).blames_target());
+      const campaign::ReduceOptions options{.directory = folder_.path(), .time_ms = 600'000};
+      reduced_.push_back(ReduceAll({tally.failure(i)}, cases, options, files_, clock)[0].value());
+    }
+    return tally;
   }
 
   void ExpectEqual(const std::string& target, uint64_t cases) {
@@ -38,10 +50,9 @@ class CompareTest : public testing::Test {
     }
   }
 
-  Case CaseOf(const Divergence& divergence) {
-    Case one = LoadCase("a case", divergence.case_text, suite_.requirements()).value();
-    one.shows = divergence.shows;
-    return LoadCase("a case", PrintCase(one), suite_.requirements()).value();
+  Case CaseOf(const campaign::Reduced& reduced) {
+    const std::string text(std::istreambuf_iterator<char>(std::ifstream(reduced.file).rdbuf()), {});
+    return LoadCase(reduced.file, text, suite_.requirements()).value();
   }
 
   verdict::Kind Replayed(const Case& one, const std::string& target) {
@@ -50,6 +61,8 @@ class CompareTest : public testing::Test {
 
   env::PosixFileSystem files_;
   const suite::Suite suite_ = suite::Suite::Open(files_, ".").value();
+  const driver::TemporaryFolder folder_ = driver::TemporaryFolder::Make().value();
+  std::vector<campaign::Reduced> reduced_;
 };
 
 TEST_F(CompareTest, OneTargetWithTwoSeedsIsEqualToItself) { ExpectEqual("inproc", 300); }
@@ -57,30 +70,30 @@ TEST_F(CompareTest, OneTargetWithTwoSeedsIsEqualToItself) { ExpectEqual("inproc"
 TEST_F(CompareTest, SoAreNodesOfACluster) { ExpectEqual("sim", 40); }
 
 TEST_F(CompareTest, ATargetThatNeverEncryptsIsFoundAndShrunkToAFewSteps) {
-  const Comparison comparison = Compared("inproc", "canary:plain", 20);
-  EXPECT_LE(comparison.equal, 10u);
-  EXPECT_GE(comparison.CountFailures(), 1u);
-  for (const Divergence& divergence : comparison.divergences) {
-    EXPECT_TRUE(divergence.counts() && divergence.has_recurred);
-    EXPECT_LE(divergence.steps.size(), 8u);
+  EXPECT_LE(Compare("inproc", "canary:plain", 20).compared.equal, 10u);
+  ASSERT_FALSE(reduced_.empty());
+  for (const campaign::Reduced& reduced : reduced_) {
+    EXPECT_TRUE(reduced.reproduced);
+    EXPECT_LE(reduced.steps, 8u);
   }
 }
 
 TEST_F(CompareTest, ATargetThatKeepsNothingIsFound) {
-  const Comparison comparison = Compared("canary:nothing", "inproc", 3);
-  EXPECT_EQ(comparison.cases, 3u);
-  EXPECT_EQ(comparison.equal + comparison.inconclusive, 0u);
+  const campaign::Compared compared = Compare("canary:nothing", "inproc", 3).compared;
+  EXPECT_EQ(compared.cases, 3u);
+  EXPECT_EQ(compared.equal, 0u);
+  EXPECT_EQ(compared.inconclusive, "");
 }
 
 TEST_F(CompareTest, AShrunkCaseShowsItsDifferenceAgainOnBothTargetsAndOnOne) {
-  const Comparison comparison = Compared("inproc", "canary:plain", 5);
-  ASSERT_FALSE(comparison.divergences.empty());
-  for (const Divergence& divergence : comparison.divergences) {
-    const Case one = CaseOf(divergence);
+  Compare("inproc", "canary:plain", 5);
+  ASSERT_FALSE(reduced_.empty());
+  for (const campaign::Reduced& reduced : reduced_) {
+    const Case one = CaseOf(reduced);
     const PairOutcome again = RunPair(one, PairOf("inproc", "canary:plain"));
     ASSERT_TRUE(again.difference);
-    EXPECT_EQ(again.difference->step, divergence.difference.step);
-    EXPECT_EQ(again.difference->mismatch.left, divergence.difference.mismatch.left);
+    EXPECT_EQ(again.difference->step, one.shows.step);
+    EXPECT_EQ(again.difference->mismatch.left, reduced.expected);
     EXPECT_EQ(Replayed(one, "canary:plain"), verdict::Kind::kFail);
     EXPECT_EQ(Replayed(one, "inproc"), verdict::Kind::kPass);
   }
@@ -98,7 +111,7 @@ TEST_F(CompareTest, AnUnknownTargetIsRefused) {
 }
 
 TEST(ComparisonTest, AKnownOrSharedLossMustRecur) {
-  Divergence suspect{};
+  Suspect suspect{};
   suspect.is_dense = true;
   Fault& fault = suspect.difference.fault = {"loss", "S1", 3, true, "", 1};
   EXPECT_EQ(GravityOf(suspect, /*has_baseline=*/true), policy::Gravity::kHarm);
@@ -112,11 +125,12 @@ TEST(ComparisonTest, AKnownOrSharedLossMustRecur) {
 }
 
 TEST(ComparisonTest, ItIsUndecidedIfMuchWasLeftOut) {
-  EXPECT_EQ((Comparison{.steps = 100, .compared = 75, .unreached = 25}.WhyUndecided()), "");
-  EXPECT_NE((Comparison{.steps = 100, .compared = 74, .unreached = 26}.WhyUndecided()), "");
-  EXPECT_EQ((Comparison{.steps = 100, .compared = 50}.WhyUndecided()), "");
-  EXPECT_NE((Comparison{.steps = 100, .compared = 49}.WhyUndecided()), "");
-  EXPECT_NE(Comparison{.unfinished = 1}.WhyUndecided(), "");
+  using campaign::Compared;
+  EXPECT_EQ((Compared{.steps = 100, .compared = 75, .unreached = 25}.WhyInconclusive()), "");
+  EXPECT_NE((Compared{.steps = 100, .compared = 74, .unreached = 26}.WhyInconclusive()), "");
+  EXPECT_EQ((Compared{.steps = 100, .compared = 50}.WhyInconclusive()), "");
+  EXPECT_NE((Compared{.steps = 100, .compared = 49}.WhyInconclusive()), "");
+  EXPECT_NE(Compared{.unfinished = 1}.WhyInconclusive(), "");
 }
 
 }  // namespace

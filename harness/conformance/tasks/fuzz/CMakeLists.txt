@@ -1,6 +1,7 @@
 atrest_library(harness_conformance_tasks_fuzz
   SOURCES campaign_jobs.cc campaign_report.cc campaign_text.cc case_attempts.cc cases.cc
-          reduce_failure.cc sought_failure.cc tally.cc variant_cases.cc
+          compared.cc difference_report.cc reduce_failure.cc sought_failure.cc tally.cc
+          variant_cases.cc
   TESTS campaign_test.cc named_bugs_test.cc node_faults_test.cc rapidcheck_properties_test.cc
         variant_cases_test.cc
   DEPS harness_base harness_conformance_cases_random harness_conformance_cases_suite

@@ -21,7 +21,7 @@ constexpr char kFailed = '-';
 
 class Campaign {
  public:
-  Campaign(const Cases& cases, const JobOptions& options)
+  Campaign(const CaseSource& cases, const JobOptions& options)
       : cases_(cases), options_(options), outcome_(std::make_unique<JobsOutcome>()) {}
 
   std::unique_ptr<JobsOutcome> Run(env::Clock& clock, const Watch& watch) {
@@ -29,7 +29,7 @@ class Campaign {
     runner::Jobs jobs;
     jobs.jobs = options_.jobs;
     jobs.pieces = CasesOfShard(options_);
-    if (!cases_.options().is_apart) jobs.piece_ms = cases_.options().case_ms;
+    jobs.piece_ms = cases_.piece_ms();
     jobs.waiting = [&] {
       outcome_->seconds = static_cast<double>(clock.NowNs() - began) / kNsPerSecond;
       if (watch) watch(*outcome_);
@@ -75,7 +75,7 @@ class Campaign {
       outcome_->failed = Status(Code::kIo, "too many jobs ended by themselves");
   }
 
-  const Cases& cases_;
+  const CaseSource& cases_;
   const JobOptions& options_;
   std::unique_ptr<JobsOutcome> outcome_;
   uint64_t lost_ = 0;
@@ -88,7 +88,7 @@ uint64_t CasesOfShard(const JobOptions& options) {
   return (options.cases - options.shard - 1) / options.shards + 1;
 }
 
-std::unique_ptr<JobsOutcome> RunJobs(const Cases& cases, const JobOptions& options,
+std::unique_ptr<JobsOutcome> RunJobs(const CaseSource& cases, const JobOptions& options,
                                      env::Clock& clock, const Watch& watch) {
   return Campaign(cases, options).Run(clock, watch);
 }

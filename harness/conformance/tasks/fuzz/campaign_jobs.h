@@ -1,4 +1,4 @@
-// A campaign's cases (cases.h) shared by processes (runner/jobs.h). A process that dies, or that is
+// A campaign's cases shared by processes (drivers/process/jobs.h). A process that dies, or that is
 // ended because a case takes too long, takes with it no more than that case: the case is noted as a
 // failure and another process goes on behind it.
 // Bounds: the number of cases, the time of all and of each, the memory of a process, and the number
@@ -13,8 +13,7 @@
 #include <functional>
 #include <memory>
 
-#include "harness/conformance/tasks/fuzz/cases.h"
-#include "harness/conformance/tasks/fuzz/tally.h"
+#include "harness/conformance/tasks/fuzz/case_source.h"
 #include "reference/base/status.h"
 #include "reference/env/env.h"
 
@@ -52,7 +51,7 @@ inline uint64_t SeedOf(const JobOptions& options, uint64_t number) {
 // An outcome is larger than a stack frame should be. `watch` sees it after each case, and about
 // once a second.
 using Watch = std::function<void(const JobsOutcome&)>;
-std::unique_ptr<JobsOutcome> RunJobs(const Cases& cases, const JobOptions& options,
+std::unique_ptr<JobsOutcome> RunJobs(const CaseSource& cases, const JobOptions& options,
                                      env::Clock& clock, const Watch& watch = {});
 
 }  // namespace atrest::campaign

@@ -4,9 +4,9 @@
 #include <functional>
 #include <nlohmann/json.hpp>
 
-#include "harness/base/parse_json.h"
 #include "harness/base/print_json.h"
 #include "harness/conformance/report/json_reporter.h"
+#include "harness/conformance/tasks/fuzz/difference_report.h"
 #include "harness/conformance/tasks/run/summary.h"
 
 namespace atrest::campaign {
@@ -23,24 +23,23 @@ double CasesPerSecond(const JobsOutcome& outcome) {
   return outcome.seconds > 0 ? static_cast<double>(outcome.tally.cases) / outcome.seconds : 0;
 }
 
-Json ToJson(const Report& report, const Report::Further& entry) {
-  const Failure& failure = entry.failure;
-  const Reduced& reduced = entry.reduced;
+Json ToJson(const Report& report, const Failure& failure, const std::string& property,
+            const std::string& again, const Reduced& reduced) {
   Json json = {{"suite", verdict::NameOf(failure.suite)},
-               {"kind", failure.kind.str()},
+               {"kind", failure.kind},
                {"oracle", NameOf(failure.oracle)},
-               {"requirement", failure.requirement.str()},
-               {"about", failure.about.str()},
+               {"requirement", failure.requirement},
+               {"about", failure.about},
                {"disputed", failure.disputed()},
                {"rule", policy::NameOfRule(failure.rule)},
                {"fails_run", failure.fails_run()},
-               {"defect", failure.defect.str()},
+               {"defect", failure.defect},
                {"count", failure.count},
                {"first_seed", failure.seed},
-               {"property", entry.property},
+               {"property", property},
                {"step", failure.step},
-               {"message", failure.message.str()},
-               {"again", entry.again}};
+               {"message", failure.message},
+               {"again", again}};
   if (failure.recurrence.attempts > 0)
     json["recurrence"] = report::RecurrenceJson(failure.recurrence);
   if (reduced.file.empty()) return json;
@@ -115,19 +114,28 @@ std::string AgainCommand(const Report& report, const Failure& failure) {
          runner::AttemptsArgument(failure.attempts);
 }
 
-Failure LackOfEvidence(const std::string& why, uint64_t seed) {
-  return Failure::Of({.kind = verdict::NameOf(Kind::kUndecided), .requirement = "", .about = ""},
-                     verdict::Rule::kUnanswered, why, seed);
+std::vector<Failure> LackOfEvidence(const Report& report) {
+  const Tally& tally = report.outcome->tally;
+  std::vector<Failure> failures;
+  const auto add = [&](const std::string& why, uint64_t seed) {
+    if (why.empty()) return;
+    failures.push_back(
+        Failure::Of({.kind = verdict::NameOf(Kind::kUndecided), .requirement = "", .about = ""},
+                    verdict::Rule::kUnanswered, why, seed));
+  };
+  add(report.why_untested, report.seed);
+  const auto explains_it = [&](size_t index) {
+    return tally.failure(index).is_difference() && tally.failure(index).blames_target();
+  };
+  if (std::ranges::none_of(InOrder(tally), explains_it))
+    add(tally.compared.WhyInconclusive(), report.seed);
+  if (2 * tally.undecided > tally.cases - tally.skipped)
+    add("most cases are inconclusive: " + tally.undecided_why, tally.undecided_seed);
+  return failures;
 }
 
-std::vector<Report::Further> FurtherFailuresOf(const Report& report) {
-  const Tally& tally = report.outcome->tally;
-  std::vector<Report::Further> failures = report.compared.failures;
-  if (2 * tally.undecided > tally.cases - tally.skipped) {
-    failures.push_back({LackOfEvidence("most cases are undecided: " + tally.undecided_why.str(),
-                                       tally.undecided_seed)});
-  }
-  return failures;
+bool IsShownInFull(const Report& report, const Failure& failure) {
+  return failure.fails_run() || report.is_verbose || failure.rule == verdict::Rule::kImprovement;
 }
 
 std::vector<size_t> InOrder(const Tally& tally) {
@@ -137,10 +145,12 @@ std::vector<size_t> InOrder(const Tally& tally) {
     const Failure& first = tally.failure(a);
     const Failure& second = tally.failure(b);
     const auto key = [](const Failure& failure) {
-      return std::tuple(failure.defect.str(), !failure.fails_run(), failure.is_cleared(),
-                        failure.disputed(), failure.suite, failure.requirement.str(),
-                        std::string(NameOf(failure.oracle)), failure.kind.str(),
-                        failure.about.str(), failure.rule);
+      return std::tuple(failure.defect, !failure.fails_run(), failure.is_cleared(),
+                        failure.disputed(), !failure.difference.is_harm,
+                        failure.is_difference() && failure.recurrence.is_race(), failure.suite,
+                        failure.requirement,
+                        std::string(NameOf(failure.oracle)), failure.kind,
+                        failure.about, failure.difference.cause, failure.rule);
     };
     return key(first) < key(second);
   });
@@ -153,20 +163,25 @@ std::string JsonOf(const Report& report) {
   Json options = Json::object();
   for (const auto& [name, value] : report.options) options[name] = value;
   Json failures = Json::array();
-  for (const Report::Further& further : FurtherFailuresOf(report))
-    failures.push_back(ToJson(report, further));
+  for (const Failure& lack : LackOfEvidence(report))
+    failures.push_back(ToJson(report, lack, "", "", {}));
   for (const size_t index : InOrder(tally)) {
     const Failure& failure = tally.failure(index);
-    const Reduced reduced = report.reduced.contains(index) ? report.reduced.at(index) : Reduced();
-    failures.push_back(
-        ToJson(report, {failure, PropertyOf(failure).id, AgainCommand(report, failure), reduced}));
+    const Reduced reduced = report.ReducedOf(index);
+    if (!failure.is_difference()) {
+      failures.push_back(
+          ToJson(report, failure, PropertyOf(failure).id, AgainCommand(report, failure), reduced));
+    } else if (failure.fails_run()) {
+      failures.push_back(ToJson(report, failure, kDenseProperty,
+                                report.repeat_difference(failure, reduced), reduced));
+    }
   }
   Json json = {{"options", options},
                {"exit", static_cast<int>(Conclude(ConclusionOf(report)).code)},
                {"cases", tally.cases},
                {"steps", tally.steps},
                {"undecided", tally.undecided},
-               {"undecided_for_one", tally.undecided_why.str()},
+               {"undecided_for_one", tally.undecided_why},
                {"skipped", tally.skipped},
                {"cut_short", tally.cut_short},
                {"unchecked", tally.unchecked()},
@@ -180,7 +195,7 @@ std::string JsonOf(const Report& report) {
                {"dropped", tally.dropped},
                {"properties", PropertiesOf(tally)},
                {"coverage", CoverageOf(report)}};
-  if (!report.compared.json.empty()) json["comparison"] = ParseOrderedJson(report.compared.json);
+  if (report.repeat_difference) json["comparison"] = JsonOfComparison(report);
   return JsonText(json, 2) + '\n';
 }
 

@@ -6,6 +6,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <ostream>
@@ -31,6 +32,7 @@ struct Report {
   bool has_baseline = false;
   int signal = 0;           // The one that has interrupted the campaign or its reductions.
   bool is_verbose = false;  // Otherwise only what fails the run is shown in full.
+  uint64_t seed = 1;
   size_t steps = 20;
   size_t history_steps = 0;
   generate::Features features;  // Those that the campaign's histories can use.
@@ -41,33 +43,26 @@ struct Report {
   std::map<size_t, Reduced> reduced;
   const scenario::Requirements* requirements = nullptr;  // They say what was expected.
   std::vector<std::string> unchecked;  // A sentence for each check that no case makes.
-  // A failure that belongs to no generated property.
-  struct Further {
-    Failure failure;
-    std::string property = {};
-    std::string again = {};
-    Reduced reduced = {};
-  };
-  // What the comparison with the baseline has come to; the texts are empty if there was none.
-  struct Compared {
-    std::vector<Further> failures;
-    std::string text;
-    std::string totals;
-    std::string json;
-    std::string error;  // Why it has broken off.
-    std::vector<std::string> accepted = {};  // As in Conclusion.
-  } compared;
+  std::string why_untested;  // Why no case could run; empty if they could.
+  // Returns the command that shows a difference again. It is set if two servers were compared.
+  std::function<std::string(const Failure&, const Reduced&)> repeat_difference;
+
+  Reduced ReducedOf(size_t index) const {
+    return reduced.contains(index) ? reduced.at(index) : Reduced();
+  }
 };
+
+// As a value of --property, this selects the rounds. Each case is then one dense history.
+inline constexpr char kDenseProperty[] = "property/dense";
 
 // Indices of the tally's failures. New ones that fail the run come first, the gravest at the top.
 std::vector<size_t> InOrder(const Tally& tally);
 
-// Those of the comparison, and the lack of evidence if most cases are undecided.
-std::vector<Report::Further> FurtherFailuresOf(const Report& report);
-// The failure of a campaign that has checked too little.
-Failure LackOfEvidence(const std::string& why, uint64_t seed);
+// The failures of a campaign that has checked too little.
+std::vector<Failure> LackOfEvidence(const Report& report);
+bool IsShownInFull(const Report& report, const Failure& failure);
 
-// For example "cases (seed 7 has not passed)", for the line of progress.
+// For example " (seed 7 has not passed)", for the line of progress.
 std::string ProgressText(const Tally& tally);
 std::string ReplayCommand(const Report& report, const Reduced& reduced);
 // The command that runs the case as it was generated.

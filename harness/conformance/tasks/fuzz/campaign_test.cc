@@ -32,7 +32,7 @@ TEST(TallyTest, FailuresAreCountedByFingerprint) {
   ASSERT_EQ(tally.failure_count(), 2u);
   EXPECT_EQ(tally.failure(0).count, 2u);
   EXPECT_EQ(tally.failure(0).seed, 7u);
-  EXPECT_EQ(tally.failure(0).message.str(), "first");
+  EXPECT_EQ(tally.failure(0).message, "first");
   EXPECT_EQ(tally.failure(0).fingerprint(), swap);
 }
 
@@ -48,7 +48,7 @@ TEST(TallyTest, TwoAddUpToTheLowestSeed) {
   one.Add(two);
   ASSERT_EQ(one.failure_count(), 2u);
   EXPECT_EQ(one.failure(0).count, 2u);
-  EXPECT_EQ(one.failure(0).message.str(), "early");
+  EXPECT_EQ(one.failure(0).message, "early");
   EXPECT_TRUE(one.failure(1).disputed());
   EXPECT_EQ(one.cases, 7u);
 }
@@ -178,7 +178,7 @@ TEST_F(CampaignTest, AJobThatDiesTakesOneCaseWithIt) {
   EXPECT_EQ(outcome.tally.cases, 5u);
   ASSERT_EQ(outcome.tally.failure_count(), 1u);
   EXPECT_EQ(outcome.tally.failure(0).count, 5u);
-  EXPECT_EQ(outcome.tally.failure(0).kind.str(), "the process of a job ended by itself: signal 9");
+  EXPECT_EQ(outcome.tally.failure(0).kind, "the process of a job ended by itself: signal 9");
   // A job that ends with a code and no word is the harness's own failure.
   On(make, {"property/crypto/round_trip"});
   EXPECT_FALSE(Jobs(options_, Of(5)).failed.ok());
@@ -212,7 +212,7 @@ TEST_F(CampaignTest, AnExceptionTakesOneCaseWithIt) {
   EXPECT_TRUE(outcome.failed.ok());
   EXPECT_EQ(outcome.tally.cases, 5u);
   ASSERT_EQ(outcome.tally.failure_count(), 1u);
-  EXPECT_EQ(outcome.tally.failure(0).message.str(), "not caught");
+  EXPECT_EQ(outcome.tally.failure(0).message, "not caught");
   EXPECT_EQ(outcome.tally.failure(0).count, 5u);
 }
 
@@ -251,7 +251,7 @@ TEST_F(CampaignTest, ACaseThatHangsIsEnded) {
   options_.case_ms = 30;
   const JobsOutcome outcome = Jobs(On(make, {"property/crypto/round_trip"}), Of(2));
   ASSERT_EQ(outcome.tally.failure_count(), 1u);
-  EXPECT_EQ(outcome.tally.failure(0).kind.str(), "timeout");
+  EXPECT_EQ(outcome.tally.failure(0).kind, "timeout");
   EXPECT_EQ(outcome.tally.failure(0).count, 2u);
 }
 
@@ -263,7 +263,7 @@ TEST_F(CampaignTest, AFailureBecomesOneSmallScenario) {
   size_t swaps = 0;
   for (size_t i = 0; i < found.tally.failure_count(); ++i) {
     const Failure& failure = found.tally.failure(i);
-    if (failure.requirement.str() != "H-swap") continue;
+    if (failure.requirement != "H-swap") continue;
     ++swaps;
     const auto reduced =
         ReduceAll({failure}, cases, {directory.path(), 60'000, 150}, files_, clock_).front();
@@ -350,8 +350,7 @@ TEST_F(CampaignReportTest, MostlyUndecidedCasesAreTooLittleEvidence) {
 }
 
 TEST_F(CampaignReportTest, PassedCasesDoNotHideWhatTheComparisonHasLeftOpen) {
-  report_.compared.totals = "40 operation sequences";
-  report_.compared.failures = {{LackOfEvidence("too little was compared", 1)}};
+  outcome_.tally.compared = {.steps = 100, .compared = 49};
   EXPECT_EQ(Exit(), ExitCode::kUndecided);
   const auto json = nlohmann::json::parse(JsonOf(report_));
   EXPECT_EQ(json["exit"], 2);

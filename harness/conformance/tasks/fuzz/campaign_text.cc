@@ -14,6 +14,7 @@
 #include "harness/conformance/report/counterexample.h"
 #include "harness/conformance/report/outcome.h"
 #include "harness/conformance/tasks/fuzz/campaign_report.h"
+#include "harness/conformance/tasks/fuzz/difference_report.h"
 
 namespace atrest::campaign {
 namespace {
@@ -36,7 +37,7 @@ bool HasOnlyNodeFaults(const Tally& tally) {
 
 std::string ExpectationOf(const Report& report, const Failure& failure) {
   if (failure.rule == Rule::kUnanswered) return "an answer";
-  const std::string id = failure.requirement.str();
+  const std::string id = failure.requirement;
   const auto* requirement =
       report.requirements == nullptr ? nullptr : report.requirements->Find(id);
   return requirement == nullptr ? "" : requirement->text + " (" + id + ")";
@@ -53,14 +54,14 @@ std::string ShrinkingText(const Reduced& reduced) {
 report::Counterexample ExampleOf(const Report& report, size_t index) {
   const Failure& failure = report.outcome->tally.failure(index);
   const generate::Property& property = generate::Properties()[failure.property];
-  const Reduced reduced = report.reduced.contains(index) ? report.reduced.at(index) : Reduced();
+  const Reduced reduced = report.ReducedOf(index);
   const verdict::Recurrence& recurrence = failure.recurrence;
-  const auto defect = report.summaries.find(failure.defect.str());
+  const auto defect = report.summaries.find(failure.defect);
   report::Counterexample example{
       report::OutcomeOf(failure.rule).Text() + ": the property \"" + property.sentence + "\"",
       reduced.step_lines,
       {{"expected", reduced.expected.empty() ? ExpectationOf(report, failure) : reduced.expected},
-       {"seen", reduced.seen.empty() ? failure.message.str() : reduced.seen},
+       {"seen", reduced.seen.empty() ? failure.message : reduced.seen},
        {"defect", defect == report.summaries.end() ? "" : defect->first + ": " + defect->second},
        {"attempts", recurrence.is_race() || recurrence.baseline_attempts > 0
                         ? policy::CountsText(recurrence)
@@ -83,7 +84,11 @@ void PrintFailures(const Report& report, std::ostream& out) {
   const Tally& tally = report.outcome->tally;
   std::vector<report::Counterexample> examples;
   for (const size_t index : InOrder(tally)) {
-    if (!tally.failure(index).fails_run() && !report.is_verbose) continue;
+    if (!IsShownInFull(report, tally.failure(index))) continue;
+    if (tally.failure(index).is_difference()) {
+      report::Print(ExampleOfDifference(report, index), report.is_verbose, out);
+      continue;
+    }
     report::Counterexample example = ExampleOf(report, index);
     const auto same = std::ranges::find(examples, example.steps, &report::Counterexample::steps);
     if (example.steps.empty() || same == examples.end() || report.is_verbose) {
@@ -100,8 +105,7 @@ bool HasUnrecordedFailure(const Report& report) {
   const Tally& tally = report.outcome->tally;
   return !report.has_baseline && !report.summaries.empty() &&
          std::ranges::any_of(InOrder(tally), [&](size_t index) {
-           return tally.failure(index).rule == Rule::kNew &&
-                  tally.failure(index).defect.str().empty();
+           return tally.failure(index).rule == Rule::kNew && tally.failure(index).defect.empty();
          });
 }
 
@@ -112,14 +116,14 @@ suite::DefectCost CostOf(const Report& report, const std::string& defect) {
 
 std::vector<std::string> RemarksOf(const Report& report) {
   const Tally& tally = report.outcome->tally;
-  std::vector<std::string> remarks;
+  std::vector<std::string> remarks = RemarksOnDifferences(report);
   std::set<std::string> defects;
   for (const size_t index : InOrder(tally)) {
     const Failure& failure = tally.failure(index);
-    if (failure.rule == Rule::kKnownDefect) defects.insert(failure.defect.str());
-    if (!failure.is_cleared() || report.is_verbose) continue;
+    if (failure.rule == Rule::kKnownDefect) defects.insert(failure.defect);
+    if (!failure.is_cleared() || failure.is_difference() || report.is_verbose) continue;
     remarks.push_back(report::OutcomeOf(failure.rule).Text() + ", seed " +
-                      std::to_string(failure.seed) + ": " + failure.message.str());
+                      std::to_string(failure.seed) + ": " + failure.message);
   }
   for (const bool loses : {true, false}) {
     std::vector<std::string> ids(defects.begin(), defects.end());
@@ -132,10 +136,7 @@ std::vector<std::string> RemarksOf(const Report& report) {
                       ", see docs/server-defects.md): " + Join(ids));
   }
   if (HasUnrecordedFailure(report)) remarks.emplace_back(kNotOnRecord);
-  if (tally.undecided > 0) remarks.push_back("inconclusive: " + tally.undecided_why.str());
-  for (const Report::Further& further : report.compared.failures) {
-    if (further.again.empty()) remarks.push_back("inconclusive: " + further.failure.message.str());
-  }
+  if (tally.undecided > 0) remarks.push_back("inconclusive: " + tally.undecided_why);
   for (const std::string& sentence : report.unchecked)
     remarks.push_back("Not checked: " + sentence);
   for (const auto& [sentence, cases] : tally.unchecked())
@@ -149,14 +150,14 @@ std::vector<std::string> RemarksOf(const Report& report) {
 std::string ScopeOf(const Report& report) {
   const Tally& tally = report.outcome->tally;
   std::string text;
-  if (tally.cases > 0 || report.compared.totals.empty()) text = Counted(tally.cases, "case");
+  if (tally.cases > 0 || !report.repeat_difference) text = Counted(tally.cases, "case");
   uint64_t undecided = tally.undecided;
   for (const Tally::OfProperty& property : tally.properties) undecided += property.unanswered;
   if (undecided > 0)
     text += ", " + std::to_string(std::min(undecided, tally.cases)) + " inconclusive";
   if (tally.skipped > 0) text += ", " + std::to_string(tally.skipped) + " skipped";
-  if (!report.compared.totals.empty())
-    text += (tally.cases > 0 ? " and " : "") + report.compared.totals;
+  if (report.repeat_difference)
+    text += (tally.cases > 0 ? " and " : "") + ScopeOfComparison(report);
   return text;
 }
 
@@ -166,8 +167,8 @@ std::vector<std::string> AcceptedHarmOf(const Report& report) {
   size_t shared = 0;
   for (size_t i = 0; i < tally.failure_count(); ++i) {
     const Failure& failure = tally.failure(i);
-    if (failure.rule == Rule::kKnownDefect) defects.insert(failure.defect.str());
-    if (failure.rule == Rule::kBaseline) ++shared;
+    if (failure.rule == Rule::kKnownDefect) defects.insert(failure.defect);
+    if (failure.rule == Rule::kBaseline && !failure.is_difference()) ++shared;
   }
   std::vector<suite::DefectCost> costs;
   costs.reserve(defects.size());
@@ -176,7 +177,7 @@ std::vector<std::string> AcceptedHarmOf(const Report& report) {
   if (shared > 0)
     clauses.push_back("the baseline shares " + Counted(shared, "failure") +
                       ", which may lose or expose data");
-  clauses.insert(clauses.end(), report.compared.accepted.begin(), report.compared.accepted.end());
+  clauses.append_range(AcceptedDifferences(tally));
   return clauses;
 }
 
@@ -187,8 +188,7 @@ std::string ProgressText(const Tally& tally) {
   for (size_t i = 0; i < tally.failure_count(); ++i) {
     if (tally.failure(i).fails_run()) seeds.insert(tally.failure(i).seed);
   }
-  return seeds.empty() ? "cases"
-                       : "cases (seed " + std::to_string(*seeds.begin()) + " has not passed)";
+  return seeds.empty() ? "" : " (seed " + std::to_string(*seeds.begin()) + " has not passed)";
 }
 
 Conclusion ConclusionOf(const Report& report) {
@@ -196,23 +196,23 @@ Conclusion ConclusionOf(const Report& report) {
   Conclusion conclusion{.error = report.outcome->failed.message(),
                         .scope = ScopeOf(report),
                         .accepted = AcceptedHarmOf(report)};
-  std::vector<Report::Further> all = FurtherFailuresOf(report);
-  for (size_t i = 0; i < tally.failure_count(); ++i) all.push_back({tally.failure(i)});
+  std::vector<Failure> all = LackOfEvidence(report);
+  for (size_t i = 0; i < tally.failure_count(); ++i) all.push_back(tally.failure(i));
   // Nobody knows the rule of those for which there was no room, so they count.
   uint64_t failures = tally.dropped;
-  for (const Report::Further& entry : all) {
-    if (!entry.failure.fails_run()) continue;
-    if (entry.failure.rule != Rule::kUnanswered) {
+  for (const Failure& failure : all) {
+    if (!failure.fails_run()) continue;
+    if (failure.rule != Rule::kUnanswered) {
       ++failures;
     } else if (conclusion.doubts.empty()) {
-      conclusion.doubts.push_back(entry.failure.message.str());
+      conclusion.doubts.push_back(failure.message);
     }
   }
   const std::string found = Counted(failures, report.has_baseline ? "regression" : "failure");
   if (failures > 0)
     conclusion.failures.push_back(found + " in " + std::exchange(conclusion.scope, ""));
   if (failures == 0) conclusion.scope.insert(0, found + " in ");
-  if (tally.cases == tally.skipped && report.compared.totals.empty() && report.signal == 0)
+  if (tally.cases == tally.skipped && !report.repeat_difference && report.signal == 0)
     conclusion.nothing = "no case was decided";
   // Ctrl-C keeps a failure that has been found, but an unfinished campaign has not passed.
   if (report.signal != SIGINT || failures == 0) conclusion.signal = report.signal;
@@ -222,10 +222,14 @@ Conclusion ConclusionOf(const Report& report) {
 
 void PrintReport(const Report& report, std::ostream& out) {
   const Tally& tally = report.outcome->tally;
+  for (const auto& [seed, lines] : tally.compared.trace) {
+    for (const std::string& line : lines)
+      out << "seed " << seed << ": " << report::Printable(line) << '\n';
+  }
   PrintFailures(report, out);
-  out << report.compared.text << '\n';
+  out << '\n';
   const auto pairs = tally.coverage.Pairs(report.capabilities, report.features);
-  if (report.is_verbose && !pairs.empty() && !HasOnlyNodeFaults(tally))
+  if (report.is_verbose && tally.cases > 0 && !pairs.empty() && !HasOnlyNodeFaults(tally))
     out << generate::CoverageText(pairs);
   for (const std::string& remark : RemarksOf(report)) out << report::Printable(remark) << '\n';
   out << Conclude(ConclusionOf(report)).Text() << '\n';

@@ -18,7 +18,7 @@ bool Breaks(const generate::Property& property, const Failure& failure) {
   if (failure.disputed() || !failure.is_new() || failure.is_cleared()) return false;
   return failure.fails_run() || property.is_mixed ||
          failure.suite == verdict::Suite::kConformance ||
-         std::ranges::count(property.requirements, failure.requirement.str()) > 0;
+         std::ranges::count(property.requirements, failure.requirement) > 0;
 }
 
 // A hang that the baseline shares fails nothing, but the case has not been checked either.
@@ -146,7 +146,7 @@ void Cases::Note(uint64_t seed, size_t steps, const std::vector<verdict::Verdict
   std::set<std::string> defects;
   for (const Failure& failure : KindsOf(seed, steps, verdicts)) {
     tally.Note(failure);
-    if (!failure.is_new()) defects.insert(failure.defect.str());
+    if (!failure.is_new()) defects.insert(failure.defect);
     if (failure.fails_run() && std::ranges::count(confirmed_, failure.fingerprint()) == 0)
       confirmed_.push_back(failure.fingerprint());
     is_broken = is_broken || Breaks(property, failure);

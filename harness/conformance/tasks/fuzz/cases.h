@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "harness/base/redactor.h"
-#include "harness/conformance/tasks/fuzz/tally.h"
+#include "harness/conformance/tasks/fuzz/case_source.h"
 #include "harness/conformance/cases/random/properties.h"
 #include "harness/conformance/decide/shrink/reproduce.h"
 #include "harness/conformance/decide/policy/decision.h"
@@ -49,7 +49,7 @@ struct CaseOptions {
 std::vector<size_t> PropertiesFor(const std::vector<std::string>& patterns,
                                   const std::set<std::string>& capabilities);
 
-class Cases {
+class Cases : public CaseSource {
  public:
   Cases(const suite::Suite& suite, env::FileSystem& fixtures, const CaseOptions& options)
       : suite_(suite), fixtures_(fixtures), options_(options) {}
@@ -59,13 +59,18 @@ class Cases {
   }
   scenario::Scenario ScenarioOf(uint64_t seed) const;
 
-  // Executes the case SEED, and notes what it showed.
-  Status Run(uint64_t seed, Tally& tally) const;
+  Status Run(uint64_t seed, Tally& tally) const override;
   // The same with a given scenario in place of the generated one.
   Status Run(uint64_t seed, scenario::Scenario scenario, Tally& tally) const;
+  Status NoteLost(uint64_t seed, const std::string& how, Tally& tally) const override;
+  int64_t piece_ms() const override { return options_.is_apart ? 0 : options_.case_ms; }
 
-  // Notes a case whose process has ended in this way (drivers/process/jobs.h).
-  Status NoteLost(uint64_t seed, const std::string& how, Tally& tally) const;
+  // These three are in reduce_failure.cc.
+  std::string FileOf(const Failure& failure, const ReduceOptions& options) const override;
+  Result<Reduced> Save(const Failure& failure, const ReduceOptions& options,
+                       env::FileSystem& files) const override;
+  Status Reduce(const Failure& failure, const ReduceOptions& options, env::FileSystem& files,
+                env::Clock& clock, Reduced& reduced) const override;
 
   // What the scenarios are executed with, for reproducing one. The reference compares with itself.
   shrink::Bench BenchFor() const {

@@ -24,7 +24,7 @@ class NamedBugsTest : public testing::Test, protected CampaignFixture {
     std::set<std::string> broken;
     for (size_t i = 0; i < tally.failure_count(); ++i) {
       if (tally.failure(i).oracle == verdict::Oracle::kIdeal)
-        broken.insert(tally.failure(i).requirement.str());
+        broken.insert(tally.failure(i).requirement);
     }
     return broken;
   }

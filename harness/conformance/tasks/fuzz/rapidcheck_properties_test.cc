@@ -62,8 +62,8 @@ bool BreaksTheProperty(const Tally& tally) {
   for (size_t i = 0; i < tally.failure_count(); ++i) {
     const Failure& failure = tally.failure(i);
     const generate::Property& property = generate::Properties()[failure.property];
-    const bool is_own = property.is_mixed ||
-                        std::ranges::contains(property.requirements, failure.requirement.str());
+    const bool is_own =
+        property.is_mixed || std::ranges::contains(property.requirements, failure.requirement);
     if (is_own && !failure.disputed()) return true;
   }
   return BreaksConformance(tally);

@@ -23,7 +23,7 @@
 namespace atrest::campaign {
 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Reduced, reproduced, file, steps, executions, complete,
-                                   step_lines, expected, seen)
+                                   step_lines, expected, seen, lines)
 
 namespace {
 
@@ -90,14 +90,14 @@ Status SaveReport(const Failure& failure, const scenario::Scenario& scenario, co
     verdict::CiteByDefault(scenario.requirements.front(), verdict.primary);
     executed.last = found->step;
   } else if (verdict.kind == verdict::Kind::kFail ||
-             failure.kind.str() != verdict::NameOf(verdict.kind)) {
+             failure.kind != verdict::NameOf(verdict.kind)) {
     return {};
   }
   const verdict::Finding& shown = verdict.primary;
   reduced.expected = shown.expected;
   reduced.seen = verdict::SeenOf(shown);
   if (!shown.seen.empty() && !shown.place.empty()) reduced.seen += " (" + shown.place + ")";
-  if (!failure.is_new()) verdict.primary.defect = failure.defect.str();
+  if (!failure.is_new()) verdict.primary.defect = failure.defect;
   verdict.title = generate::Properties()[failure.property].sentence;
   const std::string folder = ReportFolderOf(failure, options);
   ATREST_TRY(files.MakeDirectories(folder));
@@ -106,11 +106,12 @@ Status SaveReport(const Failure& failure, const scenario::Scenario& scenario, co
   return recorder.Save(verdict, executed.last, *target, files, folder);
 }
 
-// Done in a process of its own.
-Status ReduceHere(const Failure& failure, const Cases& cases, const ReduceOptions& options,
-                  env::FileSystem& files, env::Clock& clock, Reduced& reduced) {
+}  // namespace
+
+Status Cases::Reduce(const Failure& failure, const ReduceOptions& options, env::FileSystem& files,
+                     env::Clock& clock, Reduced& reduced) const {
   const scenario::Scenario given =
-      Citing(failure, cases.ScenarioOf(failure.seed), cases.suite().requirements());
+      Citing(failure, ScenarioOf(failure.seed), suite().requirements());
   shrink::Fingerprint fingerprint = failure.fingerprint();
   // Who breaks no requirement by name breaks the first that the scenario cites, and whether the
   // reference does so too is not asked again.
@@ -118,7 +119,7 @@ Status ReduceHere(const Failure& failure, const Cases& cases, const ReduceOption
     fingerprint.requirement = given.requirements.front();
   if (failure.disputed()) fingerprint.kind = verdict::NameOf(verdict::Kind::kFail);
   // What never comes again is kept as it was.
-  ATREST_ASSIGN(reduced, SaveCase(failure, cases, options, files));
+  ATREST_ASSIGN(reduced, Save(failure, options, files));
   shrink::Limits limits;
   // A long history takes more executions to reduce.
   limits.executions_max = std::max<uint64_t>(options.executions_max, 2 * given.steps.size());
@@ -126,7 +127,7 @@ Status ReduceHere(const Failure& failure, const Cases& cases, const ReduceOption
   limits.clock = &clock;
   if (failure.recurrence.is_race()) limits.confirm_of = kTriesOfRace;
   const auto minimum =
-      shrink::Reproduce(LookingFor(failure, cases), given, fingerprint, limits, files,
+      shrink::Reproduce(LookingFor(failure, *this), given, fingerprint, limits, files,
                         {reduced.file, shrink::StoreBeforeOf(reduced.file)});
   if (!minimum.ok()) return minimum.status();
   ATREST_TRY(runner::SavedSecrets(options.launcher.secrets, minimum.value().scenario)
@@ -137,22 +138,20 @@ Status ReduceHere(const Failure& failure, const Cases& cases, const ReduceOption
   if (!reduced.reproduced) return Status();
   reduced.steps = minimum.value().scenario.steps.size();
   const scenario::Scenario smallest =
-      Citing(failure, minimum.value().scenario, cases.suite().requirements());
+      Citing(failure, minimum.value().scenario, suite().requirements());
   ATREST_TRY(env::WriteWhole(files, reduced.file,
-                             AsBytes(TextOfCase(failure, smallest, cases, reduced.complete))));
+                             AsBytes(TextOfCase(failure, smallest, *this, reduced.complete))));
   reduced.step_lines = StepLines(smallest);
   if (failure.disputed()) return Status();
-  return SaveReport(failure, smallest, cases, options, files, reduced);
+  return SaveReport(failure, smallest, *this, options, files, reduced);
 }
-
-}  // namespace
 
 std::string NameOf(const Failure& failure) {
   std::string name = verdict::NameOf(failure.suite);
   for (const std::string& part :
-       {failure.requirement.str(), std::string(NameOf(failure.oracle)), failure.about.str(),
-        failure.requirement.str().empty() ? failure.kind.str() : std::string(),
-        failure.disputed() ? std::string("disputed") : std::string(), failure.defect.str()}) {
+       {failure.requirement, std::string(NameOf(failure.oracle)), failure.about,
+        failure.requirement.empty() ? failure.kind : std::string(),
+        failure.disputed() ? std::string("disputed") : std::string(), failure.defect}) {
     if (!part.empty()) name += "-" + part;
   }
   constexpr char kPlain[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-";
@@ -164,7 +163,7 @@ std::string NameOf(const Failure& failure) {
 
 scenario::Scenario Citing(const Failure& failure, scenario::Scenario scenario,
                           const scenario::Requirements& requirements) {
-  const scenario::Requirement* broken = requirements.Find(failure.requirement.str());
+  const scenario::Requirement* broken = requirements.Find(failure.requirement);
   const bool is_of_suite = broken != nullptr && broken->suite == failure.suite;
   scenario.id = NameOf(failure);
   scenario.title = "Generated: " + shrink::Show(failure.fingerprint());
@@ -191,36 +190,40 @@ scenario::Scenario Citing(const Failure& failure, scenario::Scenario scenario,
   return scenario;
 }
 
-Result<Reduced> SaveCase(const Failure& failure, const Cases& cases, const ReduceOptions& options,
-                         env::FileSystem& files) {
+std::string Cases::FileOf(const Failure& failure, const ReduceOptions& options) const {
+  return ReportFolderOf(failure, options) + ".json";
+}
+
+Result<Reduced> Cases::Save(const Failure& failure, const ReduceOptions& options,
+                            env::FileSystem& files) const {
   const scenario::Scenario given =
-      Citing(failure, cases.ScenarioOf(failure.seed), cases.suite().requirements());
+      Citing(failure, ScenarioOf(failure.seed), suite().requirements());
   const std::string stem = ReportFolderOf(failure, options);
   Reduced saved;
-  saved.file = stem + ".json";
+  saved.file = FileOf(failure, options);
   saved.steps = given.steps.size();
   ATREST_TRY(files.MakeDirectories(FolderOf(failure, options)));
   ATREST_TRY(reproduction::RemoveFailure(files, stem));
   ATREST_TRY(env::WriteWhole(files, saved.file,
-                             AsBytes(TextOfCase(failure, given, cases, /*is_minimal=*/false))));
-  const std::string store = cases.StoreOf(failure.seed);
+                             AsBytes(TextOfCase(failure, given, *this, /*is_minimal=*/false))));
+  const std::string store = StoreOf(failure.seed);
   const std::string copy = stem + ".store-after";
   ATREST_TRY(files.RemoveAll(copy));
-  if (cases.options().stores.empty() || !failure.recurrence.is_race() || !files.Exists(store))
+  if (options_.stores.empty() || !failure.recurrence.is_race() || !files.Exists(store))
     return saved;
   ATREST_TRY(files.MakeDirectories(copy));
   ATREST_TRY(judge::CopyStore(files, store, files, copy));
   return saved;
 }
 
-std::vector<Result<Reduced>> ReduceAll(const std::vector<Failure>& failures, const Cases& cases,
-                                       const ReduceOptions& options, env::FileSystem& files,
-                                       env::Clock& clock) {
+std::vector<Result<Reduced>> ReduceAll(const std::vector<Failure>& failures,
+                                       const CaseSource& cases, const ReduceOptions& options,
+                                       env::FileSystem& files, env::Clock& clock) {
   const int64_t until_ms = clock.NowNs() / kNsInMs + options.time_ms;
   const auto left_ms = [&] { return until_ms - clock.NowNs() / kNsInMs; };
   const auto unreduced = [&](size_t piece) {
     Reduced reduced;
-    reduced.file = ReportFolderOf(failures[piece], options) + ".json";
+    reduced.file = cases.FileOf(failures[piece], options);
     return reduced;
   };
   std::vector<Result<Reduced>> all(failures.size(), Reduced());
@@ -232,7 +235,7 @@ std::vector<Result<Reduced>> ReduceAll(const std::vector<Failure>& failures, con
     ReduceOptions own = options;
     own.time_ms = left_ms() / static_cast<int64_t>(rounds);
     Reduced reduced = unreduced(piece);
-    const Status done = ReduceHere(failures[piece], cases, own, files, clock, reduced);
+    const Status done = cases.Reduce(failures[piece], own, files, clock, reduced);
     return PackedJson({{"reduced", reduced}, {"error", done.message()}});
   };
   jobs.done = [&](size_t piece, const std::optional<std::string>& answer, const std::string& how) {

@@ -20,42 +20,14 @@ namespace atrest::campaign {
 // A smaller case of a race is executed so often before it is taken to pass.
 inline constexpr size_t kTriesOfRace = 4;
 
-struct Reduced {
-  bool reproduced = false;
-  std::string file;    // the scenario
-  uint64_t steps = 0;  // of it
-  uint64_t executions = 0;
-  bool complete = false;  // nothing is left to be tried
-  std::string trouble;    // what ended it, if not itself: the file may be the case as it was
-  std::string report;     // The path of the report for maintainers, if there is one.
-  // What the reduced scenario does and shows.
-  std::vector<std::string> step_lines;
-  std::string expected;
-  std::string seen;
-};
-
-struct ReduceOptions {
-  std::string directory;  // gets a file and a snapshot for each failure
-  int64_t time_ms = 60'000;
-  uint64_t executions_max = 150;
-  uint64_t jobs = 1;
-  int64_t grace_ms = 30'000;  // for the executions that save the store and the report
-  reproduction::Launcher launcher = {};
-  bool has_baseline = false;
-};
-
 // The name of FAILURE's file: "hardening-H-swap-ideal".
 std::string NameOf(const Failure& failure);
 
-// Saves the failure's case as it was generated, and for a race also the store that it has left.
-Result<Reduced> SaveCase(const Failure& failure, const Cases& cases, const ReduceOptions& options,
-                         env::FileSystem& files);
-
 // One for each failure, which has its share of the time that is left when it is taken up. Those for
 // which none is left have no file.
-std::vector<Result<Reduced>> ReduceAll(const std::vector<Failure>& failures, const Cases& cases,
-                                       const ReduceOptions& options, env::FileSystem& files,
-                                       env::Clock& clock);
+std::vector<Result<Reduced>> ReduceAll(const std::vector<Failure>& failures,
+                                       const CaseSource& cases, const ReduceOptions& options,
+                                       env::FileSystem& files, env::Clock& clock);
 
 // The scenario as it is to be saved: it cites what FAILURE broke, in its suite, and is judged for
 // that when it is run again.

@@ -2,37 +2,37 @@
 
 #include <algorithm>
 #include <cstring>
-#include <memory>
 #include <type_traits>
-#include <vector>
+#include <utility>
 
+#include "harness/base/packed_json.h"
 #include "harness/conformance/decide/policy/attempts.h"
 #include "harness/conformance/decide/policy/decision.h"
+#include "harness/conformance/tasks/run/recurrence_json.h"
 #include "reference/base/check.h"
 
 namespace atrest::campaign {
 namespace {
 
-void CountIn(auto& counts, const std::string& text, uint64_t more) {
-  for (auto& count : counts) {
-    if (count.cases > 0 && !(count.text == text)) continue;
-    count.text = text;
-    count.cases += more;
-    return;
-  }
-}
+constexpr size_t kAboutBytesMax = 96;  // It is part of a file's name.
+constexpr size_t kMessageBytesMax = 400;
+constexpr size_t kUncheckedMax = 24;
 
-std::map<std::string, uint64_t> CountsIn(const auto& counts) {
-  std::map<std::string, uint64_t> by_text;
-  for (const auto& count : counts) {
-    if (count.cases > 0) by_text[count.text.str()] = count.cases;
-  }
-  return by_text;
+bool IsSameFailure(const Failure& one, const Failure& other) {
+  if (one.difference.cause != other.difference.cause) return false;
+  if (one.is_difference())
+    return one.rule == other.rule || (one.blames_target() && other.blames_target());
+  return one.rule == other.rule && one.defect == other.defect &&
+         one.fingerprint() == other.fingerprint();
 }
 
 }  // namespace
 
-static_assert(std::is_trivially_copyable_v<Tally>);
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(DifferenceOfServers, cause, fault, is_harm, is_of_round, label,
+                                   suspect, number)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Failure, suite, kind, oracle, requirement, about, message,
+                                   defect, count, adding_up, seed, property, step, rule, recurrence,
+                                   attempts, difference)
 
 Failure Failure::Of(const shrink::Fingerprint& fingerprint, verdict::Rule rule,
                     const std::string& message, uint64_t seed) {
@@ -41,8 +41,8 @@ Failure Failure::Of(const shrink::Fingerprint& fingerprint, verdict::Rule rule,
   failure.kind = fingerprint.kind;
   failure.oracle = fingerprint.oracle;
   failure.requirement = fingerprint.requirement;
-  failure.about = fingerprint.about;
-  failure.message = message;
+  failure.about = fingerprint.about.substr(0, kAboutBytesMax);
+  failure.message = message.substr(0, kMessageBytesMax);
   failure.count = 1;
   failure.seed = seed;
   failure.rule = rule;
@@ -53,11 +53,8 @@ bool Failure::fails_run() const { return policy::FailsRun(rule); }
 
 // A known defect for which there is no room is still counted by its id.
 void Tally::Note(const Failure& failure) {
-  const std::string defect = failure.defect.str();
-  const shrink::Fingerprint fingerprint = failure.fingerprint();
-  for (size_t i = 0; i < failure_count_; ++i) {
-    Failure& ours = failures_[i];
-    if (ours.rule != failure.rule || !(ours.defect == defect) || !ours.Is(fingerprint)) continue;
+  for (Failure& ours : failures_) {
+    if (!IsSameFailure(ours, failure)) continue;
     const uint64_t count = ours.count + failure.count;
     const uint64_t adding_up = ours.adding_up + failure.adding_up;
     if (failure.seed < ours.seed) ours = failure;
@@ -65,21 +62,17 @@ void Tally::Note(const Failure& failure) {
     ours.count = count;
     return;
   }
-  if ((failure.fails_run() ? failure_count_ - other_count_ : other_count_) == kFailuresMax) {
-    if (failure.fails_run()) dropped += failure.count;
-    return;
-  }
-  failures_[failure_count_++] = failure;
-  if (!failure.fails_run()) ++other_count_;
+  const auto alike = std::ranges::count(failures_, failure.fails_run(), &Failure::fails_run);
+  if (std::cmp_less(alike, kFailuresMax)) return failures_.push_back(failure);
+  if (failure.fails_run()) dropped += failure.count;
 }
 
 void Tally::AddUpFlaky() {
   using verdict::Rule;
-  const std::vector<Failure> all(failures_.data(), failures_.data() + failure_count_);
-  failure_count_ = other_count_ = 0;
+  const std::vector<Failure> all = std::exchange(failures_, {});
   for (Failure failure : all) {
     const bool is_shared = std::ranges::any_of(all, [&](const Failure& other) {
-      return other.rule == Rule::kBaseline && other.Is(failure.fingerprint());
+      return other.rule == Rule::kBaseline && other.fingerprint() == failure.fingerprint();
     });
     const bool was_flaky = failure.rule == Rule::kFlaky;
     if (was_flaky) {
@@ -94,24 +87,22 @@ void Tally::AddUpFlaky() {
   }
 }
 
-void Tally::CountDefect(const std::string& id, uint64_t more) { CountIn(defects_, id, more); }
+void Tally::CountDefect(const std::string& id, uint64_t more) { defects_[id] += more; }
 
 void Tally::CountUnchecked(const std::string& sentence, uint64_t more) {
-  CountIn(unchecked_, sentence, more);
+  if (unchecked_.size() < kUncheckedMax || unchecked_.contains(sentence))
+    unchecked_[sentence] += more;
 }
 
-std::map<std::string, uint64_t> Tally::defects() const { return CountsIn(defects_); }
-std::map<std::string, uint64_t> Tally::unchecked() const { return CountsIn(unchecked_); }
-
 void Tally::Add(const Tally& other) {
-  for (size_t i = 0; i < other.failure_count_; ++i) Note(other.failures_[i]);
+  for (const Failure& failure : other.failures_) Note(failure);
   for (const auto& [id, count] : other.defects()) CountDefect(id, count);
   for (const auto& [sentence, count] : other.unchecked()) CountUnchecked(sentence, count);
   dropped += other.dropped;
   cases += other.cases;
   steps += other.steps;
   if (other.undecided > 0 && (undecided == 0 || other.undecided_seed < undecided_seed)) {
-    undecided_why = other.undecided_why.str();
+    undecided_why = other.undecided_why;
     undecided_seed = other.undecided_seed;
   }
   undecided += other.undecided;
@@ -125,18 +116,34 @@ void Tally::Add(const Tally& other) {
     properties[i].unanswered += other.properties[i].unanswered;
   }
   coverage.Add(other.coverage);
+  compared.Add(other.compared);
 }
 
+// The two tables come first, as they are in memory.
 std::string Tally::Packed() const {
-  const auto* begin = reinterpret_cast<const char*>(this);
-  return {begin, reinterpret_cast<const char*>(failures_.data() + failure_count_)};
+  static_assert(std::is_trivially_copyable_v<generate::Coverage>);
+  std::string packed(reinterpret_cast<const char*>(&properties), sizeof properties);
+  packed.append(reinterpret_cast<const char*>(&coverage), sizeof coverage);
+  return packed + PackedJson(std::tie(dropped, cases, steps, undecided, undecided_why,
+                                      undecided_seed, skipped, cut_short, harness_errors, compared,
+                                      defects_, unchecked_, failures_));
 }
 
 void Tally::AddPacked(const std::string& packed) {
-  const auto other = std::make_unique<Tally>();
-  ATREST_CHECK(packed.size() <= sizeof(Tally));
-  std::memcpy(static_cast<void*>(other.get()), packed.data(), packed.size());
-  Add(*other);
+  constexpr size_t kTables = sizeof properties + sizeof coverage;
+  ATREST_CHECK(packed.size() > kTables);
+  Tally other;
+  std::memcpy(static_cast<void*>(&other.properties), packed.data(), sizeof properties);
+  std::memcpy(static_cast<void*>(&other.coverage), &packed[sizeof properties], sizeof coverage);
+  const nlohmann::json json = UnpackedJson(packed.substr(kTables));
+  size_t at = 0;
+  const auto take = [&](auto&... members) {
+    (json.at(at++).get_to(members), ...);
+  };
+  take(other.dropped, other.cases, other.steps, other.undecided, other.undecided_why,
+       other.undecided_seed, other.skipped, other.cut_short, other.harness_errors, other.compared,
+       other.defects_, other.unchecked_, other.failures_);
+  Add(other);
 }
 
 }  // namespace atrest::campaign

@@ -1,5 +1,5 @@
-// What the cases of a campaign have shown: counts, failures by fingerprint, coverage. Plain data of
-// fixed size, so that a process of a campaign (campaign_jobs.h) can hand over that of each case.
+// What the cases of a campaign have shown: counts, failures by fingerprint, coverage. It can be
+// packed, so that a process of a campaign (campaign_jobs.h) can hand over that of each case.
 // Errors: none; more kinds of failures than there is room for are counted as dropped.
 // Threads: none shared.
 #pragma once
@@ -9,40 +9,34 @@
 #include <cstdint>
 #include <map>
 #include <string>
-#include <string_view>
+#include <vector>
 
 #include "harness/conformance/cases/random/coverage.h"
 #include "harness/conformance/decide/shrink/fingerprint.h"
+#include "harness/conformance/tasks/fuzz/compared.h"
 
 namespace atrest::campaign {
 
-// A text of at most SIZE bytes; what is longer is cut.
-template <size_t SIZE>
-class FixedText {
- public:
-  void operator=(std::string_view text) {
-    size_ = text.size() < SIZE ? text.size() : SIZE;
-    for (size_t i = 0; i < size_; ++i) bytes_[i] = text[i];
-  }
-  bool operator==(std::string_view text) const {
-    return std::string_view(bytes_.data(), size_) == text.substr(0, SIZE);
-  }
-  std::string str() const { return std::string(bytes_.data(), size_); }
-
- private:
-  std::array<char, SIZE> bytes_;
-  size_t size_ = 0;
+// What a failure has besides if its oracle is a second server (tasks/compare).
+struct DifferenceOfServers {
+  std::string cause = {};  // It identifies the failure in place of the fingerprint.
+  std::string fault = {};  // The kind of what the model holds against one server, if anything.
+  bool is_harm = false;
+  bool is_of_round = false;
+  std::string label = {};    // It names the difference in a list.
+  std::string suspect = {};  // Its case, packed. No seed gives that again.
+  size_t number = 1;         // Among the files of its seed.
 };
 
 // One kind of failure: a fingerprint, how often it came, and the first case that showed it.
 struct Failure {
   verdict::Suite suite = verdict::Suite::kConformance;
-  FixedText<96> kind;
+  std::string kind;
   verdict::Oracle oracle = verdict::Oracle::kNone;
-  FixedText<48> requirement;
-  FixedText<96> about;
-  FixedText<400> message;
-  FixedText<24> defect;  // The id of the known defect; empty if the failure is new.
+  std::string requirement;
+  std::string about;
+  std::string message;
+  std::string defect;  // The id of the known defect; empty if the failure is new.
   uint64_t count = 0;
   uint64_t adding_up = 0;  // The cases in which policy::AddsUp holds of it.
   uint64_t seed = 0;    // of the first case
@@ -51,6 +45,7 @@ struct Failure {
   verdict::Rule rule = verdict::Rule::kNew;
   verdict::Recurrence recurrence;  // In that case.
   size_t attempts = 1;             // That a command needs to repeat it.
+  DifferenceOfServers difference;
 
   // One occurrence, of which the caller sets the other members.
   static Failure Of(const shrink::Fingerprint& fingerprint, verdict::Rule rule,
@@ -58,19 +53,20 @@ struct Failure {
 
   bool disputed() const { return rule == verdict::Rule::kDisputed; }
   bool fails_run() const;
+  bool blames_target() const { return fails_run() && rule != verdict::Rule::kUnanswered; }
+  bool is_difference() const { return !difference.cause.empty(); }
   // Whether the attempts at its case have shown that it does not count.
   bool is_cleared() const {
     return rule == verdict::Rule::kBaseline || rule == verdict::Rule::kFlaky;
   }
   // A regression is new even if it fits the signature of a defect.
   bool is_new() const { return defect == "" || rule == verdict::Rule::kRegression; }
-  // Whether it is of FINGERPRINT, as far as there is room for that.
+  // Whether it has this fingerprint, as far as it keeps that.
   bool Is(const shrink::Fingerprint& of) const {
-    return suite == of.suite && kind == of.kind && oracle == of.oracle &&
-           requirement == of.requirement && about == of.about;
+    return fingerprint() == Of(of, rule, "", seed).fingerprint();
   }
   shrink::Fingerprint fingerprint() const {
-    return {suite, kind.str(), oracle, requirement.str(), about.str()};
+    return {suite, kind, oracle, requirement, about};
   }
 };
 
@@ -95,18 +91,18 @@ class Tally {
   std::string Packed() const;
   void AddPacked(const std::string& packed);
 
-  size_t failure_count() const { return failure_count_; }
+  size_t failure_count() const { return failures_.size(); }
   const Failure& failure(size_t index) const { return failures_[index]; }
   // The number of cases that have met each known defect, by its id.
-  std::map<std::string, uint64_t> defects() const;
-  std::map<std::string, uint64_t> unchecked() const;
+  std::map<std::string, uint64_t> defects() const { return defects_; }
+  std::map<std::string, uint64_t> unchecked() const { return unchecked_; }
 
   // Failures of which none of the fields below speaks.
   uint64_t dropped = 0;
   uint64_t cases = 0;
   uint64_t steps = 0;
   uint64_t undecided = 0;
-  FixedText<200> undecided_why;  // of the first one, with its seed
+  std::string undecided_why;  // of the first one, with its seed
   uint64_t undecided_seed = 0;
   uint64_t skipped = 0;
   uint64_t cut_short = 0;  // Cases that ended at a step which could not apply.
@@ -119,19 +115,12 @@ class Tally {
   };
   std::array<OfProperty, kPropertiesMax> properties{};
   generate::Coverage coverage;
+  Compared compared;
 
  private:
-  template <size_t SIZE>
-  struct Count {
-    FixedText<SIZE> text;
-    uint64_t cases = 0;
-  };
-
-  std::array<Count<24>, kFailuresMax> defects_{};  // Those in use come first.
-  std::array<Count<240>, 24> unchecked_{};
-  size_t failure_count_ = 0;
-  size_t other_count_ = 0;                            // Of the failures.
-  std::array<Failure, 2 * kFailuresMax> failures_{};  // last: only those that are there are packed
+  std::map<std::string, uint64_t> defects_;
+  std::map<std::string, uint64_t> unchecked_;
+  std::vector<Failure> failures_;
 };
 
 }  // namespace atrest::campaign

@@ -11,6 +11,7 @@
 #include "harness/conformance/decide/policy/decision.h"
 #include "harness/conformance/decide/policy/failure.h"
 #include "harness/scenario/verdict/circumstances.h"
+#include "harness/conformance/tasks/run/recurrence_json.h"
 #include "harness/scenario/verdict/crash.h"
 #include "harness/scenario/verdict/enumeration.h"
 #include "harness/scenario/verdict/failed_case.h"
@@ -22,8 +23,6 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(CrashTimeline, points, states, bad, left_out,
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(CrashExample, cause, model, states, points, workload, calls,
                                    dropped, acknowledged, served, log, unencrypted, replay, summary,
                                    report, is_comparison, bare_message, group)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Recurrence, seen, attempts, baseline_seen, baseline_attempts,
-                                   is_outvoted)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Listing, reason, defect, is_supplied)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Unobserved, why, kind, is_of_survey)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Impact, stream, consumer, sequences, first_step, last_step,

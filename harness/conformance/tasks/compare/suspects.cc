@@ -1,7 +1,6 @@
-#include "harness/conformance/tasks/compare/isolation.h"
+#include "harness/conformance/tasks/compare/suspects.h"
 
 #include <algorithm>
-#include <iterator>
 #include <map>
 #include <utility>
 
@@ -23,8 +22,8 @@ Case PartUpTo(const Case& whole, const std::set<std::string>& histories, Differe
   return part;
 }
 
-Divergence SuspectIn(const Case& whole, const std::set<std::string>& histories,
-                     Difference difference, bool is_end) {
+Suspect SuspectIn(const Case& whole, const std::set<std::string>& histories, Difference difference,
+                  bool is_end) {
   const size_t step = difference.step;
   const Case part = PartUpTo(whole, histories, difference);
   return {PrintCase(part),
@@ -36,21 +35,57 @@ Divergence SuspectIn(const Case& whole, const std::set<std::string>& histories,
           step};
 }
 
-Difference InRound(const Divergence& suspect) {
-  Difference difference = suspect.difference;
-  difference.step = suspect.step_in_round;
-  return difference;
-}
-
 }  // namespace
 
-std::vector<Divergence> SuspectsOf(const Case& performed, const PairOutcome& outcome) {
+// What only the baseline does wrong fails nothing, so it need not be hunted. Stock servers have
+// races, so a known defect must recur, and so must a loss that differs only in its size.
+policy::Gravity GravityOf(const Suspect& suspect, bool has_baseline) {
+  using enum policy::Gravity;
+  const Fault& fault = suspect.difference.fault;
+  if (suspect.is_end && !suspect.is_dense) return kResult;
+  if (fault.kind.empty() || (has_baseline && fault.side == 0)) return kAnswer;
+  const policy::Blame& blame = suspect.difference.blames[fault.side];
+  const bool is_known = blame.is_on_record && !blame.defects.empty();
+  const bool is_shared = fault.tolerated > 0 && fault.kind != kExposure;
+  return fault.is_harm && !is_known && !is_shared ? kHarm : kFault;
+}
+
+std::string CauseOf(const Difference& difference) {
+  const Fault& fault = difference.fault;
+  return fault.kind.empty() ? difference.kind
+                            : fault.kind + " of side " + std::to_string(fault.side);
+}
+
+size_t WrongSideOf(const Difference& difference, bool has_baseline) {
+  const policy::Blames& blames = difference.blames;
+  if (has_baseline) return policy::IsImprovement({blames, {.has_baseline = true}}) ? 0 : 1;
+  if (!difference.fault.kind.empty()) return difference.fault.side;
+  return !blames[0].finding.empty() && blames[1].finding.empty() ? 0 : 1;
+}
+
+Symptom SymptomOf(const Difference& difference, bool has_baseline) {
+  const Fault& fault = difference.fault;
+  const size_t wrong = WrongSideOf(difference, has_baseline);
+  if (!fault.kind.empty() && fault.kind != kMissingMessages && fault.side == wrong)
+    return {fault.kind, fault.stream, fault.tolerated};
+  const std::string& right = difference.values[1 - wrong];
+  if (right.empty() || difference.values[0] == difference.values[1]) return {.needs_both = true};
+  return {.field = difference.mismatch.field,
+          .value = right,
+          .step = difference.step,
+          .part = difference.part,
+          .has_records = difference.has_records};
+}
+
+std::vector<Suspect> SuspectsOf(const Case& performed, const PairOutcome& outcome,
+                                bool has_baseline) {
   const std::set<std::string> all = HistoriesOf(performed);
-  std::vector<Divergence> suspects;
+  std::vector<Suspect> suspects;
   const auto add = [&](const Difference& difference, bool is_end) {
     const std::string& history = difference.history;
     suspects.push_back(
         SuspectIn(performed, history.empty() ? all : std::set{history}, difference, is_end));
+    suspects.back().gravity = GravityOf(suspects.back(), has_baseline);
   };
   if (outcome.difference) add(*outcome.difference, /*is_end=*/true);
   if (outcome.difference && !performed.is_dense) return suspects;
@@ -80,34 +115,17 @@ std::optional<Difference> Recurring(const Difference& sought, const PairOutcome&
   return outcome.difference && repeats(*outcome.difference) ? outcome.difference : std::nullopt;
 }
 
-std::optional<Divergence> Traced(const Divergence& suspect, const Case& round, const Pair& pair) {
-  const std::string& own = suspect.difference.history;
-  const auto shows = [&](std::set<std::string> histories) {
-    histories.insert(own);
-    Difference difference = InRound(suspect);
-    return Recurring(difference, RunPair(PartUpTo(round, histories, difference), pair)).has_value();
-  };
-  std::set<std::string> others = HistoriesOf(round);
-  others.erase(own);
-  const size_t count = others.size();
-  while (others.size() > 1) {
-    const auto middle = std::next(others.begin(), std::ssize(others) / 2);
-    const std::set<std::string> halves[] = {{others.begin(), middle}, {middle, others.end()}};
-    const auto* const guilty = std::ranges::find_if(halves, shows);
-    if (guilty == std::end(halves)) break;
-    others = *guilty;
-  }
-  if (others.size() == count && !shows(others)) return std::nullopt;
-  others.insert(own);
-  return SuspectIn(round, others, InRound(suspect), suspect.is_end);
+Suspect WithHistories(const Suspect& suspect, const Case& round,
+                      const std::set<std::string>& histories) {
+  Difference difference = suspect.difference;
+  difference.step = suspect.step_in_round;
+  Suspect other = SuspectIn(round, histories, difference, suspect.is_end);
+  other.gravity = suspect.gravity;
+  return other;
 }
 
-Divergence Untraced(const Divergence& suspect, const Case& round) {
-  return SuspectIn(round, HistoriesOf(round), InRound(suspect), suspect.is_end);
-}
-
-std::vector<Divergence> ShrunkCases(const Divergence& suspect, const Case& one, const Pair& pair,
-                                    const shrink::Limits& limits) {
+std::vector<Suspect> ShrunkCases(const Suspect& suspect, const Case& one, const Pair& pair,
+                                 const shrink::Limits& limits) {
   // What is dropped moves the later starts, so stores are exchanged before all of them or none.
   bool exchanges = false;
   const auto case_of = [&](const scenario::Scenario& scenario) {
@@ -134,7 +152,7 @@ std::vector<Divergence> ShrunkCases(const Divergence& suspect, const Case& one, 
   std::vector<std::pair<scenario::Scenario, Difference>> stages;
   shrink::Minimise(first, {first.suite, "difference", {}, "", ""}, differs, limits,
                    [&](const auto& better) { stages.emplace_back(better.scenario, latest); });
-  std::vector<Divergence> cases;
+  std::vector<Suspect> cases;
   for (size_t count = stages.size(); count > 0; count /= 2) {
     const auto& [scenario, difference] = stages[count - 1];
     const Case smaller = case_of(scenario);

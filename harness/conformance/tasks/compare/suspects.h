@@ -1,5 +1,5 @@
 // Turns the differences of an execution into suspects, each with the smallest case that may show
-// it, and finds smaller cases for those that have been confirmed.
+// it, and says what a smaller case must show.
 // Threads: one.
 #pragma once
 
@@ -15,9 +15,8 @@
 
 namespace atrest::compare {
 
-// A difference with its case, from its first sighting to the report. It is a suspect until it has
-// been examined.
-struct Divergence {
+// A difference with its case.
+struct Suspect {
   std::string case_text;  // As PrintCase writes it. The difference is in its last step or read.
   Difference difference;
   uint64_t seed = 0;
@@ -25,41 +24,42 @@ struct Divergence {
   bool is_end = false;              // It has ended the execution.
   std::set<std::string> histories;  // Those of the case, if it is dense.
   size_t step_in_round = 0;
+  policy::Gravity gravity = policy::Gravity::kAnswer;  // That of its first sighting.
 
-  // Its examination sets the members of this group.
-  policy::Gravity gravity = policy::Gravity::kAnswer;
+  // Its attempts set the members of this group (attempts.h).
   verdict::Rule rule = verdict::Rule::kUnanswered;
   verdict::Recurrence recurrence = {};
   bool has_recurred = false;
   std::string doubt = {};  // Why executions were in vain, if some were.
-  Symptom shows = {};
 
-  uint64_t count = 1;  // The suspects that it stands for.
-  std::vector<std::string> steps = {};
-  size_t attempts = 1;    // That a command needs to repeat it.
-  std::string file = {};  // Empty unless it is saved.
-
-  // Whether it blames a server. One that is undecided does not, but lets no run pass either.
+  // Whether it blames a server. One that is inconclusive does not, but lets no run pass either.
   bool counts() const { return rule == verdict::Rule::kRegression || rule == verdict::Rule::kNew; }
+  bool is_chance() const {
+    return rule == verdict::Rule::kFlaky || rule == verdict::Rule::kBaseline;
+  }
 };
+
+policy::Gravity GravityOf(const Suspect& suspect, bool has_baseline);
+// Suspects with the same cause are reported as one.
+std::string CauseOf(const Difference& difference);
+// The side that the difference is held against. The other one is its baseline.
+size_t WrongSideOf(const Difference& difference, bool has_baseline);
+Symptom SymptomOf(const Difference& difference, bool has_baseline);
 
 // A later difference of a history mostly follows from its first. It is a suspect of its own only if
 // the model sees a new fault in it, or after those that at least half of the histories show.
-std::vector<Divergence> SuspectsOf(const Case& performed, const PairOutcome& outcome);
+std::vector<Suspect> SuspectsOf(const Case& performed, const PairOutcome& outcome,
+                                bool has_baseline);
+// The suspect with these histories of its round.
+Suspect WithHistories(const Suspect& suspect, const Case& round,
+                      const std::set<std::string>& histories);
 
 // The difference of an execution that repeats `sought`: a fault of the same kind on the same side
 // at any step, or else the first difference of the same kind.
 std::optional<Difference> Recurring(const Difference& sought, const PairOutcome& outcome);
 
-// Any stream can make a server panic or stall, also in the step of another, and a difference may
-// need the other streams, as one in a shared cache does. Without a result, not even the whole round
-// has shown it again.
-std::optional<Divergence> Traced(const Divergence& suspect, const Case& round, const Pair& pair);
-// The suspect with all histories of its round.
-Divergence Untraced(const Divergence& suspect, const Case& round);
-
 // The smallest case comes first. Shrinking may slip into a race, so a few larger ones follow.
-std::vector<Divergence> ShrunkCases(const Divergence& suspect, const Case& one, const Pair& pair,
-                                    const shrink::Limits& limits);
+std::vector<Suspect> ShrunkCases(const Suspect& suspect, const Case& one, const Pair& pair,
+                                 const shrink::Limits& limits);
 
 }  // namespace atrest::compare
