@@ -16,7 +16,7 @@ REPORTS = ROOT / "build" / "reports"
 ATREST = "build/release/bin/atrest"
 NATS = pathlib.Path("/usr/sbin/nats-server")
 USAGE = 64
-CTEST_CLOSING = re.compile(r"\d+% tests passed, \d+ tests failed out of \d+")
+CTEST_CLOSING = re.compile(r"\d+% tests passed(, \d+ tests failed)? out of \d+")
 # Options of ctest.
 LONG = ("-L", "^long$")
 NOT_LONG = ("-LE", "^long$")

@@ -118,7 +118,7 @@ Result<std::optional<Remedy>> FindRemedy(env::FileSystem& files, const forecast:
   std::optional<Remedy> best;
   if (forecast.starts && forecast.given() >= summary.stored()) return best;
   const Suspects suspects = SuspectsOf(summary);
-  std::vector<Attempt> tried = {{{}, {}}};
+  std::vector<Attempt> tried(1);
   for (const Attempt& attempt : AttemptsFor(suspects, ClusterIdFor(question, forecast, summary))) {
     if (attempt.is_last_resort && (forecast.starts || best)) break;
     const auto is_same = [&](const Attempt& other) {
