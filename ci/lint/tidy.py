@@ -84,6 +84,8 @@ BANNED_IN_CODE = [
     (r"(\.|->)(known|accepted_by|is_outvoted) = |(\.|->)findings\.(clear|erase|pop_back|resize)\b"
      r"|erase(_if)?\(\S*(\.|->)findings\b", layers.MAY_DECIDE,
      "a rule of conformance/decide/policy/decision.cc: no other code may accept or drop a finding"),
+    (r"\bHasOwnFormat\b", r"(?!harness/conformance/(oracles|execute)/).*",
+     "the target's observables: an oracle asks for what it relies on"),
     (r"\busing namespace std\b", r"$^", "qualified names"),
 ]
 

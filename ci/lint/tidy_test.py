@@ -263,6 +263,11 @@ class BannedTest(TidyTest):
     def test_using_namespace_std(self):
         self.check("using namespace std;", "using namespace std", "qualified names")
 
+    def test_an_oracle_does_not_ask_for_the_kind_of_format(self):
+        self.check("HasOwnFormat(can);", "HasOwnFormat",
+                   "the target's observables: an oracle asks for what it relies on",
+                   "harness/conformance/oracles/judge.cc")
+
     def test_the_outside_world_has_its_places(self):
         clock = "auto t = std::chrono::steady_clock::now();\n"
         self.assertClean(folder("harness/drivers/process", child_process__cc=clock)

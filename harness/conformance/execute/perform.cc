@@ -126,7 +126,7 @@ Result<Observation> Performer::ActOnFiles(const std::string& node,
     if (std::ranges::find(texts, canary) == texts.end()) texts.push_back(canary);
   }
   const std::string directory = driver_.DirectoryOf(node);
-  if (scenario::HasOwnFormat(driver_.Info().capabilities)) {
+  if (!driver_.Info().observables().knows_layout) {
     ATREST_ASSIGN(auto found, SearchFiles(driver_.files(), directory, texts));
     return Observation{std::move(found), {}};
   }

@@ -4,7 +4,6 @@
 
 #include "harness/conformance/cases/suite/variants.h"
 #include "harness/scenario/kinds.h"
-#include "harness/scenario/needs.h"
 #include "reference/env/folders.h"
 
 namespace atrest::runner {
@@ -18,8 +17,7 @@ bool WaitsForUnparsedSnapshot(const scenario::Scenario& scenario, driver::Driver
     const auto* await = scenario::As<scenario::Await>(step.action);
     return await != nullptr && await->snapshot;
   };
-  return std::ranges::any_of(scenario.steps, waits) &&
-         scenario::HasOwnFormat(driver.Info().capabilities);
+  return std::ranges::any_of(scenario.steps, waits) && !driver.Info().observables().knows_layout;
 }
 
 }  // namespace

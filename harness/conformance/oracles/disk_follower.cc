@@ -86,19 +86,19 @@ DiskFollower::DiskFollower(const scenario::Scenario& scenario, driver::Driver& d
   const auto has = [&](const char* name) {
     return std::ranges::find(capabilities, name) != capabilities.end();
   };
-  const bool is_own = scenario::HasOwnFormat(capabilities);
-  has_own_format_ = is_own;
-  if (const std::string reuse = KeystreamRequirementOf(scenario); is_own && !reuse.empty()) {
+  knows_layout_ = driver.Info().observables().knows_layout;
+  if (const std::string reuse = KeystreamRequirementOf(scenario);
+      !knows_layout_ && !reuse.empty()) {
     keystreams_ = std::make_unique<disktruth::KeystreamReuse>(reuse);
     tree_ = std::make_unique<DiskTree>(driver);
   }
-  if (has("format:jetstream") || (is_own && has(scenario::kNeedsJetstream))) {
+  if (has("format:jetstream") || (!knows_layout_ && has(scenario::kNeedsJetstream))) {
     jetstream_ = std::make_unique<JetstreamFollower>(scenario, driver);
     return;
   }
   // Of several nodes each has a store of its own, and more beside it.
   const bool is_known = has("format:stan-file-1") && !scenario.cluster;
-  if (!is_known && !is_own && !has("file")) return;
+  if (!is_known && knows_layout_ && !has("file")) return;
   tree_ = std::make_unique<DiskTree>(driver);
   is_sql_ = has(scenario::kNeedsSql);
   if (is_known && !PublishesUnseen(scenario) && !(is_sql_ && HasChannelWithoutFiles(scenario))) {
@@ -164,7 +164,7 @@ void DiskFollower::Adopt(const std::vector<scenario::KnownMessage>& messages) {
 void DiskFollower::Prepare(const std::vector<verdict::Observation>& seen) {
   for (const verdict::Observation& one : seen) {
     // The output in the first observation lacks what an adapter reports for the other nodes.
-    if (watch_ && has_own_format_ && &one != &seen.front()) tree_->AddOutput(one);
+    if (watch_ && !knows_layout_ && &one != &seen.front()) tree_->AddOutput(one);
     for (const auto& [name, key] : derived_keys_.Add(one.derived_keys)) {
       if (truth_) truth_->AddKey(name, key);
       if (watch_) watch_->AddKey(name, key);
@@ -203,7 +203,7 @@ Result<disktruth::Findings> DiskFollower::Look(const scenario::Step& step,
                                                const verdict::Observation& seen) {
   disktruth::Findings findings;
   if (truth_ && HasOtherChecksums(step.action)) truth_.reset();
-  if (has_own_format_ && scenario::Is<scenario::Tamper>(step.action)) {
+  if (!knows_layout_ && scenario::Is<scenario::Tamper>(step.action)) {
     is_damaged_ = true;
     return findings;
   }

@@ -69,7 +69,7 @@ class DiskFollower {
   std::unique_ptr<disktruth::KeystreamReuse> keystreams_;
   RecordingFollower recording_;
   DerivedKeys derived_keys_;
-  bool has_own_format_ = false;
+  bool knows_layout_ = true;
   bool is_damaged_ = false;  // Blind damage adds no secret, so the search goes on after it.
   bool is_sql_ = false;
   bool is_encrypting_ = false;  // By the last start.

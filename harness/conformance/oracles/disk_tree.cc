@@ -6,7 +6,6 @@
 #include "harness/conformance/execute/condensed_file.h"
 #include "harness/stores/content_digest.h"
 #include "harness/conformance/oracles/disk/content_stamp.h"
-#include "harness/scenario/needs.h"
 #include "harness/scenario/verdict/recording.h"
 #include "reference/base/assign.h"
 #include "reference/env/posix_env.h"
@@ -81,7 +80,7 @@ class EnvTree : public stores::Tree {
 
 void DiskTree::Open() {
   ignored_ = driver_.barrier_channel();
-  has_own_format_ = scenario::HasOwnFormat(driver_.Info().capabilities);
+  knows_layout_ = driver_.Info().observables().knows_layout;
   if (dynamic_cast<env::PosixFileSystem*>(&driver_.files()) != nullptr) {
     auto posix = std::make_unique<stores::PosixTree>(driver_.directory());
     posix_ = posix.get();
@@ -111,7 +110,7 @@ void DiskTree::Condense(std::vector<TreeEntry>& entries) {
 uint64_t DiskTree::FileOffset(const std::string& path, uint64_t position) const {
   if (const auto held = condensed_.find(path); held != condensed_.end())
     return FileOffsetOf(held->second, position);
-  if (!has_own_format_ || posix_ != nullptr) return position;
+  if (knows_layout_ || posix_ != nullptr) return position;
   const auto saved = ReadCondensed(driver_.files(), driver_.directory() + "/" + path, kReadMax);
   return saved.ok() ? FileOffsetOf(saved.value(), position) : position;
 }
@@ -157,7 +156,7 @@ Result<std::vector<TreeEntry>> DiskTree::List() {
              entry.path.find("/" + ignored_ + "/") != std::string::npos;
     });
   }
-  if (posix_ != nullptr && has_own_format_) Condense(entries.value());
+  if (posix_ != nullptr && !knows_layout_) Condense(entries.value());
   if (posix_ != nullptr) StampByContents(entries.value());
   if (!output_.empty()) {
     // It only grows: its size is all that changes.

@@ -44,7 +44,7 @@ class DiskTree : public stores::Tree {
   Bytes output_;
   std::map<std::string, std::pair<uint64_t, uint64_t>> stamps_;  // Of the times and the contents.
   std::map<std::string, std::string> condensed_;                 // By path, as of the last listing.
-  bool has_own_format_ = false;
+  bool knows_layout_ = true;
   bool is_recorded_ = false;
   bool has_gaps_ = false;
 };

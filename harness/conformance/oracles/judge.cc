@@ -330,7 +330,7 @@ void Judge::NoteFurther(const Found& found) {
 }
 
 void Judge::CiteLoss(oracle::Finding& finding) const {
-  if (finding.requirement.empty() && scenario::HasOwnFormat(target_.Info().capabilities))
+  if (finding.requirement.empty() && !target_.Info().observables().knows_key_rules)
     finding.requirement = RequirementOfLoss(scenario_, results_);
 }
 

@@ -50,7 +50,7 @@ bool ShowsConversion(const verdict::Finding& finding, const KeptState& state) {
 
 bool Judge::IsOtherBuild() const {
   return oracles_.kept() != nullptr && !verdict_.self && !options_.has_planted_fault &&
-         !oracles_.has_own_format();
+         target_.Info().observables().knows_layout;
 }
 
 bool Judge::SetsAsideLayout(Found& found) {

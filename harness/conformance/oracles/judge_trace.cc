@@ -50,7 +50,7 @@ void Judge::NoteCiphertexts(const verdict::Observation& seen) {
   if (read == nullptr || oracles_.streams() != nullptr) return;
   auto found = CiphertextsIn(*read, scenario_.keys);
   const KeptState* const kept = oracles_.kept();
-  if (found.empty() && kept != nullptr && oracles_.has_own_format())
+  if (found.empty() && kept != nullptr && !target_.Info().observables().knows_layout)
     found = UndecryptedIn(*read, *kept);
   if (!found.empty()) ciphertexts_[now_] = std::move(found);
 }

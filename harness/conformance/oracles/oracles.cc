@@ -73,7 +73,7 @@ oracle::KnownServer KnownServerOf(const scenario::Scenario& scenario,
   oracle::KnownServer server{.is_cluster = scenario.cluster.has_value()};
   if (release && !has_other_release)
     server.version = {release->minor, release->patch};
-  server.has_stock_records = server.is_exact() && !scenario::HasOwnFormat(target.capabilities);
+  server.has_stock_records = server.is_exact() && target.observables().knows_layout;
   return server;
 }
 
@@ -84,14 +84,14 @@ Oracles::Oracles(const scenario::Scenario& scenario, driver::Driver& target, boo
     : model_(scenario.keys, target.Info().platform),
       ideal_(scenario.keys),
       is_clustered_(scenario.cluster),
-      has_own_format_(scenario::HasOwnFormat(target.Info().capabilities)),
+      knows_key_rules_(target.Info().observables().knows_key_rules),
       scenario_(scenario) {
   if (scenario.cluster && scenario::HasNeeded(scenario, scenario::kNeedsNodeFaults))
     replicas_ = std::make_unique<ReplicaOracle>(scenario);
   const std::string database = scenario::DatabaseAmong(target.Info().capabilities);
   if (!database.empty())
     model_.UseSqlStore(database == scenario::kMysql && !scenario::NeedsWideColumn(scenario));
-  if (has_own_format_) model_.UseOwnFormat();
+  if (!knows_key_rules_) model_.UseOwnFormat();
   if (disk) disk_.emplace(scenario, target);
   if (scenario::IsOfJetstream(scenario)) {
     jetstream_ = std::make_unique<oracle::JetstreamModel>(
@@ -289,7 +289,7 @@ Status Oracles::AskChannels(size_t index, const scenario::Action& written, const
   if (of_start && is_clustered_) starts_.push_back(start->settings);
   for (oracle::Finding& finding : AskModel(action, seen, ListedAt(index))) {
     // For an own format, the model already allows the refusal of a wrong key by an empty store.
-    if (may_refuse && !has_own_format_) continue;
+    if (may_refuse && knows_key_rules_) continue;
     if (may_refuse) finding.check = verdict::Check::kClusterStart;
     const bool disputed = reference_ && reference_->BreaksToo(finding);
     const verdict::Suite asks = verdict::SuiteOf(finding.requirement);

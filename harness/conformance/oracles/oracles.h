@@ -59,7 +59,6 @@ class Oracles {
   std::vector<std::string> Canaries() const { return model_.Canaries(); }
   // Whether a start that was refused just now may have been so for what it found in its files.
   bool FoundReasonToRefuse() const;
-  bool has_own_format() const { return has_own_format_; }
   // Whether clients did something that they were silent about.
   bool has_missed() const { return has_missed_; }
   // Whether the model promises nothing about a read of the latest run that has had any.
@@ -120,7 +119,7 @@ class Oracles {
   // A node seals its log as well, also while it holds no message: what it was started with before
   // is a reason to refuse.
   const bool is_clustered_;
-  const bool has_own_format_;
+  const bool knows_key_rules_;
   const scenario::Scenario& scenario_;
   std::unique_ptr<ReplicaOracle> replicas_;  // Null unless the scenario needs "node_faults".
   std::vector<scenario::Settings> starts_;  // of a cluster, so far

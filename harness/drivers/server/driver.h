@@ -18,6 +18,7 @@
 #include <vector>
 
 #include "harness/drivers/process/platform.h"
+#include "harness/scenario/observables.h"
 #include "harness/scenario/scenario.h"
 #include "harness/scenario/verdict/observation.h"
 #include "reference/base/status.h"
@@ -46,6 +47,8 @@ struct TargetInfo {
   // The ciphers that an adapter names as its own, with the default first. It may name none.
   std::vector<std::string> ciphers = {};
   std::string cipher_line = {};  // In a program's log, the text before the cipher that it uses.
+
+  scenario::Observables observables() const { return scenario::ObservablesOf(capabilities); }
 };
 
 // The error of a client step on a client that is not connected or a subscription that is not open.

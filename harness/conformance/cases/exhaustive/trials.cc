@@ -69,7 +69,7 @@ class TrialMaker {
   explicit TrialMaker(const driver::TargetInfo& target)
       : target_(target),
         is_jetstream_(Can(scenario::kNeedsJetstream)),
-        has_own_format_(scenario::HasOwnFormat(target.capabilities)) {}
+        knows_key_rules_(target.observables().knows_key_rules) {}
 
   bool IsPossible(const Change& change, bool is_after_kill) const {
     const auto release = nats::ServerReleaseIn(target_.version);
@@ -87,7 +87,7 @@ class TrialMaker {
     const auto settings = [&](Keying keying) { return SettingsOf(keying, switches); };
     Trial trial;
     trial.is_after_kill = is_after_kill;
-    trial.may_be_refused = has_own_format_ && (switches || change.before == K::kNone);
+    trial.may_be_refused = !knows_key_rules_ && (switches || change.before == K::kNone);
     const scenario::Settings twin = settings(change.twin);
     trial.twin = {twin, {}, {twin, twin}};
     trial.changed = {
@@ -131,7 +131,7 @@ class TrialMaker {
     if (keying == K::kBothKeys) settings.previous_key = "K";
     if (target_.ciphers.size() > 1) {
       settings.cipher = keying == K::kChacha ? "own:2" : "own:1";
-    } else if (switches || !has_own_format_) {
+    } else if (switches || knows_key_rules_) {
       settings.cipher = keying == K::kChacha ? "CHACHA" : "AES";
     }
     return settings;
@@ -139,7 +139,7 @@ class TrialMaker {
 
   const driver::TargetInfo& target_;
   const bool is_jetstream_;
-  const bool has_own_format_;
+  const bool knows_key_rules_;
 };
 
 }  // namespace

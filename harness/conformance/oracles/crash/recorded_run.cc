@@ -12,7 +12,6 @@
 #include "harness/conformance/oracles/publish_tally.h"
 #include "harness/conformance/oracles/run/execute.h"
 #include "harness/scenario/kinds.h"
-#include "harness/scenario/needs.h"
 #include "reference/base/assign.h"
 
 namespace atrest::crash {
@@ -81,13 +80,13 @@ class RunRecorder : public runner::StepObserver {
     return is_tested_ ? EndRun(driver) : Status();
   }
 
-  void Conclude(bool has_own_format, RecordedWorkload& recorded) {
+  void Conclude(bool knows_layout, RecordedWorkload& recorded) {
     verdict::Verdict& verdict = recorded.verdict;
     verdict.unchecked.insert(verdict.unchecked.end(), unchecked_.begin(), unchecked_.end());
     if (verdict.kind == verdict::Kind::kRejectedAsExpected) verdict.kind = verdict::Kind::kPass;
     if (is_undecided_) verdict.kind = verdict::Kind::kUndecided;
     // In a known format it is a change of the server, which must not weaken the job unnoticed.
-    if (is_undecided_ && has_own_format) {
+    if (is_undecided_ && !knows_layout) {
       verdict.kind = verdict::Kind::kSkipped;
       verdict.obstacle = verdict::Obstacle::kSetup;
       verdict.primary.message.insert(0, "crash states cannot be derived: ");
@@ -202,7 +201,7 @@ RecordedWorkload RecordWorkload(const scenario::Scenario& workload, driver::Driv
   options.oracles = runner::ExecuteOptions::Oracles::kNone;
   options.observer = &recorder;
   recorded.verdict = runner::ExecuteWith(workload, driver, suite, fixtures, options).verdict;
-  recorder.Conclude(scenario::HasOwnFormat(driver.Info().capabilities), recorded);
+  recorder.Conclude(driver.Info().observables().knows_layout, recorded);
   return recorded;
 }
 

@@ -4,7 +4,6 @@
 
 #include "harness/conformance/oracles/disk/jetstream/file_kinds.h"
 #include "harness/nats/json_members.h"
-#include "harness/scenario/needs.h"
 #include "reference/env/folders.h"
 
 namespace atrest::enumeration {
@@ -13,7 +12,7 @@ GaugeReader::BlocksByStream GaugeReader::ListBlocks() const {
   // A running server may remove a directory while it is listed.
   constexpr int kListingsMax = 3;
   BlocksByStream all;
-  if (scenario::HasOwnFormat(server_.Info().capabilities)) return all;
+  if (!server_.Info().observables().knows_layout) return all;
   auto paths = env::ListFiles(server_.files(), server_.directory());
   for (int i = 1; i < kListingsMax && !paths.ok(); ++i)
     paths = env::ListFiles(server_.files(), server_.directory());

@@ -6,8 +6,6 @@
 #include <system_error>
 #include <utility>
 
-#include "harness/scenario/needs.h"
-#include "harness/scenario/sql.h"
 #include "reference/base/assign.h"
 #include "reference/env/folders.h"
 
@@ -15,13 +13,6 @@ namespace atrest::enumeration {
 namespace {
 
 constexpr char kCopiedStore[] = "/store";
-
-// An own format may keep something outside its directory, and a simulated clock begins anew.
-bool CanCopyStore(const driver::TargetInfo& target) {
-  return !scenario::HasOwnFormat(target.capabilities) &&
-         scenario::DatabaseAmong(target.capabilities).empty() &&
-         !std::ranges::contains(target.capabilities, "clock");
-}
 
 // Those of the directory and of all that is in it. The files of a target inside atrest have none.
 std::map<std::string, std::filesystem::perms> PermissionsIn(driver::Driver& server) {
@@ -108,7 +99,7 @@ Status StoreRuns::Perform(CourseRun& run, const Trial& trial) {
   runner::Stopwatch stopwatch(run.time, store_.clock);
   ATREST_ASSIGN(const auto server, MakeServer(trial));
   const auto known = std::ranges::find(originals_, run.course.before, &Original::encryption);
-  if (!CanCopyStore(server->Info()) || (known != originals_.end() && !known->files))
+  if (!server->Info().observables().can_copy_store || (known != originals_.end() && !known->files))
     return PerformWhole(run, trial, *server, stopwatch);
   stopwatch.Book(runner::Profile::kSetUp);
   if (known == originals_.end()) {

@@ -8,7 +8,6 @@
 #include "harness/conformance/oracles/model/jetstream/rules.h"
 #include "harness/scenario/absence.h"
 #include "harness/scenario/kinds.h"
-#include "harness/scenario/needs.h"
 #include "harness/scenario/overlap.h"
 #include "harness/scenario/verdict/own_users.h"
 #include "reference/base/assign.h"
@@ -70,11 +69,11 @@ bool Cites(const scenario::Scenario& scenario, const char* requirement) {
 
 JetstreamFollower::JetstreamFollower(const scenario::Scenario& scenario, driver::Driver& driver)
     : scenario_(scenario),
-      has_own_format_(scenario::HasOwnFormat(driver.Info().capabilities)),
+      knows_layout_(driver.Info().observables().knows_layout),
       tree_(driver),
       history_follower_(scenario) {
   truth_.emplace(scenario.keys);
-  if (has_own_format_) truth_->AssumeOwnFormat();
+  if (!knows_layout_) truth_->AssumeOwnFormat();
   if (scenario.cluster) truth_->AssumeCluster();
   if (Cites(scenario, "H-js-converted")) truth_->AskAboutConversion();
   if (driver.Info().lacks.contains(verdict::kOwnAccounts)) truth_->AssumeOneAccount();
@@ -103,7 +102,7 @@ Result<disktruth::Findings> JetstreamFollower::Observe(const scenario::Step& ste
   if (!truth_) return disktruth::Findings();
   tree_.AddOutput(seen);
   tree_.NoteWrites(seen);
-  if (!has_own_format_) history_follower_.Follow(step, seen, truth_->history());
+  if (knows_layout_) history_follower_.Follow(step, seen, truth_->history());
   if (scenario::Is<scenario::UseGolden, scenario::Tamper>(step.action)) {
     ATREST_TRY(truth_->Adopt(tree_));
     return disktruth::Findings();
@@ -127,7 +126,7 @@ Result<disktruth::Findings> JetstreamFollower::Observe(const scenario::Step& ste
 // These two requirements exempt lists of subjects and the snapshots of a cluster, which cannot be
 // told from other files in an own format. H-js-names covers all of them.
 bool JetstreamFollower::IsExempt(const disktruth::Finding& finding) const {
-  return has_own_format_ &&
+  return !knows_layout_ &&
          ((finding.requirement == "H-js-subjects" && !Cites(scenario_, "H-js-subjects")) ||
           (finding.requirement == "J-metadata-encrypted" && scenario_.cluster));
 }

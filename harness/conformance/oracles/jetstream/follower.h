@@ -42,7 +42,7 @@ class JetstreamFollower {
   bool IsExempt(const disktruth::Finding& finding) const;
 
   const scenario::Scenario& scenario_;
-  const bool has_own_format_;
+  const bool knows_layout_;
   std::optional<disktruth::JetstreamTruth> truth_;  // none once it has to be silent
   DiskTree tree_;
   HistoryFollower history_follower_;

@@ -36,7 +36,7 @@ bool Side::HasKnownRecords() const {
   return std::ranges::count(driver_->Info().capabilities, scenario::kNeedsStanFiles) > 0;
 }
 
-bool Side::HasOwnFormat() const { return scenario::HasOwnFormat(driver_->Info().capabilities); }
+bool Side::KnowsKeyRules() const { return driver_->Info().observables().knows_key_rules; }
 
 void Side::KeepToResults(bool is_dense) {
   results_.emplace(scenario::IsOfJetstream(scenario_), is_dense);

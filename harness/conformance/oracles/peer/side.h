@@ -29,7 +29,7 @@ class Side {
 
   // Whether its files are those of NATS Streaming, whose records can be compared.
   bool HasKnownRecords() const;
-  bool HasOwnFormat() const;
+  bool KnowsKeyRules() const;
   // From now on, its facts are only the results of its steps (result_facts.h).
   void KeepToResults(bool is_dense);
 

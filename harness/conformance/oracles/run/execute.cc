@@ -255,7 +255,7 @@ class Execution {
 
 Executed ExecuteWith(const scenario::Scenario& scenario, driver::Driver& driver, const Suite& suite,
                      env::FileSystem& fixtures, ExecuteOptions options) {
-  if (options.peer != nullptr || !scenario::HasOwnFormat(driver.Info().capabilities))
+  if (options.peer != nullptr || driver.Info().observables().knows_layout)
     return Execution(scenario, nullptr, driver, suite, fixtures, options).Run();
   Adaptation adaptation(scenario, options.oracles != ExecuteOptions::Oracles::kNone);
   Executed executed =

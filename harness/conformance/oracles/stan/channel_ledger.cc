@@ -34,11 +34,11 @@ MaybeBound DecryptionObstacle(const LedgerEntry& entry, const std::string& key) 
 // One read. Its impacts group the messages that have the same effect and the same bound.
 class ChannelLedger::Comparison {
  public:
-  Comparison(const ChannelLedger& ledger, const std::string& key, bool has_own_format)
+  Comparison(const ChannelLedger& ledger, const std::string& key, bool knows_envelope)
       : ledger_(ledger),
         entries_(ledger.entries_),
         key_(key),
-        has_own_format_(has_own_format),
+        knows_envelope_(knows_envelope),
         is_delivered_(entries_.size()) {
     for (size_t i = 0; i < entries_.size(); ++i) {
       if (!entries_[i].has_sequence) unplaced_.emplace(entries_[i].digest, i);
@@ -84,7 +84,7 @@ class ChannelLedger::Comparison {
     }
     // Without encryption, a server delivers the ciphertext, and nothing is lost.
     const bool may_be_encrypted = !placed || is_tampered || !entries_[*placed].key.empty();
-    const bool has_own_envelope = has_own_format_ && placed && !entries_[*placed].key.empty();
+    const bool has_own_envelope = !knows_envelope_ && placed && !entries_[*placed].key.empty();
     if (key_.empty() && may_be_encrypted &&
         (has_own_envelope || BeginsLikeCiphertext(delivery.payload)))
       return;
@@ -188,7 +188,7 @@ class ChannelLedger::Comparison {
   const ChannelLedger& ledger_;
   const std::vector<LedgerEntry>& entries_;
   const std::string& key_;
-  const bool has_own_format_;
+  const bool knows_envelope_;
   std::vector<bool> is_delivered_;
   std::multimap<uint64_t, size_t> unplaced_;  // The entries without a sequence, by their digests.
   std::set<uint64_t> sequences_;              // Of the deliveries so far.
@@ -249,8 +249,8 @@ void ChannelLedger::NoteTampering(const StoredChannel& before, const StoredChann
 std::vector<verdict::Impact> ChannelLedger::Compare(const scenario::Read& read,
                                                     const verdict::Read& seen,
                                                     const std::string& key,
-                                                    bool has_own_format) const {
-  Comparison comparison(*this, key, has_own_format);
+                                                    bool knows_envelope) const {
+  Comparison comparison(*this, key, knows_envelope);
   for (const verdict::Delivery& delivery : seen.deliveries) comparison.Deliver(delivery);
   comparison.FindMissing(read, seen.deliveries.size() >= read.max);
   return comparison.TakeImpacts();

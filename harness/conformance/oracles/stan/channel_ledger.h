@@ -47,7 +47,7 @@ class ChannelLedger {
 
   // `key` is that of the running server. The impacts do not name the channel.
   std::vector<verdict::Impact> Compare(const scenario::Read& read, const verdict::Read& seen,
-                                       const std::string& key, bool has_own_format = false) const;
+                                       const std::string& key, bool knows_envelope = true) const;
 
   // The keys that it takes to read all messages. The empty one stands for no encryption.
   std::set<std::string> Keys() const;

@@ -111,7 +111,7 @@ void ChannelSurvey::Follow(const scenario::Publish& publish, const verdict::Publ
 
 void ChannelSurvey::Follow(const scenario::Read& read, const verdict::Read& seen) {
   if (is_disturbed_ && !seen.error.empty()) return;
-  Report(read.channel, channels_[read.channel].Compare(read, seen, mode_.key, has_own_format_));
+  Report(read.channel, channels_[read.channel].Compare(read, seen, mode_.key, knows_envelope_));
 }
 
 void ChannelSurvey::Follow(const scenario::ClientStep& step, const verdict::Outcome& outcome) {
@@ -179,7 +179,7 @@ std::vector<verdict::Impact> ChannelSurvey::HarmIn(const scenario::Read& read,
   const auto channel = channels_.find(read.channel);
   if (is_silent_ || settings_.store == "memory" || channel == channels_.end()) return {};
   std::vector<verdict::Impact> impacts =
-      channel->second.Compare(read, seen, mode_.key, has_own_format_);
+      channel->second.Compare(read, seen, mode_.key, knows_envelope_);
   for (verdict::Impact& impact : impacts) NameChannel(read.channel, impact);
   std::ranges::sort(impacts, {}, &verdict::Impact::sequences);
   return impacts;

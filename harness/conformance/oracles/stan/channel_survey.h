@@ -18,7 +18,6 @@
 #include "harness/conformance/oracles/survey.h"
 #include "harness/drivers/server/driver.h"
 #include "harness/scenario/known_store.h"
-#include "harness/scenario/needs.h"
 
 namespace atrest::judge {
 
@@ -27,7 +26,7 @@ class ChannelSurvey : public Survey {
   ChannelSurvey(const scenario::Scenario& scenario, driver::Driver& target)
       : keys_(scenario.keys),
         target_(target),
-        has_own_format_(scenario::HasOwnFormat(target.Info().capabilities)) {}
+        knows_envelope_(target.Info().observables().knows_envelope) {}
 
   void Adopt(const std::vector<scenario::KnownMessage>& messages);
   void BeforeTampering();
@@ -65,7 +64,7 @@ class ChannelSurvey : public Survey {
 
   const std::map<std::string, std::string>& keys_;
   driver::Driver& target_;
-  const bool has_own_format_;
+  const bool knows_envelope_;
   std::map<std::string, ChannelLedger> channels_;
   std::map<std::string, scenario::Subscribe> durables_;  // The open ones, by the scenario's name.
   std::map<std::pair<std::string, std::string>, Acknowledged> acks_;  // By channel and consumer.

@@ -75,8 +75,8 @@ bool LogsDeletion(const verdict::Observation& seen, const std::string& channel) 
 KeptState::KeptState(const scenario::Scenario& scenario, driver::Driver& target)
     : scenario_(scenario),
       target_(target),
-      has_own_format_(scenario::HasOwnFormat(target.Info().capabilities)),
-      has_raft_log_(scenario.cluster && !scenario.cluster->partitions && !has_own_format_),
+      observables_(target.Info().observables()),
+      has_raft_log_(scenario.cluster && !scenario.cluster->partitions && observables_.knows_layout),
       nodes_(scenario.cluster ? scenario.cluster->nodes : 0),
       durables_(has_raft_log_),
       is_silent_(scenario::IsOfSql(scenario) ||
@@ -220,7 +220,7 @@ void KeptState::Start(const scenario::Settings& settings, const verdict::Observa
   latitude_.must_start = !latitude_.may_refuse_start && has_data && has_opened;
   if (started.ok && !has_opened) accepted_.push_back(settings);
   // The model of the documentation knows what else a store with its own format may refuse.
-  if (!started.ok && !may_refuse && has_data && !has_own_format_) {
+  if (!started.ok && !may_refuse && has_data && observables_.knows_key_rules) {
     ReportLoss("no longer opens",
                (seen.node.empty() ? "the store" : "node " + seen.node) +
                    " no longer opens with the right settings: " + started.refusal,
@@ -386,9 +386,10 @@ void KeptState::Subscribe(const scenario::Subscribe& request, const std::string&
   if (!request.durable.empty()) durable_.insert(request.name);
   const Channel& channel = channels_[request.channel];
   // A node without its key does not know the subscription, and creates it again.
-  const bool is_known = !channel.may_be_deleted && !deletes_channels_ &&
-                        (!channel.has_unknown_end || durables_.CanResume(request)) &&
-                        !((scenario_.cluster || has_own_format_) && nodes_.RunsWithWrongKey());
+  const bool is_known =
+      !channel.may_be_deleted && !deletes_channels_ &&
+      (!channel.has_unknown_end || durables_.CanResume(request)) &&
+      !((scenario_.cluster || !observables_.knows_key_rules) && nodes_.RunsWithWrongKey());
   durables_.Subscribe(request, is_known ? std::optional(channel.last()) : std::nullopt);
 }
 

@@ -106,7 +106,7 @@ class KeptState {
 
   const scenario::Scenario& scenario_;
   driver::Driver& target_;
-  const bool has_own_format_;
+  const scenario::Observables observables_;
   const bool has_raft_log_;  // It is a cluster in the format of NATS Streaming.
   NodeKeys nodes_;
   DurableLedger durables_;

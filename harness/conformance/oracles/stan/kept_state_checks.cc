@@ -38,7 +38,7 @@ bool KeptState::CanRead(const NodeKey& node, const Message& message) const {
   if (stored != kWithoutKey) return stored == node.key || !node.is_mixed;
   if (node.key != node.first_key) return false;
   return node.key == kWithoutKey || owes_plaintext_ ||
-         (!has_own_format_ && !LooksEncrypted(message.payload));
+         (observables_.knows_envelope && !LooksEncrypted(message.payload));
 }
 
 // The register of defects knows a missing message that looks encrypted by its bound.

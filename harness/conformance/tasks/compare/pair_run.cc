@@ -90,7 +90,7 @@ class SecondServer : public runner::Peer {
         evidence_(one, left, right) {
     outcome_.planned = one.scenario.steps.size();
     if (compares_records_) return;
-    if (left_.HasOwnFormat() && !one.is_dense) allowed_.emplace(one.scenario);
+    if (!left_.KnowsKeyRules() && !one.is_dense) allowed_.emplace(one.scenario);
     left_.KeepToResults(one.is_dense);
     right_.KeepToResults(one.is_dense);
   }
@@ -265,7 +265,7 @@ class SecondServer : public runner::Peer {
       return Status();
     }
     ATREST_ASSIGN(const auto of_second, OnRight(step, of_first));
-    if (may_refuse && HasStarted(of_first) && HasRefused(of_second) && right_.HasOwnFormat()) {
+    if (may_refuse && HasStarted(of_first) && HasRefused(of_second) && !right_.KnowsKeyRules()) {
       CutShort(index, "where only one target refuses a wrong or missing key");
       return Status();
     }
@@ -570,9 +570,9 @@ PairOutcome RunPair(const Case& one, const Pair& pair, const HowToRun& how) {
   auto left = Make(one, pair, pair.left);
   auto right = left.ok() ? Make(one, pair, pair.right) : left.status();
   if (!right.ok()) return {{}, right.status().message(), {}};
-  const bool is_turned = right.value().HasOwnFormat() == left.value().HasOwnFormat()
+  const bool is_turned = right.value().KnowsKeyRules() == left.value().KnowsKeyRules()
                              ? how.is_turned
-                             : right.value().HasOwnFormat();
+                             : !right.value().KnowsKeyRules();
   Side& first = (is_turned ? right : left).value();
   SecondServer second(one, pair, first, (is_turned ? left : right).value(), how.arguments);
   const std::string error = Execute(one, pair, first, second);

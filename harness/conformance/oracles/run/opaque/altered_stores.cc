@@ -101,8 +101,7 @@ Result<TrialFindings> FindMixtureThatOpens(const ExperimentSetup& setup, std::st
   mixtures = AtMost(budget, std::move(mixtures));
   ATREST_ASSIGN(const auto opening, FirstThatDelivers(plan.Digests(), store.after, mixtures,
                                                       plan.FirstSettings(), second));
-  if (!opening && setup.scenario.cluster &&
-      scenario::HasOwnFormat(setup.finished.Info().capabilities)) {
+  if (!opening && setup.scenario.cluster && !setup.finished.Info().observables().knows_layout) {
     ATREST_ASSIGN(const std::string file,
                   FindKeylessFile(other.after, store.after, other_plan, second));
     if (!file.empty()) {

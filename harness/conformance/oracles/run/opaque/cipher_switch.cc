@@ -29,7 +29,7 @@ bool NamesCipher(const std::string& report, const std::string& chosen, bool is_e
 CipherSwitch::CipherSwitch(const scenario::Scenario& scenario, const driver::TargetInfo& target)
     : ciphers_(target.ciphers),
       cipher_line_(target.cipher_line),
-      follows_reports_(scenario::HasOwnFormat(target.capabilities) && !scenario.cluster) {}
+      follows_reports_(!target.observables().knows_layout && !scenario.cluster) {}
 
 void CipherSwitch::FollowReports(size_t index, const scenario::Action& action,
                                  const verdict::Observation& seen) {

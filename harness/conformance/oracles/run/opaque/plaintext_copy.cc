@@ -8,7 +8,6 @@
 #include "harness/conformance/execute/condensed_file.h"
 #include "harness/conformance/oracles/disk/canary_check.h"
 #include "harness/scenario/kinds.h"
-#include "harness/scenario/needs.h"
 #include "reference/base/assign.h"
 #include "reference/env/folders.h"
 #include "reference/env/mem_file_system.h"
@@ -103,7 +102,7 @@ Result<bool> StillDelivers(EnabledEncryption enabled, const scenario::Scenario& 
 Result<ExperimentResult> FindPlaintextCopy(const ExperimentSetup& setup) {
   driver::Driver& finished = setup.finished;
   const auto enabled = EnabledEncryptionOf(setup.scenario);
-  if (!enabled || !scenario::HasOwnFormat(finished.Info().capabilities) ||
+  if (!enabled || finished.Info().observables().knows_layout ||
       !finished.files().Exists(finished.directory()))
     return ExperimentResult();
   env::MemFileSystem copy;

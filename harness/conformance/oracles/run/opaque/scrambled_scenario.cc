@@ -79,8 +79,7 @@ void ReplaceEach(const std::string& from, const std::string& to, std::string& te
 
 bool NeedsScrambling(const scenario::Scenario& scenario, const driver::TargetInfo& target,
                      const suite::Suite& suite) {
-  return scenario::HasOwnFormat(target.capabilities) &&
-         suite.TextOf(suite::OriginalOf(scenario.id)).ok();
+  return !target.observables().knows_layout && suite.TextOf(suite::OriginalOf(scenario.id)).ok();
 }
 
 ScrambledScenario::ScrambledScenario(scenario::Scenario original, bool is_enabled)

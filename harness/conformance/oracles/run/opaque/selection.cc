@@ -92,15 +92,15 @@ std::vector<scenario::Scenario> WithVariants(const std::vector<scenario::Scenari
                                              const driver::TargetInfo& target,
                                              const suite::ScorecardRules& rules,
                                              const std::vector<std::string>& patterns) {
-  const bool has_own_format = scenario::HasOwnFormat(target.capabilities);
+  const bool needs_experiments = !target.observables().knows_layout;
   std::vector<scenario::Scenario> all;
   for (const scenario::Scenario& each : scenarios) {
     all.push_back(each);
     const suite::RowNeed* need =
-        has_own_format ? suite::NeedServedBy(each.id, rules, target.ciphers.size()) : nullptr;
+        needs_experiments ? suite::NeedServedBy(each.id, rules, target.ciphers.size()) : nullptr;
     if ((need == nullptr && patterns.empty()) ||
         !scenario::IsForKindOfServer(each, target.capabilities) ||
-        (has_own_format &&
+        (needs_experiments &&
          (!LackedCapability(each, target).empty() || IsAboutForeignCipher(each, target))))
       continue;
     const suite::VariantTarget traits{target.capabilities, target.ciphers};

@@ -8,7 +8,6 @@
 #include "harness/drivers/process/interruption.h"
 #include "harness/scenario/absence.h"
 #include "harness/scenario/kinds.h"
-#include "harness/scenario/needs.h"
 #include "harness/scenario/sql.h"
 #include "harness/stores/content_digest.h"
 #include "reference/base/assign.h"
@@ -201,7 +200,7 @@ size_t AlterationBudget(const ExperimentSetup& setup, const StoreImage& image) {
   constexpr size_t kCopiedBytesMax = size_t{1} << 30;
   // In a known format, the disk oracle has already decrypted each file with the expected key.
   constexpr size_t kKnownFormatMax = 6;
-  if (!scenario::HasOwnFormat(setup.finished.Info().capabilities)) return kKnownFormatMax;
+  if (setup.finished.Info().observables().knows_layout) return kKnownFormatMax;
   return std::clamp<size_t>(kCopiedBytesMax / (image.TotalBytes() + 1), 12,
                             setup.scenario.cluster ? 36 : 96);
 }
