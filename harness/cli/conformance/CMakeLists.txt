@@ -4,7 +4,7 @@ atrest_commands(harness_cli_conformance
           judge_command.cc list_command.cc minimise_command.cc
           record_command.cc replay_command.cc replay_defect.cc run_workloads.cc
           scenario_file.cc simulate_command.cc smoke_command.cc smoke_jetstream.cc
-          answer_printer.cc replay_answer.cc row_properties.cc smoke_rows.cc
+          answer_printer.cc replay_answer.cc category_properties.cc smoke_categories.cc
           run_command.cc run_format.cc run_histories.cc run_lists.cc run_reporters.cc run_saving.cc
           run_scorecard.cc saved_reports.cc baseline_option.cc target.cc
           target_runs.cc

@@ -1,4 +1,4 @@
-// Prints whether servers have a bug: present, absent or undecided. `atrest replay` uses it for a
+// Prints whether servers have a bug: present, absent or inconclusive. `atrest replay` uses it for a
 // defect's id and for a file.
 // Threads: one.
 #pragma once

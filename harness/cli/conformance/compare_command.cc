@@ -12,7 +12,7 @@
 #include "harness/cli/command.h"
 #include "harness/cli/conformance/baseline_option.h"
 #include "harness/cli/conformance/campaign_steps.h"
-#include "harness/cli/conformance/row_properties.h"
+#include "harness/cli/conformance/category_properties.h"
 #include "harness/cli/conformance/run_lists.h"
 #include "harness/cli/conformance/run_reporters.h"
 #include "harness/conformance/tasks/fuzz/cases.h"
@@ -23,7 +23,7 @@
 #include "harness/conformance/execute/targets/registry.h"
 #include "harness/drivers/process/interruption.h"
 #include "harness/drivers/process/setup_error.h"
-#include "harness/drivers/server/own_format.h"
+#include "harness/drivers/server/opaque_format.h"
 #include "harness/scenario/needs.h"
 #include "reference/env/posix_env.h"
 

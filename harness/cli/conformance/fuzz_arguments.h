@@ -19,7 +19,7 @@ struct FuzzArguments {
   campaign::JobOptions jobs;
   std::vector<std::string> rows;
   std::vector<std::string> patterns;
-  std::vector<std::string> selected;  // The patterns, with the properties of each row.
+  std::vector<std::string> selected;  // The patterns, with the properties of each category.
   std::string shard = "0/1";
   std::string root;
   std::string keep;  // "": nothing is saved

@@ -12,7 +12,7 @@
 #include "harness/cli/conformance/campaign_steps.h"
 #include "harness/cli/conformance/fuzz_arguments.h"
 #include "harness/cli/conformance/fuzz_rounds.h"
-#include "harness/cli/conformance/row_properties.h"
+#include "harness/cli/conformance/category_properties.h"
 #include "harness/cli/conformance/run_lists.h"
 #include "harness/cli/conformance/run_reporters.h"
 #include "harness/cli/conformance/run_scorecard.h"

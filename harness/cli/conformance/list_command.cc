@@ -12,7 +12,7 @@
 #include "harness/cli/conformance/run_reporters.h"
 #include "harness/cli/conformance/run_scorecard.h"
 #include "harness/conformance/decide/policy/disputes.h"
-#include "harness/conformance/cases/suite/row_selection.h"
+#include "harness/conformance/cases/suite/category_selection.h"
 #include "harness/conformance/cases/suite/suite.h"
 #include "harness/conformance/execute/targets/registry.h"
 #include "harness/scenario/verdict/requirement_traits.h"

@@ -46,11 +46,11 @@ class FileTrial {
     verdict::RunSummary summary = RunOne(question_.scenario, options);
     verdict::Verdict& verdict = summary.verdicts.front();
     std::string why = answer::WhyQuestionWasNotReached(question_.scenario, verdict, log, control_);
-    if (!why.empty()) answer::LeaveUndecided(why, verdict);
+    if (!why.empty()) answer::LeaveInconclusive(why, verdict);
     if (IsBugPresent(summary)) return summary;
     if (std::ranges::contains(verdict.unchecked, policy::kUnconfirmedLoss)) {
       why = "a disturbed attempt lacked data, and it is unknown whether that was lost or late";
-      answer::LeaveUndecided(why, verdict);
+      answer::LeaveInconclusive(why, verdict);
     }
     WithdrawReport(summary);
     const bool can_go_on = why.empty() && !question_.scenario.cluster;
@@ -99,7 +99,7 @@ class FileTrial {
       verdict::Verdict verdict;
       verdict.scenario = workload.id;
       verdict.title = workload.title;
-      answer::LeaveUndecided(why, verdict);
+      answer::LeaveInconclusive(why, verdict);
       return verdict;
     };
     return RunOne(workload, options);

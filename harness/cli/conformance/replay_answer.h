@@ -21,7 +21,7 @@ struct FileQuestion {
 };
 
 // The exit code of the result is 1 if the bug is present, 0 if it is absent, and 2 if that is
-// undecided. `options` must run the scenario in this process, and ask about the bug in `settle`.
+// inconclusive. `options` must run the scenario in this process, and ask about the bug in `settle`.
 verdict::RunSummary AnswerFile(const FileQuestion& question, const TargetArguments& target,
                                runner::RunOptions options, const suite::Suite& suite,
                                env::FileSystem& files);

@@ -95,7 +95,7 @@ class DefectTrial {
         answer::TrialOn(options_.make_driver, suite_, files_));
     if (why.empty()) return;
     for (verdict::Verdict& verdict : summary_.verdicts) {
-      if (verdict.kind != verdict::Kind::kSkipped) answer::LeaveUndecided(why, verdict);
+      if (verdict.kind != verdict::Kind::kSkipped) answer::LeaveInconclusive(why, verdict);
     }
   }
 

@@ -25,7 +25,7 @@
 #include "harness/conformance/cases/suite/choose.h"
 #include "harness/conformance/cases/suite/evidence.h"
 #include "harness/conformance/cases/suite/gate.h"
-#include "harness/conformance/cases/suite/row_selection.h"
+#include "harness/conformance/cases/suite/category_selection.h"
 #include "harness/conformance/cases/suite/variants.h"
 #include "harness/drivers/process/interruption.h"
 #include "harness/drivers/process/jobs.h"

@@ -4,7 +4,7 @@
 #include <string>
 
 #include "harness/cli/command.h"
-#include "harness/drivers/server/own_format.h"
+#include "harness/drivers/server/opaque_format.h"
 #include "harness/scenario/needs.h"
 #include "harness/scenario/sql.h"
 

@@ -16,11 +16,12 @@
 namespace atrest::cli {
 namespace {
 
-// Trials with the same stores and depth are all performed when the first of them is asked for.
-class TrialExaminer {
+// Exhaustive tests with the same stores and depth are all performed when the first of them is asked
+// for.
+class ExhaustiveTestExaminer {
  public:
-  TrialExaminer(shrink::Bench bench, enumeration::EnumerationOptions options,
-                enumeration::SavingOptions saving, TrialDepth depth)
+  ExhaustiveTestExaminer(shrink::Bench bench, enumeration::EnumerationOptions options,
+                         enumeration::SavingOptions saving, TrialDepth depth)
       : bench_(std::move(bench)),
         options_(std::move(options)),
         saving_(std::move(saving)),
@@ -71,13 +72,13 @@ class TrialExaminer {
 
   std::vector<verdict::Verdict> Execute(const std::set<std::string>& ids,
                                         const engine::Members& members) {
-    auto trials = enumeration::TrialsFor(ValueOr(bench_.make_driver({}))->Info());
-    std::erase_if(trials, [&](const auto& trial) { return !ids.contains(trial.head.id); });
-    if (trials.empty()) return {};
+    auto tests = enumeration::ExhaustiveTestsFor(ValueOr(bench_.make_driver({}))->Info());
+    std::erase_if(tests, [&](const auto& test) { return !ids.contains(test.head.id); });
+    if (tests.empty()) return {};
     enumeration::EnumerationOptions options = options_;
     options.depth = depth_(*ids.begin());
     options.only.insert(members.begin(), members.end());
-    return enumeration::Enumerate(trials, bench_, clock_, options);
+    return enumeration::Enumerate(tests, bench_, clock_, options);
   }
 
   const shrink::Bench bench_;
@@ -101,23 +102,23 @@ std::vector<scenario::Scenario> TrialScenarios(const std::vector<std::string>& p
   const auto probe = ValueOr(options.make_driver({}));
   if (probe->Trouble()) return {};  // The run reports it.
   std::vector<scenario::Scenario> heads;
-  for (enumeration::Trial& trial : enumeration::TrialsFor(probe->Info())) {
-    if (is_wanted(trial.head.id)) heads.push_back(std::move(trial.head));
+  for (enumeration::ExhaustiveTest& test : enumeration::ExhaustiveTestsFor(probe->Info())) {
+    if (is_wanted(test.head.id)) heads.push_back(std::move(test.head));
   }
   return heads;
 }
 
 void ExamineTrials(const TrialDepth& depth, const suite::Suite& suite, env::FileSystem& files,
                    runner::RunOptions& options) {
-  const auto examiner = std::make_shared<TrialExaminer>(
+  const auto examiner = std::make_shared<ExhaustiveTestExaminer>(
       shrink::Bench{suite, files, options.make_driver, {}, options.seed},
       enumeration::EnumerationOptions{
           enumeration::kDefaultDepth, {options.settle}, !options.keep.empty(), options.profile},
       enumeration::SavingOptions{options.keep, "", runner::TargetArguments(options),
                                  options.may_race},
       depth);
-  options.examine_part = [examiner](const auto& trial, const engine::Members& members) {
-    return examiner->ExaminePart(trial.id, members);
+  options.examine_part = [examiner](const auto& test, const engine::Members& members) {
+    return examiner->ExaminePart(test.id, members);
   };
   options.report_parts = [examiner](verdict::Verdict& verdict) { examiner->Report(verdict); };
   options.expect_group = [examiner](const auto& group) { examiner->Expect(group); };

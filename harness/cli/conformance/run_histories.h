@@ -12,14 +12,15 @@
 
 namespace atrest::cli {
 
-// The trials that the target can perform and that match one of `patterns`, or all if there is none.
+// The exhaustive tests that the target can perform and that match one of `patterns`, or all if
+// there is none.
 std::vector<scenario::Scenario> TrialScenarios(const std::vector<std::string>& patterns,
                                                const runner::RunOptions& options);
 
-// The number of steps in the histories of a trial.
-using TrialDepth = std::function<size_t(const std::string& trial)>;
+// The number of steps in the histories of an exhaustive test.
+using TrialDepth = std::function<size_t(const std::string& test)>;
 
-// Makes `options` examine the trials too. `suite` and `files` must outlive the run.
+// Makes `options` examine the exhaustive tests too. `suite` and `files` must outlive the run.
 // REQUIRES: `options` has its `settle` and its `profile`, if it is to have them.
 void ExamineTrials(const TrialDepth& depth, const suite::Suite& suite, env::FileSystem& files,
                    runner::RunOptions& options);

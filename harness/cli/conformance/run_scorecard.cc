@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "harness/cli/command.h"
-#include "harness/conformance/cases/suite/row_selection.h"
+#include "harness/conformance/cases/suite/category_selection.h"
 #include "harness/conformance/report/html_detail.h"
 #include "reference/base/percent_coding.h"
 #include "reference/env/posix_env.h"
@@ -61,7 +61,8 @@ suite::ScorecardRules RowRulesOf(const suite::Suite& suite) {
 
 suite::ScorecardRules ScorecardRulesOf(const suite::Suite& suite) {
   suite::ScorecardRules rules = RowRulesOf(suite);
-  rules.scenario_rows = ValueOr(suite::RowsOfScenarios(suite, rules), ExitCode::kHarnessFailed);
+  rules.scenario_rows =
+      ValueOr(suite::CategoriesOfScenarios(suite, rules), ExitCode::kHarnessFailed);
   return rules;
 }
 
@@ -72,8 +73,8 @@ suite::ScorecardRules DefectRulesOf(const suite::Suite& suite) {
 }
 
 std::vector<std::string> SelectableNames(const suite::ScorecardRules& rules) {
-  std::vector<std::string> names = suite::RowNames(rules);
-  for (const auto& [id, row] : rules.scenario_rows) names.push_back(id);
+  std::vector<std::string> names = suite::CategoryNames(rules);
+  for (const auto& [id, category] : rules.scenario_rows) names.push_back(id);
   return names;
 }
 

@@ -13,13 +13,14 @@ namespace atrest::cli {
 
 suite::ScorecardRules ScorecardRulesOf(const suite::Suite& suite);
 
-// The same without the row of each scenario, for which all their files must be read.
+// The same without the category of each scenario, for which all their files must be read.
 suite::ScorecardRules RowRulesOf(const suite::Suite& suite);
 
-// The same without rows, for a run whose workloads are not the scenarios of the suite.
+// The same without categories, for a run whose workloads are not the scenarios of the suite.
 suite::ScorecardRules DefectRulesOf(const suite::Suite& suite);
 
-// What a mistyped pattern may have meant: the names of the rows, and the ids of the scenarios.
+// What a mistyped pattern may have meant: the names of the categories, and the ids of the
+// scenarios.
 std::vector<std::string> SelectableNames(const suite::ScorecardRules& rules);
 
 }  // namespace atrest::cli

@@ -47,8 +47,8 @@ inline std::string SeenText(const verdict::Observation& seen) {
 
 // Returns what to change after a step that ends the checks: `usual`, unless a hook has failed.
 inline std::string ChangeAfter(const verdict::Outcome& ending, const std::string& usual) {
-  const auto* undecided = std::get_if<verdict::Undecided>(&ending);
-  const bool is_of_setup = undecided != nullptr && undecided->is_of_setup;
+  const auto* inconclusive = std::get_if<verdict::Undecided>(&ending);
+  const bool is_of_setup = inconclusive != nullptr && inconclusive->is_of_setup;
   return is_of_setup ? R"("hooks", or the wrapper or container engine in "program")" : usual;
 }
 

@@ -8,7 +8,7 @@
 #include "harness/cli/conformance/run_reporters.h"
 #include "harness/cli/conformance/smoke_checks.h"
 #include "harness/cli/conformance/smoke_jetstream.h"
-#include "harness/cli/conformance/smoke_rows.h"
+#include "harness/cli/conformance/smoke_categories.h"
 #include "harness/cli/conformance/target.h"
 #include "harness/conformance/cases/suite/evidence.h"
 #include "harness/conformance/execute/disk.h"

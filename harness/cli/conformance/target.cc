@@ -7,7 +7,7 @@
 #include "harness/conformance/execute/targets/registry.h"
 #include "harness/conformance/report/reproduction/failure_folder.h"
 #include "harness/drivers/server/fill_in.h"
-#include "harness/drivers/server/own_format.h"
+#include "harness/drivers/server/opaque_format.h"
 #include "harness/drivers/server/target_security.h"
 
 namespace atrest::cli {

@@ -115,13 +115,13 @@ void Judge::NoteOtherLayout(verdict::Finding finding) {
 }
 
 bool Judge::EndsByOtherLayout(const scenario::Step& step, const verdict::Observation& seen) {
-  const auto* undecided = std::get_if<verdict::Undecided>(&seen.outcome);
-  if (undecided == nullptr || undecided->is_of_setup || !IsOtherBuild() || options_.is_users_file ||
-      options_.oracles != Options::Oracles::kOfSuite ||
+  const auto* inconclusive = std::get_if<verdict::Undecided>(&seen.outcome);
+  if (inconclusive == nullptr || inconclusive->is_of_setup || !IsOtherBuild() ||
+      options_.is_users_file || options_.oracles != Options::Oracles::kOfSuite ||
       !scenario::Is<scenario::Tamper>(step.action))
     return false;
   return End(verdict::Kind::kSkipped,
-             "not checked: the files lack what the scenario is to change: " + undecided->why);
+             "not checked: the files lack what the scenario is to change: " + inconclusive->why);
 }
 
 // Plaintext or a message that does not come back is the better explanation of such records.

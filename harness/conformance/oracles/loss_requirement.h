@@ -1,4 +1,4 @@
-// Names the requirement that a store with its own format breaks by losing, altering or refusing
+// Names the requirement that a store with an opaque format breaks by losing, altering or refusing
 // messages. The scenario's own requirement may be about something else, such as secrets in the log.
 // Threads: pure functions.
 #pragma once

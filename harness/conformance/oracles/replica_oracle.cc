@@ -154,7 +154,7 @@ std::optional<oracle::Finding> ReplicaOracle::Observe(
   const auto* published = std::get_if<verdict::Published>(&seen.front().outcome);
   if (published != nullptr && published->acked == 0 && !published->error.empty() &&
       armed_.empty() && scenario_.expectations.empty())
-    why_undecided_ = "a publish was refused: " + published->error;
+    why_inconclusive_ = "a publish was refused: " + published->error;
   // The driver skips the scenario at these steps if the kill of an interrupt has not come.
   const bool ends =
       scenario::Is<scenario::Stop, scenario::Kill, scenario::CheckReplicas>(step.action);
@@ -169,7 +169,7 @@ std::optional<oracle::Finding> ReplicaOracle::Observe(
   const auto* check = scenario::As<scenario::CheckReplicas>(step.action);
   if (check == nullptr) return std::nullopt;
   if (!ledger_.why_unknown().empty()) {
-    why_undecided_ = "check_replicas does not support this step: " + ledger_.why_unknown();
+    why_inconclusive_ = "check_replicas does not support this step: " + ledger_.why_unknown();
     return std::nullopt;
   }
   const auto& starts = std::get<verdict::Replicas>(seen.front().outcome).starts;
@@ -178,10 +178,10 @@ std::optional<oracle::Finding> ReplicaOracle::Observe(
   }
   if (std::ranges::none_of(ledger_.channels(),
                            [](const auto& entry) { return HasAckedMessage(entry.second); })) {
-    why_undecided_ = "no message was acknowledged before check_replicas";
+    why_inconclusive_ = "no message was acknowledged before check_replicas";
   } else if (starts.size() < check->starts ||
              !std::ranges::all_of(starts, [&](const auto& each) { return IsComplete(each); })) {
-    why_undecided_ = "not all replicas were read";
+    why_inconclusive_ = "not all replicas were read";
   }
   return std::nullopt;
 }
@@ -250,7 +250,7 @@ bool ReplicaOracle::IsComplete(const std::vector<ReplicaReading>& readings) cons
 }
 
 std::string ReplicaOracle::WhyUndecided() const {
-  if (armed_.empty()) return why_undecided_;
+  if (armed_.empty()) return why_inconclusive_;
   return "no kill follows the interrupt of node " + *armed_.begin() +
          ", so it is unknown whether the fault happened";
 }

@@ -43,7 +43,7 @@ class ReplicaOracle {
   ReplicaLedger ledger_;
   std::set<std::string> armed_;    // The nodes with an interrupt that no step has ended.
   std::set<std::string> damaged_;  // The nodes that may be unavailable.
-  std::string why_undecided_;
+  std::string why_inconclusive_;
 };
 
 }  // namespace atrest::judge

@@ -52,19 +52,21 @@ class ScorecardPrinter {
     if (layout != CardLayout::kFoldedAboveTable) Anchors(folded, aside);
   }
 
-  // What the row lacks follows in the same line.
-  void BriefRow(const ScoredRow& row) const {
-    const RowResult result =
-        row.comparison == "worse" || row.comparison.empty() ? row.result : RowResult::kHolds;
-    const std::string head = Left(Printable(row.title), kTitleWidth) + Cell(result, row.state, 0);
-    const bool is_open =
-        row.result == RowResult::kPartlyTested || row.has_skipped_evidence || row.id == "cluster";
-    if (!is_open || row.missing.empty() || row.is_unsupported) {
+  // What the category lacks follows in the same line.
+  void BriefCategory(const ScoredRow& category) const {
+    const CategoryResult result = category.comparison == "worse" || category.comparison.empty()
+                                      ? category.result
+                                      : CategoryResult::kHolds;
+    const std::string head =
+        Left(Printable(category.title), kTitleWidth) + Cell(result, category.state, 0);
+    const bool is_open = category.result == CategoryResult::kPartlyTested ||
+                         category.has_skipped_evidence || category.id == "cluster";
+    if (!is_open || category.missing.empty() || category.is_unsupported) {
       out_ << head << '\n';
       return;
     }
-    out_ << Paragraph(head + ". ", Printable(row.missing.front()),
-                      kTitleWidth + 2 + ColumnsOf(row.state) + 2,
+    out_ << Paragraph(head + ". ", Printable(category.missing.front()),
+                      kTitleWidth + 2 + ColumnsOf(category.state) + 2,
                       style_.is_terminal ? style_.width : 0);
   }
 
@@ -82,7 +84,7 @@ class ScorecardPrinter {
       for (size_t first = 0; first < cards_.size(); first += columns)
         Columns(first, std::min(first + columns, cards_.size()), width);
     }
-    for (const std::string& note : RowNotes(cards_)) Item("", note);
+    for (const std::string& note : CategoryNotes(cards_)) Item("", note);
   }
 
   void Failures(const std::string& heading, const std::vector<ScoredFailure>& failures,
@@ -141,11 +143,11 @@ class ScorecardPrinter {
   std::string Paint(const std::string& text, Colour colour) const {
     return Painted(text, colour, style_.has_colours);
   }
-  std::string Cell(RowResult result, const std::string& text, size_t width) const {
-    const Colour colour = result == RowResult::kHolds       ? Colour::kGreen
-                          : result == RowResult::kFails     ? Colour::kRed
-                          : result == RowResult::kNotTested ? Colour::kFaint
-                                                            : Colour::kYellow;
+  std::string Cell(CategoryResult result, const std::string& text, size_t width) const {
+    const Colour colour = result == CategoryResult::kHolds       ? Colour::kGreen
+                          : result == CategoryResult::kFails     ? Colour::kRed
+                          : result == CategoryResult::kNotTested ? Colour::kFaint
+                                                                 : Colour::kYellow;
     return "  " + (text.empty() ? text : Paint(text, colour)) + Padding(text, width);
   }
 
@@ -158,17 +160,19 @@ class ScorecardPrinter {
                       (card.counts.skipped > 0 ? Right("skipped") : ""),
                   Colour::kBold)
          << '\n';
-    for (const ScoredRow& row : card.rows) {
-      out_ << Left(Printable(row.title), kTitleWidth) << Cell(row.result, row.state, kResultWidth)
-           << Passed(row.counts)
-           << (row.counts.skipped > 0 ? Right(std::to_string(row.counts.skipped)) : "") << '\n';
+    for (const ScoredRow& category : card.rows) {
+      out_ << Left(Printable(category.title), kTitleWidth)
+           << Cell(category.result, category.state, kResultWidth) << Passed(category.counts)
+           << (category.counts.skipped > 0 ? Right(std::to_string(category.counts.skipped)) : "")
+           << '\n';
     }
   }
 
   size_t LongestResult() const {
     size_t longest = kResultWidthMin;
     for (const Scorecard& card : cards_) {
-      for (const ScoredRow& row : card.rows) longest = std::max(longest, ColumnsOf(row.state));
+      for (const ScoredRow& category : card.rows)
+        longest = std::max(longest, ColumnsOf(category.state));
     }
     return longest;
   }
@@ -199,11 +203,11 @@ class ScorecardPrinter {
       head += "  " + Left(Mark(i), width) + Right("passed") + skipped_cell(i, "skipped");
     }
     Heading(head);
-    for (size_t row = 0; row < cards_[first].rows.size(); ++row) {
+    for (size_t category = 0; category < cards_[first].rows.size(); ++category) {
       std::vector<std::string> lines = {
-          Left(Printable(cards_[first].rows[row].title), kTitleWidth)};
+          Left(Printable(cards_[first].rows[category].title), kTitleWidth)};
       for (size_t i = first; i < end; ++i) {
-        const ScoredRow& cell = cards_[i].rows[row];
+        const ScoredRow& cell = cards_[i].rows[category];
         std::vector<std::string> parts = WrappedResult(cell.state, width);
         const std::string skipped =
             cell.counts.skipped > 0 ? std::to_string(cell.counts.skipped) : "";
@@ -257,11 +261,12 @@ class ScorecardPrinter {
   std::ostream& out_;
 };
 
-std::vector<Scorecard> WithAskedRows(std::vector<Scorecard> cards, const ScorecardRules& rules) {
-  for (size_t row = rules.rows.size(); row-- > 0;) {
-    if (IsShown(row, cards, rules)) continue;
+std::vector<Scorecard> WithAskedCategories(std::vector<Scorecard> cards,
+                                           const ScorecardRules& rules) {
+  for (size_t category = rules.rows.size(); category-- > 0;) {
+    if (IsShown(category, cards, rules)) continue;
     for (Scorecard& card : cards)
-      card.rows.erase(card.rows.begin() + static_cast<std::ptrdiff_t>(row));
+      card.rows.erase(card.rows.begin() + static_cast<std::ptrdiff_t>(category));
   }
   return cards;
 }
@@ -273,9 +278,10 @@ void PrintBriefScorecard(const Scorecard& card, const ScorecardRules& rules,
   const std::vector<Scorecard> cards = {card};
   const ScorecardPrinter printer(cards, style, kCardItemsMax, out);
   for (size_t index = 0; index < card.rows.size(); ++index) {
-    const ScoredRow& row = card.rows[index];
-    const bool is_used = row.counts.total() > 0 || row.result == RowResult::kFails;
-    if (is_used || rules.asked_rows.contains(index) || row.id == "cluster") printer.BriefRow(row);
+    const ScoredRow& category = card.rows[index];
+    const bool is_used = category.counts.total() > 0 || category.result == CategoryResult::kFails;
+    if (is_used || rules.asked_rows.contains(index) || category.id == "cluster")
+      printer.BriefCategory(category);
   }
   for (const std::string& line : {TextOfFixes(card), TextOfAcceptedDefects(card, rules)}) {
     if (!line.empty())
@@ -285,7 +291,7 @@ void PrintBriefScorecard(const Scorecard& card, const ScorecardRules& rules,
 
 void PrintScorecards(const std::vector<Scorecard>& cards, const ScorecardRules& rules,
                      const ConsoleStyle& style, std::ostream& out) {
-  const std::vector<Scorecard> shown = WithAskedRows(cards, rules);
+  const std::vector<Scorecard> shown = WithAskedCategories(cards, rules);
   const auto text_of = [&](CardLayout layout, size_t items_max = kCardItemsMax) {
     std::ostringstream text;
     ScorecardPrinter(shown, style, items_max, text).Print(rules, layout);

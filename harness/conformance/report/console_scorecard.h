@@ -11,11 +11,12 @@
 
 namespace atrest::report {
 
-// If the rules have no rows, only the known defects are printed.
+// If the rules have no categories, only the known defects are printed.
 void PrintScorecards(const std::vector<Scorecard>& cards, const ScorecardRules& rules,
                      const ConsoleStyle& style, std::ostream& out);
 
-// A line for each row that the run has touched, one for the fixes, and one for the known defects.
+// A line for each category that the run has touched, one for the fixes, and one for the known
+// defects.
 void PrintBriefScorecard(const Scorecard& card, const ScorecardRules& rules,
                          const ConsoleStyle& style, std::ostream& out);
 

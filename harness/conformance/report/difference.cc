@@ -46,23 +46,23 @@ std::vector<ScoredFix> FixesOf(const verdict::RunSummary& summary, const Scoreca
   return fixes;
 }
 
-void CompareRow(size_t index, const std::vector<ScoredFix>& fixes, std::vector<std::string> remarks,
-                ScoredRow& row) {
-  if (row.fails_run) {
-    row.comparison = "worse";
-    row.state = "WORSE in " + Counted(row.failing.size(), "scenario");
+void CompareCategory(size_t index, const std::vector<ScoredFix>& fixes,
+                     std::vector<std::string> remarks, ScoredRow& category) {
+  if (category.fails_run) {
+    category.comparison = "worse";
+    category.state = "WORSE in " + Counted(category.failing.size(), "scenario");
     return;
   }
   const bool is_better =
       std::ranges::any_of(fixes, [&](const ScoredFix& fix) { return fix.rows.contains(index); });
-  if (row.result == RowResult::kFails || row.result == RowResult::kUndecided ||
-      (!is_better && (row.counts.run() == 0 || row.is_unsupported)))
+  if (category.result == CategoryResult::kFails || category.result == CategoryResult::kUndecided ||
+      (!is_better && (category.counts.run() == 0 || category.is_unsupported)))
     return;
-  if (row.result == RowResult::kPartlyTested || row.has_skipped_evidence)
+  if (category.result == CategoryResult::kPartlyTested || category.has_skipped_evidence)
     remarks.emplace_back("partly tested");
-  row.comparison = is_better ? "better" : "same";
-  row.state = is_better ? "better" : "the same";
-  if (!remarks.empty()) row.state += " (" + Join(remarks) + ")";
+  category.comparison = is_better ? "better" : "same";
+  category.state = is_better ? "better" : "the same";
+  if (!remarks.empty()) category.state += " (" + Join(remarks) + ")";
 }
 
 std::string TextOfFixes(const Scorecard& card) {

@@ -1,5 +1,5 @@
-// How a build differs from its baseline, in words: which rows are better or worse, what it has
-// fixed, and what both have.
+// How a build differs from its baseline, in words: which categories are better or worse, what it
+// has fixed, and what both have.
 // Threads: pure functions.
 #pragma once
 
@@ -17,9 +17,10 @@ bool HasBaseline(const verdict::RunSummary& summary);
 std::vector<ScoredFix> FixesOf(const verdict::RunSummary& summary, const Scorecard& card,
                                const ScorecardRules& rules);
 
-// Sets the comparison of the row, and makes that its state. A row without an answer has none.
-void CompareRow(size_t index, const std::vector<ScoredFix>& fixes, std::vector<std::string> remarks,
-                ScoredRow& row);
+// Sets the comparison of the category, and makes that its state. A category without an answer has
+// none.
+void CompareCategory(size_t index, const std::vector<ScoredFix>& fixes,
+                     std::vector<std::string> remarks, ScoredRow& category);
 
 // Each of these is one line, or empty if there is nothing to say.
 std::string TextOfFixes(const Scorecard& card);

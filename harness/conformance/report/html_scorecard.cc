@@ -73,7 +73,7 @@ void AddScorecard(pugi::xml_node parent, const std::vector<Scorecard>& cards,
     AddLink(AddElement(line, "td"), rules.rows[row].title, "#row=" + rules.rows[row].id);
     for (const Scorecard& card : cards) AddScoredCell(line, card.rows[row], card);
   }
-  for (const std::string& note : RowNotes(cards)) AddElement(section, "p", "known", note);
+  for (const std::string& note : CategoryNotes(cards)) AddElement(section, "p", "known", note);
 }
 
 void AddKnownDefects(pugi::xml_node parent, const std::vector<Scorecard>& cards,

@@ -43,22 +43,22 @@ void WriteMarkdownFailures(const std::string& heading, const std::vector<ScoredF
   WriteMarkdownList(heading, items, out);
 }
 
-void WriteMarkdownRows(const std::vector<Scorecard>& cards, const ScorecardRules& rules,
-                       std::ostream& out) {
+void WriteMarkdownCategories(const std::vector<Scorecard>& cards, const ScorecardRules& rules,
+                             std::ostream& out) {
   out << "\n| Question |";
   for (const Scorecard& card : cards) out << ' ' << ShortMarkdown(card.target) << " |";
   out << "\n|---|";
   for (size_t i = 0; i < cards.size(); ++i) out << "---|";
-  for (size_t row = 0; row < rules.rows.size(); ++row) {
-    out << "\n| " << ShortMarkdown(rules.rows[row].title) << " |";
+  for (size_t category = 0; category < rules.rows.size(); ++category) {
+    out << "\n| " << ShortMarkdown(rules.rows[category].title) << " |";
     for (const Scorecard& card : cards) {
-      const std::string counts = CountsText(card.rows[row].counts);
-      out << " **" << card.rows[row].state << "**" << (counts.empty() ? "" : "; ") << counts
+      const std::string counts = CountsText(card.rows[category].counts);
+      out << " **" << card.rows[category].state << "**" << (counts.empty() ? "" : "; ") << counts
           << " |";
     }
   }
   out << '\n';
-  for (const std::string& note : RowNotes(cards))
+  for (const std::string& note : CategoryNotes(cards))
     out << '\n' << EscapedMarkdown(Printable(note)) << '\n';
 }
 
@@ -69,9 +69,10 @@ void WriteMarkdownDifferences(const std::vector<ComparedScenario>& differences,
   for (const Scorecard& card : cards) out << ' ' << ShortMarkdown(card.target) << " |";
   out << "\n|---|";
   for (size_t i = 0; i < cards.size(); ++i) out << "---|";
-  for (size_t row = 0; row < std::min(differences.size(), kMarkdownItemsMax); ++row) {
-    out << "\n| " << ShortMarkdown(differences[row].scenario) << " |";
-    for (const std::string& result : differences[row].results)
+  for (size_t category = 0; category < std::min(differences.size(), kMarkdownItemsMax);
+       ++category) {
+    out << "\n| " << ShortMarkdown(differences[category].scenario) << " |";
+    for (const std::string& result : differences[category].results)
       out << ' ' << ShortMarkdown(result) << " |";
   }
   out << '\n';
@@ -118,7 +119,7 @@ void WriteMarkdown(const std::vector<verdict::RunSummary>& runs, const Scorecard
     out << ". " << CountsLine(runs[i]) << ".\n";
   }
   WriteMarkdownDifferences(DifferencesOf(runs), cards, out);
-  if (!rules.rows.empty()) WriteMarkdownRows(cards, rules, out);
+  if (!rules.rows.empty()) WriteMarkdownCategories(cards, rules, out);
   for (size_t i = 0; i < runs.size(); ++i) {
     WriteMarkdownFailures("Failures" + where(i), cards[i].failures, out);
     WriteMarkdownFailures(cards[i].differences_heading + where(i), cards[i].differences, out);

@@ -1,4 +1,4 @@
-// The five outcomes that people see: passed, failed, accepted, undecided and skipped. JSON and
+// The five outcomes that people see: passed, failed, accepted, inconclusive and skipped. JSON and
 // JUnit have the finer verdicts and rules, which appear here as reasons.
 // Threads: pure functions.
 #pragma once

@@ -22,13 +22,13 @@ using suite::DefectCost;
 using verdict::RunSummary;
 using verdict::Verdict;
 
-constexpr verdict::Named<RowResult> kRowResults[] = {
-    {RowResult::kHolds, "holds"},
-    {RowResult::kKnownDefects, "known-defects"},
-    {RowResult::kFails, "fails"},
-    {RowResult::kUndecided, "undecided"},
-    {RowResult::kPartlyTested, "partly-tested"},
-    {RowResult::kNotTested, "not-tested"},
+constexpr verdict::Named<CategoryResult> kCategoryResults[] = {
+    {CategoryResult::kHolds, "holds"},
+    {CategoryResult::kKnownDefects, "known-defects"},
+    {CategoryResult::kFails, "fails"},
+    {CategoryResult::kUndecided, "undecided"},
+    {CategoryResult::kPartlyTested, "partly-tested"},
+    {CategoryResult::kNotTested, "not-tested"},
 };
 constexpr verdict::Named<DefectCost> kCostHeadings[] = {
     {DefectCost::kDataLost, "Known defects that lose data"},
@@ -37,8 +37,8 @@ constexpr verdict::Named<DefectCost> kCostHeadings[] = {
     {DefectCost::kOther, "Other known defects"},
 };
 
-// The rows of which the run lacks a scenario. A row is complete without its slow ones.
-std::set<size_t> IncompleteRows(const RunSummary& summary, const ScorecardRules& rules) {
+// The categories of which the run lacks a scenario. A category is complete without its slow ones.
+std::set<size_t> IncompleteCategories(const RunSummary& summary, const ScorecardRules& rules) {
   const auto is_jetstream = [](const std::string& id) { return id.starts_with("jetstream/"); };
   std::set<std::string_view> done(summary.left_out.begin(), summary.left_out.end());
   std::set<bool> kinds;
@@ -49,12 +49,12 @@ std::set<size_t> IncompleteRows(const RunSummary& summary, const ScorecardRules&
       kinds.insert(is_jetstream(verdict.scenario));
   }
   std::set<size_t> rows;
-  for (const auto& [id, row] : rules.scenario_rows) {
+  for (const auto& [id, category] : rules.scenario_rows) {
     if (!done.contains(id) && kinds.contains(is_jetstream(id)) && !suite::IsSlow(id))
-      rows.insert(row);
+      rows.insert(category);
   }
   if (summary.interrupted == 0 && !kinds.empty()) return rows;
-  for (size_t row = 0; row < rules.rows.size(); ++row) rows.insert(row);
+  for (size_t category = 0; category < rules.rows.size(); ++category) rows.insert(category);
   return rows;
 }
 
@@ -71,49 +71,51 @@ void PostponeRepeats(std::vector<ScoredFailure>& failures) {
   for (auto& [rank, failure] : ordered) failures.push_back(std::move(failure));
 }
 
-std::string FailedRowText(const policy::Row& row, size_t index, const ScorecardRules& rules) {
-  const size_t subject = *row.failing_subjects.begin();
-  if (row.failing_subjects.size() == 1 && subject != index) {
+std::string FailedCategoryText(const policy::Category& category, size_t index,
+                               const ScorecardRules& rules) {
+  const size_t subject = *category.failing_subjects.begin();
+  if (category.failing_subjects.size() == 1 && subject != index) {
     std::string text = "FAILS (see " + rules.rows[subject].id + ")";
     std::ranges::replace(text, '-', ' ');
     return text;
   }
-  const verdict::Suite worst = *row.failing_suites.begin();
-  if (worst != verdict::Suite::kConformance && row.failing_suites.size() == 1)
+  const verdict::Suite worst = *category.failing_suites.begin();
+  if (worst != verdict::Suite::kConformance && category.failing_suites.size() == 1)
     return std::string("FAILS (") + verdict::NameOf(worst) + " only)";
-  return "FAILS in " + Counted(row.failing.size(), "scenario");
+  return "FAILS in " + Counted(category.failing.size(), "scenario");
 }
 
-ScoredRow WordedRow(const policy::Row& score, size_t index, const ScorecardRules& rules,
-                    bool is_complete) {
-  ScoredRow row{score, rules.rows[index].id, rules.rows[index].title};
-  row.text = NameOf(row.result);
-  std::ranges::replace(row.text, '-', ' ');
-  if (row.result == RowResult::kUndecided) row.text = "inconclusive";
-  if (row.result == RowResult::kHolds && !is_complete) row.text = "holds so far";
-  if (row.is_unsupported) row.text = kUnsupportedText;
-  if (row.result == RowResult::kFails) {
-    row.text = FailedRowText(score, index, rules);
-  } else if (row.result == RowResult::kKnownDefects) {
-    row.text = Counted(row.defect_count, "known defect");
-    if (row.holds_otherwise) {
-      row.text = "holds, except for " + row.text;
-    } else if (row.loses_data) {
-      row.text += " (data loss)";
-    } else if (row.has_skipped_evidence) {
-      row.text += " (partly tested)";
+ScoredRow WordedCategory(const policy::Category& score, size_t index, const ScorecardRules& rules,
+                         bool is_complete) {
+  ScoredRow category{score, rules.rows[index].id, rules.rows[index].title};
+  category.text = NameOf(category.result);
+  std::ranges::replace(category.text, '-', ' ');
+  if (category.result == CategoryResult::kUndecided) category.text = "inconclusive";
+  if (category.result == CategoryResult::kHolds && !is_complete) category.text = "holds so far";
+  if (category.is_unsupported) category.text = kUnsupportedText;
+  if (category.result == CategoryResult::kFails) {
+    category.text = FailedCategoryText(score, index, rules);
+  } else if (category.result == CategoryResult::kKnownDefects) {
+    category.text = Counted(category.defect_count, "known defect");
+    if (category.holds_otherwise) {
+      category.text = "holds, except for " + category.text;
+    } else if (category.loses_data) {
+      category.text += " (data loss)";
+    } else if (category.has_skipped_evidence) {
+      category.text += " (partly tested)";
     }
   }
-  return row;
+  return category;
 }
 
-// What a row that holds has not shown.
+// What a category that holds has not shown.
 std::vector<std::string> RemarksOn(size_t index, const RunSummary& summary,
-                                   const ScorecardRules& rules, ScoredRow& row) {
+                                   const ScorecardRules& rules, ScoredRow& category) {
   std::vector<std::string> remarks;
   // Blind damage repairs no checksum, so a CRC passes as well as a MAC.
-  if (row.id == "tampering" && summary.has_own_format) remarks.emplace_back("damage only");
-  if (row.bound && !row.bound->skipped.empty()) remarks.emplace_back("exhaustive tests skipped");
+  if (category.id == "tampering" && summary.has_own_format) remarks.emplace_back("damage only");
+  if (category.bound && !category.bound->skipped.empty())
+    remarks.emplace_back("exhaustive tests skipped");
   for (const verdict::MissingControl& missing : verdict::kMissingControls) {
     const auto lacks_it = [&](const Verdict& verdict) {
       return std::ranges::contains(verdict.unchecked, missing.sentence) &&
@@ -121,64 +123,70 @@ std::vector<std::string> RemarksOn(size_t index, const RunSummary& summary,
     };
     if (std::ranges::none_of(summary.verdicts, lacks_it)) continue;
     remarks.emplace_back(missing.remark);
-    row.missing_controls.insert(missing.sentence);
+    category.missing_controls.insert(missing.sentence);
   }
   return remarks;
 }
 
-// The counts beside a row are those of its own scenarios. These two tell whether its state also
-// rests on others, or on additional checks.
-bool FailsElsewhere(const ScoredRow& row) {
-  return row.result == RowResult::kFails && row.failing.size() != row.counts.failed;
+// The counts beside a category are those of its own scenarios. These two tell whether its state
+// also rests on others, or on additional checks.
+bool FailsElsewhere(const ScoredRow& category) {
+  return category.result == CategoryResult::kFails &&
+         category.failing.size() != category.counts.failed;
 }
-bool HasDefectsElsewhere(const ScoredRow& row) {
-  return row.result == RowResult::kKnownDefects && row.counts.passed == row.counts.run();
+bool HasDefectsElsewhere(const ScoredRow& category) {
+  return category.result == CategoryResult::kKnownDefects &&
+         category.counts.passed == category.counts.run();
 }
 
-std::string StateOf(const ScoredRow& row, bool is_complete) {
-  if (row.result == RowResult::kHolds) return is_complete ? row.text : "holds (partial run)";
-  if (row.result == RowResult::kFails) {
-    if (row.text.starts_with("FAILS (see")) return row.text;
-    return FailsElsewhere(row) ? "FAILS" : "FAILS in " + Counted(row.failing.size(), "scenario");
+std::string StateOf(const ScoredRow& category, bool is_complete) {
+  if (category.result == CategoryResult::kHolds)
+    return is_complete ? category.text : "holds (partial run)";
+  if (category.result == CategoryResult::kFails) {
+    if (category.text.starts_with("FAILS (see")) return category.text;
+    return FailsElsewhere(category) ? "FAILS"
+                                    : "FAILS in " + Counted(category.failing.size(), "scenario");
   }
-  if (row.result != RowResult::kKnownDefects) return "not shown (" + row.text + ")";
-  if (row.holds_otherwise) return Counted(row.defect_count, "known defect") + " (the rest holds)";
-  const bool has_remark = row.text.ends_with(')');
-  return HasDefectsElsewhere(row) && !has_remark ? row.text + " (seen elsewhere)" : row.text;
+  if (category.result != CategoryResult::kKnownDefects) return "not shown (" + category.text + ")";
+  if (category.holds_otherwise)
+    return Counted(category.defect_count, "known defect") + " (the rest holds)";
+  const bool has_remark = category.text.ends_with(')');
+  return HasDefectsElsewhere(category) && !has_remark ? category.text + " (seen elsewhere)"
+                                                      : category.text;
 }
 
 void AddIndirectStates(const std::vector<Scorecard>& cards, std::vector<std::string>& notes) {
   const auto first = [&](const auto& is_one) -> const ScoredRow* {
     for (const Scorecard& card : cards) {
-      const auto row = std::ranges::find_if(card.rows, is_one);
-      if (row != card.rows.end()) return &*row;
+      const auto category = std::ranges::find_if(card.rows, is_one);
+      if (category != card.rows.end()) return &*category;
     }
     return nullptr;
   };
-  const ScoredRow* row = first([](const ScoredRow& it) {
+  const ScoredRow* category = first([](const ScoredRow& it) {
     return FailsElsewhere(it) && it.counts.failed == 0 && it.comparison.empty();
   });
-  if (row != nullptr) {
+  if (category != nullptr) {
     notes.push_back(
         "A category FAILS although its scenarios passed if an additional check, or a scenario of "
         "another category, has failed. For \"" +
-        row->title + "\", that happened in " + *row->failing.begin() + ".");
+        category->title + "\", that happened in " + *category->failing.begin() + ".");
   }
-  row = first([](const ScoredRow& it) {
+  category = first([](const ScoredRow& it) {
     return HasDefectsElsewhere(it) && it.counts.run() > 0 && it.comparison.empty() &&
            !it.state.ends_with("elsewhere)");
   });
-  if (row != nullptr)
-    notes.push_back("The known defects of \"" + row->title + "\" were seen in other checks.");
+  if (category != nullptr)
+    notes.push_back("The known defects of \"" + category->title + "\" were seen in other checks.");
 }
 
-// Rows with the same bound share a sentence.
+// Categories with the same bound share a sentence.
 void AddBounds(const Scorecard& card, const std::string& of_target,
                std::vector<std::string>& notes) {
   std::map<std::string, std::vector<std::string>, std::greater<>> rows;
-  for (const ScoredRow& row : card.rows) {
-    if (row.bound && !(row.is_unsupported && row.bound->histories == 0))
-      rows[row.bound->Text()].push_back(row.name);
+  for (const ScoredRow& category : card.rows) {
+    if (category.bound && !(category.is_unsupported && category.bound->histories == 0))
+      rows[category.bound->Text()].push_back(category.name);
   }
   for (const auto& [text, names] : rows)
     notes.push_back("For " + Join(names).append(of_target).append(", ").append(text) + ".");
@@ -190,7 +198,7 @@ Scorecard ScorecardOf(const RunSummary& summary, const ScorecardRules& rules) {
   policy::Score score = policy::ScoreOf(summary, rules);
   Scorecard card;
   card.target = TargetTitle(summary);
-  const std::set<size_t> incomplete = IncompleteRows(summary, rules);
+  const std::set<size_t> incomplete = IncompleteCategories(summary, rules);
   card.is_complete = incomplete.empty() && !rules.rows.empty();
   card.has_own_format = summary.has_own_format;
   card.differences_heading = HeadingOfDifferences(summary);
@@ -198,14 +206,15 @@ Scorecard ScorecardOf(const RunSummary& summary, const ScorecardRules& rules) {
   card.defects = std::move(score.defects);
   card.fixes = FixesOf(summary, card, rules);
   for (size_t index = 0; index < score.rows.size(); ++index) {
-    ScoredRow& row = card.rows.emplace_back(
-        WordedRow(score.rows[index], index, rules, !incomplete.contains(index)));
-    row.bound = BoundOfRow(index, summary, rules);
-    const std::vector<std::string> remarks = RemarksOn(index, summary, rules, row);
-    if (row.result == RowResult::kHolds && !remarks.empty()) row.text += " (" + Join(remarks) + ")";
-    row.state = StateOf(row, !incomplete.contains(index));
-    row.name = rules.rows[index].name;
-    if (HasBaseline(summary)) CompareRow(index, card.fixes, remarks, row);
+    ScoredRow& category = card.rows.emplace_back(
+        WordedCategory(score.rows[index], index, rules, !incomplete.contains(index)));
+    category.bound = BoundOfCategory(index, summary, rules);
+    const std::vector<std::string> remarks = RemarksOn(index, summary, rules, category);
+    if (category.result == CategoryResult::kHolds && !remarks.empty())
+      category.text += " (" + Join(remarks) + ")";
+    category.state = StateOf(category, !incomplete.contains(index));
+    category.name = rules.rows[index].name;
+    if (HasBaseline(summary)) CompareCategory(index, card.fixes, remarks, category);
   }
   for (const policy::Cause& cause : policy::CausesOf(summary)) {
     if (!cause.example.is_violation()) continue;
@@ -253,17 +262,17 @@ std::vector<ScoredDefect> DefectsOf(const std::vector<Scorecard>& cards) {
   return all;
 }
 
-bool IsShown(size_t row, const std::vector<Scorecard>& cards, const ScorecardRules& rules) {
+bool IsShown(size_t category, const std::vector<Scorecard>& cards, const ScorecardRules& rules) {
   const auto is_open = [&](const Scorecard& card) {
-    const RowResult result = card.rows[row].result;
-    return result == RowResult::kFails || result == RowResult::kUndecided ||
-           card.rows[row].comparison == "better";
+    const CategoryResult result = card.rows[category].result;
+    return result == CategoryResult::kFails || result == CategoryResult::kUndecided ||
+           card.rows[category].comparison == "better";
   };
-  return rules.asked_rows.empty() || rules.asked_rows.contains(row) ||
+  return rules.asked_rows.empty() || rules.asked_rows.contains(category) ||
          std::ranges::any_of(cards, is_open);
 }
 
-const char* NameOf(RowResult result) { return verdict::NameIn(kRowResults, result); }
+const char* NameOf(CategoryResult result) { return verdict::NameIn(kCategoryResults, result); }
 
 const char* HeadingOf(DefectCost cost) { return verdict::NameIn(kCostHeadings, cost); }
 
@@ -298,7 +307,7 @@ std::string TargetsText(const ScoredDefect& defect, const std::vector<Scorecard>
   return text;
 }
 
-std::vector<std::string> RowNotes(const std::vector<Scorecard>& cards) {
+std::vector<std::string> CategoryNotes(const std::vector<Scorecard>& cards) {
   std::vector<std::string> notes;
   for (const Scorecard& card : cards) {
     if (!card.fixes.empty())
@@ -310,15 +319,16 @@ std::vector<std::string> RowNotes(const std::vector<Scorecard>& cards) {
     notes.emplace_back("Only part of the suite was run. A full run may find more defects.");
   for (const Scorecard& card : cards) {
     const std::string target = cards.size() > 1 ? card.target + ", " : "";
-    for (const ScoredRow& row : card.rows) {
-      const bool is_open = row.result == RowResult::kPartlyTested ||
-                           row.result == RowResult::kNotTested ||
-                           (row.result == RowResult::kKnownDefects && row.has_skipped_evidence);
+    for (const ScoredRow& category : card.rows) {
+      const bool is_open =
+          category.result == CategoryResult::kPartlyTested ||
+          category.result == CategoryResult::kNotTested ||
+          (category.result == CategoryResult::kKnownDefects && category.has_skipped_evidence);
       // A NATS server can do nothing about a feature that its release lacks.
-      if (is_open && !row.missing.empty() && (card.has_own_format || !row.is_unsupported))
-        notes.push_back(target + row.title + ": " + row.missing.front());
-      for (const std::string& sentence : row.missing_controls)
-        notes.push_back((target + row.title + ": ").append(sentence));
+      if (is_open && !category.missing.empty() && (card.has_own_format || !category.is_unsupported))
+        notes.push_back(target + category.title + ": " + category.missing.front());
+      for (const std::string& sentence : category.missing_controls)
+        notes.push_back((target + category.title + ": ").append(sentence));
     }
   }
   AddIndirectStates(cards, notes);

@@ -1,4 +1,4 @@
-// The score of a run (decide/policy/rows.h) in words, with its failures. Every report format
+// The score of a run (decide/policy/categories.h) in words, with its failures. Every report format
 // renders the same Scorecard.
 // Threads: pure functions.
 #pragma once
@@ -10,18 +10,18 @@
 #include <vector>
 
 #include "harness/conformance/cases/suite/scorecard_rules.h"
-#include "harness/conformance/decide/policy/rows.h"
+#include "harness/conformance/decide/policy/categories.h"
 #include "harness/conformance/report/short_histories.h"
 #include "harness/scenario/verdict/verdict.h"
 
 namespace atrest::report {
 
-using policy::RowResult;
+using policy::CategoryResult;
 using policy::ScenarioCounts;
 using policy::ScoredDefect;
 using suite::ScorecardRules;
 
-struct ScoredRow : policy::Row {
+struct ScoredRow : policy::Category {
   std::string id;
   std::string title;
   std::string text = {};  // For JSON.
@@ -60,7 +60,7 @@ struct Scorecard {
   std::vector<ScoredRow> rows;
   std::vector<ScoredFailure> failures;  // One for each cause, the most serious first.
   std::vector<ScoredDefect> defects;    // By cost, and then in the order of the register.
-  // How the target differs from a NATS server without harm. This affects no row.
+  // How the target differs from a NATS server without harm. This affects no category.
   std::vector<ScoredFailure> differences;
   std::string differences_heading;
   std::vector<ScoredFix> fixes;
@@ -75,10 +75,11 @@ std::vector<ScoredDefect> DefectsOf(const std::vector<Scorecard>& cards);
 
 // The remaining functions give the wording that the formats share.
 
-const char* NameOf(RowResult result);  // "known-defects"
+const char* NameOf(CategoryResult result);  // "known-defects"
 const char* HeadingOf(suite::DefectCost cost);
-// If the user has named rows, another one is shown only if it fails or is undecided for a target.
-bool IsShown(size_t row, const std::vector<Scorecard>& cards, const ScorecardRules& rules);
+// If the user has named categories, another one is shown only if it fails or is inconclusive for a
+// target.
+bool IsShown(size_t category, const std::vector<Scorecard>& cards, const ScorecardRules& rules);
 
 inline constexpr char kUnsupportedText[] = "not supported";
 const char* HeadingOfDifferences(const verdict::RunSummary& summary);
@@ -88,8 +89,8 @@ std::string CountsText(const ScenarioCounts& counts);
 std::string PlaceText(const ScoredFailure& failure);
 // The names of the targets that have a defect from DefectsOf.
 std::string TargetsText(const ScoredDefect& defect, const std::vector<Scorecard>& cards);
-// The sentences below the rows: their bounds, that a card is not complete, and why a row fails
-// although none of its scenarios has failed.
-std::vector<std::string> RowNotes(const std::vector<Scorecard>& cards);
+// The sentences below the categories: their bounds, that a card is not complete, and why a category
+// fails although none of its scenarios has failed.
+std::vector<std::string> CategoryNotes(const std::vector<Scorecard>& cards);
 
 }  // namespace atrest::report

@@ -36,8 +36,8 @@ class ScorecardTest : public testing::Test {
     if (kind == Kind::kFail) verdict.primary.requirement = requirement;
     return verdict;
   }
-  std::string TextOf(const std::string& row) const {
-    return ScorecardOf(run, rules).rows.at(rules.RowNamed(row).value_or(SIZE_MAX)).text;
+  std::string TextOf(const std::string& category) const {
+    return ScorecardOf(run, rules).rows.at(rules.RowNamed(category).value_or(SIZE_MAX)).text;
   }
   std::string Rendered(const std::string& format) const {
     std::ostringstream out;
@@ -52,19 +52,19 @@ class ScorecardTest : public testing::Test {
   verdict::RunSummary run;
 };
 
-TEST_F(ScorecardTest, ARowHoldsOnlyIfAScenarioHasShownIt) {
+TEST_F(ScorecardTest, ACategoryHoldsOnlyIfAScenarioHasShownIt) {
   Add("skipped", "D-14", Kind::kSkipped);
   EXPECT_EQ(TextOf("wrong-key"), "not tested");
   Add("same_weakness", "K-start-silent").suite = verdict::Suite::kCompatibility;
   EXPECT_EQ(TextOf("wrong-key"), "partly tested");
   Add("passed", "D-14");
   EXPECT_EQ(TextOf("wrong-key"), "holds");
-  const size_t row = rules.RowNamed("wrong-key").value_or(0);
+  const size_t category = rules.RowNamed("wrong-key").value_or(0);
   rules.scenario_rows = {
-      {"passed", row}, {"jetstream/of_the_other_server", row}, {"of_another_row", 0}};
+      {"passed", category}, {"jetstream/of_the_other_server", category}, {"of_another_row", 0}};
   EXPECT_EQ(TextOf("wrong-key"), "holds");
   EXPECT_FALSE(ScorecardOf(run, rules).is_complete);
-  rules.scenario_rows["not_selected"] = row;
+  rules.scenario_rows["not_selected"] = category;
   EXPECT_EQ(TextOf("wrong-key"), "holds so far");
   Add("slow", "D-14", Kind::kTimeout);
   EXPECT_EQ(TextOf("wrong-key"), "inconclusive");
@@ -72,16 +72,16 @@ TEST_F(ScorecardTest, ARowHoldsOnlyIfAScenarioHasShownIt) {
   EXPECT_EQ(TextOf("wrong-key"), "FAILS in 1 scenario");
 }
 
-TEST_F(ScorecardTest, ARowNamesWhatCouldNotHaveFailed) {
+TEST_F(ScorecardTest, ACategoryNamesWhatCouldNotHaveFailed) {
   Add("passed", "D-14");
-  verdict::Enumeration trial{.depth = 1, .histories = 3, .tried = 3};
-  trial.effects = {.effective = 1, .steps = {{"keep", {"removes a message", 2, 0, 0}}}};
+  verdict::Enumeration test{.depth = 1, .histories = 3, .tried = 3};
+  test.effects = {.effective = 1, .steps = {{"keep", {"removes a message", 2, 0, 0}}}};
   Add("short/wrong_key/after_stop", "J-wrong-key").enumeration =
-      std::make_shared<const verdict::Enumeration>(trial);
+      std::make_shared<const verdict::Enumeration>(test);
   EXPECT_EQ(TextOf("wrong-key"), "holds");
   Add("short/no_key/after_stop", "J-wrong-key", Kind::kSkipped).primary.message = "no such start";
   EXPECT_EQ(TextOf("wrong-key"), "holds (exhaustive tests skipped)");
-  EXPECT_THAT(RowNotes({ScorecardOf(run, rules)}),
+  EXPECT_THAT(CategoryNotes({ScorecardOf(run, rules)}),
               testing::Contains("For wrong-key, all 3 operation sequences of up to 1 step were "
                                 "tried, and 1 took effect; the step keep never removes a message; "
                                 "short/no_key/after_stop was skipped (no such start)."));
@@ -89,7 +89,7 @@ TEST_F(ScorecardTest, ARowNamesWhatCouldNotHaveFailed) {
   EXPECT_EQ(TextOf("wrong-key"), "holds (exhaustive tests skipped, clock not checked)");
 }
 
-TEST_F(ScorecardTest, ARowOfANatsServerNeedsItsDeclaredEvidence) {
+TEST_F(ScorecardTest, ACategoryOfANatsServerNeedsItsDeclaredEvidence) {
   Add("jetstream/headers/cipher_change", "J-change-cipher");
   EXPECT_EQ(TextOf("cipher-switch"), "holds");
   run.evidence = verdict::Evidence::kJetstream;
@@ -137,7 +137,7 @@ TEST_F(ScorecardTest, AMereDifferenceIsOtherBehaviourButALossOrACrashIsNot) {
   EXPECT_THAT(TextOf("wrong-key"), HasSubstr("FAILS"));
 }
 
-TEST_F(ScorecardTest, TheConsoleShowsTheRowsThatWereAskedForAndAnyThatFails) {
+TEST_F(ScorecardTest, TheConsoleShowsTheCategoriesThatWereAskedForAndAnyThatFails) {
   rules.asked_rows = {rules.RowNamed("wrong-key").value_or(0)};
   Add("passed", "D-14").findings = {{verdict::Oracle::kDisk, {}, "D-01"}};
   EXPECT_THAT(Rendered("console"), testing::AllOf(HasSubstr("Wrong or missing key"),
@@ -145,7 +145,7 @@ TEST_F(ScorecardTest, TheConsoleShowsTheRowsThatWereAskedForAndAnyThatFails) {
                                                   Not(HasSubstr("Cipher switch"))));
 }
 
-TEST_F(ScorecardTest, ADifferenceFailsNoRowOfATargetWithItsOwnFormat) {
+TEST_F(ScorecardTest, ADifferenceFailsNoCategoryOfATargetWithAnOpaqueFormat) {
   Add("passed", "D-14");
   Add("refuses", "K-start-silent", Kind::kFail).suite = verdict::Suite::kCompatibility;
   EXPECT_EQ(TextOf("other"), "FAILS (compatibility only)");
@@ -174,7 +174,7 @@ TEST_F(ScorecardTest, APassDespiteAKnownRaceCountsAsTheDefect) {
   EXPECT_THAT(Rendered("junit"), HasSubstr("pass (known race)"));
 }
 
-TEST_F(ScorecardTest, NoRowHoldsOnScenariosThatDoNotTestItsQuestion) {
+TEST_F(ScorecardTest, NoCategoryHoldsOnScenariosThatDoNotTestItsQuestion) {
   Add("crypto/tampering/detect_lookalike_lost", "H-loss-reported");
   Add("crypto/tampering/detect_off", "H-off-noticed");
   Add("crypto/ideal/head_of_line", "H-head-of-line");
@@ -214,7 +214,7 @@ TEST_F(ScorecardTest, LesserDefectsAreFoldedToFitTheTerminal) {
   EXPECT_THAT(printed({.height = 17}), testing::EndsWith("deletes the whole stream.\n"));
 }
 
-TEST_F(ScorecardTest, FailuresDoNotPushTheRowsOffTheScreen) {
+TEST_F(ScorecardTest, FailuresDoNotPushTheCategoriesOffTheScreen) {
   for (const char* requirement : {"D-01", "D-14", "J-kept", "J-encrypted"})
     Add(requirement, requirement, Kind::kFail).primary.message = requirement;
   std::ostringstream out;
@@ -240,7 +240,7 @@ TEST_F(ScorecardTest, PlaintextInAnyScenarioFailsThePayloads) {
   EXPECT_EQ(TextOf("key-rotation"), "FAILS (see payloads)");
 }
 
-TEST_F(ScorecardTest, ARowThatFailsBesidePassesIsExplainedAndFailsTheRun) {
+TEST_F(ScorecardTest, ACategoryThatFailsBesidePassesIsExplainedAndFailsTheRun) {
   Add("jetstream/disk/encrypted", "J-encrypted");
   EXPECT_THAT(Rendered("console"),
               testing::EndsWith("\npassed, exit 0: 1 scenario ran in 0.00 s\n"));
@@ -259,7 +259,7 @@ TEST_F(ScorecardTest, EachViolatedRequirementIsNamedBeforeAnyIsRepeated) {
   EXPECT_EQ(ScorecardOf(run, rules).failures.at(1).summary, "lost");
 }
 
-TEST_F(ScorecardTest, AWidespreadWeaknessAffectsOnlyItsOwnRow) {
+TEST_F(ScorecardTest, AWidespreadWeaknessAffectsOnlyItsOwnCategory) {
   Add("rotation", "J-change-key").findings = {{.oracle = verdict::Oracle::kDisk,
                                                .requirement = "H-js-keystream",
                                                .listing = {"listed", "js-31"},

@@ -47,32 +47,32 @@ std::string RowBound::Text() const {
         TextOfEffects(effects);
   }
   std::map<std::string, std::vector<std::string>> by_reason;
-  for (const auto& [trial, reason] : skipped) by_reason[reason].push_back(trial);
-  for (const auto& [reason, trials] : by_reason) {
-    text.append("; " + Join(trials)).append(trials.size() == 1 ? " was" : " were");
+  for (const auto& [test, reason] : skipped) by_reason[reason].push_back(test);
+  for (const auto& [reason, tests] : by_reason) {
+    text.append("; " + Join(tests)).append(tests.size() == 1 ? " was" : " were");
     text.append(" skipped (" + reason + ")");
   }
   return text;
 }
 
-std::optional<RowBound> BoundOfRow(size_t row, const verdict::RunSummary& summary,
-                                   const suite::ScorecardRules& rules) {
+std::optional<RowBound> BoundOfCategory(size_t category, const verdict::RunSummary& summary,
+                                        const suite::ScorecardRules& rules) {
   const verdict::Enumeration* least = nullptr;
   std::map<std::string, verdict::StepCounts> steps;
   std::map<std::string, std::string> skipped;
   for (const verdict::Verdict& verdict : summary.verdicts) {
     if (!suite::IsEnumeration(verdict.scenario) ||
-        rules.RowOfScenario(verdict.scenario, verdict.requirements) != row)
+        rules.RowOfScenario(verdict.scenario, verdict.requirements) != category)
       continue;
     if (verdict.kind == verdict::Kind::kSkipped &&
         verdict.obstacle != verdict::Obstacle::kMissingFeature)
       skipped[verdict.scenario] = ReasonToSkip(verdict);
     if (!verdict.enumeration) continue;
-    const verdict::Enumeration& trial = *verdict.enumeration;
-    if (least == nullptr || std::pair(trial.tried, trial.effects.effective) <
+    const verdict::Enumeration& test = *verdict.enumeration;
+    if (least == nullptr || std::pair(test.tried, test.effects.effective) <
                                 std::pair(least->tried, least->effects.effective))
-      least = &trial;
-    for (const auto& [name, own] : trial.effects.steps) {
+      least = &test;
+    for (const auto& [name, own] : test.effects.steps) {
       verdict::StepCounts& sum = steps[name];
       sum = {own.effect, sum.taken + own.taken, sum.effective + own.effective,
              sum.unconfirmed + own.unconfirmed};

@@ -33,8 +33,8 @@ verdict::Outcome StdioClusterDriver::Note(size_t node, StepResult seen) {
     std::ranges::move(seen.value().derived_keys, std::back_inserter(derived_keys_));
     outcome = std::move(seen.value().outcome);
   }
-  const auto* undecided = std::get_if<verdict::Undecided>(&outcome);
-  const bool is_trouble = !seen.ok() || (undecided != nullptr && undecided->is_of_setup) ||
+  const auto* inconclusive = std::get_if<verdict::Undecided>(&outcome);
+  const bool is_trouble = !seen.ok() || (inconclusive != nullptr && inconclusive->is_of_setup) ||
                           std::holds_alternative<verdict::Crashed>(outcome) ||
                           std::holds_alternative<verdict::TimedOut>(outcome) ||
                           std::holds_alternative<verdict::Violated>(outcome);

@@ -55,7 +55,7 @@ constexpr CheckRow kCheckTable[] = {
     {Check::kAfterDifference, "after-difference"},
     {Check::kRefusedChange, "refused-change"},
     {Check::kNarrowDoubts, "narrow-doubts", Timing::kMayBeConsequence},
-    {Check::kTwin, "twin"},
+    {Check::kControl, "twin"},
     {Check::kWithoutCrash, "without-crash"},
     {Check::kWiderSearch, "wider-search"},
 };

@@ -39,7 +39,7 @@ enum class Check {
   kCopiedQueue,
   kSettledAcks,
   kMissingKey,
-  kClusterStart,  // A node returns, or a cluster with an own format starts with new settings.
+  kClusterStart,  // A node returns, or a cluster with an opaque format starts with new settings.
   kExactRules,    // What the model of JetStream finds only if it knows the release of the server.
   kDefinitions,   // Each stream and consumer of the model can be read, and has kept its settings.
   kHiddenHarm,    // It lies beside or behind another failure, which does not explain it.
@@ -48,9 +48,10 @@ enum class Check {
   kAfterDifference,  // A compatibility scenario fails in a step after its first difference.
   kRefusedChange,    // A cluster refuses a change of encryption that a single server accepts.
   kNarrowDoubts,     // The rules of JetStream's model that a bug of some releases breaks.
-  kTwin,             // Harm in a short history that only the comparison with its twin shows.
+  kControl,          // Harm in a short history that only the comparison with its control shows.
   kWithoutCrash,     // A crash workload is harmed at every start, even without a crash.
-  kWiderSearch,      // Plaintext from before the key at any stop, and encoded plaintext in a trial.
+  // Plaintext from before the key at any stop, and encoded plaintext in an exhaustive test.
+  kWiderSearch,
 };
 
 // Its findings wait for the end of the scenario (conformance/oracles/jetstream/state_findings.h).

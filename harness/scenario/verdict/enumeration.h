@@ -11,10 +11,10 @@
 namespace atrest::verdict {
 
 // The message of a finding may begin with these, in this order.
-inline constexpr char kInTwin[] = "without the change, ";
+inline constexpr char kInControl[] = "without the change, ";
 inline constexpr char kInWholeStore[] = "in a store of several histories: ";
 
-// The histories that are harmed, or differ from their twins, in the same way.
+// The histories that are harmed, or differ from their controls, in the same way.
 struct HistoryGroup {
   std::string summary;
   std::string history;  // The shortest, such as "queue: many, purge".
@@ -50,9 +50,10 @@ struct Effects {
 struct Enumeration {
   size_t depth = 0;      // The longest history has so many steps.
   size_t histories = 0;  // Those that the target can perform.
-  size_t tried = 0;      // Those that were compared with their twins.
+  size_t tried = 0;      // Those that were compared with their controls.
   std::vector<HistoryGroup> groups = {};
-  // By phase (conformance/oracles/run/profile.h). Work that trials share is divided among them.
+  // By phase (conformance/oracles/run/profile.h). Work that exhaustive tests share is divided among
+  // them.
   std::map<std::string, double> seconds = {};
   Effects effects = {};  // It has no steps if an earlier release has saved the run.
 };

@@ -1,5 +1,5 @@
 // The evidence for one finding of a verdict that stands for many independent cases, such as the
-// short histories of a trial.
+// short histories of an exhaustive test.
 // Threads: values.
 #pragma once
 

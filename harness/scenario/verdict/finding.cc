@@ -22,7 +22,7 @@ constexpr Named<Oracle> kOracleNames[] = {
     {Oracle::kMeasured, "measured"},
     {Oracle::kCrash, "crash"},
     {Oracle::kExperiment, "experiment"},
-    {Oracle::kTwin, "twin"},
+    {Oracle::kControl, "twin"},
     {Oracle::kUnchecked, "unchecked"},
 };
 

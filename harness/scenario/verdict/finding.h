@@ -31,7 +31,7 @@ enum class Oracle {
   kMeasured,  // The comparison with recordings of the real server.
   kCrash,
   kExperiment,  // A check that starts further targets (oracles/run/opaque/experiment.h).
-  kTwin,        // The comparison with a store that has not met the change of encryption.
+  kControl,     // The comparison with a store that has not met the change of encryption.
   kUnchecked,   // It is no failure: the message says which check could not be made.
 };
 

@@ -36,7 +36,7 @@ struct StreamCounters {
 struct ListedMessage {
   uint64_t sequence = 0;
   std::string subject = {};
-  uint64_t bytes = 0;  // What nats-server counts for it; 0 if the target has its own format.
+  uint64_t bytes = 0;  // What nats-server counts for it; 0 if the target has an opaque format.
   std::string time = {};
 };
 

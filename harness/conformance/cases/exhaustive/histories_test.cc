@@ -6,8 +6,8 @@
 #include <map>
 #include <set>
 
+#include "harness/conformance/cases/exhaustive/exhaustive_tests.h"
 #include "harness/conformance/cases/exhaustive/store_plan.h"
-#include "harness/conformance/cases/exhaustive/trials.h"
 #include "harness/scenario/kinds.h"
 
 namespace atrest::enumeration {
@@ -89,13 +89,13 @@ TEST(ShortHistoriesTest, ALargerBoundKeepsTheNamesOfTheShorterHistories) {
     EXPECT_EQ(named[history.name], Describe(history, words));
 }
 
-TEST(ShortHistoriesTest, ATargetHasOnlyTheStepsAndTrialsThatItCanPerform) {
+TEST(ShortHistoriesTest, ATargetHasOnlyTheStepsAndExhaustiveTestsThatItCanPerform) {
   const driver::TargetInfo bare{"store", "1", {"file", "always_encrypts"}};
   EXPECT_FALSE(TextsOfHistories(ChannelVocabulary(bare), 1).contains("plain: acked"));
   EXPECT_TRUE(
       TextsOfHistories(ChannelVocabulary(kChannelsWithClients), 1).contains("plain: acked"));
   std::vector<std::string> ids;
-  for (const Trial& trial : TrialsFor(bare)) ids.push_back(trial.head.id);
+  for (const ExhaustiveTest& test : ExhaustiveTestsFor(bare)) ids.push_back(test.head.id);
   EXPECT_EQ(ids, (std::vector<std::string>{"short/aes_to_chacha/after_stop",
                                            "short/chacha_to_aes/after_stop",
                                            "short/wrong_key/after_stop"}));

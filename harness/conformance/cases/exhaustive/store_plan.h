@@ -9,8 +9,8 @@
 #include <string>
 #include <vector>
 
+#include "harness/conformance/cases/exhaustive/exhaustive_tests.h"
 #include "harness/conformance/cases/exhaustive/histories.h"
-#include "harness/conformance/cases/exhaustive/trials.h"
 
 namespace atrest::enumeration {
 

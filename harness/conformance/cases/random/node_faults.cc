@@ -171,7 +171,7 @@ class NodeFaultBuilder {
                   consumed_ > 0 ? "obs/*/o.dat" : "meta.sum"});
   }
 
-  // Each of these operations either changes the file or makes the scenario undecided.
+  // Each of these operations either changes the file or makes the scenario inconclusive.
   void Damage(const std::string& node) {
     Add(Chance(random_, 50) ? scenario::Action(scenario::Stop{}) : scenario::Kill{}, node);
     const std::string file = AnyFile();

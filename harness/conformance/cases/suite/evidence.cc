@@ -13,9 +13,10 @@ verdict::Evidence EvidenceFor(const std::vector<std::string>& capabilities) {
   return is_jetstream ? Evidence::kJetstream : Evidence::kStreaming;
 }
 
-const RowNeed* NeedServedBy(const std::string& id, const ScorecardRules& rules, size_t ciphers) {
-  for (const ScorecardRow& row : rules.rows) {
-    for (const RowNeed& need : row.needs) {
+const CategoryNeed* NeedServedBy(const std::string& id, const ScorecardRules& rules,
+                                 size_t ciphers) {
+  for (const ScorecardRow& category : rules.rows) {
+    for (const CategoryNeed& need : category.needs) {
       if (need.target != verdict::Evidence::kOwnFormat) continue;
       if (std::ranges::contains(need.scenarios, id) ||
           (ciphers < 2 && std::ranges::contains(need.otherwise, id)))

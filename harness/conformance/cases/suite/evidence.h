@@ -1,4 +1,4 @@
-// Which of the needs that the rows of the scorecard declare apply to a target.
+// Which of the needs that the categories of the scorecard declare apply to a target.
 // Threads: pure functions.
 #pragma once
 
@@ -13,7 +13,8 @@ namespace atrest::suite {
 
 verdict::Evidence EvidenceFor(const std::vector<std::string>& capabilities);
 
-// The need that the scenario serves for an own format with so many named ciphers, or null.
-const RowNeed* NeedServedBy(const std::string& id, const ScorecardRules& rules, size_t ciphers);
+// The need that the scenario serves for an opaque format with so many named ciphers, or null.
+const CategoryNeed* NeedServedBy(const std::string& id, const ScorecardRules& rules,
+                                 size_t ciphers);
 
 }  // namespace atrest::suite

@@ -64,10 +64,10 @@ bool Gate::Admits(const scenario::Scenario& scenario) const {
   if (scenario.cluster) return IsAmong(id, clusters_);
   if (IsWorkload(id)) return false;
   const std::string original = OriginalOf(id);
-  const auto is_evidence = [&](const RowNeed& need) { return need.Names(original); };
-  return std::ranges::any_of(categories_, [&](size_t row) {
-    return rules_->RowOfScenario(id, scenario.requirements) == row ||
-           std::ranges::any_of(rules_->rows[row].needs, is_evidence);
+  const auto is_evidence = [&](const CategoryNeed& need) { return need.Names(original); };
+  return std::ranges::any_of(categories_, [&](size_t category) {
+    return rules_->RowOfScenario(id, scenario.requirements) == category ||
+           std::ranges::any_of(rules_->rows[category].needs, is_evidence);
   });
 }
 

@@ -59,9 +59,9 @@ bool OptionalFlag(JsonCursor& object, const char* name) {
   return member && member->Bool();
 }
 
-std::vector<RowNeed> ParseRowNeeds(JsonCursor& row) {
-  std::vector<RowNeed> needs;
-  const auto list = row.Find("needs");
+std::vector<CategoryNeed> ParseCategoryNeeds(JsonCursor& category) {
+  std::vector<CategoryNeed> needs;
+  const auto list = category.Find("needs");
   if (!list) return needs;
   for (JsonCursor& object : list->Items()) {
     needs.push_back({.what = object.Need("what").Text(),
@@ -72,7 +72,7 @@ std::vector<RowNeed> ParseRowNeeds(JsonCursor& row) {
                      .advice = OptionalText(object, "advice"),
                      .owns_scenarios = OptionalFlag(object, "owns"),
                      .sighting = OptionalText(object, "sighting")});
-    RowNeed& need = needs.back();
+    CategoryNeed& need = needs.back();
     if (OptionalFlag(object, "each_cipher")) need.variants.insert(Variant::kCipher);
     if (OptionalFlag(object, "kill")) need.variants.insert(Variant::kKill);
     if (OptionalFlag(object, "cluster")) need.variants.insert(Variant::kCluster);
@@ -85,7 +85,7 @@ std::vector<RowNeed> ParseRowNeeds(JsonCursor& row) {
   return needs;
 }
 
-void ParseScorecardRow(JsonCursor& object, ScorecardRules& rules) {
+void ParseScorecardCategory(JsonCursor& object, ScorecardRules& rules) {
   rules.rows.push_back({.id = NewAnchor(object, rules.rows),
                         .title = object.Need("title").Text(),
                         .requirements = OptionalTexts(object, "requirements"),
@@ -93,13 +93,13 @@ void ParseScorecardRow(JsonCursor& object, ScorecardRules& rules) {
                         .evidence = OptionalTexts(object, "evidence"),
                         .oracle = OptionalText(object, "oracle"),
                         .not_evidence = OptionalTexts(object, "not_evidence"),
-                        .needs = ParseRowNeeds(object),
+                        .needs = ParseCategoryNeeds(object),
                         .is_feature = OptionalFlag(object, "feature"),
                         .name = OptionalText(object, "name"),
                         .properties = OptionalTexts(object, "properties")});
-  ScorecardRow& row = rules.rows.back();
-  if (row.name.empty()) row.name = row.id;
-  row.allows_exceptions = !row.evidence.empty();
+  ScorecardRow& category = rules.rows.back();
+  if (category.name.empty()) category.name = category.id;
+  category.allows_exceptions = !category.evidence.empty();
 }
 
 // The supplied register has `affects` too, which ci/data/defect_pages.py derives from the ranges.
@@ -132,7 +132,7 @@ void ParseDefect(JsonCursor& object, ScorecardRules& rules) {
                    .details = OptionalText(object, "details"),
                    .avoid = OptionalText(object, "avoid"),
                    .recover = OptionalText(object, "recover"),
-                   .row = OptionalText(object, "row"),
+                   .category = OptionalText(object, "row"),
                    .reasons = OptionalTexts(object, "reasons"),
                    .affects = OptionalText(object, "affects"),
                    .scenarios = OptionalTexts(object, "scenarios"),
@@ -148,8 +148,8 @@ void ParseDefect(JsonCursor& object, ScorecardRules& rules) {
     object.Fail("the cost must be data-lost, exposed or other");
   if (IsUnboundedLoss(defect))
     object.Fail("a defect that loses data needs a form with an effect, a trigger and a bound");
-  if (!defect.row.empty() && !rules.RowNamed(defect.row))
-    object.Fail("the scorecard has no row " + defect.row);
+  if (!defect.category.empty() && !rules.RowNamed(defect.category))
+    object.Fail("the scorecard has no row " + defect.category);
   // Only scripts read these.
   for (const char* name : {"section", "log", "see", "scenario_releases", "kind", "follows",
                            "upstream", "unconfirmed", "of_encryption", "not_in_gate"})
@@ -184,7 +184,7 @@ Status LoadEntries(env::FileSystem& files, const std::string& path,
 
 const char* NameOf(DefectCost cost) { return verdict::NameIn(kDefectCosts, cost); }
 
-bool RowNeed::Names(const std::string& id) const {
+bool CategoryNeed::Names(const std::string& id) const {
   return std::ranges::count(scenarios, id) + std::ranges::count(otherwise, id) > 0;
 }
 
@@ -203,13 +203,13 @@ std::string Defect::Reason() const {
 
 Result<ScorecardRules> ScorecardRules::Load(env::FileSystem& files, const std::string& root) {
   ScorecardRules rules;
-  const auto parse_rows = [&](std::vector<JsonCursor>& rows) {
-    for (JsonCursor& row : rows) ParseScorecardRow(row, rules);
+  const auto parse_categories = [&](std::vector<JsonCursor>& rows) {
+    for (JsonCursor& category : rows) ParseScorecardCategory(category, rules);
   };
   const auto parse_defects = [&](std::vector<JsonCursor>& defects) {
     for (JsonCursor& defect : defects) ParseDefect(defect, rules);
   };
-  ATREST_TRY(LoadEntries(files, root + "/scenarios/scorecard.json", parse_rows));
+  ATREST_TRY(LoadEntries(files, root + "/scenarios/scorecard.json", parse_categories));
   ATREST_TRY(LoadEntries(files, root + "/scenarios/defects.json", parse_defects));
   return rules;
 }
@@ -219,28 +219,28 @@ size_t ScorecardRules::RowOfScenario(const std::string& id,
   size_t found = rows.size() - 1;
   size_t longest = 0;
   const std::string original = OriginalOf(id);
-  for (size_t row = 0; row < rows.size(); ++row) {
-    const auto owns = [&](const RowNeed& need) {
+  for (size_t category = 0; category < rows.size(); ++category) {
+    const auto owns = [&](const CategoryNeed& need) {
       return need.owns_scenarios && std::ranges::contains(need.any, original);
     };
-    if (std::ranges::any_of(rows[row].needs, owns)) return row;
-    for (const std::string& pattern : rows[row].scenarios) {
+    if (std::ranges::any_of(rows[category].needs, owns)) return category;
+    for (const std::string& pattern : rows[category].scenarios) {
       if (pattern.size() <= longest || !MatchesGlob(pattern, original)) continue;
       longest = pattern.size();
-      found = row;
+      found = category;
     }
   }
   if (longest > 0) return found;
   for (const std::string& requirement : cited) {
-    if (const auto row = RowOfRequirement(requirement)) return *row;
+    if (const auto category = RowOfRequirement(requirement)) return *category;
   }
   return found;
 }
 
 std::optional<size_t> ScorecardRules::RowOfRequirement(const std::string& id) const {
-  for (size_t row = 0; row < rows.size(); ++row) {
-    for (const std::string& pattern : rows[row].requirements) {
-      if (MatchesGlob(pattern, id)) return row;
+  for (size_t category = 0; category < rows.size(); ++category) {
+    for (const std::string& pattern : rows[category].requirements) {
+      if (MatchesGlob(pattern, id)) return category;
     }
   }
   return std::nullopt;

@@ -1,5 +1,6 @@
-// The data behind the scorecard of a run: its rows (scenarios/scorecard.json) and the register of
-// known server defects (scenarios/defects.json). A root that lacks a file has none of its entries.
+// The data behind the scorecard of a run: its categories (scenarios/scorecard.json) and the
+// register of known server defects (scenarios/defects.json). A root that lacks a file has none of
+// its entries.
 // Errors: kInvalid "FILE: JSON-POINTER: why".
 // Threads: values.
 #pragma once
@@ -25,8 +26,8 @@ class JsonCursor;
 
 namespace atrest::suite {
 
-// One observation without which a row does not hold for one kind of target (evidence.h).
-struct RowNeed {
+// One observation without which a category does not hold for one kind of target (evidence.h).
+struct CategoryNeed {
   std::string what;
   verdict::Evidence target = verdict::Evidence::kOwnFormat;
   std::vector<std::string> scenarios = {};  // Each must pass, with all of its variants.
@@ -36,9 +37,10 @@ struct RowNeed {
   std::vector<std::string> any = {};
   std::set<Variant> variants = {};
   bool needs_log = false;
-  std::string advice = {};      // What to do if the store cannot give this evidence.
-  bool owns_scenarios = false;  // Its scenarios count in this row, whichever other row has them.
-  // In place of scenarios, one of the sightings of verdict.h. Only own formats need it.
+  std::string advice = {};  // What to do if the store cannot give this evidence.
+  // Its scenarios count in this category, whichever other category has them.
+  bool owns_scenarios = false;
+  // In place of scenarios, one of the sightings of verdict.h. Only opaque formats need it.
   std::string sighting = {};
 
   bool Names(const std::string& id) const;
@@ -49,17 +51,17 @@ struct ScorecardRow {
   std::string id;
   std::string title;
   std::vector<std::string> requirements = {};
-  // These belong to the row whatever they cite. Some requirements, such as "nothing is lost", are
-  // cited by scenarios about every subject.
+  // These belong to the category whatever they cite. Some requirements, such as "nothing is lost",
+  // are cited by scenarios about every subject.
   std::vector<std::string> scenarios = {};
-  // If not empty, the row holds only if one of these has passed
+  // If not empty, the category holds only if one of these has passed
   // (decide/policy/undeclared_evidence.h).
   std::vector<std::string> evidence = {};
-  // If not empty, only this oracle can fail the row from a scenario of another row.
+  // If not empty, only this oracle can fail the category from a scenario of another category.
   std::string oracle = {};
-  // Scenarios that can fail the row, but can pass without answering its question.
+  // Scenarios that can fail the category, but can pass without answering its question.
   std::vector<std::string> not_evidence = {};
-  std::vector<RowNeed> needs = {};
+  std::vector<CategoryNeed> needs = {};
   bool is_feature = false;         // A store need not support it.
   bool allows_exceptions = false;  // With its evidence, it holds except for its known defects.
   std::string name = {};  // By which a user asks for it. It is the id, unless a folder has that.
@@ -86,8 +88,9 @@ struct Defect {
   std::string details = {};
   std::string avoid = {};
   std::string recover = {};
-  // If not empty, the defect counts in this row instead of the row of the violated requirement.
-  std::string row = {};
+  // If not empty, the defect counts in this category instead of the category of the violated
+  // requirement.
+  std::string category = {};
   // How the reasons for it begin in lists that users copied before the supplied ones cited ids.
   std::vector<std::string> reasons = {};
   std::vector<ReleaseRange> releases = {};
@@ -114,8 +117,9 @@ struct ScorecardRules {
 
   static Result<ScorecardRules> Load(env::FileSystem& files, const std::string& root);
 
-  // The row whose need owns the scenario, or else that with the longest pattern that matches the
-  // id, that of the first cited requirement that has a row, or the last. There must be a row.
+  // The category whose need owns the scenario, or else that with the longest pattern that matches
+  // the id, that of the first cited requirement that has a category, or the last. There must be a
+  // category.
   size_t RowOfScenario(const std::string& id, const std::vector<std::string>& cited) const;
   std::optional<size_t> RowOfRequirement(const std::string& id) const;
   std::optional<size_t> RowNamed(const std::string& id) const;
@@ -127,9 +131,9 @@ struct ScorecardRules {
   std::vector<Defect> defects;
   // The caller sets the remaining members.
   std::map<std::string, size_t> scenario_rows = {};  // Of the whole suite, by the scenarios' ids.
-  std::set<size_t> asked_rows = {};                  // Empty unless the user has named only rows.
-  std::string page = std::string("docs/") + kPage;   // The page of defects, as it is printed.
-  std::string page_url = page;                       // The same for a link in HTML.
+  std::set<size_t> asked_rows = {};  // Empty unless the user has named only categories.
+  std::string page = std::string("docs/") + kPage;  // The page of defects, as it is printed.
+  std::string page_url = page;                      // The same for a link in HTML.
 };
 
 }  // namespace atrest::suite

@@ -83,16 +83,16 @@ uint64_t CostOfSteps(const scenario::Scenario& scenario) {
   return cost;
 }
 
-// The first stores and the twins of a group cost as much as two and a half of its trials. A cluster
-// takes at most one step.
-uint64_t CostOfTrials(size_t trials, bool is_cluster, size_t depth) {
-  constexpr uint64_t kOfClusterTrial = 7'000;
-  constexpr uint64_t kOfTrialWithoutSteps = 70;
+// The first stores and the controls of a group cost as much as two and a half of its exhaustive
+// tests. A cluster takes at most one step.
+uint64_t CostOfExhaustiveTests(size_t tests, bool is_cluster, size_t depth) {
+  constexpr uint64_t kOfClusterTest = 7'000;
+  constexpr uint64_t kOfTestWithoutSteps = 70;
   constexpr uint64_t kGrowthByStep = 14;
-  if (is_cluster) return trials * kOfClusterTrial;
-  uint64_t cost = kOfTrialWithoutSteps;
+  if (is_cluster) return tests * kOfClusterTest;
+  uint64_t cost = kOfTestWithoutSteps;
   for (size_t step = 0; step < depth; ++step) cost *= kGrowthByStep;
-  return cost * (2 * trials + 5) / 2;
+  return cost * (2 * tests + 5) / 2;
 }
 
 class WorkPlan {
@@ -111,7 +111,7 @@ class WorkPlan {
   }
 
   // Both halves of a group then make its stores, which pays only if it is far too large.
-  void HalveTrialsAbove(uint64_t cost_max) {
+  void HalveExhaustiveTestsAbove(uint64_t cost_max) {
     std::vector<Work>& groups = by_kind_[WorkKind::kEnumeration];
     for (size_t at = 0; at < groups.size(); ++at) {
       while (groups[at].cost > cost_max && groups[at].members.size() > 1) {
@@ -133,7 +133,7 @@ class WorkPlan {
     const scenario::Scenario& first = scenarios_[members.front()];
     Work work{std::move(members), 1};
     if (kind == WorkKind::kEnumeration) {
-      work.cost = CostOfTrials(work.members.size(), first.cluster.has_value(), depth_);
+      work.cost = CostOfExhaustiveTests(work.members.size(), first.cluster.has_value(), depth_);
     } else if (kind == WorkKind::kWorkload) {
       work.cost = CostOfWorkload(first);
     } else if (kind != WorkKind::kOtherServer) {
@@ -149,7 +149,7 @@ class WorkPlan {
 };
 
 struct ShardLoad {
-  uint64_t room = 1;  // What its trials have left of an even share.
+  uint64_t room = 1;  // What its exhaustive tests have left of an even share.
   uint64_t of_kind = 0;
   uint64_t total = 0;
 };
@@ -174,7 +174,7 @@ std::vector<uint64_t> DivideAmongShards(const std::vector<scenario::Scenario>& s
   if (scenarios.empty()) return {};
   std::vector<ShardLoad> loads(std::min<uint64_t>(count, scenarios.size()));
   WorkPlan plan(scenarios, capabilities, depth);
-  plan.HalveTrialsAbove(plan.total() / loads.size() * 3 / 2);
+  plan.HalveExhaustiveTestsAbove(plan.total() / loads.size() * 3 / 2);
   const uint64_t share = plan.total() / loads.size();
   std::vector<uint64_t> shards(scenarios.size());
   for (auto& [kind, works] : plan.by_kind()) {

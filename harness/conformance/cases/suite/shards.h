@@ -21,9 +21,9 @@ struct Shard {
 };
 
 // The index of the shard of each scenario, whatever their order. Each shard gets about the same
-// CPU time. The scenarios that share a cluster stay together, and so do trials that share stores,
-// unless they are far more than one shard's part. `capabilities` are those of the target, and
-// `depth` is that of the short histories.
+// CPU time. The scenarios that share a cluster stay together, and so do exhaustive tests that share
+// stores, unless they are far more than one shard's part. `capabilities` are those of the target,
+// and `depth` is that of the short histories.
 // REQUIRES: `count` is not 0.
 std::vector<uint64_t> DivideAmongShards(const std::vector<scenario::Scenario>& scenarios,
                                         const std::vector<std::string>& capabilities, size_t depth,

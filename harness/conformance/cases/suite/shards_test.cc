@@ -45,8 +45,8 @@ TEST(ShardsTest, EachShardGetsItsShareOfEachKind) {
   for (const auto& [key, count] : counts) EXPECT_EQ(count, key.second ? 3u : 12u);
 }
 
-// Six trials that share their stores, and the work of about three times as many.
-std::vector<scenario::Scenario> TrialsAmongOthers() {
+// Six exhaustive tests that share their stores, and the work of about three times as many.
+std::vector<scenario::Scenario> ExhaustiveTestsAmongOthers() {
   std::vector<scenario::Scenario> scenarios(406);
   for (size_t i = 0; i < scenarios.size(); ++i) {
     scenarios[i].id = (i < 6 ? "short/" : "crypto/") + std::to_string(i);
@@ -55,23 +55,28 @@ std::vector<scenario::Scenario> TrialsAmongOthers() {
   return scenarios;
 }
 
-std::set<uint64_t> ShardsOfTrials(const std::vector<uint64_t>& shards) {
+std::set<uint64_t> ShardsOfExhaustiveTests(const std::vector<uint64_t>& shards) {
   return {shards.begin(), shards.begin() + 6};
 }
 
-TEST(ShardsTest, AShardWithTrialsGetsSoMuchLessOfTheRestAsTheirDepthCosts) {
-  const auto others_beside_trials = [](size_t depth) {
-    const std::vector<uint64_t> shards = DivideAmongShards(TrialsAmongOthers(), {}, depth, 4);
-    EXPECT_EQ(ShardsOfTrials(shards).size(), 1U);
+TEST(ShardsTest, AShardWithExhaustiveTestsGetsSoMuchLessOfTheRestAsTheirDepthCosts) {
+  const auto others_beside_exhaustive = [](size_t depth) {
+    const std::vector<uint64_t> shards =
+        DivideAmongShards(ExhaustiveTestsAmongOthers(), {}, depth, 4);
+    EXPECT_EQ(ShardsOfExhaustiveTests(shards).size(), 1U);
     return std::ranges::count(shards, shards.front()) - 6;
   };
-  EXPECT_GT(others_beside_trials(0), 95);
-  EXPECT_LT(others_beside_trials(2), 5);
+  EXPECT_GT(others_beside_exhaustive(0), 95);
+  EXPECT_LT(others_beside_exhaustive(2), 5);
 }
 
-TEST(ShardsTest, TrialsThatAreFarMoreThanOneShareAreDivided) {
-  EXPECT_GT(ShardsOfTrials(DivideAmongShards(TrialsAmongOthers(), {}, 3, 4)).size(), 1U);
-  EXPECT_EQ(ShardsOfTrials(DivideAmongShards(TrialsAmongOthers(), {}, 3, 1)).size(), 1U);
+TEST(ShardsTest, ExhaustiveTestsThatAreFarMoreThanOneShareAreDivided) {
+  EXPECT_GT(
+      ShardsOfExhaustiveTests(DivideAmongShards(ExhaustiveTestsAmongOthers(), {}, 3, 4)).size(),
+      1U);
+  EXPECT_EQ(
+      ShardsOfExhaustiveTests(DivideAmongShards(ExhaustiveTestsAmongOthers(), {}, 3, 1)).size(),
+      1U);
 }
 
 TEST(ShardsTest, TheOrderOfTheRunChangesNothing) {

@@ -12,7 +12,7 @@
 namespace atrest::suite {
 
 // Splits `order`, which has indices of `scenarios`, into the groups that run together. A scenario
-// that can share nothing is a group by itself. The trials of short histories share stores instead.
+// that can share nothing is a group by itself. The exhaustive tests share stores instead.
 std::vector<std::vector<size_t>> SharingGroups(const std::vector<scenario::Scenario>& scenarios,
                                                const std::vector<size_t>& order);
 

@@ -1,5 +1,5 @@
 // Tells whether a failure of a JetStream server needs the change of encryption that its scenario
-// makes. One that does not is no answer to the question of the scenario's row.
+// makes. One that does not is no answer to the question of the scenario's category.
 // Threads: pure functions.
 #pragma once
 

@@ -51,7 +51,7 @@ std::optional<Finding> RecurrenceOf(const Finding& first, const Verdict& verdict
   const auto is_in_subject = [&](const Finding& seen) {
     return seen.cause == first.cause && seen.failed_case->subject == subject;
   };
-  const bool is_elsewhere = first.oracle == verdict::Oracle::kTwin && !subject.empty() &&
+  const bool is_elsewhere = first.oracle == verdict::Oracle::kControl && !subject.empty() &&
                             std::ranges::none_of(verdict.survey, is_in_subject);
   return is_elsewhere ? std::nullopt : ViolationWith(first.cause, verdict);
 }

@@ -52,13 +52,13 @@ std::string WithoutTimes(std::string answer) {
 
 struct StepMismatch {
   size_t step;
-  compare::Mismatch mismatch;  // The twin is on the left.
+  compare::Mismatch mismatch;  // The control is on the left.
 };
 
-std::optional<compare::Mismatch> MismatchOfStep(const RecordedStep& twin,
+std::optional<compare::Mismatch> MismatchOfStep(const RecordedStep& control,
                                                 const RecordedStep& changed, bool is_jetstream,
                                                 bool compares_details) {
-  const verdict::Observation& left = twin.seen.front();
+  const verdict::Observation& left = control.seen.front();
   const verdict::Observation& right = changed.seen.front();
   const compare::ResultFacts results(is_jetstream, /*is_dense=*/true);
   if (auto mismatch = compare::FirstMismatch(results.Of(left), results.Of(right))) return mismatch;
@@ -71,17 +71,19 @@ std::optional<compare::Mismatch> MismatchOfStep(const RecordedStep& twin,
 }
 
 // A start with a wrong key may be refused, and a refusal that matters has ended the course.
-std::vector<StepMismatch> MismatchesOfHistory(const RecordedSteps& twin,
-                                              const RecordedSteps& changed, const Trial& trial) {
+std::vector<StepMismatch> MismatchesOfHistory(const RecordedSteps& control,
+                                              const RecordedSteps& changed,
+                                              const ExhaustiveTest& test) {
   std::vector<StepMismatch> all;
   for (size_t i = 0; i < changed.size(); ++i) {
     const bool may_refuse =
         scenario::Is<scenario::Start>(changed[i]->step->action) && i + 1 < changed.size();
-    if (twin[i] == changed[i] || twin[i]->seen.empty() || changed[i]->seen.empty() || may_refuse)
+    if (control[i] == changed[i] || control[i]->seen.empty() || changed[i]->seen.empty() ||
+        may_refuse)
       continue;
     // The details of a cluster say which node leads, and how far the others lag.
-    if (auto mismatch = MismatchOfStep(*twin[i], *changed[i], scenario::IsOfJetstream(trial.head),
-                                       !trial.head.cluster && !changed[i]->is_of_history))
+    if (auto mismatch = MismatchOfStep(*control[i], *changed[i], scenario::IsOfJetstream(test.head),
+                                       !test.head.cluster && !changed[i]->is_of_history))
       all.push_back({i, *std::move(mismatch)});
   }
   return all;
@@ -161,24 +163,25 @@ bool IsConsequence(const verdict::Finding& finding, const verdict::Verdict& verd
 }
 
 Deviation WithEvidence(Deviation deviation, const verdict::Verdict& verdict,
-                       const RecordedSteps& steps, bool is_of_twin) {
+                       const RecordedSteps& steps, bool is_of_control) {
   verdict::Finding& harm = *deviation.harm;
-  if (is_of_twin) deviation.kind.insert(0, "twin ");
+  if (is_of_control) deviation.kind.insert(0, "twin ");
   deviation.step = steps[harm.step];
   harm.cause = "short histories: " + deviation.kind;
   harm.failed_case = std::make_shared<const verdict::FailedCase>(verdict::FailedCase{
-      .is_of_control = is_of_twin, .steps = verdict::StepsOf(verdict, verdict::Finding())});
+      .is_of_control = is_of_control, .steps = verdict::StepsOf(verdict, verdict::Finding())});
   return deviation;
 }
 
-// `twin` is null for the twin itself. Harm that both have is reported once, as that of the twin.
+// `control` is null for the control itself. Harm that both have is reported once, as that of the
+// control.
 std::vector<Deviation> HarmIn(const verdict::Verdict& verdict, const RecordedSteps& steps,
-                              const verdict::Verdict* twin) {
+                              const verdict::Verdict* control) {
   std::vector<Deviation> all;
   for (const policy::Failure& failure : policy::FailuresOf(verdict)) {
     verdict::Finding finding = failure.finding();
     if (!IsHarmful(failure) || (!failure.is_primary() && IsConsequence(finding, verdict)) ||
-        (twin != nullptr && policy::FailureComparison(verdict, *twin).Recurs(failure)))
+        (control != nullptr && policy::FailureComparison(verdict, *control).Recurs(failure)))
       continue;
     if (failure.is_primary()) {
       finding.suite = verdict::Suite::kConformance;
@@ -186,17 +189,18 @@ std::vector<Deviation> HarmIn(const verdict::Verdict& verdict, const RecordedSte
     }
     finding.step = std::min(finding.step, steps.size() - 1);
     Deviation deviation = WithEvidence({KindOfHarm(finding), verdict::Summary(finding), finding},
-                                       verdict, steps, /*is_of_twin=*/twin == nullptr);
+                                       verdict, steps, /*is_of_control=*/control == nullptr);
     if (!std::ranges::contains(all, deviation.kind, &Deviation::kind))
       all.push_back(std::move(deviation));
   }
   return all;
 }
 
-// What a replay must expect, if the step has failed or has lacked a message where its twin has not.
-std::optional<scenario::Expectation> WhatTwinDidBetter(const RecordedStep& twin,
-                                                       const RecordedStep& changed) {
-  const verdict::Outcome& left = twin.seen.front().outcome;
+// What a replay must expect, if the step has failed or has lacked a message where its control has
+// not.
+std::optional<scenario::Expectation> WhatControlDidBetter(const RecordedStep& control,
+                                                          const RecordedStep& changed) {
+  const verdict::Outcome& left = control.seen.front().outcome;
   const verdict::Outcome& right = changed.seen.front().outcome;
   if (left.index() != right.index()) return std::nullopt;
   scenario::Expectation expected;
@@ -236,17 +240,18 @@ Deviation DeviationAt(const StepMismatch& at, const RecordedStep& changed) {
 }
 
 // The model has nothing against either store, but it promises little after a kill, for example.
-std::optional<Deviation> HarmThatTwinShows(const std::vector<StepMismatch>& mismatches,
-                                           const RecordedSteps& twin, const RecordedSteps& changed,
-                                           const std::string& requirement) {
+std::optional<Deviation> HarmThatControlShows(const std::vector<StepMismatch>& mismatches,
+                                              const RecordedSteps& control,
+                                              const RecordedSteps& changed,
+                                              const std::string& requirement) {
   for (const StepMismatch& at : mismatches) {
-    auto expectation = WhatTwinDidBetter(*twin[at.step], *changed[at.step]);
+    auto expectation = WhatControlDidBetter(*control[at.step], *changed[at.step]);
     if (!expectation) continue;
     Deviation deviation = DeviationAt(at, *changed[at.step]);
     expectation->requirement = requirement;
     deviation.expectation = std::move(expectation);
-    deviation.harm = {.oracle = verdict::Oracle::kTwin,
-                      .check = verdict::Check::kTwin,
+    deviation.harm = {.oracle = verdict::Oracle::kControl,
+                      .check = verdict::Check::kControl,
                       .requirement = requirement,
                       .message = deviation.summary,
                       .symptom = deviation.kind,
@@ -262,11 +267,12 @@ std::optional<Deviation> HarmThatTwinShows(const std::vector<StepMismatch>& mism
 
 }  // namespace
 
-scenario::Scenario ScenarioOf(const Trial& trial, bool is_twin, const RecordedSteps& steps) {
-  scenario::Scenario made = trial.head;
-  if (is_twin) {
+scenario::Scenario ScenarioOf(const ExhaustiveTest& test, bool is_control,
+                              const RecordedSteps& steps) {
+  scenario::Scenario made = test.head;
+  if (is_control) {
     made.title = "Every short operation sequence survives a restart";
-    made.requirements = {trial.twin_requirement};
+    made.requirements = {test.control_requirement};
   }
   made.steps.clear();
   for (const RecordedStep* step : steps) made.steps.push_back(*step->step);
@@ -277,25 +283,25 @@ scenario::Scenario ScenarioOf(const Trial& trial, bool is_twin, const RecordedSt
   return made;
 }
 
-Assessor::Assessor(const Trial& trial, const StoreBench& store, const CourseRecord& twin,
+Assessor::Assessor(const ExhaustiveTest& test, const StoreBench& store, const CourseRecord& control,
                    const CourseRecord& changed, const JudgingRules& rules, driver::Driver& server)
-    : trial_(trial),
+    : test_(test),
       rules_(rules),
       store_(store),
-      twin_record_(twin),
+      control_record_(control),
       changed_record_(changed),
       server_(server),
-      twin_(StepsByHistory(twin, store.histories.size())),
+      control_(StepsByHistory(control, store.histories.size())),
       changed_(StepsByHistory(changed, store.histories.size())) {}
 
-// A twin without a key has none, because its record has no leaks.
+// A control without a key has none, because its record has no leaks.
 std::vector<verdict::Finding> Assessor::ExposuresIn(const RecordedSteps& steps,
                                                     size_t history) const {
   std::vector<verdict::Finding> findings;
   for (size_t index = 0; index < steps.size(); ++index) {
     for (const Leak& leak : steps[index]->leaks) {
       if (!leak.is_key() && leak.history != store_.histories[history].name) continue;
-      verdict::Finding finding = FindingOf(leak, trial_, /*is_at_end=*/index + 1 == steps.size());
+      verdict::Finding finding = FindingOf(leak, test_, /*is_at_end=*/index + 1 == steps.size());
       finding.step = index;
       const auto is_same = [&](const verdict::Finding& other) {
         return other.file == finding.file && other.requirement == finding.requirement;
@@ -306,56 +312,56 @@ std::vector<verdict::Finding> Assessor::ExposuresIn(const RecordedSteps& steps,
   return findings;
 }
 
-std::vector<Deviation> Assessor::LeaksOfTwin(size_t history) const {
-  const RecordedSteps& twin = twin_[history];
-  const auto exposures = ExposuresIn(twin, history);
+std::vector<Deviation> Assessor::LeaksOfControl(size_t history) const {
+  const RecordedSteps& control = control_[history];
+  const auto exposures = ExposuresIn(control, history);
   if (exposures.empty()) return {};
-  verdict::Verdict verdict =
-      ModelsVerdict(ScenarioOf(trial_, /*is_twin=*/true, twin), twin, server_, /*has_trace=*/true);
+  verdict::Verdict verdict = ModelsVerdict(ScenarioOf(test_, /*is_control=*/true, control), control,
+                                           server_, /*has_trace=*/true);
   std::ranges::copy(exposures, std::back_inserter(verdict.findings));
   if (rules_.settle) rules_.settle(verdict);
-  std::vector<Deviation> all = HarmIn(verdict, twin, nullptr);
+  std::vector<Deviation> all = HarmIn(verdict, control, nullptr);
   std::erase_if(all, [](const Deviation& it) { return it.harm->oracle != verdict::Oracle::kDisk; });
   return all;
 }
 
-std::vector<Deviation> Assessor::Assess(size_t history, JudgedTwins& judged) const {
-  const RecordedSteps& twin = twin_[history];
+std::vector<Deviation> Assessor::Assess(size_t history, JudgedControls& judged) const {
+  const RecordedSteps& control = control_[history];
   const RecordedSteps& changed = changed_[history];
-  const auto judge = [&](bool is_twin, bool has_trace) {
-    const RecordedSteps& steps = is_twin ? twin : changed;
-    return ModelsVerdict(ScenarioOf(trial_, is_twin, steps), steps, server_, has_trace);
+  const auto judge = [&](bool is_control, bool has_trace) {
+    const RecordedSteps& steps = is_control ? control : changed;
+    return ModelsVerdict(ScenarioOf(test_, is_control, steps), steps, server_, has_trace);
   };
-  const std::vector<StepMismatch> mismatches = MismatchesOfHistory(twin, changed, trial_);
-  const auto is_twin_harmed = [&] {
-    const auto [entry, is_first] = judged.try_emplace({&twin_record_, history});
-    if (is_first) entry->second = HasHarm(judge(/*is_twin=*/true, /*has_trace=*/false));
+  const std::vector<StepMismatch> mismatches = MismatchesOfHistory(control, changed, test_);
+  const auto is_control_harmed = [&] {
+    const auto [entry, is_first] = judged.try_emplace({&control_record_, history});
+    if (is_first) entry->second = HasHarm(judge(/*is_control=*/true, /*has_trace=*/false));
     return entry->second;
   };
-  const auto twins_exposures = ExposuresIn(twin, history);
-  verdict::Verdict of_twin;
+  const auto controls_exposures = ExposuresIn(control, history);
+  verdict::Verdict of_control;
   std::vector<Deviation> of_both;
-  if (is_twin_harmed() || !twins_exposures.empty()) {
-    of_twin = judge(/*is_twin=*/true, /*has_trace=*/true);
-    std::ranges::copy(twins_exposures, std::back_inserter(of_twin.findings));
-    if (rules_.settle) rules_.settle(of_twin);
-    of_both = HarmIn(of_twin, twin, nullptr);
+  if (is_control_harmed() || !controls_exposures.empty()) {
+    of_control = judge(/*is_control=*/true, /*has_trace=*/true);
+    std::ranges::copy(controls_exposures, std::back_inserter(of_control.findings));
+    if (rules_.settle) rules_.settle(of_control);
+    of_both = HarmIn(of_control, control, nullptr);
   }
-  // This copy may be the twin of another trial.
+  // This copy may be the control of another test.
   if (mismatches.empty() && !changed_record_.is_broken)
-    judged.try_emplace({&changed_record_, history}, is_twin_harmed());
+    judged.try_emplace({&changed_record_, history}, is_control_harmed());
   const auto exposures = ExposuresIn(changed, history);
   if (mismatches.empty() && exposures.empty()) return of_both;
-  verdict::Verdict of_copy = judge(/*is_twin=*/false, /*has_trace=*/true);
+  verdict::Verdict of_copy = judge(/*is_control=*/false, /*has_trace=*/true);
   std::ranges::copy(exposures, std::back_inserter(of_copy.findings));
   if (rules_.settle) rules_.settle(of_copy);
-  const std::vector<Deviation> own = HarmIn(of_copy, changed, &of_twin);
+  const std::vector<Deviation> own = HarmIn(of_copy, changed, &of_control);
   of_both.insert(of_both.end(), own.begin(), own.end());
   const bool is_explained = std::ranges::any_of(
       of_both, [](const Deviation& it) { return it.harm->oracle != verdict::Oracle::kDisk; });
   if (mismatches.empty() || is_explained) return of_both;
-  auto harm = HarmThatTwinShows(mismatches, twin, changed, trial_.head.requirements.front());
-  of_both.push_back(harm ? WithEvidence(*std::move(harm), of_copy, changed, /*is_of_twin=*/false)
+  auto harm = HarmThatControlShows(mismatches, control, changed, test_.head.requirements.front());
+  of_both.push_back(harm ? WithEvidence(*std::move(harm), of_copy, changed, /*is_of_control=*/false)
                          : DeviationAt(mismatches.front(), *changed[mismatches.front().step]));
   return of_both;
 }

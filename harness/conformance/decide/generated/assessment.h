@@ -1,5 +1,6 @@
-// Judges each history of a store and of its twin. The model judges the twin, and the store wherever
-// it differs from that. It tells harm from a mere difference, and gives a defect its signature.
+// Judges each history of a store and of its control. The model judges the control, and the store
+// wherever it differs from that. It tells harm from a mere difference, and gives a defect its
+// signature.
 // Ownership: the records and the server are borrowed.
 // Threads: one.
 #pragma once
@@ -18,13 +19,13 @@
 
 namespace atrest::enumeration {
 
-// One way in which a history is harmed, or differs from its twin.
+// One way in which a history is harmed, or differs from its control.
 struct Deviation {
   std::string kind;  // It is the same for other histories that deviate alike.
   std::string summary;
   std::optional<verdict::Finding> harm = {};  // Its FailedCase has only the steps.
   const RecordedStep* step = nullptr;         // The one that shows the harm.
-  // If only the comparison with the twin shows the harm, a replay needs this for that step.
+  // If only the comparison with the control shows the harm, a replay needs this for that step.
   std::optional<scenario::Expectation> expectation = {};
 };
 
@@ -33,38 +34,39 @@ struct JudgingRules {
   std::function<void(verdict::Verdict&)> settle = {};
 };
 
-// Whether the model faults a history of a twin. The trials that share a store share this too.
-using JudgedTwins = std::map<std::pair<const CourseRecord*, size_t>, bool>;
+// Whether the model faults a history of a control. The exhaustive tests that share a store share
+// this too.
+using JudgedControls = std::map<std::pair<const CourseRecord*, size_t>, bool>;
 
 class Assessor {
  public:
   // The server is never started.
-  Assessor(const Trial& trial, const StoreBench& store, const CourseRecord& twin,
+  Assessor(const ExhaustiveTest& test, const StoreBench& store, const CourseRecord& control,
            const CourseRecord& changed, const JudgingRules& rules, driver::Driver& server);
 
-  // REQUIRES: the twin's course is not broken, or it is also given as the changed one.
-  std::vector<Deviation> Assess(size_t history, JudgedTwins& judged) const;
-  // Only the leaks of the twin, for a trial whose change cannot be made.
-  std::vector<Deviation> LeaksOfTwin(size_t history) const;
+  // REQUIRES: the control's course is not broken, or it is also given as the changed one.
+  std::vector<Deviation> Assess(size_t history, JudgedControls& judged) const;
+  // Only the leaks of the control, for an exhaustive test whose change cannot be made.
+  std::vector<Deviation> LeaksOfControl(size_t history) const;
 
  private:
   using RecordedSteps = std::vector<const RecordedStep*>;
 
   std::vector<verdict::Finding> ExposuresIn(const RecordedSteps& steps, size_t history) const;
 
-  const Trial& trial_;
+  const ExhaustiveTest& test_;
   const JudgingRules& rules_;
   const StoreBench& store_;
-  const CourseRecord& twin_record_;
+  const CourseRecord& control_record_;
   const CourseRecord& changed_record_;
   driver::Driver& server_;
   // By history: its own steps and those of all, from the run in which it begins.
-  std::vector<RecordedSteps> twin_;
+  std::vector<RecordedSteps> control_;
   std::vector<RecordedSteps> changed_;
 };
 
-// A scenario with the head of the trial, or with that of its twin.
-scenario::Scenario ScenarioOf(const Trial& trial, bool is_twin,
+// A scenario with the head of the exhaustive test, or with that of its control.
+scenario::Scenario ScenarioOf(const ExhaustiveTest& test, bool is_control,
                               const std::vector<const RecordedStep*>& steps);
 
 }  // namespace atrest::enumeration

@@ -2,7 +2,7 @@ atrest_library(harness_conformance_decide_policy
   SOURCES attempts.cc baseline.cc causes.cc decision.cc defect_match.cc defect_record.cc
           difference.cc disputes.cc exit_code.cc facts.cc failure.cc known_failures.cc
           known_failures_update.cc list_choice.cc list_entry.cc list_update.cc listed_failures.cc
-          lists.cc question.cc quoted_entry.cc row_needs.cc rows.cc same_failure.cc
+          lists.cc question.cc quoted_entry.cc category_needs.cc categories.cc same_failure.cc
           undeclared_evidence.cc
   TESTS attempts_test.cc baseline_test.cc causes_test.cc defect_match_test.cc defect_record_test.cc
         difference_test.cc disputes_test.cc exit_code_test.cc known_failures_test.cc

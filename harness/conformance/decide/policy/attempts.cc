@@ -23,7 +23,7 @@ constexpr size_t kDisturbedRepeatsMax = 2;
 // Test clusters have short Raft timeouts, so a busy machine can spoil several attempts in a row.
 constexpr size_t kElectionRepeatsMax = 4;
 // A random kill may leave a store about which the model knows too little.
-constexpr size_t kUndecidedCaseAttemptsMax = 6;
+constexpr size_t kInconclusiveCaseAttemptsMax = 6;
 
 // The gravest comes last.
 enum class AttemptResult { kClean, kUnanswered, kFailed, kHarmed };
@@ -79,7 +79,7 @@ class CountedAttempts {
     const bool may_be_decided = mode_.is_campaign &&
                                 attempts_.back().verdict.kind == Kind::kUndecided &&
                                 Count(AttemptResult::kUnanswered) == results_.size() &&
-                                results_.size() < kUndecidedCaseAttemptsMax;
+                                results_.size() < kInconclusiveCaseAttemptsMax;
     return results_.size() > 1 && !is_open && !may_be_decided;
   }
 

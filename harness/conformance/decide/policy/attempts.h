@@ -92,7 +92,8 @@ using Confirm = std::function<std::optional<verdict::Verdict>(size_t index)>;
 
 // Confirms each scenario with a new failure or without an answer, the gravest first. Once a few
 // have stayed, the outcome of the run is certain, and the others stay without being repeated. After
-// a regression, that also holds for trials and crash workloads, whose repetitions cost the most.
+// a regression, that also holds for exhaustive tests and crash workloads, whose repetitions cost
+// the most.
 void ConfirmFailures(const Confirm& confirm, verdict::RunSummary& summary);
 
 }  // namespace atrest::policy

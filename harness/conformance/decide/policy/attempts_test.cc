@@ -64,14 +64,14 @@ class AttemptsTest : public testing::Test {
 
 TEST_F(AttemptsTest, AGeneratedCaseIsRepeatedAFewTimesUntilItIsDecided) {
   const AttemptRules rules{.mode = {.is_campaign = true}, .is_alone = true};
-  const Attempt undecided{Of(Kind::kUndecided), Retry::kAlone};
-  std::vector<Attempt> attempts(2, undecided);
+  const Attempt inconclusive{Of(Kind::kUndecided), Retry::kAlone};
+  std::vector<Attempt> attempts(2, inconclusive);
   EXPECT_EQ(NextAttempt(attempts, rules), Retry::kAlone);
   EXPECT_EQ(NextAttempt(attempts, {.is_alone = true}), Retry::kNone);
   attempts.push_back({Pass(), Retry::kAlone});
   EXPECT_EQ(NextAttempt(attempts, rules), Retry::kNone);
   EXPECT_EQ(VerdictOfAttempts(attempts, rules).kind, Kind::kPass);
-  EXPECT_EQ(NextAttempt(std::vector(6, undecided), rules), Retry::kNone);
+  EXPECT_EQ(NextAttempt(std::vector(6, inconclusive), rules), Retry::kNone);
 }
 
 TEST_F(AttemptsTest, TheLastAttemptAndThoseItReplacedDecideTheNext) {
@@ -180,13 +180,13 @@ TEST_F(AttemptsTest, CitingARequirementAboutSecretsExposesNone) {
   EXPECT_EQ(Confirmed({late}, {Pass(), Pass()}), 0);
 }
 
-TEST_F(AttemptsTest, ATimeoutIsUndecidedOnlyIfItRecurs) {
+TEST_F(AttemptsTest, ATimeoutIsInconclusiveOnlyIfItRecurs) {
   EXPECT_EQ(Confirmed({Timeout()}, {Pass()}), 0);
   EXPECT_EQ(Confirmed({Timeout()}, {Timeout()}), 2);
   EXPECT_EQ(Confirmed({Of(Kind::kHarnessError)}, {Of(Kind::kHarnessError)}), 2);
 }
 
-TEST_F(AttemptsTest, ADifferenceOfAnOwnFormatIsNotTriedAgain) {
+TEST_F(AttemptsTest, ADifferenceOfAnOpaqueFormatIsNotTriedAgain) {
   verdict::Verdict difference = Fail();
   difference.primary.requirement = "K-start-silent";
   summary_.has_own_format = true;

@@ -50,7 +50,7 @@ bool HasReached(const Verdict& baseline, const verdict::Finding& loss) {
   const auto ends_store = [](const verdict::Finding& finding) {
     const auto is_of_stream = [](const verdict::Impact& impact) { return !impact.stream.empty(); };
     return finding.failed_case && finding.oracle != verdict::Oracle::kDisk &&
-           finding.oracle != verdict::Oracle::kTwin &&
+           finding.oracle != verdict::Oracle::kControl &&
            std::ranges::none_of(finding.impacts, is_of_stream);
   };
   if (!ends_store(loss) && std::ranges::any_of(FailuresOf(baseline), ends_store, &Failure::finding))

@@ -240,7 +240,7 @@ TEST_F(DefectMatchTest, OnlyInTheCorpusDoesAMatchAcceptAFailure) {
   EXPECT_EQ(new_failures("jetstream/keys/one", "2.10.27", true), 2U);
 }
 
-TEST_F(DefectMatchTest, AnAcceptedDefectIsUndecidedIfTheSurveyTimesOut) {
+TEST_F(DefectMatchTest, AnAcceptedDefectIsInconclusiveIfTheSurveyTimesOut) {
   Start("L", "K");
   See("acked and lost: A:1", LostMessage("A"));
   Add(scenario::Read{"B"});

@@ -39,7 +39,7 @@ class DefectRecord {
   // Sets the member `defect` of the verdict's failure and of its findings, where it is on record.
   // If the survey shows more harm than that defect does, each excess becomes a new finding.
   void Name(verdict::Verdict& verdict) const;
-  // Leaves the verdict undecided if all its failures are explained, but not all was observed.
+  // Leaves the verdict inconclusive if all its failures are explained, but not all was observed.
   void RefuseUnobserved(verdict::Verdict& verdict) const;
   // Matches the failures of a generated history, which no list can know.
   std::vector<std::pair<const verdict::Finding*, DefectMatch>> Match(

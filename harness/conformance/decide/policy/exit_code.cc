@@ -6,9 +6,9 @@
 #include <string>
 
 #include "harness/base/text.h"
+#include "harness/conformance/decide/policy/categories.h"
 #include "harness/conformance/decide/policy/causes.h"
 #include "harness/conformance/decide/policy/failure.h"
-#include "harness/conformance/decide/policy/rows.h"
 #include "harness/scenario/verdict/crash.h"
 
 namespace atrest::policy {
@@ -167,11 +167,11 @@ void AddCoverage(const verdict::RunSummary& summary, Conclusion& conclusion) {
                                    " left out");
 }
 
-void AddPartlyTestedRows(const verdict::RunSummary& summary, const suite::ScorecardRules& rules,
-                         Conclusion& conclusion) {
+void AddPartlyTestedCategories(const verdict::RunSummary& summary,
+                               const suite::ScorecardRules& rules, Conclusion& conclusion) {
   if (rules.rows.empty() || summary.is_question) return;
-  const auto count = static_cast<size_t>(
-      std::ranges::count(ScoreOf(summary, rules).rows, RowResult::kPartlyTested, &Row::result));
+  const auto count = static_cast<size_t>(std::ranges::count(
+      ScoreOf(summary, rules).rows, CategoryResult::kPartlyTested, &Category::result));
   if (count == 0) return;
   conclusion.unchecked.push_back(Counted(count, "category is", "categories are") +
                                  " only partly tested");
@@ -188,7 +188,7 @@ Counts CountsOf(const verdict::RunSummary& summary) {
 Conclusion ConclusionOf(const verdict::RunSummary& summary, const suite::ScorecardRules& rules) {
   Conclusion conclusion = AnswerOf(summary);
   AddCoverage(summary, conclusion);
-  AddPartlyTestedRows(summary, rules, conclusion);
+  AddPartlyTestedCategories(summary, rules, conclusion);
   AcceptedHarm harm(rules);
   harm.Add(summary);
   conclusion.accepted = harm.Clauses();

@@ -137,7 +137,7 @@ TEST(ExitCodeTest, AReadablePayloadCountsUnlessItIsListedItself) {
   }
 }
 
-TEST(ExitCodeTest, ADifferenceOfAnOwnFormatCountsOnlyWithStrict) {
+TEST(ExitCodeTest, ADifferenceOfAnOpaqueFormatCountsOnlyWithStrict) {
   RunSummary summary = SummaryOf({{kComp, Kind::kFail}}, true);
   summary.verdicts.front().primary.requirement = "K-start-silent";
   summary.has_own_format = true;

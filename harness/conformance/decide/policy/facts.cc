@@ -78,19 +78,19 @@ void NoteSignature(const Finding& matched, const suite::Defect& defect, Verdict&
   finding.has_signature = true;
 }
 
-// No release that has a list runs these scenarios, but a fork with its own format does.
-bool IsForOwnFormats(const std::string& id) {
+// No release that has a list runs these scenarios, but a fork with an opaque format does.
+bool IsForOpaqueFormats(const std::string& id) {
   return id.starts_with("crypto/") && id.compare(id.rfind('/') + 1, 4, "own_") == 0;
 }
 
 // Signatures take the place of the entries that no list can have: for generated histories, for
-// the checks of the state after a crash, for variants, and for the scenarios of own formats.
+// the checks of the state after a crash, for variants, and for the scenarios of opaque formats.
 void NoteSignatures(const Lists& lists, const Question& question, Verdict& verdict) {
   const std::string& id = verdict.scenario;
   const bool is_workload = lists.known && suite::IsWorkload(id);
   const bool is_short = suite::IsEnumeration(id);  // Such a history needs no shrinking.
   const bool is_derived = lists.known && (is_short || suite::IsCorpus(id) ||
-                                          suite::OriginalOf(id) != id || IsForOwnFormats(id));
+                                          suite::OriginalOf(id) != id || IsForOpaqueFormats(id));
   const bool is_for_all = question.kind == Question::Kind::kCase || is_workload || is_derived;
   if (!is_for_all && !lists.known) return;
   for (const auto& [matched, match] : lists.record.Match(verdict)) {

@@ -351,7 +351,7 @@ class ListChooser {
 
   Origin OriginOfListInUse() {
     if (!request_.file.empty()) return Origin::kUser;
-    // Many defects of the server that a supplied list describes show only in its own format.
+    // Many defects of the server that a supplied list describes show only in an opaque format.
     const bool is_foreign = !request_.is_update && scenario::HasOwnFormat(info().capabilities);
     return is_foreign ? Origin::kOtherRelease : Origin::kShipped;
   }

@@ -31,7 +31,7 @@ std::vector<std::string> Expand(const std::string& pattern, const suite::Scoreca
   return ids.empty() ? std::vector{pattern} : ids;
 }
 
-std::optional<size_t> RowOfId(const std::string& id, const suite::ScorecardRules& rules) {
+std::optional<size_t> CategoryOfId(const std::string& id, const suite::ScorecardRules& rules) {
   if (suite::IsWorkload(id)) return rules.RowNamed("crashes");
   std::string original = suite::OriginalOf(id);
   if (original.starts_with(suite::kOldFolder))
@@ -40,19 +40,19 @@ std::optional<size_t> RowOfId(const std::string& id, const suite::ScorecardRules
   return found == rules.scenario_rows.end() ? rules.RowOfScenario(id, {}) : found->second;
 }
 
-// The categories in which rows.cc would count the failure if it showed in this scenario.
-std::set<size_t> RowsOfFailure(const ListedFailure& failure, const std::string& id,
-                               const suite::ScorecardRules& rules) {
+// The categories in which categories.cc would count the failure if it showed in this scenario.
+std::set<size_t> CategoriesOfFailure(const ListedFailure& failure, const std::string& id,
+                                     const suite::ScorecardRules& rules) {
   const suite::Defect* const defect = rules.DefectNamed(failure.defect);
-  const auto subject = defect != nullptr && !defect->row.empty()
-                           ? rules.RowNamed(defect->row)
+  const auto subject = defect != nullptr && !defect->category.empty()
+                           ? rules.RowNamed(defect->category)
                            : rules.RowOfRequirement(failure.requirement);
   std::set<size_t> rows;
   if (subject) rows.insert(*subject);
   const bool is_central = failure.requirement.empty() ||
                           verdict::SuiteOf(failure.requirement) == verdict::Suite::kConformance;
   if (subject && !is_central) return rows;
-  if (const auto own = RowOfId(id, rules)) rows.insert(*own);
+  if (const auto own = CategoryOfId(id, rules)) rows.insert(*own);
   return rows;
 }
 
@@ -97,20 +97,21 @@ std::vector<ListedDefect> ListedDefectsOf(const ListedFailures& listed,
   const auto is_on_request = [&](const std::string& id) {
     return suite::IsSlow(id) || !rules.scenario_rows.contains(id);
   };
-  std::map<std::pair<size_t, std::string>, ListedDefect> by_row;
+  std::map<std::pair<size_t, std::string>, ListedDefect> by_category;
   for (const ListedFailure& failure : listed) {
     const std::string& key = failure.defect.empty() ? failure.scenarios : failure.defect;
     for (const std::string& id : Expand(failure.scenarios, rules)) {
-      for (const size_t row : RowsOfFailure(failure, id, rules)) {
+      for (const size_t category : CategoriesOfFailure(failure, id, rules)) {
         ListedDefect& defect =
-            by_row.try_emplace({row, key}, ListedDefect{row, failure.defect}).first->second;
+            by_category.try_emplace({category, key}, ListedDefect{category, failure.defect})
+                .first->second;
         defect.scenarios.insert(id);
         if (failure.is_certain && !is_on_request(id)) defect.certain.insert(id);
       }
     }
   }
   std::vector<ListedDefect> defects;
-  for (auto& [key, defect] : by_row) {
+  for (auto& [key, defect] : by_category) {
     if (!std::ranges::all_of(defect.scenarios, is_on_request))
       std::erase_if(defect.scenarios, is_on_request);
     defects.push_back(std::move(defect));

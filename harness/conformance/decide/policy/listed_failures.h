@@ -23,7 +23,7 @@ ListedFailures WithReproducers(const ListedFailures& entries,
 
 // One defect in one category. An entry that cites no defect of the register is one by itself.
 struct ListedDefect {
-  size_t row = 0;
+  size_t category = 0;
   std::string id = {};  // It is empty if the register does not have the defect.
   // The ids or patterns that a run needs in order to tell whether the build has it. Slow scenarios,
   // variants and crash workloads are among them only if it shows in no other scenario.

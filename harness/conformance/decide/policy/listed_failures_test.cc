@@ -6,9 +6,9 @@
 #include <memory>
 #include <string>
 
-#include "harness/conformance/cases/suite/row_selection.h"
+#include "harness/conformance/cases/suite/category_selection.h"
+#include "harness/conformance/decide/policy/categories.h"
 #include "harness/conformance/decide/policy/list_choice.h"
-#include "harness/conformance/decide/policy/rows.h"
 #include "harness/scenario/verdict/enumeration.h"
 #include "reference/env/posix_env.h"
 
@@ -18,7 +18,7 @@ namespace {
 class ListedFailuresTest : public testing::Test {
  protected:
   ListedFailuresTest() {
-    rules_.scenario_rows = suite::RowsOfScenarios(suite_, rules_).value();
+    rules_.scenario_rows = suite::CategoriesOfScenarios(suite_, rules_).value();
     run_.evidence = verdict::Evidence::kJetstream;
     Pass("jetstream/keys/no_key");
   }
@@ -38,10 +38,10 @@ class ListedFailuresTest : public testing::Test {
     verdict.requirements = {"J-wrong-key"};
     return verdict;
   }
-  Row RowCalled(const std::string& id) const {
+  Category RowCalled(const std::string& id) const {
     return ScoreOf(run_, rules_).rows.at(rules_.RowNamed(id).value());
   }
-  bool Holds() const { return RowCalled("wrong-key").result == RowResult::kHolds; }
+  bool Holds() const { return RowCalled("wrong-key").result == CategoryResult::kHolds; }
 
   env::PosixFileSystem files_;
   const suite::Suite suite_ = suite::Suite::Open(files_, ".").value();
@@ -55,9 +55,9 @@ TEST_F(ListedFailuresTest, NoReleaseHoldsWithoutTheScenariosOfItsDefects) {
                               "2.15.1", "2.11.8", "2.16.0-dev"}) {
     for (const char* file : {"", "none"}) {
       UseListsOf(version, file);
-      const Row row = RowCalled("wrong-key");
-      EXPECT_EQ(row.result, RowResult::kPartlyTested) << version;
-      EXPECT_NE(row.missing.at(0).find("js-19"), std::string::npos) << version;
+      const Category category = RowCalled("wrong-key");
+      EXPECT_EQ(category.result, CategoryResult::kPartlyTested) << version;
+      EXPECT_NE(category.missing.at(0).find("js-19"), std::string::npos) << version;
     }
   }
 }
@@ -93,7 +93,7 @@ TEST_F(ListedFailuresTest, AFindingCountsInTheCategoryOfItsRequirement) {
   Pass("jetstream/disk/encrypted").requirements = {"J-encrypted"};
   ASSERT_TRUE(RowCalled("payloads").holds_otherwise);
   run_.listed = WithReproducers({{"*", "H-js-keystream", "js-30", false}}, {}, rules_);
-  EXPECT_EQ(RowCalled("payloads").result, RowResult::kPartlyTested);
+  EXPECT_EQ(RowCalled("payloads").result, CategoryResult::kPartlyTested);
   EXPECT_FALSE(RowCalled("payloads").holds_otherwise);
   EXPECT_TRUE(Holds());
 }

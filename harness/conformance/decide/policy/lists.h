@@ -48,7 +48,7 @@ struct Lists {
 bool IsLeftToRegister(const Lists& lists);
 
 // Gives a run of decided verdicts the name of its list, its departures from it, and notices.
-// Under --ci, a supplied list adds nothing to what fails a row.
+// Under --ci, a supplied list adds nothing to what fails a category.
 void CompareWithLists(const Lists& lists, verdict::RunSummary& summary);
 
 }  // namespace atrest::policy

@@ -34,11 +34,11 @@ struct Question {
 };
 
 // For kBug and kDefect, makes a failure mean yes and a pass mean no. A skipped verdict says nothing
-// about a defect, and an undecided one may be the defect in another form.
+// about a defect, and an inconclusive one may be the defect in another form.
 // REQUIRES: the defects of the verdict are named.
 void NarrowToQuestion(const Question& question, verdict::Verdict& verdict);
 
-// Makes the exit code of such verdicts the answer: 1 for yes, 0 for no, and 2 for undecided.
+// Makes the exit code of such verdicts the answer: 1 for yes, 0 for no, and 2 for inconclusive.
 void ExitWithAnswer(verdict::RunSummary& summary);
 
 }  // namespace atrest::policy

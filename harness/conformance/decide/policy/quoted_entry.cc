@@ -26,10 +26,10 @@ std::string AsOnSingleServer(std::string message, const verdict::Verdict& verdic
   return message;
 }
 
-// A trial of short histories puts the place of the harm before the message that it has had there.
+// An exhaustive test puts the place of the harm before the message that it has had there.
 std::string WithoutHistory(std::string message) {
   constexpr std::string_view kEnd = "\": ";
-  for (const std::string_view place : {verdict::kInTwin, verdict::kInWholeStore}) {
+  for (const std::string_view place : {verdict::kInControl, verdict::kInWholeStore}) {
     if (message.starts_with(place)) message.erase(0, place.size());
   }
   const size_t end = message.starts_with("after \"") ? message.find(kEnd) : message.npos;

@@ -8,10 +8,10 @@
 #include <vector>
 
 #include "harness/conformance/decide/policy/attempts.h"
+#include "harness/conformance/decide/policy/categories.h"
 #include "harness/conformance/decide/policy/decision.h"
 #include "harness/conformance/decide/policy/exit_code.h"
 #include "harness/conformance/decide/policy/lists.h"
-#include "harness/conformance/decide/policy/rows.h"
 #include "reference/env/posix_env.h"
 
 namespace atrest::policy {
@@ -86,19 +86,20 @@ struct RandomRun {
   bool HasUsersList() const { return lists.known && lists.known->origin() == Origin::kUser; }
   verdict::Verdict& Unlisted() { return raw.verdicts.back(); }
 
-  bool HasFailingRow() const {
+  bool HasFailingCategory() const {
     static const suite::ScorecardRules kRules = [] {
       env::PosixFileSystem files;
       return suite::ScorecardRules::Load(files, ".").value();
     }();
-    return std::ranges::contains(ScoreOf(Judged(), kRules).rows, RowResult::kFails, &Row::result);
+    return std::ranges::contains(ScoreOf(Judged(), kRules).rows, CategoryResult::kFails,
+                                 &Category::result);
   }
 };
 
-RC_GTEST_PROP(PolicyRules, TheCodeIs1ExactlyIfARowFailsOrTheUsersListDoesNotMatch, ()) {
+RC_GTEST_PROP(PolicyRules, TheCodeIs1ExactlyIfACategoryFailsOrTheUsersListDoesNotMatch, ()) {
   const RandomRun run;
   const bool is_mismatch = run.HasUsersList() && !run.Judged().departures.empty();
-  RC_ASSERT((run.Exit() == 1) == (run.HasFailingRow() || is_mismatch));
+  RC_ASSERT((run.Exit() == 1) == (run.HasFailingCategory() || is_mismatch));
   RC_ASSERT(run.Exit() <= 3);
 }
 
@@ -127,7 +128,7 @@ RC_GTEST_PROP(PolicyRules, AReadablePayloadFailsAnyRun, ()) {
   RC_ASSERT(run.Exit() == 1);
 }
 
-RC_GTEST_PROP(PolicyRules, ADifferenceOfAnOwnFormatChangesNothing, ()) {
+RC_GTEST_PROP(PolicyRules, ADifferenceOfAnOpaqueFormatChangesNothing, ()) {
   RandomRun run;
   run.raw.has_own_format = true;
   run.raw.strict = false;
@@ -159,7 +160,7 @@ RC_GTEST_PROP(PolicyRules, SeeingLessNeverCreatesAFailure, ()) {
   RC_ASSERT(run.Judged().notices.empty());  // None says that a defect may have been fixed.
 }
 
-RC_GTEST_PROP(PolicyRules, WhatIsNotTheServersDoingIsUndecided, ()) {
+RC_GTEST_PROP(PolicyRules, WhatIsNotTheServersDoingIsInconclusive, ()) {
   RandomRun run;
   for (verdict::Verdict& verdict : run.raw.verdicts) {
     verdict.kind = Kind::kUndecided;
@@ -168,7 +169,7 @@ RC_GTEST_PROP(PolicyRules, WhatIsNotTheServersDoingIsUndecided, ()) {
     verdict.findings.clear();
   }
   RC_ASSERT(run.Exit() == 2);
-  RC_ASSERT(!run.HasFailingRow());
+  RC_ASSERT(!run.HasFailingCategory());
   RC_ASSERT(run.Judged().notices.empty());
   run.raw.interrupted = SIGINT;
   RC_ASSERT(run.Exit() == static_cast<int>(ExitCode::kInterrupted));

@@ -7,10 +7,10 @@
 
 namespace atrest::policy {
 
-RowSupport UndeclaredSupportOf(size_t row, const suite::ScorecardRules& rules,
-                               const verdict::RunSummary& summary) {
-  const suite::ScorecardRow& rule = rules.rows[row];
-  RowSupport support;
+CategorySupport UndeclaredSupportOf(size_t category, const suite::ScorecardRules& rules,
+                                    const verdict::RunSummary& summary) {
+  const suite::ScorecardRow& rule = rules.rows[category];
+  CategorySupport support;
   bool has_log = false;
   for (const verdict::Verdict& verdict : summary.verdicts) {
     has_log = has_log || verdict.has_log || !verdict.log.empty();
@@ -19,12 +19,12 @@ RowSupport UndeclaredSupportOf(size_t row, const suite::ScorecardRules& rules,
         verdict.kind == verdict::Kind::kSkipped || verdict.has_refused_conversion ||
         std::ranges::any_of(rule.not_evidence, matches) ||
         (!rule.evidence.empty() && std::ranges::none_of(rule.evidence, matches)) ||
-        rules.RowOfScenario(verdict.scenario, verdict.requirements) != row)
+        rules.RowOfScenario(verdict.scenario, verdict.requirements) != category)
       continue;
     const bool has_passed = verdict::IsPass(verdict) && !verdict::PassedDespiteRace(verdict);
     (has_passed ? support.is_shown : support.is_contradicted) = true;
   }
-  const auto need = std::ranges::find_if(rule.needs, &suite::RowNeed::needs_log);
+  const auto need = std::ranges::find_if(rule.needs, &suite::CategoryNeed::needs_log);
   if (need == rule.needs.end() || !support.is_shown || has_log ||
       !summary.target.starts_with("stdio:"))
     return support;

@@ -57,7 +57,7 @@ class RunRecorder : public runner::StepObserver {
     // Any other outcome ends the workload.
     if (seen.outcome.index() != scenario::KindOf(step.action).outcome) return Status();
     if (seen.recording && !seen.recording->gaps.empty())
-      return Undecided(Status(Code::kUnsupported, seen.recording->gaps.front()));
+      return Inconclusive(Status(Code::kUnsupported, seen.recording->gaps.front()));
     if (const auto* golden = std::get_if<scenario::UseGolden>(&step.action)) {
       ATREST_ASSIGN(const auto known, suite_.KnownContents(golden->name));
       ledger_->Adopt(known.messages);
@@ -84,16 +84,16 @@ class RunRecorder : public runner::StepObserver {
     verdict::Verdict& verdict = recorded.verdict;
     verdict.unchecked.insert(verdict.unchecked.end(), unchecked_.begin(), unchecked_.end());
     if (verdict.kind == verdict::Kind::kRejectedAsExpected) verdict.kind = verdict::Kind::kPass;
-    if (is_undecided_) verdict.kind = verdict::Kind::kUndecided;
+    if (is_inconclusive_) verdict.kind = verdict::Kind::kUndecided;
     // In a known format it is a change of the server, which must not weaken the job unnoticed.
-    if (is_undecided_ && !knows_layout) {
+    if (is_inconclusive_ && !knows_layout) {
       verdict.kind = verdict::Kind::kSkipped;
       verdict.obstacle = verdict::Obstacle::kSetup;
       verdict.primary.message.insert(0, "crash states cannot be derived: ");
     }
     if (refusal_.empty() && tested_publishes_.is_all_refused())
       refusal_ = tested_publishes_.WhyNothingWasTested();
-    if (verdict.kind == verdict::Kind::kUndecided && !is_undecided_ && !refusal_.empty())
+    if (verdict.kind == verdict::Kind::kUndecided && !is_inconclusive_ && !refusal_.empty())
       verdict.primary.message = refusal_;
     if (verdict.kind != verdict::Kind::kPass) return;
     recorded.refusal = refusal_;
@@ -105,14 +105,14 @@ class RunRecorder : public runner::StepObserver {
   }
 
  private:
-  Status Undecided(const Status& why) {
-    is_undecided_ = why.code() == Code::kUnsupported;
+  Status Inconclusive(const Status& why) {
+    is_inconclusive_ = why.code() == Code::kUnsupported;
     return why;
   }
 
   Result<Image> Snapshot(driver::Driver& driver) {
     auto image = ReadImage(driver.files(), driver.directory(), driver.barrier_channel());
-    if (!image.ok()) return Undecided(image.status());
+    if (!image.ok()) return Inconclusive(image.status());
     return image;
   }
 
@@ -149,7 +149,7 @@ class RunRecorder : public runner::StepObserver {
       return Status();
     }
     ATREST_ASSIGN(run_.end, Snapshot(driver));
-    ATREST_TRY(Undecided(CheckReplay(run_.trace, run_.end)));
+    ATREST_TRY(Inconclusive(CheckReplay(run_.trace, run_.end)));
     runs_.push_back(std::exchange(run_, {}));
     return Status();
   }
@@ -160,7 +160,7 @@ class RunRecorder : public runner::StepObserver {
   bool is_tested_;
   bool runs_now_ = false;
   bool is_tampered_ = false;
-  bool is_undecided_ = false;
+  bool is_inconclusive_ = false;
   std::string refusal_;
   judge::PublishTally tested_publishes_;
   RecordedRun run_;

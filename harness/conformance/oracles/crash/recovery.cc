@@ -43,7 +43,7 @@ class Recoverer {
 
  private:
   bool IsOver() const {
-    return !status_.ok() || !result_.failure.empty() || !result_.undecided.empty();
+    return !status_.ok() || !result_.failure.empty() || !result_.inconclusive.empty();
   }
 
   // Does nothing once the server has failed.
@@ -73,12 +73,12 @@ class Recoverer {
     } else if (const auto* late = std::get_if<verdict::TimedOut>(&outcome)) {
       result_.failure = "the server hangs: " + late->why;
       result_.is_late = true;
-    } else if (const auto* undecided = std::get_if<verdict::Undecided>(&outcome)) {
-      result_.undecided = undecided->why;
+    } else if (const auto* inconclusive = std::get_if<verdict::Undecided>(&outcome)) {
+      result_.inconclusive = inconclusive->why;
     } else if (const auto* violated = std::get_if<verdict::Violated>(&outcome)) {
-      result_.undecided = violated->why;
+      result_.inconclusive = violated->why;
     } else if (const auto* lacking = std::get_if<verdict::Unimplemented>(&outcome)) {
-      result_.undecided = lacking->why;
+      result_.inconclusive = lacking->why;
     }
     if (!result_.failure.empty()) Note(result_.failure);
   }
@@ -95,7 +95,7 @@ class Recoverer {
     const bool is_unimplemented = std::holds_alternative<verdict::Unimplemented>(Do(start));
     if (!is_unimplemented || !start.settings.cipher) return;
     // The workload ran with the target's default cipher too, since the target lacks this one.
-    result_.undecided.clear();
+    result_.inconclusive.clear();
     result_.transcript.pop_back();
     start.settings.cipher.reset();
     Do(start);
@@ -176,8 +176,8 @@ class Recoverer {
     Do(scenario::JetstreamStep(scenario::CheckState{stream.name, /*write=*/true}));
     if (IsOver()) return;
     if (!state_ || !state_->streams.front().error.empty()) {
-      result_.undecided = "the copies and timers of " + key + " could not be checked: " +
-                          (state_ ? state_->streams.front().error : "no state was reported");
+      result_.inconclusive = "the copies and timers of " + key + " could not be checked: " +
+                             (state_ ? state_->streams.front().error : "no state was reported");
       return;
     }
     verdict::StreamReading& reading = result_.background[key] = state_->streams.front();
@@ -185,7 +185,8 @@ class Recoverer {
     std::erase_if(reading.probes, [](const auto& probe) { return probe.origin.empty(); });
     if (has_missed_origin_ &&
         !std::ranges::all_of(reading.probes, &verdict::WriteProbe::has_arrived)) {
-      result_.undecided = key + " may still be waiting for an origin that the server did not find";
+      result_.inconclusive =
+          key + " may still be waiting for an origin that the server did not find";
       return;
     }
     for (const oracle::Objection& failure : oracle::FailedProbesIn(reading, key))

@@ -39,7 +39,7 @@ struct Recovery {
   int starts = 0;            // How many were attempted.
   std::string failure = {};  // Why the server did not get through the last of them, if it did not.
   bool is_late = false;      // The failure is a timeout, which a busy machine can cause.
-  std::string undecided = {};  // Why nothing can be said; empty if the rest counts.
+  std::string inconclusive = {};  // Why nothing can be said; empty if the rest counts.
   std::map<std::string, Served> first = {};
   std::map<std::string, NewMessage> added = {};
   std::map<std::string, Served> second = {};

@@ -57,7 +57,7 @@ std::string ResultForMirror(MirrorBehaviour behaviour) {
   const driver::TemporaryFolder folder = driver::TemporaryFolder::Make().value();
   MirroringDriver server(folder.path(), behaviour);
   const Recovery recovery = Recover({}, {.candidates = {{"M", {.name = "M"}}}}, server).value();
-  if (!recovery.undecided.empty()) return "undecided";
+  if (!recovery.inconclusive.empty()) return "undecided";
   if (!recovery.background.contains("M")) return "unchecked";
   return recovery.background.at("M").probes.at(0).has_arrived ? "copies" : "does not copy";
 }
@@ -73,7 +73,7 @@ TEST(CrashRecoveryTest, AMirrorIsNotBlamedWhileItMayWaitForItsOrigin) {
   EXPECT_EQ(ResultForMirror({.start_without_origin = 2, .copies = false}), "undecided");
 }
 
-TEST(CrashRecoveryTest, ACheckThatTheServerRefusesIsUndecided) {
+TEST(CrashRecoveryTest, ACheckThatTheServerRefusesIsInconclusive) {
   EXPECT_EQ(ResultForMirror({.check_error = "temporarily unavailable"}), "undecided");
 }
 

@@ -146,7 +146,7 @@ Result<StateJudge::Recovered> StateJudge::RecoverPatiently(const Image& state) c
     recovered.driver->WatchState();
     ATREST_ASSIGN(recovered.recovery, Recover(state, plan_, *recovered.driver));
     Recovery& recovery = recovered.recovery;
-    if (!recovery.is_late && recovery.undecided.empty() && recovery.unread.empty()) break;
+    if (!recovery.is_late && recovery.inconclusive.empty() && recovery.unread.empty()) break;
   }
   return recovered;
 }
@@ -168,10 +168,10 @@ Result<StateJudge::ControlResult> StateJudge::TryControl(const Image& store, con
   }
   excused_.plaintext = excused_.plaintext || result.has_plaintext;
   ATREST_ASSIGN(const Recovered recovered, RecoverPatiently(store));
-  if (recovered.recovery.is_late || !recovered.recovery.undecided.empty()) {
+  if (recovered.recovery.is_late || !recovered.recovery.inconclusive.empty()) {
     return Status(Code::kUnsupported, "a store that no crash has touched could not be read: " +
                                           recovered.recovery.failure +
-                                          recovered.recovery.undecided);
+                                          recovered.recovery.inconclusive);
   }
   if (!options_.tools.empty()) witnesses_.Add(store, recovered.recovery, plan_.candidates);
   std::vector<Symptom> symptoms = SymptomsOf(recovered.recovery, owed, plan_.candidates, workload_);
@@ -180,7 +180,7 @@ Result<StateJudge::ControlResult> StateJudge::TryControl(const Image& store, con
   std::vector<Symptom> repeated = symptoms;
   if (!symptoms.empty()) {
     ATREST_ASSIGN(const Recovered again, RecoverPatiently(store));
-    if (!again.recovery.is_late && again.recovery.undecided.empty())
+    if (!again.recovery.is_late && again.recovery.inconclusive.empty())
       repeated = SymptomsOf(again.recovery, owed, plan_.candidates);
   }
   for (const Symptom& symptom : symptoms) {
@@ -201,7 +201,7 @@ Result<StateVerdict> StateJudge::Judge(const Image& state, const std::vector<Mom
                                        const Owed& live, const Owed& known) {
   ATREST_ASSIGN(Recovered recovered, RecoverPatiently(state));
   StateVerdict verdict{{}, std::move(recovered.recovery)};
-  if (!verdict.recovery.undecided.empty()) return verdict;
+  if (!verdict.recovery.inconclusive.empty()) return verdict;
   std::vector<Symptom> symptoms;
   size_t moment = 0;
   for (;; ++moment) {
@@ -224,8 +224,8 @@ Result<StateVerdict> StateJudge::Judge(const Image& state, const std::vector<Mom
       !file.empty())
     verdict.violations.push_back(
         {kNoPlaintext, "a payload or a subject is in plaintext in " + file});
-  if (verdict.violations.empty()) verdict.recovery.undecided = verdict.recovery.unread;
-  if (options_.tools.empty() || !verdict.recovery.undecided.empty()) return verdict;
+  if (verdict.violations.empty()) verdict.recovery.inconclusive = verdict.recovery.unread;
+  if (options_.tools.empty() || !verdict.recovery.inconclusive.empty()) return verdict;
 
   witnesses_.Add(state, verdict.recovery, plan_.candidates);
   ATREST_ASSIGN(const ToolBench bench, ToolBench::Make(options_.tools, state, plan_));
@@ -286,8 +286,8 @@ Status StateJudge::CheckRescue(const ToolBench& bench, size_t moment, StateVerdi
   env::PosixFileSystem files;
   ATREST_ASSIGN(const Image output, ReadImage(files, bench.output()));
   ATREST_ASSIGN(const Recovered again, RecoverPatiently(output));
-  verdict.recovery.undecided = again.recovery.undecided;
-  if (!again.recovery.undecided.empty()) return Status();
+  verdict.recovery.inconclusive = again.recovery.inconclusive;
+  if (!again.recovery.inconclusive.empty()) return Status();
   const std::string loss = LossOf(again.recovery, verdict.held, plan_.candidates);
   return loss.empty() ? Status() : add("in the store that `atrest rescue` writes, " + loss);
 }

@@ -36,8 +36,8 @@ std::set<std::string_view> WordsOfLine(std::string_view line) {
 
 }  // namespace
 
-Performance::Performance(const Trial& trial, OwnedSteps planned, size_t of_history)
-    : scenario(trial.head) {
+Performance::Performance(const ExhaustiveTest& test, OwnedSteps planned, size_t of_history)
+    : scenario(test.head) {
   scenario.steps = std::move(planned.steps);
   for (size_t i = 0; i < planned.owners.size(); ++i)
     steps.push_back({&scenario.steps[i], planned.owners[i], i < of_history});
@@ -72,7 +72,7 @@ Status CourseRecorder::RecordUntil(size_t end, CourseRecord& record) {
 bool CourseRecorder::Prepare(size_t index) {
   const scenario::Action& action = steps_[index].step->action;
   if (is_refused_ && scenario::Is<scenario::Stop>(action)) return false;
-  // If nothing was fetched, no other step may replace the acknowledgement, as the twin lacks it.
+  // If nothing was fetched, no other step may replace the acknowledgement, as the control lacks it.
   const bool acknowledges = scenario::Is<scenario::AckFetched>(action);
   arguments_.Resolve(index, server_);
   return !acknowledges || scenario::Is<scenario::AckFetched>(action);

@@ -45,7 +45,7 @@ struct CourseRecord {
 // Steps that one server is to perform. A CourseRecord points into this.
 struct Performance {
   // The first `of_history` steps come before the change.
-  Performance(const Trial& trial, OwnedSteps planned, size_t of_history);
+  Performance(const ExhaustiveTest& test, OwnedSteps planned, size_t of_history);
   Performance(const Performance&) = delete;
   Performance& operator=(const Performance&) = delete;
 

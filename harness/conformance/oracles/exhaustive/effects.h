@@ -1,5 +1,5 @@
 // Confirms that each step of a short history has done what it is for. A history whose steps have
-// done nothing could not have shown harm, so the bound of a row does not count it.
+// done nothing could not have shown harm, so the bound of a category does not count it.
 // Threads: pure functions.
 #pragma once
 

@@ -67,17 +67,17 @@ Result<std::vector<Leak>> LeakWatch::Look() {
   return leaks;
 }
 
-verdict::Finding FindingOf(const Leak& leak, const Trial& trial, bool is_at_end) {
-  const char* const of_channels = trial.head.cluster ? "D-10" : "D-01";
+verdict::Finding FindingOf(const Leak& leak, const ExhaustiveTest& test, bool is_at_end) {
+  const char* const of_channels = test.head.cluster ? "D-10" : "D-01";
   disktruth::Finding found{disktruth::Check::kCanary,
-                           scenario::IsOfJetstream(trial.head) ? "J-encrypted" : of_channels,
+                           scenario::IsOfJetstream(test.head) ? "J-encrypted" : of_channels,
                            verdict::Level::kMust,
                            leak.file,
                            leak.offset,
                            "no plaintext",
                            "a payload that was published under a key",
                            ""};
-  const bool is_old = leak.is_from_before && !HasKey(trial.changed.before);
+  const bool is_old = leak.is_from_before && !HasKey(test.changed.before);
   if (leak.is_key() || leak.is_in_output()) {
     found.requirement = leak.is_in_output() ? "H-secret-in-log" : "H-key-on-disk";
     found.level = verdict::Level::kShould;
@@ -86,7 +86,7 @@ verdict::Finding FindingOf(const Leak& leak, const Trial& trial, bool is_at_end)
     found.evidence = leak.is_key() ? "key" : "payload";
   } else if (is_old) {
     const disktruth::StoreFile file = disktruth::ClassifyFile(leak.file);
-    const bool is_in_place = file.IsBlockInPlace(trial.head.cluster.has_value()) &&
+    const bool is_in_place = file.IsBlockInPlace(test.head.cluster.has_value()) &&
                              file.IsPermanent() && file.name == leak.history;
     if (!is_in_place) found.impact = {.stream = leak.history, .facts = {"copied_file"}};
     found.check = disktruth::Check::kCipher;

@@ -12,8 +12,8 @@
 #include <string>
 #include <vector>
 
+#include "harness/conformance/cases/exhaustive/exhaustive_tests.h"
 #include "harness/conformance/cases/exhaustive/histories.h"
-#include "harness/conformance/cases/exhaustive/trials.h"
 #include "harness/conformance/oracles/disk_tree.h"
 #include "harness/scenario/verdict/finding.h"
 
@@ -52,7 +52,7 @@ class LeakWatch {
   std::optional<judge::DiskTree> tree_;  // Each look gets a new one.
 };
 
-// `is_at_end` says whether the leak was seen at the last stop of the trial.
-verdict::Finding FindingOf(const Leak& leak, const Trial& trial, bool is_at_end);
+// `is_at_end` says whether the leak was seen at the last stop of the exhaustive test.
+verdict::Finding FindingOf(const Leak& leak, const ExhaustiveTest& test, bool is_at_end);
 
 }  // namespace atrest::enumeration

@@ -48,91 +48,92 @@ bool HasSameBytes(driver::Driver& server, env::FileSystem& copy) {
 
 }  // namespace
 
-Result<const CourseRecord*> StoreRuns::Twin(const Trial& trial) {
-  Course course = trial.twin;
+Result<const CourseRecord*> StoreRuns::Control(const ExhaustiveTest& test) {
+  Course course = test.control;
   if (!course.unread.empty()) {
-    ATREST_ASSIGN(const CourseRun* const changed, Through(trial.changed, trial));
+    ATREST_ASSIGN(const CourseRun* const changed, Through(test.changed, test));
     if (changed->has_changed_nothing) course.unread.clear();
   }
-  ATREST_ASSIGN(const CourseRun* const twin, Through(course, trial));
-  return &twin->record;
+  ATREST_ASSIGN(const CourseRun* const control, Through(course, test));
+  return &control->record;
 }
 
-Result<const CourseRecord*> StoreRuns::Changed(const Trial& trial) {
-  ATREST_ASSIGN(const CourseRun* const changed, Through(trial.changed, trial));
-  return changed->has_changed_nothing ? Twin(trial) : &changed->record;
+Result<const CourseRecord*> StoreRuns::Changed(const ExhaustiveTest& test) {
+  ATREST_ASSIGN(const CourseRun* const changed, Through(test.changed, test));
+  return changed->has_changed_nothing ? Control(test) : &changed->record;
 }
 
-void StoreRuns::Charge(const Trial& trial, runner::Profile& time) const {
+void StoreRuns::Charge(const ExhaustiveTest& test, runner::Profile& time) const {
   const auto charge = [&](const Work& work) {
-    if (work.users.contains(&trial)) time.Add(work.time, work.users.size());
+    if (work.users.contains(&test)) time.Add(work.time, work.users.size());
   };
   std::ranges::for_each(originals_, charge);
   std::ranges::for_each(runs_, charge);
 }
 
-Result<const StoreRuns::CourseRun*> StoreRuns::Through(const Course& course, const Trial& trial) {
+Result<const StoreRuns::CourseRun*> StoreRuns::Through(const Course& course,
+                                                       const ExhaustiveTest& test) {
   auto run = std::ranges::find(runs_, course, &CourseRun::course);
   if (run == runs_.end()) {
     std::list<CourseRun> made(1);
     run = made.begin();
     run->course = course;
-    ATREST_TRY(Perform(*run, trial));
+    ATREST_TRY(Perform(*run, test));
     runs_.splice(runs_.end(), made);
   }
-  run->users.insert(&trial);
-  if (run->original != nullptr) run->original->users.insert(&trial);
+  run->users.insert(&test);
+  if (run->original != nullptr) run->original->users.insert(&test);
   return &*run;
 }
 
-Result<std::unique_ptr<driver::Driver>> StoreRuns::MakeServer(const Trial& trial) const {
+Result<std::unique_ptr<driver::Driver>> StoreRuns::MakeServer(const ExhaustiveTest& test) const {
   driver::DriverOptions options;
   options.seed = store_.bench.seed;
   options.patience = store_.patience;
   ATREST_ASSIGN(auto server, store_.bench.make_driver(options));
-  if (trial.head.cluster) ATREST_TRY(server->MakeNodes(*trial.head.cluster));
+  if (test.head.cluster) ATREST_TRY(server->MakeNodes(*test.head.cluster));
   return server;
 }
 
 // The server that has made an original goes on with the first course, which so needs no copy.
-Status StoreRuns::Perform(CourseRun& run, const Trial& trial) {
+Status StoreRuns::Perform(CourseRun& run, const ExhaustiveTest& test) {
   runner::Stopwatch stopwatch(run.time, store_.clock);
-  ATREST_ASSIGN(const auto server, MakeServer(trial));
+  ATREST_ASSIGN(const auto server, MakeServer(test));
   const auto known = std::ranges::find(originals_, run.course.before, &Original::encryption);
   if (!server->Info().observables().can_copy_store || (known != originals_.end() && !known->files))
-    return PerformWhole(run, trial, *server, stopwatch);
+    return PerformWhole(run, test, *server, stopwatch);
   stopwatch.Book(runner::Profile::kSetUp);
   if (known == originals_.end()) {
-    ATREST_ASSIGN(run.original, MakeOriginal(run.course, trial, *server));
+    ATREST_ASSIGN(run.original, MakeOriginal(run.course, test, *server));
     stopwatch.Skip();
   } else {
     run.original = &*known;
     ATREST_TRY(env::CopyFolder(*known->files, kCopiedStore, server->files(), server->directory()));
     stopwatch.Book(runner::Profile::kFiles);
   }
-  return Visit(run, trial, *server, stopwatch);
+  return Visit(run, test, *server, stopwatch);
 }
 
-Status StoreRuns::PerformWhole(CourseRun& run, const Trial& trial, driver::Driver& server,
+Status StoreRuns::PerformWhole(CourseRun& run, const ExhaustiveTest& test, driver::Driver& server,
                                runner::Stopwatch& stopwatch) {
-  StorePlan plan =
-      PlanStore(store_.histories, store_.words, run.course.before, trial.is_after_kill);
+  StorePlan plan = PlanStore(store_.histories, store_.words, run.course.before, test.is_after_kill);
   const size_t of_history = plan.histories.steps.size();
   plan.histories.Append(plan.visits.Through(run.course));
-  Performance& all = performances_.emplace_back(trial, std::move(plan.histories), of_history);
+  Performance& all = performances_.emplace_back(test, std::move(plan.histories), of_history);
   return CourseRecorder(store_, run.course, all, server, stopwatch)
       .RecordUntil(all.steps.size(), run.record);
 }
 
-Result<StoreRuns::Original*> StoreRuns::MakeOriginal(const Course& course, const Trial& trial,
+Result<StoreRuns::Original*> StoreRuns::MakeOriginal(const Course& course,
+                                                     const ExhaustiveTest& test,
                                                      driver::Driver& server) {
   Original& original = originals_.emplace_back();
   runner::Stopwatch stopwatch(original.time, store_.clock);
-  StorePlan plan = PlanStore(store_.histories, store_.words, course.before, trial.is_after_kill);
+  StorePlan plan = PlanStore(store_.histories, store_.words, course.before, test.is_after_kill);
   original.encryption = course.before;
   original.visits = std::move(plan.visits);
   const size_t count = plan.histories.steps.size();
-  Performance& histories = performances_.emplace_back(trial, std::move(plan.histories), count);
+  Performance& histories = performances_.emplace_back(test, std::move(plan.histories), count);
   ATREST_TRY(CourseRecorder(store_, course, histories, server, stopwatch)
                  .RecordUntil(count, original.record));
   auto files = std::make_unique<env::MemFileSystem>();
@@ -142,13 +143,13 @@ Result<StoreRuns::Original*> StoreRuns::MakeOriginal(const Course& course, const
   return &original;
 }
 
-Status StoreRuns::Visit(CourseRun& run, const Trial& trial, driver::Driver& server,
+Status StoreRuns::Visit(CourseRun& run, const ExhaustiveTest& test, driver::Driver& server,
                         runner::Stopwatch& stopwatch) {
   const Original& original = *run.original;
   run.record = original.record;
-  Performance& visits = performances_.emplace_back(trial, original.visits.Through(run.course), 0);
+  Performance& visits = performances_.emplace_back(test, original.visits.Through(run.course), 0);
   CourseRecorder recorder(store_, run.course, visits, server, stopwatch);
-  if (run.course != trial.twin && !run.course.unread.empty() && original.files) {
+  if (run.course != test.control && !run.course.unread.empty() && original.files) {
     const auto permissions = PermissionsIn(server);
     ATREST_TRY(recorder.RecordUntil(2 * run.course.unread.size(), run.record));
     const auto has_leaks = [](const RecordedStep& step) { return !step.leaks.empty(); };

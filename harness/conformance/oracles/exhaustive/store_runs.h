@@ -1,6 +1,6 @@
-// Takes one store of short histories through the courses that its trials ask for, each only once.
-// The histories are performed once for each encryption, and each course gets a copy of the files.
-// If they cannot be copied, each course performs the histories itself.
+// Takes one store of short histories through the courses that its exhaustive tests ask for, each
+// only once. The histories are performed once for each encryption, and each course gets a copy of
+// the files. If they cannot be copied, each course performs the histories itself.
 // Only one server runs at a time.
 // Ownership: what the StoreBench refers to is borrowed.
 // Errors: a Status is the harness's own failure.
@@ -22,19 +22,19 @@ class StoreRuns {
 
   // If the starts that nobody reads have changed no byte and leaked nothing, these two give the
   // same record, which lacks those starts. It lasts as long as this object.
-  // REQUIRES: all trials have one ending.
-  Result<const CourseRecord*> Twin(const Trial& trial);
-  Result<const CourseRecord*> Changed(const Trial& trial);
+  // REQUIRES: all exhaustive tests have one ending.
+  Result<const CourseRecord*> Control(const ExhaustiveTest& test);
+  Result<const CourseRecord*> Changed(const ExhaustiveTest& test);
 
   const StoreBench& store() const { return store_; }
 
-  // Adds the trial's share of the work so far.
-  void Charge(const Trial& trial, runner::Profile& time) const;
+  // Adds the exhaustive test's share of the work so far.
+  void Charge(const ExhaustiveTest& test, runner::Profile& time) const;
 
  private:
   struct Work {
     runner::Profile time;
-    std::set<const Trial*> users;
+    std::set<const ExhaustiveTest*> users;
   };
   struct Original : Work {
     scenario::Settings encryption;
@@ -49,13 +49,14 @@ class StoreRuns {
     bool has_changed_nothing = false;  // It has therefore ended before the starts that are read.
   };
 
-  Result<const CourseRun*> Through(const Course& course, const Trial& trial);
-  Result<std::unique_ptr<driver::Driver>> MakeServer(const Trial& trial) const;
-  Status Perform(CourseRun& run, const Trial& trial);
-  Status PerformWhole(CourseRun& run, const Trial& trial, driver::Driver& server,
+  Result<const CourseRun*> Through(const Course& course, const ExhaustiveTest& test);
+  Result<std::unique_ptr<driver::Driver>> MakeServer(const ExhaustiveTest& test) const;
+  Status Perform(CourseRun& run, const ExhaustiveTest& test);
+  Status PerformWhole(CourseRun& run, const ExhaustiveTest& test, driver::Driver& server,
                       runner::Stopwatch& stopwatch);
-  Result<Original*> MakeOriginal(const Course& course, const Trial& trial, driver::Driver& server);
-  Status Visit(CourseRun& run, const Trial& trial, driver::Driver& server,
+  Result<Original*> MakeOriginal(const Course& course, const ExhaustiveTest& test,
+                                 driver::Driver& server);
+  Status Visit(CourseRun& run, const ExhaustiveTest& test, driver::Driver& server,
                runner::Stopwatch& stopwatch);
 
   const StoreBench store_;

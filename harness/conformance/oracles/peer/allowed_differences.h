@@ -1,4 +1,4 @@
-// Tells in which steps a store with its own format may differ from another target, as the section
+// Tells in which steps a store with an opaque format may differ from another target, as the section
 // "What may differ" of docs/reference/own-formats.md says. There is one object for each case, and
 // it must be told of every start and publish that both targets have accepted.
 // Ownership: the scenario is borrowed.

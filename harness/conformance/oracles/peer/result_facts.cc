@@ -126,8 +126,8 @@ Facts ResultFacts::Of(const verdict::Observation& seen) const {
   }
   if (const auto* crashed = std::get_if<verdict::Crashed>(&outcome))
     return {{"outcome", "crashed", crashed->how}};
-  if (const auto* undecided = std::get_if<verdict::Undecided>(&outcome))
-    return {{"outcome", "undecided", undecided->why}};
+  if (const auto* inconclusive = std::get_if<verdict::Undecided>(&outcome))
+    return {{"outcome", "undecided", inconclusive->why}};
   if (const auto* late = std::get_if<verdict::TimedOut>(&outcome))
     return {{"outcome", "timed out", late->why}};
   if (const auto* violated = std::get_if<verdict::Violated>(&outcome))

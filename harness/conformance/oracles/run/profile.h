@@ -26,7 +26,7 @@ struct Profile {
   std::string Text() const;
 };
 
-// A line for each trial of short histories, with its phases. It is empty if there is no trial.
+// A line for each exhaustive test, with its phases. It is empty if there is no exhaustive test.
 std::string ProfileOfTrials(const std::vector<verdict::Verdict>& verdicts);
 
 // Books the time of its own life, that of one scenario, to PROFILE. It borrows both.

@@ -22,7 +22,7 @@ struct DeliveredCiphertext {
 std::vector<DeliveredCiphertext> CiphertextsIn(const verdict::Read& read,
                                                const std::map<std::string, std::string>& keys);
 
-// Nobody can open the envelope of an own format. These deliveries come from a server without its
+// Nobody can open the envelope of an opaque format. These deliveries come from a server without its
 // key, and are binary and not what was published.
 std::vector<DeliveredCiphertext> UndecryptedIn(const verdict::Read& read, const KeptState& state);
 

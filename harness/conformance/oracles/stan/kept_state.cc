@@ -219,7 +219,7 @@ void KeptState::Start(const scenario::Settings& settings, const verdict::Observa
   const bool has_opened = std::ranges::contains(accepted_, settings);
   latitude_.must_start = !latitude_.may_refuse_start && has_data && has_opened;
   if (started.ok && !has_opened) accepted_.push_back(settings);
-  // The model of the documentation knows what else a store with its own format may refuse.
+  // The model of the documentation knows what else a store with an opaque format may refuse.
   if (!started.ok && !may_refuse && has_data && observables_.knows_key_rules) {
     ReportLoss("no longer opens",
                (seen.node.empty() ? "the store" : "node " + seen.node) +

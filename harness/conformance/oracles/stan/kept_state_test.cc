@@ -229,7 +229,7 @@ TEST_P(KeptStateSnapshotTest, AnEarlierOrLaterSnapshotExplainsNothing) {
   EXPECT_EQ(AfterRestart({1, 2, 4}), "has lost its position");
 }
 
-INSTANTIATE_TEST_SUITE_P(KnownAndOwnFormat, KeptStateSnapshotTest, testing::Bool());
+INSTANTIATE_TEST_SUITE_P(KnownAndOpaqueFormat, KeptStateSnapshotTest, testing::Bool());
 
 }  // namespace
 }  // namespace atrest::judge

@@ -240,10 +240,10 @@ Verdict ExamineSaved(const SavedState& state, const StateJudgeOptions& options) 
   StateJudge judge(options, state.workload, {start.settings, state.workload.keys, state.candidates},
                    state.excused);
   const auto judged = judge.Judge(state.image, {state.moment}, state.held, state.held);
-  if (!judged.ok() || !judged.value().recovery.undecided.empty()) {
+  if (!judged.ok() || !judged.value().recovery.inconclusive.empty()) {
     verdict.kind = judged.ok() ? verdict::Kind::kUndecided : verdict::Kind::kHarnessError;
     verdict.primary.message =
-        judged.ok() ? judged.value().recovery.undecided : judged.status().message();
+        judged.ok() ? judged.value().recovery.inconclusive : judged.status().message();
     return verdict;
   }
   CrashExample example = state.example;

@@ -268,10 +268,10 @@ class Explorer {
     killed.model = CrashModel::kKill;
     const Owed& live = MomentOf(run, WindowsOf(runs_[run], killed).front()).owed;
     ATREST_ASSIGN(const StateVerdict judged, judges_[run].Judge(image, moments, live));
-    if (!judged.recovery.undecided.empty()) {
+    if (!judged.recovery.inconclusive.empty()) {
       result_.verdict.kind = verdict::Kind::kUndecided;
       result_.verdict.primary.message =
-          "a crash state could not be judged: " + judged.recovery.undecided;
+          "a crash state could not be judged: " + judged.recovery.inconclusive;
       return Status();
     }
     const Crash& shown = *crashes[judged.violations.empty() ? 0 : judged.violations[0].moment];

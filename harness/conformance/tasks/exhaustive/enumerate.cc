@@ -20,7 +20,7 @@ namespace {
 
 using Histories = std::vector<ShortHistory>;
 
-// In one trial, so many further stores may search for the histories that bring a server down.
+// In one test, so many further stores may search for the histories that bring a server down.
 constexpr size_t kSearchingStoresMax = 40;
 
 template <typename Outcome>
@@ -65,15 +65,15 @@ bool HasReadBack(const CourseRecord& record, size_t depth) {
   });
 }
 
-// Takes the stores of one trial, one after another.
-class TrialRun {
+// Takes the stores of one test, one after another.
+class ExhaustiveTestRun {
  public:
-  TrialRun(const Trial& trial, const shrink::Bench& bench, env::Clock& clock,
-           const Vocabulary& words, const EnumerationOptions& options)
-      : trial_(trial), bench_(bench), clock_(clock), words_(words), options_(options) {}
+  ExhaustiveTestRun(const ExhaustiveTest& test, const shrink::Bench& bench, env::Clock& clock,
+                    const Vocabulary& words, const EnumerationOptions& options)
+      : test_(test), bench_(bench), clock_(clock), words_(words), options_(options) {}
 
-  // The caller charges the work of `runs`, which other trials may share.
-  void Take(const Histories& histories, StoreRuns& runs, JudgedTwins& judged) {
+  // The caller charges the work of `runs`, which other tests may share.
+  void Take(const Histories& histories, StoreRuns& runs, JudgedControls& judged) {
     tally_.histories += histories.size();
     if (tally_.ending) return;
     Status status = Try(histories, runs, judged);
@@ -82,46 +82,47 @@ class TrialRun {
       waiting_.pop_back();
       // It takes one step at a time, so that a crash shows which history has caused it.
       StoreRuns own({bench_, clock_, words_, next, patience_});
-      JudgedTwins own_twins;
-      if (!next.empty()) status = Try(next, own, own_twins);
+      JudgedControls own_controls;
+      if (!next.empty()) status = Try(next, own, own_controls);
       Charge(own);
     }
     if (!status.ok()) tally_.End(verdict::Kind::kHarnessError, status.message());
   }
 
   void Charge(const StoreRuns& runs) {
-    runs.Charge(trial_, time_);
+    runs.Charge(test_, time_);
     runs.Charge(withdrawn_, time_);
   }
   const runner::Profile& time() const { return time_; }
-  const TrialTally& tally() const { return tally_; }
+  const ExhaustiveTestTally& tally() const { return tally_; }
 
  private:
-  Status Try(const Histories& histories, StoreRuns& runs, JudgedTwins& judged) {
-    ATREST_ASSIGN(const CourseRecord* const twin, runs.Twin(trial_));
-    if (lacks_change_) return TakeLeaksOfTwin(*twin, runs.store());
-    if (twin->is_broken) return Judge(trial_, histories, *twin, *twin, runs.store(), judged);
-    ATREST_ASSIGN(const CourseRecord* const changed, runs.Changed(trial_));
+  Status Try(const Histories& histories, StoreRuns& runs, JudgedControls& judged) {
+    ATREST_ASSIGN(const CourseRecord* const control, runs.Control(test_));
+    if (lacks_change_) return TakeLeaksOfControl(*control, runs.store());
+    if (control->is_broken)
+      return Judge(test_, histories, *control, *control, runs.store(), judged);
+    ATREST_ASSIGN(const CourseRecord* const changed, runs.Changed(test_));
     if (IsRefused(*changed))
       return TryAfterRefusal(histories, *EndOf<verdict::Started>(*changed), runs, judged);
     const auto* const lacking = EndOf<verdict::Unimplemented>(*changed);
     if (lacking == nullptr || changed->steps.back()->is_of_history)
-      return Judge(trial_, histories, *twin, *changed, runs.store(), judged);
+      return Judge(test_, histories, *control, *changed, runs.store(), judged);
     NoteLackOfChange(lacking->why);
-    return TakeLeaksOfTwin(*twin, runs.store());
+    return TakeLeaksOfControl(*control, runs.store());
   }
 
-  Status Judge(const Trial& trial, const Histories& histories, const CourseRecord& twin,
-               const CourseRecord& changed, const StoreBench& bench, JudgedTwins& judged) {
+  Status Judge(const ExhaustiveTest& test, const Histories& histories, const CourseRecord& control,
+               const CourseRecord& changed, const StoreBench& bench, JudgedControls& judged) {
     if (changed.is_broken && !HasFailed(changed)) {
       TakeLackOfAnswer(histories, changed, bench);
       return {};
     }
     runner::Stopwatch stopwatch(time_, clock_);
     ATREST_ASSIGN(const auto server, bench_.make_driver({}));
-    const Assessor assessor(trial, bench, twin, changed, options_.rules, *server);
-    StorePrinter printer(trial, bench);
-    const TrialTally::Store store{bench, twin, changed, printer};
+    const Assessor assessor(test, bench, control, changed, options_.rules, *server);
+    StorePrinter printer(test, bench);
+    const ExhaustiveTestTally::Store store{bench, control, changed, printer};
     if (changed.is_broken && histories.size() > 1) {
       TakeFailedStore(store, assessor, judged);
       Divide(histories, changed, bench);
@@ -132,34 +133,34 @@ class TrialRun {
     return {};
   }
 
-  // A server need not accept every store, so a twin that is only refused blames nobody.
-  static bool IsFinding(const TrialTally::Store& store, const Deviation& deviation) {
-    return !store.twin.is_broken || EndOf<verdict::Crashed>(store.twin) != nullptr ||
-           deviation.step != store.twin.steps.back();
+  // A server need not accept every store, so a control that is only refused blames nobody.
+  static bool IsFinding(const ExhaustiveTestTally::Store& store, const Deviation& deviation) {
+    return !store.control.is_broken || EndOf<verdict::Crashed>(store.control) != nullptr ||
+           deviation.step != store.control.steps.back();
   }
 
-  void TakeHistories(const TrialTally::Store& store, const Assessor& assessor,
-                     JudgedTwins& judged) {
+  void TakeHistories(const ExhaustiveTestTally::Store& store, const Assessor& assessor,
+                     JudgedControls& judged) {
     for (size_t index = 0; index < store.bench.histories.size(); ++index) {
       for (const Deviation& deviation : assessor.Assess(index, judged)) {
         if (IsFinding(store, deviation)) tally_.Add(store, index, deviation);
       }
     }
-    if (store.twin.is_broken) {
+    if (store.control.is_broken) {
       NoteUntried("\"" + Describe(store.bench.histories.front(), words_) +
-                  "\" fails without the change too, at " + TextOfEnd(store.twin));
+                  "\" fails without the change too, at " + TextOfEnd(store.control));
       return;
     }
     tally_.tried += store.bench.histories.size();
     CountEffects(store.bench, store.changed, tally_.effects);
-    tally_.has_control = tally_.has_control || store.twin.shows_payloads;
-    tally_.has_read_back = tally_.has_read_back || HasReadBack(store.twin, options_.depth) ||
+    tally_.has_control = tally_.has_control || store.control.shows_payloads;
+    tally_.has_read_back = tally_.has_read_back || HasReadBack(store.control, options_.depth) ||
                            HasReadBack(store.changed, options_.depth);
   }
 
   // Its parts may not fail, so all the harm that the store has shown is recorded first.
-  void TakeFailedStore(const TrialTally::Store& store, const Assessor& assessor,
-                       JudgedTwins& judged) {
+  void TakeFailedStore(const ExhaustiveTestTally::Store& store, const Assessor& assessor,
+                       JudgedControls& judged) {
     const RecordedStep* const last = store.changed.steps.back();
     const size_t owner = last->owner.history == StepOwner::kAll ? 0 : last->owner.history;
     for (size_t index = 0; index < store.bench.histories.size(); ++index) {
@@ -178,25 +179,27 @@ class TrialRun {
     if (tally_.why_untried.empty()) tally_.why_untried = why;
   }
 
-  // An own format may refuse the change altogether, but not after it has made it in another store.
+  // An opaque format may refuse the change altogether, but not after it has made it in another
+  // store.
   bool IsRefused(const CourseRecord& changed) const {
-    return trial_.may_be_refused && (tally_.tried == 0 || tally_.unmade_change) &&
+    return test_.may_be_refused && (tally_.tried == 0 || tally_.unmade_change) &&
            EndOf<verdict::Started>(changed) != nullptr && LaterStartsIn(changed).size() == 1;
   }
 
   // The refusal is repeated, and then the store must have all that it had.
   Status TryAfterRefusal(const Histories& histories, const verdict::Started& refusal,
-                         StoreRuns& runs, JudgedTwins& judged) {
+                         StoreRuns& runs, JudgedControls& judged) {
     verdict::Verdict& skipped = SkipChange(
         "the store refuses the change: " + refusal.refused_switch.value_or(refusal.refusal),
         verdict::Obstacle::kMissingFeature);
-    skipped.has_refused_conversion = !HasKey(trial_.changed.before);
-    if (HasKey(trial_.changed.before)) skipped.feature = scenario::kNeedsCipherSwitch;
-    ATREST_ASSIGN(const CourseRecord* const twin, runs.Twin(withdrawn_));
-    ATREST_ASSIGN(const CourseRecord* const changed,
-                  twin->is_broken ? Result<const CourseRecord*>(twin) : runs.Changed(withdrawn_));
-    if (twin->is_broken || !HasMadeChange(*changed))
-      return Judge(withdrawn_, histories, *twin, *changed, runs.store(), judged);
+    skipped.has_refused_conversion = !HasKey(test_.changed.before);
+    if (HasKey(test_.changed.before)) skipped.feature = scenario::kNeedsCipherSwitch;
+    ATREST_ASSIGN(const CourseRecord* const control, runs.Control(withdrawn_));
+    ATREST_ASSIGN(const CourseRecord* const changed, control->is_broken
+                                                         ? Result<const CourseRecord*>(control)
+                                                         : runs.Changed(withdrawn_));
+    if (control->is_broken || !HasMadeChange(*changed))
+      return Judge(withdrawn_, histories, *control, *changed, runs.store(), judged);
     // It need not open with the old settings any more.
     NoteUntried("the store refuses the change only sometimes");
     return {};
@@ -219,14 +222,14 @@ class TrialRun {
     if (lacks_rotation) skipped.feature = scenario::kNeedsKeyRotation;
   }
 
-  // No other trial may use the cipher of this twin.
-  Status TakeLeaksOfTwin(const CourseRecord& twin, const StoreBench& bench) {
+  // No other test may use the cipher of this control.
+  Status TakeLeaksOfControl(const CourseRecord& control, const StoreBench& bench) {
     ATREST_ASSIGN(const auto server, bench_.make_driver({}));
-    const Assessor assessor(trial_, bench, twin, twin, options_.rules, *server);
-    StorePrinter printer(trial_, bench);
+    const Assessor assessor(test_, bench, control, control, options_.rules, *server);
+    StorePrinter printer(test_, bench);
     for (size_t index = 0; index < bench.histories.size(); ++index) {
-      for (const Deviation& leak : assessor.LeaksOfTwin(index))
-        tally_.Add({bench, twin, twin, printer}, index, leak);
+      for (const Deviation& leak : assessor.LeaksOfControl(index))
+        tally_.Add({bench, control, control, printer}, index, leak);
     }
     tally_.tried += bench.histories.size();
     return {};
@@ -285,13 +288,13 @@ class TrialRun {
     waiting_.push_back(std::move(histories));
   }
 
-  const Trial& trial_;
-  const Trial withdrawn_ = WithChangeWithdrawn(trial_);
+  const ExhaustiveTest& test_;
+  const ExhaustiveTest withdrawn_ = WithChangeWithdrawn(test_);
   const shrink::Bench& bench_;
   env::Clock& clock_;
   const Vocabulary& words_;
   const EnumerationOptions& options_;
-  TrialTally tally_{trial_, options_.saves};
+  ExhaustiveTestTally tally_{test_, options_.saves};
   runner::Profile time_;
   std::vector<Histories> waiting_;  // The last is next.
   size_t searching_stores_ = 0;
@@ -300,12 +303,13 @@ class TrialRun {
 };
 
 void TryAllStores(const Vocabulary& words, size_t depth, const std::set<std::string>& only,
-                  const shrink::Bench& bench, env::Clock& clock, std::deque<TrialRun>& trials) {
+                  const shrink::Bench& bench, env::Clock& clock,
+                  std::deque<ExhaustiveTestRun>& tests) {
   const auto try_store = [&](const Histories& histories) {
     StoreRuns runs({bench, clock, words, histories, /*patience=*/1, /*is_side_by_side=*/true});
-    JudgedTwins judged;
-    for (TrialRun& trial : trials) trial.Take(histories, runs, judged);
-    for (TrialRun& trial : trials) trial.Charge(runs);
+    JudgedControls judged;
+    for (ExhaustiveTestRun& test : tests) test.Take(histories, runs, judged);
+    for (ExhaustiveTestRun& test : tests) test.Charge(runs);
   };
   std::map<std::string, Histories> stores;
   ForEachHistory(words, depth, [&](ShortHistory history) {
@@ -322,22 +326,22 @@ void TryAllStores(const Vocabulary& words, size_t depth, const std::set<std::str
 
 }  // namespace
 
-std::vector<verdict::Verdict> Enumerate(const std::vector<Trial>& trials,
+std::vector<verdict::Verdict> Enumerate(const std::vector<ExhaustiveTest>& tests,
                                         const shrink::Bench& bench, env::Clock& clock,
                                         const EnumerationOptions& options) {
-  const std::optional<scenario::Cluster>& cluster = trials.front().head.cluster;
+  const std::optional<scenario::Cluster>& cluster = tests.front().head.cluster;
   const size_t depth = cluster ? std::min<size_t>(options.depth, 1) : options.depth;
   auto probe = bench.make_driver({});
   const driver::TargetInfo target = probe.ok() ? probe.value()->Info() : driver::TargetInfo();
   if (probe.ok()) probe.value().reset();
-  const Vocabulary words = scenario::IsOfJetstream(trials.front().head)
+  const Vocabulary words = scenario::IsOfJetstream(tests.front().head)
                                ? StreamVocabulary(target, cluster ? cluster->nodes : 1)
                                : ChannelVocabulary(target, cluster.has_value());
-  std::deque<TrialRun> runs;
-  for (const Trial& trial : trials) runs.emplace_back(trial, bench, clock, words, options);
+  std::deque<ExhaustiveTestRun> runs;
+  for (const ExhaustiveTest& test : tests) runs.emplace_back(test, bench, clock, words, options);
   TryAllStores(words, depth, options.only, bench, clock, runs);
   std::vector<verdict::Verdict> verdicts;
-  for (const TrialRun& run : runs) {
+  for (const ExhaustiveTestRun& run : runs) {
     verdicts.push_back(run.tally().Conclude({.depth = depth, .seconds = run.time().Seconds()},
                                             /*is_whole=*/options.only.empty()));
     verdicts.back().self = target.is_reference;

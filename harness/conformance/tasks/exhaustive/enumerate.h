@@ -1,6 +1,6 @@
-// Executes every short history in some trials (docs/reference/short-histories.md). Memory does not
-// grow with the bound, because the histories are divided among stores as they are enumerated.
-// It only makes findings. The engine (decide/engine/parts.h) repeats and shrinks them.
+// Executes every short history in some exhaustive tests (docs/reference/short-histories.md). Memory
+// does not grow with the bound, because the histories are divided among stores as they are
+// enumerated. It only makes findings. The engine (decide/engine/parts.h) repeats and shrinks them.
 // Errors: those of the target and of the harness are in the verdicts.
 // Threads: one.
 #pragma once
@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/conformance/cases/exhaustive/trials.h"
+#include "harness/conformance/cases/exhaustive/exhaustive_tests.h"
 #include "harness/conformance/decide/generated/assessment.h"
 #include "harness/conformance/decide/shrink/reproduce.h"
 #include "harness/scenario/verdict/verdict.h"
@@ -23,14 +23,16 @@ inline constexpr size_t kDepthMax = 6;
 struct EnumerationOptions {
   size_t depth = kDefaultDepth;  // A cluster takes at most one step.
   JudgingRules rules = {};
-  bool saves = false;                  // Each finding can write its store as a scenario.
-  runner::Profile* profile = nullptr;  // If it is set, the time of the trials is added to it.
+  bool saves = false;  // Each finding can write its store as a scenario.
+  // If it is set, the time of the exhaustive tests is added to it.
+  runner::Profile* profile = nullptr;
   // If it has names, only these histories are executed, and a store that fails is not divided.
   std::set<std::string> only = {};
 };
 
-// Returns a verdict for each trial. REQUIRES: the trials can share their stores.
-std::vector<verdict::Verdict> Enumerate(const std::vector<Trial>& trials,
+// Returns a verdict for each exhaustive test. REQUIRES: the exhaustive tests can share their
+// stores.
+std::vector<verdict::Verdict> Enumerate(const std::vector<ExhaustiveTest>& tests,
                                         const shrink::Bench& bench, env::Clock& clock,
                                         const EnumerationOptions& options);
 

@@ -22,14 +22,14 @@ namespace {
 
 constexpr uint64_t kSavedFileMax = uint64_t{1} << 30;
 
-std::string TextOfStore(const Trial& trial, const CourseRecord& record,
+std::string TextOfStore(const ExhaustiveTest& test, const CourseRecord& record,
                         const Deviation& deviation) {
   // A correct server may accept a start that this one has refused, so each stop stays.
   std::vector<const RecordedStep*> steps = record.steps;
   std::erase_if(steps, [](const RecordedStep* it) {
     return it->seen.empty() && !scenario::Is<scenario::Stop>(it->step->action);
   });
-  scenario::Scenario saved = ScenarioOf(trial, deviation.harm->failed_case->is_of_control, steps);
+  scenario::Scenario saved = ScenarioOf(test, deviation.harm->failed_case->is_of_control, steps);
   if (deviation.expectation) {
     const auto index =
         static_cast<size_t>(std::ranges::find(steps, deviation.step) - steps.begin());
@@ -71,7 +71,7 @@ Status SaveCase(const verdict::FailedCase& failed, size_t attempts, const std::s
   return {};
 }
 
-// A repetition may have met harm that the whole trial has not.
+// A repetition may have met harm that the whole test has not.
 verdict::HistoryGroup& GroupOf(const verdict::Finding& finding, verdict::Enumeration& enumeration,
                                std::vector<bool>& is_taken) {
   std::vector<verdict::HistoryGroup>& groups = enumeration.groups;
@@ -99,7 +99,7 @@ std::function<std::string()> StorePrinter::For(const CourseRecord& record,
   const verdict::Finding& harm = *deviation.harm;
   auto& shared = texts_[harm.failed_case->is_of_control];
   auto text = deviation.expectation ? nullptr : shared;
-  if (!text) text = std::make_shared<const std::string>(TextOfStore(trial_, record, deviation));
+  if (!text) text = std::make_shared<const std::string>(TextOfStore(test_, record, deviation));
   if (!deviation.expectation) shared = text;
   // New harm must be absent from a stock server whose known defects also show in these histories.
   const bool accepts_defects =

@@ -32,15 +32,16 @@ size_t LengthOf(const ShortHistory& history, const Vocabulary& words) {
   return history.steps.size() + (words.kinds[history.kind].prelude.empty() ? 0 : kLengthOfPrelude);
 }
 
-std::string DisturbanceOf(const TrialTally::Store& store, size_t history) {
-  if (store.twin.is_disturbed || store.changed.is_disturbed) return "the server was disturbed";
+std::string DisturbanceOf(const ExhaustiveTestTally::Store& store, size_t history) {
+  if (store.control.is_disturbed || store.changed.is_disturbed) return "the server was disturbed";
   const auto is_timed = [&](size_t step) { return store.bench.words.steps[step].is_timed; };
   const bool has_timer = history != StepOwner::kAll &&
                          std::ranges::any_of(store.bench.histories[history].steps, is_timed);
   return has_timer ? "the history depends on elapsed time" : "";
 }
 
-// New harm comes first, so that it is the trial's own failure. That of the twin is not its subject.
+// New harm comes first, so that it is the test's own failure. That of the control is not its
+// subject.
 int RankOf(const std::optional<verdict::Finding>& harm) {
   if (!harm) return 5;
   if (harm->suite != verdict::Suite::kConformance) return 4;
@@ -49,16 +50,16 @@ int RankOf(const std::optional<verdict::Finding>& harm) {
 
 void AddPlace(const verdict::HistoryGroup& group, verdict::Finding& finding) {
   const verdict::FailedCase& failed = *finding.failed_case;
-  const std::string twin = failed.is_of_control ? verdict::kInTwin : "";
+  const std::string control = failed.is_of_control ? verdict::kInControl : "";
   if (failed.subject.empty()) {
-    finding.seen = verdict::SeenOf(finding) + " (" + twin + "in " + group.history + ")";
-    finding.message.insert(0, twin + verdict::kInWholeStore);
+    finding.seen = verdict::SeenOf(finding) + " (" + control + "in " + group.history + ")";
+    finding.message.insert(0, control + verdict::kInWholeStore);
     return;
   }
-  finding.seen = verdict::SeenOf(finding) + " (" + twin + "in " + CountedHistories(group.count) +
+  finding.seen = verdict::SeenOf(finding) + " (" + control + "in " + CountedHistories(group.count) +
                  (group.count == 1 ? ": \"" : ", of which the shortest is \"") + group.history +
                  "\")";
-  finding.message.insert(0, twin + "after \"" + group.history + "\": ");
+  finding.message.insert(0, control + "after \"" + group.history + "\": ");
 }
 
 }  // namespace
@@ -69,17 +70,17 @@ std::string TextOfEnd(const CourseRecord& record) {
   return std::string(scenario::KindOf(last.step->action).name) + ": " + facts.front().Shown();
 }
 
-void TrialTally::ReplaceLargerEnd(const std::string& end, const std::string& member) {
+void ExhaustiveTestTally::ReplaceLargerEnd(const std::string& end, const std::string& member) {
   std::erase_if(groups_, [&](const Group& larger) {
     return larger.end == end && std::ranges::contains(larger.failed.members, member);
   });
 }
 
-void TrialTally::Add(const Store& store, size_t history, const Deviation& deviation) {
+void ExhaustiveTestTally::Add(const Store& store, size_t history, const Deviation& deviation) {
   const StoreBench& bench = store.bench;
   const bool is_of_store = history == StepOwner::kAll;
-  const bool is_of_twin = deviation.harm && deviation.harm->failed_case->is_of_control;
-  const CourseRecord& record = is_of_twin ? store.twin : store.changed;
+  const bool is_of_control = deviation.harm && deviation.harm->failed_case->is_of_control;
+  const CourseRecord& record = is_of_control ? store.control : store.changed;
   const bool is_end = deviation.harm && record.is_broken && deviation.step == record.steps.back();
   const std::string end = is_end ? verdict::StableText(TextOfEnd(record)) : "";
   if (is_end) ReplaceLargerEnd(end, bench.histories.front().name);
@@ -116,12 +117,12 @@ void TrialTally::Add(const Store& store, size_t history, const Deviation& deviat
       std::make_shared<const verdict::FailedCase>(verdict::FailedCase{name});
 }
 
-void TrialTally::End(verdict::Kind kind, const std::string& why) {
+void ExhaustiveTestTally::End(verdict::Kind kind, const std::string& why) {
   ending.emplace().kind = kind;
   ending->primary.message = why;
 }
 
-verdict::Verdict TrialTally::Ending(bool is_whole) const {
+verdict::Verdict ExhaustiveTestTally::Ending(bool is_whole) const {
   verdict::Verdict verdict = ending.value_or(verdict::Verdict());
   if (ending) return verdict;
   if (tried < histories) {
@@ -142,19 +143,20 @@ verdict::Verdict TrialTally::Ending(bool is_whole) const {
   return verdict;
 }
 
-verdict::Verdict TrialTally::Conclude(verdict::Enumeration enumeration, bool is_whole) const {
+verdict::Verdict ExhaustiveTestTally::Conclude(verdict::Enumeration enumeration,
+                                               bool is_whole) const {
   verdict::Verdict verdict = Ending(is_whole);
-  verdict.scenario = trial_.head.id;
-  verdict.title = trial_.head.title;
-  verdict.requirements = trial_.head.requirements;
+  verdict.scenario = test_.head.id;
+  verdict.title = test_.head.title;
+  verdict.requirements = test_.head.requirements;
   verdict.survey = survey_;
   enumeration.histories = histories;
   enumeration.tried = tried;
   enumeration.effects = effects;
   enumeration.effects.why_left_out = why_unsupported;
-  if (has_read_back && !has_control && !HasKey(trial_.twin.before)) {
-    verdict.unchecked.emplace_back(HasKey(trial_.changed.before) ? verdict::kSearchIsBlind
-                                                                 : verdict::kCopiesAreHidden);
+  if (has_read_back && !has_control && !HasKey(test_.control.before)) {
+    verdict.unchecked.emplace_back(HasKey(test_.changed.before) ? verdict::kSearchIsBlind
+                                                                : verdict::kCopiesAreHidden);
   }
   for (const auto& [phase, seconds] : enumeration.seconds) verdict.seconds += seconds;
   std::vector<Group> groups = groups_;
@@ -171,7 +173,7 @@ verdict::Verdict TrialTally::Conclude(verdict::Enumeration enumeration, bool is_
     finding.failed_case = std::make_shared<const verdict::FailedCase>(std::move(group.failed));
     // A leak is about encryption even without the change, so it stays in its categories.
     finding.is_without_change = finding.failed_case->is_of_control &&
-                                scenario::IsOfJetstream(trial_.head) &&
+                                scenario::IsOfJetstream(test_.head) &&
                                 finding.oracle != verdict::Oracle::kDisk;
     AddPlace(shown, finding);
   }

@@ -1,4 +1,5 @@
-// Gathers the histories of one trial into one verdict, in which each kind of harm appears once.
+// Gathers the histories of one exhaustive test into one verdict, in which each kind of harm appears
+// once.
 // Threads: one.
 #pragma once
 
@@ -14,18 +15,18 @@
 
 namespace atrest::enumeration {
 
-class TrialTally {
+class ExhaustiveTestTally {
  public:
   // The store in which deviations were seen, with the record of each of its two courses.
   struct Store {
     const StoreBench& bench;
-    const CourseRecord& twin;
+    const CourseRecord& control;
     const CourseRecord& changed;
     StorePrinter& printer;
   };
 
   // With `saves`, each kind of harm can write its store as a scenario.
-  TrialTally(const Trial& trial, bool saves) : trial_(trial), saves_(saves) {}
+  ExhaustiveTestTally(const ExhaustiveTest& test, bool saves) : test_(test), saves_(saves) {}
 
   // `history` is an index, or StepOwner::kAll if the whole store has failed. That failure stays
   // until a part of the store ends in the same way.
@@ -33,16 +34,18 @@ class TrialTally {
   // No further history is tried.
   void End(verdict::Kind kind, const std::string& why);
 
-  // Unless `is_whole`, these are only some of the trial's histories, which may have no message.
+  // Unless `is_whole`, these are only some of the exhaustive test's histories, which may have no
+  // message.
   verdict::Verdict Conclude(verdict::Enumeration enumeration, bool is_whole) const;
 
   size_t histories = 0;
   size_t tried = 0;
   bool has_read_back = false;  // Two stores that keep nothing would agree in every history.
-  bool has_control = false;    // The search has found the payloads of a twin without a key.
+  bool has_control = false;    // The search has found the payloads of a control without a key.
   verdict::Effects effects = {};
-  std::optional<verdict::Verdict> ending = {};  // Why the trial has ended early.
-  // The trial is skipped like this if the target refuses or lacks the change, and nothing fails.
+  std::optional<verdict::Verdict> ending = {};  // Why the exhaustive test has ended early.
+  // The exhaustive test is skipped like this if the target refuses or lacks the change, and nothing
+  // fails.
   std::optional<verdict::Verdict> unmade_change = {};
   std::string why_untried = {};      // Of the first history that was not tried.
   std::string why_unsupported = {};  // Of the first that the target cannot perform.
@@ -62,7 +65,7 @@ class TrialTally {
   void ReplaceLargerEnd(const std::string& end, const std::string& member);
   verdict::Verdict Ending(bool is_whole) const;
 
-  const Trial& trial_;
+  const ExhaustiveTest& test_;
   const bool saves_;
   std::vector<Group> groups_;
   std::vector<verdict::Finding> survey_;  // For the comparison with a baseline.

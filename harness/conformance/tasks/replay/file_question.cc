@@ -17,7 +17,7 @@ bool IsCrashWorkload(const scenario::Scenario& scenario) {
          std::ranges::contains(scenario.steps, crash::kCrashFrom, &scenario::Step::label);
 }
 
-void LeaveUndecided(const std::string& why, verdict::Verdict& verdict) {
+void LeaveInconclusive(const std::string& why, verdict::Verdict& verdict) {
   verdict.kind = verdict::Kind::kUndecided;
   verdict.primary = {.message = why};
   verdict.findings.clear();

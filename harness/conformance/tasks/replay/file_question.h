@@ -13,6 +13,6 @@ namespace atrest::answer {
 bool IsCrashWorkload(const scenario::Scenario& scenario);
 
 // Withdraws all that the verdict says for or against the server.
-void LeaveUndecided(const std::string& why, verdict::Verdict& verdict);
+void LeaveInconclusive(const std::string& why, verdict::Verdict& verdict);
 
 }  // namespace atrest::answer

@@ -50,7 +50,7 @@ RunResults ResultsOfWholeRun(const KeptHead& head, verdict::RunSummary summary);
 std::string PrintResults(const RunResults& results);
 Result<RunResults> ReadResults(env::FileSystem& files, const std::string& path);
 
-// The results of the whole run. A piece without a verdict is undecided, as are those of a shard
+// The results of the whole run. A piece without a verdict is inconclusive, as are those of a shard
 // that is missing. It is an error if a shard is given twice or belongs to another run.
 // REQUIRES: there is at least one shard.
 Result<RunResults> JoinShards(std::vector<RunResults> shards);

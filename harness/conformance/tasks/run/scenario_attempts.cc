@@ -213,8 +213,8 @@ bool LacksCluster(const Scenario& scenario, const RunContext& context) {
   return scenario.cluster && context.lessons.FormsNoCluster();
 }
 
-// A verdict has only the first exposure of each kind, and an own format is not surveyed after its
-// first failure. A comparison needs the rest too, so the scenario is executed again to its end.
+// A verdict has only the first exposure of each kind, and an opaque format is not surveyed after
+// its first failure. A comparison needs the rest too, so the scenario is executed again to its end.
 void CompleteSurvey(const Scenario& written, const RunContext& context, int patience,
                     Verdict& verdict) {
   std::set<std::string> exposed;
@@ -292,7 +292,7 @@ policy::AttemptRules RulesFor(const Scenario& scenario, const RunContext& contex
   const bool seeks_race = options.seeks_race && options.seeks_race(scenario);
   policy::Mode mode = context.mode;
   mode.has_returned = [&context](const std::string& id) { return context.lessons.HasReturned(id); };
-  // A trial and a cluster cost too much to be repeated on the baseline without a reason.
+  // An exhaustive test and a cluster cost too much to be repeated on the baseline without a reason.
   const bool is_cheap = !suite::IsEnumeration(scenario.id) && !scenario.cluster;
   return {.mode = mode,
           .trusts_timeouts = context.lessons.has_blamed || LacksCluster(scenario, context) ||
@@ -328,11 +328,11 @@ void TryControl(const Scenario& scenario, const RunContext& own, Verdict& verdic
 }
 
 // `seconds` grows by the time of each execution.
-engine::Parts PartsOf(const Scenario& trial, const RunContext& context, double& seconds) {
+engine::Parts PartsOf(const Scenario& test, const RunContext& context, double& seconds) {
   const RunOptions& options = context.options;
   const auto execute = [&](const engine::Members& members, Retry reason) {
     const RunOptions& side = reason == Retry::kOnBaseline ? *options.baseline : options;
-    Verdict verdict = side.examine_part(trial, members);
+    Verdict verdict = side.examine_part(test, members);
     seconds += verdict.seconds;
     return verdict;
   };
@@ -378,7 +378,7 @@ Verdict RunScenario(const Scenario& scenario, const RunContext& context) {
     return reason == Retry::kAlone ? RepeatUnsaved(scenario, context, patience)
                                    : MakeAttempt(scenario, context, patience);
   };
-  // Trials are performed together, so each says how much of that time was its own.
+  // Exhaustive tests are performed together, so each says how much of that time was its own.
   double own_seconds = 0;
   const auto make_timed = [&](Retry reason) {
     Attempt attempt = make(reason);
@@ -390,10 +390,10 @@ Verdict RunScenario(const Scenario& scenario, const RunContext& context) {
     return RulesFor(scenario, context);
   };
   const engine::Plan plan{make_timed, rules, context.options.baseline != nullptr};
-  const bool is_trial = context.options.examine_part && suite::IsEnumeration(scenario.id);
+  const bool is_exhaustive = context.options.examine_part && suite::IsEnumeration(scenario.id);
   Verdict verdict =
-      is_trial ? engine::SettleInParts(plan, PartsOf(scenario, context, own_seconds)).value()
-               : engine::Settle(plan).value().front();
+      is_exhaustive ? engine::SettleInParts(plan, PartsOf(scenario, context, own_seconds)).value()
+                    : engine::Settle(plan).value().front();
   if (verdict.kind == verdict::Kind::kTimeout && patience != context.patience)
     context.lessons.has_blamed = true;
   if (on_baseline && !verdict.fixes.empty()) NameFixes(*on_baseline, context, verdict);
@@ -404,7 +404,7 @@ Verdict RunScenario(const Scenario& scenario, const RunContext& context) {
       context.lessons.NoteReturn(failure.finding().defect);
   }
   TryControl(scenario, context, verdict);
-  verdict.seconds = is_trial ? own_seconds : SecondsOf(context.clock.NowNs() - began);
+  verdict.seconds = is_exhaustive ? own_seconds : SecondsOf(context.clock.NowNs() - began);
   return verdict;
 }
 

@@ -1,7 +1,7 @@
 // Runs the store tools on the store of a trial, runs real servers on copies of that store and on
 // what the tools wrote, and compares the two (properties.h).
 // Errors: a Status if no server could be read on the store itself. If that happens later, only the
-// command concerned stays undecided.
+// command concerned stays inconclusive.
 // Threads: one.
 #pragma once
 

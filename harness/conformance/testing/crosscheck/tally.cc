@@ -32,7 +32,7 @@ using Counts = std::map<std::string, uint64_t>;
 using CountTable = std::map<std::string, Counts>;
 
 constexpr uint64_t kFalseAlarmPercentMax = 1;
-constexpr uint64_t kUndecidedPercentMax = 10;
+constexpr uint64_t kInconclusivePercentMax = 10;
 constexpr uint64_t kFewSkipped = 20;  // A single unlucky store can account for as many.
 constexpr char kTotalRow[] = "total";
 
@@ -155,7 +155,7 @@ std::vector<std::string> FailuresOf(const std::vector<TrialResult>& results) {
                        " was skipped, and that of only " + std::to_string(uses["compared"]) +
                        " compared");
   }
-  if (results.empty() || 100 * total["undecided"] > kUndecidedPercentMax * results.size()) {
+  if (results.empty() || 100 * total["undecided"] > kInconclusivePercentMax * results.size()) {
     failures.push_back("no complete result for " + std::to_string(total["undecided"]) + " of " +
                        Counted(results.size(), "trial"));
   }

@@ -1,7 +1,7 @@
 // Keeps a scenario about a cipher switch from passing on a store that has not switched. In a format
 // that atrest cannot parse, only the target can say which cipher it uses: an adapter in its
 // responses, and a program in its log. An adapter may also name ciphers of its own
-// (drivers/server/own_format.h).
+// (drivers/server/opaque_format.h).
 // Errors: none. Threads: none shared.
 #pragma once
 

@@ -41,7 +41,7 @@ Result<ExperimentResult> RunExperiments(const ExperimentSetup& setup);
 
 // The first finding against a requirement that the scenario cites fails it, and the others are
 // additional findings. Without such a failure, an inconclusive result turns a pass into a skip.
-// An unanswered one leaves the scenario undecided.
+// An unanswered one leaves the scenario inconclusive.
 // A saved run keeps the result, because it cannot start the target again.
 void ApplyExperiments(const ExperimentResult& result, verdict::Verdict& verdict);
 

@@ -1,4 +1,4 @@
-// Finds a plaintext copy that a store with its own format has left behind when it was encrypted.
+// Finds a plaintext copy that a store with an opaque format has left behind when it was encrypted.
 //
 // A store need not convert its old messages, so finding one in plaintext proves nothing. The check
 // therefore spoils that plaintext in a copy of the store, and starts a new target on the copy. If

@@ -162,7 +162,7 @@ class KeystreamExperiment {
     if (random.grown_bytes < random.payload_bytes * 3 / 4)
       return Status(Code::kUnsupported, "the files in its directory do not grow by the payloads");
     const bool compresses = runs.grown_bytes + random.payload_bytes / 2 <= random.grown_bytes;
-    if (compresses) ATREST_TRY(FindPayloadsInTwin(setup));
+    if (compresses) ATREST_TRY(FindPayloadsInControl(setup));
     // A kill adds the start of a process, which need not fit into a second.
     const auto kills = [](const auto& step) { return scenario::Is<scenario::Kill>(step.action); };
     is_too_slow_ = !(compresses ? random : runs).has_shared_second() &&
@@ -193,12 +193,12 @@ class KeystreamExperiment {
     return run;
   }
 
-  static Status FindPayloadsInTwin(const ExperimentSetup& setup) {
-    const Result<MaskedRun> twin = RecordMaskedRun(setup, Filling::kRandom, /*has_key=*/false);
-    if (!twin.ok() && twin.status().code() != Code::kUnsupported) return twin.status();
+  static Status FindPayloadsInControl(const ExperimentSetup& setup) {
+    const Result<MaskedRun> control = RecordMaskedRun(setup, Filling::kRandom, /*has_key=*/false);
+    if (!control.ok() && control.status().code() != Code::kUnsupported) return control.status();
     disktruth::MaskSearch search = SearchesFor(Filling::kRandom).front();
-    for (size_t i = 0; twin.ok() && i < twin.value().parts.size(); ++i) {
-      (void)search.Search(AsBytes(twin.value().parts[i].bytes));
+    for (size_t i = 0; control.ok() && i < control.value().parts.size(); ++i) {
+      (void)search.Search(AsBytes(control.value().parts[i].bytes));
       if (search.has_seen_plaintext()) return {};
     }
     return {Code::kUnsupported,

@@ -17,7 +17,7 @@
 
 namespace atrest::runner {
 
-// It applies to a target with its own format. A scenario from
+// It applies to a target with an opaque format. A scenario from
 // outside the suite keeps the texts that its author has chosen.
 bool NeedsScrambling(const scenario::Scenario& scenario, const driver::TargetInfo& target,
                      const suite::Suite& suite);

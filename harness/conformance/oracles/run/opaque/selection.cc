@@ -29,9 +29,9 @@ bool IsAboutForeignCipher(const scenario::Scenario& scenario, const driver::Targ
 }
 
 // A cluster is dear, so a node returns from the log in the same variant that has the kills.
-std::vector<scenario::Scenario> VariantsForRow(const scenario::Scenario& original,
-                                               std::set<suite::Variant> kinds,
-                                               const suite::VariantTarget& target) {
+std::vector<scenario::Scenario> VariantsForCategory(const scenario::Scenario& original,
+                                                    std::set<suite::Variant> kinds,
+                                                    const suite::VariantTarget& target) {
   const bool has_cluster = kinds.erase(suite::Variant::kCluster) > 0;
   std::vector<scenario::Scenario> variants = suite::VariantsOf(original, kinds, target);
   if (!has_cluster) return variants;
@@ -96,7 +96,7 @@ std::vector<scenario::Scenario> WithVariants(const std::vector<scenario::Scenari
   std::vector<scenario::Scenario> all;
   for (const scenario::Scenario& each : scenarios) {
     all.push_back(each);
-    const suite::RowNeed* need =
+    const suite::CategoryNeed* need =
         needs_experiments ? suite::NeedServedBy(each.id, rules, target.ciphers.size()) : nullptr;
     if ((need == nullptr && patterns.empty()) ||
         !scenario::IsForKindOfServer(each, target.capabilities) ||
@@ -105,7 +105,7 @@ std::vector<scenario::Scenario> WithVariants(const std::vector<scenario::Scenari
       continue;
     const suite::VariantTarget traits{target.capabilities, target.ciphers};
     std::vector<scenario::Scenario> variants;
-    if (need != nullptr) variants = VariantsForRow(each, need->variants, traits);
+    if (need != nullptr) variants = VariantsForCategory(each, need->variants, traits);
     AddRequestedVariants(each, patterns, traits, variants);
     std::ranges::move(variants, std::back_inserter(all));
   }

@@ -105,7 +105,7 @@ Status RefusalCheck::After(size_t index, const scenario::Step& step,
                            const std::vector<verdict::Observation>& seen, driver::Driver& driver) {
   if (!performed_) return {};
   if (writes_ && index < swept_start_) NoteWriteStarts(seen.front(), driver, *writes_);
-  performed_->steps[index] = step;  // A target with its own format may have got another.
+  performed_->steps[index] = step;  // A target with an opaque format may have got another.
   const bool is_done = std::ranges::any_of(seen, IsStartedOrDone);
   steps_done_ = index + 1;
   if (PutsFilesBack(step.action)) intact_.reset();

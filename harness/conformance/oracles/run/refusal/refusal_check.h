@@ -2,7 +2,7 @@
 // scenario for damage, and then repeats each encounter with it on a second instance of the target.
 // Ownership: the scenario is borrowed.
 // Errors: what cannot be checked is reported as such, and only if the scenario cites the rule.
-// A target that gives no answer leaves any scenario undecided.
+// A target that gives no answer leaves any scenario inconclusive.
 // Threads: none shared.
 #pragma once
 

@@ -13,7 +13,7 @@ namespace atrest::runner {
 namespace {
 
 StoreKind StoreKindOf(const ExperimentSetup& setup) {
-  if (!setup.finished.Info().observables().knows_layout) return StoreKind::kOwnFormat;
+  if (!setup.finished.Info().observables().knows_layout) return StoreKind::kOpaque;
   return scenario::IsOfJetstream(setup.scenario) ? StoreKind::kJetstream : StoreKind::kStan;
 }
 

@@ -96,7 +96,7 @@ bool DamageUndo::IsTaken(const std::string& path) const {
 bool DamageUndo::IsIndex(const std::string& path) const {
   const bool is_of_messages =
       path.find(kind_ == StoreKind::kStan ? "/msgs." : "/msgs/") != path.npos;
-  return kind_ != StoreKind::kOwnFormat && is_of_messages &&
+  return kind_ != StoreKind::kOpaque && is_of_messages &&
          (path.ends_with(".idx") || path.ends_with(".db") || path.ends_with(".fss"));
 }
 
@@ -145,7 +145,7 @@ std::vector<StoreImage> DamageUndo::Repairs() const {
     if (undone_.files.contains(path)) earliest.files[path] = undone_.ContentsOf(path);
   }
   // In an unknown format, any file that the server has rewritten may be an index.
-  const bool is_known = kind_ != StoreKind::kOwnFormat;
+  const bool is_known = kind_ != StoreKind::kOpaque;
   StoreImage without_indexes = is_known ? undone_ : earliest;
   std::erase_if(without_indexes.files, [&](const auto& file) {
     const std::string& path = file.first;
@@ -259,7 +259,7 @@ std::string DamageUndo::DescribeDestruction() const {
   };
   add("removed ", removed);
   add("truncated ", truncated);
-  if (parts.empty() || kind_ == StoreKind::kOwnFormat) add("rewritten ", rewritten);
+  if (parts.empty() || kind_ == StoreKind::kOpaque) add("rewritten ", rewritten);
   return Join(parts, " and ");
 }
 

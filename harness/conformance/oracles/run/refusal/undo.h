@@ -12,7 +12,7 @@
 
 namespace atrest::runner {
 
-enum class StoreKind { kOwnFormat, kStan, kJetstream };
+enum class StoreKind { kOpaque, kStan, kJetstream };
 
 // The messages that a server may give up because the damage itself has hit them.
 struct DamageAllowance {

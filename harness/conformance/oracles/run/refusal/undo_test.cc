@@ -65,7 +65,7 @@ TEST_F(DamageUndoTest, AdditionsAndANewIndexDestroyNothing) {
   left_.files[kIndex] = "rebuilt";
   left_.files["lock"] = "new";
   EXPECT_FALSE(Undo().MayHaveDestroyed());
-  EXPECT_TRUE(Undo(StoreKind::kOwnFormat).MayHaveDestroyed());
+  EXPECT_TRUE(Undo(StoreKind::kOpaque).MayHaveDestroyed());
 }
 
 TEST_F(DamageUndoTest, AFileThatWasMovedAsideIsNotDestroyed) {
@@ -116,7 +116,7 @@ TEST_F(DamageUndoTest, WhatARecoveryHasAppendedMayStayInAnUnknownFormat) {
   Harm(kBlock, Damage::kFlip);
   left_.files[kBlock] += "from the log";
   left_.files.erase(kIndex);
-  EXPECT_EQ(Undo(StoreKind::kOwnFormat).Repairs().back().files[kBlock],
+  EXPECT_EQ(Undo(StoreKind::kOpaque).Repairs().back().files[kBlock],
             intact_.files.at(kBlock) + "from the log");
 }
 
@@ -152,12 +152,12 @@ TEST_F(DamageUndoTest, ASweepSkipsPaddingAndMostFilesOfOneKind) {
   EXPECT_TRUE(WithSweptFile(image, sweep.front()).ContentsOf("1.log").starts_with("abbd"));
 }
 
-TEST_F(DamageUndoTest, NamesTheRewrittenFilesOfAnOwnFormatAndNoLockFile) {
+TEST_F(DamageUndoTest, NamesTheRewrittenFilesOfAnOpaqueFormatAndNoLockFile) {
   const StoreImage intact{{{"1.msg", "the first message"}, {"2.msg", "the second"}, {"lock", "7"}}};
   StoreImage damaged = intact;
   damaged.files["1.msg"][4] = 'F';
   const StoreImage left{{{"1.msg", damaged.files["1.msg"]}, {"2.msg", "something else"}}};
-  const DamageUndo undo(intact, damaged, left, StoreKind::kOwnFormat);
+  const DamageUndo undo(intact, damaged, left, StoreKind::kOpaque);
   EXPECT_EQ(undo.DescribeDestruction(), "rewritten 1 file (2.msg)");
   EXPECT_EQ(undo.DescribeChangedByte(), " (byte 4)");
 }

@@ -1,4 +1,4 @@
-// Selects scenarios by the names of the scorecard's rows, such as "wrong-key".
+// Selects scenarios by the names of the scorecard's categories, such as "wrong-key".
 // Errors: those of listing the suite.
 // Threads: none shared.
 #pragma once
@@ -19,10 +19,10 @@ namespace atrest::suite {
 // By the ids of the scenarios.
 using ScenarioRows = std::map<std::string, size_t>;
 
-// The row of each scenario of the suite, including the slow ones. No scenario is loaded.
-Result<ScenarioRows> RowsOfScenarios(const Suite& suite, const ScorecardRules& rules);
+// The category of each scenario of the suite, including the slow ones. No scenario is loaded.
+Result<ScenarioRows> CategoriesOfScenarios(const Suite& suite, const ScorecardRules& rules);
 
-std::vector<std::string> RowNames(const ScorecardRules& rules);
+std::vector<std::string> CategoryNames(const ScorecardRules& rules);
 std::optional<size_t> RowCalled(const std::string& name, const ScorecardRules& rules);
 
 struct RowSelection {
@@ -31,8 +31,8 @@ struct RowSelection {
   bool has_only_rows = false;
 };
 
-// Replaces the name of each row by those ids in `available` that count in it or are its evidence.
-// A word that also selects scenarios as a pattern stays a pattern.
+// Replaces the name of each category by those ids in `available` that count in it or are its
+// evidence. A word that also selects scenarios as a pattern stays a pattern.
 RowSelection SelectRows(const std::vector<std::string>& words, const ScorecardRules& rules,
                         const ScenarioRows& available);
 

@@ -9,9 +9,10 @@
 
 namespace atrest::driver {
 
-// A store with its own format may offer only one cipher. If it refuses a start that names a cipher,
-// the drivers of the result try that cipher on an empty store. If it is refused there too, although
-// a start without it succeeds, the outcome is Unimplemented. Other targets are not wrapped.
+// A store with an opaque format may offer only one cipher. If it refuses a start that names a
+// cipher, the drivers of the result try that cipher on an empty store. If it is refused there too,
+// although a start without it succeeds, the outcome is Unimplemented. Other targets are not
+// wrapped.
 //
 // An adapter that names its ciphers needs no such trial. The drivers translate the names of
 // scenario/own_cipher.h for it. If it refuses a start that changes its cipher, they start it with

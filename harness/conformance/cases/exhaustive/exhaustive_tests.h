@@ -1,5 +1,5 @@
-// The changes of encryption that every short history meets. A trial is one of them after a stop or
-// after a kill, and a run treats it as one scenario.
+// The changes of encryption that every short history meets. An exhaustive test is one of them after
+// a stop or after a kill, and a run treats it as one scenario.
 // Threads: values and pure functions.
 #pragma once
 
@@ -22,23 +22,24 @@ struct Course {
   bool operator==(const Course&) const = default;
 };
 
-struct Trial {
-  // It has all but the steps of each history. Trials that can share a store have equal steps.
+struct ExhaustiveTest {
+  // It has all but the steps of each history. Exhaustive tests that can share a store have equal
+  // steps.
   scenario::Scenario head;
-  std::string twin_requirement = {};  // It says what a plain restart must keep.
+  std::string control_requirement = {};  // It says what a plain restart must keep.
   bool is_after_kill = false;
-  bool may_be_refused = false;  // An own format need not convert a store.
-  Course twin = {};
+  bool may_be_refused = false;  // An opaque format need not convert a store.
+  Course control = {};
   Course changed = {};
 };
 
 // Those that the target can perform.
-std::vector<Trial> TrialsFor(const driver::TargetInfo& target);
+std::vector<ExhaustiveTest> ExhaustiveTestsFor(const driver::TargetInfo& target);
 // Those of all targets.
 std::vector<std::string> TrialIds();
 
 // No client sees the start with the change, and the later starts have the old settings.
-Trial WithChangeWithdrawn(Trial trial);
+ExhaustiveTest WithChangeWithdrawn(ExhaustiveTest test);
 
 bool HasKey(const scenario::Settings& settings);
 

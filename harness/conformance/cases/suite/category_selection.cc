@@ -1,4 +1,4 @@
-#include "harness/conformance/cases/suite/row_selection.h"
+#include "harness/conformance/cases/suite/category_selection.h"
 
 #include <algorithm>
 
@@ -6,7 +6,7 @@
 
 namespace atrest::suite {
 
-Result<ScenarioRows> RowsOfScenarios(const Suite& suite, const ScorecardRules& rules) {
+Result<ScenarioRows> CategoriesOfScenarios(const Suite& suite, const ScorecardRules& rules) {
   ATREST_ASSIGN(const auto ids, suite.Ids());
   ScenarioRows rows;
   for (const std::string& id : ids)
@@ -14,10 +14,10 @@ Result<ScenarioRows> RowsOfScenarios(const Suite& suite, const ScorecardRules& r
   return rows;
 }
 
-std::vector<std::string> RowNames(const ScorecardRules& rules) {
+std::vector<std::string> CategoryNames(const ScorecardRules& rules) {
   std::vector<std::string> names;
   names.reserve(rules.rows.size());
-  for (const ScorecardRow& row : rules.rows) names.push_back(row.name);
+  for (const ScorecardRow& category : rules.rows) names.push_back(category.name);
   return names;
 }
 
@@ -30,18 +30,19 @@ RowSelection SelectRows(const std::vector<std::string>& words, const ScorecardRu
                         const ScenarioRows& available) {
   RowSelection selection{{}, {}, !words.empty()};
   for (const std::string& word : words) {
-    const auto row = RowCalled(word, rules);
+    const auto category = RowCalled(word, rules);
     const auto matches = [&](const auto& each) { return MatchesPattern(word, each.first); };
     const size_t before = selection.patterns.size();
-    if (row && std::ranges::none_of(available, matches)) {
-      selection.rows.insert(*row);
+    if (category && std::ranges::none_of(available, matches)) {
+      selection.rows.insert(*category);
       for (const auto& each : available) {
-        const auto is_served = [&](const RowNeed& need) { return need.Names(each.first); };
-        if (each.second == *row || std::ranges::any_of(rules.rows[*row].needs, is_served))
+        const auto is_served = [&](const CategoryNeed& need) { return need.Names(each.first); };
+        if (each.second == *category || std::ranges::any_of(rules.rows[*category].needs, is_served))
           selection.patterns.push_back(each.first);
       }
     }
-    // The name of an empty row matches nothing, whereas no pattern at all would select everything.
+    // The name of an empty category matches nothing, whereas no pattern at all would select
+    // everything.
     if (selection.patterns.size() > before) continue;
     selection.patterns.push_back(word);
     selection.has_only_rows = false;

@@ -1,4 +1,4 @@
-// The properties that test a row of the scorecard, for `fuzz` and `compare`.
+// The properties that test a category of the scorecard, for `fuzz` and `compare`.
 // Threads: pure functions.
 #pragma once
 
@@ -10,7 +10,7 @@
 
 namespace atrest::cli {
 
-// Replaces the name of each row among `words` by the ids of its properties. If no word matches
+// Replaces the name of each category among `words` by the ids of its properties. If no word matches
 // anything, it suggests the nearest and has no result. If only some do, it throws CommandError.
 std::optional<std::vector<std::string>> PropertyPatternsOf(const std::vector<std::string>& words,
                                                            const suite::Suite& suite);

@@ -1,4 +1,4 @@
-#include "harness/conformance/decide/policy/row_needs.h"
+#include "harness/conformance/decide/policy/category_needs.h"
 
 #include <algorithm>
 #include <utility>
@@ -76,7 +76,7 @@ std::optional<EvidenceGap> GapOfAny(const std::vector<std::string>& patterns,
 }
 
 // JetStream's own needs show that a node catches up, whatever the format.
-bool LacksSighting(const suite::RowNeed& need, const verdict::RunSummary& summary) {
+bool LacksSighting(const suite::CategoryNeed& need, const verdict::RunSummary& summary) {
   const auto has_it = [&](const verdict::Verdict& verdict) {
     return verdict::IsPass(verdict) && verdict.sightings.contains(need.sighting);
   };
@@ -85,13 +85,13 @@ bool LacksSighting(const suite::RowNeed& need, const verdict::RunSummary& summar
   return !need.sighting.empty() && applies && std::ranges::none_of(summary.verdicts, has_it);
 }
 
-// A run that has left out a part of the row says so already.
-void AddMissingSightings(const suite::ScorecardRow& row, const verdict::RunSummary& summary,
-                         RowSupport& support) {
+// A run that has left out a part of the category says so already.
+void AddMissingSightings(const suite::ScorecardRow& category, const verdict::RunSummary& summary,
+                         CategorySupport& support) {
   const bool is_partial = summary.evidence == verdict::Evidence::kOwnFormat &&
                           std::ranges::contains(support.gaps, GapCause::kNotRun, &EvidenceGap::why);
   if (!support.has_some || is_partial) return;
-  for (const suite::RowNeed& need : row.needs) {
+  for (const suite::CategoryNeed& need : category.needs) {
     if (!LacksSighting(need, summary)) continue;
     support.gaps.push_back(
         {GapCause::kNotObservable, "There is no evidence that " + need.what + ". " + need.advice});
@@ -100,7 +100,7 @@ void AddMissingSightings(const suite::ScorecardRow& row, const verdict::RunSumma
 
 }  // namespace
 
-std::optional<EvidenceGap> GapIn(const suite::RowNeed& need,
+std::optional<EvidenceGap> GapIn(const suite::CategoryNeed& need,
                                  const std::vector<verdict::Verdict>& verdicts) {
   const auto first = need.scenarios.empty() ? verdicts.end()
                                             : std::ranges::find(verdicts, need.scenarios.front(),
@@ -120,17 +120,18 @@ std::optional<EvidenceGap> GapIn(const suite::RowNeed& need,
   return gap;
 }
 
-RowSupport SupportOf(size_t row, const suite::ScorecardRules& rules,
-                     const verdict::RunSummary& summary) {
-  RowSupport support;
-  for (const suite::RowNeed& need : rules.rows[row].needs) {
+CategorySupport SupportOf(size_t category, const suite::ScorecardRules& rules,
+                          const verdict::RunSummary& summary) {
+  CategorySupport support;
+  for (const suite::CategoryNeed& need : rules.rows[category].needs) {
     if (need.target != summary.evidence || !need.sighting.empty()) continue;
     const auto gap = GapIn(need, summary.verdicts);
     if (gap) support.gaps.push_back(*gap);
     support.has_some = support.has_some || !gap || gap->has_some;
   }
-  if (support.gaps.empty() && !support.has_some) return UndeclaredSupportOf(row, rules, summary);
-  AddMissingSightings(rules.rows[row], summary, support);
+  if (support.gaps.empty() && !support.has_some)
+    return UndeclaredSupportOf(category, rules, summary);
+  AddMissingSightings(rules.rows[category], summary, support);
   std::ranges::stable_sort(support.gaps, {}, &EvidenceGap::why);
   // The disk oracle checks a known format in every scenario, so there a sample holds so far.
   const bool is_sample = summary.evidence != verdict::Evidence::kOwnFormat && support.has_some &&

@@ -1,4 +1,4 @@
-#include "harness/conformance/decide/policy/rows.h"
+#include "harness/conformance/decide/policy/categories.h"
 
 #include <algorithm>
 #include <map>
@@ -9,10 +9,10 @@
 #include "harness/base/text.h"
 #include "harness/conformance/cases/suite/glob.h"
 #include "harness/conformance/cases/suite/variants.h"
+#include "harness/conformance/decide/policy/category_needs.h"
 #include "harness/conformance/decide/policy/failure.h"
 #include "harness/conformance/decide/policy/known_failures.h"
 #include "harness/conformance/decide/policy/listed_failures.h"
-#include "harness/conformance/decide/policy/row_needs.h"
 #include "harness/scenario/needs.h"
 #include "harness/scenario/verdict/crash.h"
 #include "harness/scenario/verdict/known_race.h"
@@ -30,7 +30,7 @@ bool HasPassed(const Verdict& verdict) {
   return verdict::IsPass(verdict) && !verdict::PassedDespiteRace(verdict);
 }
 
-// The target only behaves unlike NATS Streaming 0.25.6, which contradicts the claim of no row.
+// The target only behaves unlike NATS Streaming 0.25.6, which contradicts the claim of no category.
 bool IsHarmlessDifference(const Failure& failure) {
   const verdict::Finding& finding = failure.finding();
   if (finding.is_harmless && failure.is_new()) return true;
@@ -54,8 +54,8 @@ size_t& CounterFor(const Verdict& verdict, const Mode& mode, ScenarioCounts& cou
   return verdict.kind == Kind::kDisputed ? counts.disputed : counts.undecided;
 }
 
-// The id of the row whose feature the target lacks, if a skipped scenario shows that; else "".
-std::string RowOfMissingFeature(const Verdict& verdict, const verdict::RunSummary& summary) {
+// The id of the category whose feature the target lacks, if a skipped scenario shows that; else "".
+std::string CategoryOfMissingFeature(const Verdict& verdict, const verdict::RunSummary& summary) {
   if (verdict.has_refused_conversion) return "plaintext-store";
   if (verdict.kind != Kind::kSkipped) return "";
   // These two ask for nothing but both ciphers.
@@ -76,8 +76,8 @@ std::string RowOfMissingFeature(const Verdict& verdict, const verdict::RunSummar
 // The cost, the position in the register, and for a defect outside it, what identifies it.
 using DefectKey = std::tuple<DefectCost, size_t, std::string>;
 
-// What the verdicts say about a row, apart from what its Row holds.
-struct RowEvidence {
+// What the verdicts say about a category, apart from what its Category holds.
+struct CategoryEvidence {
   bool lacks_feature = false;
   bool lacks_experiment = false;
   std::set<DefectKey> defects;
@@ -90,7 +90,7 @@ struct RowEvidence {
   }
 };
 
-std::string TextOfOmissions(const RowEvidence& evidence) {
+std::string TextOfOmissions(const CategoryEvidence& evidence) {
   constexpr size_t kNamedMax = 5;
   std::vector<std::string> names = evidence.omitted;
   names.resize(std::min(names.size(), kNamedMax));
@@ -100,12 +100,13 @@ std::string TextOfOmissions(const RowEvidence& evidence) {
          "). For example, it has no result for " + evidence.omitted_scenario + ".";
 }
 
-RowResult ResultOfRow(const Row& row, const RowEvidence& evidence, bool is_shown) {
-  if (!row.failing.empty()) return RowResult::kFails;
-  if (row.counts.undecided > 0) return RowResult::kUndecided;
-  if (!evidence.defects.empty()) return RowResult::kKnownDefects;
-  if (row.counts.run() == 0) return RowResult::kNotTested;
-  return is_shown ? RowResult::kHolds : RowResult::kPartlyTested;
+CategoryResult ResultOfCategory(const Category& category, const CategoryEvidence& evidence,
+                                bool is_shown) {
+  if (!category.failing.empty()) return CategoryResult::kFails;
+  if (category.counts.undecided > 0) return CategoryResult::kUndecided;
+  if (!evidence.defects.empty()) return CategoryResult::kKnownDefects;
+  if (category.counts.run() == 0) return CategoryResult::kNotTested;
+  return is_shown ? CategoryResult::kHolds : CategoryResult::kPartlyTested;
 }
 
 class Scorer {
@@ -126,14 +127,14 @@ class Scorer {
   void Add(const Verdict& verdict) {
     ++CounterFor(verdict, mode_, score_.counts);
     std::optional<size_t> own;
-    if (!rules_.rows.empty()) own = CountInRow(verdict);
+    if (!rules_.rows.empty()) own = CountInCategory(verdict);
     if (own) NoteInconclusiveExperiment(verdict, *own);
     for (const Failure& failure : FailuresOf(verdict)) {
       // The comparison with an unencrypted store restates another failure of the same workload.
       // Lists give it one reason for all workloads, so only that other failure names the defect.
       const bool is_restated = failure.finding().crash && failure.finding().crash->is_comparison;
-      const bool affects_rows = failure.is_new() ? failure.is_violation() : !is_restated;
-      if (affects_rows && !failure.is_flaky() && !IsDifference(failure, mode_))
+      const bool affects_categories = failure.is_new() ? failure.is_violation() : !is_restated;
+      if (affects_categories && !failure.is_flaky() && !IsDifference(failure, mode_))
         AddViolation(failure, own);
     }
   }
@@ -141,12 +142,12 @@ class Scorer {
   Score Finish() {
     // The scenarios for another kind of server count here, as they do nowhere else.
     for (const Verdict& verdict : summary_.verdicts) {
-      if (const auto row = rules_.RowNamed(RowOfMissingFeature(verdict, summary_)))
-        evidence_[*row].lacks_feature = true;
+      if (const auto category = rules_.RowNamed(CategoryOfMissingFeature(verdict, summary_)))
+        evidence_[*category].lacks_feature = true;
     }
     for (const ListedDefect& defect : ListedDefectsOf(summary_.listed, rules_))
       NoteOmission(defect);
-    for (size_t row = 0; row < score_.rows.size(); ++row) Conclude(row);
+    for (size_t category = 0; category < score_.rows.size(); ++category) Conclude(category);
     for (auto& [key, defect] : defects_) score_.defects.push_back(std::move(defect));
     return std::move(score_);
   }
@@ -154,15 +155,15 @@ class Scorer {
  private:
   bool blames_only_cause() const { return summary_.evidence == verdict::Evidence::kOwnFormat; }
 
-  size_t CountInRow(const Verdict& verdict) {
-    Row& counted = score_.rows[RowOfVerdict(verdict, mode_, rules_)];
+  size_t CountInCategory(const Verdict& verdict) {
+    Category& counted = score_.rows[RowOfVerdict(verdict, mode_, rules_)];
     ++CounterFor(verdict, mode_, counted.counts);
     counted.scenarios.insert(verdict.scenario);
     return rules_.RowOfScenario(verdict.scenario, verdict.requirements);
   }
 
-  // It keeps the rows of the scenario and of its requirement from holding. In a known format, the
-  // disk oracle gives the evidence that the experiment could not.
+  // It keeps the categories of the scenario and of its requirement from holding. In a known format,
+  // the disk oracle gives the evidence that the experiment could not.
   void NoteInconclusiveExperiment(const Verdict& verdict, size_t own) {
     if (!mode_.has_own_format || verdict.kind != Kind::kSkipped ||
         verdict.primary.oracle != verdict::Oracle::kExperiment)
@@ -174,19 +175,19 @@ class Scorer {
       evidence_[rules_.RowOfRequirement(requirement).value_or(own)].lacks_experiment = true;
   }
 
-  std::optional<size_t> RowOfSubject(const verdict::Finding& violation,
-                                     const suite::Defect* defect) const {
-    if (defect != nullptr && !defect->row.empty()) return rules_.RowNamed(defect->row);
-    const auto row = rules_.RowOfRequirement(violation.requirement);
-    if (!row) return row;
-    const std::string& oracle = rules_.rows[*row].oracle;
+  std::optional<size_t> CategoryOfSubject(const verdict::Finding& violation,
+                                          const suite::Defect* defect) const {
+    if (defect != nullptr && !defect->category.empty()) return rules_.RowNamed(defect->category);
+    const auto category = rules_.RowOfRequirement(violation.requirement);
+    if (!category) return category;
+    const std::string& oracle = rules_.rows[*category].oracle;
     const bool may_speak = oracle.empty() || oracle == verdict::NameOf(violation.oracle) ||
                            violation.oracle == verdict::Oracle::kExperiment;
-    return may_speak ? row : std::nullopt;
+    return may_speak ? category : std::nullopt;
   }
 
-  // Keeps, of the rows of the scenario and of the requirement, those whose cause the failure is.
-  // A feature is the cause of whatever goes wrong only with it, except of a secret in the log.
+  // Keeps, of the categories of the scenario and of the requirement, those whose cause the failure
+  // is. A feature is the cause of whatever goes wrong only with it, except of a secret in the log.
   void NarrowToCause(const verdict::Finding& finding, std::optional<size_t>& own,
                      std::optional<size_t>& subject) const {
     if (!own) return;
@@ -205,7 +206,7 @@ class Scorer {
   }
 
   // A new failure also counts against the cluster if the same history passes on a single server.
-  std::optional<size_t> ClusterRowOf(const Failure& failure) const {
+  std::optional<size_t> ClusterCategoryOf(const Failure& failure) const {
     const std::string& id = failure.verdict().scenario;
     if (!failure.is_new() || IsOfOtherBehaviour(failure) ||
         !suite::VariantsIn(id).contains(suite::Variant::kCluster))
@@ -217,7 +218,7 @@ class Scorer {
   }
 
   // A registered weakness that shows in passing, such as a reused keystream, says nothing about the
-  // row of the scenario. Any other violation may, and therefore affects that row too.
+  // category of the scenario. Any other violation may, and therefore affects that category too.
   void AddViolation(const Failure& failure, std::optional<size_t> own) {
     const verdict::Finding& finding = failure.finding();
     const std::string& scenario = failure.verdict().scenario;
@@ -226,28 +227,28 @@ class Scorer {
     const suite::Defect* defect =
         failure.is_new() ? nullptr : rules_.DefectNamed(AcceptedDefectOf(finding));
     const DefectKey key = failure.is_new() ? DefectKey() : AddDefect(failure, defect);
-    auto subject = RowOfSubject(finding, defect);
+    auto subject = CategoryOfSubject(finding, defect);
     if (blames_only_cause()) NarrowToCause(finding, own, subject);
     if (subject && defect != nullptr && !is_central) own.reset();
-    // The trial of the format belongs to no scenario, whose row it therefore leaves alone.
-    const bool is_of_trial =
+    // The probe of the format belongs to no scenario, whose category it therefore leaves alone.
+    const bool is_exhaustive =
         mode_.has_own_format && finding.requirement == verdict::kKnownFormatRequirement;
-    if (!rules_.rows.empty() && (IsHarmlessDifference(failure) || is_of_trial ||
+    if (!rules_.rows.empty() && (IsHarmlessDifference(failure) || is_exhaustive ||
                                  IsDefectOfControl(finding) || IsOfOtherBehaviour(failure)))
       own = subject = rules_.rows.size() - 1;
-    for (const std::optional<size_t>& index : {own, subject, ClusterRowOf(failure)}) {
+    for (const std::optional<size_t>& index : {own, subject, ClusterCategoryOf(failure)}) {
       if (!index) continue;
-      Row& row = score_.rows[*index];
-      if (defect != nullptr) row.defects.insert(defect->id);
-      if (is_central || failure.is_new()) row.scenarios.insert(scenario);
+      Category& category = score_.rows[*index];
+      if (defect != nullptr) category.defects.insert(defect->id);
+      if (is_central || failure.is_new()) category.scenarios.insert(scenario);
       if (!failure.is_new()) {
         evidence_[*index].defects.insert(key);
         continue;
       }
-      row.failing.insert(scenario);
-      row.failing_suites.insert(failure.suite());
-      row.failing_subjects.insert(blames_only_cause() ? *index : subject.value_or(*index));
-      row.fails_run = row.fails_run || FailsRun(failure, mode_);
+      category.failing.insert(scenario);
+      category.failing_suites.insert(failure.suite());
+      category.failing_subjects.insert(blames_only_cause() ? *index : subject.value_or(*index));
+      category.fails_run = category.fails_run || FailsRun(failure, mode_);
     }
   }
 
@@ -271,43 +272,44 @@ class Scorer {
   }
 
   void NoteOmission(const ListedDefect& defect) {
-    if (score_.rows[defect.row].defects.contains(defect.id)) return;
+    if (score_.rows[defect.category].defects.contains(defect.id)) return;
     const std::string scenario = OmittedScenarioOf(defect, summary_);
     if (scenario.empty()) return;
-    RowEvidence& evidence = evidence_[defect.row];
+    CategoryEvidence& evidence = evidence_[defect.category];
     if (evidence.omitted.empty()) evidence.omitted_scenario = scenario;
     evidence.omitted.push_back(defect.id.empty() ? "that of " + scenario : defect.id);
   }
 
   void Conclude(size_t index) {
     const suite::ScorecardRow& rule = rules_.rows[index];
-    const RowEvidence& evidence = evidence_[index];
-    const RowSupport support = SupportOf(index, rules_, summary_);
-    Row& row = score_.rows[index];
+    const CategoryEvidence& evidence = evidence_[index];
+    const CategorySupport support = SupportOf(index, rules_, summary_);
+    Category& category = score_.rows[index];
     for (const EvidenceGap& gap : support.gaps) {
-      if (gap.why != EvidenceGap::Why::kNotRun || row.counts.run() > 0)
-        row.missing.push_back(gap.text);
-      row.has_skipped_evidence =
-          row.has_skipped_evidence || gap.why <= EvidenceGap::Why::kNotObservable;
+      if (gap.why != EvidenceGap::Why::kNotRun || category.counts.run() > 0)
+        category.missing.push_back(gap.text);
+      category.has_skipped_evidence =
+          category.has_skipped_evidence || gap.why <= EvidenceGap::Why::kNotObservable;
     }
     // What the target cannot show is more informative than what was not selected.
-    if (!evidence.omitted.empty() && row.counts.run() > 0) {
-      row.missing.insert(row.has_skipped_evidence ? row.missing.end() : row.missing.begin(),
-                         TextOfOmissions(evidence));
+    if (!evidence.omitted.empty() && category.counts.run() > 0) {
+      category.missing.insert(
+          category.has_skipped_evidence ? category.missing.end() : category.missing.begin(),
+          TextOfOmissions(evidence));
     }
     const bool is_shown =
         support.is_shown && !evidence.lacks_experiment && evidence.omitted.empty();
-    row.result = ResultOfRow(row, evidence, is_shown);
+    category.result = ResultOfCategory(category, evidence, is_shown);
     const bool is_refused = rule.is_feature && summary_.target.starts_with("stdio:") &&
                             !support.gaps.empty() &&
                             support.gaps.front().why == EvidenceGap::Why::kUnsupported;
-    row.is_unsupported =
-        (evidence.lacks_feature || is_refused) && !support.has_some &&
-        (row.result == RowResult::kNotTested || row.result == RowResult::kPartlyTested);
-    row.defect_count = evidence.defects.size();
-    row.loses_data = evidence.Costs(DefectCost::kDataLost);
-    row.holds_otherwise = rule.allows_exceptions && is_shown && !support.is_contradicted &&
-                          !evidence.Costs(DefectCost::kUnrated);
+    category.is_unsupported = (evidence.lacks_feature || is_refused) && !support.has_some &&
+                              (category.result == CategoryResult::kNotTested ||
+                               category.result == CategoryResult::kPartlyTested);
+    category.defect_count = evidence.defects.size();
+    category.loses_data = evidence.Costs(DefectCost::kDataLost);
+    category.holds_otherwise = rule.allows_exceptions && is_shown && !support.is_contradicted &&
+                               !evidence.Costs(DefectCost::kUnrated);
   }
 
   const suite::ScorecardRules& rules_;
@@ -315,7 +317,7 @@ class Scorer {
   const Mode mode_;
   std::set<std::string> broken_without_features_;  // Requirements.
   Score score_;
-  std::vector<RowEvidence> evidence_;
+  std::vector<CategoryEvidence> evidence_;
   std::map<DefectKey, ScoredDefect> defects_;
 };
 

@@ -1,4 +1,4 @@
-#include "harness/cli/conformance/smoke_rows.h"
+#include "harness/cli/conformance/smoke_categories.h"
 
 #include <algorithm>
 #include <iostream>
@@ -9,7 +9,7 @@
 #include "harness/cli/conformance/run_scorecard.h"
 #include "harness/conformance/cases/crash/workloads.h"
 #include "harness/conformance/cases/suite/choose.h"
-#include "harness/conformance/decide/policy/row_needs.h"
+#include "harness/conformance/decide/policy/category_needs.h"
 #include "harness/conformance/oracles/crash/recorded_run.h"
 #include "harness/conformance/oracles/run/execute.h"
 #include "harness/conformance/oracles/run/opaque/selection.h"
@@ -19,8 +19,8 @@ namespace atrest::cli {
 namespace {
 
 // Unless `executes`, there is a verdict only if the target lacks a capability.
-void TryForRow(const std::string& id, bool executes, const driver::DriverFactory& make,
-               const suite::Suite& suite, std::vector<verdict::Verdict>& verdicts) {
+void TryForCategory(const std::string& id, bool executes, const driver::DriverFactory& make,
+                    const suite::Suite& suite, std::vector<verdict::Verdict>& verdicts) {
   env::PosixFileSystem files;
   const auto target = ValueOr(make({}));
   const bool is_workload = suite::IsWorkload(id);
@@ -46,18 +46,19 @@ void PrintUntestableRows(const driver::DriverFactory& make, const std::string& r
   const auto suite = ValueOr(suite::Suite::Open(files, root), ExitCode::kHarnessFailed);
   const suite::ScorecardRules rules = RowRulesOf(suite);
   std::vector<verdict::Verdict> verdicts;
-  for (const suite::ScorecardRow& row : rules.rows) {
-    for (const suite::RowNeed& need : row.needs) {
+  for (const suite::ScorecardRow& category : rules.rows) {
+    for (const suite::CategoryNeed& need : category.needs) {
       if (need.target != verdict::Evidence::kOwnFormat || need.scenarios.empty()) continue;
-      const bool executes = need.needs_log || (row.is_feature && &need == &row.needs.front());
-      TryForRow(need.scenarios.front(), executes, make, suite, verdicts);
+      const bool executes =
+          need.needs_log || (category.is_feature && &need == &category.needs.front());
+      TryForCategory(need.scenarios.front(), executes, make, suite, verdicts);
       if (!need.otherwise.empty())
-        TryForRow(need.otherwise.front(), executes, make, suite, verdicts);
+        TryForCategory(need.otherwise.front(), executes, make, suite, verdicts);
       const auto gap = policy::GapIn(need, verdicts);
       if (!gap || gap->why > policy::EvidenceGap::Why::kNotObservable) continue;
-      std::cout << "-      the category \"" << row.title << "\" cannot be tested in full\n         "
-                << report::Printable(gap->text) << '\n';
-      if (row.is_feature) break;
+      std::cout << "-      the category \"" << category.title
+                << "\" cannot be tested in full\n         " << report::Printable(gap->text) << '\n';
+      if (category.is_feature) break;
     }
   }
 }

@@ -1,4 +1,4 @@
-#include "harness/conformance/cases/exhaustive/trials.h"
+#include "harness/conformance/cases/exhaustive/exhaustive_tests.h"
 
 #include <algorithm>
 #include <optional>
@@ -16,8 +16,8 @@ struct Change {
   const char* name;
   const char* what;
   const char* of_streams;   // The requirements.
-  const char* of_channels;  // Null if only JetStream has the trial.
-  Keying twin;
+  const char* of_channels;  // Null if only JetStream has the test.
+  Keying control;
   Keying before;
   std::optional<Keying> unread;
   std::array<Keying, 2> read;
@@ -55,18 +55,18 @@ constexpr Change kChanges[] = {
      K::kAes, K::kAes, K::kNone, {K::kAes, K::kAes}, true, 9}};
 // clang-format on
 
-std::string IdOfTrial(const Change& change, bool is_after_kill) {
+std::string IdOfExhaustiveTest(const Change& change, bool is_after_kill) {
   const std::string id = std::string("short/") + change.name;
   return change.is_in_cluster ? id : id + (is_after_kill ? "/after_kill" : "/after_stop");
 }
 
 bool Uses(const Change& change, Keying keying) {
-  return change.twin == keying || change.unread == keying || change.read[0] == keying;
+  return change.control == keying || change.unread == keying || change.read[0] == keying;
 }
 
-class TrialMaker {
+class ExhaustiveTestMaker {
  public:
-  explicit TrialMaker(const driver::TargetInfo& target)
+  explicit ExhaustiveTestMaker(const driver::TargetInfo& target)
       : target_(target),
         is_jetstream_(Can(scenario::kNeedsJetstream)),
         knows_key_rules_(target.observables().knows_key_rules) {}
@@ -82,46 +82,46 @@ class TrialMaker {
            (!Uses(change, K::kBothKeys) || is_jetstream_ || Can(scenario::kNeedsKeyRotation));
   }
 
-  Trial Make(const Change& change, bool is_after_kill) const {
+  ExhaustiveTest Make(const Change& change, bool is_after_kill) const {
     const bool switches = Uses(change, K::kChacha);
     const auto settings = [&](Keying keying) { return SettingsOf(keying, switches); };
-    Trial trial;
-    trial.is_after_kill = is_after_kill;
-    trial.may_be_refused = !knows_key_rules_ && (switches || change.before == K::kNone);
-    const scenario::Settings twin = settings(change.twin);
-    trial.twin = {twin, {}, {twin, twin}};
-    trial.changed = {
+    ExhaustiveTest test;
+    test.is_after_kill = is_after_kill;
+    test.may_be_refused = !knows_key_rules_ && (switches || change.before == K::kNone);
+    const scenario::Settings control = settings(change.control);
+    test.control = {control, {}, {control, control}};
+    test.changed = {
         settings(change.before), {}, {settings(change.read[0]), settings(change.read[1])}};
     if (change.unread) {
-      trial.twin.unread = {twin};
-      trial.changed.unread = {settings(*change.unread)};
+      test.control.unread = {control};
+      test.changed.unread = {settings(*change.unread)};
     }
-    scenario::Scenario& head = trial.head;
-    head.id = IdOfTrial(change, is_after_kill);
+    scenario::Scenario& head = test.head;
+    head.id = IdOfExhaustiveTest(change, is_after_kill);
     head.title = std::string(is_after_kill ? "After a kill, every" : "Every") +
                  " short operation sequence survives " + change.what;
     head.requirements = {is_jetstream_ ? change.of_streams : change.of_channels};
-    trial.twin_requirement = change.is_in_cluster ? "A-kept-in-cluster" : "A-kept";
-    if (is_jetstream_) trial.twin_requirement = "J-kept";
+    test.control_requirement = change.is_in_cluster ? "A-kept-in-cluster" : "A-kept";
+    if (is_jetstream_) test.control_requirement = "J-kept";
     head.needs = {change.is_in_cluster ? "nodes" : "file"};
     if (is_jetstream_) head.needs.emplace_back(scenario::kNeedsJetstream);
     head.keys = {{"K", "fT4nWq8sLc2VbY7hRd5xJm3Z"}, {"L", "pG6kXe9uNa1QwH4tCz8rMv2B"}};
     if (change.is_in_cluster) {
       head.cluster = scenario::Cluster{};
     } else {
-      // The plaintext store is the twin of the encrypted one, so their trials belong together.
-      const Keying shared = change.twin == K::kNone ? K::kAes : change.twin;
+      // The plaintext store is the control of the encrypted one, so their tests belong together.
+      const Keying shared = change.control == K::kNone ? K::kAes : change.control;
       head.steps = {{"", scenario::Start{settings(shared)}}};
       head.steps.push_back({"", is_after_kill ? scenario::Action(scenario::Kill{})
                                               : scenario::Action(scenario::Stop{})});
     }
-    return trial;
+    return test;
   }
 
  private:
   bool Can(const char* need) const { return std::ranges::contains(target_.capabilities, need); }
 
-  // An own format uses its default cipher, unless the trial is about ciphers.
+  // An opaque format uses its default cipher, unless the test is about ciphers.
   scenario::Settings SettingsOf(Keying keying, bool switches) const {
     scenario::Settings settings;
     if (keying == K::kNone) return settings;
@@ -144,33 +144,33 @@ class TrialMaker {
 
 }  // namespace
 
-std::vector<Trial> TrialsFor(const driver::TargetInfo& target) {
-  const TrialMaker maker(target);
-  std::vector<Trial> trials;
+std::vector<ExhaustiveTest> ExhaustiveTestsFor(const driver::TargetInfo& target) {
+  const ExhaustiveTestMaker maker(target);
+  std::vector<ExhaustiveTest> tests;
   for (const Change& change : kChanges) {
     for (const bool is_after_kill : {false, true}) {
       if (maker.IsPossible(change, is_after_kill))
-        trials.push_back(maker.Make(change, is_after_kill));
+        tests.push_back(maker.Make(change, is_after_kill));
     }
   }
-  return trials;
+  return tests;
 }
 
 std::vector<std::string> TrialIds() {
   std::vector<std::string> ids;
   for (const Change& change : kChanges) {
-    ids.push_back(IdOfTrial(change, /*is_after_kill=*/false));
-    if (!change.is_in_cluster) ids.push_back(IdOfTrial(change, /*is_after_kill=*/true));
+    ids.push_back(IdOfExhaustiveTest(change, /*is_after_kill=*/false));
+    if (!change.is_in_cluster) ids.push_back(IdOfExhaustiveTest(change, /*is_after_kill=*/true));
   }
   return ids;
 }
 
-Trial WithChangeWithdrawn(Trial trial) {
-  const scenario::Settings old = trial.changed.before;
-  trial.twin.unread = {trial.twin.before};
-  trial.changed = {old, {trial.changed.read[0]}, {old, old}};
-  trial.may_be_refused = false;
-  return trial;
+ExhaustiveTest WithChangeWithdrawn(ExhaustiveTest test) {
+  const scenario::Settings old = test.changed.before;
+  test.control.unread = {test.control.before};
+  test.changed = {old, {test.changed.read[0]}, {old, old}};
+  test.may_be_refused = false;
+  return test;
 }
 
 bool HasKey(const scenario::Settings& settings) {

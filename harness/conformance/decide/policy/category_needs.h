@@ -1,4 +1,4 @@
-// Compares the evidence that a row of the scorecard declares with the verdicts of a run.
+// Compares the evidence that a category of the scorecard declares with the verdicts of a run.
 // Threads: pure functions.
 #pragma once
 
@@ -20,18 +20,18 @@ struct EvidenceGap {
 };
 
 // The result is empty if all of the need was observed.
-std::optional<EvidenceGap> GapIn(const suite::RowNeed& need,
+std::optional<EvidenceGap> GapIn(const suite::CategoryNeed& need,
                                  const std::vector<verdict::Verdict>& verdicts);
 
-struct RowSupport {
-  bool is_shown = false;               // The row holds, unless a failure affects it.
+struct CategorySupport {
+  bool is_shown = false;               // The category holds, unless a failure affects it.
   bool has_some = false;               // Some declared evidence was observed.
   bool is_contradicted = false;        // It is shown although other evidence has not passed.
   std::vector<EvidenceGap> gaps = {};  // The most informative comes first.
 };
 
-// What a run has shown of the row with this index.
-RowSupport SupportOf(size_t row, const suite::ScorecardRules& rules,
-                     const verdict::RunSummary& summary);
+// What a run has shown of the category with this index.
+CategorySupport SupportOf(size_t category, const suite::ScorecardRules& rules,
+                          const verdict::RunSummary& summary);
 
 }  // namespace atrest::policy

@@ -1,4 +1,4 @@
-#include "harness/drivers/server/own_format.h"
+#include "harness/drivers/server/opaque_format.h"
 
 #include <algorithm>
 #include <iterator>

@@ -1,5 +1,5 @@
-// The part of `atrest smoke` that says which rows of the scorecard cannot hold for a store with its
-// own format. It tries one scenario of each need that depends on what the store offers.
+// The part of `atrest smoke` that says which categories of the scorecard cannot hold for a store
+// with an opaque format. It tries one scenario of each need that depends on what the store offers.
 // Errors: CommandError (command.h). Threads: one.
 #pragma once
 
