@@ -40,4 +40,8 @@ void CampaignProgress::Update(uint64_t done, uint64_t planned, const std::string
   std::cout.flush();
 }
 
+void CampaignProgress::Say(const std::string& text) {
+  std::cout << (ConsoleStyleFor({}).is_terminal ? "\r\x1b[K" : "") << text << std::endl;
+}
+
 }  // namespace atrest::cli

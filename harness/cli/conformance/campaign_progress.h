@@ -21,6 +21,8 @@ class CampaignProgress {
 
   // `what` follows the two numbers, as in "3 of 60 cases". `planned` is 0 if it is unknown.
   void Update(uint64_t done, uint64_t planned, const std::string& what);
+  // Prints lines that stay.
+  static void Say(const std::string& text);
 
  private:
   static constexpr double kFirstLineSeconds = 10;

@@ -3,6 +3,7 @@
 #include <iostream>
 #include <utility>
 
+#include "harness/base/printable.h"
 #include "harness/cli/command.h"
 #include "harness/drivers/process/interruption.h"
 #include "harness/drivers/process/temporary_folder.h"
@@ -29,9 +30,30 @@ void Reduce(const std::vector<size_t>& indices, const campaign::CaseSource& case
   for (size_t i = 0; i < all.size(); ++i) {
     // What was found is reported all the same.
     if (outcome.failed.ok()) outcome.failed = all[i].status();
-    if (all[i].ok() && !all[i].value().file.empty())
-      report.reduced[indices[i]] = std::move(all[i]).value();
+    if (!all[i].ok() || all[i].value().file.empty()) continue;
+    campaign::Reduced& known = report.reduced[indices[i]];
+    // A worker that has died leaves the case as it was saved.
+    if (!all[i].value().trouble.empty() && !known.file.empty()) {
+      known.trouble = all[i].value().trouble;
+    } else {
+      known = std::move(all[i]).value();
+    }
   }
+}
+
+void AnnounceDifference(const campaign::Failure& failure, const campaign::CaseSource& cases,
+                        const std::string& keep, const campaign::Report& report) {
+  env::PosixFileSystem files;
+  campaign::Reduced saved;
+  // The end of the campaign saves it again, and reports an error.
+  if (!keep.empty()) {
+    if (const auto done = cases.Save(failure, {.directory = keep}, files); done.ok())
+      saved = done.value();
+  }
+  CampaignProgress::Say(
+      report::Printable((report.has_baseline ? "Found a regression: " : "Found a difference: ") +
+                        failure.message) +
+      "\n  " + report::Printable(report.repeat_difference(failure, saved)));
 }
 
 void ReduceDifferences(const campaign::CaseSource& cases, campaign::ReduceOptions options,

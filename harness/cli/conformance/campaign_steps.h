@@ -22,6 +22,10 @@ void Reduce(const std::vector<size_t>& indices, const campaign::CaseSource& case
             const campaign::ReduceOptions& options, campaign::JobsOutcome& outcome,
             campaign::Report& report);
 
+// Tells of a failure as soon as it is known, and saves it in `keep` unless that is empty.
+void AnnounceDifference(const campaign::Failure& failure, const campaign::CaseSource& cases,
+                        const std::string& keep, const campaign::Report& report);
+
 // Describes every difference between two servers, and shrinks the failures and the improvements
 // among them. Their files remain only if `options` has a directory.
 void ReduceDifferences(const campaign::CaseSource& cases, campaign::ReduceOptions options,

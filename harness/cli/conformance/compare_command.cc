@@ -234,17 +234,20 @@ ExitCode RunCompare(const CompareArguments& arguments) {
     PrepareReplay(arguments, plan);
   }
   const runner::Interruption interruption;
-  compare::PairCases cases(plan);
-  const auto outcome = CompareInJobs(arguments, plan, cases);
-  Must(driver::SetupError());
-  if (const auto why = HasFailed(outcome->tally) ? WhyASideNeverStarts(pair) : std::nullopt)
-    return EndWith({.doubts = {*why}});
   campaign::Report report;
-  report.outcome = outcome.get();
+  report.keeps_failure = false;
   report.is_verbose = arguments.verbose;
   report.repeat_difference = [&](const campaign::Failure& failure, const campaign::Reduced& saved) {
     return CommandFor(failure, saved.file, arguments);
   };
+  compare::PairCases cases(plan, [&](const campaign::Failure& failure, const auto& source) {
+    if (!plan.saved) AnnounceDifference(failure, source, arguments.keep, report);
+  });
+  const auto outcome = CompareInJobs(arguments, plan, cases);
+  Must(driver::SetupError());
+  if (const auto why = HasFailed(outcome->tally) ? WhyASideNeverStarts(pair) : std::nullopt)
+    return EndWith({.doubts = {*why}});
+  report.outcome = outcome.get();
   ReduceDifferences(cases, reducing, *outcome, report);
   return EndCampaign(report, nullptr);
 }

@@ -85,7 +85,10 @@ std::unique_ptr<campaign::JobsOutcome> CompareWithBaseline(const FuzzArguments& 
     return nullptr;
   }
   const compare::Plan plan = PlanOfRounds(arguments, rounds, cases);
-  const auto pairs = std::make_shared<compare::PairCases>(plan);
+  const auto pairs = std::make_shared<compare::PairCases>(
+      plan, [&](const campaign::Failure& failure, const compare::PairCases& source) {
+        AnnounceDifference(failure, source, arguments.keep, report);
+      });
   report.repeat_difference = [&arguments, &report, pairs, baseline = rounds.baseline](
                                  const campaign::Failure& failure, const campaign::Reduced& saved) {
     return RepeatOfRound(failure, saved.file, pairs->HistoriesOfRound(failure.seed), baseline,

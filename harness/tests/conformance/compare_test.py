@@ -48,6 +48,9 @@ class CompareTest(ProgramTest):
         self.assertRegex(done.stdout.splitlines()[-1],
                          r" 20 cases \(\d+ equal\), .* may be lost: \w")
 
+    def test_no_case_is_no_pass(self):
+        self.ended(3, "compare", "inproc", "inproc", "--cases", 0)
+
     def test_what_cannot_be_done_is_a_usage_error(self):
         for arguments in (["inproc", "nobody"], ["inproc"], ["inproc", "inproc", "--jobs", "0"],
                           ["inproc", "inproc", "--case-file", "no such file"]):

@@ -4,8 +4,11 @@ The rounds wait for timers, so CTest runs the classes side by side.
 """
 import json
 import re
+import signal
+import subprocess
 import unittest
 
+from support import program
 from support.faulty_builds import damaging, editing, meddling
 from support.jetstream_client import SERVER
 from support.launcher import free_port
@@ -80,6 +83,18 @@ class SteadyHarmTest(ProgramTest):
                 steps = self.regression_of(fault)["steps"]
                 self.assertEqual(set(re.findall(r'"stream": "(S\d)', json.dumps(steps))), streams)
 
+    def test_a_failure_is_saved_at_once_and_outlasts_an_interrupt_of_its_round(self):
+        build = damaging(self, "build", "rm -rf S1")
+        command = [program.ATREST, *ROUND, "--attempts", 100, "--server", build, "--baseline",
+                   SERVER, "--keep", self.folder]
+        with subprocess.Popen(list(map(str, command)), stdout=subprocess.PIPE, text=True) as run:
+            next(line for line in run.stdout if line.startswith("Found a regression"))
+            was_saved = (self.folder / "new/round-26.json").exists()
+            run.send_signal(signal.SIGINT)
+            log = run.communicate(timeout=program.TIMEOUT_S)[0]
+        self.assertEqual((run.returncode, was_saved), (1, True), log)
+        self.assertIn("failed (regression): the two servers differ", log)
+
 
 @unittest.skipUnless(SERVER, "there is no nats-server")
 class RareHarmTest(ProgramTest):
@@ -89,7 +104,7 @@ class RareHarmTest(ProgramTest):
                 build = damaging(self, name, f'[ -d S1 ] && mkdir "$0.seen" 2>&- && {fault}')
                 log = self.ended(1, *ROUND, "--server", build, "--baseline", SERVER, "--keep",
                                  self.folder / f"{name}s").stdout
-                self.assertIn("failed (regression): the two servers differ", log)
+                self.assertIn(f"Found a regression: {name} on the build", log)
                 self.assertRegex(log, r"seen in 1 of \d attempts, and in 0 of 20 on the baseline")
                 self.assertTrue((self.folder / f"{name}s/new/round-26.json").exists())
 

@@ -52,7 +52,7 @@ struct StorePlan {
 // Histories can share a store if this is the same for them.
 std::string StoreKeyOf(const ShortHistory& history, const Vocabulary& words);
 
-// Sequences are positions (dense/arguments.h). REQUIRES: the histories can share a store.
+// Sequences are positions (rounds/arguments.h). REQUIRES: the histories can share a store.
 StorePlan PlanStore(std::span<const ShortHistory> histories, const Vocabulary& words,
                     const scenario::Settings& encryption, bool ends_with_kill);
 

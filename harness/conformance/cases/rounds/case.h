@@ -42,7 +42,7 @@ struct Case {
   scenario::Scenario scenario;
   uint64_t seed = 0;
   std::set<size_t> exchanges;  // before these steps, which are starts
-  bool is_dense = false;       // It is a round (dense/round.h), or a part of one.
+  bool is_dense = false;       // It is a round (round.h), or a part of one.
   Symptom shows = {};
 };
 

@@ -289,8 +289,8 @@ class PartSettler {
     std::optional<Finding> finding = ViolationWith(cause, settled);
     if (!finding) {
       finding = first.finding;
-      // An attempt without an answer speaks against nothing.
-      counts.is_outvoted = IsAnswered(settled);
+      // Attempts that have no answer or were broken off speak against nothing.
+      counts.is_outvoted = IsAnswered(settled) && !parts_.is_over();
     } else if (whole_.attempts.empty() && FailsRun(*finding)) {
       whole_.attempts = settled.attempts;
     }

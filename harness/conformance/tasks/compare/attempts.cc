@@ -80,27 +80,27 @@ class PairAttempts {
   Result<Settled> Run() {
     // Between releases most differences are accepted, however often they recur, so the oracles are
     // asked first. Otherwise most are chance, and the oracles are asked once one has recurred.
-    Part& own = PartWith({});
     const bool is_narrow = round_ == nullptr || !sought_.difference.history.empty();
-    if (!bench_.kinship.is_close() && is_narrow) ATREST_TRY(Blame(own));
-    if (Decided(own) == Rule::kOtherRelease) return Concluded(own);
+    if (!bench_.kinship.is_close() && is_narrow) ATREST_TRY(Blame(own_));
+    if (Decided(own_) == Rule::kOtherRelease) return Concluded(own_);
     Members members;
     if (round_ != nullptr) members.append_range(HistoriesOf(*round_));
     const verdict::Finding settled = engine::SettleFinding(
         FindingIn(members),
         {.sightings = policy::SightingsNeeded(sought_.gravity),
          .attempts_min = kAttemptsOfDifference},
-        CanAskOtherServer(sought_, bench_.kinship),
+        /*has_baseline=*/sought_.gravity != Gravity::kResult,
         {.execute = [this](const Members& some, Retry reason) { return Execute(some, reason); },
-         .is_over = [this] { return IsOver(); }});
+         .is_over = [this] { return IsOver(own_) || IsOver(*counted_); }});
     ATREST_TRY(error_);
-    Part& part = PartWith(settled.failed_case->members);
+    Part& part = IsOver(own_) ? own_ : PartWith(settled.failed_case->members);
     verdict::Recurrence& counts = part.suspect.recurrence = settled.recurrence;
-    if (is_on_other_ && counts.baseline_seen == 0) {
+    if (part.needs_no_baseline) counts.baseline_attempts = 0;
+    if (part.is_on_other && counts.baseline_seen == 0) {
       ++counts.baseline_seen;
       ++counts.baseline_attempts;
     }
-    if (!counts.is_outvoted && !is_on_other_ && in_vain_ < kInVainMax) ATREST_TRY(Blame(part));
+    if (!counts.is_outvoted && !part.is_on_other && !IsGivenUp(part)) ATREST_TRY(Blame(part));
     return Concluded(part);
   }
 
@@ -109,6 +109,11 @@ class PairAttempts {
   struct Part {
     Suspect suspect;
     bool is_blamed = false;
+    bool is_on_other = false;
+    // It is an improvement or due to the release, or no server can show it alone.
+    bool needs_no_baseline = false;
+    uint64_t size_on_other = 0;  // The largest of its smaller faults.
+    size_t in_vain = 0;          // Executions that have shown nothing either way.
     size_t begun = 0;
     // Attempts mostly wait, so they are made side by side, before the engine asks for them.
     std::map<Retry, std::deque<PairAttempt>> ahead = {};
@@ -138,37 +143,43 @@ class PairAttempts {
     return finding;
   }
 
-  bool IsOver() const {
-    return !error_.ok() || is_on_other_ || is_explained_ || in_vain_ >= kInVainMax;
+  bool IsGivenUp(const Part& part) const { return part.in_vain >= kInVainMax || is_late_; }
+  bool IsOver(const Part& part) const {
+    return !error_.ok() || part.is_on_other || part.needs_no_baseline || IsGivenUp(part);
   }
 
   Rule Decided(const Part& part) const {
-    return RuleOfSuspect(part.suspect, bench_.kinship, part.is_blamed, in_vain_ < kInVainMax);
+    return RuleOfSuspect(part.suspect, bench_.kinship, part.is_blamed, !IsGivenUp(part));
   }
 
   Settled Concluded(const Part& part) {
     Settled settled{part.suspect, std::move(further_)};
     settled.suspect.rule = Decided(part);
-    settled.suspect.doubt = doubt_;
+    settled.suspect.has_same_blocks = bench_.kinship.has_same_blocks;
     return settled;
   }
 
+  // The engine tries each half of a round once. What the other server does in the unrelated streams
+  // of such a half says nothing about the suspect.
   verdict::Verdict Execute(const Members& members, Retry reason) {
-    const Result<bool> is_seen = IsSeen(PartWith(members), reason);
+    Part& part = PartWith(members);
+    if (part.begun > 0) counted_ = &part;
+    const Result<bool> is_seen = IsSeen(part, reason);
     if (!is_seen.ok()) error_ = is_seen.status();
+    if (is_seen.ok() && is_seen.value()) return engine::WithViolations({}, {FindingIn(members)});
     verdict::Verdict verdict;
-    if (is_seen.ok() && is_seen.value())
-      return engine::WithViolations(verdict, {FindingIn(members)});
+    if (IsGivenUp(part)) verdict.kind = verdict::Kind::kUndecided;
     return verdict;
   }
 
   Result<bool> IsSeen(Part& part, Retry reason) {
     if (reason == Retry::kOnBaseline) {
       ATREST_TRY(Blame(part));
-      is_explained_ = !policy::FailsRun(Decided(part));
+      part.needs_no_baseline =
+          !policy::FailsRun(Decided(part)) || !CanAskOtherServer(part.suspect, bench_.kinship);
     }
     std::deque<PairAttempt>& ahead = part.ahead[reason];
-    while (ahead.empty() && !IsOver()) ATREST_TRY(MakeAhead(part, reason));
+    while (ahead.empty() && !IsOver(part)) ATREST_TRY(MakeAhead(part, reason));
     if (ahead.empty()) return false;
     const PairAttempt attempt = std::move(ahead.front());
     ahead.pop_front();
@@ -177,6 +188,7 @@ class PairAttempts {
     Difference seen = attempt.recurring.front();
     Difference& first = part.suspect.difference;
     if (part.is_blamed) seen.blames = first.blames;
+    seen.fault.tolerated = std::max(seen.fault.tolerated, part.size_on_other);
     // Alone, a history may have other answers than in its round.
     if (!std::exchange(part.suspect.has_recurred, true)) first = seen;
     return !seen.fault.kind.empty() ||
@@ -206,21 +218,23 @@ class PairAttempts {
       };
       return TaskOf(attempt, [&](PairAttempt made) { Take(std::move(made), part, reason); });
     };
-    ATREST_TRY(DoTasks(jobs, next));
+    ATREST_TRY(DoTasks(jobs, next, bench_.is_over));
+    is_late_ = bench_.is_over();
     return runner::Interruption::Signal() == 0 ? Status() : Status(Code::kIo, "interrupted");
   }
 
   void Take(PairAttempt attempt, Part& part, Retry reason) {
     further_.append_range(std::exchange(attempt.further, {}));
     if (attempt.recurring.empty() && !attempt.doubt.empty()) {
-      ++in_vain_;
-      doubt_ = attempt.doubt;
+      ++part.in_vain;
+      part.suspect.doubt = attempt.doubt;
       return;
     }
-    is_on_other_ = is_on_other_ || (attempt.is_on_other && sought_.gravity != Gravity::kResult);
+    if (attempt.is_on_other && sought_.gravity != Gravity::kResult) part.is_on_other = true;
     // The saved case must tolerate a smaller fault, or it would blame both servers.
     uint64_t& tolerated = part.suspect.difference.fault.tolerated;
-    tolerated = std::max(tolerated, attempt.size_on_other);
+    part.size_on_other = std::max(part.size_on_other, attempt.size_on_other);
+    tolerated = std::max(tolerated, part.size_on_other);
     part.ahead[reason].push_back(std::move(attempt));
   }
 
@@ -228,7 +242,12 @@ class PairAttempts {
     const PairOutcome outcome = RunPair(one, pair_, {.is_turned = is_turned});
     PairAttempt attempt{.doubt = outcome.inconclusive};
     Difference sought = sought_.difference;
-    if (const auto seen = Recurring(sought, outcome)) attempt.recurring = {*seen};
+    PairOutcome relevant = outcome;
+    // A wide case has some lesser difference of each kind by chance.
+    if (sought_.gravity < Gravity::kHarm && !sought_.is_end && round_ != nullptr &&
+        !sought.history.empty())
+      std::erase_if(relevant.others, [&](const auto& it) { return it.history != sought.history; });
+    if (const auto seen = Recurring(sought, relevant)) attempt.recurring = {*seen};
     sought.fault.side = 1 - sought.fault.side;
     attempt.is_on_other = !sought.fault.kind.empty() && Recurring(sought, outcome).has_value();
     if (sought_.gravity >= Gravity::kHarm) return attempt;
@@ -274,10 +293,9 @@ class PairAttempts {
   const Pair& pair_;
   std::map<std::set<std::string>, Part> parts_;
   std::vector<Suspect> further_;
-  bool is_on_other_ = false;
-  bool is_explained_ = false;  // It is an improvement, or is due to the release.
-  size_t in_vain_ = 0;         // Executions that have shown nothing either way.
-  std::string doubt_;          // Why the last of those did.
+  Part& own_ = PartWith({});
+  const Part* counted_ = &own_;
+  bool is_late_ = false;
   Status error_;
 };
 

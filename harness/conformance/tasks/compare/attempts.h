@@ -7,6 +7,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <vector>
 
 #include "harness/conformance/tasks/compare/suspects.h"
@@ -19,6 +20,7 @@ struct Bench {
   policy::Kinship kinship;
   uint64_t jobs;
   runner::Slots& slots;  // One for each job. Every execution holds one.
+  std::function<bool()> is_over = [] { return false; };  // No attempt goes on once it holds.
 
   // How many executions of a case with so many histories may run at once.
   uint64_t JobsFor(size_t histories) const;

@@ -105,6 +105,21 @@ TEST_F(CompareTest, ADifferenceThatNeedsBothTargetsIsUndecidedOnOne) {
   EXPECT_EQ(Replayed(one, "inproc"), verdict::Kind::kUndecided);
 }
 
+TEST_F(CompareTest, ADifferenceWhoseRepetitionsGiveNoAnswerIsNotChance) {
+  const Pair pair = PairOf("inproc", "nobody");
+  const Case one = MakeCase(1, CommonOptions(pair.left, pair.left, 5).value());
+  runner::Slots slots(1);
+  for (const auto gravity : {policy::Gravity::kAnswer, policy::Gravity::kFault}) {
+    Suspect suspect{};
+    suspect.case_text = PrintCase(one);
+    suspect.difference.kind = "state.first_seq";
+    suspect.gravity = gravity;
+    const Suspect settled = Settle(suspect, nullptr, {pair, {}, 1, slots}).value().suspect;
+    EXPECT_EQ(settled.rule, verdict::Rule::kUnanswered);
+    EXPECT_NE(settled.doubt, "");
+  }
+}
+
 TEST_F(CompareTest, AnUnknownTargetIsRefused) {
   EXPECT_EQ(CommonOptions(Named("inproc", 1), Named("nobody", 2), 30).status().code(),
             Code::kNotFound);

@@ -23,6 +23,8 @@ namespace {
 using policy::Gravity;
 
 constexpr size_t kRepeatsOfRoundMax = 2;
+// A settlement ends so much before it would be killed, and so keeps what it has met.
+constexpr int64_t kReturnMs = 3'000;
 constexpr size_t kFailuresMax = 8;  // With so many, only harm is still settled.
 
 // What one execution has shown.
@@ -40,7 +42,7 @@ class Performance {
   Performance(const PairCase& one, const Bench& bench, Lessons& lessons)
       : case_(one), bench_(bench), lessons_(lessons), wanted_(one.attempts) {}
 
-  Result<PairResult> Run() {
+  Result<campaign::Compared> Run() {
     ATREST_TRY(DoTasks(
         bench_.jobs, [this] { return NextTask(); },
         [this] { return case_.is_late(campaign::kOvertimeMs); }));
@@ -48,13 +50,13 @@ class Performance {
     for (const Waiting& it : waiting_) {
       // Once the outcome is certain, only harm is still worth a line.
       if (!lessons_.failures.empty() && it.suspect.gravity < Gravity::kHarm) {
-        ++result_.compared.unexamined;
+        ++compared_.unexamined;
       } else {
         Note(WithoutAttempts(it.suspect, BenchNow().kinship));
       }
     }
     Count();
-    return std::move(result_);
+    return std::move(compared_);
   }
 
  private:
@@ -70,6 +72,7 @@ class Performance {
   Bench BenchNow() const {
     Bench bench = bench_;
     bench.kinship.has_same_blocks = lessons_.has_same_blocks;
+    bench.is_over = [this] { return case_.is_late(campaign::kOvertimeMs - kReturnMs); };
     return bench;
   }
 
@@ -93,13 +96,12 @@ class Performance {
   }
 
   bool WantsExecution() const {
-    const bool has_failed = std::ranges::any_of(result_.suspects, &Suspect::counts);
     return begun_ == 0 ||
-           (begun_ < wanted_ && !case_.is_late(0) && (!has_failed || begun_ >= case_.attempts));
+           (begun_ < wanted_ && !case_.is_late(0) && (!has_failed_ || begun_ >= case_.attempts));
   }
 
   std::optional<Task> NextSettlement() {
-    if (waiting_.empty() || is_asking_for_blocks_) return std::nullopt;
+    if (waiting_.empty() || is_asking_for_blocks_ || BenchNow().is_over()) return std::nullopt;
     if (!lessons_.knows_blocks) {
       is_asking_for_blocks_ = true;
       const auto ask = [this] {
@@ -144,14 +146,14 @@ class Performance {
       if (it.is_begun) return false;
       const std::string cause = CauseOf(it.suspect.difference);
       if (lessons_.failures.contains(cause)) {
-        result_.suspects.push_back(lessons_.failures.at(cause));
+        Note(lessons_.failures.at(cause));
         return true;
       }
       if (it.suspect.gravity >= Gravity::kHarm) return false;
       if (steady_.contains(cause)) return true;
       const size_t failures = lessons_.failures.size();
       const bool is_certain = failures >= kFailuresMax || (failures > 0 && case_.is_late(0));
-      if (is_certain) ++result_.compared.unexamined;
+      if (is_certain) ++compared_.unexamined;
       return is_certain;
     });
   }
@@ -160,7 +162,7 @@ class Performance {
     const Suspect& suspect = settled.suspect;
     Enqueue(std::move(settled.further), nullptr);
     if (suspect.is_chance()) {
-      ++result_.compared.unsteady;
+      ++compared_.unsteady;
       unsteady_.insert(MarkOf(first));
       const bool may_repeat = lessons_.failures.empty();
       if (may_repeat && begun_ == 1)
@@ -178,7 +180,8 @@ class Performance {
   }
 
   void Note(const Suspect& suspect) {
-    result_.suspects.push_back(suspect);
+    case_.decided(suspect);
+    has_failed_ = has_failed_ || suspect.counts();
     if (suspect.counts()) lessons_.failures.emplace(CauseOf(suspect.difference), suspect);
   }
 
@@ -239,8 +242,8 @@ class Performance {
 
   void TakeDiscovery(Discovery found) {
     --executing_;
-    result_.compared.notices.merge(found.compared.notices);
-    result_.compared.accepted.merge(found.compared.accepted);
+    compared_.notices.merge(found.compared.notices);
+    compared_.accepted.merge(found.compared.accepted);
     if (!found.inconclusive.empty()) steps_to_repeat_ = SIZE_MAX;
     std::shared_ptr<const std::string> round;
     if (!found.round.empty()) round = std::make_shared<const std::string>(std::move(found.round));
@@ -258,13 +261,13 @@ class Performance {
   }
 
   void Count() {
-    campaign::Compared& all = result_.compared;
+    campaign::Compared& all = compared_;
     if (!best_) return void(++all.unfinished);
     all.Add(best_->compared);
     ++all.performed;
     if (case_.histories > 0) return;
     ++all.cases;
-    if (std::ranges::any_of(result_.suspects, &Suspect::counts)) return;
+    if (has_failed_) return;
     if (!best_->inconclusive.empty()) {
       all.inconclusive = "seed " + std::to_string(case_.seed) + ": " + best_->inconclusive;
       return;
@@ -288,12 +291,13 @@ class Performance {
   std::set<Mark> unsteady_;
   std::list<Waiting> waiting_;  // Harm comes first.
   bool is_asking_for_blocks_ = false;
-  PairResult result_;
+  bool has_failed_ = false;
+  campaign::Compared compared_;
 };
 
 }  // namespace
 
-Result<PairResult> Perform(const PairCase& one, const Bench& bench, Lessons& lessons) {
+Result<campaign::Compared> Perform(const PairCase& one, const Bench& bench, Lessons& lessons) {
   return Performance(one, bench, lessons).Run();
 }
 

@@ -9,7 +9,6 @@
 #include <functional>
 #include <map>
 #include <string>
-#include <vector>
 
 #include "harness/conformance/tasks/compare/attempts.h"
 #include "harness/conformance/tasks/fuzz/compared.h"
@@ -26,6 +25,9 @@ struct PairCase {
   int64_t overtime_ms = 0;  // So long may its executions go on when the time is over.
   // Whether the time has been over for so long.
   std::function<bool(int64_t overtime_ms)> is_late;
+  // Is told of each suspect once it is decided. A failure is told again for each later suspect
+  // with its cause.
+  std::function<void(const Suspect&)> decided;
 };
 
 // What a process learns from one case for the next.
@@ -35,12 +37,6 @@ struct Lessons {
   std::map<std::string, Suspect> failures = {};  // By their causes.
 };
 
-struct PairResult {
-  campaign::Compared compared;
-  std::vector<Suspect>
-      suspects;  // They are decided. One stands in for each later one of its cause.
-};
-
-Result<PairResult> Perform(const PairCase& one, const Bench& bench, Lessons& lessons);
+Result<campaign::Compared> Perform(const PairCase& one, const Bench& bench, Lessons& lessons);
 
 }  // namespace atrest::compare

@@ -10,12 +10,13 @@
 #include "harness/conformance/decide/policy/attempts.h"
 #include "harness/conformance/decide/policy/baseline.h"
 #include "harness/conformance/report/console_text.h"
-#include "harness/conformance/tasks/compare/blame.h"
 #include "harness/conformance/tasks/compare/tasks.h"
 #include "harness/conformance/tasks/fuzz/reduce_failure.h"
+#include "harness/drivers/process/temporary_folder.h"
 #include "harness/scenario/needs.h"
 #include "harness/scenario/verdict/own_users.h"
 #include "reference/base/assign.h"
+#include "reference/env/folders.h"
 #include "reference/env/posix_env.h"
 
 namespace atrest::compare {
@@ -25,6 +26,7 @@ using verdict::Rule;
 
 // However short the time is, the first round may go on for so much longer.
 constexpr int64_t kFirstRoundOvertimeMs = 20'000;
+constexpr char kEarlySuffix[] = ".failure";
 constexpr int64_t kNanosecondsPerMs = 1'000'000;
 
 std::array<std::string, 2> NamesOfSides(bool has_baseline) {
@@ -62,6 +64,7 @@ campaign::Failure FailureOfSuspect(const Suspect& suspect, bool has_baseline) {
       .requirement = "",
       .about = difference.kind};
   auto failure = campaign::Failure::Of(fingerprint, suspect.rule, message, suspect.seed);
+  failure.about = difference.kind;  // --accept-difference needs all of it.
   failure.step = difference.step;
   failure.recurrence = suspect.recurrence;
   failure.difference = {.cause = CauseOf(difference),
@@ -107,13 +110,25 @@ campaign::Reduced::Lines LinesOfSuspect(const Suspect& suspect, bool has_baselin
   return lines;
 }
 
+// The tally of the whole case has the failure too, so an error here loses nothing by itself.
+void LeaveEarly(const campaign::Failure& failure, const std::string& folder) {
+  env::PosixFileSystem files;
+  campaign::Tally one;
+  one.Note(failure);
+  const std::string stem =
+      folder + "/" + std::to_string(failure.seed) + "-" + std::to_string(failure.difference.number);
+  if (env::WriteWhole(files, stem, AsBytes(one.Packed())).ok())
+    (void)files.Rename(stem, stem + kEarlySuffix);
+}
+
 Suspect SuspectOfFailure(const campaign::Failure& failure) {
   return UnpackedJson(failure.difference.suspect).get<Suspect>();
 }
 
 }  // namespace
 
-PairCases::PairCases(const Plan& plan) : plan_(plan), pair_(plan.pair) {
+PairCases::PairCases(const Plan& plan, Found found)
+    : plan_(plan), pair_(plan.pair), found_(std::move(found)) {
   pair_.left.options.directory = pair_.right.options.directory = "";
   // A round was saved for its difference, which counts between any two releases.
   lessons_.knows_blocks = !plan.options.capabilities.contains(scenario::kNeedsJetstream) ||
@@ -129,7 +144,7 @@ Result<Bench> PairCases::BenchFor(const Pair& pair) const {
                 .is_same_release = generate::ReleaseIn(left->Info().version) ==
                                    generate::ReleaseIn(right->Info().version)};
   }
-  return Bench{pair, *kinship_, plan_.jobs, slots_};
+  return Bench{pair, *kinship_, plan_.jobs, *slots_};
 }
 
 std::unique_ptr<campaign::JobsOutcome> PairCases::RunCases(const campaign::JobOptions& jobs,
@@ -137,7 +152,43 @@ std::unique_ptr<campaign::JobsOutcome> PairCases::RunCases(const campaign::JobOp
   env::SystemClock clock;
   jobs_ = jobs;
   began_ns_ = clock.NowNs();
-  return campaign::RunJobs(*this, jobs, clock, watch);
+  const auto folder = driver::TemporaryFolder::Make();
+  if (!folder.ok()) {
+    auto outcome = std::make_unique<campaign::JobsOutcome>();
+    outcome->failed = folder.status();
+    return outcome;
+  }
+  early_folder_ = folder.value().path();
+  std::map<std::string, campaign::Failure> early;
+  auto outcome = campaign::RunJobs(*this, jobs, clock, [&](const campaign::JobsOutcome& now) {
+    TakeEarlyFailures(early);
+    if (watch) watch(now);
+  });
+  for (size_t i = 0; i < outcome->tally.failure_count(); ++i) {
+    const campaign::Failure& failure = outcome->tally.failure(i);
+    if (failure.blames_target()) early.erase(failure.difference.cause);
+  }
+  for (const auto& [cause, failure] : early) outcome->tally.Note(failure);
+  // Workers that were stopped have kept their slots.
+  slots_ = std::make_unique<runner::Slots>(plan_.jobs);
+  return outcome;
+}
+
+void PairCases::TakeEarlyFailures(std::map<std::string, campaign::Failure>& by_cause) const {
+  env::PosixFileSystem files;
+  const auto names = env::ListFiles(files, early_folder_);
+  if (!names.ok()) return;
+  for (const std::string& name : names.value()) {
+    if (!name.ends_with(kEarlySuffix)) continue;
+    const std::string path = early_folder_ + "/" + name;
+    const auto packed = env::ReadWhole(files, path, UINT32_MAX);
+    if (!packed.ok() || !files.RemoveAll(path).ok()) continue;
+    campaign::Tally one;
+    one.AddPacked(std::string(AsText(packed.value())));
+    const campaign::Failure& failure = one.failure(0);
+    if (by_cause.emplace(failure.difference.cause, failure).second && found_)
+      found_(failure, *this);
+  }
 }
 
 std::unique_ptr<campaign::JobsOutcome> PairCases::RunRounds(campaign::JobOptions jobs,
@@ -158,34 +209,37 @@ Status PairCases::Run(uint64_t seed, campaign::Tally& tally) const {
     const int64_t spent_ms = (env::SystemClock().NowNs() - began_ns_) / kNanosecondsPerMs;
     return jobs_.time_ms > 0 && spent_ms >= jobs_.time_ms + overtime_ms;
   };
+  const uint64_t own_seed = plan_.saved ? plan_.saved->seed : seed;
+  // The files of one seed are numbered within their folders.
+  std::map<bool, std::map<std::pair<std::string, Rule>, size_t>> numbers;
+  const auto decided = [&](const Suspect& suspect) {
+    campaign::Failure failure = FailureOfSuspect(suspect, plan_.has_baseline);
+    failure.attempts = AttemptsToRepeat(suspect);
+    if (suspect.seed != own_seed) return tally.Note(failure);
+    auto& in_folder = numbers[failure.fails_run()];
+    const auto [entry, is_first] =
+        in_folder.emplace(std::pair(failure.difference.cause, failure.rule), in_folder.size() + 1);
+    failure.difference.number = entry->second;
+    tally.Note(failure);
+    if (is_first && failure.blames_target()) LeaveEarly(failure, early_folder_);
+  };
   PairCase one{
-      .seed = plan_.saved ? plan_.saved->seed : seed,
+      .seed = own_seed,
       .histories = HistoriesOfRound(seed),
       .options = plan_.options,
       .first_pair = plan_.pair,
       .attempts = std::max(plan_.attempts, plan_.saved ? plan_.saved->scenario.attempts : 1),
       .overtime_ms = seed == campaign::SeedOf(jobs_, 0) ? kFirstRoundOvertimeMs : 0,
-      .is_late = is_late};
+      .is_late = is_late,
+      .decided = decided};
   if (one.histories == 0) {
     const generate::Property* property = plan_.properties[seed % plan_.properties.size()];
     one.given = plan_.saved ? *plan_.saved : MakeCase(seed, plan_.options, property);
   }
   ATREST_ASSIGN(const Bench bench, BenchFor(pair_));
-  ATREST_ASSIGN(PairResult result, Perform(one, bench, lessons_));
-  if (!plan_.is_verbose) result.compared.trace.clear();
-  tally.compared.Add(result.compared);
-  // The files of one seed are numbered within their folders.
-  std::map<bool, std::map<std::pair<std::string, Rule>, size_t>> numbers;
-  for (const Suspect& suspect : result.suspects) {
-    campaign::Failure failure = FailureOfSuspect(suspect, plan_.has_baseline);
-    failure.attempts = AttemptsToRepeat(suspect);
-    auto& in_folder = numbers[failure.fails_run()];
-    if (suspect.seed == one.seed) {
-      const std::pair key(failure.difference.cause, failure.rule);
-      failure.difference.number = in_folder.emplace(key, in_folder.size() + 1).first->second;
-    }
-    tally.Note(failure);
-  }
+  ATREST_ASSIGN(campaign::Compared compared, Perform(one, bench, lessons_));
+  if (!plan_.is_verbose) compared.trace.clear();
+  tally.compared.Add(compared);
   return {};
 }
 
@@ -249,11 +303,8 @@ Status PairCases::Reduce(const campaign::Failure& failure, const campaign::Reduc
   const int64_t until_ns = clock.NowNs() + limits.time_ms * kNanosecondsPerMs;
   Pair limited = pair_;
   limited.is_over = [&] { return clock.NowNs() >= until_ns; };
-  // Workers that were stopped at the end of the campaign have kept their slots.
-  runner::Slots slots(plan_.jobs);
-  ATREST_ASSIGN(const Bench used, BenchFor(pair_));
-  Bench bench{pair_, used.kinship, plan_.jobs, slots};
-  if (!lessons_.knows_blocks) bench.kinship.has_same_blocks = HaveSameBlocks(pair_);
+  ATREST_ASSIGN(Bench bench, BenchFor(pair_));
+  bench.kinship.has_same_blocks = found.has_same_blocks;
   for (Suspect& smaller : ShrunkCases(found, one, limited, limits)) {
     smaller.gravity = GravityOf(smaller, plan_.has_baseline);
     ATREST_ASSIGN(const Settled settled, Settle(smaller, nullptr, bench));

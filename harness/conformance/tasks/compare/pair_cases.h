@@ -6,6 +6,8 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -33,7 +35,9 @@ inline uint64_t JobsForRepetitions(uint64_t of_run) { return of_run > 1 ? 2 * of
 
 class PairCases : public campaign::CaseSource {
  public:
-  explicit PairCases(const Plan& plan);
+  // `found` is told of the first failure of each cause, while the campaign goes on.
+  using Found = std::function<void(const campaign::Failure&, const PairCases&)>;
+  explicit PairCases(const Plan& plan, Found found = {});
 
   // Each of these runs a campaign. The rounds come last, and ignore the cases of `jobs`.
   std::unique_ptr<campaign::JobsOutcome> RunCases(const campaign::JobOptions& jobs,
@@ -57,6 +61,7 @@ class PairCases : public campaign::CaseSource {
 
  private:
   Result<Bench> BenchFor(const Pair& pair) const;
+  void TakeEarlyFailures(std::map<std::string, campaign::Failure>& by_cause) const;
   size_t AttemptsToRepeat(const Suspect& suspect) const;
   Result<campaign::Reduced> Save(const Suspect& suspect, const std::string& file,
                                  env::FileSystem& files) const;
@@ -66,7 +71,10 @@ class PairCases : public campaign::CaseSource {
   campaign::JobOptions jobs_;
   uint64_t histories_ = 0;  // Of all rounds, once they have begun.
   int64_t began_ns_ = 0;
-  mutable runner::Slots slots_{plan_.jobs};
+  const Found found_;
+  // A round takes long and may be killed, so its worker leaves each failure here at once.
+  std::string early_folder_;
+  std::unique_ptr<runner::Slots> slots_ = std::make_unique<runner::Slots>(plan_.jobs);
   mutable std::optional<policy::Kinship> kinship_;
   mutable Lessons lessons_;
 };

@@ -30,7 +30,8 @@ struct Suspect {
   verdict::Rule rule = verdict::Rule::kUnanswered;
   verdict::Recurrence recurrence = {};
   bool has_recurred = false;
-  std::string doubt = {};  // Why executions were in vain, if some were.
+  bool has_same_blocks = true;  // The two servers have.
+  std::string doubt = {};       // Why executions were in vain, if some were.
 
   // Whether it blames a server. One that is inconclusive does not, but lets no run pass either.
   bool counts() const { return rule == verdict::Rule::kRegression || rule == verdict::Rule::kNew; }

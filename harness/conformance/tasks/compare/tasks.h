@@ -26,7 +26,7 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Difference, step, mismatch, kind, history, fa
                                    needs_read, values, part, has_records)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Suspect, case_text, difference, seed, is_dense, is_end,
                                    histories, step_in_round, gravity, rule, recurrence,
-                                   has_recurred, doubt)
+                                   has_recurred, has_same_blocks, doubt)
 
 struct Task {
   std::function<Result<std::string>()> work;     // It is called in a fork of this process,

@@ -127,8 +127,11 @@ std::vector<Failure> LackOfEvidence(const Report& report) {
   const auto explains_it = [&](size_t index) {
     return tally.failure(index).is_difference() && tally.failure(index).blames_target();
   };
-  if (std::ranges::none_of(InOrder(tally), explains_it))
-    add(tally.compared.WhyInconclusive(), report.seed);
+  const std::string why = tally.compared.WhyInconclusive();
+  if (!why.empty() && std::ranges::none_of(InOrder(tally), explains_it)) {
+    add(why, report.seed);
+    failures.back().difference.is_of_round = true;
+  }
   if (2 * tally.undecided > tally.cases - tally.skipped)
     add("most cases are inconclusive: " + tally.undecided_why, tally.undecided_seed);
   return failures;
@@ -163,8 +166,10 @@ std::string JsonOf(const Report& report) {
   Json options = Json::object();
   for (const auto& [name, value] : report.options) options[name] = value;
   Json failures = Json::array();
-  for (const Failure& lack : LackOfEvidence(report))
-    failures.push_back(ToJson(report, lack, "", "", {}));
+  for (const Failure& lack : LackOfEvidence(report)) {
+    const char* const property = lack.difference.is_of_round ? kDenseProperty : "";
+    failures.push_back(ToJson(report, lack, property, "", {}));
+  }
   for (const size_t index : InOrder(tally)) {
     const Failure& failure = tally.failure(index);
     const Reduced reduced = report.ReducedOf(index);

@@ -31,6 +31,7 @@ struct Report {
   std::set<std::string> capabilities;
   bool has_baseline = false;
   int signal = 0;           // The one that has interrupted the campaign or its reductions.
+  bool keeps_failure = true;  // After Ctrl-C, a failure still decides the exit code.
   bool is_verbose = false;  // Otherwise only what fails the run is shown in full.
   uint64_t seed = 1;
   size_t steps = 20;

@@ -212,10 +212,12 @@ Conclusion ConclusionOf(const Report& report) {
   if (failures > 0)
     conclusion.failures.push_back(found + " in " + std::exchange(conclusion.scope, ""));
   if (failures == 0) conclusion.scope.insert(0, found + " in ");
-  if (tally.cases == tally.skipped && !report.repeat_difference && report.signal == 0)
+  const bool has_compared = tally.compared.performed + tally.compared.unfinished > 0;
+  if (tally.cases == tally.skipped && !has_compared && report.signal == 0)
     conclusion.nothing = "no case was decided";
   // Ctrl-C keeps a failure that has been found, but an unfinished campaign has not passed.
-  if (report.signal != SIGINT || failures == 0) conclusion.signal = report.signal;
+  if (report.signal != SIGINT || failures == 0 || !report.keeps_failure)
+    conclusion.signal = report.signal;
   if (report.signal != conclusion.signal) conclusion.unchecked.emplace_back("interrupted");
   return conclusion;
 }

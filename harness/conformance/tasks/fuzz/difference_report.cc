@@ -34,6 +34,18 @@ const char* ResultOfDifference(const Failure& failure) {
   return failure.rule == Rule::kImprovement ? "improvement" : "notice";
 }
 
+// What has ended a round matters most.
+std::vector<std::string> NoticesOf(const Compared& compared) {
+  auto notices = std::ranges::to<std::vector>(std::views::reverse(compared.notices));
+  if (compared.unexamined > 0) {
+    notices.insert(notices.begin(), "The outcome was then certain, so atrest did not examine " +
+                                        Counted(compared.unexamined, "other difference") + ".");
+  }
+  std::ranges::stable_partition(notices,
+                                [](const auto& it) { return it.contains("round of seed"); });
+  return notices;
+}
+
 }  // namespace
 
 report::Counterexample ExampleOfDifference(const Report& report, size_t index) {
@@ -43,6 +55,8 @@ report::Counterexample ExampleOfDifference(const Report& report, size_t index) {
       OutcomeOfDifference(failure.rule, report.has_baseline) + ": the two servers differ",
       reduced.step_lines, reduced.lines, report.repeat_difference(failure, reduced)};
   if (example.lines.empty()) example.lines = {{"seen", failure.message}};
+  if (!reduced.trouble.empty())
+    example.lines.emplace_back("note", "The case was not shrunk: " + reduced.trouble + ".");
   if (!example.command.contains(reduced.file)) example.lines.emplace_back("saved", reduced.file);
   return example;
 }
@@ -61,19 +75,12 @@ std::vector<std::string> RemarksOnDifferences(const Report& report) {
     remarks.push_back(OutcomeOfDifference(rule, report.has_baseline) + ": the servers differ in " +
                       Join(kinds) + ". --verbose shows how.");
   }
-  auto notices = std::ranges::to<std::vector>(std::views::reverse(tally.compared.notices));
-  // What has ended a round matters most.
-  std::ranges::stable_partition(notices,
-                                [](const auto& it) { return it.contains("round of seed"); });
+  std::vector<std::string> notices = NoticesOf(tally.compared);
   if (notices.size() > kNoticesMax && !report.is_verbose) {
     notices.resize(kNoticesMax - 1);
     notices.emplace_back("--verbose shows further notices.");
   }
   remarks.append_range(notices);
-  if (tally.compared.unexamined > 0) {
-    remarks.push_back("The outcome was then certain, so atrest did not examine " +
-                      Counted(tally.compared.unexamined, "other difference") + ".");
-  }
   return remarks;
 }
 
@@ -128,7 +135,7 @@ nlohmann::ordered_json JsonOfComparison(const Report& report) {
   }
   const Compared& all = tally.compared;
   return {{"histories", all.histories}, {"answers", all.steps},       {"compared", all.compared},
-          {"unsteady", all.unsteady},   {"differences", differences}, {"notices", all.notices}};
+          {"unsteady", all.unsteady},   {"differences", differences}, {"notices", NoticesOf(all)}};
 }
 
 }  // namespace atrest::campaign
