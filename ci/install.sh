@@ -83,7 +83,7 @@ for group in "${@:-build}"; do
     checks) packages+=(flake8 mypy valgrind clang-format-22 clang-tidy-22) ;;
     deb) packages+=(dpkg-dev file) ;;
     root) packages+=(mmdebstrap debootstrap) ;;
-    arm64) packages+=(g++-aarch64-linux-gnu qemu-user-static mmdebstrap) ;;
+    arm64) packages+=(qemu-user-static mmdebstrap) ;;
     flake) packages+=(stress-ng) ;;
     *) fail "no package group is called '$group'; there are build, programs, clang, deb, root," \
             "arm64, demo, checks and flake" ;;

@@ -1,4 +1,4 @@
-# Toolchain file for 64-bit ARM with Debian's cross compiler. ATREST_SYSROOT is a root filesystem of
+# Toolchain file for 64-bit ARM with the cross compiler of GCC 16. ATREST_SYSROOT is a root of
 # arm64 packages, as ci/platforms/arm64.py makes one; programs that the build runs are run by QEMU.
 set(CMAKE_SYSTEM_NAME Linux)
 set(CMAKE_SYSTEM_PROCESSOR aarch64)

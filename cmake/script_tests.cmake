@@ -49,7 +49,9 @@ atrest_python_test(manual SCRIPT harness/tests/usage/manual_test.py
   ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
 atrest_python_test(each_command SCRIPT harness/tests/usage/commands_test.py
   ARGS "$<TARGET_FILE:atrest>" "$<IF:$<BOOL:${ATREST_QUICK}>,quick,optimised>" LABELS nats-server)
-atrest_python_test(limits SCRIPT harness/tests/usage/limits_test.py ARGS "$<TARGET_FILE:atrest>")
+set(limits_test SCRIPT harness/tests/usage/limits_test.py ARGS "$<TARGET_FILE:atrest>")
+atrest_python_test(limits ${limits_test} LimitsTest PipeTest)
+atrest_python_test(limits_long ${limits_test} LongLimitsTest LABELS long)
 atrest_python_test(exit_codes SCRIPT harness/tests/usage/exit_codes_test.py
   ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
 atrest_python_test(scenarios_tree SCRIPT ci/data/scenarios_tree.py)

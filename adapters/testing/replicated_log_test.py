@@ -116,7 +116,7 @@ class Comparison(unittest.TestCase):
     def test_compare_accepts_what_may_differ(self):
         for pair in (["reference", TARGET], [TARGET + "only-chacha", "inproc"]):
             done = runs.call(ATREST, "compare", *pair, "--cases", self.cases, "--jobs", "2")
-            self.assertRegex(done.stdout, rf"\A.*\n\npassed, .* {self.cases} of {self.cases} cases")
+            self.assertRegex(done.stdout, rf"\A.*\n\npassed, .* \({self.cases} equal\)")
 
     def test_compare_shows_a_fault(self):
         for fault in self.faults:

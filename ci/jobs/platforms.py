@@ -50,7 +50,7 @@ def job_packages(run: Run) -> None:
 
 
 def job_arm64(run: Run) -> None:
-    """Cross-compile for arm64 and run the tests that work in an emulator."""
+    """Cross-compile with aarch64-linux-gnu-g++ of GCC 16, and run tests in an emulator."""
     run.install("arm64")
     run.build("package", "atrest")
     run.step(sys.executable, "ci/platforms/arm64.py", PACKAGED)

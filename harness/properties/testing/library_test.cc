@@ -37,8 +37,10 @@ TEST(Sequences, AnyOrderOfStepsIsValid) {
   Scenario scenario = Scenario().Kill().Publish({}).Read();
   for (const Step::Kind first : kinds) {
     for (const Step::Kind second : kinds) {
-      for (const Step::Kind kind : {first, second})
-        kind == Step::kPublish ? scenario.Publish({"an order"}) : scenario.Then({Step{kind}});
+      for (const Step::Kind kind : {first, second}) {
+        if (kind == Step::kPublish) scenario.Publish({"an order"});
+        if (kind != Step::kPublish) scenario.Then({Step{kind}});
+      }
     }
   }
   const Result result = RunScenario(scenario.Read(), {.name = "inproc"});

@@ -137,8 +137,7 @@ exec {REFERENCE} "$@"
 
     def test_a_program_is_a_target(self):
         self.assertIn("(1 equal)", self.ended(0, "compare", "reference", self.stranger,
-                                            "--cases", 1,
-                                            "--steps", 8).stdout)
+                                              "--cases", 1, "--steps", 8).stdout)
         self.ended(0, "run", SCENARIO, "--target", self.stranger)
         self.ended(0, "fuzz", "cipher-switch", "--target", self.stranger, "--cases", 1)
 

@@ -43,6 +43,7 @@ def padded(text, size):
 class LimitsTest(program.ProgramTest):
     """The method for a row of the table returns a command whose input has the given size."""
     memory = MEMORY
+    largest = 16 * MIB  # Each limit above this costs many seconds.
 
     def scenario(self, payloads=("one",), size=0):
         text = json.dumps({
@@ -171,6 +172,8 @@ class LimitsTest(program.ProgramTest):
 
     def test_each_limit_from_both_sides(self):
         for name, limit in stated_limits().items():
+            if limit > self.largest:
+                continue
             self.memory = MEMORY
             with self.subTest(name):
                 below, above = (self.outcome(getattr(self, name)(size))
@@ -192,6 +195,10 @@ class LimitsTest(program.ProgramTest):
         store = shutil.copytree(ROOT / "fixtures/jetstream/2.15.1/aes/store", self.folder / "store")
         os.truncate(store / "jetstream/$G/streams/ORDERS/msgs/index.db", 1100 * MIB)
         self.assertIn("Exported 13 messages", self.outcome(("export", store, *KEY)))
+
+
+class LongLimitsTest(LimitsTest):
+    largest = sys.maxsize
 
 
 class PipeTest(program.ProgramTest):

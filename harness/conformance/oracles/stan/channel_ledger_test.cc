@@ -40,13 +40,13 @@ TEST_F(ChannelLedgerTest, APartialReadOwesOnlyItsPart) {
   EXPECT_EQ(Read({{3, "c"}}, part), "messages_lost 2;");
 }
 
-TEST_F(ChannelLedgerTest, AnOwnEnvelopeIsNoAlteredMessageWhileTheKeyIsMissing) {
+TEST_F(ChannelLedgerTest, AnUnknownEnvelopeIsNoAlteredMessageWhileTheKeyIsMissing) {
   Publish({"a"});
   verdict::Read seen;
   seen.deliveries.push_back({1, "an envelope with any first byte", "foo"});
-  EXPECT_TRUE(ledger_.Compare({"foo"}, seen, "", /*has_own_format=*/true).empty());
-  EXPECT_FALSE(ledger_.Compare({"foo"}, seen, "K", /*has_own_format=*/true).empty());
-  EXPECT_FALSE(ledger_.Compare({"foo"}, seen, "", /*has_own_format=*/false).empty());
+  EXPECT_TRUE(ledger_.Compare({"foo"}, seen, "", /*knows_envelope=*/false).empty());
+  EXPECT_FALSE(ledger_.Compare({"foo"}, seen, "K", /*knows_envelope=*/false).empty());
+  EXPECT_FALSE(ledger_.Compare({"foo"}, seen, "", /*knows_envelope=*/true).empty());
 }
 
 TEST_F(ChannelLedgerTest, TamperingBoundsOnlyTheRecordsThatItTouched) {

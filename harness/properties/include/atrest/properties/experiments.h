@@ -114,7 +114,8 @@ inline std::string IdOf(const Scenario& scenario, const Target& target) {
   return id;
 }
 
-inline const Result& RunOnce(const Experiment& experiment, Target target) {
+inline const Result& RunOnce(const Experiment& experiment, const Target& given) {
+  Target target = given;
   thread_local std::map<std::string, Result> results;
   const std::string id = experiment.requirements.front() + IdOf(experiment.scenario, target);
   if (results.contains(id)) return results.at(id);
