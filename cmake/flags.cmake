@@ -14,6 +14,9 @@ endif()
 set(compiler "${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION} ${CMAKE_LIBRARY_ARCHITECTURE}")
 if(ATREST_WERROR OR (ATREST_TESTS AND compiler MATCHES "^(GNU 16.2.0|Clang 22.1.8) x86_64-linux"))
   add_compile_options(-Werror)
+  # The optimiser of g++ gives these two for correct code, such as a temporary in a condition.
+  add_compile_options($<$<CXX_COMPILER_ID:GNU>:-Wno-error=dangling-pointer>
+                      $<$<CXX_COMPILER_ID:GNU>:-Wno-error=free-nonheap-object>)
 endif()
 if(ATREST_STATIC_RUNTIME)
   add_link_options(-static-libstdc++)

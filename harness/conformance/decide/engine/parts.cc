@@ -126,8 +126,8 @@ class PartSettler {
       has_new = has_new || FailsRun(finding);
       if (!WantsBaseline(finding)) continue;
       const verdict::FailedCase& its = *finding.failed_case;
-      const Members& own = its.subject.empty() ? its.members : Members{its.subject};
-      members.insert(members.end(), own.begin(), own.end());
+      if (its.subject.empty()) members.append_range(its.members);
+      if (!its.subject.empty()) members.push_back(its.subject);
     }
     if (members.empty()) return;
     baseline_ = {parts_.execute(has_new ? Members() : members, Retry::kOnBaseline)};
