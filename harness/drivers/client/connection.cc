@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cstdlib>
 #include <functional>
+#include <mutex>
 #include <utility>
 
 #include "harness/drivers/client/access.h"
@@ -84,9 +85,45 @@ std::map<std::string, std::string> HeadersOf(natsMsg* message) {
   return headers;
 }
 
+// Before release 3.6.1, the thread that reads a connection crashes if a subscription is destroyed
+// while it handles a message for it. That thread handles one message at a time, so an ended
+// subscription is kept until a later message has arrived or the connection is closed.
+class EndedSubscriptions {
+ public:
+  void Add(natsConnection* connection, Subscription subscription) {
+    natsSubscription_Unsubscribe(subscription.get());
+    const std::lock_guard lock(mutex_);
+    const uint64_t arrived = MessagesArrivedOn(connection);
+    if (arrived > arrived_) kept_.clear();
+    arrived_ = std::max(arrived_, arrived);
+    kept_.push_back(std::move(subscription));
+  }
+
+ private:
+  // Returns 0 if the library has no memory for the answer.
+  static uint64_t MessagesArrivedOn(natsConnection* connection) {
+    natsStatistics* made = nullptr;
+    natsStatistics_Create(&made);
+    const Owned<natsStatistics, natsStatistics_Destroy> statistics(made);
+    uint64_t arrived = 0;
+    if (natsConnection_GetStats(connection, made) == NATS_OK)
+      natsStatistics_GetCounts(made, &arrived, nullptr, nullptr, nullptr, nullptr);
+    return arrived;
+  }
+
+  std::mutex mutex_;
+  std::vector<Subscription> kept_;
+  uint64_t arrived_ = 0;  // When the last of them ended.
+};
+
 class LibraryAnswers : public Answers {
  public:
-  explicit LibraryAnswers(bool is_users) : is_users_(is_users) {}
+  LibraryAnswers(bool is_users, EndedSubscriptions& ended) : is_users_(is_users), ended_(ended) {}
+  ~LibraryAnswers() override {
+    if (subscription_) ended_.Add(connection_, std::move(subscription_));
+  }
+  LibraryAnswers(const LibraryAnswers&) = delete;
+  LibraryAnswers& operator=(const LibraryAnswers&) = delete;
 
   // Subscribes to subject() followed by `suffix`.
   Status Listen(natsConnection* connection, const std::string& prefix, const std::string& suffix) {
@@ -124,6 +161,7 @@ class LibraryAnswers : public Answers {
 
  private:
   const bool is_users_;
+  EndedSubscriptions& ended_;
   natsConnection* connection_ = nullptr;
   std::string subject_;
   Subscription subscription_;
@@ -190,7 +228,7 @@ class LibraryConnection : public Connection {
   // The reply subject of each request ends with the index of the request.
   Result<std::vector<std::string>> AskAll(const std::string& subject,
                                           const std::vector<std::string>& payloads) override {
-    LibraryAnswers inbox(is_users_);
+    LibraryAnswers inbox(is_users_, ended_);
     ATREST_TRY(inbox.Listen(connection_, address_.inbox_prefix, ".*"));
     const std::string prefix = inbox.subject() + ".";
     for (size_t i = 0; i < payloads.size(); ++i)
@@ -206,7 +244,7 @@ class LibraryConnection : public Connection {
   }
 
   Result<std::unique_ptr<Answers>> Listen(const std::string& suffix) override {
-    auto answers = std::make_unique<LibraryAnswers>(is_users_);
+    auto answers = std::make_unique<LibraryAnswers>(is_users_, ended_);
     ATREST_TRY(answers->Listen(connection_, address_.inbox_prefix, suffix));
     return std::unique_ptr<Answers>(std::move(answers));
   }
@@ -249,6 +287,7 @@ class LibraryConnection : public Connection {
   const Duration answer_max_;
   const bool is_users_;
   LibraryRoute route_;
+  EndedSubscriptions ended_;
   natsConnection* connection_ = nullptr;
 };
 

@@ -94,6 +94,22 @@ TEST(ClientConnectionTest, AServerThatStopsReadingCausesATimeout) {
   }
 }
 
+// The library copies a large answer for long enough that its subscription often ends meanwhile.
+TEST(ClientConnectionTest, ASubscriptionMayEndWhileItsAnswersArrive) {
+  const std::string large(size_t{256} << 10, 'x');
+  const FakeNats server([&](FakeNats::Client& client, const FakeNats::Message& message) {
+    if (message.subject != "flood") return false;
+    for (int i = 0; i < 8; ++i) client.Deliver(message.reply, large);
+    return true;
+  });
+  const auto connection = Connection::OpenLocal({server.port()}, kLongWait).value();
+  for (int round = 0; round < 1000; ++round) {
+    const auto answers = connection->Listen().value();
+    ASSERT_TRUE(connection->Send("flood", answers->subject(), {}, {}).ok());
+    ASSERT_EQ(answers->Require(kLongWait).value().payload.size(), large.size());
+  }
+}
+
 TEST(ClientConnectionTest, OnlyAConnectionToTheUsersServerReportsInvalidInput) {
   const FakeNats server;
   const std::vector<Header> nameless = {{"", "value"}};
