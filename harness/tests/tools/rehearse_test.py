@@ -66,6 +66,19 @@ class JetstreamTest(RehearsalTest):
         self.assertEqual(13, report["messages"])
         self.assertIn("http", report["notes"][0])
 
+    def test_a_key_that_anybody_knows_is_not_safe(self):
+        section = 'key: "$JS_KEY"'
+        server = Server(self.folder, jetstream=section)
+        self.addCleanup(server.stop)
+        with contextlib.closing(Client(server.port)) as client:
+            client.ask("STREAM.CREATE.S", name="S", subjects=["s"])
+            client.request("s", b"a payload")
+        server.stop()
+        store = self.folder / "target"
+        config = self.configured(f'jetstream {{ store_dir: "{store}", {section} }}')
+        report = self.rehearsed(1, store, NATS_SERVER, "--config", config)
+        self.assertIn("known-key", json.dumps(report))
+
     def test_another_cipher_brings_deleted_messages_back(self):
         self.only_on("2.9.10")
         report = self.planned(1, "aes", f"key: {KEY}, cipher: chacha")

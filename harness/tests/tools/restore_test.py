@@ -234,11 +234,13 @@ class RestoreTest(program.ProgramTest):
         self.restore(3, backup / "KV_cache")
         self.assertEqual(self.client.ask("STREAM.NAMES")["streams"], ["S"])
 
-    def test_the_text_says_that_a_backup_lacks_consumers(self):
+    def test_a_backup_that_lacks_consumers_needs_checking(self):
         path = self.backup_of(self.store_with("S", [b"one"])) / "S/backup.json"
         path.write_text(path.read_text().replace('"consumer_count": 0', '"consumer_count": 2'))
-        self.assertIn("only 0 of the 2 consumers",
-                      self.ended(0, "restore", path.parent, "--to", self.url).stdout)
+        for verb, *words in (("restore", "--to", self.url),
+                             ("rescue", "--out", self.folder / "new")):
+            said = " ".join(self.ended(1, verb, path.parent, *words).stdout.split())
+            self.assertIn("only 0 of the 2 consumers", said)
 
     def test_a_stream_without_messages_survives_restarts_of_an_encrypted_server(self):
         self.client.ask("STREAM.CREATE.S", name="S")

@@ -62,7 +62,7 @@ void CompareWithBackedUpState(const BackupNote& backup, const StreamOutcome& str
   }
   if (stream.consumers.size() >= state.consumers) return;
   Finding& finding =
-      AddOfBackup("backup-lacks-consumers", Effect::kHarmless, backup, stream, findings);
+      AddOfBackup("backup-lacks-consumers", Effect::kUnpredictable, backup, stream, findings);
   finding.cause =
       "The backup has fewer consumers than the stream had. A server leaves them out on request "
       "(--no-consumers), and before 2.15 also those that it keeps in memory or that live on other "

@@ -235,6 +235,11 @@ std::string ResultOf(const Rehearsal& rehearsal) {
   const analysis::Answer found = analysis::AnswerOf(rehearsal.findings);
   if (found == analysis::Answer::kNotSafe && AnyHas(rehearsal.findings, analysis::kHidesChannel))
     return "NOT SAFE: clients could not use all channels, as described below.";
+  const auto loses_nothing = [](const analysis::Finding& it) {
+    return IsSafe(it.effect) || it.effect == analysis::Effect::kExposed;
+  };
+  if (found == analysis::Answer::kNotSafe && std::ranges::all_of(rehearsal.findings, loses_nothing))
+    return "NOT SAFE: encryption would not protect the data, as described below.";
   if (found == analysis::Answer::kNotSafe)
     return "NOT SAFE: data is missing from the store or at risk, as described below.";
   if (rehearsal.unread() > 0 && rehearsal.use.in_clear.empty()) {

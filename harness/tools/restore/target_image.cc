@@ -158,19 +158,13 @@ void SkipToStartOfMirror(StreamImage& image) {
 // Adds what the user should know about the backups that STREAM comes from. The report on the source
 // covers the damage that has cost something.
 void DescribeBackups(const rescue::RecoveredStream& stream, std::vector<std::string>& notes) {
-  uint64_t consumers = 0;
   for (const rescue::StreamCopy* copy : stream.copies) {
     if (copy->backup == nullptr || copy->backup->is_incomplete) continue;
-    if (copy->backup->state) consumers = std::max(consumers, copy->backup->state->consumers);
     if (copy->backup->damage.empty()) continue;
     notes.push_back(
         "its backup has a flaw: " + Join(copy->backup->damage, "; ") +
         (copy->backup->state ? "" : ". Edits of backup.json may not have been applied"));
   }
-  if (consumers <= stream.contents.consumers.size()) return;
-  notes.push_back("the backup has only " + std::to_string(stream.contents.consumers.size()) +
-                  " of the " + Counted(consumers, "consumer") +
-                  " that the stream had. The others were not saved, so they are not restored");
 }
 
 // Reads a size such as 10MB. As in the configuration of a server, a kilobyte has 1024 bytes.

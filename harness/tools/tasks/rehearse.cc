@@ -139,9 +139,12 @@ std::string PlannedKeyOf(const RehearseTask& task, size_t node, bool is_jetstrea
   return config.ok() ? config.value().encryption.key.value_or("") : "";
 }
 
-void AddKeyNotes(const RehearseTask& task, bool is_jetstream, Result<rehearse::Rehearsal>& done) {
+// The rehearsal's own audit finds plaintext, but not a key that is no secret.
+void JudgePlannedKeys(const RehearseTask& task, bool is_jetstream,
+                      Result<rehearse::Rehearsal>& done) {
   if (!done.ok()) return;
   std::set<std::string> notes;
+  std::set<keys::KnownKey> known;
   const std::string& server = done.value().server;
   const auto planned = nats::ParseRelease(server.substr(server.rfind(' ') + 1), 1);
   const bool is_recent =
@@ -152,12 +155,19 @@ void AddKeyNotes(const RehearseTask& task, bool is_jetstream, Result<rehearse::R
       notes.insert("The server does not start, because " + key->refusal + ". " + key->advice);
     } else if (const auto kind = keys::WhyKnown(
                    stores::Secret(AsBytes(PlannedKeyOf(task, node, is_jetstream))))) {
-      notes.insert("The planned key is " + std::string(Describe(*kind)) +
-                   ", so anybody could decrypt the store. Use a secret key, and refer to its "
-                   "variable as $NAME, without quotes or braces.");
+      known.insert(*kind);
     }
   }
   done.value().notes.insert(done.value().notes.begin(), notes.begin(), notes.end());
+  for (const keys::KnownKey kind : known) {
+    done.value().findings.push_back(
+        {.id = "known-key",
+         .effect = analysis::Effect::kExposed,
+         .cause = "The planned key is " + std::string(Describe(kind)) +
+                  ", so anybody could decrypt the store.",
+         .advice =
+             "Use a secret key, and refer to its variable as $NAME, without quotes or braces."});
+  }
 }
 
 Ending PrintRehearsal(const Result<rehearse::Rehearsal>& done, const analysis::Commands& commands,
@@ -192,7 +202,7 @@ Ending RehearseSql(const source::Source& sql, const RehearseTask& task, const Co
   rehearse::ForgetDatabaseEnvironment();
   rehearse::DatabaseCopy copy(*sql.rows, setup.progress);
   auto done = rehearse::Rehearse([&] { return copy.Make(); }, *plan);
-  AddKeyNotes(task, false, done);
+  JudgePlannedKeys(task, false, done);
   Ending ending = PrintRehearsal(done, QuestionAbout(sql, asked).commands, task, console);
   // The copy has a standard schema, so a server can start on it although it would not on the store.
   if (done.ok() && analysis::PreventsStart(done.value().findings))
@@ -239,7 +249,7 @@ Ending RehearseFiles(const std::vector<source::Source>& stores, const RehearseTa
   if (HasSourceChanged(task.source) && !is_copied) return RefuseChangingStore(task.json, console);
   if (done.ok() && task.source.view && task.source.view->is_in_use())
     done.value().findings.push_back(source::StoreInUse());
-  AddKeyNotes(task, is_jetstream, done);
+  JudgePlannedKeys(task, is_jetstream, done);
   return PrintRehearsal(done, setup.questions.front().commands, task, console);
 }
 

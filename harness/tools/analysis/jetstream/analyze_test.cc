@@ -92,7 +92,7 @@ TEST_F(JetStreamAnalysisTest, OldReleasesMistakeATemporaryFileForABlock) {
   EXPECT_EQ(Problems(), FindingIds{"temporary-block"});
   Load("2.10.27/plain");
   tree_.Put(orders_ + "msgs/1.blk.tmp", ToBytes("half"));
-  EXPECT_THAT(Problems(), IsEmpty());
+  EXPECT_EQ(Problems(), FindingIds{"temporary-block"});
   Move(orders_ + "msgs/index.db", "");
   EXPECT_EQ(Problems("2.10.27"), FindingIds{"temporary-block"});
   EXPECT_THAT(Problems("2.10.28"), IsEmpty());

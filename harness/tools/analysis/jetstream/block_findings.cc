@@ -129,7 +129,7 @@ void ReportDamagedBlock(StreamCase& stream, const js::BlockScan& block, const st
              Step::kRescueWithOlderCopy)
         .messages = missing > 0 ? missing : SpanOf(stream.facts.scan, block);
   } else if (missing == 0 && IsCompleteByIndex(stream.facts, block)) {
-    stream.Add("damaged-leftover", Effect::kHarmless, file,
+    stream.Add("damaged-leftover", Effect::kUnpredictable, file,
                "A block is damaged " + where +
                    " The index shows that no message was there. But a server that rebuilds the "
                    "index, as it does after a kill, drops the rest of the block.",

@@ -63,7 +63,7 @@ void CheckEmptyBlock(StreamCase& stream, const js::BlockScan& block) {
   if (!IsBlockConverted(stream, block)) return;
   if (stream.release < release::kStrictRecovery) {
     if (key != nullptr || RebuildsIndex(stream) || stream.release.minor != 11) return;
-    stream.Add("unconverted-empty-block", Effect::kHarmless, BlockFileName(block),
+    stream.Add("unconverted-empty-block", Effect::kUnpredictable, BlockFileName(block),
                "When 2.11 enables encryption for a stream with an empty block, it can lose the "
                "messages that it then writes into that block.",
                Step::kReseal);
@@ -396,7 +396,7 @@ void CheckTemporaryBlocks(StreamCase& stream) {
     const bool has_block = stream.facts.folder.Find(file.substr(0, file.rfind('.'))) != nullptr;
     const bool is_read = RebuildsIndex(stream) || !has_block;
     stream
-        .Add("temporary-block", is_read ? Effect::kUnpredictable : Effect::kHarmless, file,
+        .Add("temporary-block", Effect::kUnpredictable, file,
              "Releases before 2.10.28 mistake this temporary file for a block whenever they start "
              "without a current index.db. They can then count messages twice, fail to serve some, "
              "or fail to load the stream.",
@@ -537,16 +537,17 @@ void ReportReturns(StreamCase& stream) {
       IsConverted(facts.files, stream.server) && !recovery.doubts.empty() &&
       js::Recover(facts.files, facts.scan, {stream.release}).doubts.empty();
   const Step step = is_of_conversion ? Step::kReseal : Step::kRescue;
-  const auto report = [&](const js::Sequences& messages, Effect effect, const char* cause) {
+  const auto report = [&](const js::Sequences& messages, const char* cause) {
     if (messages.empty()) return;
-    stream.Add("removed-messages-return", effect, "", cause, step).messages = messages.size();
+    stream.Add("removed-messages-return", Effect::kServedWrongly, "", cause, step).messages =
+        messages.size();
   };
   const js::Sequences returned =
       recovery.returned.Without(InDoubt(recovery, js::Doubt::kAcknowledged));
   const js::Sequences by_index = returned.Without(facts.scan.evictions.likely);
-  report(by_index, Effect::kServedWrongly,
+  report(by_index,
          "A server does not use the index, and so delivers messages again that were removed.");
-  report(returned.Without(by_index), Effect::kServedWrongly,
+  report(returned.Without(by_index),
          "Newer messages had replaced older ones under a limit or a rollup, and no index records "
          "that, as after a kill. A server delivers the older messages again, so that a deleted key "
          "can get its old value back.");
@@ -560,7 +561,7 @@ void ReportReturns(StreamCase& stream) {
     finding.messages = recovery.doubts.at(js::Doubt::kPossiblyEvicted).size();
     if (!is_of_conversion) finding.advice = kMarkedByExport;
   }
-  report(recovery.returned_earlier, Effect::kHarmless,
+  report(recovery.returned_earlier,
          "The server that wrote the stream does not use its own index, as after it has encrypted "
          "the stream, or after a purge in 2.9. It delivers messages again that were removed.");
 }

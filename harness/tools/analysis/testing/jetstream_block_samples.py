@@ -18,7 +18,7 @@ def flipped_bit_in_a_block_without_an_index(bench: Bench) -> Arguments:
     return inspect(store, release="2.15.1")
 
 
-@sample("damaged-leftover:harmless")
+@sample("damaged-leftover:unpredictable")
 def flipped_bit_in_a_deleted_message(bench: Bench) -> Arguments:
     store, work = golden(bench, "2.15.1/plain", "WORK")
     flip(work / "msgs/1.blk", 30)
@@ -175,7 +175,7 @@ def temporary_block_before_a_release_that_reads_it(bench: Bench) -> Arguments:
     return inspect(store)
 
 
-@sample("temporary-block:harmless")
+@sample("temporary-block:unpredictable")
 def temporary_block_beside_a_current_index(bench: Bench) -> Arguments:
     store, orders = golden(bench, "2.10.27/plain")
     append(orders / "msgs/1.blk.tmp", (orders / "msgs/1.blk").read_bytes()[:100])

@@ -137,7 +137,7 @@ def encryption_of_an_empty_stream(bench: Bench, release: str) -> Arguments:
     return inspect(store, *configured(bench, store, NEW_KEY), release=release)
 
 
-@sample("unconverted-empty-block:harmless")
+@sample("unconverted-empty-block:unpredictable")
 def encryption_of_an_empty_stream_by_2_11(bench: Bench) -> Arguments:
     return encryption_of_an_empty_stream(bench, "2.11.17")
 

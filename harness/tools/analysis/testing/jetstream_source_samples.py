@@ -29,7 +29,7 @@ def backup_with_an_encrypted_block(_: Bench) -> Arguments:
     return inspect(FAULTY / "2.14.5-ciphertext")
 
 
-@sample("backup-count-differs:not_understood", "removed-messages-return:harmless")
+@sample("backup-count-differs:not_understood", "removed-messages-return:served_wrongly")
 def backup_that_has_forgotten_a_purge(_: Bench) -> Arguments:
     return inspect(FAULTY / "2.9.10-purged")
 
@@ -43,7 +43,7 @@ def work_queue_that_shrank_during_its_backup(bench: Bench) -> Arguments:
     return inspect(backup)
 
 
-@sample("backup-lacks-consumers:harmless")
+@sample("backup-lacks-consumers:unpredictable")
 def backup_without_one_of_the_consumers(bench: Bench) -> Arguments:
     return inspect(backup_with_state(bench, b'"consumer_count":1', b'"consumer_count":2'))
 

@@ -336,7 +336,7 @@ class BackupTest(Case):
     def test_what_a_server_has_archived_wrongly_is_named(self):
         faulty = FIXTURES / "jetstream/faulty-backups"
         self.assertIn("ciphertext-in-backup", self.findings(faulty / "2.14.5-ciphertext", 1))
-        self.assertIn("backup-count-differs", self.findings(faulty / "2.9.10-purged", 2))
+        self.assertIn("backup-count-differs", self.findings(faulty / "2.9.10-purged", 1))
         self.export(faulty / "2.9.10-purged", code=1)
 
     def test_fewer_messages_than_described_matter_unless_the_stream_removes_them(self):

@@ -74,7 +74,7 @@ class ServedTest(unittest.TestCase):
         # The server was killed after it had enabled encryption, and then served message 2 again.
         store = self.unpack("2.15.1-plaintext-index")
         options = ("--key", "secret_of_key1_in_a_generated_history", "--server-version", "2.15.1")
-        self.assertIn("It serves every message",
+        self.assertIn("no message is lost",
                       self.run_atrest("inspect", store, *options, code=1).stdout)
         self.run_atrest("rescue", store, "--out", self.scratch / "rescued", *options)
         for source in (store, self.scratch / "rescued"):

@@ -19,6 +19,20 @@ bool IsDoubtfulConsumer(const StreamCopy& copy, const std::string& name) {
   return copy.backup != nullptr && std::ranges::contains(copy.backup->doubtful_consumers, name);
 }
 
+// A store among the copies shows which consumers the stream has now.
+void ReportUnsavedConsumers(const std::vector<const StreamCopy*>& copies, Rescued& outcome) {
+  uint64_t expected = 0;
+  for (const StreamCopy* copy : copies) {
+    if (copy->backup == nullptr) return;
+    if (copy->backup->is_incomplete || !copy->backup->state) continue;
+    expected = std::max(expected, copy->backup->state->consumers);
+  }
+  if (expected <= outcome.consumers.size()) return;
+  outcome.to_check.push_back("the backup has only " + std::to_string(outcome.consumers.size()) +
+                             " of the " + Counted(expected, "consumer") +
+                             " that the stream had. Create the others again if they were durable");
+}
+
 }  // namespace
 
 Status AssignAccountsToBackups(std::vector<StreamCopy>& copies) {
@@ -68,6 +82,7 @@ void PreferIntactConsumers(const std::vector<StreamCopy*>& copies) {
 void ReportBackups(const std::vector<const StreamCopy*>& copies, Rescued& outcome) {
   if (copies.front()->backup != nullptr && copies.front()->backup->was_in_memory)
     outcome.notes.emplace_back("the stream was kept in memory, and gets file storage");
+  ReportUnsavedConsumers(copies, outcome);
   uint64_t expected = 0;
   for (const StreamCopy* copy : copies) {
     if (copy->backup == nullptr || !copy->backup->is_incomplete) continue;
