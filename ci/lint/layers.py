@@ -73,7 +73,8 @@ RESTRICTED: dict[str, set[str]] = {
          | harness("base conformance/cases/suite conformance/decide/policy scenario/verdict")),
     # The engine knows no kind of case, so every generator gets the same treatment.
     "harness/conformance/decide/engine":
-        reference("base") | harness("conformance/decide/policy drivers/process scenario/verdict"),
+        reference("base")
+        | harness("base conformance/decide/policy drivers/process scenario/verdict"),
     "harness/conformance/decide/policy":
         reference("base env") | harness("base conformance/cases/suite drivers/server scenario"),
     # The load generator is a client of any server.

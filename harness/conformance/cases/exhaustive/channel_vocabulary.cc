@@ -75,7 +75,7 @@ class ChannelScript : public HistoryScript {
     step.from = scenario::From::kFirst;
     step.durable = durable;
     step.queue = durable == kGroup ? kGroup : "";
-    step.ack_wait_s = compare::kHourInSeconds;
+    step.ack_wait_s = kHourInSeconds;
     step.manual_acks = !acks;
     Add(step);
     Add(scenario::Receive{step.name});

@@ -10,15 +10,40 @@
 #include <string>
 #include <vector>
 
-#include "harness/conformance/cases/rounds/stream_script.h"
 #include "harness/drivers/server/driver.h"
 #include "harness/scenario/scenario.h"
 #include "harness/scenario/verdict/check.h"
 
 namespace atrest::enumeration {
 
-using compare::StepEffect;
-using compare::StepRole;
+inline constexpr int64_t kHourInSeconds = 3'600;
+inline constexpr int64_t kLapseMs = 1'000;
+
+// Where a step can stand in a short history.
+enum class StepRole {
+  kAny,
+  kWrites,
+  kNeeds,     // It does nothing unless an earlier step has written.
+  kEndsRun,   // It writes messages that expire while the server is down, so only a restart follows.
+  kPrepares,  // It occurs only among the steps with which a kind of stream begins.
+};
+
+// What a step of a short history is for (oracles/exhaustive/effects.h).
+enum class StepEffect {
+  kStores,
+  kClosesBlock,
+  kShrinksBlock,
+  kTrims,
+  kLapses,
+  kIsAccepted,
+  kRestarts,
+  // The others need an earlier message.
+  kReplaces,
+  kRemoves,
+  kEvicts,
+  kDelivers,
+  kAcknowledges,
+};
 
 // A step that restarts the server is one of all histories in a store.
 enum class Restart { kNone, kPlain, kWithLimit, kWithExpiry };

@@ -6,6 +6,8 @@
 #include <memory>
 #include <utility>
 
+#include "harness/conformance/cases/rounds/round.h"
+
 namespace atrest::enumeration {
 namespace {
 
@@ -73,7 +75,7 @@ class StoreWriter {
       out_.Add(scenario::Wait{kills ? kBeforeKillMs : kBackgroundMs});
       AddGauges();
       kills ? out_.Add(scenario::Kill{}) : out_.Add(scenario::Stop{});
-      if (has_lapse) out_.Add(scenario::Wait{compare::kLapseMs});
+      if (has_lapse) out_.Add(scenario::Wait{kLapseMs});
       if (restarts_left_ > 0) ChangeLimits(restarts_[run]);
     }
     plan.histories = std::exchange(out_, {});
@@ -183,8 +185,8 @@ class StoreWriter {
     if (restart == Restart::kWithLimit) limits_.max_messages = kLowerLimit;
     if (restart != Restart::kWithExpiry) return;
     scenario::Settings expiring = WithEncryption(limits_, encryption_);
-    expiring.max_age_ms = compare::kLapseMs;
-    out_.Add(scenario::Wait{compare::kLapseMs + kBackgroundMs});
+    expiring.max_age_ms = kLapseMs;
+    out_.Add(scenario::Wait{kLapseMs + kBackgroundMs});
     out_.Add(scenario::Start{std::move(expiring)});
     out_.Add(scenario::Wait{kBackgroundMs});
     out_.Add(scenario::Stop{});

@@ -1,8 +1,9 @@
-// The kinds of JetStream's streams. Their steps are the forms in the table of the dense rounds.
+// The kinds of JetStream's streams.
 #include <algorithm>
 #include <utility>
 
 #include "harness/conformance/cases/exhaustive/histories.h"
+#include "harness/conformance/cases/exhaustive/stream_steps.h"
 #include "harness/nats/release.h"
 #include "harness/scenario/jetstream/old_stores.h"
 
@@ -37,42 +38,13 @@ constexpr StreamKind kStreamKinds[] = {
     {"used_interest", 9, AsInterest, true},
     {"unread", 9, AsOld, true, true}};
 
-using StreamForms = std::vector<compare::StreamScript::Form>;
-
-class StreamHistoryScript : public HistoryScript {
- public:
-  StreamHistoryScript(const StreamConfig& config, std::shared_ptr<const StreamForms> forms)
-      : config_(config), script_(config), forms_(std::move(forms)) {}
-
-  void BeginPayloadsWith(const std::string& text) override { script_.BeginPayloadsWith(text); }
-  Actions Begin() override { return {config_}; }
-  Actions Take(size_t step) override { return script_.Take((*forms_)[step].write); }
-  Actions Gauge() override { return {scenario::ListStream{config_.stream}}; }
-  Actions BeforeEnd() override { return {}; }
-  Actions AfterStart() override { return script_.Take(&compare::StreamScript::EndExpiry); }
-  Actions Read() override { return {scenario::Read{config_.stream}}; }
-  Actions Write() override { return script_.Take(&compare::StreamScript::PublishOne); }
-  Actions Consume() override {
-    return script_.has_consumer() ? script_.Take(&compare::StreamScript::AckOne) : Actions();
-  }
-
- private:
-  const StreamConfig config_;
-  compare::StreamScript script_;
-  const std::shared_ptr<const StreamForms> forms_;
-};
-
 }  // namespace
 
 Vocabulary StreamVocabulary(const driver::TargetInfo& target, uint64_t replicas) {
   Vocabulary words;
-  const auto forms = std::make_shared<StreamForms>();
-  for (const compare::StreamScript::StepKind& kind : compare::StreamScript::StepKinds()) {
-    for (const compare::StreamScript::Form& form : kind.forms) {
-      forms->push_back(form);
-      words.steps.push_back({form.name, form.role, form.effect, Restart::kNone, form.is_timed});
-    }
-  }
+  const auto forms = StreamScript::Forms();
+  for (const StreamScript::Form& form : forms)
+    words.steps.push_back({form.name, form.role, form.effect, Restart::kNone, form.is_timed});
   words.steps.push_back({"restart", StepRole::kAny, StepEffect::kRestarts, Restart::kPlain});
   const auto release = nats::ServerReleaseIn(target.version);
   for (const StreamKind& kind : kStreamKinds) {
@@ -95,14 +67,13 @@ Vocabulary StreamVocabulary(const driver::TargetInfo& target, uint64_t replicas)
     StreamConfig config{history.name, {history.name + ".>"}};
     config.replicas = replicas;
     config.allow_rollup = true;
-    config.max_bytes = compare::kLimitForTinyBlocks;
+    config.max_bytes = kLimitForTinyBlocks;
     for (const size_t step : history.steps) {
-      if (step < forms->size())
-        config.max_bytes = std::max(config.max_bytes, (*forms)[step].max_bytes);
+      if (step < forms.size()) config.max_bytes = std::max(config.max_bytes, forms[step].max_bytes);
     }
     const auto is_it = [&](const StreamKind& it) { return it.name == kinds[history.kind].name; };
     std::ranges::find_if(kStreamKinds, is_it)->configure(config);
-    return std::make_unique<StreamHistoryScript>(config, forms);
+    return std::make_unique<StreamScript>(config);
   };
   return words;
 }

@@ -3,14 +3,11 @@
 #include <algorithm>
 #include <iterator>
 #include <nlohmann/json.hpp>
-#include <type_traits>
 #include <vector>
 
 #include "harness/base/parse_json.h"
 #include "harness/conformance/cases/rounds/round.h"
-#include "harness/conformance/cases/rounds/stream_script.h"
 #include "harness/nats/json_members.h"
-#include "harness/scenario/jetstream/buckets.h"
 #include "harness/scenario/kinds.h"
 
 namespace atrest::compare {
@@ -20,11 +17,6 @@ size_t IndexAt(uint64_t position, size_t count) {
   return (std::min(position, kPositions) - 1) * count / kPositions;
 }
 
-bool HasOwnSequences(const std::string& stream) {
-  return stream.ends_with(kScheduleSuffix) || stream.ends_with(kCounterSuffix) ||
-         stream.starts_with(scenario::kBucketPrefix);
-}
-
 // As many neighbours among `all` as there are positions.
 std::vector<uint64_t> RunAt(const std::vector<uint64_t>& positions, const std::set<uint64_t>& all) {
   if (all.empty()) return {1};
@@ -32,11 +24,6 @@ std::vector<uint64_t> RunAt(const std::vector<uint64_t>& positions, const std::s
   const size_t first = IndexAt(positions.front(), all.size() - run.size() + 1);
   std::copy_n(std::next(all.begin(), static_cast<ptrdiff_t>(first)), run.size(), run.begin());
   return run;
-}
-
-// A quarter of the positions mean the next sequence, which may be a gap or lie beyond the end.
-void PlaceSequence(const std::set<uint64_t>& live, uint64_t& position) {
-  if (position != 0) position = RunAt({position}, live).front() + (position % 4 == 0 ? 1 : 0);
 }
 
 // What a damaged key file does to a block depends on the random key, so it is left alone.
@@ -69,38 +56,32 @@ std::string FilePosition(const std::string& folder, uint64_t position) {
   return folder + "/msgs/" + std::to_string(position);
 }
 
+// A driver can acknowledge only what it has really fetched.
+void Arguments::ResolveAcknowledgement(scenario::Action& action) {
+  auto& ack = std::get<scenario::AckFetched>(std::get<scenario::JetstreamStep>(action));
+  Sequences& fetched = fetched_[{ack.stream, ack.consumer}];
+  if (numbers_ == Numbers::kPositions) ack.sequences = RunAt(ack.sequences, fetched);
+  std::erase_if(ack.sequences, [&](uint64_t sequence) { return !fetched.contains(sequence); });
+  if (ack.reply != scenario::AckFetched::Reply::kProgress) {
+    for (const uint64_t sequence : ack.sequences) fetched.erase(sequence);
+  }
+  if (ack.sequences.empty()) action = scenario::ListStream{std::string(ack.stream)};
+}
+
 void Arguments::Resolve(size_t index, driver::Driver& server) {
   scenario::Action& action = round_.steps[index].action;
-  const std::string stream = StreamOfStep(action);
-  Sequences& live = live_[stream];
-  const auto* ack = scenario::As<scenario::AckFetched>(action);
-  if (ack != nullptr && fetched_[{ack->stream, ack->consumer}].empty())
-    action = scenario::ListStream{ack->stream};
-  const auto place = [&]<typename Step>(Step& step) {
-    if constexpr (requires { step.start_sequence; }) {
-      if (!HasOwnSequences(stream)) PlaceSequence(live, step.start_sequence);
-    }
-    if constexpr (requires { step.before; }) PlaceSequence(live, step.before);
-    if constexpr (std::is_same_v<Step, scenario::LookUp>) {
-      if (step.before == 1) ++step.before;  // Nothing can lie before the first sequence.
-    } else if constexpr (std::is_same_v<Step, scenario::RemoveMessages>) {
-      step.sequences = RunAt(step.sequences, live);
-    } else if constexpr (std::is_same_v<Step, scenario::AckFetched>) {
-      Sequences& fetched = fetched_[{step.stream, step.consumer}];
-      step.sequences = RunAt(step.sequences, fetched);
-      for (const uint64_t sequence : step.sequences) fetched.erase(sequence);
-    } else if constexpr (std::is_same_v<Step, scenario::MakeConsumer>) {
-      fetched_.erase({step.stream, step.consumer});
-    }
-  };
-  // A driver can acknowledge only what it has really fetched.
-  if (HasOwnSequences(stream) &&
-      !scenario::Is<scenario::AckFetched, scenario::MakeConsumer, scenario::Tamper>(action))
-    return;
-  if (auto* step = std::get_if<scenario::JetstreamStep>(&action)) std::visit(place, *step);
-  if (auto* read = std::get_if<scenario::Read>(&action)) PlaceSequence(live, read->sequence);
+  if (scenario::Is<scenario::AckFetched>(action)) return ResolveAcknowledgement(action);
+  if (const auto* consumer = scenario::As<scenario::MakeConsumer>(action))
+    fetched_.erase({consumer->stream, consumer->consumer});
   if (auto* tamper = std::get_if<scenario::Tamper>(&action))
     PlaceDamage(server, tamper->operations.front());
+  auto* step = std::get_if<scenario::JetstreamStep>(&action);
+  if (step == nullptr || numbers_ != Numbers::kPositions) return;
+  const Sequences& live = live_[StreamOfStep(action)];
+  if (auto* removal = std::get_if<scenario::RemoveMessages>(step))
+    removal->sequences = RunAt(removal->sequences, live);
+  if (auto* purge = std::get_if<scenario::Purge>(step); purge != nullptr && purge->before != 0)
+    purge->before = RunAt({purge->before}, live).front();
 }
 
 void Arguments::Learn(size_t index, const verdict::Observation& seen) {

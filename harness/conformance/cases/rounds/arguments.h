@@ -1,6 +1,6 @@
-// Takes the arguments of a round's steps from earlier answers. The generator writes a position in
-// place of each sequence and file, which is replaced just before its step. What has been performed
-// is then an ordinary scenario.
+// Takes the arguments of steps from earlier answers. A generator writes a position in place of a
+// file or a sequence, which is replaced just before its step. What has been performed is then an
+// ordinary scenario.
 // Ownership: the scenario is borrowed.
 // Threads: one.
 #pragma once
@@ -19,14 +19,16 @@ namespace atrest::compare {
 
 // Position 1 is the first message or file that exists, and this is the last.
 inline constexpr uint64_t kPositions = 1000;
-// Where a step takes one sequence, kPositions is the one after the last message.
-inline constexpr uint64_t kPositionOfLast = kPositions - 1;
 // `folder` is that of a stream.
 std::string FilePosition(const std::string& folder, uint64_t position);
 
 class Arguments {
  public:
-  explicit Arguments(scenario::Scenario& round) : round_(round) {}
+  // With kAsWritten, only those sequences change that an acknowledgement names, but that the server
+  // has not delivered.
+  enum class Numbers { kPositions, kAsWritten };
+
+  Arguments(scenario::Scenario& round, Numbers numbers) : round_(round), numbers_(numbers) {}
 
   void Resolve(size_t index, driver::Driver& server);
   void Learn(size_t index, const verdict::Observation& seen);
@@ -34,7 +36,10 @@ class Arguments {
  private:
   using Sequences = std::set<uint64_t>;
 
+  void ResolveAcknowledgement(scenario::Action& action);
+
   scenario::Scenario& round_;
+  const Numbers numbers_;
   std::map<std::string, Sequences> live_;                             // By stream.
   std::map<std::pair<std::string, std::string>, Sequences> fetched_;  // By stream and consumer.
 };

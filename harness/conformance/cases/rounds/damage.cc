@@ -1,74 +1,80 @@
-// The damage that a round does to the files of a stream.
-#include <set>
-#include <utility>
+#include "harness/conformance/cases/rounds/damage.h"
 
+#include <iterator>
+
+#include "harness/conformance/cases/random/jetstream/thresholds.h"
 #include "harness/conformance/cases/rounds/arguments.h"
-#include "harness/conformance/cases/rounds/stream_script.h"
 
 namespace atrest::compare {
 
-std::string StreamScript::FolderOf(const std::string& stream) const {
-  return "jetstream/" + server_.account + "/streams/" + stream;
-}
+RoundDamage::RoundDamage(uint64_t seed, const scenario::Settings& settings,
+                         generate::Release release)
+    : random_(seed),
+      streams_("jetstream/" +
+               (settings.accounts.empty() ? scenario::kGlobalAccount : settings.accounts.front()) +
+               "/streams/"),
+      release_(release) {}
 
-StreamScript::Actions StreamScript::Damage() {
-  if (!config_.memory) DamageOwnStream();
-  for (auto& [name, drawn] : drawn_streams_) {
-    if (!OneIn(2)) continue;
-    drawn.ForgetSequences();
-    Add(scenario::Tamper{{DamageOfMessages(FolderOf(name))}});
+RoundDamage::History::Actions RoundDamage::Inflict(History& history, bool converts) {
+  History::Actions actions;
+  for (const auto& [stream, consumer] : history.StoredStreams()) {
+    const std::string folder = streams_ + stream;
+    // The records of an object store have random names and times.
+    if (stream.starts_with("OBJ_")) continue;
+    if (const auto saved = saved_.extract(stream)) {
+      // A file or a folder from before the last run returns.
+      actions.emplace_back(scenario::Tamper{{scenario::RestoreCopy{saved.mapped(), stream}}});
+    } else if (OneIn(12)) {
+      constexpr const char* kParts[] = {"/msgs/index.db", "/msgs/index.db", "/msgs", "/obs", ""};
+      saved_[stream] = folder + kParts[random_.Below(std::size(kParts))];
+      actions.emplace_back(scenario::Tamper{{scenario::SaveCopy{saved_[stream], stream}}});
+    } else if (OneIn(3)) {
+      actions.emplace_back(scenario::Tamper{
+          {OneIn(3) ? DamageOfFolder(folder, consumer, converts) : DamageOfMessages(folder)}});
+    }
   }
-  return std::exchange(actions_, {});
+  if (!actions.empty()) history.NoteFault();
+  return actions;
 }
 
 // Before 2.10, each block has an index of its own.
-StreamScript::Actions StreamScript::RemoveIndexes() {
-  std::set<std::string> streams = side_streams_;
-  if (!config_.memory) streams.insert(config_.stream);
-  const char* const indexes = minor_ >= 10 ? "/msgs/*.db" : "/msgs/*.idx";
-  for (const std::string& stream : streams)
-    Add(scenario::Tamper{{scenario::RemoveFile{FolderOf(stream) + indexes}}});
-  return std::exchange(actions_, {});
+RoundDamage::History::Actions RoundDamage::RemoveIndexes(const History& history) const {
+  const char* const indexes = release_.minor >= 10 ? "/msgs/*.db" : "/msgs/*.idx";
+  History::Actions actions;
+  for (const History::StoredStream& stream : history.StoredStreams())
+    actions.emplace_back(
+        scenario::Tamper{{scenario::RemoveFile{streams_ + stream.name + indexes}}});
+  return actions;
 }
 
-void StreamScript::DamageOwnStream() {
-  const std::string folder = FolderOf(config_.stream);
-  // A file or a folder from before the last run returns.
-  if (!saved_.empty()) {
-    is_damaged_ = true;
-    Add(scenario::Tamper{{scenario::RestoreCopy{std::exchange(saved_, ""), config_.stream}}});
-  } else if (OneIn(12)) {
-    constexpr const char* kParts[] = {"/msgs/index.db", "/msgs/index.db", "/msgs", "/obs", ""};
-    saved_ = folder + kParts[random_.Below(std::size(kParts))];
-    Add(scenario::Tamper{{scenario::SaveCopy{saved_, config_.stream}}});
-  } else if (OneIn(3)) {
-    is_damaged_ = true;
-    Add(scenario::Tamper{{OneIn(3) ? DamageOfFolder(folder) : DamageOfMessages(folder)}});
-  }
-}
-
-scenario::TamperOperation StreamScript::DamageOfMessages(const std::string& folder) {
-  const std::string file = FilePosition(folder, Position());
-  const uint64_t at = OneIn(3) ? random_.Below(30) : random_.Below(kTinyBlockBytes);
+scenario::TamperOperation RoundDamage::DamageOfMessages(const std::string& folder) {
+  uint64_t position = 1 + random_.Below(kPositions);
+  if (OneIn(3)) position = OneIn(2) ? 1 : kPositions;
+  const std::string file = FilePosition(folder, position);
+  const uint64_t at = random_.Below(OneIn(3) ? generate::history::kEmptyRecordBytes
+                                             : generate::history::kSmallBlockBytes);
   if (OneIn(5)) return scenario::RemoveFile{file};
   if (OneIn(8)) return scenario::RenameFile{file, folder + "/msgs/1.blk.tmp"};
-  if (OneIn(6)) return scenario::AppendBytes{file, std::string(Between(1, 64), '\0')};
-  if (OneIn(5)) return scenario::Truncate{file, {}, Between(1, 30)};
+  if (OneIn(6)) return scenario::AppendBytes{file, std::string(1 + random_.Below(64), '\0')};
+  if (OneIn(5)) return scenario::Truncate{file, {}, 1 + random_.Below(30)};
   if (OneIn(3)) return scenario::Truncate{file, OneIn(4) ? 0 : at, {}};
   return scenario::FlipByte{file, static_cast<int64_t>(at), 1};
 }
 
 // The state of a consumer has times of varying length, so a position in it would mean different
 // things on the two servers.
-scenario::TamperOperation StreamScript::DamageOfFolder(const std::string& folder) {
+scenario::TamperOperation RoundDamage::DamageOfFolder(const std::string& folder,
+                                                      const std::string& consumer, bool converts) {
   if (OneIn(3)) return scenario::AddNextBlock{folder + "/msgs"};
   // A purge that is killed leaves one of these behind.
   if (OneIn(4)) return scenario::MakeDirectory{folder + (OneIn(2) ? "/__msgs__" : "/__new_msgs__")};
-  const bool is_of_consumer = !consumers_.empty() && !OneIn(3);
-  const std::string owner = is_of_consumer ? folder + "/obs/" + consumers_.front() : folder;
+  const bool is_of_consumer = !consumer.empty() && !OneIn(3);
+  const std::string owner = is_of_consumer ? folder + "/obs/" + consumer : folder;
   constexpr const char* kFiles[] = {"/meta.inf", "/meta.sum", "/meta.key", "/o.dat", "/o.dat"};
   const std::string file = owner + kFiles[random_.Below(is_of_consumer ? 5 : 3)];
-  if (file.ends_with(".key") || OneIn(2)) return scenario::RemoveFile{file};
+  // The conversion of an empty state crashes every release, which would end the round.
+  if (file.ends_with(".key") || (converts && file.ends_with(".dat")) || OneIn(2))
+    return scenario::RemoveFile{file};
   return scenario::Truncate{file, 0, {}};
 }
 

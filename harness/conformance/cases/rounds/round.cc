@@ -3,17 +3,20 @@
 #include <algorithm>
 #include <cctype>
 #include <functional>
+#include <ranges>
 #include <utility>
 #include <vector>
 
+#include "harness/conformance/cases/random/jetstream/shared_history.h"
+#include "harness/conformance/cases/rounds/damage.h"
 #include "harness/conformance/cases/rounds/starts.h"
-#include "harness/conformance/cases/rounds/stream_script.h"
 #include "harness/scenario/history_facts.h"
 #include "harness/scenario/kinds.h"
-#include "reference/base/utf8.h"
 
 namespace atrest::compare {
 namespace {
+
+using generate::SharedHistory;
 
 constexpr uint64_t kRestartsOfRound = 5;
 // A timer of one second fires up to a quarter of a second late. The traffic must be denser.
@@ -32,15 +35,12 @@ class RoundWriter {
         options_(options),
         round_(StartsOfRound(random_.Next(), kRestartsOfRound + 1, options, is_plain)),
         starts_(std::exchange(round_.steps, {})),
-        settings_(std::get<scenario::Start>(starts_.front().action).settings) {
-    StreamScript::Server server;
-    if (!settings_.accounts.empty()) server.account = settings_.accounts.front();
-    server.has_mqtt = settings_.mqtt.value_or(false);
-    server.can_overlap = Can("overlap");
-    for (size_t i = 1; i <= histories; ++i) {
-      scripts_.emplace_back("S" + std::to_string(i), random_.Next(), options.history.server.minor,
-                            server);
-    }
+        settings_(std::get<scenario::Start>(starts_.front().action).settings),
+        damage_(random_.Next(), settings_, options.history.server) {
+    const SharedHistory::Server server{options.history.server, settings_.mqtt.value_or(false),
+                                       Can("overlap")};
+    for (size_t i = 1; i <= histories; ++i)
+      histories_.emplace_back("S" + std::to_string(i), random_.Next(), server);
     round_.title = "Two servers give the same answers";
     round_.requirements = {"J-kept"};
     for (const char* need : {"kill", "interrupt", "overlap"}) {
@@ -54,24 +54,26 @@ class RoundWriter {
     Start();
     for (uint64_t run = 0; run <= kRestartsOfRound; ++run) {
       const bool is_encrypted = settings_.key_option || settings_.key_variable;
-      AddEach([&](StreamScript& script) { return script.Work(is_encrypted); });
+      AddEach([&](SharedHistory& it) { return it.Work(is_encrypted ? kSecretText : "no key "); });
       if (run == with_timers) LetTimersRunOut();
       if (run == kRestartsOfRound) break;
-      AddEach(&StreamScript::BeforeEnd);
-      if (run == with_downtime) AddEach(&StreamScript::SetTimers);
+      AddEach(&SharedHistory::BeforeEnd);
+      if (run == with_downtime) AddEach(&SharedHistory::SetTimers);
       // After a fault, less can be told apart from chance, so faults come last.
       const bool has_faults = run + 2 >= kRestartsOfRound;
       End(has_faults && run != with_downtime);
-      if (has_faults && Can("format:jetstream")) AddEach(&StreamScript::Damage);
+      if (has_faults && Can("format:jetstream"))
+        AddEach([&](SharedHistory& it) { return damage_.Inflict(it, LaterStartConverts()); });
       if (run == with_downtime) Add(scenario::Wait{kTicks * kTickMs});
       Start();
       if (run != with_downtime) continue;
       Add(scenario::Wait{kTicks * kTickMs});
-      AddEach(&StreamScript::AfterTimers);
+      AddEach(&SharedHistory::AfterTimers);
     }
-    AddEach(&StreamScript::ReadAll);
+    AddEach(&SharedHistory::ReadAll);
     if (settings_.monitoring.value_or(false)) Add(scenario::Monitor{});
     Add(scenario::Stop{});
+    for (SharedHistory& history : histories_) history.NoteEnd(/*is_killed=*/false);
     if (Can("format:jetstream")) Rebuild();
     return std::move(round_);
   }
@@ -82,13 +84,13 @@ class RoundWriter {
   void Add(scenario::Action action) { round_.steps.push_back({"", std::move(action)}); }
 
   // The streams take turns, so that the background work of one step is over before the next.
-  void AddEach(const std::function<StreamScript::Actions(StreamScript&)>& steps_of) {
-    std::vector<StreamScript::Actions> all;
+  void AddEach(const std::function<SharedHistory::Actions(SharedHistory&)>& steps_of) {
+    std::vector<SharedHistory::Actions> all;
     size_t turns = 0;
-    for (StreamScript& script : scripts_)
-      turns = std::max(turns, all.emplace_back(steps_of(script)).size());
+    for (SharedHistory& history : histories_)
+      turns = std::max(turns, all.emplace_back(steps_of(history)).size());
     for (size_t turn = 0; turn < turns; ++turn) {
-      for (StreamScript::Actions& actions : all) {
+      for (SharedHistory::Actions& actions : all) {
         if (turn < actions.size()) Add(std::move(actions[turn]));
       }
     }
@@ -96,10 +98,10 @@ class RoundWriter {
 
   // An index hides much of what is wrong with the blocks, until a server has to do without it.
   void Rebuild() {
-    AddEach(&StreamScript::RemoveIndexes);
+    AddEach([&](const SharedHistory& it) { return damage_.RemoveIndexes(it); });
     next_start_ = last_start_;
     Start();
-    AddEach(&StreamScript::ReadAll);
+    AddEach(&SharedHistory::ReadAll);
     Add(scenario::Stop{});
   }
 
@@ -112,25 +114,33 @@ class RoundWriter {
              !scenario::Is<scenario::Start>(starts_[next_start_].action));
   }
 
+  bool LaterStartConverts() const {
+    return std::ranges::any_of(starts_ | std::views::drop(next_start_), [&](const auto& step) {
+      const auto* start = scenario::As<scenario::Start>(step.action);
+      return start != nullptr &&
+             (start->settings.previous_key || start->settings.cipher != settings_.cipher);
+    });
+  }
+
   void LetTimersRunOut() {
-    AddEach(&StreamScript::SetTimers);
+    AddEach(&SharedHistory::SetTimers);
     if (options_.history.server.minor <= 10) {
       Add(scenario::Wait{kLateExpiryMs});  // The traffic needs the message TTLs of 2.11.
     } else {
       for (int64_t tick = 0; tick < kTicks; ++tick) {
         Add(scenario::Wait{kTickMs});
-        AddEach(&StreamScript::Traffic);
+        AddEach(&SharedHistory::Traffic);
       }
     }
-    AddEach(&StreamScript::AfterTimers);
+    AddEach(&SharedHistory::AfterTimers);
   }
 
   // A failing write turns JetStream off, so only one stream can meet it.
   void End(bool may_fail) {
     using Interrupt = scenario::Interrupt;
     Add(scenario::Wait{kBackgroundWritesMs});
-    if (!Can("kill") || OneIn(may_fail ? 3 : 2)) return Add(scenario::Stop{});
-    if (may_fail && Can("interrupt") && !scripts_.empty()) {
+    const bool is_killed = Can("kill") && !OneIn(may_fail ? 3 : 2);
+    if (is_killed && may_fail && Can("interrupt") && !histories_.empty()) {
       Interrupt interrupt{Interrupt::At::kWrite, 1 + random_.Below(3)};
       if (OneIn(2)) {
         interrupt.how = Interrupt::How::kFull;
@@ -139,19 +149,22 @@ class RoundWriter {
         interrupt.at = Interrupt::At::kSync;
       }
       Add(interrupt);
-      for (auto& action : scripts_[random_.Below(scripts_.size())].Change()) Add(std::move(action));
+      for (auto& action : histories_[random_.Below(histories_.size())].Change())
+        Add(std::move(action));
     }
-    Add(scenario::Kill{});
+    Add(is_killed ? scenario::Action(scenario::Kill{}) : scenario::Stop{});
+    for (SharedHistory& history : histories_) history.NoteEnd(is_killed);
   }
 
   Random random_;
   const generate::GenerateOptions& options_;
-  std::vector<StreamScript> scripts_;
+  std::vector<SharedHistory> histories_;
   scenario::Scenario round_;
   const std::vector<scenario::Step> starts_;
   size_t next_start_ = 0;
   size_t last_start_ = 0;
   scenario::Settings settings_;  // Of the latest start.
+  RoundDamage damage_;
 };
 
 }  // namespace
@@ -166,7 +179,8 @@ std::string StreamOfStep(const scenario::Action& action) {
   std::string name;
   const auto note = [&](const auto& step) {
     if constexpr (requires { step.stream; }) name = step.stream;
-    if constexpr (requires { step.session; }) name = step.session;
+    if constexpr (requires { step.session; })
+      name = step.session.empty() ? step.filter.substr(0, step.filter.find('/')) : step.session;
     if constexpr (requires { step.topic; }) name = step.topic.substr(0, step.topic.find('/'));
     if constexpr (requires { step.file; }) name = scenario::OwnerOfFile(step.file + "/").stream;
   };
@@ -180,8 +194,8 @@ std::string StreamOfStep(const scenario::Action& action) {
     std::visit(note, tamper->operations.front());
   if (name.starts_with("$KV.")) name.replace(0, 4, "KV_");
   name = name.substr(0, name.find('.'));
-  // The generator of histories writes the subjects of its streams in lower case.
-  if (name.ends_with(ToLower(kScheduleSuffix)) || name.ends_with(ToLower(kCounterSuffix))) {
+  // The subjects of a history such as S1 are in lower case.
+  if (name.size() > 1 && name[0] == 's' && std::isdigit(static_cast<unsigned char>(name[1])) != 0) {
     for (char& letter : name)
       letter = static_cast<char>(std::toupper(static_cast<unsigned char>(letter)));
   }

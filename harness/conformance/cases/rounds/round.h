@@ -1,6 +1,5 @@
-// A round is one wide scenario of JetStream: dozens of dense histories, each of one stream with
-// tiny blocks, which share every restart, change of encryption and wait. Only a second server
-// judges it, so it need not avoid known defects.
+// A round is one wide scenario of JetStream: dozens of random histories (shared_history.h), which
+// share every restart, change of encryption and wait. Only a second server judges it.
 // Threads: pure functions.
 #pragma once
 
@@ -14,6 +13,8 @@
 namespace atrest::compare {
 
 inline constexpr uint64_t kHistoriesPerRound = 40;
+// Every payload that is published under a key begins with this, so one search finds them all.
+inline constexpr char kSecretText[] = "qZ7vKx2Wd9Lm";
 
 // Its steps need Arguments (arguments.h) when they are first performed.
 // The starts of a plain round have only keys and ciphers. Even seeds give only plain rounds.
@@ -22,7 +23,7 @@ Case MakeRound(uint64_t seed, size_t histories, const generate::GenerateOptions&
 
 // The stream or the MQTT session that a step concerns; empty if there is none.
 std::string StreamOfStep(const scenario::Action& action);
-// A history S1 may have side streams, such as S1_COPY and KV_S1. An account may precede the name.
+// A history S1 may have side streams, such as S1_JOBS. An account may precede the name.
 std::string HistoryOfStream(std::string stream);
 // The name of the history to which a step belongs; empty if all share it.
 std::string HistoryOf(const scenario::Action& action);

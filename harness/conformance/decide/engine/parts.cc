@@ -5,6 +5,7 @@
 #include <optional>
 #include <utility>
 
+#include "harness/base/halves.h"
 #include "harness/conformance/decide/policy/baseline.h"
 #include "harness/drivers/process/interruption.h"
 #include "harness/scenario/verdict/failed_case.h"
@@ -24,6 +25,8 @@ constexpr size_t kConfirmedMax = 8;
 // Further findings are not executed again, so that repetitions cannot add new ones for ever.
 constexpr size_t kExaminedMax = 64;
 constexpr size_t kTriesAlone = 2;
+// These suffice to find one companion among all the streams of a store.
+constexpr size_t kShrinkingExecutionsMax = 16;
 
 // The target refuses the change or cannot make it, which is an answer too.
 bool LacksChange(const Verdict& verdict) {
@@ -223,27 +226,23 @@ class PartSettler {
     return alone;
   }
 
-  // If the harmed case does not fail alone, its companions are halved for as long as it does fail.
+  // If the harmed case does not fail alone, it loses as many of its companions as it can.
   std::optional<Sighting> Shrunk(const Sighting& seen) {
     std::optional<Sighting> best = Alone(seen, std::max(kTriesAlone, rules_.attempts_min));
     if (best) return best;
     const std::string& subject = seen.finding.failed_case->subject;
     Members others = seen.members;
     std::erase(others, subject);
-    for (bool is_smaller = true; is_smaller && others.size() > 1;) {
-      const auto middle = others.begin() + std::ssize(others) / 2;
-      is_smaller = false;
-      for (const Members& half : {Members(others.begin(), middle), Members(middle, others.end())}) {
-        Members members = half;
-        if (!subject.empty()) members.push_back(subject);
-        auto smaller = Try(seen.finding, members);
-        if (!smaller) continue;
-        best = std::move(smaller);
-        others = half;
-        is_smaller = true;
-        break;
-      }
-    }
+    size_t executions = 0;
+    const auto leave_out = [&](size_t begin, size_t end) {
+      Members members = best ? best->members : seen.members;
+      for (size_t i = begin; i < end; ++i) std::erase(members, others[i]);
+      if (members.size() == (subject.empty() ? 0 : 1)) return false;  // No companion is left.
+      ++executions;
+      auto smaller = Try(seen.finding, members);
+      return smaller && (best = std::move(smaller));
+    };
+    TryInHalves(0, others.size(), leave_out, [&] { return executions >= kShrinkingExecutionsMax; });
     return best;
   }
 

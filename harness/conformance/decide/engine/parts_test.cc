@@ -103,7 +103,7 @@ TEST_F(PartsTest, HarmThatNeedsAnotherCaseKeepsExactlyThatOne) {
                : std::vector<Finding>();
   });
   ASSERT_EQ(CodeOf(verdict), ExitCode::kFailed);
-  EXPECT_EQ(verdict.primary.failed_case->members, (Members{"g", "c"}));
+  EXPECT_EQ(verdict.primary.failed_case->members, (Members{"c", "g"}));
 }
 
 TEST_F(PartsTest, ALossThatIsSeenOnceCountsWithAllItsCases) {

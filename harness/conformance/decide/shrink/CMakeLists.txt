@@ -5,7 +5,7 @@ atrest_library(harness_conformance_decide_shrink
           jetstream/streams.cc
   TESTS ingredients_test.cc minimise_test.cc noise_test.cc overlaps_test.cc planted_test.cc
         repair_test.cc reproduce_test.cc jetstream/history_shrink_test.cc
-  DEPS harness_conformance_cases_suite harness_conformance_decide_attempt
+  DEPS harness_base harness_conformance_cases_suite harness_conformance_decide_attempt
        harness_conformance_execute harness_conformance_oracles harness_conformance_oracles_model
        harness_conformance_oracles_run harness_drivers_server harness_scenario
        harness_scenario_verdict reference_base reference_env

@@ -3,6 +3,7 @@
 #include <string>
 #include <utility>
 
+#include "harness/base/halves.h"
 #include "harness/conformance/decide/shrink/ingredients.h"
 #include "harness/conformance/decide/shrink/repair.h"
 #include "harness/scenario/print.h"
@@ -90,16 +91,12 @@ bool Search::Try(const Change& change) {
 }
 
 void Search::TryMost(const std::vector<Change>& changes) {
-  if (changes.empty() || IsOver()) return;
-  Scenario candidate = best();
-  for (const Change& change : changes) {
-    if (IsOver()) return;
-    change(candidate);
-  }
-  if (Try(std::move(candidate)) || changes.size() == 1) return;
-  const auto middle = changes.begin() + static_cast<ptrdiff_t>(changes.size() / 2);
-  TryMost({changes.begin(), middle});
-  TryMost({middle, changes.end()});
+  const auto attempt = [&](size_t begin, size_t end) {
+    Scenario candidate = best();
+    for (size_t i = begin; i < end && !IsOver(); ++i) changes[i](candidate);
+    return Try(std::move(candidate));
+  };
+  TryInHalves(0, changes.size(), attempt, [this] { return IsOver(); });
 }
 
 }  // namespace atrest::shrink

@@ -52,7 +52,7 @@ CourseRecorder::CourseRecorder(const StoreBench& store, const Course& course,
       server_(server),
       stopwatch_(stopwatch),
       performer_(performance.scenario, server, store.bench.suite, store.bench.fixtures),
-      arguments_(performance.scenario),
+      arguments_(performance.scenario, compare::Arguments::Numbers::kPositions),
       gauges_(server),
       leaks_(store.histories, course, performance.scenario, server) {}
 

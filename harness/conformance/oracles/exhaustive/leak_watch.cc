@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "harness/conformance/cases/exhaustive/store_plan.h"
+#include "harness/conformance/cases/rounds/round.h"
 #include "harness/conformance/oracles/disk/clear_watch.h"
 #include "harness/conformance/oracles/disk/jetstream/file_kinds.h"
 #include "harness/scenario/needs.h"

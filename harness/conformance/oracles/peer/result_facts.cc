@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "harness/base/text.h"
+#include "harness/conformance/cases/random/jetstream/shared_history.h"
 #include "harness/conformance/cases/rounds/round.h"
-#include "harness/conformance/cases/rounds/stream_script.h"
 #include "harness/conformance/execute/workspace.h"
 #include "harness/scenario/history_facts.h"
 #include "harness/scenario/kinds.h"
@@ -40,7 +40,7 @@ void ResultFacts::NoteSent(const std::string& payload) {
 }
 
 void ResultFacts::Follow(const scenario::Action& action) {
-  has_sequences_ = !is_dense_ || !StreamOfStep(action).ends_with(kUnnumberedSuffix);
+  has_sequences_ = !is_dense_ || !StreamOfStep(action).ends_with(generate::kUnnumberedSuffix);
   if (const auto* start = scenario::As<scenario::Start>(action)) {
     const scenario::Settings& settings = start->settings;
     is_encrypting_ = (settings.key_option || settings.key_variable) &&

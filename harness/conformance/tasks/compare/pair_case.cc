@@ -207,7 +207,7 @@ class Performance {
     std::set<std::string> histories = HistoriesOf(round);
     std::erase_if(histories, [&](const std::string& it) { return left_out_.contains(it); });
     round = PartOfRound(round, histories, steps_ - 1);
-    Arguments arguments(round.scenario);
+    Arguments arguments(round.scenario, Arguments::Numbers::kAsWritten);
     const PairOutcome outcome = RunPair(round, pair, {.arguments = &arguments});
     Discovery found = Described(round, outcome);
     campaign::Compared& counts = found.compared;

@@ -6,6 +6,7 @@
 #include <set>
 #include <utility>
 
+#include "harness/conformance/cases/rounds/round.h"
 #include "harness/conformance/oracles/exhaustive/effects.h"
 #include "harness/conformance/oracles/exhaustive/store_runs.h"
 #include "harness/conformance/tasks/exhaustive/tally.h"

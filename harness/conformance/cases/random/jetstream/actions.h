@@ -1,5 +1,5 @@
 // The actions of which a history consists. Each adds a few steps to the draft, or none if it does
-// not fit the stream or the server. history.cc chooses among them.
+// not fit the stream or the server. action_choice.h chooses among them.
 // Private to harness/conformance/cases/random/jetstream.
 // Threads: none shared.
 #pragma once
@@ -10,8 +10,8 @@ namespace atrest::generate::history {
 
 // stream_actions.cc
 void CreateStream(Draft& draft);
-// REQUIRES: the draft has the feature, which is kSchedules, kCounters or kBuckets.
-void CreateStreamWith(Draft& draft, const std::string& name, Feature feature);
+// The stream that has the name of a shared history.
+void CreateMainStream(Draft& draft);
 // Fills a block of several megabytes in a stream of its own, and removes most of that again.
 void FillAndCompactBlock(Draft& draft);
 void CreateAgain(Draft& draft, StreamState& stream);
@@ -21,10 +21,6 @@ void Restore(Draft& draft);
 // These two invalidate `stream`. The first spares a stream from which another one copies.
 void RemoveUnlessOrigin(Draft& draft, StreamState& stream);
 void RemoveStream(Draft& draft, StreamState& stream);
-
-// history.cc
-// Takes one of the actions that concern only this stream.
-void ActOn(Draft& draft, StreamState& stream);
 
 // message_actions.cc
 scenario::Publish ToAnySubject(Draft& draft, const StreamState& stream);
@@ -40,11 +36,16 @@ void PublishDuplicate(Draft& draft, StreamState& stream);
 void PublishRollup(Draft& draft, StreamState& stream);
 void PublishWithTtl(Draft& draft, StreamState& stream);
 void PublishSchedule(Draft& draft, StreamState& stream);
+// Publishes an empty payload, a long subject or a large header.
+void PublishOddRecord(Draft& draft, StreamState& stream);
+// Publishes to a new stream while another client reads or deletes its messages.
+void OverlapClients(Draft& draft);
 void DeleteKeyOrObject(Draft& draft, StreamState& stream);
 void DeleteMessages(Draft& draft, StreamState& stream);
 void EraseMessages(Draft& draft, StreamState& stream);
 void PurgeMessages(Draft& draft, StreamState& stream);
 void ReadPart(Draft& draft, StreamState& stream);
+void ReadFromEnd(Draft& draft, StreamState& stream);
 void ReadWhole(Draft& draft, StreamState& stream);
 // Waits until a mirror or a sourcing stream has caught up.
 void AwaitCopies(Draft& draft, StreamState& stream);
@@ -92,6 +93,8 @@ void ReceiveOverMqtt(Draft& draft);
 void StartFirst(Draft& draft);
 // Stops or kills the server, and starts it with the same or with changed settings.
 void Restart(Draft& draft);
+// Takes from the streams what does not survive the end of the server.
+void EndRun(Draft& draft, bool is_killed);
 void ReloadOrMonitor(Draft& draft);
 void RestartNode(Draft& draft);
 void StepDown(Draft& draft, StreamState& stream);

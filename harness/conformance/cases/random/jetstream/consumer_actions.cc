@@ -105,13 +105,14 @@ void Settle(StreamState& stream, ConsumerState& consumer, uint64_t sequence) {
 // Replies to about `percent` of the fetched messages. The others stay pending.
 void ReplyToSome(Draft& draft, StreamState& stream, ConsumerState& consumer,
                  AckFetched::Reply reply, uint64_t percent) {
-  constexpr size_t kRepliesMax = 100;
+  // A server may still be at work on a long series when the next step asks about the consumer.
+  const size_t most = draft.is_shared() ? 5 : 100;
   const MakeConsumer& config = consumer.config;
   AckFetched acked{config.stream, config.consumer, {}, reply};
   for (const uint64_t sequence : consumer.fetched) {
     const bool is_last =
         config.max_deliver != 0 && consumer.pending[sequence] >= config.max_deliver;
-    if (acked.sequences.size() < kRepliesMax && !(reply == AckFetched::Reply::kNak && is_last) &&
+    if (acked.sequences.size() < most && !(reply == AckFetched::Reply::kNak && is_last) &&
         draft.Chance(percent))
       acked.sequences.push_back(sequence);
   }

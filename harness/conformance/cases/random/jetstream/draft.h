@@ -52,6 +52,12 @@ struct Draft {
 
   uint64_t nodes() const { return kClusterNodes + (features.contains(Feature::kTopology) ? 1 : 0); }
 
+  bool is_shared() const { return !options.owner.empty(); }
+  // Returns the name, which a shared history prefixes with its own.
+  std::string Own(const std::string& name) const {
+    return is_shared() ? options.owner + "_" + name : name;
+  }
+
   // The release of the server that runs.
   Release release() const {
     return settings.server ? options.older_server.value_or(kOldestRelease) : options.server;
@@ -96,6 +102,8 @@ struct Draft {
   uint64_t texts = 0;
   uint64_t payloads = 0;
   uint64_t subjects = 6;  // Of each stream.
+  // A timer or a fault may have changed the streams, so no step may wait for a sequence.
+  bool is_guessing = false;
 
   // The other members are for the option `extremes`.
   std::vector<std::vector<uint64_t>> block_layouts;  // The sizes of the records of a block.

@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "harness/conformance/cases/random/jetstream/action_choice.h"
 #include "harness/conformance/cases/random/jetstream/actions.h"
 #include "harness/conformance/cases/random/jetstream/known_defects.h"
 #include "harness/scenario/kinds.h"
@@ -16,86 +17,7 @@ namespace {
 
 using history::Draft;
 using history::StreamState;
-
-// An action either acts on one stream or needs none.
-struct WeightedAction {
-  uint64_t weight;
-  std::optional<Feature> feature;
-  void (*on_stream)(Draft&, StreamState&);
-  void (*on_server)(Draft&) = nullptr;
-};
-
-constexpr WeightedAction kWeightedActions[] = {
-    {60, {}, history::Write},
-    {6, {}, history::ReadPart},
-    {2, {}, history::ReadWhole},
-    {2, {}, history::CreateAgain},
-    {8, {}, history::DeleteKeyOrObject},
-    {6, {}, nullptr, history::CreateStream},
-    {3, Feature::kHeaders, history::PublishDuplicate},
-    {8, Feature::kUpdates, history::UpdateStream},
-    {2, Feature::kStreamRemovals, history::RemoveUnlessOrigin},
-    {14, Feature::kDeletes, history::DeleteMessages},
-    {10, Feature::kErasure, history::EraseMessages},
-    {10, Feature::kPurges, history::PurgeMessages},
-    {12, Feature::kRollups, history::PublishRollup},
-    {12, Feature::kMessageTtl, history::PublishWithTtl},
-    {12, Feature::kSchedules, history::PublishSchedule},
-    {4, Feature::kBackups, history::BackUp},
-    {4, Feature::kBackups, nullptr, history::Restore},
-    {3, Feature::kConsumers, history::CreateConsumer},
-    {16, Feature::kConsumers, history::Consume},
-    {3, Feature::kConsumers, history::ChangeConsumer},
-    {4, Feature::kPauses, history::PauseOrResume},
-    {6, Feature::kMqtt, nullptr, history::PublishOverMqtt},
-    {5, Feature::kMqtt, nullptr, history::ReceiveOverMqtt},
-    {2, Feature::kSettings, nullptr, history::ReloadOrMonitor},
-    {3, Feature::kStepDowns, history::StepDown},
-    {2, Feature::kNodeRestarts, nullptr, history::RestartNode},
-    {2, Feature::kFullBlocks, nullptr, history::FillAndCompactBlock},
-    {4, Feature::kTopology, history::MoveReplica},
-    {2, Feature::kIdleTime, nullptr, history::AwaitSyncTimer},
-    {24, Feature::kLookUps, history::LookUpMessages},
-    {4, Feature::kLookUps, history::ListState},
-    {8, Feature::kLookUps, history::Browse},
-    {14, Feature::kRefusals, history::AskInVain},
-    {6, Feature::kRefusals, history::PublishOnCondition},
-    {6, Feature::kResets, history::ResetConsumer},
-    {4, Feature::kOldStores, history::CloseBlocks},
-};
-
-void AddOneBlock(Draft& draft, StreamState& stream) { history::AddBlocks(draft, stream, 1); }
-
-void BackUpOrRestore(Draft& draft, StreamState& stream) {
-  if (draft.backups.empty() || draft.Chance(50)) return history::BackUp(draft, stream);
-  history::Restore(draft);
-}
-
-// For the option `extremes`. The weight is the percentage of the histories that have the action.
-constexpr WeightedAction kExtremeActions[] = {
-    {60, {}, history::Write},
-    {50, {}, AddOneBlock},
-    {15, {}, history::PublishAtThreshold},
-    {15, {}, history::ReadPart},
-    {55, Feature::kDeletes, history::DeleteAtEdge},
-    {15, Feature::kDeletes, history::DeleteMessages},
-    {15, Feature::kErasure, history::DeleteAtEdge},
-    {35, Feature::kPurges, history::PurgeAtEdge},
-    {10, Feature::kBuckets, history::DeleteKeyOrObject},
-    {10, Feature::kRollups, history::PublishRollup},
-    {10, Feature::kMessageTtl, history::PublishWithTtl},
-    {5, Feature::kSchedules, history::PublishSchedule},
-    {10, Feature::kLimits, history::LimitAtEdge},
-    {10, Feature::kUpdates, history::UpdateStream},
-    {10, Feature::kBackups, BackUpOrRestore},
-    {35, Feature::kConsumers, history::Consume},
-    {5, Feature::kResets, history::ResetConsumer},
-    {45, Feature::kLookUps, history::LookUpMessages},
-    {15, Feature::kLookUps, history::ListState},
-    {25, Feature::kConsumers, history::Browse},
-    {10, Feature::kRefusals, history::PublishOnCondition},
-    {20, Feature::kIdleTime, nullptr, history::OutwaitTimer},
-};
+using history::WeightedAction;
 
 // The mean number of steps between two restarts. A cluster takes seconds to start.
 constexpr uint64_t kStepsPerRun = 20;
@@ -104,60 +26,12 @@ constexpr size_t kAttemptsPerStep = 50;
 
 void ActAtRandom(Draft& draft, std::span<const WeightedAction> actions) {
   if (draft.streams.empty()) return history::CreateStream(draft);
-  const auto weight_of = [&](const WeightedAction& action) {
-    return !action.feature || draft.Has(*action.feature) ? action.weight : 0;
-  };
-  uint64_t total = 0;
-  for (const WeightedAction& action : actions) total += weight_of(action);
-  uint64_t drawn = draft.random.Below(total);
-  for (const WeightedAction& action : actions) {
-    if (drawn >= weight_of(action)) {
-      drawn -= weight_of(action);
-      continue;
-    }
-    if (action.on_server != nullptr) return action.on_server(draft);
-    StreamState* stream = &draft.AnyIn(draft.streams);
-    // A second draw makes changes of the account rarer.
-    if (stream->account != draft.account) stream = &draft.AnyIn(draft.streams);
-    return action.on_stream(draft, *stream);
-  }
-}
-
-Features SwarmOf(Draft& draft, const Features& usable) {
-  const uint64_t percent = draft.OneOf<uint64_t>({25, 50, 75});
-  Features chosen;
-  for (const Feature feature : usable) {
-    const bool is_restart = static_cast<size_t>(feature) >= kFirstRestartFeature;
-    if (draft.Chance(is_restart ? 60 : percent)) chosen.insert(feature);
-  }
-  if (usable.contains(Feature::kStops) && !chosen.contains(Feature::kKills))
-    chosen.insert(Feature::kStops);
-  return WithPrerequisites(std::move(chosen));
-}
-
-// Chooses the few actions of a history with the option `extremes`, and narrows its features.
-std::vector<WeightedAction> ChooseExtremes(Draft& draft) {
-  using enum Feature;
-  const Features usable = UsableFeatures(draft.options);
-  if (draft.options.swarm) {
-    // These add other streams or steps, and take no stream nearer to a threshold.
-    for (const Feature feature : {kAccounts, kMqtt, kMemory, kObjects, kCounters, kLargePayloads,
-                                  kExpiry, kBuckets, kErasure, kStreamRemovals})
-      draft.features.erase(feature);
-    if (usable.contains(kUpdates)) draft.features.insert(kUpdates);
-  }
-  std::vector<WeightedAction> actions = {{1, {}, history::Write}};
-  for (WeightedAction action : kExtremeActions) {
-    if (!draft.Chance(std::exchange(action.weight, draft.Between(1, 6)))) continue;
-    if (action.feature && !usable.contains(*action.feature)) continue;
-    if (action.feature) draft.features.insert(*action.feature);
-    actions.push_back(action);
-  }
-  draft.features = WithPrerequisites(std::move(draft.features));
-  // Most known defects need encryption, so whatever they rule out is possible without it.
-  draft.stays_plaintext = draft.Chance(25);
-  history::ChooseScale(draft);
-  return actions;
+  const WeightedAction& action = AnyAction(draft, actions);
+  if (action.on_server != nullptr) return action.on_server(draft);
+  StreamState* stream = &draft.AnyIn(draft.streams);
+  // A second draw makes changes of the account rarer.
+  if (stream->account != draft.account) stream = &draft.AnyIn(draft.streams);
+  action.on_stream(draft, *stream);
 }
 
 // The other actions come between the blocks, so that their records lie all over the stream.
@@ -221,15 +95,6 @@ void AddStateChecks(Draft& draft) {
 
 }  // namespace
 
-void history::ActOn(Draft& draft, StreamState& stream) {
-  std::vector<const WeightedAction*> lots;
-  for (const WeightedAction& action : kWeightedActions) {
-    if (action.on_stream != nullptr && (!action.feature || draft.Has(*action.feature)))
-      lots.insert(lots.end(), action.weight, &action);
-  }
-  draft.AnyIn(lots)->on_stream(draft, stream);
-}
-
 Features UsableFeatures(const HistoryOptions& options) {
   Features usable = options.features;
   std::erase_if(usable, [&](Feature feature) { return options.server < IntroducedIn(feature); });
@@ -248,13 +113,7 @@ Features UsableFeatures(const HistoryOptions& options) {
 
 scenario::Scenario GenerateHistory(uint64_t seed, const HistoryOptions& options) {
   Draft draft(seed, options);
-  draft.features = UsableFeatures(options);
-  if (options.swarm) draft.features = SwarmOf(draft, draft.features);
-  if (options.extremes) {
-    WriteHistory(draft, ChooseExtremes(draft));
-  } else {
-    WriteHistory(draft, kWeightedActions);
-  }
+  WriteHistory(draft, ChooseActions(draft));
   AddStateChecks(draft);
 
   scenario::Scenario made;

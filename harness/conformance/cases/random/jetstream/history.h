@@ -12,6 +12,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <string>
 
 #include "harness/conformance/cases/random/jetstream/features.h"
 #include "harness/scenario/scenario.h"
@@ -40,6 +41,9 @@ struct HistoryOptions {
   // The history leaves out most kinds of step, and repeats a few on one stream with values around
   // the server's thresholds (thresholds.h). It needs the feature kUpdates to get many blocks.
   bool extremes = false;
+  // These two are set only by a history that shares its server (shared_history.h).
+  std::string owner = {};
+  bool can_overlap = false;
 };
 
 // These features take long or need a spare node, so not every user of histories can afford them.

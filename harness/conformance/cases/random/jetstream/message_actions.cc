@@ -24,8 +24,8 @@ void PublishBurst(Draft& draft, StreamState& stream) {
   uint64_t count = draft.Burst();
   uint64_t size = draft.OneOf<uint64_t>({0, 100, 700, 2000, 6000, 12'000});
   if (config.bucket) size = std::min<uint64_t>(size, 2000);
-  const bool is_unlimited =
-      config.max_bytes == 0 && config.max_messages_per_subject == 0 && !config.bucket;
+  const bool is_unlimited = config.max_bytes == 0 && config.max_messages_per_subject == 0 &&
+                            !config.bucket && !draft.is_shared();
   if (draft.options.extremes) {
     count = draft.Between(1, 3);
     size = 0;
@@ -198,7 +198,8 @@ void PublishWithTtl(Draft& draft, StreamState& stream) {
   if (!stream.is_writable() || !config.allow_ttl) return;
   Publish publish = ToAnySubject(draft, stream);
   // The shortest TTL costs a second of waiting, so it is rare.
-  const bool expires = stream.is_tracked && !stream.is_approximate && draft.Chance(20);
+  const bool expires =
+      !draft.is_shared() && stream.is_tracked && !stream.is_approximate && draft.Chance(20);
   publish.headers["Nats-TTL"] = expires ? "1s" : draft.OneOf({"2h", "never"});
   publish.payloads = draft.Payloads("expiring", 1, 0);
   const uint64_t before = stream.last;
@@ -210,7 +211,7 @@ void PublishWithTtl(Draft& draft, StreamState& stream) {
 
 void PublishSchedule(Draft& draft, StreamState& stream) {
   if (!stream.config.allow_schedules) return;
-  const bool is_due = stream.is_tracked && draft.Chance(40);
+  const bool is_due = stream.is_tracked && !draft.is_guessing && draft.Chance(40);
   const Publish target = ToAnySubject(draft, stream);
   Publish publish{stream.prefix + ".schedule.s" + std::to_string(draft.payloads), {}};
   publish.payloads = draft.Payloads("scheduled", 1, 0);
@@ -229,6 +230,35 @@ void PublishSchedule(Draft& draft, StreamState& stream) {
   stream.Store(target, publish.payloads[0]);
   stream.Remove(stream.last - 1);
   draft.AddFor(stream, scenario::AwaitStream{stream.config.stream, {}, stream.last});
+}
+
+void PublishOddRecord(Draft& draft, StreamState& stream) {
+  if (!stream.is_writable()) return;
+  Publish publish = ToAnySubject(draft, stream);
+  publish.payloads = draft.Payloads(stream.prefix, 1, 0);
+  if (draft.Chance(40)) publish.payloads = {""};
+  if (draft.Chance(30)) publish.channel += "." + std::string(draft.Between(240, 270), 's');
+  if (draft.Chance(30)) publish.headers["Trace-Note"] = std::string(draft.Between(1, 4000), 'h');
+  Send(draft, stream, std::move(publish));
+}
+
+// With one publisher, and a remover that follows it, the stream ends in the same state every time.
+void OverlapClients(Draft& draft) {
+  if (!draft.options.can_overlap) return;
+  const std::string stream = draft.Own("FLOW");
+  draft.Add(scenario::MakeStream{stream, {stream + ".>"}});
+  scenario::Overlap overlap{{{stream + ".a", draft.Payloads("flow", draft.Between(5, 20), 0)}}};
+  overlap.window = draft.Between(1, 16);
+  const bool has_reader = draft.Chance(50);
+  if (has_reader) {
+    overlap.readers = {{stream, "reader"}};
+    draft.Add(scenario::MakeConsumer{stream, "reader", kAckWaitSeconds});
+  } else {
+    overlap.removers = {{stream, draft.Between(2, 4), draft.Chance(30)}};
+  }
+  draft.Add(std::move(overlap));
+  if (has_reader) draft.Add(scenario::RemoveConsumer{stream, "reader"});
+  draft.Add(scenario::Read{stream});
 }
 
 void DeleteKeyOrObject(Draft& draft, StreamState& stream) {
@@ -272,6 +302,11 @@ void ReadPart(Draft& draft, StreamState& stream) {
   if (stream.messages.empty()) return ReadWhole(draft, stream);
   draft.AddFor(stream, scenario::Read{name, scenario::From::kSequence,
                                       draft.AnyIn(stream.messages).first, draft.Between(1, 20)});
+}
+
+void ReadFromEnd(Draft& draft, StreamState& stream) {
+  const scenario::From from = draft.Chance(25) ? scenario::From::kNew : scenario::From::kLast;
+  draft.AddFor(stream, scenario::Read{stream.config.stream, from});
 }
 
 void ReadWhole(Draft& draft, StreamState& stream) {

@@ -14,8 +14,9 @@ void PublishOverMqtt(Draft& draft) {
   MqttState& state = draft.mqtt[draft.account];
   scenario::MqttPublish publish;
   publish.retain = draft.Chance(35);
-  publish.topic = publish.retain ? "status/device" : "sensors/device";
-  publish.topic += std::to_string(draft.Between(1, 3));
+  publish.topic = draft.Own(publish.retain ? "status/device" : "sensors/device");
+  // Two servers may deliver the retained messages of several topics in different orders.
+  publish.topic += std::to_string(draft.Between(1, publish.retain && draft.is_shared() ? 1 : 3));
   const uint64_t count = std::min(draft.Burst(), kMessagesMax);
   publish.payloads = draft.Payloads("mqtt", count, draft.OneOf<uint64_t>({0, 500}));
   if (draft.IsAtLeast(10) && draft.Chance(35)) {
@@ -35,15 +36,15 @@ void ReceiveOverMqtt(Draft& draft) {
   MqttState& state = draft.mqtt[draft.account];
   scenario::MqttReceive receive;
   if (!state.retained.empty() && draft.Chance(35)) {
-    receive.filter = "status/#";
+    receive.filter = draft.Own("status/#");
     receive.qos = 0;
     receive.count = state.retained.size();
     return draft.Add(std::move(receive));
   }
-  receive.session = draft.OneOf({"thermostat", "dashboard"});
-  if (!state.sessions.contains(receive.session)) receive.filter = "sensors/#";
+  receive.session = draft.Own(draft.OneOf({"thermostat", "dashboard"}));
+  if (!state.sessions.contains(receive.session)) receive.filter = draft.Own("sensors/#");
   receive.count = std::exchange(state.sessions[receive.session], 0);
-  receive.ack = !draft.Uses(Feature::kRedeliveries, 25);
+  receive.ack = draft.is_shared() || !draft.Uses(Feature::kRedeliveries, 25);
   draft.Add(std::move(receive));
 }
 

@@ -83,21 +83,6 @@ void InterruptConsumers(StreamState& stream, bool may_lose_state) {
   }
 }
 
-void EndRun(Draft& draft, bool is_killed) {
-  draft.streams.remove_if([](const StreamState& stream) { return stream.config.memory; });
-  for (StreamState& stream : draft.streams) {
-    if (!is_killed && stream.was_written) stream.has_index = true;
-    if (is_killed && stream.config.async_persist) stream.Forget();
-    using PlainIndex = StreamState::PlainIndex;
-    if (stream.plain_index == PlainIndex::kUntilStop)
-      stream.plain_index = is_killed ? PlainIndex::kYes : PlainIndex::kNo;
-    InterruptConsumers(stream, is_killed || draft.options.cluster);
-    std::erase_if(stream.consumers, [](const auto& named) {
-      return named.second.config.memory && named.second.config.ephemeral;
-    });
-  }
-}
-
 void LetStreamsAge(Draft& draft) {
   if (std::ranges::any_of(draft.streams, &StreamState::is_old))
     draft.Add(scenario::Wait{kAgeingMs});
@@ -157,6 +142,21 @@ void StartFirst(Draft& draft) {
   }
   VarySettings(draft);
   draft.Add(scenario::Start{settings});
+}
+
+void EndRun(Draft& draft, bool is_killed) {
+  draft.streams.remove_if([](const StreamState& stream) { return stream.config.memory; });
+  for (StreamState& stream : draft.streams) {
+    if (!is_killed && stream.was_written) stream.has_index = true;
+    if (is_killed && stream.config.async_persist) stream.Forget();
+    using PlainIndex = StreamState::PlainIndex;
+    if (stream.plain_index == PlainIndex::kUntilStop)
+      stream.plain_index = is_killed ? PlainIndex::kYes : PlainIndex::kNo;
+    InterruptConsumers(stream, is_killed || draft.options.cluster);
+    std::erase_if(stream.consumers, [](const auto& named) {
+      return named.second.config.memory && named.second.config.ephemeral;
+    });
+  }
 }
 
 void Restart(Draft& draft) {

@@ -7,6 +7,7 @@
 
 #include "harness/conformance/cases/random/jetstream/actions.h"
 #include "harness/conformance/cases/random/jetstream/known_defects.h"
+#include "harness/conformance/cases/random/jetstream/thresholds.h"
 #include "harness/scenario/series.h"
 
 namespace atrest::generate::history {
@@ -15,6 +16,7 @@ namespace {
 using scenario::MakeStream;
 
 constexpr size_t kStreamsMax = 6;
+constexpr size_t kSharedStreamsMax = 3;
 constexpr int64_t kShortAgeMs = 100;
 
 enum class StreamKind {
@@ -48,11 +50,13 @@ StreamKind AnyStreamKind(Draft& draft, bool has_origins) {
   const auto offer = [&](Feature feature, StreamKind kind, size_t weight) {
     if (draft.Has(feature)) kinds.insert(kinds.end(), weight, kind);
   };
-  offer(Feature::kLargePayloads, StreamKind::kLarge, 1);
+  // A large or an expiring stream would hold up the other histories of a shared server.
+  const size_t unless_shared = draft.is_shared() ? 0 : 1;
+  offer(Feature::kLargePayloads, StreamKind::kLarge, unless_shared);
   offer(Feature::kBuckets, StreamKind::kBucket, 1);
   offer(Feature::kObjects, StreamKind::kObjects, 1);
   offer(Feature::kRetention, StreamKind::kQueue, 2);
-  offer(Feature::kExpiry, StreamKind::kExpiring, 1);
+  offer(Feature::kExpiry, StreamKind::kExpiring, unless_shared);
   offer(Feature::kCounters, StreamKind::kCounters, 1);
   offer(Feature::kMirrors, StreamKind::kMirror, has_origins ? 2 : 0);
   offer(Feature::kSources, StreamKind::kSourcing, has_origins ? 2 : 0);
@@ -61,9 +65,12 @@ StreamKind AnyStreamKind(Draft& draft, bool has_origins) {
 
 // Names are used again, in other accounts and after a removal.
 std::string FreeStreamName(Draft& draft, const std::string& account, StreamKind kind) {
-  constexpr const char* kNames[] = {"ORDERS", "IMAGES", "KV_users", "OBJ_files", "JOBS",
-                                    "TICKS",  "TOTALS", "MIRROR",   "DIGEST"};
-  const std::string first = kNames[static_cast<size_t>(kind)];
+  constexpr const char* kNames[] = {"ORDERS", "IMAGES", "users",  "files", "JOBS",
+                                    "TICKS",  "TOTALS", "MIRROR", "DIGEST"};
+  const char* prefix = kind == StreamKind::kBucket    ? "KV_"
+                       : kind == StreamKind::kObjects ? "OBJ_"
+                                                      : "";
+  const std::string first = prefix + draft.Own(kNames[static_cast<size_t>(kind)]);
   std::string name = first;
   for (size_t number = 2; draft.Find(account, name) != nullptr; ++number)
     name = first + std::to_string(number);
@@ -89,6 +96,8 @@ void ChoosePlainOptions(Draft& draft, MakeStream& made, const std::string& prefi
   if (draft.IsAtLeast(10) && draft.Chance(10))
     made.first_sequence =
         draft.options.extremes ? AnyFirstSequence(draft) : draft.Between(2, 100'000);
+  // A high sequence would hang the whole server of 2.10 at a conversion (js-144).
+  if (draft.is_shared() && !draft.IsAtLeast(11)) made.first_sequence %= 2 * kSequencesPerNode;
   made.allow_direct = draft.Chance(draft.Has(Feature::kLookUps) ? 75 : 20);
   made.memory = draft.Uses(Feature::kMemory, 25);
   if (draft.Uses(Feature::kTransforms, 40))
@@ -129,7 +138,8 @@ scenario::StreamSource AnySource(Draft& draft, const StreamState& origin) {
 
 void ChooseSources(Draft& draft, MakeStream& made, const std::vector<const StreamState*>& origins) {
   for (const StreamState* origin : origins) {
-    if (!made.sources.empty() && draft.Chance(40)) continue;
+    // Two servers would interleave several sources differently.
+    if (!made.sources.empty() && (draft.is_shared() || draft.Chance(40))) continue;
     scenario::StreamSource source = AnySource(draft, *origin);
     if (draft.IsAtLeast(10) && !origin->config.bucket && draft.Uses(Feature::kTransforms, 40)) {
       source.filter = origin->prefix + ".>";
@@ -273,25 +283,16 @@ void AddStream(Draft& draft, const std::string& account, const MakeStream& made)
 }  // namespace
 
 void CreateStream(Draft& draft) {
-  if (draft.streams.size() >= kStreamsMax) return;
+  if (draft.streams.size() >= (draft.is_shared() ? kSharedStreamsMax : kStreamsMax)) return;
   const std::string account = draft.AnyIn(draft.accounts);
   const StreamKind kind = AnyStreamKind(draft, !OriginsIn(draft, account).empty());
   AddStream(draft, account, AnyStream(draft, account, kind, FreeStreamName(draft, account, kind)));
 }
 
-void CreateStreamWith(Draft& draft, const std::string& name, Feature feature) {
-  StreamKind kind = StreamKind::kPlain;
-  if (feature == Feature::kCounters) kind = StreamKind::kCounters;
-  if (feature == Feature::kBuckets) kind = StreamKind::kBucket;
-  MakeStream made = AnyStream(draft, draft.account, kind, name);
-  if (feature == Feature::kSchedules) {
-    made.allow_schedules = made.allow_rollup = true;
-    made.deny_purge = false;
-    made.discard = MakeStream::Discard::kOld;
-  }
-  if (feature == Feature::kCounters && draft.Uses(Feature::kLimits, 50))
-    made.max_messages_per_subject = draft.Between(1, 3);
-  AddStream(draft, draft.account, made);
+void CreateMainStream(Draft& draft) {
+  const StreamKind kind =
+      draft.Uses(Feature::kRetention, 35) ? StreamKind::kQueue : StreamKind::kPlain;
+  AddStream(draft, draft.account, AnyStream(draft, draft.account, kind, draft.options.owner));
 }
 
 // A server compacts a block at once only if it has more than 2 MiB. Encrypted blocks get that large
@@ -300,7 +301,8 @@ void FillAndCompactBlock(Draft& draft) {
   constexpr uint64_t kMediumBlocksLimit = 20'000'000;
   constexpr uint64_t kMessageBytes = 90'000;
   const std::string account = draft.AnyIn(draft.accounts);
-  MakeStream made{"ARCHIVE", {"archive.>"}};
+  MakeStream made{draft.Own("ARCHIVE")};
+  made.subjects = {StreamState(account, made).prefix + ".>"};
   if (draft.Find(account, made.stream) != nullptr) return;
   made.max_bytes = kMediumBlocksLimit;
   made.compressed = draft.Uses(Feature::kCompression, 60);
@@ -348,7 +350,7 @@ void UpdateStream(Draft& draft, StreamState& stream) {
 void BackUp(Draft& draft, StreamState& stream) {
   const MakeStream& config = stream.config;
   if (config.memory || config.sealed || config.async_persist || stream.copies()) return;
-  const std::string name = "backup" + std::to_string(draft.backups.size() + 1);
+  const std::string name = draft.Own("backup") + std::to_string(draft.backups.size() + 1);
   const bool with_consumers =
       config.retention != MakeStream::Retention::kLimits || draft.Chance(70);
   scenario::BackUpStream backup{config.stream, name, with_consumers};
