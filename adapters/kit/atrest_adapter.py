@@ -108,6 +108,7 @@ class Store:
     ciphers: Sequence[str] = ()  # The store's own names for its ciphers, with the default first.
     options: Collection[str] = ()  # Further settings that it applies, such as "max_messages".
     errors: tuple[type[Exception], ...] = ()  # The exceptions by which it refuses.
+    runs_alone = False  # Set it if two instances would share a port or a file.
 
     # The kit sets these before it calls `check` and `open`.
     adapter: Adapter
@@ -394,7 +395,8 @@ class Adapter:
     def hello(self, request: dict) -> dict:
         model = self.model
         response = {"protocol": 1, "name": model.name or type(model).__name__,
-                    "version": model.version, "capabilities": list(model.capabilities)}
+                    "version": model.version, "capabilities": list(model.capabilities),
+                    "runs_alone": model.runs_alone}
         return {**response, "ciphers": list(model.ciphers)} if model.ciphers else response
 
     def start(self, request: dict) -> dict:

@@ -77,7 +77,7 @@ class KitTest(unittest.TestCase):
 class Requests(KitTest):
     def test_hello_describes_the_store(self):
         self.assertEqual(self.ask("hello"), {"protocol": 1, "name": "Lists", "version": "1",
-                                             "capabilities": ["file", "kill"],
+                                             "capabilities": ["file", "kill"], "runs_alone": False,
                                              "ciphers": ["GCM", "Xts"]})
         self.assertEqual(self.ask("answer"), {"unimplemented": "no such request"})
 

@@ -5,14 +5,28 @@
 #include <functional>
 #include <memory>
 
+#include "harness/base/machine.h"
+
 namespace atrest {
 
-// Those that this process may run on.
-size_t Processors();
+// Threads that are kept from one loop to the next. A process must not fork while it has them.
+class ThreadTeam {
+ public:
+  ThreadTeam();
+  ~ThreadTeam();
 
-// Calls WORK with each number below COUNT, on at most THREADS threads, the caller's among them.
-// If WORK throws, as it does when memory runs out, the exception reaches the caller.
-void ParallelFor(size_t count, size_t threads, const std::function<void(size_t)>& work);
+  // Calls WORK with each number below COUNT, on at most THREADS threads, the caller's among them.
+  // If WORK throws, as it does when memory runs out, the exception reaches the caller.
+  void For(size_t count, size_t threads, const std::function<void(size_t)>& work);
+
+ private:
+  struct Helpers;
+  std::unique_ptr<Helpers> helpers_;
+};
+
+inline void ParallelFor(size_t count, size_t threads, const std::function<void(size_t)>& work) {
+  ThreadTeam().For(count, threads, work);
+}
 
 // One piece of work at a time that runs beside its owner, or at once if the system gives no thread.
 class BackgroundWork {

@@ -2,7 +2,10 @@
 
 #include <gtest/gtest.h>
 
+#include <atomic>
+#include <latch>
 #include <new>
+#include <utility>
 #include <vector>
 
 namespace atrest {
@@ -16,6 +19,20 @@ TEST(ParallelForTest, CallsTheWorkOnceForEachIndex) {
       EXPECT_EQ(calls, std::vector<int>(count, 1)) << threads << " threads";
     }
   }
+}
+
+TEST(ParallelForTest, ATeamKeepsItsThreadsFromOneLoopToTheNext) {
+  ThreadTeam team;
+  std::atomic<size_t> threads = 0;
+  for (int loop = 0; loop < 50; ++loop) {
+    std::latch all(3);
+    team.For(3, 3, [&](size_t /*index*/) {
+      thread_local const ThreadTeam* counted = nullptr;
+      if (std::exchange(counted, &team) != &team) ++threads;
+      all.arrive_and_wait();
+    });
+  }
+  EXPECT_EQ(threads, 3U);
 }
 
 TEST(ParallelForTest, PassesAnExceptionToTheCaller) {

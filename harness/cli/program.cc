@@ -46,7 +46,7 @@ void CheckSetup() {
 
 ExitCode RunOnTargets(const atrest::cli::Chosen& chosen) {
   atrest::driver::StartDiskWatch();
-  const atrest::cli::ScratchFolder scratch;
+  const atrest::driver::ScratchFolder scratch;
   const atrest::driver::SetupErrorScope scope;
   try {
     if (!chosen.keep.empty()) atrest::cli::Must(atrest::driver::WatchDisk(chosen.keep));

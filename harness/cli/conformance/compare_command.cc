@@ -51,8 +51,7 @@ struct CompareArguments {
   uint64_t seed = 1;   // of the first case; the next has the next
   uint64_t cases = 1;
   bool has_cases = false;  // --cases or --seed says which cases to run.
-  uint64_t jobs = 1;
-  bool has_jobs = false;
+  uint64_t jobs = 0;  // With 0, the targets decide.
   uint64_t attempts = 1;
   size_t steps = 30;
   size_t shrink_runs_max = 150;
@@ -167,7 +166,7 @@ std::unique_ptr<campaign::JobsOutcome> CompareInJobs(const CompareArguments& arg
   const bool is_jetstream = plan.options.capabilities.contains(scenario::kNeedsJetstream);
   campaign::JobOptions jobs{.seed = arguments.seed,
                             .cases = arguments.cases,
-                            .jobs = std::min(arguments.jobs, plan.jobs)};
+                            .jobs = plan.jobs};
   if (!arguments.has_cases && !is_jetstream) jobs.cases = kUsualCases;
   if (plan.saved) jobs.cases = 1;
   CampaignProgress progress(0);
@@ -189,7 +188,7 @@ std::unique_ptr<campaign::JobsOutcome> CompareInJobs(const CompareArguments& arg
 uint64_t JobsFor(const compare::Pair& pair, uint64_t wanted) {
   const auto runs_only_once = [](const compare::Target& target) {
     const auto make = [&](const driver::DriverOptions&) { return target.make(target.options); };
-    return runner::ExcludeEachOther(make, make);
+    return runner::RunsOnlyOnce(make);
   };
   return wanted > 1 && (runs_only_once(pair.left) || runs_only_once(pair.right)) ? 1 : wanted;
 }
@@ -214,14 +213,13 @@ ExitCode RunCompare(const CompareArguments& arguments) {
   compare::Pair pair{suite, files, TargetOnSide(/*is_left=*/true, left, arguments),
                      TargetOnSide(/*is_left=*/false, right, arguments), arguments.accepted};
   pair.records = {RecordFor(pair.left, suite), RecordFor(pair.right, suite)};
-  const uint64_t usual_jobs = compare::JobsForRepetitions(
-      std::min(driver::DefaultJobs(left.name), driver::DefaultJobs(right.name)));
+  const uint64_t usual_jobs = std::min(driver::DefaultJobs(left.name), driver::DefaultJobs(right.name));
   compare::Plan plan{
       .pair = pair,
       .options = ValueOr(compare::CommonOptions(pair.left, pair.right, arguments.steps)),
       .is_deterministic = driver::IsInProcess(left.name) && driver::IsInProcess(right.name),
       .attempts = arguments.attempts,
-      .jobs = JobsFor(pair, arguments.has_jobs ? arguments.jobs : usual_jobs),
+      .jobs = JobsFor(pair, arguments.jobs != 0 ? arguments.jobs : usual_jobs),
       .is_verbose = arguments.verbose};
   campaign::ReduceOptions reducing{.directory = "", .executions_max = 0};
   if (arguments.replay.empty()) {
@@ -279,9 +277,7 @@ void AddCompareCommand(options::Verb program, RunVerb& chosen) {
       "Directory in which to save each case where the targets differ. With --case-file, the "
       "directory receives the stores of the two targets");
   AddAcceptOption(verb, arguments->accepted);
-  AddJobsOption(verb, arguments->jobs,
-                "Number of cases to run in parallel. Unless you set this option, differences are "
-                "examined in parallel all the same");
+  AddServerJobsOption(verb, arguments->jobs);
   AddAttemptsOption(verb, arguments->attempts, "case");
   verb.Take("--shrink-runs", arguments->shrink_runs_max,
             "Maximum number of runs spent on reducing one case")
@@ -293,7 +289,6 @@ void AddCompareCommand(options::Verb program, RunVerb& chosen) {
             "checkout, or else the installed files)");
   verb.Flag("--verbose", arguments->verbose, "Print the result of each step");
   verb.WhenChosen([verb, arguments, &chosen] {
-    arguments->has_jobs = verb.Of("--jobs").IsGiven();
     arguments->has_cases = verb.Of("--cases").IsGiven() || verb.Of("--seed").IsGiven();
     chosen = [arguments] { return RunCompare(*arguments); };
   });

@@ -147,6 +147,7 @@ class CrashCommand {
     options.make_driver = opened_.make;
     options.seed = arguments_.seed;
     options.jobs = arguments_.jobs != 0 ? arguments_.jobs : opened_.default_jobs;
+    options.may_run_only_once = !opened_.adapter.empty();
     options.apart = true;
     options.strict = arguments_.strict;
     if (arguments_.replay.empty()) options.configuration["model"] = arguments_.model;
@@ -308,9 +309,7 @@ void AddCrashCommand(options::Verb program, RunVerb& chosen) {
             "Save the simplest state of each failure in DIR. Use \"none\" to save nothing")
       .ShowDefault();
   verb.Take("--state", arguments->replay, "Test the saved state in this directory again");
-  verb.Take("--jobs", arguments->jobs,
-            "Test this many workloads in parallel. The default is as in `atrest run`")
-      .Within(1, runner::kJobsMax);
+  AddServerJobsOption(verb, arguments->jobs);
   AddTargetOptions(verb, arguments->target);
   AddReportOptions(verb, arguments->reports);
   verb.Take("--known-failures", arguments->known,

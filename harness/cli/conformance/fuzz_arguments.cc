@@ -49,11 +49,7 @@ void AddCaseOptions(options::Verb verb, FuzzArguments& arguments) {
       .Called(kSeconds)
       .ShowDefault()
       .Within(0, 1'000'000);
-  verb.Take(
-          "--jobs", arguments.jobs.jobs,
-          "Number of cases to run in parallel; by default, as many as `atrest run` takes. A server "
-          "that cannot run twice at once gets one")
-      .Within(1, runner::kJobsMax);
+  AddServerJobsOption(verb, arguments.jobs.jobs);
   AddAttemptsOption(verb, arguments.attempts, "case");
   verb.Take("--shard", arguments.shard,
             "Split the cases into N shards and run only shard I, counting from 0")

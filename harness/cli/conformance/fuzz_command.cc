@@ -316,7 +316,7 @@ std::unique_ptr<campaign::JobsOutcome> RunCases(const campaign::Cases& cases,
 void FitJobsToServers(const campaign::CaseOptions& options, campaign::JobOptions& jobs,
                       campaign::Report& report) {
   const auto runs_only_once = [](const driver::DriverFactory& make) {
-    return make && runner::ExcludeEachOther(make, make);
+    return make && runner::RunsOnlyOnce(make);
   };
   if (jobs.jobs == 1 || !options.is_apart ||
       !(runs_only_once(options.make_driver) || runs_only_once(options.make_baseline)))

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "harness/base/threads.h"
 #include "harness/cli/conformance/campaign_steps.h"
 #include "harness/cli/conformance/run_lists.h"
 #include "harness/conformance/cases/rounds/round.h"
@@ -59,13 +58,12 @@ compare::Plan PlanOfRounds(const FuzzArguments& arguments, const Rounds& rounds,
                            {options.make_driver, {}},
                            arguments.accepted,
                            {of_baseline, options.known.record}};
-  const uint64_t jobs = arguments.jobs.jobs;
   return {.pair = pair,
           .options = ValueOr(compare::CommonOptions(pair.left, pair.right, arguments.steps),
                              ExitCode::kHarnessFailed),
           .has_baseline = true,
           .attempts = arguments.attempts,
-          .jobs = arguments.has_jobs ? jobs : compare::JobsForRepetitions(jobs),
+          .jobs = arguments.jobs.jobs,
           .is_verbose = arguments.verbose};
 }
 
@@ -96,8 +94,6 @@ std::unique_ptr<campaign::JobsOutcome> CompareWithBaseline(const FuzzArguments& 
   };
   const int64_t parts = rounds.are_alone ? 1 : 2;
   campaign::JobOptions jobs = arguments.jobs;
-  // A round keeps a processor busy, except in its waits.
-  jobs.jobs = std::min<uint64_t>(plan.jobs, Processors() + 1);
   jobs.time_ms = left.time_ms / parts;
   const uint64_t planned = (histories - 1) / compare::kHistoriesPerRound + 1;
   std::unique_ptr<campaign::JobsOutcome> outcome;

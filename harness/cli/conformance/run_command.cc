@@ -470,10 +470,7 @@ void AddRunCommand(options::Verb program, RunVerb& chosen) {
       program.Add("run", "Run the test scenarios against a server and report the results");
   auto arguments = std::make_shared<RunArguments>();
   AddSelectionOptions(verb, *arguments);
-  verb.Take("--jobs", arguments->jobs,
-            "Run this many scenarios in parallel. The default is 1, or 3 per CPU (at most 12) if "
-            "--target is `nats-server`, `nats-streaming-server` or `reference`")
-      .Within(1, runner::kJobsMax);
+  AddServerJobsOption(verb, arguments->jobs);
   AddAttemptsOption(verb, arguments->options.attempts, "scenario");
   verb.Flag("--profile", arguments->profile, "Print a timing breakdown to standard error");
   AddTargetOptions(verb, arguments->choice);

@@ -30,7 +30,7 @@ runner::Recognition SettleFormat(const std::vector<scenario::Scenario>& scenario
   constexpr char kJetstreamFiles[] = "format:jetstream";
   // An adapter is never a JetStream server, and one that hangs must not be waited for twice.
   if (options.target.starts_with("stdio:")) return runner::Recognition::kRecognised;
-  const auto target = ValueOr(options.make_driver({}), ExitCode::kUsage);
+  const auto target = ValueOr(options.make_driver(driver::ForTrial()), ExitCode::kUsage);
   const std::vector<std::string> can = target->Info().capabilities;
   // The commands that `prove` prints must run their scenario, whatever the fault does to the files.
   const bool shows_fault = !given.fault.empty() && !options.configuration.contains("ci");

@@ -16,8 +16,7 @@
 namespace atrest::cli {
 namespace {
 
-// Exhaustive tests with the same stores and depth are all performed when the first of them is asked
-// for.
+// Exhaustive tests with the same stores and depth are performed together.
 class ExhaustiveTestExaminer {
  public:
   ExhaustiveTestExaminer(shrink::Bench bench, enumeration::EnumerationOptions options,
@@ -27,25 +26,18 @@ class ExhaustiveTestExaminer {
         saving_(std::move(saving)),
         depth_(std::move(depth)) {}
 
-  void Expect(const std::vector<const scenario::Scenario*>& group) {
-    expected_.clear();
-    for (const scenario::Scenario* member : group) expected_.insert(member->id);
+  void Prepare(const std::vector<const scenario::Scenario*>& group) {
+    std::set<std::string> ids;
+    for (const scenario::Scenario* member : group) ids.insert(member->id);
+    for (verdict::Verdict& verdict : Execute(ids, {}))
+      ready_[verdict.scenario] = std::move(verdict);
   }
 
   verdict::Verdict Examine(const std::string& id, bool is_first) {
     // The files of an earlier run would pass for the evidence of this one.
     if (is_first && options_.saves) (void)bench_.fixtures.RemoveAll(saving_.keep + "/" + id);
-    if (!ready_.contains(id)) {
-      std::set<std::string> ids = {id};
-      for (const std::string& other : expected_) {
-        if (depth_(other) == depth_(id)) ids.insert(other);
-      }
-      std::erase_if(expected_, [&](const std::string& other) { return ids.contains(other); });
-      for (verdict::Verdict& verdict : Execute(ids, {}))
-        ready_[verdict.scenario] = std::move(verdict);
-    }
     auto ready = ready_.extract(id);
-    return ready ? std::move(ready.mapped()) : Skipped(id);
+    return ready ? std::move(ready.mapped()) : ExaminePart(id, {});
   }
 
   verdict::Verdict ExaminePart(const std::string& id, const engine::Members& members) {
@@ -86,7 +78,6 @@ class ExhaustiveTestExaminer {
   const enumeration::SavingOptions saving_;
   const TrialDepth depth_;
   env::SystemClock clock_;
-  std::set<std::string> expected_;
   std::map<std::string, verdict::Verdict> ready_;
 };
 
@@ -112,8 +103,10 @@ void ExamineTrials(const TrialDepth& depth, const suite::Suite& suite, env::File
                    runner::RunOptions& options) {
   const auto examiner = std::make_shared<ExhaustiveTestExaminer>(
       shrink::Bench{suite, files, options.make_driver, {}, options.seed},
-      enumeration::EnumerationOptions{
-          enumeration::kDefaultDepth, {options.settle}, !options.keep.empty(), options.profile},
+      enumeration::EnumerationOptions{.rules = {options.settle},
+                                      .saves = !options.keep.empty(),
+                                      .profile = options.profile,
+                                      .may_use_threads = options.may_race},
       enumeration::SavingOptions{options.keep, "", runner::TargetArguments(options),
                                  options.may_race},
       depth);
@@ -121,7 +114,8 @@ void ExamineTrials(const TrialDepth& depth, const suite::Suite& suite, env::File
     return examiner->ExaminePart(test.id, members);
   };
   options.report_parts = [examiner](verdict::Verdict& verdict) { examiner->Report(verdict); };
-  options.expect_group = [examiner](const auto& group) { examiner->Expect(group); };
+  options.prepare_group = [examiner](const auto& group) { examiner->Prepare(group); };
+  options.depth_of = depth;
   options.is_examined = [other = options.is_examined](const scenario::Scenario& one) {
     return suite::IsEnumeration(one.id) || (other && other(one));
   };

@@ -72,8 +72,8 @@ void AddDetailOptions(options::Verb verb, TargetArguments& target) {
             "Do not record the target's file system calls, for example to run it under a debugger "
             "or sudo. Short-lived files are then not searched for secrets");
   verb.Take("--answer-ms", target.answer_ms,
-            "Timeout for each reply from an adapter. `atrest run` extends it if the target is "
-            "slow to start or stop")
+            "Timeout for each reply from an adapter or a server; a server's first start may take "
+            "twice as long. `atrest run` extends it if the target is slow to start or stop")
       .Called(kMilliseconds)
       .ShowDefault()
       .Within(1, kAnswerMsMax);
@@ -366,8 +366,12 @@ void AddStoreOption(options::Verb verb, std::string& store) {
       });
 }
 
-void AddJobsOption(options::Verb verb, uint64_t& jobs, const std::string& what) {
-  verb.Take("--jobs", jobs, what).ShowDefault().Within(1, runner::kJobsMax);
+void AddServerJobsOption(options::Verb verb, uint64_t& jobs) {
+  verb.Take("--jobs", jobs,
+            "Run at most this many pieces of work at once. By default, one more begins whenever a "
+            "core is idle, up to 12 for each core. A target file, an attached server and a server "
+            "that cannot run twice at once get one")
+      .Within(1, runner::kJobsMax);
 }
 
 void AddAttemptsOption(options::Verb verb, uint64_t& attempts, const std::string& what) {

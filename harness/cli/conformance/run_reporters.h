@@ -97,7 +97,7 @@ std::string DetailsOf(const TargetArguments& target);
 // Sets `store` as in TargetArguments.
 void AddStoreOption(options::Verb verb, std::string& store);
 // WHAT: what is shared by so many processes.
-void AddJobsOption(options::Verb verb, uint64_t& jobs, const std::string& what);
+void AddServerJobsOption(options::Verb verb, uint64_t& jobs);
 void AddAttemptsOption(options::Verb verb, uint64_t& attempts, const std::string& what);
 void AddReportOptions(options::Verb verb, ReportArguments& reports);
 void AddStrictOption(options::Verb verb, bool& is_strict);

@@ -391,7 +391,9 @@ void AddSimulateCommand(options::Verb program, RunVerb& chosen) {
       .ShowDefault();
   verb.Take("--fault", arguments->fault,
             "Switch on a deliberate bug in the reference server (see `atrest list --faults`)");
-  AddJobsOption(verb, arguments->jobs, "Number of simulations to run in parallel");
+  verb.Take("--jobs", arguments->jobs, "Number of simulations to run in parallel")
+      .ShowDefault()
+      .Within(1, runner::kJobsMax);
   verb.Take("--keep", arguments->keep,
             "Save the files of the nodes in DIR. With --seeds, only failed runs are saved");
   verb.Take("--time", arguments->time_s,

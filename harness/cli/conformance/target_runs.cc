@@ -40,6 +40,7 @@ runner::RunOptions RunOptionsFor(const Target& target, const std::string& root,
   options.make_driver = target.make;
   options.launcher = target.launcher;
   options.jobs = target.default_jobs;
+  options.may_run_only_once = !target.adapter.empty();
   options.apart = true;
   options.may_race = !target.is_in_process;
   return options;

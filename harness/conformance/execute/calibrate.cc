@@ -129,15 +129,20 @@ bool ExcludeEachOther(const driver::DriverFactory& first, const driver::DriverFa
   return started(second) != nullptr;
 }
 
+bool RunsOnlyOnce(const driver::DriverFactory& make) {
+  const auto says_so = [&] {
+    const auto probe = make({});
+    return probe.ok() && probe.value()->Info().runs_alone;
+  };
+  return says_so() || ExcludeEachOther(make, make);
+}
+
 std::optional<std::string> WhyItNeverStarts(const driver::DriverFactory& make,
                                             bool has_tried_plain) {
-  constexpr int kStartPatience = 3;
-  driver::DriverOptions patient;
-  patient.patience = kStartPatience;
   std::optional<std::string> why;
   for (const bool has_key : {true, false}) {
     if (Interruption::Signal() != 0) return std::nullopt;
-    const auto made = make(patient);
+    const auto made = make(driver::ForTrial());
     if (!made.ok()) return std::nullopt;
     driver::Driver& target = *made.value();
     const auto can = [&](const char* name) {
@@ -156,7 +161,9 @@ std::optional<std::string> WhyItNeverStarts(const driver::DriverFactory& make,
     NameTheStore(target, seen.value());
     const std::string reason = WhyNotDone(seen.value());
     why = "the target does not start: " + (reason.empty() ? "it ends without a message" : reason);
-    if (has_tried_plain && std::holds_alternative<verdict::TimedOut>(seen.value().outcome)) break;
+    if (!std::holds_alternative<verdict::TimedOut>(seen.value().outcome)) continue;
+    *why += "; --answer-ms gives a slow server more time";
+    if (has_tried_plain) break;
   }
   return why;
 }

@@ -35,6 +35,9 @@ std::optional<std::string> WhyItNeverStarts(const driver::DriverFactory& make,
 // the same port.
 bool ExcludeEachOther(const driver::DriverFactory& first, const driver::DriverFactory& second);
 
+// Whether the target says or shows that it cannot run twice at once.
+bool RunsOnlyOnce(const driver::DriverFactory& make);
+
 // The reason in the outcome of a step that was not done, with the target's last lines.
 std::string WhyNotDone(const verdict::Observation& seen);
 

@@ -39,7 +39,15 @@ constexpr size_t kDeparturesMax = 20;  // beside failures
 constexpr size_t kLabelWidth = 14;     // of the lines below a cause
 constexpr double kQuietSeconds = 60;   // between two lines of progress in a log
 constexpr double kEstimateAfterSeconds = 10;
-constexpr size_t kEstimateAfterScenarios = 10;
+// Work that has begun does not count until it ends, so an earlier estimate would be far too high.
+constexpr double kEstimateAfterShare = 0.25;
+
+std::string TimeOf(const verdict::Progress& progress) {
+  if (progress.seconds < kEstimateAfterSeconds) return "";
+  if (progress.share < kEstimateAfterShare) return ", after " + DurationText(progress.seconds);
+  const double left = progress.seconds * (1 - progress.share) / progress.share;
+  return ", about " + DurationText(left) + " left";
+}
 
 // What is behind the id of a scenario in its line.
 std::string Aside(const Verdict& verdict, const policy::Mode& mode) {
@@ -303,10 +311,8 @@ void PrintCauses(const RunSummary& summary, const ConsoleStyle& style, std::ostr
 
 void ConsoleReporter::RunStarting(const RunSummary& summary) {
   is_brief_ = IsBrief(summary, style_);
-  logs_progress_ = !is_brief_ || !summary.configuration.contains("gate");
   tells_each_ = style_.each || (summary.planned <= kFew && summary.trouble.empty() && !is_brief_);
   mode_ = policy::ModeOf(summary);
-  is_ci_job_ = summary.configuration.contains("ci");
   if (is_brief_) return;
   const std::string circumstances = CircumstancesOfRun(summary);
   out_ << Paragraph(
@@ -327,34 +333,20 @@ void ConsoleReporter::ScenarioEnded(const Verdict& verdict) {
   out_.flush();
 }
 
-// The slowest scenarios start first, so the first ones say nothing about the rest. A CI job ends
-// with crash workloads, which take far longer than the scenarios before them.
-std::string ConsoleReporter::TimeLeft(const verdict::Progress& progress) const {
-  const size_t left = progress.planned - progress.done;
-  if (is_ci_job_ || progress.done < std::max(left, kEstimateAfterScenarios) ||
-      progress.seconds < kEstimateAfterSeconds)
-    return "";
-  const size_t recent = progress.done / 2;
-  const double pace =
-      (progress.seconds - done_at_[progress.done - recent]) / static_cast<double>(recent);
-  return ", about " + DurationText(pace * static_cast<double>(left)) + " left";
-}
-
 void ConsoleReporter::Progressed(const verdict::Progress& progress) {
-  done_at_.resize(progress.done + 1, progress.seconds);
   if (!progress.news.empty() && (progress.is_result || !is_brief_)) {
     ClearProgress();
     out_ << Paragraph("", Printable(progress.news), 0, style_.is_terminal ? style_.width : 0);
     out_.flush();
   }
   const bool is_due =
-      style_.is_terminal || (logs_progress_ && progress.seconds - told_at_ >= kQuietSeconds);
+      style_.is_terminal || progress.seconds - told_at_ >= kQuietSeconds;
   if (progress.done >= progress.planned) return ClearProgress();
   if (!is_due) return;
   told_at_ = progress.seconds;
   std::string line = std::to_string(progress.done) + " of " + Counted(progress.planned, "scenario");
   if (progress.failed > 0) line += ", " + std::to_string(progress.failed) + " failed";
-  line += TimeLeft(progress);
+  line += TimeOf(progress);
   if (style_.is_terminal) {
     out_ << "\r\x1b[K" << line.substr(0, style_.width - 1);
     has_progress_ = true;

@@ -36,19 +36,14 @@ class ConsoleReporter : public Reporter {
  private:
   void ClearProgress();
   void EndBriefly(const verdict::RunSummary& summary);
-  // ", about 4 min left", or nothing while an estimate would mislead.
-  std::string TimeLeft(const verdict::Progress& progress) const;
 
   std::ostream& out_;
   const ConsoleStyle style_;
   bool tells_each_ = false;
   bool is_brief_ = false;      // The run is a gate or has a baseline, and --verbose is not given.
-  bool logs_progress_ = true;  // A gate is too short for that.
-  bool is_ci_job_ = false;
   bool has_progress_ = false;  // the line that the cursor is in is one of progress
   double told_at_ = 0;  // seconds of the run
   policy::Mode mode_;
-  std::vector<double> done_at_ = {0};  // When each number of finished scenarios was reached.
 };
 
 // Returns the exit code that the line states.

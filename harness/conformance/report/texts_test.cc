@@ -78,44 +78,44 @@ std::string Progress(const ConsoleStyle& style) {
   out.str("");
   reporter.ScenarioEnded(Of("a", Kind::kFail, "lost"));
   reporter.Progressed({1, 100, 1, 1});
-  reporter.Progressed({40, 100, 61, 1});
-  reporter.Progressed({41, 100, 62, 1});
+  reporter.Progressed({40, 100, 60, 1});
+  reporter.Progressed({41, 100, 61, 1});
   return out.str();
 }
 
 TEST(ConsoleTest, ProgressIsOneLineOnATerminalAndRareInALog) {
   EXPECT_EQ(Progress({.is_terminal = true}),
             "\r\x1b[K1 of 100 scenarios, 1 failed"
-            "\r\x1b[K40 of 100 scenarios, 1 failed"
-            "\r\x1b[K41 of 100 scenarios, 1 failed");
-  EXPECT_EQ(Progress({}), "40 of 100 scenarios, 1 failed\n");
+            "\r\x1b[K40 of 100 scenarios, 1 failed, after " + DurationText(60) +
+            "\r\x1b[K41 of 100 scenarios, 1 failed, after " + DurationText(61));
+  EXPECT_EQ(Progress({}), "40 of 100 scenarios, 1 failed, after " + DurationText(60) + "\n");
   EXPECT_THAT(Progress({.each = true}), HasSubstr("failed     a\n"));
 }
 
-// The progress after `done` scenarios, of which the first ten take 20 times as long as the others.
-std::string ProgressAfter(size_t done, size_t planned, double pace, bool is_ci = false) {
+std::string ProgressAt(double seconds, double share) {
   std::ostringstream out;
   ConsoleReporter reporter(out, {.is_terminal = true});
-  verdict::RunSummary summary;
-  if (is_ci) summary.configuration["ci"] = "yes";
-  reporter.RunStarting(summary);
-  double seconds = 0;
-  for (size_t count = 1; count <= done; ++count) {
-    seconds += count <= 10 ? 20 * pace : pace;
-    out.str("");
-    reporter.Progressed({count, planned, seconds});
-  }
+  reporter.RunStarting({});
+  reporter.Progressed({.done = 5, .planned = 100, .seconds = seconds, .share = share});
   return out.str();
 }
 
 TEST(ConsoleTest, TheRemainingTimeIsEstimatedOnlyOnceItMeansSomething) {
-  for (size_t done = 1; done < 50; ++done)
-    EXPECT_THAT(ProgressAfter(done, 100, 1), testing::EndsWith(" of 100 scenarios"));
-  EXPECT_THAT(ProgressAfter(50, 100, 1), testing::EndsWith(", about 50 s left"));
-  EXPECT_THAT(ProgressAfter(90, 100, 2), testing::EndsWith(", about 20 s left"));
-  EXPECT_THAT(ProgressAfter(50, 100, 0.01), testing::EndsWith(" scenarios"));
-  EXPECT_THAT(ProgressAfter(3, 4, 1), testing::EndsWith(" scenarios"));
-  EXPECT_THAT(ProgressAfter(90, 100, 1, true), testing::EndsWith(" scenarios"));
+  EXPECT_THAT(ProgressAt(1, 0.5), testing::EndsWith("5 of 100 scenarios"));
+  EXPECT_THAT(ProgressAt(20, 0.1), testing::EndsWith("5 of 100 scenarios, after 20 s"));
+  EXPECT_THAT(ProgressAt(20, 0.5), testing::EndsWith(", about 20 s left"));
+  EXPECT_THAT(ProgressAt(120, 0.75), testing::EndsWith(", about 40 s left"));
+}
+
+TEST(ConsoleTest, AGateSaysInALogHowFarItIs) {
+  std::ostringstream out;
+  ConsoleReporter reporter(out);
+  verdict::RunSummary summary;
+  summary.configuration["gate"] = "yes";
+  reporter.RunStarting(summary);
+  for (int seconds = 0; seconds < 100; ++seconds)
+    reporter.Progressed({.planned = 9, .seconds = static_cast<double>(seconds)});
+  EXPECT_EQ(out.str(), "0 of 9 scenarios, after " + DurationText(60) + "\n");
 }
 
 TEST(ConsoleTest, TheHeadingNamesOnlyWhatIsUnusual) {

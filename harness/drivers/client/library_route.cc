@@ -47,6 +47,8 @@ Status InWordsOfLibrary(const Status& failure) {
 
 LibraryRoute::LibraryRoute() {
   ++route_count;
+  // Its locks would otherwise spin, and take the core from the thread that holds them.
+  (void)nats_Open(/*lockSpinCount=*/0);
   runner::BeforeForkingWorkers(CloseIdleLibrary);
 }
 

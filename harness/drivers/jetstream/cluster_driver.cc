@@ -7,6 +7,7 @@
 #include <thread>
 #include <utility>
 
+#include "harness/drivers/process/scratch_folder.h"
 #include "harness/drivers/client/jetstream/api.h"
 #include "harness/drivers/jetstream/configuration.h"
 #include "harness/drivers/jetstream/driver.h"
@@ -115,7 +116,7 @@ Result<std::unique_ptr<Driver>> JetstreamClusterDriver::Make(TargetFile target,
                                                              const std::string& older,
                                                              const std::string& directory,
                                                              int patience) {
-  auto scratch = TemporaryFolder::Make();
+  auto scratch = TemporaryFolder::Make(ScratchParent(target.may_use_tmpfs));
   if (!scratch.ok()) return scratch.status();
   return std::unique_ptr<Driver>(new JetstreamClusterDriver(
       std::move(target), older, std::move(scratch).value(), directory, patience));

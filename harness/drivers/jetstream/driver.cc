@@ -6,6 +6,7 @@
 #include <thread>
 #include <utility>
 
+#include "harness/drivers/process/scratch_folder.h"
 #include "harness/base/threads.h"
 #include "harness/drivers/jetstream/configuration.h"
 #include "harness/drivers/jetstream/start.h"
@@ -81,7 +82,7 @@ verdict::Outcome WithPanic(verdict::Outcome outcome, const std::string& output,
 
 Result<std::unique_ptr<Driver>> JetstreamDriver::Make(TargetFile target, const std::string& older,
                                                       const std::string& directory, int patience) {
-  auto made = TemporaryFolder::Make();
+  auto made = TemporaryFolder::Make(ScratchParent(target.may_use_tmpfs));
   if (!made.ok()) return made.status();
   Place place = PlaceIn(made.value(), directory, patience);
   return std::unique_ptr<Driver>(
@@ -193,7 +194,7 @@ Result<std::vector<verdict::Observation>> JetstreamDriver::ActSideBySide(
   CheckQuotaOf(node_, demand_);
   std::vector<JetstreamClients::Answer> answers(steps.size());
   std::atomic<size_t> troubled = steps.size();  // No later step begins.
-  ParallelFor(steps.size(), kStepsUnderWayMax, [&](size_t index) {
+  side_threads_.For(steps.size(), kStepsUnderWayMax, [&](size_t index) {
     if (index > troubled) return;
     answers[index] = AnswerTo(*steps[index].action, *clients[index]);
     if (!answers[index].trouble.ok()) troubled = index;

@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/base/threads.h"
 #include "harness/drivers/jetstream/clients.h"
 #include "harness/drivers/jetstream/quota.h"
 #include "harness/drivers/server/lone_server.h"
@@ -59,6 +60,7 @@ class JetstreamDriver : public LoneServer {
   const std::string older_;
   JetstreamClients clients_;
   std::map<size_t, JetstreamClients> side_clients_;  // Those of ActSideBySide, by their numbers.
+  ThreadTeam side_threads_;
   std::string output_;  // since it was taken
   std::string disturbance_;
   QuotaDemand demand_;

@@ -69,6 +69,7 @@ class JetstreamServer : public Server {
       given.config = launch.configuration.text + more_;
     }
     place_.log_file = LogFile();
+    place_.expects_log_file = settings_.log_file.value_or(false);
     (void)files_.RemoveAll(LogFile());
     if (!launch.configuration.has_quota) quota_.emplace(place_.store);
     ATREST_ASSIGN(process_, ServerProcess::Start(target_, place_, given, keys_));

@@ -1,6 +1,7 @@
 #include "harness/drivers/jetstream/version.h"
 
 #include <map>
+#include <mutex>
 #include <vector>
 
 #include "harness/drivers/client/jetstream/api.h"
@@ -14,7 +15,8 @@ namespace {
 
 constexpr char kNatsServerBanner[] = "nats-server: v";
 
-Result<std::string> StartAndReadGreeting(const TargetFile& target) {
+Result<std::string> StartAndReadGreeting(TargetFile target) {
+  target.is_trial = true;
   ATREST_ASSIGN(const auto folder, TemporaryFolder::Make());
   const Place place{folder.path() + "/store", folder.path()};
   const ServerStarter start = JetstreamStarter([] { return std::string(); });
@@ -35,16 +37,10 @@ Result<std::string> StartAndReadGreeting(const TargetFile& target) {
   return client::TextOf(client::ReadAnswer(info).body, "version");
 }
 
-// Two targets may differ only in their arguments, as those of an interpreter or a wrapper do.
-std::vector<std::string> IdentityOf(const TargetFile& target) {
-  std::vector<std::string> words = {target.name, target.program, target.hooks.start};
-  words.insert(words.end(), target.version.begin(), target.version.end());
-  words.insert(words.end(), target.arguments.begin(), target.arguments.end());
-  return words;
-}
-
 const Result<std::string>& GreetedVersionOf(const TargetFile& target) {
+  static std::mutex mutex;
   static std::map<std::vector<std::string>, Result<std::string>> known;
+  const std::scoped_lock lock(mutex);
   const auto found = known.find(IdentityOf(target));
   if (found != known.end()) return found->second;
   return known.emplace(IdentityOf(target), StartAndReadGreeting(target)).first->second;

@@ -2,7 +2,6 @@
 
 #include <fcntl.h>
 #include <poll.h>
-#include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/time.h>
 #include <sys/wait.h>
@@ -19,6 +18,7 @@
 #include <set>
 #include <vector>
 
+#include "harness/drivers/process/admission.h"
 #include "harness/drivers/process/disk_watch.h"
 #include "harness/drivers/process/orphans.h"
 #include "harness/drivers/process/setup_error.h"
@@ -29,6 +29,7 @@ namespace {
 constexpr uint64_t kNothing = UINT64_MAX;
 constexpr int kThrewCode = 70;  // of a worker that nobody caught
 constexpr int kInVainMax = 3;
+constexpr int kLingerMs = 1'000;
 constexpr int kLookEveryMs = 1'000;
 // How often, and how many times, workers that are to end early are looked at: 3 s.
 constexpr int kLookAtEndMs = 50;
@@ -37,13 +38,16 @@ constexpr size_t kLooksAtEnd = 60;
 struct Board {
   std::atomic<uint64_t> next = 0;                          // the first piece that nobody has taken
   std::array<std::atomic<uint64_t>, kJobsMax> doing = {};  // by place
+  std::array<std::atomic<bool>, kJobsMax> waits = {};      // for a turn, by place
+  std::atomic<uint64_t> on_own_turn = kNothing;  // The place that uses the turn of the pool itself.
 };
 
 // What goes before an answer in a pipe.
 struct Frame {
   uint64_t piece;
   uint64_t size;
-  enum Kind : uint8_t { kAnswer, kException, kSetupError } kind;  // Errors send their text.
+  // Errors send their text. kBegun says that the worker waits for a turn no longer.
+  enum Kind : uint64_t { kAnswer, kException, kSetupError, kBegun } kind;
 };
 
 bool WriteAll(int to, const void* data, size_t size) {
@@ -119,9 +123,10 @@ class Pool {
 
   Status Run() {
     workers_.resize(std::min<uint64_t>({jobs_.jobs, kJobsMax, jobs_.pieces}));
-    for (size_t place = 0; place < workers_.size(); ++place) ATREST_TRY(Hire(place));
+    ATREST_TRY(HireSpare());
     while (HasWorkers() && !IsStopped()) {
       ATREST_TRY(Listen(kLookEveryMs));
+      ATREST_TRY(HireSpare());
       if (jobs_.waiting) jobs_.waiting();
     }
     while (told_.first_untold() < jobs_.pieces && !IsStopped() && !IsOver()) {
@@ -166,11 +171,24 @@ class Pool {
     return {};
   }
 
+  bool HasMore() const { return board_.next < jobs_.pieces && !IsOver() && !IsStopped(); }
+  bool HasWaiting() const {
+    return std::ranges::any_of(board_.waits, [](const auto& waits) { return waits.load(); });
+  }
+
+  // One worker is always ready for the next turn.
+  Status HireSpare() {
+    const auto empty = std::ranges::find(workers_, 0, &Worker::pid);
+    if (empty == workers_.end() || HasWaiting() || !HasMore() || in_vain_ >= kInVainMax) return {};
+    return Hire(static_cast<size_t>(empty - workers_.begin()));
+  }
+
   Status Hire(size_t place, uint64_t only_piece = kNothing) {
     if (const auto end_threads = before_forking.load()) ATREST_TRY(end_threads());
     int ends[2];
     if (::pipe2(ends, O_CLOEXEC) != 0) return {Code::kIo, "no pipe for a job"};
     board_.doing[place] = only_piece;
+    board_.waits[place] = true;
     const pid_t parent = ::getpid();
     const pid_t pid = ::fork();
     if (pid == 0) {
@@ -194,19 +212,37 @@ class Pool {
     }
     own_piece_ms = jobs_.piece_ms;
     if (jobs_.hired) jobs_.hired();
-    if (jobs_.has_next) {
-      RenewPieceTime();
-      Answer(board_.doing[place], answers);
-    }
-    while (!jobs_.has_next && !IsOver()) {
-      const uint64_t piece = board_.next++;
-      if (piece >= jobs_.pieces) break;
+    for (bool has_more = true; has_more; has_more = !jobs_.has_next) {
+      std::optional<Turn> turn;
+      if (!AwaitTurn(place, turn)) break;
+      const uint64_t piece = jobs_.has_next ? board_.doing[place].load() : board_.next++;
+      if (!jobs_.has_next && piece >= jobs_.pieces) break;
       board_.doing[place] = piece;
+      if (board_.waits[place].exchange(false)) Send({piece, 0, Frame::kBegun}, "", answers);
+      const OwnPiece own(piece);
       RenewPieceTime();
       Answer(piece, answers);
+      if (own_piece_ms > 0) Alarm(0);
       board_.doing[place] = kNothing;
     }
     std::_Exit(EXIT_SUCCESS);
+  }
+
+  // Returns false if the worker is no longer needed. `turn` stays empty for the pool's own turn.
+  bool AwaitTurn(size_t place, std::optional<Turn>& turn) {
+    for (int pauses = 0; jobs_.has_next ? !IsStopped() : HasMore(); ++pauses) {
+      uint64_t user = kNothing;
+      if (board_.on_own_turn.compare_exchange_strong(user, place) || user == place) {
+        turn.reset();
+        return true;
+      }
+      if ((turn ? *turn : turn.emplace()).Ask()) return true;
+      // A second worker that waits for long would only hold memory.
+      if (!HasWaiting()) board_.waits[place] = true;
+      if (!board_.waits[place] && pauses * Turn::kPauseMs >= kLingerMs) return false;
+      ::poll(nullptr, 0, Turn::kPauseMs);
+    }
+    return false;
   }
 
   // What nobody catches must not end in the frames that the worker has from its parent.
@@ -242,18 +278,18 @@ class Pool {
     const int heard = ::poll(polled.data(), polled.size(), limit_ms);
     if (heard < 0 && errno != EINTR) return {Code::kIo, "cannot wait for the jobs"};
     for (size_t i = 0; i < polled.size(); ++i) {
-      if (heard > 0 && polled[i].revents != 0) ATREST_TRY(Hear(places[i]));
-      if (heard == 0) ATREST_TRY(LookAt(places[i]));
+      if (heard > 0 && polled[i].revents != 0) Hear(places[i]);
+      if (heard == 0) LookAt(places[i]);
     }
     return {};
   }
 
   // One that has ended although somebody else holds its pipe, which therefore says nothing.
-  Status LookAt(size_t place) {
+  void LookAt(size_t place) {
     int how = 0;
-    if (::waitpid(workers_[place].pid, &how, WNOHANG) <= 0) return {};
+    if (::waitpid(workers_[place].pid, &how, WNOHANG) <= 0) return;
     Drain(workers_[place]);
-    return Bury(place, how);
+    Bury(place, how);
   }
 
   // What a worker that has ended said before, however long others hold its pipe.
@@ -269,30 +305,30 @@ class Pool {
     TakeAnswers(worker);
   }
 
-  Status Hear(size_t place) {
+  void Hear(size_t place) {
     Worker& worker = workers_[place];
     char bytes[1 << 16];
     const ssize_t n = ::read(worker.pipe, bytes, sizeof bytes);
-    if (n < 0 && errno == EINTR) return {};
+    if (n < 0 && errno == EINTR) return;
     if (n > 0) {
       worker.unread.append(bytes, static_cast<size_t>(n));
       TakeAnswers(worker);
-      return {};
+      return;
     }
     int how = 0;
     ::waitpid(worker.pid, &how, 0);
-    return Bury(place, how);
+    Bury(place, how);
   }
 
-  Status Bury(size_t place, int how) {
+  void Bury(size_t place, int how) {
     ::close(workers_[place].pipe);
     workers_[place] = {};
     const uint64_t piece = board_.doing[place];
-    if (IsStopped()) return {};
+    board_.waits[place] = false;
+    if (board_.on_own_turn == place) board_.on_own_turn = kNothing;
+    if (IsStopped()) return;
     in_vain_ = piece == kNothing && how != 0 ? in_vain_ + 1 : 0;
     if (piece != kNothing && !told_.Has(piece)) Tell(piece, std::nullopt, EndOf(how));
-    const bool has_more = board_.next < jobs_.pieces && !IsOver() && !IsStopped();
-    return has_more && in_vain_ < kInVainMax ? Hire(place) : Status();
   }
 
   void TakeAnswers(Worker& worker) {
@@ -307,7 +343,7 @@ class Pool {
         driver::NoteSetupError(answer);
       } else if (frame.kind == Frame::kException) {
         Tell(frame.piece, std::nullopt, kThrew + answer);
-      } else {
+      } else if (frame.kind == Frame::kAnswer) {
         Tell(frame.piece, std::move(answer), "");
       }
     }
@@ -350,18 +386,11 @@ void EndWith(pid_t parent) {
   if (::getppid() != parent) std::_Exit(EXIT_FAILURE);
 }
 
-void* MapShared(size_t size) {
-  void* const memory =
-      ::mmap(nullptr, size, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
-  return memory == MAP_FAILED ? nullptr : memory;
-}
-
-void UnmapShared(void* memory, size_t size) { ::munmap(memory, size); }
-
 Status DoInJobs(const Jobs& wanted) {
   ATREST_TRY(driver::SetupError());
   Jobs jobs = wanted;
-  jobs.jobs = driver::JobsWithRoom(wanted.jobs);
+  const Schedule schedule(driver::JobsWithRoom(std::max(wanted.jobs, wanted.jobs_with_parts)));
+  jobs.jobs = std::min(wanted.jobs, PiecesAtOnce());
   Shared<Board> board;
   if (board.get() == nullptr) return {Code::kIo, "no memory that jobs can share"};
   // Those of workers that are killed in the middle of their work.

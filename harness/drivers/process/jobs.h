@@ -1,7 +1,8 @@
 // Work shared by several processes, forked from this one: a driver's clients and timers stay within
-// its own, and one that crashes takes only what it was doing with it. Each takes the next piece of
-// work as it becomes free, so the order of the answers is nobody's. This is the only pool of the
-// harness: campaigns, comparisons and reductions are pieces of work like any other.
+// its own, and one that crashes takes only what it was doing with it. The pieces begin in their
+// order, each when it gets its turn (admission.h), so the order of the answers is nobody's. This is
+// the only pool of the harness: campaigns, comparisons and reductions are pieces of work like any
+// other, and a piece may have a pool of its own.
 // Errors: a set-up error (setup_error.h) of any worker, which ends all work early, and
 // kIo where the system gives no processes. A worker that ends by itself is news, not an
 // error: another takes its place. A worker ends when this process does, and what it started ends
@@ -14,10 +15,10 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
-#include <new>
 #include <optional>
 #include <string>
 
+#include "harness/drivers/process/shared_memory.h"
 #include "reference/base/status.h"
 
 namespace atrest::runner {
@@ -52,6 +53,9 @@ struct Jobs {
   std::function<void()> hired = {};
   // Called here about once a second, or more often, while workers are busy. May be empty.
   std::function<void()> waiting = {};
+  // How many pieces may run at once, counting the parts into which they divide, if that is more
+  // than JOBS. Only the outermost pool sets this limit.
+  uint64_t jobs_with_parts = 0;
 };
 Status DoInJobs(const Jobs& wanted);
 
@@ -68,28 +72,5 @@ void RenewPieceTime();
 
 // In a fork of the process PARENT: the fork ends when that does, however it does.
 void EndWith(pid_t parent);
-
-// Memory that forks share, zeroed; null where the system has none.
-void* MapShared(size_t size);
-void UnmapShared(void* memory, size_t size);
-
-// A value that this process and its later forks share. REQUIRES: T needs no destructor.
-template <typename T>
-class Shared {
- public:
-  Shared() : memory_(MapShared(sizeof(T))) {
-    if (memory_ != nullptr) new (memory_) T();
-  }
-  ~Shared() {
-    if (memory_ != nullptr) UnmapShared(memory_, sizeof(T));
-  }
-  Shared(const Shared&) = delete;
-  Shared& operator=(const Shared&) = delete;
-  // null where the system has no such memory.
-  T* get() { return static_cast<T*>(memory_); }
-
- private:
-  void* memory_;
-};
 
 }  // namespace atrest::runner

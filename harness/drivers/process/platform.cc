@@ -108,4 +108,6 @@ std::string PlatformOfProgram(const std::string& program) {
   return machine == EM_NONE ? HostPlatform() : NameOf(machine);
 }
 
+bool IsMachineCode(const std::string& program) { return MachineOf(FileOf(program)) != EM_NONE; }
+
 }  // namespace atrest::driver

@@ -23,4 +23,7 @@ std::string PlatformNamed(std::string_view text);
 // script, which may start anything, and for what is not there, that of this program.
 std::string PlatformOfProgram(const std::string& program);
 
+// Whether `program` is an executable in ELF format, and not a script.
+bool IsMachineCode(const std::string& program);
+
 }  // namespace atrest::driver

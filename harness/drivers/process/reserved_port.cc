@@ -70,8 +70,12 @@ bool IsFreePort(uint16_t port) {
   const int on = 1;
   (void)::setsockopt(probe.get(), SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
   // A port that a connection uses can sometimes be bound, but not listened on.
-  return ::bind(probe.get(), reinterpret_cast<sockaddr*>(&address), sizeof address) == 0 &&
-         ::listen(probe.get(), 1) == 0;
+  const bool is_free =
+      ::bind(probe.get(), reinterpret_cast<sockaddr*>(&address), sizeof address) == 0 &&
+      ::listen(probe.get(), 1) == 0;
+  // A child that another thread is starting may hold a copy of the socket for a moment.
+  ::shutdown(probe.get(), SHUT_RDWR);
+  return is_free;
 }
 
 std::optional<ReservedPort> ReservedPort::TryReserve(uint16_t port) {

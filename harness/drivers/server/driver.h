@@ -47,6 +47,7 @@ struct TargetInfo {
   // The ciphers that an adapter names as its own, with the default first. It may name none.
   std::vector<std::string> ciphers = {};
   std::string cipher_line = {};  // In a program's log, the text before the cipher that it uses.
+  bool runs_alone = false;       // An adapter has said that it cannot run twice at once.
 
   scenario::Observables observables() const { return scenario::ObservablesOf(capabilities); }
 };
@@ -216,6 +217,9 @@ struct DriverOptions {
   // such times.
   int64_t answer_ms = 10'000;
   int patience = 1;
+  // The target is only started on an empty store, before any test. One that hangs there is given up
+  // sooner (start_limit.h).
+  bool is_trial = false;
   // For server programs: the folder of target files (harness/targets), that of this program's own
   // executables, and the program to be run instead of the one that the target file names; "" for
   // that one.
@@ -247,6 +251,12 @@ struct DriverOptions {
   // More variables for a server program. Those of its target file take precedence.
   std::map<std::string, std::string> environment = {};
 };
+
+inline DriverOptions ForTrial() {
+  DriverOptions options;
+  options.is_trial = true;
+  return options;
+}
 
 // Has the target as a whole do ACTION. REQUIRES: one that is for the target, rather than for its
 // files.

@@ -4,6 +4,7 @@
 #include <iterator>
 #include <map>
 #include <memory>
+#include <mutex>
 #include <optional>
 #include <set>
 #include <utility>
@@ -120,7 +121,10 @@ class AlwaysEncrypted : public DriverWrapper {
 };
 
 // Whether the target offers each cipher that has been tried. Its drivers share this.
-using OfferedCiphers = std::map<std::string, bool>;
+struct OfferedCiphers {
+  std::mutex mutex;
+  std::map<std::string, bool> by_name;
+};
 
 class CipherProbe : public DriverWrapper {
  public:
@@ -152,9 +156,10 @@ class CipherProbe : public DriverWrapper {
                         verdict::Observation& seen) {
     const std::string cipher = settings.cipher.value_or("");
     if (!IsCipherOfNats(cipher) || WasStartAccepted(seen).value_or(true)) return {};
-    if (!offered_->contains(cipher)) ATREST_TRY(Probe(cipher, settings, keys));
-    const auto known = offered_->find(cipher);
-    if (known != offered_->end() && !known->second) seen.outcome = LacksCipher(cipher);
+    const std::scoped_lock lock(offered_->mutex);
+    if (!offered_->by_name.contains(cipher)) ATREST_TRY(Probe(cipher, settings, keys));
+    const auto known = offered_->by_name.find(cipher);
+    if (known != offered_->by_name.end() && !known->second) seen.outcome = LacksCipher(cipher);
     return {};
   }
 
@@ -167,7 +172,7 @@ class CipherProbe : public DriverWrapper {
       ATREST_ASSIGN(const auto without_cipher, StartsOnEmptyStore(settings, keys));
       if (!without_cipher.value_or(false)) return {};
     }
-    (*offered_)[cipher] = *with_cipher;
+    offered_->by_name[cipher] = *with_cipher;
     return {};
   }
 

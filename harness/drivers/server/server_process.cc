@@ -16,6 +16,7 @@
 #include "harness/drivers/server/port_probe.h"
 #include "harness/drivers/server/secured_server.h"
 #include "harness/drivers/server/server_control.h"
+#include "harness/drivers/server/start_limit.h"
 #include "harness/drivers/server/target_security.h"
 #include "harness/scenario/needs.h"
 #include "harness/scenario/settings.h"
@@ -139,6 +140,7 @@ Status ServerProcess::Launch(const Place& place, const scenario::Settings& setti
   if (start.configuration)
     ATREST_TRY(env::WriteWhole(files, config, AsBytes(*start.configuration)));
   const bool has_hook = !target_.hooks.start.empty();
+  expects_log_file_ = place.expects_log_file || has_hook;
   // A container engine would create a missing directory as root.
   if (has_hook || !target_.store_inside.empty()) ATREST_TRY(files.MakeDirectories(place.store));
   ChildProcess::Command command{target_.program, std::move(start.arguments),
@@ -274,10 +276,9 @@ bool ServerProcess::Answers(const scenario::Settings& settings, bool is_overdue)
 
 Status ServerProcess::WaitUntilReady(const scenario::Settings& settings) {
   // Neither the port nor a line in the log file ends the wait for output.
-  const bool polls =
-      target_.probes_port || settings.log_file.value_or(false) || !target_.hooks.start.empty();
+  const bool polls = target_.probes_port || settings.log_file.value_or(false) || expects_log_file_;
   const auto began = Clock::now();
-  auto until = began + target_.ready_max * patience_;
+  auto until = began + StartLimit(target_, patience_);
   bool answers = false;
   while (Clock::now() < until) {
     CheckRefusal();
@@ -293,6 +294,7 @@ Status ServerProcess::WaitUntilReady(const scenario::Settings& settings) {
     if (only_stands_by_ && has_standby_line_) return {};
     if (has_ready_line_ || (answers && target_.probes_port)) {
       control_->NoteReady();
+      NoteEndOfStart(target_, /*has_hung=*/false);
       return {};
     }
     if (polls) {
@@ -301,6 +303,7 @@ Status ServerProcess::WaitUntilReady(const scenario::Settings& settings) {
       child_->WaitForOutput(kProbeDelay);
     }
   }
+  NoteEndOfStart(target_, /*has_hung=*/true);
   // The lists of known failures for SQL stores contain this message, so it has no path there.
   const bool is_sql = !target_.database.empty();
   std::string subject = is_sql || !target_.hooks.start.empty() ? "the server" : target_.program;
@@ -351,7 +354,9 @@ std::string VersionOf(const TargetFile& target) {
 }
 
 std::string KnownVersionOf(const TargetFile& target) {
+  static std::mutex mutex;
   static std::map<std::vector<std::string>, std::string> known;
+  const std::scoped_lock lock(mutex);
   std::vector<std::string> command = target.version;
   command.insert(command.end(), {target.program, target.hooks.start});
   const auto found = known.find(command);

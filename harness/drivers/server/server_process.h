@@ -54,6 +54,7 @@ struct Place {
   std::optional<SyscallTracer::Files> counted = {};
   std::string node = {};  // Its name in a cluster.
   bool only_stands_by = false;  // The start is complete once the server says that it stands by.
+  bool expects_log_file = false;  // Its configuration sends the log there.
 };
 
 // A server after its start, or after it refused to.
@@ -181,6 +182,7 @@ class ServerProcess : public Server {
   std::string starting_out_;
   std::string standby_output_;
   bool only_stands_by_ = false;
+  bool expects_log_file_ = false;
   bool has_standby_line_ = false;
   bool has_ready_line_ = false;
   bool has_output_ = false;

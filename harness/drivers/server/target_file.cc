@@ -209,6 +209,13 @@ TargetFile Taken(JsonCursor cursor) {
 
 }  // namespace
 
+std::vector<std::string> IdentityOf(const TargetFile& target) {
+  std::vector<std::string> words = {target.name, target.program, target.hooks.start};
+  words.insert(words.end(), target.version.begin(), target.version.end());
+  words.insert(words.end(), target.arguments.begin(), target.arguments.end());
+  return words;
+}
+
 bool IsJetstream(const TargetFile& target) {
   return std::ranges::find(target.capabilities, "jetstream") != target.capabilities.end();
 }

@@ -82,10 +82,15 @@ struct TargetFile {
   // The time limit for an answer, before it is extended for a slow machine. No file sets it.
   std::chrono::milliseconds answer_max{10'000};
   std::chrono::milliseconds ready_max{30'000};  // The same for a start.
+  bool is_trial = false;                        // See DriverOptions.
+  bool may_use_tmpfs = false;                   // For its scratch folder (scratch_folder.h).
   std::string platform;  // where it runs (platform.h); "": where its program shows
   // Why its file system calls must not be recorded, or "" if they may.
   std::string why_unrecorded;
 };
+
+// Two targets may differ only in their arguments, as those of an interpreter or a wrapper do.
+std::vector<std::string> IdentityOf(const TargetFile& target);
 
 // Whether it is a nats-server with JetStream, and no streaming server.
 bool IsJetstream(const TargetFile& target);

@@ -8,6 +8,7 @@
 #include <thread>
 #include <utility>
 
+#include "harness/drivers/process/scratch_folder.h"
 #include "harness/drivers/client/raw_nats.h"
 #include "harness/drivers/client/timeout_now.h"
 #include "harness/drivers/server/fill_in.h"
@@ -89,7 +90,7 @@ Result<std::unique_ptr<Driver>> ProcessClusterDriver::Make(TargetFile target,
                                                            const std::string& directory,
                                                            uint64_t seed, int patience,
                                                            const std::string& older) {
-  auto scratch = TemporaryFolder::Make();
+  auto scratch = TemporaryFolder::Make(ScratchParent(target.may_use_tmpfs));
   if (!scratch.ok()) return scratch.status();
   return std::unique_ptr<Driver>(new ProcessClusterDriver(
       std::move(target), std::move(scratch).value(), directory, seed, patience, older));

@@ -4,6 +4,7 @@
 #include <thread>
 #include <utility>
 
+#include "harness/drivers/process/scratch_folder.h"
 #include "harness/drivers/server/command_line.h"
 #include "harness/drivers/server/older_server.h"
 #include "harness/drivers/server/overlap_run.h"
@@ -69,7 +70,7 @@ std::unique_ptr<SqlStore> MakeSqlStore(const TargetFile& target, const std::stri
 Result<std::unique_ptr<Driver>> ProcessDriver::Make(TargetFile target, const std::string& directory,
                                                     uint64_t seed, int patience,
                                                     ServerStarter start, const std::string& older) {
-  auto made = TemporaryFolder::Make();
+  auto made = TemporaryFolder::Make(ScratchParent(target.may_use_tmpfs));
   if (!made.ok()) return made.status();
   TemporaryFolder scratch = std::move(made).value();
   Place place = PlaceIn(scratch, directory, patience);

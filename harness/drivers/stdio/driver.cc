@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 #include <iterator>
+#include <mutex>
 #include <system_error>
 #include <thread>
 
@@ -56,7 +57,9 @@ Result<std::unique_ptr<StdioDriver>> StdioDriver::MakeSingle(const std::string& 
   if (!scratch.ok()) return scratch.status();
   std::unique_ptr<StdioDriver> driver(
       new StdioDriver(command, options, std::move(scratch).value()));
+  static std::mutex mutex;
   static std::map<std::string, TargetInfo> known;
+  const std::scoped_lock lock(mutex);
   if (const auto found = known.find(command); found != known.end()) {
     driver->info_ = found->second;
     return driver;

@@ -213,6 +213,7 @@ TargetInfo HelloAnswer(const Json& answer) {
   std::erase(info.capabilities, scenario::kNeedsCipherSwitch);
   if (info.ciphers.size() > 1) info.capabilities.emplace_back(scenario::kNeedsCipherSwitch);
   info.is_reference = Bool(answer, "is_reference", false);
+  info.runs_alone = Bool(answer, "runs_alone", false);
   if (Find(answer, "platform") != nullptr) info.platform = PlatformNamed(Text(answer, "platform"));
   if (info.platform.empty())
     Expect("a \"platform\" like \"amd64\" or \"arm64\", if there is one,", answer);

@@ -14,6 +14,7 @@ struct Progress {
   size_t failed = 0;   // Of those that are done, without known defects.
   std::string news = {};  // A sentence that must not wait for the end of the run.
   bool is_result = false;  // That sentence gives a result, and not only what the run is doing.
+  double share = 0;        // Of the expected work, from 0 to 1, that the finished scenarios are.
 };
 
 }  // namespace atrest::verdict

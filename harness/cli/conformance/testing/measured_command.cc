@@ -63,7 +63,7 @@ void AddMeasuredCommand(options::Verb program, RunVerb& chosen) {
   verb.Take("--seed", arguments->options.seed,
             "Seed for the target's random number generator, if the target accepts one")
       .ShowDefault();
-  AddJobsOption(verb, arguments->options.jobs, "Number of cases to run in parallel");
+  AddServerJobsOption(verb, arguments->options.jobs);
   verb.Take("--keep", arguments->options.keep,
             "Save each case and its results in DIR, for `atrest judge` and `atrest minimise`");
   verb.Take("--root", arguments->root,

@@ -347,7 +347,7 @@ void AddProveCommand(options::Verb program, RunVerb& chosen) {
             "atrest), reference (atrest-server) or sim (a simulated cluster); may be repeated. By "
             "default, each fault is tested on the fastest target that supports that fault")
       .OneEach();
-  AddJobsOption(verb, arguments->jobs, "Number of faults to test in parallel");
+  AddServerJobsOption(verb, arguments->jobs);
   verb.Take("--seed", arguments->seed,
             "Seed of the first random test case, and of the target's random number generator")
       .ShowDefault();

@@ -191,8 +191,11 @@ std::vector<size_t> StartingOrder(const std::vector<Scenario>& scenarios, uint64
   std::vector<uint64_t> costs;
   costs.reserve(scenarios.size());
   for (const Scenario& scenario : scenarios) {
-    costs.push_back(IsEnumeration(scenario.id) ? UINT64_MAX
-                                               : std::max(CostOnServersOf(scenario), kLongCost));
+    // A server is started on each crash state of a workload.
+    constexpr uint64_t kWorkloadCost = 10'000;
+    const uint64_t least = IsWorkload(scenario.id) ? kWorkloadCost : kLongCost;
+    costs.push_back(IsEnumeration(scenario.id) ? UINT64_MAX - (scenario.cluster ? 0 : 1)
+                                               : std::max(CostOnServersOf(scenario), least));
   }
   std::ranges::stable_sort(order, [&](size_t a, size_t b) { return costs[a] > costs[b]; });
   return order;

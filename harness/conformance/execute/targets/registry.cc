@@ -10,6 +10,7 @@
 #include "harness/base/input_file.h"
 #include "harness/base/limits.h"
 #include "harness/base/threads.h"
+#include "harness/drivers/process/jobs.h"
 #include "harness/conformance/execute/targets/inproc/targets.h"
 #include "harness/conformance/execute/targets/preflight.h"
 #include "harness/drivers/database/instance.h"
@@ -117,6 +118,11 @@ Result<std::unique_ptr<Driver>> MakeJetstream(const TargetFile& target,
       }));
 }
 
+// A script or a hook may mount the store in a container, or give it to another user.
+bool MayUseTmpfs(const TargetFile& target) {
+  return target.hooks.start.empty() && target.database.empty() && IsMachineCode(target.program);
+}
+
 Result<std::unique_ptr<Driver>> MakeFromFile(const std::string& path, const DriverOptions& options,
                                              const client::LoginSettings& login) {
   auto target = ReadTargetFile(path, options, login);
@@ -124,6 +130,8 @@ Result<std::unique_ptr<Driver>> MakeFromFile(const std::string& path, const Driv
   if (!options.platform.empty()) target.value().platform = options.platform;
   if (!options.may_record) target.value().why_unrecorded = CallLog::kSwitchedOff;
   target.value().answer_max = std::chrono::milliseconds(options.answer_ms);
+  target.value().is_trial = options.is_trial;
+  target.value().may_use_tmpfs = path.starts_with(options.targets) && MayUseTmpfs(target.value());
   target.value().environment.insert(options.environment.begin(), options.environment.end());
   ATREST_TRY(AddFault(options, target.value()));
   if (options.wire_only) {
@@ -355,14 +363,13 @@ bool IsInProcess(const std::string& target) {
   return std::ranges::any_of(InprocTargets(), [&](const auto& row) { return target == row.name; });
 }
 
-// Scenarios on a server mostly wait for it. What users describe themselves may have a port or a
+// Scenarios on a server mostly wait for it. A target file or an attached server may have a port or a
 // folder that cannot be shared, and targets in this process are done in a moment.
 uint64_t DefaultJobs(const std::string& target) {
-  constexpr uint64_t kJobsAProcessor = 3;
-  constexpr uint64_t kDefaultJobsMax = 12;
+  constexpr uint64_t kJobsAProcessor = 12;
   const auto is_it = [&](const TargetRow& row) { return target == row.name; };
-  return std::ranges::any_of(kPrograms, is_it)
-             ? std::min(kJobsAProcessor * Processors(), kDefaultJobsMax)
+  return std::ranges::any_of(kPrograms, is_it) || target.starts_with("stdio:")
+             ? std::min(kJobsAProcessor * Processors(), runner::kJobsMax)
              : 1;
 }
 

@@ -197,9 +197,10 @@ Result<StateJudge::ControlResult> StateJudge::TryControl(const Image& store, con
   return result;
 }
 
-Result<StateVerdict> StateJudge::Judge(const Image& state, const std::vector<Moment>& moments,
-                                       const Owed& live, const Owed& known) {
-  ATREST_ASSIGN(Recovered recovered, RecoverPatiently(state));
+Result<StateVerdict> StateJudge::Judge(const Image& state, Result<Recovered> tried,
+                                       const std::vector<Moment>& moments, const Owed& live,
+                                       const Owed& known) {
+  ATREST_ASSIGN(Recovered recovered, std::move(tried));
   StateVerdict verdict{{}, std::move(recovered.recovery)};
   if (!verdict.recovery.inconclusive.empty()) return verdict;
   std::vector<Symptom> symptoms;

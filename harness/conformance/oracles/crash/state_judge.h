@@ -87,22 +87,24 @@ class StateJudge {
   // Starts the server on such a store. No crash state is blamed for what fails there.
   Result<ControlResult> TryControl(const Image& store, const Owed& owed);
 
+  struct Recovered {
+    Recovery recovery = {};
+    std::unique_ptr<driver::Driver> driver = {};  // It still has the files.
+  };
+  // Starts the server on a state. Several threads may call this at once.
+  Result<Recovered> RecoverPatiently(const Image& state) const;
+
   // MOMENTS are in order, the simplest first. LIVE is what the server had when it wrote STATE,
   // whether it had promised to keep it or not. The tools must save as much of that as the files
   // hold. KNOWN is a part of it that they are known to hold. REQUIRES: there is a moment.
-  Result<StateVerdict> Judge(const Image& state, const std::vector<Moment>& moments,
-                             const Owed& live, const Owed& known = {});
+  Result<StateVerdict> Judge(const Image& state, Result<Recovered> tried,
+                             const std::vector<Moment>& moments, const Owed& live,
+                             const Owed& known = {});
 
   const RecoveryPlan& plan() const { return plan_; }
   const Excused& excused() const { return excused_; }
 
  private:
-  struct Recovered {
-    Recovery recovery = {};
-    std::unique_ptr<driver::Driver> driver = {};  // It still has the files.
-  };
-
-  Result<Recovered> RecoverPatiently(const Image& state) const;
   Owed Unexcused(Owed owed) const;
   Owed HeldOf(const Image& state, const ToolBench& bench, const Owed& wanted, Owed held) const;
   Status CheckInspect(const ToolBench& bench, size_t moment, StateVerdict& verdict);

@@ -39,7 +39,8 @@ std::vector<std::string> ToolFindingsWith(const std::string& action, const std::
   const auto control = judge.TryControl(state, owed).value();
   EXPECT_TRUE(control.steady.empty() && control.sporadic.empty() && !control.has_plaintext);
   state.files.at(emptied).clear();
-  const StateVerdict judged = judge.Judge(state, {{owed, true}}, owed).value();
+  const StateVerdict judged =
+      judge.Judge(state, judge.RecoverPatiently(state), {{owed, true}}, owed).value();
   std::vector<std::string> findings;
   for (const Violation& violation : judged.violations) {
     if (violation.requirement == kToolsCope) findings.push_back(violation.text);

@@ -3,9 +3,11 @@
 #include <algorithm>
 #include <filesystem>
 #include <map>
+#include <ranges>
 #include <system_error>
 #include <utility>
 
+#include "harness/drivers/process/admission.h"
 #include "reference/base/assign.h"
 #include "reference/env/folders.h"
 
@@ -48,6 +50,25 @@ bool HasSameBytes(driver::Driver& server, env::FileSystem& copy) {
 
 }  // namespace
 
+// An error is kept, and is returned to whoever asks for that course.
+void StoreRuns::Prepare(std::span<const ExhaustiveTest* const> tests) {
+  std::vector<std::pair<Course, const ExhaustiveTest*>> pieces;
+  const auto add = [&](const Course& course, const ExhaustiveTest* test) {
+    if (!std::ranges::contains(pieces | std::views::keys, course))
+      pieces.emplace_back(course, test);
+  };
+  for (const ExhaustiveTest* test : tests) {
+    // A control with unread starts is needed only if those of the change have altered the store.
+    if (test->control.unread.empty()) add(test->control, test);
+    add(test->changed, test);
+  }
+  runner::DoSideBySide(pieces.size(), pieces.size(), [&](size_t index) {
+    const auto& [course, test] = pieces[index];
+    (void)Through(course, *test);
+    if (!test->control.unread.empty()) (void)Control(*test);
+  });
+}
+
 Result<const CourseRecord*> StoreRuns::Control(const ExhaustiveTest& test) {
   Course course = test.control;
   if (!course.unread.empty()) {
@@ -73,17 +94,17 @@ void StoreRuns::Charge(const ExhaustiveTest& test, runner::Profile& time) const 
 
 Result<const StoreRuns::CourseRun*> StoreRuns::Through(const Course& course,
                                                        const ExhaustiveTest& test) {
-  auto run = std::ranges::find(runs_, course, &CourseRun::course);
-  if (run == runs_.end()) {
-    std::list<CourseRun> made(1);
-    run = made.begin();
-    run->course = course;
-    ATREST_TRY(Perform(*run, test));
-    runs_.splice(runs_.end(), made);
-  }
-  run->users.insert(&test);
-  if (run->original != nullptr) run->original->users.insert(&test);
-  return &*run;
+  std::unique_lock lock(mutex_);
+  const auto known = std::ranges::find(runs_, course, &CourseRun::course);
+  CourseRun& run = known != runs_.end() ? *known : runs_.emplace_back();
+  if (known == runs_.end()) run.course = course;
+  lock.unlock();
+  std::call_once(run.once, [&] { run.status = Perform(run, test); });
+  ATREST_TRY(run.status);
+  lock.lock();
+  run.users.insert(&test);
+  if (run.original != nullptr) run.original->users.insert(&test);
+  return &run;
 }
 
 Result<std::unique_ptr<driver::Driver>> StoreRuns::MakeServer(const ExhaustiveTest& test) const {
@@ -99,19 +120,36 @@ Result<std::unique_ptr<driver::Driver>> StoreRuns::MakeServer(const ExhaustiveTe
 Status StoreRuns::Perform(CourseRun& run, const ExhaustiveTest& test) {
   runner::Stopwatch stopwatch(run.time, store_.clock);
   ATREST_ASSIGN(const auto server, MakeServer(test));
-  const auto known = std::ranges::find(originals_, run.course.before, &Original::encryption);
-  if (!server->Info().observables().can_copy_store || (known != originals_.end() && !known->files))
+  if (!server->Info().observables().can_copy_store)
     return PerformWhole(run, test, *server, stopwatch);
+  std::unique_lock lock(mutex_);
+  const auto known = std::ranges::find(originals_, run.course.before, &Original::encryption);
+  Original& original = known != originals_.end() ? *known : originals_.emplace_back();
+  if (known == originals_.end()) original.encryption = run.course.before;
+  lock.unlock();
   stopwatch.Book(runner::Profile::kSetUp);
-  if (known == originals_.end()) {
-    ATREST_ASSIGN(run.original, MakeOriginal(run.course, test, *server));
-    stopwatch.Skip();
-  } else {
-    run.original = &*known;
-    ATREST_TRY(env::CopyFolder(*known->files, kCopiedStore, server->files(), server->directory()));
+  bool is_first = false;
+  std::call_once(original.once, [&] {
+    is_first = true;
+    original.status = MakeOriginal(original, run.course, test, *server);
+  });
+  stopwatch.Skip();
+  ATREST_TRY(original.status);
+  if (!is_first && !original.files) return PerformWhole(run, test, *server, stopwatch);
+  run.original = &original;
+  if (!is_first) {
+    const std::scoped_lock reading(original.files_mutex);
+    ATREST_TRY(
+        env::CopyFolder(*original.files, kCopiedStore, server->files(), server->directory()));
     stopwatch.Book(runner::Profile::kFiles);
   }
   return Visit(run, test, *server, stopwatch);
+}
+
+Performance& StoreRuns::AddPerformance(const ExhaustiveTest& test, OwnedSteps planned,
+                                       size_t of_history) {
+  const std::scoped_lock lock(mutex_);
+  return performances_.emplace_back(test, std::move(planned), of_history);
 }
 
 Status StoreRuns::PerformWhole(CourseRun& run, const ExhaustiveTest& test, driver::Driver& server,
@@ -119,40 +157,38 @@ Status StoreRuns::PerformWhole(CourseRun& run, const ExhaustiveTest& test, drive
   StorePlan plan = PlanStore(store_.histories, store_.words, run.course.before, test.is_after_kill);
   const size_t of_history = plan.histories.steps.size();
   plan.histories.Append(plan.visits.Through(run.course));
-  Performance& all = performances_.emplace_back(test, std::move(plan.histories), of_history);
+  Performance& all = AddPerformance(test, std::move(plan.histories), of_history);
   return CourseRecorder(store_, run.course, all, server, stopwatch)
       .RecordUntil(all.steps.size(), run.record);
 }
 
-Result<StoreRuns::Original*> StoreRuns::MakeOriginal(const Course& course,
-                                                     const ExhaustiveTest& test,
-                                                     driver::Driver& server) {
-  Original& original = originals_.emplace_back();
+Status StoreRuns::MakeOriginal(Original& original, const Course& course, const ExhaustiveTest& test,
+                               driver::Driver& server) {
   runner::Stopwatch stopwatch(original.time, store_.clock);
   StorePlan plan = PlanStore(store_.histories, store_.words, course.before, test.is_after_kill);
-  original.encryption = course.before;
   original.visits = std::move(plan.visits);
   const size_t count = plan.histories.steps.size();
-  Performance& histories = performances_.emplace_back(test, std::move(plan.histories), count);
+  Performance& histories = AddPerformance(test, std::move(plan.histories), count);
   ATREST_TRY(CourseRecorder(store_, course, histories, server, stopwatch)
                  .RecordUntil(count, original.record));
   auto files = std::make_unique<env::MemFileSystem>();
   if (env::CopyFolder(server.files(), server.directory(), *files, kCopiedStore).ok())
     original.files = std::move(files);
   stopwatch.Book(runner::Profile::kFiles);
-  return &original;
+  return {};
 }
 
 Status StoreRuns::Visit(CourseRun& run, const ExhaustiveTest& test, driver::Driver& server,
                         runner::Stopwatch& stopwatch) {
-  const Original& original = *run.original;
+  Original& original = *run.original;
   run.record = original.record;
-  Performance& visits = performances_.emplace_back(test, original.visits.Through(run.course), 0);
+  Performance& visits = AddPerformance(test, original.visits.Through(run.course), 0);
   CourseRecorder recorder(store_, run.course, visits, server, stopwatch);
   if (run.course != test.control && !run.course.unread.empty() && original.files) {
     const auto permissions = PermissionsIn(server);
     ATREST_TRY(recorder.RecordUntil(2 * run.course.unread.size(), run.record));
     const auto has_leaks = [](const RecordedStep& step) { return !step.leaks.empty(); };
+    const std::scoped_lock reading(original.files_mutex);
     run.has_changed_nothing =
         !run.record.is_broken && std::ranges::none_of(visits.steps, has_leaks) &&
         HasSameBytes(server, *original.files) && PermissionsIn(server) == permissions;

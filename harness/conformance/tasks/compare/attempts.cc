@@ -4,7 +4,6 @@
 #include <deque>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <utility>
 
 #include "harness/base/threads.h"
@@ -211,7 +210,6 @@ class PairAttempts {
       if (part.begun == end) return std::nullopt;
       // The servers take turns at going first, because the second has more time for its work.
       const auto attempt = [&, is_turned = part.begun++ % 2 == 1] {
-        const std::scoped_lock slot(bench_.slots);
         return Result<PairAttempt>(reason == Retry::kOnBaseline
                                        ? OnOtherServer(one, part.suspect.difference, is_turned)
                                        : OnBothServers(one, is_turned));
@@ -275,7 +273,6 @@ class PairAttempts {
     part.is_blamed = true;
     Difference& difference = part.suspect.difference;
     ATREST_ASSIGN(const Case one, CaseOf(part.suspect));
-    const std::scoped_lock slot(bench_.slots);
     const policy::Blames blames = BlamesFor(one, difference, pair_);
     // A rare fault need not show again.
     if (!difference.fault.is_harm || !blames[difference.fault.side].finding.empty())

@@ -11,7 +11,6 @@
 #include <vector>
 
 #include "harness/conformance/tasks/compare/suspects.h"
-#include "harness/drivers/process/slots.h"
 
 namespace atrest::compare {
 
@@ -19,7 +18,6 @@ struct Bench {
   const Pair& pair;
   policy::Kinship kinship;
   uint64_t jobs;
-  runner::Slots& slots;  // One for each job. Every execution holds one.
   std::function<bool()> is_over = [] { return false; };  // No attempt goes on once it holds.
 
   // How many executions of a case with so many histories may run at once.

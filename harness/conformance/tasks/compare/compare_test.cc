@@ -108,13 +108,12 @@ TEST_F(CompareTest, ADifferenceThatNeedsBothTargetsIsUndecidedOnOne) {
 TEST_F(CompareTest, ADifferenceWhoseRepetitionsGiveNoAnswerIsNotChance) {
   const Pair pair = PairOf("inproc", "nobody");
   const Case one = MakeCase(1, CommonOptions(pair.left, pair.left, 5).value());
-  runner::Slots slots(1);
   for (const auto gravity : {policy::Gravity::kAnswer, policy::Gravity::kFault}) {
     Suspect suspect{};
     suspect.case_text = PrintCase(one);
     suspect.difference.kind = "state.first_seq";
     suspect.gravity = gravity;
-    const Suspect settled = Settle(suspect, nullptr, {pair, {}, 1, slots}).value().suspect;
+    const Suspect settled = Settle(suspect, nullptr, {pair, {}, 1}).value().suspect;
     EXPECT_EQ(settled.rule, verdict::Rule::kUnanswered);
     EXPECT_NE(settled.doubt, "");
   }

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <list>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <set>
 #include <utility>
@@ -104,10 +103,7 @@ class Performance {
     if (waiting_.empty() || is_asking_for_blocks_ || BenchNow().is_over()) return std::nullopt;
     if (!lessons_.knows_blocks) {
       is_asking_for_blocks_ = true;
-      const auto ask = [this] {
-        const std::scoped_lock slot(bench_.slots);
-        return Result<bool>(HaveSameBlocks(bench_.pair));
-      };
+      const auto ask = [this] { return Result<bool>(HaveSameBlocks(bench_.pair)); };
       return TaskOf(ask, [this](bool are_same) {
         is_asking_for_blocks_ = false;
         lessons_.knows_blocks = true;
@@ -191,7 +187,6 @@ class Performance {
   }
 
   Discovery Discover(bool is_first) const {
-    const std::scoped_lock slot(bench_.slots);
     Pair pair = is_first ? case_.first_pair : bench_.pair;
     pair.is_over = [&] { return case_.is_late(case_.overtime_ms); };
     if (case_.histories == 0) return Described(case_.given, RunPair(case_.given, pair));

@@ -6,6 +6,7 @@
 #include <map>
 #include <utility>
 
+#include "harness/base/machine.h"
 #include "harness/conformance/cases/rounds/round.h"
 #include "harness/conformance/decide/policy/attempts.h"
 #include "harness/conformance/decide/policy/baseline.h"
@@ -144,7 +145,7 @@ Result<Bench> PairCases::BenchFor(const Pair& pair) const {
                 .is_same_release = generate::ReleaseIn(left->Info().version) ==
                                    generate::ReleaseIn(right->Info().version)};
   }
-  return Bench{pair, *kinship_, plan_.jobs, *slots_};
+  return Bench{pair, *kinship_, plan_.jobs};
 }
 
 std::unique_ptr<campaign::JobsOutcome> PairCases::RunCases(const campaign::JobOptions& jobs,
@@ -169,8 +170,6 @@ std::unique_ptr<campaign::JobsOutcome> PairCases::RunCases(const campaign::JobOp
     if (failure.blames_target()) early.erase(failure.difference.cause);
   }
   for (const auto& [cause, failure] : early) outcome->tally.Note(failure);
-  // Workers that were stopped have kept their slots.
-  slots_ = std::make_unique<runner::Slots>(plan_.jobs);
   return outcome;
 }
 
@@ -195,6 +194,8 @@ std::unique_ptr<campaign::JobsOutcome> PairCases::RunRounds(campaign::JobOptions
                                                             uint64_t histories,
                                                             const campaign::Watch& watch) {
   histories_ = histories;
+  // A round keeps a core busy for a long time, so more of them would only all end later.
+  jobs.jobs_with_parts = std::exchange(jobs.jobs, std::min<uint64_t>(jobs.jobs, Processors() + 1));
   jobs.cases = (histories + kHistoriesPerRound - 1) / kHistoriesPerRound * jobs.shards;
   return RunCases(jobs, watch);
 }

@@ -30,9 +30,6 @@ struct Plan {
   bool is_verbose = false;
 };
 
-// Repetitions mostly wait, so by default they get twice the jobs of a run, unless that has one.
-inline uint64_t JobsForRepetitions(uint64_t of_run) { return of_run > 1 ? 2 * of_run : 1; }
-
 class PairCases : public campaign::CaseSource {
  public:
   // `found` is told of the first failure of each cause, while the campaign goes on.
@@ -74,7 +71,6 @@ class PairCases : public campaign::CaseSource {
   const Found found_;
   // A round takes long and may be killed, so its worker leaves each failure here at once.
   std::string early_folder_;
-  std::unique_ptr<runner::Slots> slots_ = std::make_unique<runner::Slots>(plan_.jobs);
   mutable std::optional<policy::Kinship> kinship_;
   mutable Lessons lessons_;
 };

@@ -239,7 +239,8 @@ Verdict ExamineSaved(const SavedState& state, const StateJudgeOptions& options) 
   const auto& start = std::get<scenario::Start>(state.workload.steps[state.start_step].action);
   StateJudge judge(options, state.workload, {start.settings, state.workload.keys, state.candidates},
                    state.excused);
-  const auto judged = judge.Judge(state.image, {state.moment}, state.held, state.held);
+  const auto judged = judge.Judge(state.image, judge.RecoverPatiently(state.image), {state.moment},
+                                  state.held, state.held);
   if (!judged.ok() || !judged.value().recovery.inconclusive.empty()) {
     verdict.kind = judged.ok() ? verdict::Kind::kUndecided : verdict::Kind::kHarnessError;
     verdict.primary.message =

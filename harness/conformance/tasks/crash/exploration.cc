@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <deque>
 #include <map>
+#include <ranges>
 #include <set>
+#include <span>
 #include <tuple>
 #include <utility>
 
@@ -12,6 +14,7 @@
 #include "harness/conformance/oracles/crash/ledger.h"
 #include "harness/conformance/oracles/crash/recorded_run.h"
 #include "harness/conformance/tasks/crash/crash_text.h"
+#include "harness/drivers/process/admission.h"
 #include "harness/drivers/process/interruption.h"
 #include "harness/scenario/history_facts.h"
 #include "harness/scenario/verdict/identity.h"
@@ -128,6 +131,11 @@ class Explorer {
     reproduction::Transcript transcript = {};
   };
 
+  struct TriedState {
+    Image image = {};
+    Result<StateJudge::Recovered> recovered = Status(Code::kUnsupported, "interrupted");
+  };
+
   bool HasSeenEnough() const { return !options_.sought.empty() && unseen_.empty(); }
 
   void Note(const std::string& sentence) {
@@ -156,13 +164,29 @@ class Explorer {
     if (list.calls_left_out > 0)
       Note("Crashes were tested only during the first " + std::to_string(limits.calls_max) +
            " calls of each run of the server.");
-    const std::vector<size_t> points = AddPoints(run);
-    size_t left = list.states.size();
-    for (const State& state : list.states) {
-      if (runner::Interruption::Signal() != 0) return Status(Code::kUnsupported, "interrupted");
-      ATREST_TRY(JudgeState(index, state, points));
-      if (options_.progress) options_.progress(--left);
-      if (HasSeenEnough()) break;
+    return JudgeStates(index, list.states, AddPoints(run));
+  }
+
+  // The servers of a batch run side by side. The states are judged in their order, so the result
+  // does not depend on how many run at once.
+  Status JudgeStates(size_t run, std::span<const State> states, const std::vector<size_t>& points) {
+    const size_t batch_size = options_.sought.empty() ? runner::PiecesAtOnce() : 1;
+    size_t left = states.size();
+    while (left > 0) {
+      const auto batch = states.last(left).first(std::min(left, batch_size));
+      std::vector<TriedState> tried(batch.size());
+      runner::DoSideBySide(batch.size(), batch.size(), [&](size_t index) {
+        if (runner::Interruption::Signal() != 0) return;
+        tried[index].image = BuildState(runs_[run].trace, batch[index].front()).image;
+        tried[index].recovered = judges_[run].RecoverPatiently(tried[index].image);
+      });
+      for (auto [state, outcome] : std::views::zip(batch, tried)) {
+        if (runner::Interruption::Signal() != 0) return Status(Code::kUnsupported, "interrupted");
+        ATREST_TRY(JudgeState(run, state, std::move(outcome), points));
+        --left;
+        if (options_.progress) options_.progress(left);
+        if (HasSeenEnough()) return Status();
+      }
     }
     return Status();
   }
@@ -251,7 +275,8 @@ class Explorer {
     return entry->second;
   }
 
-  Status JudgeState(size_t run, const State& state, const std::vector<size_t>& points) {
+  Status JudgeState(size_t run, const State& state, TriedState tried,
+                    const std::vector<size_t>& points) {
     std::vector<Window> windows;
     std::vector<Moment> moments;
     std::vector<const Crash*> crashes;
@@ -263,11 +288,11 @@ class Explorer {
         crashes.push_back(&crash);
       }
     }
-    const Image image = BuildState(runs_[run].trace, state.front()).image;
     Crash killed = state.front();
     killed.model = CrashModel::kKill;
     const Owed& live = MomentOf(run, WindowsOf(runs_[run], killed).front()).owed;
-    ATREST_ASSIGN(const StateVerdict judged, judges_[run].Judge(image, moments, live));
+    ATREST_ASSIGN(const StateVerdict judged,
+                  judges_[run].Judge(tried.image, std::move(tried.recovered), moments, live));
     if (!judged.recovery.inconclusive.empty()) {
       result_.verdict.kind = verdict::Kind::kUndecided;
       result_.verdict.primary.message =

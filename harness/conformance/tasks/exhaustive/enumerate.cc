@@ -1,16 +1,21 @@
 #include "harness/conformance/tasks/exhaustive/enumerate.h"
 
 #include <algorithm>
+#include <atomic>
 #include <deque>
+#include <future>
 #include <map>
 #include <set>
+#include <span>
 #include <utility>
 
+#include "harness/base/machine.h"
 #include "harness/conformance/cases/rounds/round.h"
 #include "harness/conformance/oracles/exhaustive/effects.h"
 #include "harness/conformance/oracles/exhaustive/store_runs.h"
 #include "harness/conformance/tasks/exhaustive/tally.h"
 #include "harness/conformance/tasks/run/scenario_attempts.h"
+#include "harness/drivers/process/admission.h"
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/needs.h"
 #include "harness/scenario/verdict/skip_reasons.h"
@@ -23,6 +28,9 @@ using Histories = std::vector<ShortHistory>;
 
 // In one test, so many further stores may search for the histories that bring a server down.
 constexpr size_t kSearchingStoresMax = 40;
+
+// Each keeps all its answers and files in memory until it has been judged.
+size_t StoresAtOnce() { return 2 + 2 * Processors(); }
 
 template <typename Outcome>
 const Outcome* EndOf(const CourseRecord& record) {
@@ -88,7 +96,12 @@ class ExhaustiveTestRun {
       Charge(own);
     }
     if (!status.ok()) tally_.End(verdict::Kind::kHarnessError, status.message());
+    wants_courses_ = !tally_.ending && !tally_.unmade_change;
   }
+
+  // Whether the next store is likely to need the control and the change. Any thread may ask.
+  bool wants_courses() const { return wants_courses_; }
+  const ExhaustiveTest& test() const { return test_; }
 
   void Charge(const StoreRuns& runs) {
     runs.Charge(test_, time_);
@@ -301,16 +314,44 @@ class ExhaustiveTestRun {
   size_t searching_stores_ = 0;
   int patience_ = 1;
   bool lacks_change_ = false;
+  std::atomic<bool> wants_courses_ = true;
 };
 
-void TryAllStores(const Vocabulary& words, size_t depth, const std::set<std::string>& only,
-                  const shrink::Bench& bench, env::Clock& clock,
-                  std::deque<ExhaustiveTestRun>& tests) {
-  const auto try_store = [&](const Histories& histories) {
-    StoreRuns runs({bench, clock, words, histories, /*patience=*/1, /*is_side_by_side=*/true});
-    JudgedControls judged;
-    for (ExhaustiveTestRun& test : tests) test.Take(histories, runs, judged);
+// The courses of the stores run side by side. The stores are judged one at a time, in their order,
+// so the verdicts do not depend on how many run at once.
+void TryStores(std::span<const Histories> stores, const StoreBench& bench, bool uses_threads,
+               std::deque<ExhaustiveTestRun>& tests) {
+  // A promise that an exception destroys releases the next store too.
+  std::vector<std::promise<void>> judged(stores.size());
+  std::vector<std::future<void>> has_been_judged;
+  for (std::promise<void>& promise : judged) has_been_judged.push_back(promise.get_future());
+  runner::DoSideBySide(stores.size(), uses_threads ? StoresAtOnce() : 1, [&](size_t index) {
+    std::promise<void> done = std::move(judged[index]);
+    StoreBench own = bench;
+    own.histories = stores[index];
+    StoreRuns runs(own);
+    std::vector<const ExhaustiveTest*> expected;
+    for (const ExhaustiveTestRun& test : tests) {
+      if (uses_threads && test.wants_courses()) expected.push_back(&test.test());
+    }
+    runs.Prepare(expected);
+    if (index > 0) has_been_judged[index - 1].get();
+    JudgedControls controls;
+    for (ExhaustiveTestRun& test : tests) test.Take(stores[index], runs, controls);
     for (ExhaustiveTestRun& test : tests) test.Charge(runs);
+    done.set_value();
+  });
+}
+
+void TryAllStores(const Vocabulary& words, size_t depth, const std::set<std::string>& only,
+                  const StoreBench& bench, bool uses_threads,
+                  std::deque<ExhaustiveTestRun>& tests) {
+  constexpr size_t kPlannedStoresMax = 64;
+  std::vector<Histories> planned;
+  const auto try_store = [&](Histories histories) {
+    planned.push_back(std::move(histories));
+    if (planned.size() == kPlannedStoresMax)
+      TryStores(std::exchange(planned, {}), bench, uses_threads, tests);
   };
   std::map<std::string, Histories> stores;
   ForEachHistory(words, depth, [&](ShortHistory history) {
@@ -323,6 +364,7 @@ void TryAllStores(const Vocabulary& words, size_t depth, const std::set<std::str
   for (const auto& [key, store] : stores) {
     if (!store.empty()) try_store(store);
   }
+  TryStores(planned, bench, uses_threads, tests);
 }
 
 }  // namespace
@@ -340,7 +382,12 @@ std::vector<verdict::Verdict> Enumerate(const std::vector<ExhaustiveTest>& tests
                                : ChannelVocabulary(target, cluster.has_value());
   std::deque<ExhaustiveTestRun> runs;
   for (const ExhaustiveTest& test : tests) runs.emplace_back(test, bench, clock, words, options);
-  TryAllStores(words, depth, options.only, bench, clock, runs);
+  // The client libraries of the databases are not prepared for threads.
+  const bool uses_threads = options.may_use_threads && runner::PiecesAtOnce() > 1 &&
+                            !std::ranges::contains(target.capabilities, "sql");
+  TryAllStores(words, depth, options.only,
+               {bench, clock, words, {}, /*patience=*/1, /*is_side_by_side=*/true}, uses_threads,
+               runs);
   std::vector<verdict::Verdict> verdicts;
   for (const ExhaustiveTestRun& run : runs) {
     verdicts.push_back(run.tally().Conclude({.depth = depth, .seconds = run.time().Seconds()},

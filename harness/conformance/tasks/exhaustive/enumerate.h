@@ -2,7 +2,7 @@
 // does not grow with the bound, because the histories are divided among stores as they are
 // enumerated. It only makes findings. The engine (decide/engine/parts.h) repeats and shrinks them.
 // Errors: those of the target and of the harness are in the verdicts.
-// Threads: one.
+// Threads: the servers may run on several (admission.h), but their answers are judged in order.
 #pragma once
 
 #include <cstddef>
@@ -28,6 +28,7 @@ struct EnumerationOptions {
   runner::Profile* profile = nullptr;
   // If it has names, only these histories are executed, and a store that fails is not divided.
   std::set<std::string> only = {};
+  bool may_use_threads = false;  // The target does not run inside this process.
 };
 
 // Returns a verdict for each exhaustive test. REQUIRES: the exhaustive tests can share their

@@ -28,6 +28,7 @@ class Campaign {
     const int64_t began = clock.NowNs();
     runner::Jobs jobs;
     jobs.jobs = options_.jobs;
+    jobs.jobs_with_parts = options_.jobs_with_parts;
     jobs.pieces = CasesOfShard(options_);
     jobs.piece_ms = cases_.piece_ms();
     jobs.waiting = [&] {

@@ -33,6 +33,7 @@ struct JobOptions {
   uint64_t shards = 1;
   int64_t time_ms = 0;  // of all cases; 0 for no limit
   uint64_t memory_max = uint64_t{8} << 30;  // of a process, bytes
+  uint64_t jobs_with_parts = 0;             // As in runner::Jobs.
 };
 
 struct JobsOutcome {

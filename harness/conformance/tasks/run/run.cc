@@ -5,6 +5,7 @@
 #include <memory>
 #include <nlohmann/json.hpp>
 #include <optional>
+#include <ranges>
 #include <utility>
 
 #include "harness/base/packed_json.h"
@@ -54,7 +55,7 @@ std::pair<Calibration, bool> CalibrateWithRecording(std::unique_ptr<driver::Driv
   probe.reset();
   if (recorded.rounds > 0 || !is_process || recorded.slowest_ns > kQuickFailureNs)
     return {recorded, true};
-  const auto untraced = options.make_driver({});
+  const auto untraced = options.make_driver(driver::ForTrial());
   if (!untraced.ok()) return {recorded, true};
   const Calibration plain = Calibrate(*untraced.value(), options.answer_ms, clock);
   return {plain, plain.rounds == 0};
@@ -67,18 +68,67 @@ verdict::Observation NeverStarted(const std::string& why) {
 // `take` gets each settled verdict with the index of its scenario.
 using TakeVerdict = std::function<void(size_t index, Verdict verdict)>;
 
-Status RunInJobs(const std::vector<Scenario>& scenarios, const RunContext& context,
-                 const TakeVerdict& take) {
-  const auto groups =
-      suite::SharingGroups(scenarios, suite::StartingOrder(scenarios, context.options.jobs));
+using Groups = std::vector<std::vector<size_t>>;
+
+// The longest come first. Exhaustive tests of different depths share nothing.
+Groups GroupsOf(const std::vector<Scenario>& scenarios, const RunOptions& options) {
+  Groups groups;
+  for (auto& group : suite::SharingGroups(scenarios, suite::StartingOrder(scenarios, options.jobs))) {
+    std::map<size_t, std::vector<size_t>, std::greater<>> by_depth;
+    for (const size_t index : group) {
+      const std::string& id = scenarios[index].id;
+      by_depth[options.depth_of && suite::IsEnumeration(id) ? options.depth_of(id) : 0].push_back(index);
+    }
+    groups.append_range(by_depth | std::views::values);
+  }
+  return groups;
+}
+
+Status RunInJobs(const std::vector<Scenario>& scenarios, const Groups& groups,
+                 const RunContext& context, const TakeVerdict& take,
+                 const std::function<void()>& waiting = {});
+
+// After their common work, each of the tests is settled as a piece of its own.
+std::vector<Verdict> RunExhaustiveGroup(const std::vector<Scenario>& scenarios,
+                                        const std::vector<size_t>& group,
+                                        const RunContext& context) {
+  std::vector<const Scenario*> tests;
+  Groups alone;
+  for (const size_t index : group) {
+    tests.push_back(&scenarios[index]);
+    alone.push_back({index});
+  }
+  context.options.prepare_group(tests);
+  std::map<size_t, Verdict> settled;
+  const Status ran = RunInJobs(scenarios, alone, context, [&](size_t index, Verdict verdict) {
+    settled[index] = std::move(verdict);
+  });
+  std::vector<Verdict> verdicts;
+  verdicts.reserve(group.size());
+  for (const size_t index : group) {
+    verdicts.push_back(settled.contains(index)
+                           ? std::move(settled[index])
+                           : LostVerdict(scenarios[index], ran.message(), context.options));
+  }
+  return verdicts;
+}
+
+Status RunInJobs(const std::vector<Scenario>& scenarios, const Groups& groups,
+                 const RunContext& context, const TakeVerdict& take,
+                 const std::function<void()>& waiting) {
   Jobs jobs;
+  jobs.waiting = waiting;
   jobs.jobs = context.options.jobs;
   jobs.pieces = groups.size();
   jobs.is_stopped = [] { return Interruption::Signal() != 0; };
   jobs.is_urgent = Interruption::IsUrgent;
   jobs.work = [&](size_t piece) {
     nlohmann::json packed;
-    for (const Verdict& verdict : RunGroup(scenarios, groups[piece], context)) {
+    const std::vector<size_t>& group = groups[piece];
+    const bool is_exhaustive = group.size() > 1 && context.options.prepare_group &&
+                               suite::IsEnumeration(scenarios[group.front()].id);
+    for (const Verdict& verdict :
+         (is_exhaustive ? RunExhaustiveGroup : RunGroup)(scenarios, group, context)) {
       const bool is_compared = context.options.baseline && !policy::NewFailuresOf(verdict).empty();
       packed.push_back(Packed(verdict, is_compared || context.options.keeps_surveys));
     }
@@ -98,8 +148,9 @@ Status RunInJobs(const std::vector<Scenario>& scenarios, const RunContext& conte
 }
 
 Status RunAll(const std::vector<Scenario>& scenarios, const RunContext& context,
-              const TakeVerdict& take) {
-  if (context.options.jobs > 1 || context.options.apart) return RunInJobs(scenarios, context, take);
+              const TakeVerdict& take, const std::function<void()>& waiting = {}) {
+  if (context.options.jobs > 1 || context.options.apart)
+    return RunInJobs(scenarios, GroupsOf(scenarios, context.options), context, take, waiting);
   for (size_t i = 0; i < scenarios.size(); ++i) {
     Verdict verdict = RunScenario(scenarios[i], context);
     ATREST_TRY(driver::SetupError());
@@ -127,11 +178,12 @@ std::optional<Verdict> ConfirmAlone(const Scenario& scenario, const Verdict& dou
 Status RunAndConfirm(const std::vector<Scenario>& scenarios, const RunContext& context,
                      VerdictOrder& verdicts, verdict::RunSummary& summary) {
   bool has_announced = false;
-  ATREST_TRY(RunAll(scenarios, context, [&](size_t index, Verdict verdict) {
+  const auto take = [&](size_t index, Verdict verdict) {
     verdicts.Add(index, std::move(verdict));
     if (context.lessons.FormsNoCluster() && !std::exchange(has_announced, true))
       verdicts.Announce(kNoClusterNotice);
-  }));
+  };
+  ATREST_TRY(RunAll(scenarios, context, take, [&] { verdicts.Announce(""); }));
   summary.verdicts = verdicts.Take();
   if (!context.options.confirms_alone || summary.verdicts.size() < scenarios.size()) return {};
   const auto confirm = [&](size_t index) {
@@ -182,6 +234,27 @@ Result<std::unique_ptr<driver::Driver>> TryTarget(std::unique_ptr<driver::Driver
   return std::unique_ptr<driver::Driver>();
 }
 
+// The work of each scenario, in units of a written one for a single server.
+std::vector<double> WeightsOf(const std::vector<Scenario>& scenarios,
+                              const driver::TargetInfo& target) {
+  constexpr double kOfCases = 12;
+  constexpr double kOfCluster = 3;
+  const auto weight = [&](const Scenario& each) -> double {
+    if (!scenario::IsForKindOfServer(each, target.capabilities)) return 0;
+    if (suite::IsEnumeration(each.id) || suite::IsWorkload(each.id)) return kOfCases;
+    return each.cluster ? kOfCluster : 1;
+  };
+  return scenarios | std::views::transform(weight) | std::ranges::to<std::vector>();
+}
+
+// Otherwise a server would be blamed for a port or a folder that another instance has.
+bool NeedsOneJob(const RunOptions& options) {
+  const auto runs_only_once = [](const RunOptions* side) {
+    return side != nullptr && side->may_run_only_once && RunsOnlyOnce(side->make_driver);
+  };
+  return options.jobs > 1 && (runs_only_once(&options) || runs_only_once(options.baseline.get()));
+}
+
 // Names the report of a new failure if there is one, and otherwise that of a known defect.
 // Among those, it prefers one whose script can decide.
 void NoteSavedReports(const RunOptions& options, env::FileSystem& files,
@@ -207,7 +280,7 @@ void NoteSavedReports(const RunOptions& options, env::FileSystem& files,
 
 // In trouble even so, and with patience, it is not tried again for each scenario.
 Result<std::unique_ptr<driver::Driver>> Probe(const RunOptions& options) {
-  auto probe = options.make_driver({});
+  auto probe = options.make_driver(driver::ForTrial());
   if (!probe.ok()) return probe;
   const auto trouble = probe.value()->Trouble();
   if (!trouble || !std::holds_alternative<verdict::TimedOut>(trouble->outcome)) return probe;
@@ -234,8 +307,9 @@ Result<std::unique_ptr<driver::Driver>> ReferenceFor(const Scenario& scenario,
 }
 
 Result<verdict::RunSummary> Run(const Suite& suite, const std::vector<Scenario>& scenarios,
-                                const RunOptions& options, const RunEvents& events,
+                                const RunOptions& given, const RunEvents& events,
                                 env::FileSystem& files, env::Clock& clock) {
+  RunOptions options = given;
   auto probe = Probe(options);
   if (!probe.ok()) return probe.status();
   Shared<Lessons> lessons;
@@ -249,12 +323,9 @@ Result<verdict::RunSummary> Run(const Suite& suite, const std::vector<Scenario>&
     ATREST_TRY(files.RemoveAll(ResultsIn(options.keep)));
     ATREST_TRY(WriteHead(files, options.keep, HeadOf(options, info)));
   }
-  const auto applicable = std::ranges::count_if(scenarios, [&](const Scenario& each) {
-    return scenario::IsForKindOfServer(each, info.capabilities);
-  });
-  summary.planned = static_cast<size_t>(applicable);
   const policy::Mode mode = policy::ModeOf(summary);
-  VerdictOrder verdicts(scenarios.size(), summary.planned, mode, events, clock);
+  VerdictOrder verdicts(WeightsOf(scenarios, info), mode, events, clock);
+  summary.planned = verdicts.planned();
   RunContext context{suite, options, files, clock, *lessons.get(), mode};
   // Whoever examines scenarios in another way has its own patience, and may need no tracer.
   const bool are_all_examined =
@@ -265,6 +336,7 @@ Result<verdict::RunSummary> Run(const Suite& suite, const std::vector<Scenario>&
   ATREST_ASSIGN(const auto troubled,
                 TryTarget(std::move(probe).value(), !are_all_examined, context, summary));
   ATREST_TRY(driver::SetupError());
+  if (!troubled && NeedsOneJob(options)) options.jobs = 1;
   if (events.starting) events.starting(summary);
   if (troubled) {
     for (size_t i = 0; i < scenarios.size() && Interruption::Signal() == 0; ++i) {

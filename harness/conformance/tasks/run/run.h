@@ -41,7 +41,8 @@ struct RunOptions {
   std::string details;
   driver::DriverFactory make_driver;
   uint64_t seed = 1;  // of the target's entropy
-  uint64_t jobs = 1;  // processes that share the scenarios
+  uint64_t jobs = 1;  // The most pieces of work that run at once.
+  bool may_run_only_once = false;  // The run finds out, and then has one job.
   // Scenarios run in a process of their own even with one job: a crash of the harness takes one of
   // them, not the run, and the run can be ended early (interruption.h).
   bool apart = false;
@@ -66,8 +67,10 @@ struct RunOptions {
   // For the trials, which consist of many cases. They are as in engine::Parts.
   std::function<verdict::Verdict(const scenario::Scenario&, const engine::Members&)> examine_part;
   std::function<void(verdict::Verdict&)> report_parts;
-  // It is told of the examined scenarios that one process is about to take in a row. May be empty.
-  std::function<void(const std::vector<const scenario::Scenario*>&)> expect_group;
+  // Does the work that some exhaustive tests share, for the calls of `examine` that follow in this
+  // process and its forks. The tests have the same depth. Both may be empty.
+  std::function<void(const std::vector<const scenario::Scenario*>&)> prepare_group;
+  std::function<size_t(const std::string& test)> depth_of;
   bool confirms_alone = false;  // New failures are tried again alone (decide/policy/attempts.h).
   // If it is set, a scenario with a new failure also runs under these options, for comparison.
   std::shared_ptr<const RunOptions> baseline;
@@ -99,7 +102,7 @@ struct RunEvents {
 // where the system gives no processes for jobs; a scenario's own troubles are in its verdict.
 Result<verdict::RunSummary> Run(const Suite& suite,
                                 const std::vector<scenario::Scenario>& scenarios,
-                                const RunOptions& options, const RunEvents& events,
+                                const RunOptions& given, const RunEvents& events,
                                 env::FileSystem& files, env::Clock& clock);
 
 // A target that is asked for no more than its name and capabilities.

@@ -220,10 +220,6 @@ std::vector<Verdict> RunGroup(const std::vector<Scenario>& scenarios,
   left.reserve(group.size());
   for (const size_t index : group) left.push_back(&scenarios[index]);
   SharingRun run(context);
-  if (IsExamined(*left.front(), context.options)) {
-    if (context.options.expect_group) context.options.expect_group(left);
-    left.clear();
-  }
   while (left.size() > 1 && !context.lessons.FormsNoCluster() && Interruption::Signal() == 0)
     left = run.Share(left);
   std::vector<Verdict> verdicts;

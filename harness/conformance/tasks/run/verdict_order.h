@@ -3,8 +3,10 @@
 // Threads: one.
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <utility>
@@ -18,15 +20,25 @@ namespace atrest::runner {
 
 class VerdictOrder {
  public:
-  // Progress counts only the `applicable` scenarios, which are for the target's kind of server.
-  VerdictOrder(size_t count, size_t applicable, policy::Mode mode, const RunEvents& events,
+  // Progress counts only the scenarios that are for the target's kind of server. `weights` has the
+  // expected work of each of these, and 0 for each other one.
+  VerdictOrder(std::vector<double> weights, policy::Mode mode, const RunEvents& events,
                env::Clock& clock)
-      : came_(count), mode_(mode), events_(events), clock_(clock), began_(clock.NowNs()) {
-    progress_.planned = applicable;
+      : came_(weights.size()),
+        weights_(std::move(weights)),
+        total_weight_(std::ranges::fold_left(weights_, 0.0, std::plus())),
+        mode_(mode),
+        events_(events),
+        clock_(clock),
+        began_(clock.NowNs()) {
+    progress_.planned = weights_.size() - static_cast<size_t>(std::ranges::count(weights_, 0.0));
   }
+
+  size_t planned() const { return progress_.planned; }
 
   void Add(size_t index, verdict::Verdict verdict) {
     if (!verdict.is_for_other_server) ++progress_.done;
+    if (weights_[index] > 0) progress_.share += weights_[index] / total_weight_;
     if (policy::CountsAsFailed(verdict, mode_)) ++progress_.failed;
     came_[index] = std::move(verdict);
     for (; next_ < came_.size() && came_[next_]; ++next_) Tell(*came_[next_]);
@@ -58,6 +70,8 @@ class VerdictOrder {
   }
 
   std::vector<std::optional<verdict::Verdict>> came_;
+  const std::vector<double> weights_;
+  const double total_weight_;
   const policy::Mode mode_;
   const RunEvents& events_;
   env::Clock& clock_;
