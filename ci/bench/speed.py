@@ -39,11 +39,12 @@ RUN_TIMEOUT_S = 7200
 RUNS = """\
 ## Test runs
 
-Each figure is from a single run of {atrest} against {server}, on {date}.
-The CPU time is the user and system time of atrest and all servers.
+Each row is from a single run of {atrest} on {cores} idle cores, on {date}. SERVER is
+{server}. The CPU time is the user and system time of atrest and all servers. The last column
+is the elapsed time divided by the CPU time of one core, so 1 means that no core was ever idle.
 
-| run | command | CPU seconds |
-|---|---|---:|
+| run | command | elapsed seconds | CPU seconds | ratio |
+|---|---|---:|---:|---:|
 {runs}
 """
 REFERENCE = """\
@@ -139,18 +140,21 @@ def cpu_of_children() -> float:
 
 
 def measure_runs(options: argparse.Namespace) -> dict[str, object]:
-    runs = {"The gate, with the server as its own baseline": ["--gate", "--baseline", "SERVER"],
-            "The check for a release": ["--ci"],
-            "Bounded exhaustive testing alone, with two operations": ["short", "--depth", "2"]}
+    runs = {"The gate, with the server as its own baseline":
+            "--gate --baseline SERVER --server SERVER",
+            "The check for a release": "--ci --server SERVER",
+            "The same for NATS Streaming": "--ci --server NATS_STREAMING_SERVER",
+            "The same for the reference server": "--ci --target reference"}
+    programs = {"SERVER": options.jetstream, "NATS_STREAMING_SERVER": options.real}
+    cores = len(os.sched_getaffinity(0))
     rows = []
     for name, words in runs.items():
-        words = [*words, "--server", "SERVER"]
-        before = cpu_of_children()
-        run(ATREST, "run", *(options.jetstream if it == "SERVER" else it for it in words),
-            timeout=RUN_TIMEOUT_S)
-        rows.append(row(name, f"`atrest run {' '.join(words)}`",
-                        f"{cpu_of_children() - before:.0f}"))
-    return {"runs": "\n".join(rows), "date": time.strftime("%Y-%m-%d"),
+        began, before = time.monotonic(), cpu_of_children()
+        run(ATREST, "run", *(programs.get(it, it) for it in words.split()), timeout=RUN_TIMEOUT_S)
+        elapsed, cpu = time.monotonic() - began, cpu_of_children() - before
+        rows.append(row(name, f"`atrest run {words}`", f"{elapsed:.0f}", f"{cpu:.0f}",
+                        f"{elapsed * cores / cpu:.2f}"))
+    return {"runs": "\n".join(rows), "date": time.strftime("%Y-%m-%d"), "cores": cores,
             "server": run(options.jetstream, "-v").strip().replace(": v", " ")}
 
 

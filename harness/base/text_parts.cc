@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <cstdio>
 
 #include "reference/base/go_quote.h"
 #include "reference/base/utf8.h"
@@ -39,12 +38,18 @@ std::string Utc(int64_t timestamp_ns) {
   if (second % 86400 < 0) --day;
   const std::chrono::year_month_day date{std::chrono::sys_days(std::chrono::days(day))};
   const int64_t of_day = second - day * 86400;
-  char text[64];
-  std::snprintf(text, sizeof text, "%04d-%02u-%02uT%02d:%02d:%02d.%09dZ",
-                static_cast<int>(date.year()), static_cast<unsigned>(date.month()),
-                static_cast<unsigned>(date.day()), static_cast<int>(of_day / 3600),
-                static_cast<int>(of_day / 60 % 60), static_cast<int>(of_day % 60),
-                static_cast<int>(fraction));
+  // An export prints a time for each message, and printf would take a tenth of its time.
+  std::string text = "0000-00-00T00:00:00.000000000Z";
+  const auto put = [&](size_t end, int64_t number) {
+    for (; number > 0; number /= 10) text[--end] = static_cast<char>('0' + number % 10);
+  };
+  put(4, static_cast<int>(date.year()));
+  put(7, static_cast<unsigned>(date.month()));
+  put(10, static_cast<unsigned>(date.day()));
+  put(13, of_day / 3600);
+  put(16, of_day / 60 % 60);
+  put(19, of_day % 60);
+  put(29, fraction);
   return text;
 }
 

@@ -1,4 +1,5 @@
 #include <fcntl.h>
+#include <malloc.h>
 #include <unistd.h>
 
 #include <csignal>
@@ -59,10 +60,19 @@ ExitCode RunOnTargets(const atrest::cli::Chosen& chosen) {
   }
 }
 
+// The store tools take and free a buffer for each block. Fresh pages from the system would cost as
+// much time as the decryption.
+void KeepFreedBuffers() {
+  constexpr int kLargestKeptBytes = 17 << 20;
+  ::mallopt(M_MMAP_THRESHOLD, kLargestKeptBytes);
+  ::mallopt(M_TRIM_THRESHOLD, 2 * kLargestKeptBytes);
+}
+
 int Main(int argc, char** argv) {
   HearSignals();
   atrest::cli::Chosen chosen;
   if (const std::optional<int> done = atrest::cli::Parse(argc, argv, chosen)) return *done;
+  if (!chosen.starts_targets) KeepFreedBuffers();
   const ExitCode code = chosen.starts_targets ? RunOnTargets(chosen) : chosen.run();
   std::cout.flush();
   if (!std::cout) {

@@ -6,10 +6,18 @@
 
 namespace atrest::stores {
 
+void AppendBase64(ByteView bytes, std::string& to) {
+  const size_t begin = to.size();
+  to.resize_and_overwrite(begin + (bytes.size() + 2) / 3 * 4 + 1, [&](char* text, size_t) {
+    return begin + static_cast<size_t>(EVP_EncodeBlock(reinterpret_cast<uint8_t*>(text + begin),
+                                                       bytes.data(), static_cast<int>(bytes.size())));
+  });
+}
+
 std::string ToBase64(ByteView bytes) {
-  Bytes text((bytes.size() + 2) / 3 * 4 + 1);
-  const int size = EVP_EncodeBlock(text.data(), bytes.data(), static_cast<int>(bytes.size()));
-  return std::string(AsText(ByteView(text).first(static_cast<size_t>(size))));
+  std::string text;
+  AppendBase64(bytes, text);
+  return text;
 }
 
 std::string ForUrls(std::string text) {

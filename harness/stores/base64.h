@@ -10,6 +10,7 @@
 namespace atrest::stores {
 
 std::string ToBase64(ByteView bytes);
+void AppendBase64(ByteView bytes, std::string& to);
 // Returns base64 TEXT in the alphabet for URLs, without padding.
 std::string ForUrls(std::string text);
 // nullopt unless TEXT is what ToBase64 gives of some bytes.

@@ -24,7 +24,16 @@ Bytes ToBytes(std::string_view text) {
 bool Equal(ByteView a, ByteView b) { return std::ranges::equal(a, b); }
 
 [[gnu::flatten]] void Append(Bytes& to, ByteView from) {
-  to.insert(to.end(), from.begin(), from.end());
+  if (to.capacity() - to.size() >= from.size()) {
+    to.insert(to.end(), from.begin(), from.end());
+    return;
+  }
+  // If `insert` has to grow the vector, it moves the old bytes one at a time.
+  Bytes grown;
+  grown.reserve(to.size() + std::max(to.size(), from.size()));
+  grown.insert(grown.end(), to.begin(), to.end());
+  grown.insert(grown.end(), from.begin(), from.end());
+  to = std::move(grown);
 }
 
 std::string ToHex(ByteView bytes) {

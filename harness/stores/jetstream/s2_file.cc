@@ -159,6 +159,7 @@ class S2File : public archive::PiecewiseExpansion {
   Result<Bytes> ExpandNext(uint64_t& consumed) override {
     constexpr size_t kFlawsMax = 100'000;
     Bytes piece;
+    if (!places_.empty()) piece.reserve(2 * kPieceBytes);
     // Each round takes at least one byte of the file.
     while (piece.empty() && next_ < file_size() && flaws().size() < kFlawsMax) {
       const uint64_t begin = next_;
@@ -183,6 +184,7 @@ class S2File : public archive::PiecewiseExpansion {
       ATREST_TRY(Salvage(place, piece).status());
       return piece;
     }
+    piece.reserve(2 * kPieceBytes);
     for (uint64_t at = place.begin, used = 1; at < place.end && used > 0; at += used) {
       ATREST_ASSIGN(const Bytes bytes, ReadFile(at, std::min(place.end - at, 2 * kS2BodyMax)));
       used = DecodeRun(bytes, piece);

@@ -4,6 +4,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "harness/base/text_parts.h"
 #include "harness/stores/formats/store_formats.h"
 #include "harness/tools/common/opener.h"
 #include "harness/tools/export/sinks.h"
@@ -72,6 +73,32 @@ TEST_F(ExportTest, TextComesBackFromAnotherParser) {
   const Json line = Json::parse(AsText(env::ReadWhole(out, "out", 1'000).value()));
   EXPECT_EQ(line["payload"], text);
   EXPECT_EQ(line["doubt"], "why");
+}
+
+TEST_F(ExportTest, EveryByteIsRecognisedAtEveryPlaceOfALongPayload) {
+  constexpr size_t kSize = 70;
+  for (int value = 0; value < 256; ++value) {
+    const bool is_text = (value >= ' ' && value <= '~') || value == '\t' || value == '\n' || value == '\r';
+    for (const size_t place : {0u, 1u, 31u, 32u, 63u, 64u, 69u}) {
+      std::string text(kSize, 'x');
+      text[place] = static_cast<char>(value);
+      env::MemFileSystem out;
+      const auto sink = MakeJsonLines(MakeFileOutput(out, "out").value());
+      ExportedMessage message;
+      message.payload = AsBytes(text);
+      ASSERT_TRUE(sink->Write(message).ok() && sink->Finish().ok());
+      const Json line = Json::parse(env::ReadWhole(out, "out", 1000).value());
+      ASSERT_EQ(line.value("payload", ""), is_text ? text : "") << value << " at " << place;
+      ASSERT_EQ(line.contains("payload_base64"), !is_text);
+    }
+  }
+}
+
+TEST_F(ExportTest, TimesHaveAllTheirDigits) {
+  EXPECT_EQ(inspect::Utc(0), "1970-01-01T00:00:00.000000000Z");
+  EXPECT_EQ(inspect::Utc(-1), "1969-12-31T23:59:59.999999999Z");
+  EXPECT_EQ(inspect::Utc(INT64_MIN), "1677-09-21T00:12:43.145224192Z");
+  EXPECT_EQ(inspect::Utc(INT64_MAX), "2262-04-11T23:47:16.854775807Z");
 }
 
 TEST_F(ExportTest, AClusteredNodesStore) {

@@ -19,13 +19,31 @@ using Json = nlohmann::ordered_json;
 
 constexpr char kLines[] = "messages.jsonl";
 
+// The offset of the first byte for which IS_SOUGHT holds, or the size. The compiler tests each
+// whole block with a few vector instructions.
+template <typename Predicate>
+size_t FirstOffsetOf(std::string_view text, Predicate is_sought) {
+  constexpr size_t kBlockBytes = 32;
+  const uint8_t* const bytes = AsBytes(text).data();
+  size_t at = 0;
+  for (; text.size() - at >= kBlockBytes; at += kBlockBytes) {
+    uint8_t found = 0;
+    for (size_t i = 0; i < kBlockBytes; ++i) found |= static_cast<uint8_t>(is_sought(bytes[at + i]));
+    if (found != 0) break;
+  }
+  while (at < text.size() && !is_sought(bytes[at])) ++at;
+  return at;
+}
+
 // UTF-8 without control characters but tabs and line ends.
 bool IsText(std::string_view bytes) {
+  const auto is_not_printable = [](uint8_t c) { return static_cast<uint8_t>(c - ' ') > '~' - ' '; };
   while (!bytes.empty()) {
-    const char c = bytes.front();
-    const bool is_control = (c >= 0 && c < ' ' && c != '\t' && c != '\n' && c != '\r') || c == 0x7F;
-    const size_t length = (c & 0x80) == 0 ? 1 : Utf8Length(bytes);
-    if (is_control || length == 0) return false;
+    const auto c = static_cast<uint8_t>(bytes.front());
+    const size_t length = c >= 0x80                             ? Utf8Length(bytes)
+                          : c == '\t' || c == '\n' || c == '\r' ? 1
+                                                                : FirstOffsetOf(bytes, is_not_printable);
+    if (length == 0) return false;
     bytes.remove_prefix(length);
   }
   return true;
@@ -46,13 +64,12 @@ std::string LineOf(const Unreadable& unreadable) {
 // REQUIRES: IsText(TEXT), which leaves five characters to escape.
 void AppendEscaped(std::string_view text, std::string& to) {
   const auto is_special = [](uint8_t c) { return c < ' ' || c == '"' || c == '\\'; };
-  for (auto at = text.begin(); at != text.end(); ++at) {
-    const auto begin = std::exchange(at, std::find_if(at, text.end(), is_special));
-    to.append(begin, at);
-    if (at == text.end()) return;
-    to += '\\';
-    to += *at == '\t' ? 't' : *at == '\n' ? 'n' : *at == '\r' ? 'r' : *at;
+  for (size_t at = 0; (at = FirstOffsetOf(text, is_special)) < text.size(); text.remove_prefix(at + 1)) {
+    const char c = text[at];
+    to.append(text.substr(0, at)) += '\\';
+    to += c == '\t' ? 't' : c == '\n' ? 'n' : c == '\r' ? 'r' : c;
   }
+  to += text;
 }
 
 // Appends the member NAME, whose value is text unless the library has to escape it.
@@ -74,7 +91,8 @@ void AppendBytes(std::string_view name, ByteView bytes, std::string& to) {
     to += "\":\"";
     AppendEscaped(AsText(bytes), to);
   } else {
-    to.append("_base64\":\"").append(stores::ToBase64(bytes));
+    to += "_base64\":\"";
+    stores::AppendBase64(bytes, to);
   }
   to += "\",";
 }

@@ -110,6 +110,8 @@ Status StreamWriter::MakeRoomFor(uint64_t sequence, bool may_end_full_block) {
     EndBlock();
     if (full_.size() >= std::min(tuning_.workers.threads, kBlocksAtOnce))
       ATREST_TRY(WriteFullBlocks());
+    // The next block is probably full too, and its last record exceeds the capacity.
+    if (is_full) block_.reserve(2 * capacity);
   }
   IndexedBlock& block = index_.blocks.emplace_back();
   block.number = index_.blocks.size();
