@@ -9,8 +9,9 @@ namespace atrest::stores {
 void AppendBase64(ByteView bytes, std::string& to) {
   const size_t begin = to.size();
   to.resize_and_overwrite(begin + (bytes.size() + 2) / 3 * 4 + 1, [&](char* text, size_t) {
-    return begin + static_cast<size_t>(EVP_EncodeBlock(reinterpret_cast<uint8_t*>(text + begin),
-                                                       bytes.data(), static_cast<int>(bytes.size())));
+    return begin +
+           static_cast<size_t>(EVP_EncodeBlock(reinterpret_cast<uint8_t*>(text + begin),
+                                               bytes.data(), static_cast<int>(bytes.size())));
   });
 }
 

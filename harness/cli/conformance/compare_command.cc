@@ -48,6 +48,7 @@ struct CompareArguments {
   std::string replay;
   std::string root;
   bool verbose = false;
+  int64_t answer_ms = driver::DriverOptions().answer_ms;
   uint64_t seed = 1;   // of the first case; the next has the next
   uint64_t cases = 1;
   bool has_cases = false;  // --cases or --seed says which cases to run.
@@ -78,6 +79,7 @@ compare::Target TargetOnSide(bool is_left, const TargetArguments& given,
   target.options.executables = OwnDirectory();
   target.options.server = given.server;
   target.options.store = arguments.store;
+  target.options.answer_ms = arguments.answer_ms;
   // Both are driven alike: the barrier of a control channel leaves other traces than one by
   // messages.
   target.options.wire_only = true;
@@ -196,7 +198,9 @@ uint64_t JobsFor(const compare::Pair& pair, uint64_t wanted) {
 // A server that never starts differs from any other, but it has not been compared.
 std::optional<std::string> WhyASideNeverStarts(const compare::Pair& pair) {
   for (const compare::Target* target : {&pair.left, &pair.right}) {
-    const auto make = [&](const driver::DriverOptions&) { return target->make(target->options); };
+    driver::DriverOptions trial = target->options;
+    trial.is_trial = true;
+    const auto make = [&](const driver::DriverOptions&) { return target->make(trial); };
     if (const auto why = runner::WhyItNeverStarts(make, /*has_tried_plain=*/false))
       return (target == &pair.left ? "on the left, " : "on the right, ") + *why;
   }
@@ -212,8 +216,10 @@ ExitCode RunCompare(const CompareArguments& arguments) {
   const TargetArguments right = ResolvedSide(/*is_left=*/false, arguments);
   compare::Pair pair{suite, files, TargetOnSide(/*is_left=*/true, left, arguments),
                      TargetOnSide(/*is_left=*/false, right, arguments), arguments.accepted};
+  if (const auto why = WhyASideNeverStarts(pair)) return EndWith({.doubts = {*why}});
   pair.records = {RecordFor(pair.left, suite), RecordFor(pair.right, suite)};
-  const uint64_t usual_jobs = std::min(driver::DefaultJobs(left.name), driver::DefaultJobs(right.name));
+  const uint64_t usual_jobs =
+      std::min(driver::DefaultJobs(left.name), driver::DefaultJobs(right.name));
   compare::Plan plan{
       .pair = pair,
       .options = ValueOr(compare::CommonOptions(pair.left, pair.right, arguments.steps)),
@@ -243,8 +249,6 @@ ExitCode RunCompare(const CompareArguments& arguments) {
   });
   const auto outcome = CompareInJobs(arguments, plan, cases);
   Must(driver::SetupError());
-  if (const auto why = HasFailed(outcome->tally) ? WhyASideNeverStarts(pair) : std::nullopt)
-    return EndWith({.doubts = {*why}});
   report.outcome = outcome.get();
   ReduceDifferences(cases, reducing, *outcome, report);
   return EndCampaign(report, nullptr);
@@ -272,6 +276,7 @@ void AddCompareCommand(options::Verb program, RunVerb& chosen) {
   verb.Take("--server-a", arguments->left_program, "Server executable for the first target");
   verb.Take("--server-b", arguments->right_program, "Server executable for the second target");
   AddStoreOption(verb, arguments->store);
+  AddAnswerOption(verb, arguments->answer_ms);
   verb.Take(
       "--keep", arguments->keep,
       "Directory in which to save each case where the targets differ. With --case-file, the "

@@ -71,12 +71,7 @@ void AddDetailOptions(options::Verb verb, TargetArguments& target) {
   verb.Flag("--no-recording", target.no_recording,
             "Do not record the target's file system calls, for example to run it under a debugger "
             "or sudo. Short-lived files are then not searched for secrets");
-  verb.Take("--answer-ms", target.answer_ms,
-            "Timeout for each reply from an adapter or a server; a server's first start may take "
-            "twice as long. `atrest run` extends it if the target is slow to start or stop")
-      .Called(kMilliseconds)
-      .ShowDefault()
-      .Within(1, kAnswerMsMax);
+  AddAnswerOption(verb, target.answer_ms);
   AddConnectionOptions(verb, target.login);
   verb.Of("--target").Converted([&target](const std::string& given) -> Result<std::string> {
     return NameKeepingLogin(given, target);
@@ -364,6 +359,15 @@ void AddStoreOption(options::Verb verb, std::string& store) {
         if (name == "mysql" || name == "mariadb") return std::string(scenario::kMysql);
         return Status(Code::kInvalid, "the stores are file, postgres and mysql, not " + name);
       });
+}
+
+void AddAnswerOption(options::Verb verb, int64_t& answer_ms) {
+  verb.Take("--answer-ms", answer_ms,
+            "Timeout for each reply from an adapter or a server; a server's first start may take "
+            "twice as long. `atrest run` extends it if the target is slow to start or stop")
+      .Called(kMilliseconds)
+      .ShowDefault()
+      .Within(1, kAnswerMsMax);
 }
 
 void AddServerJobsOption(options::Verb verb, uint64_t& jobs) {

@@ -96,7 +96,7 @@ client::LoginSettings GivenLoginOf(const TargetArguments& target);
 std::string DetailsOf(const TargetArguments& target);
 // Sets `store` as in TargetArguments.
 void AddStoreOption(options::Verb verb, std::string& store);
-// WHAT: what is shared by so many processes.
+void AddAnswerOption(options::Verb verb, int64_t& answer_ms);
 void AddServerJobsOption(options::Verb verb, uint64_t& jobs);
 void AddAttemptsOption(options::Verb verb, uint64_t& attempts, const std::string& what);
 void AddReportOptions(options::Verb verb, ReportArguments& reports);

@@ -1,6 +1,7 @@
 #include "harness/conformance/execute/calibrate.h"
 
 #include <algorithm>
+#include <array>
 #include <variant>
 
 #include "harness/base/printable.h"
@@ -43,6 +44,18 @@ Result<verdict::Observation> StartWithKey(driver::Driver& target, scenario::Sett
   if (std::ranges::count(target.Info().capabilities, scenario::kNeedsJetstream) == 0)
     settings.encrypt = true;
   return target.Start(settings, {{kTrialKeyName, kTrialKey}});
+}
+
+// Returns null if the target has no such store, or does not start.
+std::unique_ptr<driver::Driver> StartedWithStore(const driver::DriverFactory& make,
+                                                 const char* store) {
+  auto made = make({});
+  if (!made.ok() || made.value()->Trouble() ||
+      !std::ranges::contains(made.value()->Info().capabilities, store))
+    return nullptr;
+  scenario::Settings settings;
+  settings.store = store;
+  return HasStarted(StartWithKey(*made.value(), settings)) ? std::move(made).value() : nullptr;
 }
 
 }  // namespace
@@ -116,17 +129,12 @@ std::string WhyNotDone(const verdict::Observation& seen) {
 }
 
 bool ExcludeEachOther(const driver::DriverFactory& first, const driver::DriverFactory& second) {
-  const auto started = [](const driver::DriverFactory& make) -> std::unique_ptr<driver::Driver> {
-    auto made = make({});
-    if (!made.ok() || made.value()->Trouble()) return nullptr;
-    driver::Driver& target = *made.value();
-    const bool runs = HasStarted(StartWithKey(target, SettingsFor(target.Info())));
-    return runs ? std::move(made).value() : nullptr;
-  };
-  auto running = started(first);
-  if (!running || started(second)) return false;
-  running.reset();
-  return started(second) != nullptr;
+  return std::ranges::any_of(std::array{"file", "memory"}, [&](const char* store) {
+    auto running = StartedWithStore(first, store);
+    if (!running || StartedWithStore(second, store)) return false;
+    running.reset();
+    return StartedWithStore(second, store) != nullptr;
+  });
 }
 
 bool RunsOnlyOnce(const driver::DriverFactory& make) {

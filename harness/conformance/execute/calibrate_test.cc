@@ -59,5 +59,48 @@ TEST(CalibrateTest, OneThatDoesNotStartGetsNoMore) {
   EXPECT_EQ(Of(60'000, false).rounds, 0);
 }
 
+// All instances of one kind of its store want the same port.
+class PortDriver : public driver::NothingDriver {
+ public:
+  PortDriver(std::string store_with_port, std::weak_ptr<int>& port, bool runs_alone)
+      : NothingDriver(std::make_unique<env::MemFileSystem>(), "/store"),
+        store_with_port_(std::move(store_with_port)), port_(port), runs_alone_(runs_alone) {}
+  driver::TargetInfo Info() const override {
+    driver::TargetInfo info;
+    info.capabilities = {"file", "memory"};
+    info.runs_alone = runs_alone_;
+    return info;
+  }
+  Result<verdict::Observation> Start(const scenario::Settings& settings,
+                                     const std::map<std::string, std::string>& /*keys*/) override {
+    if (settings.store != store_with_port_)
+      return verdict::Observation{verdict::Started{true, ""}, {}};
+    if (!port_.expired()) return verdict::Observation{verdict::Started{false, "in use"}, {}};
+    port_ = held_ = std::make_shared<int>();
+    return verdict::Observation{verdict::Started{true, ""}, {}};
+  }
+
+ private:
+  const std::string store_with_port_;
+  std::weak_ptr<int>& port_;
+  const bool runs_alone_;
+  std::shared_ptr<int> held_;
+};
+
+bool NeedsOneJob(const std::string& store_with_port, bool runs_alone = false) {
+  std::weak_ptr<int> port;
+  return RunsOnlyOnce([&](const driver::DriverOptions&) -> Result<std::unique_ptr<driver::Driver>> {
+    return std::unique_ptr<driver::Driver>(
+        std::make_unique<PortDriver>(store_with_port, port, runs_alone));
+  });
+}
+
+TEST(CalibrateTest, ATargetRunsAloneIfItSaysSoOrIfEitherStoreCannotRunTwice) {
+  EXPECT_FALSE(NeedsOneJob("neither"));
+  EXPECT_TRUE(NeedsOneJob("neither", /*runs_alone=*/true));
+  EXPECT_TRUE(NeedsOneJob("memory"));
+  EXPECT_TRUE(NeedsOneJob("file"));
+}
+
 }  // namespace
 }  // namespace atrest::runner

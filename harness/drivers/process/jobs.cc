@@ -112,7 +112,8 @@ class Pool {
     workers_.resize(std::min(jobs_.jobs, kJobsMax));
     while (!IsStopped()) {
       for (size_t place = 0; place < workers_.size(); ++place) {
-        if (workers_[place].pid <= 0 && jobs_.has_next()) ATREST_TRY(Hire(place, board_.next++));
+        if (workers_[place].pid <= 0 && !HasWaiting() && jobs_.has_next())
+          ATREST_TRY(Hire(place, board_.next++));
       }
       if (!HasWorkers()) return {};
       ATREST_TRY(Listen(kLookEveryMs));

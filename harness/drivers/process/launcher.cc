@@ -8,6 +8,9 @@
 #include <boost/optional.hpp>
 #include <boost/type_traits.hpp>
 // The remaining headers must follow them.
+#include <sys/socket.h>
+#include <sys/stat.h>
+
 #include <boost/asio/io_context.hpp>
 #include <boost/process/v2/posix/vfork_launcher.hpp>
 #include <boost/process/v2/process.hpp>
@@ -66,10 +69,12 @@ std::vector<const char*> NullTerminated(const std::vector<std::string>& texts) {
 }
 
 // The library closes every descriptor that is not on its list. A user may have opened some for the
-// child, as a shell does for `--config <(command)`. Our own descriptors all have FD_CLOEXEC.
+// child, as a shell does for `--config <(command)`. Our own descriptors have FD_CLOEXEC, except
+// for the sockets of the client library, which the child must not keep open for another thread.
 void AddInheritedDescriptors(std::vector<int>& kept) {
   for (const int fd : OpenDescriptors()) {
-    if (fd > STDERR_FILENO && ::fcntl(fd, F_GETFD) == 0) kept.push_back(fd);
+    const bool is_socket = ::isfdtype(fd, S_IFSOCK) == 1;
+    if (fd > STDERR_FILENO && ::fcntl(fd, F_GETFD) == 0 && !is_socket) kept.push_back(fd);
   }
 }
 

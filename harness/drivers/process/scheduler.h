@@ -26,7 +26,7 @@ class Scheduler {
   // The kernel counts idle time in steps of 10 ms.
   static constexpr int64_t kSampleNs = 50'000'000;
 
-  // At most `most` pieces run at once. The first of them asks nobody, and is counted from the start.
+  // At most `most` pieces run at once. The first asks nobody, and is counted from the start.
   Scheduler(size_t cores, uint64_t most) : least_(kPiecesPerBusyCore * cores), most_(most) {}
 
   uint64_t most() const { return most_; }

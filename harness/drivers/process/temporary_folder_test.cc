@@ -6,6 +6,8 @@
 #include <filesystem>
 #include <optional>
 
+#include "harness/drivers/process/scratch_folder.h"
+
 namespace atrest::driver {
 namespace {
 
@@ -34,6 +36,22 @@ TEST_F(TemporaryFolderTest, IsWhereTheUserWantsIt) {
   const auto none = MakeTemporaryFolder();
   EXPECT_EQ(none.status().code(), Code::kIo);
   EXPECT_NE(none.status().message().find("No such file or directory"), std::string::npos);
+}
+
+TEST_F(TemporaryFolderTest, ATmpfsIsUsedOnlyIfTheUserAndTheTargetLeaveTheChoice) {
+  for (const bool is_chosen : {true, false}) {
+    ::unsetenv("TMPDIR");
+    if (is_chosen) ::setenv("TMPDIR", "/tmp", 1);
+    std::string fastest;
+    {
+      const ScratchFolder scratch;
+      fastest = ScratchParent(/*may_use_tmpfs=*/true);
+      EXPECT_TRUE(std::filesystem::is_directory(fastest));
+      EXPECT_TRUE(ScratchParent(/*may_use_tmpfs=*/false).starts_with("/tmp/"));
+      EXPECT_TRUE(!is_chosen || fastest.starts_with("/tmp/")) << fastest;
+    }
+    EXPECT_FALSE(std::filesystem::exists(fastest));
+  }
 }
 
 TEST_F(TemporaryFolderTest, AnEmptyVariableIsNotTheRootFolder) {

@@ -9,7 +9,7 @@
 namespace atrest::driver {
 namespace {
 
-// In multiples of the timeout for an answer. docs/reference/targets.md gives the resulting times.
+// In multiples of the timeout for an answer. docs/reference/runs.md gives the resulting times.
 constexpr int kFirstTrialFactor = 2;
 constexpr int kLaterTrialDivisor = 5;
 
@@ -28,10 +28,12 @@ HungServers& Hung() {
 std::chrono::milliseconds StartLimit(const TargetFile& target, int patience) {
   if (!target.is_trial) return target.ready_max * patience;
   const std::scoped_lock lock(Hung().mutex);
-  if (Hung().identities.contains(IdentityOf(target))) return target.answer_max / kLaterTrialDivisor;
+  const auto answer_max = std::max(target.answer_max, TargetFile().answer_max);
+  if (Hung().identities.contains(IdentityOf(target))) return answer_max / kLaterTrialDivisor;
   // A hook may have to start a container, and a database may have to recover.
-  if (!target.hooks.start.empty() || !target.database.empty()) return target.ready_max;
-  return target.answer_max * kFirstTrialFactor;
+  const bool is_slow = !target.hooks.start.empty() || !target.database.empty();
+  return is_slow ? std::max(target.ready_max, answer_max * kFirstTrialFactor)
+                 : answer_max * kFirstTrialFactor;
 }
 
 void NoteEndOfStart(const TargetFile& target, bool has_hung) {

@@ -15,7 +15,7 @@ from support.launcher import free_port
 from support.program import ProgramTest, atrest, shell
 
 # This seed is cheap with each release. Others have large messages, or a mirror that stalls.
-ROUND = ("fuzz", "--property", "property/dense", "--cases", 3, "--seed", 26, "--shrink-time", 0)
+ROUND = ("fuzz", "--property", "property/dense", "--cases", 3, "--seed", 5, "--shrink-time", 0)
 NEARLY_ALL = r"3 operation sequences, (9\d|100)% of \d{3,} answers compared"
 UNREAD = [{"start": {}}, {"make_stream": {"stream": "ORDERS"}},
           {"publish": {"channel": "ORDERS", "payloads": ["the first order"]}},
@@ -89,7 +89,7 @@ class SteadyHarmTest(ProgramTest):
                    SERVER, "--keep", self.folder]
         with subprocess.Popen(list(map(str, command)), stdout=subprocess.PIPE, text=True) as run:
             next(line for line in run.stdout if line.startswith("Found a regression"))
-            was_saved = (self.folder / "new/round-26.json").exists()
+            was_saved = (self.folder / "new/round-5.json").exists()
             run.send_signal(signal.SIGINT)
             log = run.communicate(timeout=program.TIMEOUT_S)[0]
         self.assertEqual((run.returncode, was_saved), (1, True), log)
@@ -106,7 +106,7 @@ class RareHarmTest(ProgramTest):
                                  self.folder / f"{name}s").stdout
                 self.assertIn(f"Found a regression: {name} on the build", log)
                 self.assertRegex(log, r"seen in 1 of \d attempts, and in 0 of 20 on the baseline")
-                self.assertTrue((self.folder / f"{name}s/new/round-26.json").exists())
+                self.assertTrue((self.folder / f"{name}s/new/round-5.json").exists())
 
 
 @unittest.skipUnless(SERVER, "there is no nats-server")

@@ -78,7 +78,8 @@ TEST_F(ExportTest, TextComesBackFromAnotherParser) {
 TEST_F(ExportTest, EveryByteIsRecognisedAtEveryPlaceOfALongPayload) {
   constexpr size_t kSize = 70;
   for (int value = 0; value < 256; ++value) {
-    const bool is_text = (value >= ' ' && value <= '~') || value == '\t' || value == '\n' || value == '\r';
+    const bool is_text =
+        (value >= ' ' && value <= '~') || value == '\t' || value == '\n' || value == '\r';
     for (const size_t place : {0u, 1u, 31u, 32u, 63u, 64u, 69u}) {
       std::string text(kSize, 'x');
       text[place] = static_cast<char>(value);

@@ -28,7 +28,8 @@ size_t FirstOffsetOf(std::string_view text, Predicate is_sought) {
   size_t at = 0;
   for (; text.size() - at >= kBlockBytes; at += kBlockBytes) {
     uint8_t found = 0;
-    for (size_t i = 0; i < kBlockBytes; ++i) found |= static_cast<uint8_t>(is_sought(bytes[at + i]));
+    for (size_t i = 0; i < kBlockBytes; ++i)
+      found |= static_cast<uint8_t>(is_sought(bytes[at + i]));
     if (found != 0) break;
   }
   while (at < text.size() && !is_sought(bytes[at])) ++at;
@@ -40,9 +41,10 @@ bool IsText(std::string_view bytes) {
   const auto is_not_printable = [](uint8_t c) { return static_cast<uint8_t>(c - ' ') > '~' - ' '; };
   while (!bytes.empty()) {
     const auto c = static_cast<uint8_t>(bytes.front());
-    const size_t length = c >= 0x80                             ? Utf8Length(bytes)
-                          : c == '\t' || c == '\n' || c == '\r' ? 1
-                                                                : FirstOffsetOf(bytes, is_not_printable);
+    const size_t length = c >= 0x80 ? Utf8Length(bytes)
+                          : c == '\t' || c == '\n' || c == '\r'
+                              ? 1
+                              : FirstOffsetOf(bytes, is_not_printable);
     if (length == 0) return false;
     bytes.remove_prefix(length);
   }
@@ -64,7 +66,8 @@ std::string LineOf(const Unreadable& unreadable) {
 // REQUIRES: IsText(TEXT), which leaves five characters to escape.
 void AppendEscaped(std::string_view text, std::string& to) {
   const auto is_special = [](uint8_t c) { return c < ' ' || c == '"' || c == '\\'; };
-  for (size_t at = 0; (at = FirstOffsetOf(text, is_special)) < text.size(); text.remove_prefix(at + 1)) {
+  for (size_t at = 0; (at = FirstOffsetOf(text, is_special)) < text.size();
+       text.remove_prefix(at + 1)) {
     const char c = text[at];
     to.append(text.substr(0, at)) += '\\';
     to += c == '\t' ? 't' : c == '\n' ? 'n' : c == '\r' ? 'r' : c;

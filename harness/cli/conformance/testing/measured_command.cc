@@ -7,6 +7,7 @@
 #include "harness/cli/conformance/testing/selftest_commands.h"
 #include "harness/conformance/decide/policy/exit_code.h"
 #include "harness/conformance/testing/measured/measured.h"
+#include "harness/drivers/process/jobs.h"
 #include "reference/env/posix_env.h"
 
 namespace atrest::cli {
@@ -63,7 +64,9 @@ void AddMeasuredCommand(options::Verb program, RunVerb& chosen) {
   verb.Take("--seed", arguments->options.seed,
             "Seed for the target's random number generator, if the target accepts one")
       .ShowDefault();
-  AddServerJobsOption(verb, arguments->options.jobs);
+  verb.Take("--jobs", arguments->options.jobs, "Number of cases to run in parallel")
+      .ShowDefault()
+      .Within(1, runner::kJobsMax);
   verb.Take("--keep", arguments->options.keep,
             "Save each case and its results in DIR, for `atrest judge` and `atrest minimise`");
   verb.Take("--root", arguments->root,

@@ -20,6 +20,7 @@
 #include "harness/conformance/testing/prove/sql/selection.h"
 #include "harness/conformance/testing/prove/trial.h"
 #include "harness/drivers/database/instance.h"
+#include "harness/drivers/process/jobs.h"
 #include "harness/drivers/process/platform.h"
 #include "harness/scenario/needs.h"
 #include "harness/scenario/sql.h"
@@ -347,7 +348,9 @@ void AddProveCommand(options::Verb program, RunVerb& chosen) {
             "atrest), reference (atrest-server) or sim (a simulated cluster); may be repeated. By "
             "default, each fault is tested on the fastest target that supports that fault")
       .OneEach();
-  AddServerJobsOption(verb, arguments->jobs);
+  verb.Take("--jobs", arguments->jobs, "Number of faults to test in parallel")
+      .ShowDefault()
+      .Within(1, runner::kJobsMax);
   verb.Take("--seed", arguments->seed,
             "Seed of the first random test case, and of the target's random number generator")
       .ShowDefault();

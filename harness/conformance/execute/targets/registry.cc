@@ -102,6 +102,7 @@ Result<TargetFile> ReadTargetFile(const std::string& path, const DriverOptions& 
   if (target.ok()) ATREST_TRY(AddHooks(options.hooks, target.value()));
   if (target.ok()) ATREST_TRY(ResolveSecurity(path, login, target.value()));
   if (target.ok()) FindPrograms(options, target.value());
+  if (target.ok()) target.value().answer_max = std::chrono::milliseconds(options.answer_ms);
   if (target.ok() && !options.store.empty()) UseSqlStore(options.store, target.value());
   return target;
 }
@@ -129,7 +130,6 @@ Result<std::unique_ptr<Driver>> MakeFromFile(const std::string& path, const Driv
   if (!target.ok()) return target.status();
   if (!options.platform.empty()) target.value().platform = options.platform;
   if (!options.may_record) target.value().why_unrecorded = CallLog::kSwitchedOff;
-  target.value().answer_max = std::chrono::milliseconds(options.answer_ms);
   target.value().is_trial = options.is_trial;
   target.value().may_use_tmpfs = path.starts_with(options.targets) && MayUseTmpfs(target.value());
   target.value().environment.insert(options.environment.begin(), options.environment.end());
@@ -363,8 +363,8 @@ bool IsInProcess(const std::string& target) {
   return std::ranges::any_of(InprocTargets(), [&](const auto& row) { return target == row.name; });
 }
 
-// Scenarios on a server mostly wait for it. A target file or an attached server may have a port or a
-// folder that cannot be shared, and targets in this process are done in a moment.
+// Scenarios on a server mostly wait for it. A target file or an attached server may have a port or
+// a folder that cannot be shared, and targets in this process are done in a moment.
 uint64_t DefaultJobs(const std::string& target) {
   constexpr uint64_t kJobsAProcessor = 12;
   const auto is_it = [&](const TargetRow& row) { return target == row.name; };

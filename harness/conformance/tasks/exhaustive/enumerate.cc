@@ -323,8 +323,8 @@ void TryStores(std::span<const Histories> stores, const StoreBench& bench, bool 
                std::deque<ExhaustiveTestRun>& tests) {
   // A promise that an exception destroys releases the next store too.
   std::vector<std::promise<void>> judged(stores.size());
-  std::vector<std::future<void>> has_been_judged;
-  for (std::promise<void>& promise : judged) has_been_judged.push_back(promise.get_future());
+  std::vector<std::future<void>> has_been_judged(stores.size());
+  std::ranges::transform(judged, has_been_judged.begin(), &std::promise<void>::get_future);
   runner::DoSideBySide(stores.size(), uses_threads ? StoresAtOnce() : 1, [&](size_t index) {
     std::promise<void> done = std::move(judged[index]);
     StoreBench own = bench;

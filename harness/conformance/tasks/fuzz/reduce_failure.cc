@@ -16,6 +16,7 @@
 #include "harness/conformance/oracles/run/saved_secrets.h"
 #include "harness/drivers/process/interruption.h"
 #include "harness/drivers/process/jobs.h"
+#include "harness/drivers/process/scheduler.h"
 #include "harness/scenario/needs.h"
 #include "harness/scenario/print.h"
 #include "reference/base/assign.h"
@@ -231,7 +232,10 @@ std::vector<Result<Reduced>> ReduceAll(const std::vector<Failure>& failures,
   jobs.jobs = options.jobs;
   jobs.pieces = failures.size();
   jobs.work = [&](size_t piece) {
-    const uint64_t rounds = (failures.size() - piece + options.jobs - 1) / options.jobs;
+    // Shrinking keeps a core busy, so further jobs would not be admitted.
+    const uint64_t at_once =
+        std::min<uint64_t>(options.jobs, runner::Scheduler::kPiecesPerBusyCore * Processors());
+    const uint64_t rounds = (failures.size() - piece + at_once - 1) / at_once;
     ReduceOptions own = options;
     own.time_ms = left_ms() / static_cast<int64_t>(rounds);
     Reduced reduced = unreduced(piece);

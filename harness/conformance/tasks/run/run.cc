@@ -73,11 +73,13 @@ using Groups = std::vector<std::vector<size_t>>;
 // The longest come first. Exhaustive tests of different depths share nothing.
 Groups GroupsOf(const std::vector<Scenario>& scenarios, const RunOptions& options) {
   Groups groups;
-  for (auto& group : suite::SharingGroups(scenarios, suite::StartingOrder(scenarios, options.jobs))) {
+  for (auto& group :
+       suite::SharingGroups(scenarios, suite::StartingOrder(scenarios, options.jobs))) {
     std::map<size_t, std::vector<size_t>, std::greater<>> by_depth;
     for (const size_t index : group) {
       const std::string& id = scenarios[index].id;
-      by_depth[options.depth_of && suite::IsEnumeration(id) ? options.depth_of(id) : 0].push_back(index);
+      by_depth[options.depth_of && suite::IsEnumeration(id) ? options.depth_of(id) : 0].push_back(
+          index);
     }
     groups.append_range(by_depth | std::views::values);
   }
