@@ -9,6 +9,13 @@ set(ATREST_FIRST_SCRIPTS
   adapter_guide adapter_kit simulated_hashes server_process server_cluster compare_program
   inspect_program audit_program rescue_program reseal_program restore_program move_program)
 
+# .ci/run runs these only with the newer of its two servers. They take long, and test how atrest
+# treats a planted fault or a report, not what a release does.
+set(ATREST_ONE_SERVER_SCRIPTS
+  every_command short_histories_jetstream two_builds two_builds_steady_harm two_builds_rare_harm
+  two_builds_faulty_baseline baseline_jetstream harm_table foreign_server demo_program
+  properties_jetstream ci_examples exit_codes stored_formats gating_unmeasured)
+
 # Only the scripts compile some examples and headers. They use g++, which must accept every file.
 set(gnu_compiler ${CMAKE_CXX_COMPILER})
 find_program(ATREST_GNU_COMPILER g++)

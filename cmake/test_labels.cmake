@@ -2,6 +2,7 @@
 #
 #   extended   ./ci/test leaves the test out, and ./ci/test --all and .ci/run run it.
 #   long       Only `ci/run.py long` runs it.
+#   one-server .ci/run runs it with only one of its two releases of nats-server.
 #   script     It needs no program of unit tests, so that a build of tests_script can run it.
 #
 # The tests that start nats-server have the label "nats-server", so that ci/run.py can repeat them

@@ -15,6 +15,7 @@ from jobs.runner import ROOT, Failed, Run, interrupt_on_signals
 
 QUEUE = ROOT / "build" / "queue"
 NICENESS = 19
+SCRIPTS_FOR_INSTALLED_SERVER = ("-L", "^script$", "-LE", "^(long|one-server)$")
 # A sanitized build has other targets and tests, so it must at least be configured.
 SYNTAX_CHECK = "cmake --preset asan && cmake --preset syntax && cmake --build --preset syntax"
 
@@ -22,7 +23,7 @@ SYNTAX_CHECK = "cmake --preset asan && cmake --preset syntax && cmake --build --
 def test_scripts(run: Run, other_server: pathlib.Path) -> None:
     """The scripts for both servers share one queue, so that only its end leaves a core idle."""
     shared_queue.write(QUEUE, [
-        *shared_queue.listed("build/quick", *EXTENDED, *SCRIPTS),
+        *shared_queue.listed("build/quick", *EXTENDED, *SCRIPTS_FOR_INSTALLED_SERVER),
         *(shared_queue.with_server(test, other_server)
           for test in shared_queue.listed("build/quick", *servers.WITH_SERVER, *SCRIPTS))])
     run.ctest("scripts, with both servers", "ctest", "--test-dir", QUEUE.relative_to(ROOT),

@@ -23,7 +23,7 @@ from jobs import affected, check, quick_build, regular, runner, servers  # noqa:
 
 TESTS = {"unit": "", "sweep": "extended", "driver": "nats-server", "first": "script;nats-server",
          "tool": "script;extended", "real": "script;extended;nats-server",
-         "soak": "script;long;nats-server"}
+         "costly": "script;extended;nats-server;one-server", "soak": "script;long;nats-server"}
 PROJECT = """cmake_minimum_required(VERSION 4.4)
 project(it NONE)
 enable_testing()
@@ -43,7 +43,7 @@ FIRST_TESTS = f"""#!/bin/sh
 """
 EVERYTHING = ["build quick", "build syntax", "lint", "instructions", "unit quick 1",
               "sweep quick 1", "driver quick 1", "driver quick 2", "first quick 1", "first quick 2",
-              "tool quick 1", "real quick 1", "real quick 2"]
+              "tool quick 1", "real quick 1", "real quick 2", "costly quick 2"]
 
 
 class CheckTest(unittest.TestCase):

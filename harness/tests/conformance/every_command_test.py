@@ -16,7 +16,7 @@ CASES = ("--property", "property/jetstream/restarts", "--cases", 1)
 SEEDS = {"beside_others": ("--seed", 1, "--steps", 8), "twin": ("--seed", 6, "--steps", 8)}
 USUAL_SEED = ("--seed", 4, "--steps", 5)
 # This seed is cheap with each release. Others have large messages, or a mirror that stalls.
-ROUND = ("--property", "property/dense", "--seed", 26, "--cases", 1)
+ROUND = ("--property", "property/dense", "--seed", 5, "--cases", 1)
 COMPARED = {"twin": ("payloads", "--seed", 6, "--cases", 1)}
 USUALLY_COMPARED = ("cipher-switch", "--cases", 1)
 FEW_STATES = "--max-states 3 --no-tools --no-unencrypted"

@@ -43,9 +43,10 @@ class RefusingTargetTest(program.ProgramTest):
         self.assert_undecided("replay", scenario, "--target", self.refusing("publish"))
 
     def test_a_comparison_of_two_targets_that_refuse_alike(self):
-        for request in ("start", "publish"):
+        for request, why in (("start", "does not start: no space left"),
+                             ("publish", "accepted no message")):
             done = self.ended(UNDECIDED, "compare", *[self.refusing(request)] * 2, "--cases", 3)
-            self.assertIn("accepted no message", done.stdout)
+            self.assertIn(why, done.stdout)
 
     def test_a_crash_workload(self):
         for request in ("start", "publish"):

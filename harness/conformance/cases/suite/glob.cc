@@ -9,7 +9,8 @@ namespace atrest::suite {
 
 bool MatchesGlob(std::string_view pattern, std::string_view text) {
   // A bracket and a backslash stand for themselves.
-  const std::string escaped = boost::replace_all_copy(std::string(pattern), "[", "[[]");
+  std::string escaped(pattern);
+  if (escaped.contains('[')) boost::replace_all(escaped, "[", "[[]");
   return ::fnmatch(escaped.c_str(), std::string(text).c_str(), FNM_NOESCAPE) == 0;
 }
 
