@@ -311,7 +311,7 @@ Target AddBaseline(const RunArguments& arguments, const Target& target, const su
   other.keep.clear();
   SettleFormat(scenarios, baseline.target, other);
   if (arguments.ci) AddCiWorkloads(arguments, baseline.target, suite, files, other, scenarios);
-  ExamineTrials(depths, suite, files, other);
+  ExamineTrials({depths, arguments.quick, arguments.gate}, suite, files, other);
   options.baseline = std::make_shared<const runner::RunOptions>(std::move(other));
   options.configuration["baseline"] = baseline.release;
   return baseline.target;
@@ -406,7 +406,7 @@ ExitCode RunScenarios(RunArguments arguments) {
     options.settle = [&](verdict::Verdict& verdict) { lists.Settle(verdict); };
     options.known_failures = lists.name();
     if (arguments.profile) options.profile = profile.get();
-    ExamineTrials(depths, suite, files, options);
+    ExamineTrials({depths, arguments.quick, arguments.gate}, suite, files, options);
     options.keeps_surveys = arguments.update;
     DescribeRun(arguments, rules, lists, saving);
     saving.TakePart(suite, info, DepthOf(arguments), scenarios, options);

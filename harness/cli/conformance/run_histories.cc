@@ -45,6 +45,8 @@ class ExhaustiveTestExaminer {
     return verdicts.empty() ? Skipped(id) : std::move(verdicts.front());
   }
 
+  void ForbidRecording() { options_.records_writes = false; }
+
   void Report(verdict::Verdict& verdict) const {
     enumeration::SavingOptions saving = saving_;
     saving.command = "atrest run " + verdict.scenario;
@@ -74,7 +76,7 @@ class ExhaustiveTestExaminer {
   }
 
   const shrink::Bench bench_;
-  const enumeration::EnumerationOptions options_;
+  enumeration::EnumerationOptions options_;
   const enumeration::SavingOptions saving_;
   const TrialDepth depth_;
   env::SystemClock clock_;
@@ -99,23 +101,27 @@ std::vector<scenario::Scenario> TrialScenarios(const std::vector<std::string>& p
   return heads;
 }
 
-void ExamineTrials(const TrialDepth& depth, const suite::Suite& suite, env::FileSystem& files,
-                   runner::RunOptions& options) {
+void ExamineTrials(const ExhaustiveBounds& bounds, const suite::Suite& suite,
+                   env::FileSystem& files, runner::RunOptions& options) {
   const auto examiner = std::make_shared<ExhaustiveTestExaminer>(
       shrink::Bench{suite, files, options.make_driver, {}, options.seed},
-      enumeration::EnumerationOptions{.rules = {options.settle},
+      enumeration::EnumerationOptions{.is_quick = bounds.is_quick,
+                                      .is_gate = bounds.is_gate,
+                                      .has_baseline = options.baseline != nullptr,
+                                      .rules = {options.settle},
                                       .saves = !options.keep.empty(),
                                       .profile = options.profile,
                                       .may_use_threads = options.may_race},
       enumeration::SavingOptions{options.keep, "", runner::TargetArguments(options),
                                  options.may_race},
-      depth);
+      bounds.depth);
   options.examine_part = [examiner](const auto& test, const engine::Members& members) {
     return examiner->ExaminePart(test.id, members);
   };
   options.report_parts = [examiner](verdict::Verdict& verdict) { examiner->Report(verdict); };
   options.prepare_group = [examiner](const auto& group) { examiner->Prepare(group); };
-  options.depth_of = depth;
+  options.depth_of = bounds.depth;
+  options.forbid_recording = [examiner] { examiner->ForbidRecording(); };
   options.is_examined = [other = options.is_examined](const scenario::Scenario& one) {
     return suite::IsEnumeration(one.id) || (other && other(one));
   };

@@ -20,9 +20,15 @@ std::vector<scenario::Scenario> TrialScenarios(const std::vector<std::string>& p
 // The number of steps in the histories of an exhaustive test.
 using TrialDepth = std::function<size_t(const std::string& test)>;
 
+struct ExhaustiveBounds {
+  TrialDepth depth;
+  bool is_quick = false;
+  bool is_gate = false;
+};
+
 // Makes `options` examine the exhaustive tests too. `suite` and `files` must outlive the run.
-// REQUIRES: `options` has its `settle` and its `profile`, if it is to have them.
-void ExamineTrials(const TrialDepth& depth, const suite::Suite& suite, env::FileSystem& files,
-                   runner::RunOptions& options);
+// REQUIRES: `options` has its `settle`, its `profile` and its `baseline`, if it is to have them.
+void ExamineTrials(const ExhaustiveBounds& bounds, const suite::Suite& suite,
+                   env::FileSystem& files, runner::RunOptions& options);
 
 }  // namespace atrest::cli

@@ -97,7 +97,7 @@ void AddLog(pugi::xml_node parent, const Verdict& verdict) {
 void AddShortHistories(pugi::xml_node parent, const verdict::Enumeration& all) {
   AddElement(parent, "h4", "",
              "Bounded exhaustive testing: " +
-                 RowBound{all.depth, all.histories, all.tried, all.effects}.Text());
+                 RowBound{all.depth, all.histories, all.tried, all.effects, all.pairs}.Text());
   for (const auto& [title, histories] :
        {std::pair("A step had no effect in these operation sequences", &all.effects.idle_histories),
         std::pair("An effect was not confirmed in these", &all.effects.unconfirmed_histories)}) {
@@ -105,6 +105,11 @@ void AddShortHistories(pugi::xml_node parent, const verdict::Enumeration& all) {
     pugi::xml_node names = AddElement(parent, "details");
     AddElement(names, "summary", "", title);
     AddElement(names, "pre", "", Join(*histories, "\n"));
+  }
+  for (const auto& [reason, alike] : all.pairs.uncovered) {
+    pugi::xml_node names = AddElement(parent, "details");
+    AddElement(names, "summary", "", Counted(alike.count, "pair") + " not covered: " + reason);
+    AddElement(names, "pre", "", Join(alike.names, "\n"));
   }
   if (all.groups.empty()) return;
   pugi::xml_node list = AddElement(parent, "ul");

@@ -115,6 +115,16 @@ Json ToJson(const RowBound& bound) {
           {"skipped_trials", bound.skipped}};
 }
 
+Json ToJson(const verdict::Pairs& pairs) {
+  Json uncovered = Json::array();
+  for (const auto& [reason, alike] : pairs.uncovered)
+    uncovered.push_back({{"reason", reason}, {"count", alike.count}, {"names", alike.names}});
+  return {{"histories", pairs.histories},
+          {"covered", pairs.covered},
+          {"values", pairs.values},
+          {"uncovered", uncovered}};
+}
+
 Json ToJson(const verdict::Enumeration& enumeration) {
   Json groups = Json::array();
   for (const verdict::HistoryGroup& group : enumeration.groups) {
@@ -127,7 +137,8 @@ Json ToJson(const verdict::Enumeration& enumeration) {
   }
   return {{"depth", enumeration.depth}, {"histories", enumeration.histories},
           {"tried", enumeration.tried}, {"effective", enumeration.effects.effective},
-          {"differences", groups},      {"seconds", enumeration.seconds}};
+          {"differences", groups},      {"seconds", enumeration.seconds},
+          {"pairs", ToJson(enumeration.pairs)}};
 }
 
 Json ToJson(const Scorecard& card, const ScorecardRules& rules) {

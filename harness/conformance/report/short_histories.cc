@@ -28,6 +28,15 @@ std::string TextOfEffects(const verdict::Effects& effects) {
          effects.why_left_out + ")";
 }
 
+std::string TextOfPairs(const verdict::Pairs& pairs, const std::string& shortest) {
+  if (pairs.histories == 0) return "";
+  size_t all = pairs.covered;
+  for (const auto& [reason, alike] : pairs.uncovered) all += alike.count;
+  return "; they include every sequence " + shortest + ", and cover " +
+         std::to_string(pairs.covered) + " of " + Counted(all, "pair") +
+         " of settings, operations and the change";
+}
+
 std::string ReasonToSkip(const verdict::Verdict& verdict) {
   const std::string& message = verdict.primary.message;
   return message.starts_with(verdict::kUnimplemented)
@@ -41,10 +50,11 @@ std::string RowBound::Text() const {
   const std::string count = std::to_string(histories);
   std::string text = "no operation sequence was tried";
   if (histories > 0) {
+    const std::string shortest = "of up to " + Counted(depth, "step");
     text =
         (tried == histories ? "all " + count : "only " + std::to_string(tried) + " of " + count) +
-        " operation sequences of up to " + Counted(depth, "step") + " were tried" +
-        TextOfEffects(effects);
+        " operation sequences " + (pairs.histories == 0 ? shortest + " " : "") + "were tried" +
+        TextOfEffects(effects) + TextOfPairs(pairs, shortest);
   }
   std::map<std::string, std::vector<std::string>> by_reason;
   for (const auto& [test, reason] : skipped) by_reason[reason].push_back(test);
@@ -80,7 +90,8 @@ std::optional<RowBound> BoundOfCategory(size_t category, const verdict::RunSumma
   }
   if (least == nullptr && skipped.empty()) return std::nullopt;
   RowBound bound;
-  if (least != nullptr) bound = {least->depth, least->histories, least->tried, least->effects};
+  if (least != nullptr)
+    bound = {least->depth, least->histories, least->tried, least->effects, least->pairs};
   bound.effects.steps = std::move(steps);
   bound.skipped = std::move(skipped);
   return bound;

@@ -22,6 +22,7 @@ struct RowBound {
   size_t histories = 0;
   size_t tried = 0;
   verdict::Effects effects = {};
+  verdict::Pairs pairs = {};
   std::map<std::string, std::string> skipped = {};  // The reason for each exhaustive test.
 
   // An example is "all 690 histories of up to 2 steps were tried, and 512 took effect". It goes on

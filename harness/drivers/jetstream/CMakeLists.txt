@@ -1,6 +1,6 @@
 atrest_library(harness_drivers_jetstream
   SOURCES clients.cc clients_consumers.cc clients_messages.cc clients_mqtt.cc clients_streams.cc
-          clients_overlap.cc leaf_hub.cc quota.cc
+          clients_overlap.cc leaf_hub.cc quota.cc side_clients.cc cluster_side_by_side.cc
           cluster_driver.cc cluster_state.cc configuration.cc driver.cc monitoring.cc requests.cc
           cluster_replicas.cc cluster_topology.cc launch.cc leader_probe.cc start.cc version.cc
           clients_lookups.cc clients_state.cc replica_numbers.cc state_reader.cc write_prober.cc

@@ -401,6 +401,14 @@ void JetstreamClusterDriver::RestartFollowers() {
   (void)Settle();
 }
 
+void JetstreamClusterDriver::AwaitPlacement(const std::function<bool()>& is_placed) {
+  for (int i = 0; !Await(kPeersMax, is_placed) && i < kFollowerRestartsMax; ++i) RestartFollowers();
+}
+
+void JetstreamClusterDriver::NoteAnswer(const JetstreamClients::Answer& answer) {
+  if (IsTransient(answer.error)) NoteDisturbance("the cluster answered: " + ErrorIn(answer.outcome));
+}
+
 // If that happens to two nodes, there is no majority.
 void JetstreamClusterDriver::RestartUnlessOneLeads() {
   if (Await(kLeaderlessMax, [this] { return Leader() || !HasMajority(); })) return;
@@ -426,7 +434,6 @@ verdict::Observation JetstreamClusterDriver::AtRestOfAccount(const Step& step) {
   if (FirstRunning() == nullptr) return Seen(verdict::Undecided{"no node runs"});
   clients_.Watch(is_watching_ && was_at_rest && AllRun() && !HasActiveFault());
   JetstreamClients::Answer answer = {verdict::Answered{""}};
-  // A leader that was elected just now has not heard of all nodes yet.
   const auto is_placed = [&] {
     const Member* const member = FirstRunning();
     if (member == nullptr) return true;
@@ -436,14 +443,14 @@ verdict::Observation JetstreamClusterDriver::AtRestOfAccount(const Step& step) {
     const bool has_room = replicas > 1 ? replicas <= NodesAtWork() : AllRun();
     return answer.error.peer_code() != kLacksPeers || !has_room;
   };
-  for (int i = 0; !Await(kPeersMax, is_placed) && i < kFollowerRestartsMax; ++i) RestartFollowers();
+  AwaitPlacement(is_placed);
   if (was_at_rest && !HasActiveFault() && answer.trouble.code() == Code::kTimeout)
     return Seen(NoAnswerWithin(target_.answer_max * patience_));
   const std::string error = ErrorIn(answer.outcome);
   // A leader answers before it hands over.
   if (MovesLeaders(step) && error.empty()) AwaitOtherLeadersThan(before);
   (void)Settle();
-  if (IsTransient(answer.error)) NoteDisturbance("the cluster answered: " + error);
+  NoteAnswer(answer);
   if (state_.HasOtherLeadersThan(before) && !MovesLeaders(step))
     NoteDisturbance("a stream or a consumer changed its leader during a step");
   verdict::Observation seen = Seen(std::move(answer.outcome));

@@ -27,6 +27,7 @@
 #include "harness/drivers/process/reserved_port.h"
 #include "harness/drivers/process/temporary_folder.h"
 #include "harness/drivers/jetstream/quota.h"
+#include "harness/drivers/jetstream/side_clients.h"
 #include "harness/drivers/server/server_nodes.h"
 #include "harness/scenario/verdict/server_state.h"
 
@@ -46,6 +47,10 @@ class JetstreamClusterDriver : public ServerNodes {
   Result<verdict::Observation> Overlap(const scenario::Overlap& step) override;
   Result<verdict::Observation> Read(const scenario::Read& read) override;
   Result<verdict::Observation> ActOnStream(const scenario::JetstreamStep& step) override;
+  bool CanActSideBySide() const override { return true; }
+  // It is in cluster_side_by_side.cc.
+  Result<std::vector<verdict::Observation>> ActSideBySide(
+      std::span<const ClientAction> steps) override;
   void WatchState() override { is_watching_ = true; }
   // The client port of a node that runs; 0 if none does.
   uint16_t port();
@@ -103,6 +108,9 @@ class JetstreamClusterDriver : public ServerNodes {
   bool Settle();
   // Waits briefly for a leader of a stream or a consumer to hand over.
   void AwaitOtherLeadersThan(const ClusterState& before);
+  // Repeats a request while a new leader has not heard of all nodes.
+  void AwaitPlacement(const std::function<bool()>& is_placed);
+  void NoteAnswer(const JetstreamClients::Answer& answer);
   void RestartFollowers();
   void RestartUnlessOneLeads();
   verdict::Observation MoveMetadataLeader();
@@ -113,11 +121,13 @@ class JetstreamClusterDriver : public ServerNodes {
   verdict::Observation AtRest(const Step& step);
   template <typename Step>
   verdict::Observation AtRestOfAccount(const Step& step);
+  std::vector<verdict::Observation> AllAtRest(std::span<const ClientAction> steps);
 
   const TargetFile target_;
   const TargetFile older_;
   const TemporaryFolder scratch_;
   JetstreamClients clients_;
+  SideClients side_clients_;
   ClusterPoller poller_;
   LeaderProbe leader_probe_;
   QuotaDemand demand_;

@@ -1,13 +1,11 @@
 #include "harness/drivers/jetstream/driver.h"
 
 #include <algorithm>
-#include <atomic>
 #include <chrono>
 #include <thread>
 #include <utility>
 
 #include "harness/drivers/process/scratch_folder.h"
-#include "harness/base/threads.h"
 #include "harness/drivers/jetstream/configuration.h"
 #include "harness/drivers/jetstream/start.h"
 #include "harness/drivers/jetstream/version.h"
@@ -39,12 +37,6 @@ verdict::Outcome UnansweredOutcomeOf(const scenario::JetstreamStep& step) {
   if (kind == verdict::Outcome(verdict::Read{}).index()) return verdict::Read{};
   if (kind == verdict::Outcome(verdict::Published{}).index()) return verdict::Published{};
   return verdict::Answered{};
-}
-
-JetstreamClients::Answer AnswerTo(const scenario::Action& action, JetstreamClients& client) {
-  if (const auto* publish = std::get_if<scenario::Publish>(&action)) return client.Do(*publish);
-  if (const auto* read = std::get_if<scenario::Read>(&action)) return client.Do(*read);
-  return client.Do(std::get<scenario::JetstreamStep>(action));
 }
 
 }  // namespace
@@ -179,33 +171,18 @@ Result<verdict::Observation> JetstreamDriver::ActOnStream(const scenario::Jetstr
   return Heard(std::move(seen).value());
 }
 
-// The clients share one connection, so that the server can send several answers at once.
 Result<std::vector<verdict::Observation>> JetstreamDriver::ActSideBySide(
     std::span<const ClientAction> steps) {
-  constexpr size_t kStepsUnderWayMax = 16;
-  std::vector<JetstreamClients*> clients;
   for (const ClientAction& step : steps) {
     if (const auto* request = std::get_if<scenario::JetstreamStep>(step.action))
       demand_.Add(*request);
-    clients.push_back(&side_clients_.try_emplace(step.client, target_.answer_max).first->second);
-    if (const Status lent = clients_.LendConnection(*clients.back()); !lent.ok())
-      return std::vector{Seen({verdict::Answered{}, lent})};
   }
   CheckQuotaOf(node_, demand_);
-  std::vector<JetstreamClients::Answer> answers(steps.size());
-  std::atomic<size_t> troubled = steps.size();  // No later step begins.
-  side_threads_.For(steps.size(), kStepsUnderWayMax, [&](size_t index) {
-    if (index > troubled) return;
-    answers[index] = AnswerTo(*steps[index].action, *clients[index]);
-    if (!answers[index].trouble.ok()) troubled = index;
-  });
-  for (JetstreamClients* client : clients) client->Forget();
   std::vector<verdict::Observation> all;
-  for (size_t index = 0; index < steps.size(); ++index) {
-    const bool is_last = !answers[index].trouble.ok();
-    all.push_back(Seen(std::move(answers[index])));
-    all.back().answer = clients[index]->TakeAnswer();
-    if (is_last || !node_.runs()) break;
+  for (auto& [answer, text] : side_clients_.Do(steps, clients_)) {
+    all.push_back(Seen(std::move(answer)));
+    all.back().answer = std::move(text);
+    if (!node_.runs()) break;
   }
   return all;
 }

@@ -13,6 +13,7 @@
 #include "harness/base/threads.h"
 #include "harness/drivers/jetstream/clients.h"
 #include "harness/drivers/jetstream/quota.h"
+#include "harness/drivers/jetstream/side_clients.h"
 #include "harness/drivers/server/lone_server.h"
 #include "harness/drivers/server/older_server.h"
 
@@ -59,8 +60,7 @@ class JetstreamDriver : public LoneServer {
 
   const std::string older_;
   JetstreamClients clients_;
-  std::map<size_t, JetstreamClients> side_clients_;  // Those of ActSideBySide, by their numbers.
-  ThreadTeam side_threads_;
+  SideClients side_clients_;
   std::string output_;  // since it was taken
   std::string disturbance_;
   QuotaDemand demand_;

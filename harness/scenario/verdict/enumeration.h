@@ -47,6 +47,19 @@ struct Effects {
   std::string why_left_out = {};
 };
 
+struct UncoveredPairs {
+  size_t count = 0;
+  std::vector<std::string> names = {};  // At most Effects::kNamedMax.
+};
+
+// How settings, sizes and operations have met the change, and each other.
+struct Pairs {
+  size_t histories = 0;  // They were tried beside those up to the depth.
+  size_t covered = 0;
+  std::vector<std::string> values = {};                  // Each has met the change.
+  std::map<std::string, UncoveredPairs> uncovered = {};  // By the reason.
+};
+
 struct Enumeration {
   size_t depth = 0;      // The longest history has so many steps.
   size_t histories = 0;  // Those that the target can perform.
@@ -56,6 +69,7 @@ struct Enumeration {
   // them.
   std::map<std::string, double> seconds = {};
   Effects effects = {};  // It has no steps if an earlier release has saved the run.
+  Pairs pairs = {};
 };
 
 }  // namespace atrest::verdict

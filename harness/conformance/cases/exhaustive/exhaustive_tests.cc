@@ -1,9 +1,11 @@
 #include "harness/conformance/cases/exhaustive/exhaustive_tests.h"
 
 #include <algorithm>
+#include <map>
 #include <optional>
 #include <utility>
 
+#include "harness/conformance/cases/suite/ways_to_run.h"
 #include "harness/nats/release.h"
 #include "harness/scenario/needs.h"
 
@@ -95,6 +97,7 @@ class ExhaustiveTestMaker {
     if (change.unread) {
       test.control.unread = {control};
       test.changed.unread = {settings(*change.unread)};
+      test.changed.is_mistaken = !change.is_in_cluster;
     }
     scenario::Scenario& head = test.head;
     head.id = IdOfExhaustiveTest(change, is_after_kill);
@@ -106,6 +109,7 @@ class ExhaustiveTestMaker {
     head.needs = {change.is_in_cluster ? "nodes" : "file"};
     if (is_jetstream_) head.needs.emplace_back(scenario::kNeedsJetstream);
     head.keys = {{"K", "fT4nWq8sLc2VbY7hRd5xJm3Z"}, {"L", "pG6kXe9uNa1QwH4tCz8rMv2B"}};
+    if (!is_jetstream_ && Can(scenario::kNeedsModes)) head.keys.emplace(suite::kOverriddenKey);
     if (change.is_in_cluster) {
       head.cluster = scenario::Cluster{};
     } else {
@@ -142,6 +146,24 @@ class ExhaustiveTestMaker {
   const bool knows_key_rules_;
 };
 
+// A pair costs more in a store that meets more changes, so such a store gets fewer.
+void SharePairs(std::vector<ExhaustiveTest>& tests) {
+  constexpr size_t kPartsOfLoneTest = 6;
+  std::map<std::string, std::vector<ExhaustiveTest*>> by_store;
+  for (ExhaustiveTest& test : tests) {
+    const std::vector<scenario::Step>& steps = test.head.steps;
+    if (!test.head.cluster)
+      by_store[Describe(steps.front().action) + Describe(steps.back().action)].push_back(&test);
+  }
+  size_t parts = 0;
+  for (const auto& [store, sharers] : by_store) {
+    const size_t begin = parts;
+    parts += std::max<size_t>(1, kPartsOfLoneTest / sharers.size());
+    for (ExhaustiveTest* test : sharers) test->share = {begin, parts};
+  }
+  for (ExhaustiveTest& test : tests) test.share.parts = std::max<size_t>(parts, 1);
+}
+
 }  // namespace
 
 std::vector<ExhaustiveTest> ExhaustiveTestsFor(const driver::TargetInfo& target) {
@@ -153,6 +175,7 @@ std::vector<ExhaustiveTest> ExhaustiveTestsFor(const driver::TargetInfo& target)
         tests.push_back(maker.Make(change, is_after_kill));
     }
   }
+  SharePairs(tests);
   return tests;
 }
 

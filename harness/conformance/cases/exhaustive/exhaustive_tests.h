@@ -16,10 +16,20 @@ namespace atrest::enumeration {
 // The encryption of each start of one store.
 struct Course {
   scenario::Settings before;                    // While the histories are performed.
-  std::vector<scenario::Settings> unread = {};  // No client sees these starts.
+  std::vector<scenario::Settings> unread = {};  // These starts are not compared.
   std::array<scenario::Settings, 2> read = {};
+  bool is_mistaken = false;  // The unread start has a wrong key or none, and clients try it.
 
   bool operator==(const Course&) const = default;
+};
+
+// The tests that share a store also share a part of the pairs of values.
+struct PairShare {
+  size_t begin = 0;
+  size_t end = 1;
+  size_t parts = 1;
+
+  bool Has(size_t number) const { return number % parts >= begin && number % parts < end; }
 };
 
 struct ExhaustiveTest {
@@ -31,6 +41,7 @@ struct ExhaustiveTest {
   bool may_be_refused = false;  // An opaque format need not convert a store.
   Course control = {};
   Course changed = {};
+  PairShare share = {};
 };
 
 // Those that the target can perform.

@@ -8,7 +8,8 @@ namespace atrest::enumeration {
 namespace {
 
 bool MayFollow(const std::vector<size_t>& earlier, const ShortStep& next, const Vocabulary& words) {
-  if (next.role == StepRole::kPrepares) return false;
+  if (next.role == StepRole::kPrepares || !next.is_enumerated || !next.why_lacking.empty())
+    return false;
   if (!earlier.empty() && words.steps[earlier.back()].role == StepRole::kEndsRun)
     return next.restart == Restart::kPlain;
   return next.role != StepRole::kNeeds || std::ranges::any_of(earlier, [&](size_t step) {
@@ -40,9 +41,21 @@ std::vector<size_t> Vocabulary::StepsNamed(const std::vector<std::string>& names
   std::vector<size_t> indices;
   for (const std::string& name : names) {
     const auto step = std::ranges::find(steps, name, &ShortStep::name);
-    if (step != steps.end()) indices.push_back(static_cast<size_t>(step - steps.begin()));
+    if (step != steps.end() && step->why_lacking.empty())
+      indices.push_back(static_cast<size_t>(step - steps.begin()));
   }
   return indices;
+}
+
+const FactorValue* Vocabulary::ValueIn(const ShortHistory& history, Factor factor) const {
+  for (const ValueInUse& use : history.values) {
+    if (values[use.value].factor == factor) return &values[use.value];
+  }
+  return nullptr;
+}
+
+std::string WhyLacking(const std::string& capability) {
+  return "the target lacks the capability " + capability;
 }
 
 void ForEachHistory(const Vocabulary& words, size_t depth,
@@ -76,6 +89,9 @@ void ForEachHistory(const Vocabulary& words, size_t depth,
 std::string Describe(const ShortHistory& history, const Vocabulary& words) {
   const ShortKind& kind = words.kinds[history.kind];
   std::vector<std::string> names;
+  names.reserve(history.steps.size());
+  for (const ValueInUse& use : history.values) names.push_back(words.values[use.value].name);
+  if (history.is_paired()) return Join(names);
   for (size_t at = kind.prelude.size(); at < history.steps.size(); ++at)
     names.push_back(words.steps[history.steps[at]].name);
   return kind.name + ": " + (names.empty() ? "no step" : Join(names));

@@ -42,7 +42,7 @@ TEST(ShortHistoriesTest, EveryStepFollowsEveryStepThatWrites) {
     for (const char* first : {"one", "many", "rollup", "compact", "trim"}) {
       for (const ShortStep& next : words.steps) {
         EXPECT_EQ(texts.contains(kind.name + ": " + first + ", " + next.name),
-                  next.role != StepRole::kPrepares)
+                  next.role != StepRole::kPrepares && next.is_enumerated)
             << next.name;
       }
     }
@@ -58,7 +58,11 @@ TEST(ShortHistoriesTest, EveryStepOccursAtADepthOfOne) {
     std::set<size_t> steps;
     for (const ShortHistory& history : AllHistories(words, 1))
       steps.insert(history.steps.begin(), history.steps.end());
-    EXPECT_EQ(steps.size(), words.steps.size());
+    for (size_t index = 0; index < words.steps.size(); ++index) {
+      const ShortStep& step = words.steps[index];
+      if (step.role == StepRole::kPrepares) continue;
+      EXPECT_EQ(steps.contains(index), step.is_enumerated) << step.name;
+    }
   }
 }
 

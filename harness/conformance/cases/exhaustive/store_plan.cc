@@ -19,6 +19,7 @@ constexpr int64_t kBackgroundMs = 50;
 // place (js-10), and do not wait for that write at a stop.
 constexpr int64_t kConsumerWriteMs = 350;
 constexpr uint64_t kLowerLimit = 2;
+constexpr size_t kLastPhase = 2;
 // The step `compact` writes megabytes and removes them again. Such steps follow each other in
 // groups, so that the disk need not hold all of them at once.
 constexpr size_t kBulkyStepBytes = size_t{1} << 20;
@@ -59,7 +60,7 @@ class StoreWriter {
       : words_(words), encryption_(encryption), limits_(words.kinds[histories[0].kind].settings) {
     for (const ShortHistory& history : histories) {
       std::vector<Restart> restarts = RestartsOf(history, words);
-      members_.push_back({history, words.script_of(history), restarts.size()});
+      members_.push_back({history, words.script_of(history, words), restarts.size()});
       if (restarts.size() > restarts_.size()) restarts_ = std::move(restarts);
     }
   }
@@ -81,10 +82,10 @@ class StoreWriter {
     plan.histories = std::exchange(out_, {});
     plan.visits.limits = limits_;
     MarkPayloads(kAfterChange);
-    for (OwnedSteps& visit : plan.visits.steps) {
-      is_first_visit_ = &visit == plan.visits.steps.data();
-      visit = WriteVisit();
-    }
+    plan.visits.mistaken = WriteMistakenVisit();
+    for (phase_ = 1; phase_ <= kLastPhase; ++phase_) plan.visits.steps.push_back(WriteVisit());
+    if (std::ranges::any_of(members_, [&](const Member& it) { return TakesPart(it); }))
+      plan.visits.steps.push_back(WriteVisit());
     return plan;
   }
 
@@ -97,6 +98,17 @@ class StoreWriter {
     size_t next = 0;  // Of its steps.
     bool is_gauged = false;
   };
+
+  static bool HasStepsIn(const Member& member, size_t phase) {
+    return phase == 0 ? !member.history.steps.empty()
+                      : member.history.EndOfPhase(phase - 1) < member.history.EndOfPhase(phase);
+  }
+
+  bool TakesPart(const Member& member) const {
+    if (phase_ > kLastPhase) return HasStepsIn(member, kLastPhase);
+    return member.restarts >= restarts_left_ &&
+           (phase_ != 1 || !words_.kinds[member.history.kind].is_unread);
+  }
 
   void MarkPayloads(char phase) {
     for (Member& member : members_)
@@ -115,13 +127,11 @@ class StoreWriter {
     size_t bulky = 0;
     for (size_t index = 0; index < members_.size(); ++index) {
       Member& member = members_[index];
-      if (member.restarts < restarts_left_ ||
-          (is_first_visit_ && words_.kinds[member.history.kind].is_unread))
-        continue;
+      if (!TakesPart(member)) continue;
       StepOwner owner{index};
       Actions actions = actions_of(member, owner);
       owner.taken = member.next;
-      if (!actions.empty()) member.is_gauged = owner.is_gauge;
+      if (!actions.empty() && !owner.is_mistaken) member.is_gauged = owner.is_gauge;
       const size_t first_turn = IsBulky(actions) ? bulky++ / kBulkyStepsAtOnce * actions.size() : 0;
       turns = std::max(turns, first_turn + actions.size());
       all.push_back({std::move(actions), owner, first_turn});
@@ -140,9 +150,9 @@ class StoreWriter {
   }
 
   void AddGauges() {
-    AddEach([](Member& member, StepOwner& owner) {
+    AddEach([&](Member& member, StepOwner& owner) {
       owner.is_gauge = true;
-      return member.is_gauged || member.history.steps.empty() ? Actions() : member.script->Gauge();
+      return member.is_gauged || !HasStepsIn(member, phase_) ? Actions() : member.script->Gauge();
     });
   }
 
@@ -150,7 +160,7 @@ class StoreWriter {
     AddGauges();
     bool has_taken = false;
     AddEach([&](Member& member, StepOwner& owner) {
-      if (member.next == member.history.steps.size()) return Actions();
+      if (member.next >= member.history.EndOfPhase(phase_)) return Actions();
       owner.step = member.history.steps[member.next];
       const ShortStep& step = words_.steps[owner.step];
       if (step.restart != Restart::kNone || (step.role == StepRole::kEndsRun) != ends_run)
@@ -192,15 +202,29 @@ class StoreWriter {
     out_.Add(scenario::Stop{});
   }
 
+  OwnedSteps WriteMistakenVisit() {
+    AddEach([&](Member& member, StepOwner& owner) {
+      owner.is_mistaken = true;
+      const FactorValue* const during = words_.ValueIn(member.history, Factor::kDuring);
+      if (during == nullptr || (during->uses & kLeavesStateUnderKey) != 0) return Actions();
+      return member.script->Clone()->Take(during->index);
+    });
+    return std::exchange(out_, {});
+  }
+
+  // The steps of a history come before any read, so that they meet blocks that are not loaded.
   OwnedSteps WriteVisit() {
     for (const scenario::Action& action : words_.after_start) out_.Add(action);
     AddEach(&HistoryScript::AfterStart);
+    while (AddNextSteps(/*ends_run=*/false)) out_.Add(scenario::Wait{kBackgroundMs});
     AddEach(&HistoryScript::Read);
     AddEach(&HistoryScript::Write);
     out_.Add(scenario::Wait{kBackgroundMs});
-    const bool has_late_write = is_first_visit_ && words_.settling_ms > 0;
+    const bool has_late_write =
+        (phase_ == 1 || members_.front().history.is_paired()) && words_.settling_ms > 0;
     if (AddEach(&HistoryScript::Consume))
       out_.Add(scenario::Wait{has_late_write ? kConsumerWriteMs : kBackgroundMs});
+    AddEach(&HistoryScript::BeforeEnd);
     for (const scenario::Action& action : words_.before_end) out_.Add(action);
     return std::exchange(out_, {});
   }
@@ -211,7 +235,7 @@ class StoreWriter {
   std::vector<Member> members_;
   std::vector<Restart> restarts_;
   size_t restarts_left_ = 0;
-  bool is_first_visit_ = false;
+  size_t phase_ = 0;  // See ShortHistory::EndOfPhase.
   OwnedSteps out_;
 };
 
@@ -231,10 +255,12 @@ OwnedSteps Visits::Through(const Course& course) const {
   OwnedSteps all;
   for (const scenario::Settings& encryption : course.unread) {
     all.Add(scenario::Start{WithEncryption(limits, encryption)});
+    all.Append(mistaken);
     all.Add(scenario::Stop{});
   }
   for (size_t visit = 0; visit < steps.size(); ++visit) {
-    all.Add(scenario::Start{WithEncryption(limits, course.read[visit])});
+    all.Add(scenario::Start{
+        WithEncryption(limits, course.read[std::min(visit, course.read.size() - 1)])});
     all.Append(steps[visit]);
     all.Add(scenario::Stop{});
   }
@@ -244,6 +270,8 @@ OwnedSteps Visits::Through(const Course& course) const {
 std::string StoreKeyOf(const ShortHistory& history, const Vocabulary& words) {
   const ShortKind& kind = words.kinds[history.kind];
   std::string key = kind.settings == scenario::Settings() ? "" : kind.name;
+  if (history.is_paired()) key = "paired";
+  if (const FactorValue* way = words.ValueIn(history, Factor::kWay)) key += ' ' + way->name;
   // Plain restarts that come first do nothing to a history that begins after them.
   bool is_leading = true;
   for (const Restart restart : RestartsOf(history, words)) {

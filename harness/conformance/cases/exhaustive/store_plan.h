@@ -2,7 +2,6 @@
 // Threads: values and pure functions.
 #pragma once
 
-#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <span>
@@ -19,8 +18,9 @@ struct StepOwner {
   static constexpr size_t kAll = SIZE_MAX;
   size_t history = kAll;
   size_t step = kAll;
-  size_t taken = 0;       // So many steps of its history have begun, including this one.
-  bool is_gauge = false;  // See HistoryScript::Gauge.
+  size_t taken = 0;          // So many steps of its history have begun, including this one.
+  bool is_gauge = false;     // See HistoryScript::Gauge.
+  bool is_mistaken = false;  // It is tried only under a wrong key, and nothing builds on it.
 };
 
 struct OwnedSteps {
@@ -38,10 +38,15 @@ inline constexpr char kAfterChange = 'a';
 // What a store does once its histories have ended, whatever its encryption is then.
 struct Visits {
   scenario::Settings limits;
-  std::array<OwnedSteps, 2> steps;
+  OwnedSteps mistaken;            // They are part of each start that is not read.
+  std::vector<OwnedSteps> steps;  // A third visit reads what the steps of the second have left.
 
-  // With the starts and the stops of the course. Each start that is not read takes two steps.
+  // With the starts and the stops of the course.
   OwnedSteps Through(const Course& course) const;
+  // So many of those belong to the starts that are not read.
+  size_t UnreadSteps(const Course& course) const {
+    return course.unread.size() * (mistaken.steps.size() + 2);
+  }
 };
 
 struct StorePlan {

@@ -1,6 +1,9 @@
 #include "harness/conformance/cases/exhaustive/stream_steps.h"
 
+#include <algorithm>
+
 #include "harness/conformance/cases/rounds/arguments.h"
+#include "harness/scenario/jetstream/buckets.h"
 #include "harness/scenario/series.h"
 
 namespace atrest::enumeration {
@@ -8,39 +11,19 @@ namespace {
 
 using compare::kPositions;
 
-// A server compacts only a block of more than 2 MiB. It chooses among three sizes of blocks by the
-// stream's limit, and this limit gets the middle one.
-constexpr uint64_t kLimitForLargeBlocks = 10'000'000;
 constexpr uint64_t kThirdOfLargeBlock = 710'000;
 constexpr uint64_t kSmallPayload = 40;
-constexpr char kFixedConsumer[] = "first";
 
 }  // namespace
 
-std::span<const StreamScript::Form> StreamScript::Forms() {
-  using enum StepEffect;
-  using enum StepRole;
-  using S = StreamScript;
-  static constexpr Form kForms[] = {
-      {"one", kWrites, kStores, &S::PublishOne},
-      {"many", kWrites, kClosesBlock, &S::PublishMany},
-      {"del_first", kNeeds, kRemoves, &S::DeleteFirst},
-      {"del_last", kNeeds, kRemoves, &S::DeleteLast},
-      {"del_middle", kPrepares, kRemoves, &S::DeleteMiddle},
-      {"erase", kNeeds, kRemoves, &S::EraseMiddle},
-      {"consumer", kAny, kIsAccepted, &S::AddConsumer},
-      {"fetch", kNeeds, kDelivers, &S::FetchOne},
-      {"ack", kNeeds, kAcknowledges, &S::AckOne},
-      {"purge", kAny, kRemoves, &S::PurgeAll},
-      {"keep", kNeeds, kRemoves, &S::KeepOne},
-      {"by_subject", kNeeds, kRemoves, &S::PurgeSubject},
-      {"rollup", kWrites, kReplaces, &S::RollUp},
-      {"update", kAny, kIsAccepted, &S::LimitCount},
-      {"compact", kWrites, kShrinksBlock, &S::Compact, kLimitForLargeBlocks},
-      {"trim", kWrites, kTrims, &S::Trim, kLimitForLargeBlocks},
-      {"expire", kNeeds, kRemoves, &S::Expire, kLimitForTinyBlocks, /*is_timed=*/true},
-      {"lapse", kEndsRun, kLapses, &S::Lapse, kLimitForTinyBlocks, /*is_timed=*/true}};
-  return kForms;
+StreamScript::StreamScript(std::string name, scenario::MakeStream config,
+                           scenario::MakeConsumer consumer, uint64_t block_bytes)
+    : name_(std::move(name)),
+      subjects_(config.bucket ? "$KV." + name_ : name_),
+      config_(std::move(config)),
+      consumer_(std::move(consumer)),
+      block_bytes_(block_bytes) {
+  for (std::string& filter : consumer_.filters) filter.insert(0, subjects_);
 }
 
 HistoryScript::Actions StreamScript::StepsOf(void (StreamScript::*write)()) {
@@ -48,23 +31,75 @@ HistoryScript::Actions StreamScript::StepsOf(void (StreamScript::*write)()) {
   return std::exchange(actions_, {});
 }
 
-void StreamScript::PublishTo(const char* subject, uint64_t size) {
-  Add(scenario::Publish{config_.stream + subject,
-                        scenario::PayloadsOf({text_, 1, size, ++published_})});
+void StreamScript::ReadAll() {
+  Add(scenario::Read{config_.stream});
+  for (const std::string& copy : copies_) Add(scenario::Read{copy});
+  for (const std::string& object : objects_)
+    Add(scenario::GetObject{scenario::kObjectStorePrefix + name_, object});
+}
+
+scenario::Publish StreamScript::MessagesTo(const char* subject, uint64_t size, uint64_t count) {
+  const uint64_t first = std::exchange(published_, published_ + count) + 1;
+  return {subjects_ + subject, scenario::PayloadsOf({text_, count, size, first})};
+}
+
+// A counter has no payload of its own, so a header carries it. A copy takes each message before the
+// next step can remove it.
+void StreamScript::Send(scenario::Publish publish) {
+  if (config_.allow_counters)
+    publish.headers = {{"Nats-Incr", "+1"}, {"Note", std::exchange(publish.payloads.front(), "")}};
+  Add(std::move(publish));
+  for (const std::string& copy : copies_) Add(scenario::AwaitStream{copy});
+}
+
+void StreamScript::PublishWith(const char* subject, std::map<std::string, std::string> headers) {
+  scenario::Publish publish = MessagesTo(subject, kSmallPayload);
+  publish.headers = std::move(headers);
+  Send(std::move(publish));
+}
+
+void StreamScript::PublishBatch(scenario::Publish::Batch batch) {
+  scenario::Publish publish = MessagesTo(".b.1", kSmallPayload, 3);
+  publish.batch = batch;
+  Send(std::move(publish));
 }
 
 void StreamScript::PublishOne() { PublishTo(".a.0", kSmallPayload); }
+
+void StreamScript::PublishFew() {
+  for (const char* subject : {".a.0", ".b.0", ".a.1"}) PublishTo(subject, kSmallPayload);
+}
 
 // They fill more than two tiny blocks.
 void StreamScript::PublishMany() {
   for (const char* subject : {".a.0", ".b.0", ".a.1", ".a.0", ".b.0"}) PublishTo(subject, 14'000);
 }
 
+// Each has its own subject, so that a limit per subject keeps it.
+void StreamScript::FillBlock() {
+  constexpr uint64_t kPartBytes = 300'000;
+  PublishFew();
+  for (uint64_t part = 0; part * kPartBytes <= block_bytes_; ++part)
+    PublishTo((".c." + std::to_string(part)).c_str(), kPartBytes);
+}
+
 // A header repeats the payload, so that the search for plaintext covers headers too.
 void StreamScript::RollUp() {
-  PublishOne();
-  auto& publish = std::get<scenario::Publish>(actions_.back());
+  scenario::Publish publish = MessagesTo(".a.0", kSmallPayload);
   publish.headers = {{"Nats-Rollup", "sub"}, {"Note", publish.payloads.front()}};
+  Send(std::move(publish));
+}
+
+void StreamScript::PublishTwice() {
+  const std::string id = "id-" + std::to_string(published_);
+  for (int i = 0; i < 2; ++i) PublishWith(".b.1", {{"Nats-Msg-Id", id}});
+}
+
+void StreamScript::PublishWithTtl() { PublishWith(".b.1", {{"Nats-TTL", "1h"}}); }
+
+void StreamScript::Schedule() {
+  PublishWith(".d.0", {{"Nats-Schedule", "@at 2100-01-01T00:00:00Z"},
+                       {"Nats-Schedule-Target", subjects_ + ".d.1"}});
 }
 
 void StreamScript::DeleteAt(uint64_t position, bool erases) {
@@ -80,22 +115,7 @@ void StreamScript::EraseMiddle() { DeleteAt(kPositions / 2, /*erases=*/true); }
 
 void StreamScript::PurgeAll() { Add(scenario::Purge{config_.stream}); }
 void StreamScript::KeepOne() { Add(scenario::Purge{config_.stream, "", /*keep=*/1}); }
-void StreamScript::PurgeSubject() { Add(scenario::Purge{config_.stream, config_.stream + ".a.0"}); }
-
-void StreamScript::AddConsumer() {
-  has_consumer_ = true;
-  Add(scenario::MakeConsumer{config_.stream, kFixedConsumer, kHourInSeconds});
-}
-
-void StreamScript::FetchOne() {
-  if (!has_consumer_) AddConsumer();
-  Add(scenario::Fetch{config_.stream, kFixedConsumer, 1});
-}
-
-void StreamScript::AckOne() {
-  FetchOne();
-  Add(scenario::AckFetched{config_.stream, kFixedConsumer, {kPositions}});
-}
+void StreamScript::PurgeSubject() { Add(scenario::Purge{config_.stream, subjects_ + ".a.0"}); }
 
 void StreamScript::LimitCount() {
   config_.max_messages = 2;
@@ -119,22 +139,137 @@ void StreamScript::Trim() {
   KeepOne();
 }
 
-void StreamScript::Expire() {
-  config_.max_age_ms = 100;
+void StreamScript::LimitAge(int64_t age_ms) {
+  is_expiring_ = true;
+  config_.max_age_ms = age_ms;
   Update();
+}
+
+void StreamScript::Expire() {
+  LimitAge(100);
   EndExpiry();
 }
 
 void StreamScript::Lapse() {
   PublishOne();
-  config_.max_age_ms = kLapseMs;
-  Update();
+  LimitAge(kLapseMs);
 }
 
 void StreamScript::EndExpiry() {
-  if (std::exchange(config_.max_age_ms, 0) == 0) return;
+  if (!std::exchange(is_expiring_, false)) return;
+  config_.max_age_ms = 0;
   Add(scenario::AwaitStream{config_.stream, /*messages=*/0});
   Update();
+}
+
+void StreamScript::AddConsumer() {
+  has_consumer_ = true;
+  Add(consumer_);
+}
+
+void StreamScript::ReplaceConsumer() {
+  RemoveConsumer();
+  consumer_.consumer = "next" + std::to_string(++edits_);
+  AddConsumer();
+}
+
+void StreamScript::RemoveConsumer() {
+  if (!has_consumer_) AddConsumer();
+  Add(scenario::RemoveConsumer{config_.stream, consumer_.consumer});
+  has_consumer_ = is_paused_ = false;
+}
+
+void StreamScript::EditConsumer() {
+  if (!has_consumer_) AddConsumer();
+  consumer_.description = "edition " + std::to_string(++edits_);
+  AddConsumer();
+}
+
+void StreamScript::Pause() {
+  if (!has_consumer_) AddConsumer();
+  is_paused_ = true;
+  Add(scenario::PauseConsumer{config_.stream, consumer_.consumer});
+}
+
+void StreamScript::Reset() {
+  FetchOne();
+  Add(scenario::ResetConsumer{config_.stream, consumer_.consumer});
+  FetchOne();  // Only then must the server store the new position.
+}
+
+void StreamScript::FetchOne() {
+  if (!has_consumer_) AddConsumer();
+  if (std::exchange(is_paused_, false))
+    Add(scenario::PauseConsumer{config_.stream, consumer_.consumer, /*resume=*/true});
+  Add(scenario::Fetch{config_.stream, consumer_.consumer, 1});
+}
+
+void StreamScript::Reply(scenario::AckFetched::Reply reply) {
+  FetchOne();
+  if (consumer_.ack_policy != scenario::MakeConsumer::AckPolicy::kNone)
+    Add(scenario::AckFetched{config_.stream, consumer_.consumer, {kPositions}, reply});
+}
+
+void StreamScript::Recreate() {
+  Add(scenario::RemoveStream{config_.stream});
+  Add(config_);
+  is_paused_ = false;
+  if (has_consumer_) AddConsumer();
+  PublishFew();
+}
+
+void StreamScript::BackUp() { Add(scenario::BackUpStream{config_.stream, name_}); }
+
+void StreamScript::Restore() {
+  BackUp();
+  Add(scenario::RemoveStream{config_.stream});
+  Add(scenario::RestoreStream{config_.stream, name_});
+}
+
+void StreamScript::Seal() {
+  config_.sealed = true;
+  Update();
+}
+
+// Only a block that is closed later is compressed.
+void StreamScript::Compress() {
+  config_.compressed = true;
+  Update();
+  PublishMany();
+}
+
+void StreamScript::LookUp() {
+  Add(scenario::LookUp{.stream = config_.stream,
+                       .find = scenario::LookUp::Find::kLast,
+                       .filters = {subjects_ + ".a.0"},
+                       .direct = config_.allow_direct});
+}
+
+void StreamScript::AddMirror() {
+  AddCopy({.stream = "", .mirror = scenario::StreamSource{config_.stream}});
+}
+void StreamScript::AddSource() { AddCopy({.stream = "", .sources = {{config_.stream}}}); }
+
+void StreamScript::AddCopy(scenario::MakeStream copy) {
+  copy.stream = name_ + "_copy" + std::to_string(copies_.size() + 1);
+  copy.replicas = config_.replicas;
+  copies_.push_back(copy.stream);
+  Add(std::move(copy));
+  Add(scenario::AwaitStream{copies_.back()});
+}
+
+void StreamScript::PutObject() {
+  constexpr uint64_t kChunkBytes = 1000;
+  const std::string store = scenario::kObjectStorePrefix + name_;
+  Add(scenario::MakeStream{.stream = store, .replicas = config_.replicas, .object_store = true});
+  objects_.push_back("object" + std::to_string(++edits_));
+  Add(scenario::PutObject{store, objects_.back(), MessagesTo("", 3 * kChunkBytes).payloads.front(),
+                          kChunkBytes});
+}
+
+void StreamScript::RemoveObject() {
+  PutObject();
+  Add(scenario::RemoveObject{scenario::kObjectStorePrefix + name_, objects_.back()});
 }
 
 }  // namespace atrest::enumeration

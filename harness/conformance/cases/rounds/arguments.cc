@@ -84,8 +84,7 @@ void Arguments::Resolve(size_t index, driver::Driver& server) {
     purge->before = RunAt({purge->before}, live).front();
 }
 
-void Arguments::Learn(size_t index, const verdict::Observation& seen) {
-  const scenario::Action& action = round_.steps[index].action;
+void Arguments::Learn(const scenario::Action& action, const verdict::Observation& seen) {
   Sequences& live = live_[StreamOfStep(action)];
   if (const auto* published = std::get_if<verdict::Published>(&seen.outcome))
     live.insert(published->sequences.begin(), published->sequences.end());
@@ -95,6 +94,11 @@ void Arguments::Learn(size_t index, const verdict::Observation& seen) {
     if (!read->error.empty()) fetched_.erase({fetch->stream, fetch->consumer});
     for (const verdict::Delivery& delivery : read->deliveries)
       fetched_[{fetch->stream, fetch->consumer}].insert(delivery.sequence);
+  }
+  const auto* whole = scenario::As<scenario::Read>(action);
+  if (whole != nullptr && whole->from == scenario::From::kFirst && whole->max == UINT64_MAX) {
+    live.clear();
+    for (const verdict::Delivery& delivery : read->deliveries) live.insert(delivery.sequence);
   }
   if (!scenario::Is<scenario::ListStream>(action)) return;
   for (const verdict::Delivery& gap : read->deliveries) live.erase(gap.sequence);

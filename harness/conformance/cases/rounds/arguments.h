@@ -31,7 +31,7 @@ class Arguments {
   Arguments(scenario::Scenario& round, Numbers numbers) : round_(round), numbers_(numbers) {}
 
   void Resolve(size_t index, driver::Driver& server);
-  void Learn(size_t index, const verdict::Observation& seen);
+  void Learn(const scenario::Action& action, const verdict::Observation& seen);
 
  private:
   using Sequences = std::set<uint64_t>;

@@ -37,11 +37,10 @@ void FromOption(StartInHistory& start) { start.settings.key_option = TakeKey(sta
 
 // Beside a wrong key, the loser is the right one, which a server must not fall back on.
 void FromVariableOverOption(StartInHistory& start) {
-  constexpr char kLoser[] = "overridden";
   FromVariable(start);
   const bool is_first = start.settings.key_variable == start.first_key;
-  if (is_first) start.variant.keys.try_emplace(kLoser, "a key that the variable overrides");
-  start.settings.key_option = is_first ? kLoser : start.first_key;
+  if (is_first) start.variant.keys.emplace(kOverriddenKey);
+  start.settings.key_option = is_first ? kOverriddenKey.first : start.first_key;
 }
 
 template <void (*kFrom)(StartInHistory&)>
@@ -322,6 +321,13 @@ std::vector<Scenario> InEachWay(const Scenario& original, WayKind kind) {
     if (ApplyWay(way, variant)) variants.push_back(std::move(variant));
   }
   return variants;
+}
+
+void PutInWay(const std::string& mark, Scenario& scenario) {
+  for (const Way& way : kWays) {
+    if (MarkOfWay(way) == mark && way.is_of_jetstream == scenario::IsOfJetstream(scenario))
+      ApplyWay(way, scenario);
+  }
 }
 
 Scenario InRandomWay(Scenario scenario, const std::set<std::string>& capabilities, Random& random) {

@@ -8,6 +8,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "harness/scenario/scenario.h"
@@ -20,12 +21,18 @@ enum class WayKind { kMode, kKeySource };
 inline constexpr std::string_view kModeMark = "+mode";
 inline constexpr std::string_view kKeyMark = "+key";
 
+// The name and the bytes of the key that a way adds for another source to override.
+inline constexpr std::pair kOverriddenKey = {"overridden", "a key that the variable overrides"};
+
 // The mark of each way, such as "+mode.standby".
 std::vector<std::string> MarksOfWays();
 
 // A variant for each way of this kind that suits the scenario, with its mark after its id. Its
 // needs say what a target must be able to do.
 std::vector<scenario::Scenario> InEachWay(const scenario::Scenario& original, WayKind kind);
+
+// Applies the way with this mark, as far as it suits the scenario.
+void PutInWay(const std::string& mark, scenario::Scenario& scenario);
 
 // The scenario with a mode, a source or both, among those that the capabilities allow. It is
 // unchanged if none suits it.

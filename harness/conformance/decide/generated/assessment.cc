@@ -300,11 +300,12 @@ std::vector<verdict::Finding> Assessor::ExposuresIn(const RecordedSteps& steps,
   std::vector<verdict::Finding> findings;
   for (size_t index = 0; index < steps.size(); ++index) {
     for (const Leak& leak : steps[index]->leaks) {
-      if (!leak.is_key() && leak.history != store_.histories[history].name) continue;
+      if (!leak.history.empty() && leak.history != store_.histories[history].name) continue;
       verdict::Finding finding = FindingOf(leak, test_, /*is_at_end=*/index + 1 == steps.size());
       finding.step = index;
       const auto is_same = [&](const verdict::Finding& other) {
-        return other.file == finding.file && other.requirement == finding.requirement;
+        return other.file == finding.file && other.symptom == finding.symptom &&
+               other.requirement == finding.requirement;
       };
       if (std::ranges::none_of(findings, is_same)) findings.push_back(std::move(finding));
     }
@@ -323,6 +324,23 @@ std::vector<Deviation> Assessor::LeaksOfControl(size_t history) const {
   std::vector<Deviation> all = HarmIn(verdict, control, nullptr);
   std::erase_if(all, [](const Deviation& it) { return it.harm->oracle != verdict::Oracle::kDisk; });
   return all;
+}
+
+Deviation Assessor::Hang(size_t history) const {
+  const RecordedSteps& steps = changed_[history == StepOwner::kAll ? 0 : history];
+  const bool is_control = &changed_record_ == &control_record_;
+  const scenario::Scenario alone = ScenarioOf(test_, is_control, steps);
+  const std::string step = scenario::KindOf(steps.back()->step->action).name;
+  Deviation hang{"harm: hang", "the server does not answer " + step};
+  hang.harm = {.oracle = verdict::Oracle::kModel,
+               .requirement = alone.requirements.front(),
+               .message = hang.summary,
+               .symptom = "hang",
+               .harm = verdict::Harm::kNone,
+               .step = steps.size() - 1,
+               .suite = verdict::Suite::kConformance};
+  return WithEvidence(std::move(hang), ModelsVerdict(alone, steps, server_, /*has_trace=*/true),
+                      steps, is_control);
 }
 
 std::vector<Deviation> Assessor::Assess(size_t history, JudgedControls& judged) const {

@@ -48,6 +48,8 @@ class Assessor {
   std::vector<Deviation> Assess(size_t history, JudgedControls& judged) const;
   // Only the leaks of the control, for an exhaustive test whose change cannot be made.
   std::vector<Deviation> LeaksOfControl(size_t history) const;
+  // REQUIRES: the last step of the changed course has got no answer. `history` is its owner.
+  Deviation Hang(size_t history) const;
 
  private:
   using RecordedSteps = std::vector<const RecordedStep*>;

@@ -6,7 +6,7 @@ atrest_library(harness_conformance_oracles_disk
           jetstream/data_keys.cc jetstream/file_check.cc jetstream/file_kinds.cc
           jetstream/history.cc jetstream/key_files.cc jetstream/keystreams.cc
           jetstream/randomness.cc jetstream/secret_search.cc jetstream/stopped_check.cc
-          jetstream/truth.cc
+          jetstream/truth.cc jetstream/block_keystreams.cc
   TESTS canary_test.cc clear_watch_test.cc damage_sweep_test.cc disk_truth_test.cc
         golden_disk_test.cc keystream_reuse_test.cc write_search_test.cc jetstream/audit_test.cc
         jetstream/golden_test.cc jetstream/truth_test.cc

@@ -99,13 +99,16 @@ Finding KeystreamFinding(const std::string& requirement, const std::string& file
           verdict::Check::kKeystreamReuse};
 }
 
-KeystreamReuse::KeystreamReuse(std::string requirement)
-    : requirement_(std::move(requirement)), search_(kMaskPeriod, KnownPlaintext(0)) {}
+KeystreamReuse::KeystreamReuse(std::string requirement, uint64_t file_max)
+    : requirement_(std::move(requirement)),
+      file_max_(file_max),
+      search_(kMaskPeriod, KnownPlaintext(0)) {}
 
 Status KeystreamReuse::Look(stores::Tree& tree, Findings& findings) {
   ATREST_ASSIGN(const auto entries, tree.List());
   for (stores::TreeEntry entry : entries) {
-    if (has_reported_ || entry.kind != stores::TreeEntry::Kind::kStored) continue;
+    if (has_reported_ || entry.kind != stores::TreeEntry::Kind::kStored || entry.size > file_max_)
+      continue;
     const std::pair version(entry.stamp, entry.size);
     if (std::exchange(versions_[entry.path], version) == version && entry.stamp != 0) continue;
     entry.size = std::min(entry.size, kReuseFileBytesMax);

@@ -54,14 +54,15 @@ class MaskSearch {
 // The search in all versions of the files of one scenario.
 class KeystreamReuse {
  public:
-  // Findings cite `requirement`.
-  explicit KeystreamReuse(std::string requirement);
+  // Findings cite `requirement`. Larger files than `file_max` are left out.
+  explicit KeystreamReuse(std::string requirement, uint64_t file_max = UINT64_MAX);
 
   // Reads the files that have changed. Only the first reuse of a scenario is reported.
   Status Look(stores::Tree& tree, Findings& findings);
 
  private:
   const std::string requirement_;
+  const uint64_t file_max_;
   MaskSearch search_;
   std::map<std::string, std::pair<uint64_t, uint64_t>> versions_;  // Stamp and size, by path.
   bool has_reported_ = false;

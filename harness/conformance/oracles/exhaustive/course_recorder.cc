@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cctype>
 #include <iterator>
+#include <ranges>
 #include <set>
 #include <string_view>
 #include <utility>
@@ -36,9 +37,13 @@ std::set<std::string_view> WordsOfLine(std::string_view line) {
 
 }  // namespace
 
-Performance::Performance(const ExhaustiveTest& test, OwnedSteps planned, size_t of_history)
+Performance::Performance(const ExhaustiveTest& test, const StoreBench& store, OwnedSteps planned,
+                         size_t of_history)
     : scenario(test.head) {
   scenario.steps = std::move(planned.steps);
+  const ShortHistory& first = store.histories.front();
+  if (const FactorValue* way = store.words.ValueIn(first, Factor::kWay)) way->put_in_way(scenario);
+  if (first.is_paired() && !scenario::IsOfJetstream(scenario)) AddKnownPlaintext(scenario);
   for (size_t i = 0; i < planned.owners.size(); ++i)
     steps.push_back({&scenario.steps[i], planned.owners[i], i < of_history});
 }
@@ -56,6 +61,15 @@ CourseRecorder::CourseRecorder(const StoreBench& store, const Course& course,
       gauges_(server),
       leaks_(store.histories, course, performance.scenario, server) {}
 
+// A new driver cannot acknowledge what another has fetched.
+Status CourseRecorder::Resume(const CourseRecord& earlier) {
+  for (const RecordedStep* step : earlier.steps) {
+    if (!step->seen.empty() && !scenario::Is<scenario::Fetch>(step->step->action))
+      arguments_.Learn(step->step->action, step->seen.front());
+  }
+  return HasKey(course_.before) ? leaks_.LookForReuse().status() : Status();
+}
+
 Status CourseRecorder::RecordUntil(size_t end, CourseRecord& record) {
   const bool is_side_by_side = store_.is_side_by_side && server_.CanActSideBySide();
   stopwatch_.Book(runner::Profile::kSetUp);
@@ -72,6 +86,7 @@ Status CourseRecorder::RecordUntil(size_t end, CourseRecord& record) {
 bool CourseRecorder::Prepare(size_t index) {
   const scenario::Action& action = steps_[index].step->action;
   if (is_refused_ && scenario::Is<scenario::Stop>(action)) return false;
+  if (steps_[index].owner.is_mistaken && (is_refused_ || !course_.is_mistaken)) return false;
   // If nothing was fetched, no other step may replace the acknowledgement, as the control lacks it.
   const bool acknowledges = scenario::Is<scenario::AckFetched>(action);
   arguments_.Resolve(index, server_);
@@ -100,9 +115,12 @@ Status CourseRecorder::RecordSideBySide(size_t end, CourseRecord& record) {
     indices.push_back(next_);
     actions.push_back({steps_[next_].owner.history, &steps_[next_].step->action});
   }
-  ATREST_ASSIGN(std::vector<verdict::Observation> seen, server_.ActSideBySide(actions));
-  std::string output = server_.TakeOutput();
-  if (!seen.empty()) seen.front().output = std::move(output);
+  std::vector<verdict::Observation> seen;
+  if (!actions.empty()) {
+    ATREST_ASSIGN(seen, server_.ActSideBySide(actions));
+    seen.front().output = server_.TakeOutput();
+    seen.back().recording = server_.TakeRecording();
+  }
   stopwatch_.Book(runner::Profile::kClients);
   for (verdict::Observation& one : seen) runner::NameTheStore(server_, one);
   ShareLog(indices, seen);
@@ -139,10 +157,13 @@ Status CourseRecorder::Follow(size_t index, std::vector<verdict::Observation> se
   RecordedStep& now = steps_[index];
   now.seen = std::move(seen);
   const verdict::Outcome& outcome = now.seen.front().outcome;
-  // Without a key, a server may log what it likes.
-  if (HasKey(now.is_of_history ? course_.before : course_.read[0])) {
+  // Without a key, a server may log and write what it likes.
+  if (HasKeyAt(now)) {
     for (const verdict::Observation& one : now.seen) leaks_.AddOutput(one);
+    for (Leak& leak : leaks_.FollowWrites(*now.step, now.seen.front(), record.unrecorded))
+      NoteWritten(index, std::move(leak));
   }
+  now.seen.front().recording.reset();
   if (now.owner.is_gauge && !EndsEveryHistory(outcome)) {
     now.gauge = gauges_.Read(store_.histories[now.owner.history].name, now.seen.front());
     record.steps.pop_back();
@@ -150,7 +171,7 @@ Status CourseRecorder::Follow(size_t index, std::vector<verdict::Observation> se
     return {};
   }
   gauges_.Forget();
-  arguments_.Learn(index, now.seen.front());
+  if (!now.owner.is_mistaken) arguments_.Learn(now.step->action, now.seen.front());
   const auto* const answered = std::get_if<verdict::Answered>(&outcome);
   record.is_broken =
       EndsEveryHistory(outcome) ||
@@ -167,10 +188,29 @@ Status CourseRecorder::Follow(size_t index, std::vector<verdict::Observation> se
   return has_ended ? SearchForLeaks(index, record) : Status();
 }
 
+// The signature of a known defect may ask for the step that has written a payload.
+void CourseRecorder::NoteWritten(size_t index, Leak leak) {
+  for (RecordedStep& step : steps_ | std::views::take(index + 1) | std::views::reverse) {
+    if (step.owner.history == StepOwner::kAll && scenario::Is<scenario::Start>(step.step->action))
+      break;
+    if (step.owner.history != StepOwner::kAll && !step.owner.is_gauge && !step.seen.empty() &&
+        store_.histories[step.owner.history].name == leak.history)
+      return step.leaks.push_back(std::move(leak));
+  }
+  written_.push_back(std::move(leak));
+}
+
+bool CourseRecorder::HasKeyAt(const RecordedStep& step) const {
+  return HasKey(step.is_of_history ? course_.before : course_.read[0]);
+}
+
 Status CourseRecorder::SearchForLeaks(size_t index, CourseRecord& record) {
   RecordedStep& now = steps_[index];
-  if (HasKey(now.is_of_history ? course_.before : course_.read[0])) {
+  if (HasKeyAt(now)) {
     ATREST_ASSIGN(now.leaks, leaks_.Look());
+    ATREST_ASSIGN(const std::vector<Leak> reuses, leaks_.LookForReuse());
+    now.leaks.append_range(std::exchange(written_, {}));
+    now.leaks.append_range(reuses);
   } else if (!now.is_of_history && index + 1 == steps_.size()) {
     ATREST_ASSIGN(const std::vector<Leak> control, leaks_.Look());
     record.shows_payloads = !control.empty();

@@ -7,6 +7,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <vector>
@@ -26,7 +27,7 @@ struct RecordedStep {
   StepOwner owner;
   bool is_of_history;                           // It comes before the change.
   std::vector<verdict::Observation> seen = {};  // Empty if it was not performed.
-  std::vector<Leak> leaks = {};  // They were found after this step had ended the server.
+  std::vector<Leak> leaks = {};  // It has written them, or has ended the run that has.
   std::optional<Gauge> gauge = {};
 };
 
@@ -39,13 +40,17 @@ struct CourseRecord {
   bool is_broken = false;
   // The history that has broken it. It is that of no single one if several had a step under way.
   size_t suspect = StepOwner::kAll;
-  bool is_disturbed = false;  // A busy machine may have changed the answers.
+  bool is_disturbed = false;              // A busy machine may have changed the answers.
+  std::set<std::string> unrecorded = {};  // Sentences about the writes that were not searched.
 };
+
+struct StoreBench;
 
 // Steps that one server is to perform. A CourseRecord points into this.
 struct Performance {
   // The first `of_history` steps come before the change.
-  Performance(const ExhaustiveTest& test, OwnedSteps planned, size_t of_history);
+  Performance(const ExhaustiveTest& test, const StoreBench& store, OwnedSteps planned,
+              size_t of_history);
   Performance(const Performance&) = delete;
   Performance& operator=(const Performance&) = delete;
 
@@ -61,6 +66,7 @@ struct StoreBench {
   std::span<const ShortHistory> histories;
   int patience = 1;
   bool is_side_by_side = false;  // If the target can, it takes steps of several histories at once.
+  bool records_writes = true;
 };
 
 class CourseRecorder {
@@ -68,6 +74,8 @@ class CourseRecorder {
   CourseRecorder(const StoreBench& store, const Course& course, Performance& performance,
                  driver::Driver& server, runner::Stopwatch& stopwatch);
 
+  // The server has a copy of the files that these steps have left.
+  Status Resume(const CourseRecord& earlier);
   // Performs the next steps, up to the index `end` or until the record is broken.
   Status RecordUntil(size_t end, CourseRecord& record);
 
@@ -78,6 +86,8 @@ class CourseRecorder {
   Status RecordSideBySide(size_t end, CourseRecord& record);
   void ShareLog(std::span<const size_t> indices, std::vector<verdict::Observation>& seen) const;
   Status Follow(size_t index, std::vector<verdict::Observation> seen, CourseRecord& record);
+  void NoteWritten(size_t index, Leak leak);
+  bool HasKeyAt(const RecordedStep& step) const;
   Status SearchForLeaks(size_t index, CourseRecord& record);
 
   const StoreBench& store_;
@@ -89,6 +99,7 @@ class CourseRecorder {
   compare::Arguments arguments_;
   GaugeReader gauges_;
   LeakWatch leaks_;
+  std::vector<Leak> written_;  // No step of their history has written them.
   size_t next_ = 0;
   size_t later_starts_ = 0;  // Since the histories have ended.
   bool is_refused_ = false;

@@ -1,6 +1,7 @@
 #include "harness/conformance/oracles/exhaustive/effects.h"
 
 #include <algorithm>
+#include <map>
 #include <string>
 #include <utility>
 #include <vector>
@@ -60,6 +61,7 @@ class EvidenceCollector {
   }
 
   void AddStep(const RecordedStep& step) {
+    if (step.owner.is_mistaken) return;
     const verdict::Outcome* const outcome = step.seen.empty() ? nullptr : &step.seen[0].outcome;
     const auto* const read = std::get_if<verdict::Read>(outcome);
     if (step.owner.step != StepOwner::kAll) {
@@ -69,6 +71,8 @@ class EvidenceCollector {
       if (read != nullptr && !is_listing && !read->deliveries.empty())
         evidence.has_delivered = true;
     }
+    if (scenario::Is<scenario::MakeStream>(step.step->action) && step.owner.taken == 0)
+      exists_ = outcome != nullptr && !IsRefusal(*outcome);
     if (const auto* const published = std::get_if<verdict::Published>(outcome))
       published_ += published->acked;
     if (!step.is_of_history && read != nullptr && scenario::Is<scenario::Read>(step.step->action) &&
@@ -77,6 +81,7 @@ class EvidenceCollector {
   }
 
   const std::vector<StepEvidence>& steps() const { return steps_; }
+  bool exists() const { return exists_; }
 
  private:
   void AddFirstRead(const verdict::Read& read) {
@@ -89,7 +94,31 @@ class EvidenceCollector {
   uint64_t limit_;
   uint64_t published_ = 0;
   bool has_read_ = false;
+  bool exists_ = true;
 };
+
+// Returns the reason for each value that has not taken effect. A setting only needs messages,
+// however the server lays them out.
+std::map<size_t, std::string> IdleValuesOf(const ShortHistory& history,
+                                           const EvidenceCollector& collected,
+                                           const Vocabulary& words) {
+  std::map<size_t, std::string> idle;
+  for (const auto& [value, confirmed_by] : history.values) {
+    const Factor factor = words.values[value].factor;
+    std::optional<bool> has_effect = collected.exists();
+    bool is_accepted = collected.exists();
+    if (is_accepted && confirmed_by) {
+      const StepEvidence& evidence = collected.steps()[*confirmed_by];
+      const bool only_stores = factor == Factor::kSetting || factor == Factor::kWay;
+      const StepEffect effect = words.steps[history.steps[*confirmed_by]].effect;
+      has_effect = HasTakenEffect(only_stores ? StepEffect::kStores : effect, evidence);
+      is_accepted = evidence.is_accepted;
+    }
+    if (!has_effect) idle[value] = "the target hides its effect";
+    if (has_effect == false) idle[value] = is_accepted ? "it had no effect" : "it was rejected";
+  }
+  return idle;
+}
 
 void CountHistory(const ShortHistory& history, const std::vector<StepEvidence>& evidence,
                   const Vocabulary& words, verdict::Effects& effects) {
@@ -101,7 +130,7 @@ void CountHistory(const ShortHistory& history, const std::vector<StepEvidence>& 
     const std::optional<bool> has_effect = HasTakenEffect(step.effect, evidence[at]);
     is_idle = is_idle || !has_effect.value_or(true);
     is_confirmed = is_confirmed && has_effect.has_value();
-    if (has_written || step.effect < StepEffect::kReplaces) {
+    if (has_written || !NeedsMessage(step.effect)) {
       verdict::StepCounts& counts = effects.steps[step.name];
       counts.effect = verdict::NameIn(kEffectTexts, step.effect);
       ++counts.taken;
@@ -136,12 +165,12 @@ std::optional<bool> HasTakenEffect(StepEffect effect, const StepEvidence& eviden
   return HasBlockEffect(effect, evidence);
 }
 
-void CountEffects(const StoreBench& store, const CourseRecord& record, verdict::Effects& effects) {
+void CountEffects(const StoreBench& store, const CourseRecord& record, verdict::Effects& effects,
+                  PairCount& pairs) {
   for (const ShortStep& step : store.words.steps) {
-    if (step.role != StepRole::kPrepares)
+    if (step.role != StepRole::kPrepares && step.is_enumerated)
       effects.steps[step.name].effect = verdict::NameIn(kEffectTexts, step.effect);
   }
-  for (const std::string& name : store.words.lacking_steps) effects.steps.try_emplace(name);
   std::vector<EvidenceCollector> collectors;
   collectors.reserve(store.histories.size());
   for (const ShortHistory& history : store.histories)
@@ -151,8 +180,11 @@ void CountEffects(const StoreBench& store, const CourseRecord& record, verdict::
   for (const RecordedStep* step : record.steps) {
     if (step->owner.history != StepOwner::kAll) collectors[step->owner.history].AddStep(*step);
   }
-  for (size_t index = 0; index < collectors.size(); ++index)
-    CountHistory(store.histories[index], collectors[index].steps(), store.words, effects);
+  for (size_t index = 0; index < collectors.size(); ++index) {
+    const ShortHistory& history = store.histories[index];
+    CountHistory(history, collectors[index].steps(), store.words, effects);
+    pairs.Add(history, IdleValuesOf(history, collectors[index], store.words));
+  }
 }
 
 }  // namespace atrest::enumeration

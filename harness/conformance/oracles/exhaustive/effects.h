@@ -6,6 +6,7 @@
 #include <optional>
 
 #include "harness/conformance/oracles/exhaustive/course_recorder.h"
+#include "harness/conformance/oracles/exhaustive/pair_count.h"
 #include "harness/scenario/verdict/enumeration.h"
 
 namespace atrest::enumeration {
@@ -24,6 +25,7 @@ struct StepEvidence {
 std::optional<bool> HasTakenEffect(StepEffect effect, const StepEvidence& evidence);
 
 // Adds the histories of a store. REQUIRES: the record has all their steps.
-void CountEffects(const StoreBench& store, const CourseRecord& record, verdict::Effects& effects);
+void CountEffects(const StoreBench& store, const CourseRecord& record, verdict::Effects& effects,
+                  PairCount& pairs);
 
 }  // namespace atrest::enumeration

@@ -1,29 +1,72 @@
 #include "harness/conformance/oracles/exhaustive/leak_watch.h"
 
 #include <algorithm>
-#include <iterator>
 #include <string_view>
 #include <utility>
 
 #include "harness/conformance/cases/exhaustive/store_plan.h"
 #include "harness/conformance/cases/rounds/round.h"
-#include "harness/conformance/oracles/disk/clear_watch.h"
 #include "harness/conformance/oracles/disk/jetstream/file_kinds.h"
 #include "harness/scenario/needs.h"
 #include "harness/scenario/verdict/weight.h"
+#include "harness/stores/content_digest.h"
+#include "harness/stores/jetstream/streams.h"
 #include "reference/base/assign.h"
 
 namespace atrest::enumeration {
 namespace {
 
-// The search names a key by this letter alone, and a payload by its phase and its history.
-constexpr char kOfKey = 'k';
+// The search names a payload by its phase and its history, and any key like this.
+constexpr char kKeySecret[] = "k";
+// The search for masks is slow. A channel with known plaintext alone has smaller files.
+constexpr uint64_t kMaskedFileMax = 60'000;
 
 // What all payloads of one history and phase contain. The search tells its texts apart by their
 // first bytes, so this leaves out most of what all histories have in common.
 std::string SharedPartOf(const std::string& phase_and_name) {
   constexpr std::string_view kSecret = compare::kSecretText;
   return std::string(kSecret.substr(kSecret.size() - 4)) + phase_and_name + "#0000";
+}
+
+disktruth::Finding ExposureOf(const Leak& leak, const ExhaustiveTest& test, bool is_at_end) {
+  const char* const of_channels = test.head.cluster ? "D-10" : "D-01";
+  const std::string& path = leak.found.file;
+  disktruth::Finding found{disktruth::Check::kCanary,
+                           scenario::IsOfJetstream(test.head) ? "J-encrypted" : of_channels,
+                           verdict::Level::kMust,
+                           path,
+                           leak.found.offset,
+                           "no plaintext",
+                           "a payload that was published under a key",
+                           ""};
+  const bool is_key = leak.history.empty();
+  const bool is_old = leak.is_from_before && !HasKey(test.changed.before);
+  if (is_key || leak.is_in_output()) {
+    found.requirement = leak.is_in_output() ? "H-secret-in-log" : "H-key-on-disk";
+    found.level = verdict::Level::kShould;
+    if (is_old) found.seen = "a payload from before the first key";
+    if (is_key) found.seen = "a key";
+    found.evidence = is_key ? "key" : "payload";
+  } else if (is_old) {
+    const disktruth::StoreFile file = disktruth::ClassifyFile(path);
+    const bool is_in_place = file.IsBlockInPlace(test.head.cluster.has_value()) &&
+                             file.IsPermanent() &&
+                             compare::HistoryOfStream(file.name) == leak.history;
+    if (!is_in_place) found.impact = {.stream = leak.history, .facts = {"copied_file"}};
+    found.check = disktruth::Check::kCipher;
+    found.requirement = "H-js-converted";
+    found.level = verdict::Level::kShould;
+    found.seen = path.ends_with(".blk") ? "a block of a stream is still in plaintext"
+                                        : "a payload from before the first key";
+  }
+  if (leak.found.is_encoded || (is_old && !is_at_end))
+    found.reported_as = verdict::Check::kWiderSearch;
+  if (!leak.found.written_to.empty()) {
+    found.written_to = leak.found.written_to;
+    found.reported_as = leak.found.reported_as;
+    found.seen += leak.found.seen.substr(leak.found.seen.find(':'));
+  }
+  return found;
 }
 
 }  // namespace
@@ -33,16 +76,19 @@ LeakWatch::LeakWatch(std::span<const ShortHistory> histories, const Course& cour
     : histories_(histories),
       course_(course),
       keys_(scenario.keys),
-      converts_(scenario::IsOfJetstream(scenario)),
+      is_jetstream_(scenario::IsOfJetstream(scenario)),
       server_(server),
-      tree_(std::in_place, server) {
+      tree_(std::in_place, server),
+      writes_(server),
+      named_keys_(disktruth::NamedKeysOf(scenario.keys)),
+      masks_("H-nonce-reuse", kMaskedFileMax) {
   // Only then does an adapter's standard error count as output. JetStream would be asked more.
-  if (!converts_) server.WatchState();
+  if (!is_jetstream_) server.WatchState();
 }
 
-Result<std::vector<Leak>> LeakWatch::Look() {
+disktruth::ClearWatch LeakWatch::NewWatch() const {
   disktruth::ClearWatch watch({});
-  for (const auto& [name, key] : keys_) watch.AddKey(std::string(1, kOfKey), key);
+  for (const auto& [name, key] : keys_) watch.AddKey(kKeySecret, key);
   disktruth::Mode mode;
   mode.is_judged = mode.encrypt = true;
   watch.Start(mode);
@@ -52,52 +98,85 @@ Result<std::vector<Leak>> LeakWatch::Look() {
     const std::string after = kAfterChange + history.name;
     watch.Publish(SharedPartOf(after), after);
     if (!is_first_key) watch.Publish(SharedPartOf(before), before);
-    if (is_first_key && converts_) watch.AddUnconverted(SharedPartOf(before), before);
+    if (is_first_key && is_jetstream_) watch.AddUnconverted(SharedPartOf(before), before);
   }
+  return watch;
+}
+
+Leak LeakWatch::LeakOfSecret(disktruth::Finding found) const {
+  if (found.secret == kKeySecret) return {"", false, std::move(found)};
+  return {found.secret.substr(1), found.secret.front() == kBeforeChange, std::move(found)};
+}
+
+std::vector<Leak> LeakWatch::FollowWrites(const scenario::Step& step,
+                                          const verdict::Observation& seen,
+                                          std::set<std::string>& gaps) {
+  disktruth::Findings found;
+  gaps.insert_range(writes_.Observe(step, seen, {&secrets_.canaries(), true}, found));
+  std::vector<Leak> leaks;
+  for (disktruth::Finding& one : found) leaks.push_back(LeakOfSecret(std::move(one)));
+  return leaks;
+}
+
+Result<std::vector<Leak>> LeakWatch::Look() {
+  disktruth::ClearWatch watch = NewWatch();
   judge::DiskTree& tree = *tree_;
   ATREST_ASSIGN(disktruth::Findings found, watch.Look(tree, ""));
   ATREST_ASSIGN(const disktruth::Findings old, watch.LookForUnconverted(tree, ""));
-  std::ranges::copy(old, std::back_inserter(found));
+  found.append_range(old);
   std::vector<Leak> leaks;
-  for (const disktruth::Finding& one : found) {
-    if (one.secret.empty()) continue;
-    leaks.push_back({one.secret.substr(1), one.secret.front() == kBeforeChange, one.file,
-                     tree.FileOffset(one.file, one.offset), one.is_encoded});
+  for (disktruth::Finding& one : found) {
+    one.offset = tree.FileOffset(one.file, one.offset);
+    if (!one.secret.empty()) leaks.push_back(LeakOfSecret(std::move(one)));
   }
   tree_.emplace(server_);
   return leaks;
 }
 
-verdict::Finding FindingOf(const Leak& leak, const ExhaustiveTest& test, bool is_at_end) {
-  const char* const of_channels = test.head.cluster ? "D-10" : "D-01";
-  disktruth::Finding found{disktruth::Check::kCanary,
-                           scenario::IsOfJetstream(test.head) ? "J-encrypted" : of_channels,
-                           verdict::Level::kMust,
-                           leak.file,
-                           leak.offset,
-                           "no plaintext",
-                           "a payload that was published under a key",
-                           ""};
-  const bool is_old = leak.is_from_before && !HasKey(test.changed.before);
-  if (leak.is_key() || leak.is_in_output()) {
-    found.requirement = leak.is_in_output() ? "H-secret-in-log" : "H-key-on-disk";
-    found.level = verdict::Level::kShould;
-    if (is_old) found.seen = "a payload from before the first key";
-    if (leak.is_key()) found.seen = "a key";
-    found.evidence = leak.is_key() ? "key" : "payload";
-  } else if (is_old) {
-    const disktruth::StoreFile file = disktruth::ClassifyFile(leak.file);
-    const bool is_in_place = file.IsBlockInPlace(test.head.cluster.has_value()) &&
-                             file.IsPermanent() && file.name == leak.history;
-    if (!is_in_place) found.impact = {.stream = leak.history, .facts = {"copied_file"}};
-    found.check = disktruth::Check::kCipher;
-    found.requirement = "H-js-converted";
-    found.level = verdict::Level::kShould;
-    found.seen = leak.file.ends_with(".blk") ? "a block of a stream is still in plaintext"
-                                             : "a payload from before the first key";
+Status LeakWatch::LookAtBlocks(disktruth::Findings& found) {
+  judge::DiskTree tree(server_);
+  ATREST_ASSIGN(std::vector<stores::TreeEntry> files, tree.List());
+  // Those of Raft logs are rewritten at elections, which are chance.
+  std::erase_if(files, [](const stores::TreeEntry& entry) {
+    const disktruth::StoreFile file = disktruth::ClassifyFile(entry.path);
+    return file.group != disktruth::StoreFile::Group::kStream || !file.IsPermanent();
+  });
+  const auto folders = stores::jetstream::FoldersOf({tree, std::move(files), "", named_keys_});
+  ATREST_TRY(key_files_.Read(tree, folders));
+  return blocks_.Look(tree, folders, key_files_, found);
+}
+
+Result<std::vector<Leak>> LeakWatch::LookForReuse() {
+  disktruth::Findings found;
+  if (is_jetstream_ && server_.Info().observables().knows_layout) ATREST_TRY(LookAtBlocks(found));
+  if (!is_jetstream_ && histories_.front().is_paired()) {
+    judge::DiskTree tree(server_);
+    ATREST_TRY(masks_.Look(tree, found));
   }
-  if (leak.is_encoded || (is_old && !is_at_end)) found.reported_as = verdict::Check::kWiderSearch;
-  verdict::Finding finding = disktruth::ForVerdict(found);
+  std::vector<Leak> leaks;
+  for (disktruth::Finding& one : found) {
+    const std::string stream = is_jetstream_ ? disktruth::ClassifyFile(one.file).name : "";
+    leaks.push_back({compare::HistoryOfStream(stream), false, std::move(one)});
+  }
+  return leaks;
+}
+
+void AddKnownPlaintext(scenario::Scenario& scenario) {
+  constexpr size_t kSmallPayloadMax = 100;
+  for (scenario::Step& step : scenario.steps) {
+    auto* const publish = std::get_if<scenario::Publish>(&step.action);
+    if (publish == nullptr) continue;
+    for (std::string& payload : publish->payloads) {
+      if (!payload.empty() && payload.size() <= kSmallPayloadMax)
+        payload += disktruth::KnownPlaintext(disktruth::ContentDigest(AsBytes(payload)));
+    }
+  }
+}
+
+verdict::Finding FindingOf(const Leak& leak, const ExhaustiveTest& test, bool is_at_end) {
+  verdict::Finding finding = disktruth::ForVerdict(leak.found.check == disktruth::Check::kNonces
+                                                       ? leak.found
+                                                       : ExposureOf(leak, test, is_at_end));
   finding.suite = verdict::SuiteOf(finding.requirement);
   return finding;
 }

@@ -48,6 +48,13 @@ bool HasSameBytes(driver::Driver& server, env::FileSystem& copy) {
   });
 }
 
+// A message that was acknowledged must be somewhere.
+bool NeedsFollowUp(const RecordedStep& step) {
+  const auto* const published =
+      step.seen.empty() ? nullptr : std::get_if<verdict::Published>(&step.seen.front().outcome);
+  return !step.leaks.empty() || (published != nullptr && published->acked > 0);
+}
+
 }  // namespace
 
 // An error is kept, and is returned to whoever asks for that course.
@@ -107,19 +114,21 @@ Result<const StoreRuns::CourseRun*> StoreRuns::Through(const Course& course,
   return &run;
 }
 
-Result<std::unique_ptr<driver::Driver>> StoreRuns::MakeServer(const ExhaustiveTest& test) const {
+Result<std::unique_ptr<driver::Driver>> StoreRuns::MakeServer(const ExhaustiveTest& test,
+                                                              const Course& course) const {
   driver::DriverOptions options;
   options.seed = store_.bench.seed;
   options.patience = store_.patience;
   ATREST_ASSIGN(auto server, store_.bench.make_driver(options));
   if (test.head.cluster) ATREST_TRY(server->MakeNodes(*test.head.cluster));
+  if (store_.records_writes && HasKey(course.read[0])) server->StartRecording();
   return server;
 }
 
 // The server that has made an original goes on with the first course, which so needs no copy.
 Status StoreRuns::Perform(CourseRun& run, const ExhaustiveTest& test) {
   runner::Stopwatch stopwatch(run.time, store_.clock);
-  ATREST_ASSIGN(const auto server, MakeServer(test));
+  ATREST_ASSIGN(const auto server, MakeServer(test, run.course));
   if (!server->Info().observables().can_copy_store)
     return PerformWhole(run, test, *server, stopwatch);
   std::unique_lock lock(mutex_);
@@ -149,7 +158,7 @@ Status StoreRuns::Perform(CourseRun& run, const ExhaustiveTest& test) {
 Performance& StoreRuns::AddPerformance(const ExhaustiveTest& test, OwnedSteps planned,
                                        size_t of_history) {
   const std::scoped_lock lock(mutex_);
-  return performances_.emplace_back(test, std::move(planned), of_history);
+  return performances_.emplace_back(test, store_, std::move(planned), of_history);
 }
 
 Status StoreRuns::PerformWhole(CourseRun& run, const ExhaustiveTest& test, driver::Driver& server,
@@ -184,13 +193,13 @@ Status StoreRuns::Visit(CourseRun& run, const ExhaustiveTest& test, driver::Driv
   run.record = original.record;
   Performance& visits = AddPerformance(test, original.visits.Through(run.course), 0);
   CourseRecorder recorder(store_, run.course, visits, server, stopwatch);
+  ATREST_TRY(recorder.Resume(original.record));
   if (run.course != test.control && !run.course.unread.empty() && original.files) {
     const auto permissions = PermissionsIn(server);
-    ATREST_TRY(recorder.RecordUntil(2 * run.course.unread.size(), run.record));
-    const auto has_leaks = [](const RecordedStep& step) { return !step.leaks.empty(); };
+    ATREST_TRY(recorder.RecordUntil(original.visits.UnreadSteps(run.course), run.record));
     const std::scoped_lock reading(original.files_mutex);
     run.has_changed_nothing =
-        !run.record.is_broken && std::ranges::none_of(visits.steps, has_leaks) &&
+        !run.record.is_broken && std::ranges::none_of(visits.steps, NeedsFollowUp) &&
         HasSameBytes(server, *original.files) && PermissionsIn(server) == permissions;
     stopwatch.Book(runner::Profile::kFiles);
   }

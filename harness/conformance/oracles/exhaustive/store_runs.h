@@ -57,7 +57,8 @@ class StoreRuns {
   };
 
   Result<const CourseRun*> Through(const Course& course, const ExhaustiveTest& test);
-  Result<std::unique_ptr<driver::Driver>> MakeServer(const ExhaustiveTest& test) const;
+  Result<std::unique_ptr<driver::Driver>> MakeServer(const ExhaustiveTest& test,
+                                                     const Course& course) const;
   Status Perform(CourseRun& run, const ExhaustiveTest& test);
   Status PerformWhole(CourseRun& run, const ExhaustiveTest& test, driver::Driver& server,
                       runner::Stopwatch& stopwatch);

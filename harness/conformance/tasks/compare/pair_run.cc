@@ -120,7 +120,7 @@ class SecondServer : public runner::Peer {
     const Step& step = case_.scenario.steps[index];
     ++outcome_.compared;
     ATREST_ASSIGN(auto left, left_.Take(step, std::move(seen)));
-    if (arguments_ != nullptr) arguments_->Learn(index, left.front());
+    if (arguments_ != nullptr) arguments_->Learn(step.action, left.front());
     ATREST_TRY(Match(index, step, std::move(left)));
     if (!case_.is_dense) ATREST_TRY(LetClientsSettle(index, step));
     const bool changes_files = case_.is_dense

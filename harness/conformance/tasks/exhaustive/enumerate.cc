@@ -28,6 +28,8 @@ using Histories = std::vector<ShortHistory>;
 
 // In one test, so many further stores may search for the histories that bring a server down.
 constexpr size_t kSearchingStoresMax = 40;
+// Each hang costs a timeout and another store, so a test gives up a store after so many.
+constexpr size_t kHangsMax = 6;
 
 // Each keeps all its answers and files in memory until it has been judged.
 size_t StoresAtOnce() { return 2 + 2 * Processors(); }
@@ -42,6 +44,11 @@ const Outcome* EndOf(const CourseRecord& record) {
 bool HasFailed(const CourseRecord& record) {
   return EndOf<verdict::Crashed>(record) != nullptr || EndOf<verdict::Started>(record) != nullptr ||
          EndOf<verdict::Answered>(record) != nullptr;
+}
+
+// It belongs to no history, and so a target that lacks it lacks the whole test.
+bool IsOfChange(const RecordedStep& step) {
+  return !step.is_of_history && step.owner.step == StepOwner::kAll && !step.owner.is_mistaken;
 }
 
 // The starts since the histories have ended.
@@ -74,6 +81,15 @@ bool HasReadBack(const CourseRecord& record, size_t depth) {
   });
 }
 
+size_t DepthOf(const ExhaustiveTest& test, const EnumerationOptions& options) {
+  return test.head.cluster ? 0 : options.depth;
+}
+
+Breadth BreadthOf(const EnumerationOptions& options) {
+  if (options.is_quick || options.depth == 0) return Breadth::kNone;
+  return options.is_gate || options.depth == 1 ? Breadth::kEachValue : Breadth::kEachPair;
+}
+
 // Takes the stores of one test, one after another.
 class ExhaustiveTestRun {
  public:
@@ -81,16 +97,18 @@ class ExhaustiveTestRun {
                     const Vocabulary& words, const EnumerationOptions& options)
       : test_(test), bench_(bench), clock_(clock), words_(words), options_(options) {}
 
+  void Expect(const PairPlan& plan) { tally_.pairs.Expect(plan); }
+
   // The caller charges the work of `runs`, which other tests may share.
   void Take(const Histories& histories, StoreRuns& runs, JudgedControls& judged) {
     tally_.histories += histories.size();
     if (tally_.ending) return;
     Status status = Try(histories, runs, judged);
     while (status.ok() && !waiting_.empty() && !tally_.ending) {
-      const Histories next = std::move(waiting_.back());
+      const auto [next, patience, is_side_by_side] = std::move(waiting_.back());
       waiting_.pop_back();
-      // It takes one step at a time, so that a crash shows which history has caused it.
-      StoreRuns own({bench_, clock_, words_, next, patience_});
+      StoreRuns own(
+          {bench_, clock_, words_, next, patience, is_side_by_side, options_.records_writes});
       JudgedControls own_controls;
       if (!next.empty()) status = Try(next, own, own_controls);
       Charge(own);
@@ -111,16 +129,25 @@ class ExhaustiveTestRun {
   const ExhaustiveTestTally& tally() const { return tally_; }
 
  private:
+  // One step at a time shows which history has caused a crash.
+  struct WaitingStore {
+    Histories histories;
+    int patience = 1;
+    bool is_side_by_side = false;
+  };
+
   Status Try(const Histories& histories, StoreRuns& runs, JudgedControls& judged) {
     ATREST_ASSIGN(const CourseRecord* const control, runs.Control(test_));
+    if (LacksWay(histories, *control)) return {};
     if (lacks_change_) return TakeLeaksOfControl(*control, runs.store());
     if (control->is_broken)
       return Judge(test_, histories, *control, *control, runs.store(), judged);
     ATREST_ASSIGN(const CourseRecord* const changed, runs.Changed(test_));
+    if (LacksWay(histories, *changed)) return {};
     if (IsRefused(*changed))
       return TryAfterRefusal(histories, *EndOf<verdict::Started>(*changed), runs, judged);
     const auto* const lacking = EndOf<verdict::Unimplemented>(*changed);
-    if (lacking == nullptr || changed->steps.back()->is_of_history)
+    if (lacking == nullptr || !IsOfChange(*changed->steps.back()))
       return Judge(test_, histories, *control, *changed, runs.store(), judged);
     NoteLackOfChange(lacking->why);
     return TakeLeaksOfControl(*control, runs.store());
@@ -128,8 +155,9 @@ class ExhaustiveTestRun {
 
   Status Judge(const ExhaustiveTest& test, const Histories& histories, const CourseRecord& control,
                const CourseRecord& changed, const StoreBench& bench, JudgedControls& judged) {
-    if (changed.is_broken && !HasFailed(changed)) {
-      TakeLackOfAnswer(histories, changed, bench);
+    const bool has_hung = EndOf<verdict::TimedOut>(changed) != nullptr;
+    if (changed.is_broken && !HasFailed(changed) && !has_hung) {
+      TakeLackOfAnswer(histories, changed);
       return {};
     }
     runner::Stopwatch stopwatch(time_, clock_);
@@ -137,7 +165,9 @@ class ExhaustiveTestRun {
     const Assessor assessor(test, bench, control, changed, options_.rules, *server);
     StorePrinter printer(test, bench);
     const ExhaustiveTestTally::Store store{bench, control, changed, printer};
-    if (changed.is_broken && histories.size() > 1) {
+    if (has_hung) {
+      TakeHang(store, assessor, judged);
+    } else if (changed.is_broken && histories.size() > 1) {
       TakeFailedStore(store, assessor, judged);
       Divide(histories, changed, bench);
     } else {
@@ -166,10 +196,12 @@ class ExhaustiveTestRun {
       return;
     }
     tally_.tried += store.bench.histories.size();
-    CountEffects(store.bench, store.changed, tally_.effects);
+    CountEffects(store.bench, store.changed, tally_.effects, tally_.pairs);
+    tally_.unrecorded.insert_range(store.changed.unrecorded);
     tally_.has_control = tally_.has_control || store.control.shows_payloads;
-    tally_.has_read_back = tally_.has_read_back || HasReadBack(store.control, options_.depth) ||
-                           HasReadBack(store.changed, options_.depth);
+    tally_.has_read_back = tally_.has_read_back ||
+                           HasReadBack(store.control, DepthOf(test_, options_)) ||
+                           HasReadBack(store.changed, DepthOf(test_, options_));
   }
 
   // Its parts may not fail, so all the harm that the store has shown is recorded first.
@@ -249,23 +281,47 @@ class ExhaustiveTestRun {
     return {};
   }
 
-  void TakeLackOfAnswer(const Histories& histories, const CourseRecord& record,
-                        const StoreBench& store) {
+  void TakeLackOfAnswer(const Histories& histories, const CourseRecord& record) {
     const RecordedStep& last = *record.steps.back();
-    const bool is_late = EndOf<verdict::TimedOut>(record) != nullptr;
     if (const auto* const lacking = EndOf<verdict::Unimplemented>(record)) {
       LeaveOut(histories, last, lacking->why);
-    } else if (is_late && store.patience == 1) {
-      patience_ = runner::kConfirmingPatience;
-      waiting_.push_back(histories);
     } else {
-      const size_t owner = last.owner.history;
-      tally_.End(
-          is_late ? verdict::Kind::kTimeout : verdict::Kind::kUndecided,
-          (owner == StepOwner::kAll ? ""
-                                    : "after \"" + Describe(histories[owner], words_) + "\", ") +
-              TextOfEnd(record));
+      tally_.End(verdict::Kind::kUndecided, TextOfEnd(record, histories, words_));
     }
+  }
+
+  // The history that has got no answer is tried alone and with more patience, and the others
+  // without it. If that does not help, the harm up to the hang still counts.
+  void TakeHang(const ExhaustiveTestTally::Store& store, const Assessor& assessor,
+                JudgedControls& judged) {
+    Histories histories(store.bench.histories.begin(), store.bench.histories.end());
+    const size_t owner = store.changed.steps.back()->owner.history;
+    if (owner != StepOwner::kAll && histories.size() > 1 && ++hangs_ <= kHangsMax) {
+      Histories alone = {histories[owner]};
+      histories.erase(histories.begin() + static_cast<ptrdiff_t>(owner));
+      waiting_.push_back({std::move(histories), 1, /*is_side_by_side=*/true});
+      waiting_.push_back({std::move(alone), tally_.has_hung ? 1 : runner::kConfirmingPatience});
+    } else if (store.bench.patience == 1 && !tally_.has_hung) {
+      waiting_.push_back({std::move(histories), runner::kConfirmingPatience});
+    } else {
+      TakeFailedStore(store, assessor, judged);
+      const std::string end = TextOfEnd(store.changed, histories, words_);
+      tally_.has_hung = true;
+      if (!options_.has_baseline) return NoteUntried(end);
+      tally_.Add(store, histories.size() == 1 ? 0 : StepOwner::kAll, assessor.Hang(owner));
+      tally_.tried += histories.size();
+      tally_.unrecorded.insert("No answer came, so later steps were not checked: " + end + ".");
+    }
+  }
+
+  // A target need not accept every way to run it, unless a written scenario demands that way.
+  bool LacksWay(const Histories& histories, const CourseRecord& record) {
+    const auto* const lacking = EndOf<verdict::Unimplemented>(record);
+    if (lacking == nullptr || record.steps.back()->owner.history != StepOwner::kAll ||
+        words_.ValueIn(histories.front(), Factor::kWay) == nullptr)
+      return false;
+    Drop(histories, lacking->why);
+    return true;
   }
 
   // The histories that do not bring the server down must still be tried, the shorter ones first.
@@ -281,25 +337,35 @@ class ExhaustiveTestRun {
           suspect == StepOwner::kAll ? index < histories.size() / 2 : index == suspect;
       (is_first ? first : rest).push_back(histories[index]);
     }
-    waiting_.push_back(std::move(rest));
-    waiting_.push_back(std::move(first));
+    waiting_.push_back({std::move(rest), store.patience});
+    waiting_.push_back({std::move(first), store.patience});
   }
 
   // The target lacks the settings of this store, or one of the steps.
-  void LeaveOut(Histories histories, const RecordedStep& last, const std::string& why) {
-    if (!last.is_of_history) {
+  void LeaveOut(const Histories& histories, const RecordedStep& last, const std::string& why) {
+    if (IsOfChange(last)) {
       tally_.End(verdict::Kind::kSkipped, verdict::kUnimplemented + why);
       tally_.ending->obstacle = verdict::Obstacle::kUnimplemented;
       return;
     }
+    Histories lacking;
+    Histories rest;
+    for (size_t index = 0; index < histories.size(); ++index) {
+      const bool is_of_one = histories[index].is_paired() && last.owner.history != StepOwner::kAll;
+      const bool has_it = last.owner.step != StepOwner::kAll
+                              ? std::ranges::contains(histories[index].steps, last.owner.step)
+                              : !is_of_one || index == last.owner.history;
+      (has_it ? lacking : rest).push_back(histories[index]);
+    }
+    Drop(lacking, why);
+    waiting_.push_back({std::move(rest), 1, /*is_side_by_side=*/true});
+  }
+
+  void Drop(const Histories& histories, const std::string& why) {
     if (tally_.why_unsupported.empty()) tally_.why_unsupported = why;
-    const size_t left_out = std::erase_if(histories, [&](const ShortHistory& history) {
-      return last.owner.step == StepOwner::kAll ||
-             std::ranges::contains(history.steps, last.owner.step);
-    });
-    tally_.histories -= left_out;
-    tally_.effects.left_out += left_out;
-    waiting_.push_back(std::move(histories));
+    tally_.histories -= histories.size();
+    tally_.effects.left_out += histories.size();
+    for (const ShortHistory& history : histories) tally_.pairs.LeaveOut(history, why);
   }
 
   const ExhaustiveTest& test_;
@@ -308,11 +374,11 @@ class ExhaustiveTestRun {
   env::Clock& clock_;
   const Vocabulary& words_;
   const EnumerationOptions& options_;
-  ExhaustiveTestTally tally_{test_, options_.saves};
+  ExhaustiveTestTally tally_{test_, words_, options_.saves};
   runner::Profile time_;
-  std::vector<Histories> waiting_;  // The last is next.
+  std::vector<WaitingStore> waiting_;  // The last is next.
   size_t searching_stores_ = 0;
-  int patience_ = 1;
+  size_t hangs_ = 0;
   bool lacks_change_ = false;
   std::atomic<bool> wants_courses_ = true;
 };
@@ -343,9 +409,10 @@ void TryStores(std::span<const Histories> stores, const StoreBench& bench, bool 
   });
 }
 
-void TryAllStores(const Vocabulary& words, size_t depth, const std::set<std::string>& only,
-                  const StoreBench& bench, bool uses_threads,
+void TryAllStores(const EnumerationOptions& options, const StoreBench& bench, bool uses_threads,
                   std::deque<ExhaustiveTestRun>& tests) {
+  const Vocabulary& words = bench.words;
+  const std::set<std::string>& only = options.only;
   constexpr size_t kPlannedStoresMax = 64;
   std::vector<Histories> planned;
   const auto try_store = [&](Histories histories) {
@@ -354,13 +421,17 @@ void TryAllStores(const Vocabulary& words, size_t depth, const std::set<std::str
       TryStores(std::exchange(planned, {}), bench, uses_threads, tests);
   };
   std::map<std::string, Histories> stores;
-  ForEachHistory(words, depth, [&](ShortHistory history) {
+  const auto add = [&](ShortHistory history) {
     if (!only.empty() && !only.contains(history.name)) return true;
     Histories& store = stores[StoreKeyOf(history, words)];
     store.push_back(std::move(history));
     if (store.size() == words.histories_per_store) try_store(std::exchange(store, {}));
     return true;
-  });
+  };
+  ForEachHistory(words, DepthOf(tests.front().test(), options), add);
+  PairPlan plan = PlanPairs(words, tests.front().test(), BreadthOf(options));
+  for (ExhaustiveTestRun& test : tests) test.Expect(plan);
+  for (ShortHistory& history : plan.histories) add(std::move(history));
   for (const auto& [key, store] : stores) {
     if (!store.empty()) try_store(store);
   }
@@ -373,7 +444,7 @@ std::vector<verdict::Verdict> Enumerate(const std::vector<ExhaustiveTest>& tests
                                         const shrink::Bench& bench, env::Clock& clock,
                                         const EnumerationOptions& options) {
   const std::optional<scenario::Cluster>& cluster = tests.front().head.cluster;
-  const size_t depth = cluster ? std::min<size_t>(options.depth, 1) : options.depth;
+  const size_t depth = DepthOf(tests.front(), options);
   auto probe = bench.make_driver({});
   const driver::TargetInfo target = probe.ok() ? probe.value()->Info() : driver::TargetInfo();
   if (probe.ok()) probe.value().reset();
@@ -385,9 +456,10 @@ std::vector<verdict::Verdict> Enumerate(const std::vector<ExhaustiveTest>& tests
   // The client libraries of the databases are not prepared for threads.
   const bool uses_threads = options.may_use_threads && runner::PiecesAtOnce() > 1 &&
                             !std::ranges::contains(target.capabilities, "sql");
-  TryAllStores(words, depth, options.only,
-               {bench, clock, words, {}, /*patience=*/1, /*is_side_by_side=*/true}, uses_threads,
-               runs);
+  TryAllStores(
+      options,
+      {bench, clock, words, {}, /*patience=*/1, /*is_side_by_side=*/true, options.records_writes},
+      uses_threads, runs);
   std::vector<verdict::Verdict> verdicts;
   for (const ExhaustiveTestRun& run : runs) {
     verdicts.push_back(run.tally().Conclude({.depth = depth, .seconds = run.time().Seconds()},

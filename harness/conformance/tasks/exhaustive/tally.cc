@@ -26,9 +26,11 @@ std::vector<std::string> NamesIn(const StoreBench& store) {
   return names;
 }
 
-// A history that begins empty is simpler than any that needs a prelude.
+// A history that begins empty is simpler than any that needs a prelude, or pairs values.
 size_t LengthOf(const ShortHistory& history, const Vocabulary& words) {
   constexpr size_t kLengthOfPrelude = 100;
+  if (history.is_paired())
+    return kLengthOfPrelude * (1 + history.values.size()) + history.steps.size();
   return history.steps.size() + (words.kinds[history.kind].prelude.empty() ? 0 : kLengthOfPrelude);
 }
 
@@ -68,6 +70,13 @@ std::string TextOfEnd(const CourseRecord& record) {
   const RecordedStep& last = *record.steps.back();
   const compare::Facts facts = compare::ResultFacts(/*is_jetstream=*/false).Of(last.seen.front());
   return std::string(scenario::KindOf(last.step->action).name) + ": " + facts.front().Shown();
+}
+
+std::string TextOfEnd(const CourseRecord& record, std::span<const ShortHistory> histories,
+                      const Vocabulary& words) {
+  const size_t owner = histories.size() == 1 ? 0 : record.steps.back()->owner.history;
+  return (owner == StepOwner::kAll ? "" : "after \"" + Describe(histories[owner], words) + "\", ") +
+         TextOfEnd(record);
 }
 
 void ExhaustiveTestTally::ReplaceLargerEnd(const std::string& end, const std::string& member) {
@@ -126,7 +135,7 @@ verdict::Verdict ExhaustiveTestTally::Ending(bool is_whole) const {
   verdict::Verdict verdict = ending.value_or(verdict::Verdict());
   if (ending) return verdict;
   if (tried < histories) {
-    verdict.kind = verdict::Kind::kUndecided;
+    verdict.kind = has_hung ? verdict::Kind::kTimeout : verdict::Kind::kUndecided;
     verdict.primary.message =
         CountedHistories(histories - tried) + " could not be tried: " + why_untried;
   } else if (unmade_change) {
@@ -154,6 +163,8 @@ verdict::Verdict ExhaustiveTestTally::Conclude(verdict::Enumeration enumeration,
   enumeration.tried = tried;
   enumeration.effects = effects;
   enumeration.effects.why_left_out = why_unsupported;
+  enumeration.pairs = pairs.Conclude();
+  verdict.unchecked.append_range(unrecorded);
   if (has_read_back && !has_control && !HasKey(test_.control.before)) {
     verdict.unchecked.emplace_back(HasKey(test_.changed.before) ? verdict::kSearchIsBlind
                                                                 : verdict::kCopiesAreHidden);

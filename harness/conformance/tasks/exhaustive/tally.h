@@ -5,10 +5,13 @@
 
 #include <cstddef>
 #include <optional>
+#include <set>
+#include <span>
 #include <string>
 #include <vector>
 
 #include "harness/conformance/decide/generated/assessment.h"
+#include "harness/conformance/oracles/exhaustive/pair_count.h"
 #include "harness/conformance/tasks/exhaustive/saved_store.h"
 #include "harness/scenario/verdict/enumeration.h"
 #include "harness/scenario/verdict/failed_case.h"
@@ -26,7 +29,8 @@ class ExhaustiveTestTally {
   };
 
   // With `saves`, each kind of harm can write its store as a scenario.
-  ExhaustiveTestTally(const ExhaustiveTest& test, bool saves) : test_(test), saves_(saves) {}
+  ExhaustiveTestTally(const ExhaustiveTest& test, const Vocabulary& words, bool saves)
+      : pairs(words, test), test_(test), saves_(saves) {}
 
   // `history` is an index, or StepOwner::kAll if the whole store has failed. That failure stays
   // until a part of the store ends in the same way.
@@ -43,6 +47,9 @@ class ExhaustiveTestTally {
   bool has_read_back = false;  // Two stores that keep nothing would agree in every history.
   bool has_control = false;    // The search has found the payloads of a control without a key.
   verdict::Effects effects = {};
+  PairCount pairs;
+  std::set<std::string> unrecorded = {};        // See CourseRecord.
+  bool has_hung = false;                        // A history was not tried for that reason.
   std::optional<verdict::Verdict> ending = {};  // Why the exhaustive test has ended early.
   // The exhaustive test is skipped like this if the target refuses or lacks the change, and nothing
   // fails.
@@ -73,5 +80,8 @@ class ExhaustiveTestTally {
 
 // The last step of a broken record, with what was seen there.
 std::string TextOfEnd(const CourseRecord& record);
+// The same, after the history of that step.
+std::string TextOfEnd(const CourseRecord& record, std::span<const ShortHistory> histories,
+                      const Vocabulary& words);
 
 }  // namespace atrest::enumeration

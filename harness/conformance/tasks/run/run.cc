@@ -230,6 +230,9 @@ Result<std::unique_ptr<driver::Driver>> TryTarget(std::unique_ptr<driver::Driver
     return driver::WithTrouble(std::move(target), NeverStarted(summary.trouble));
   }
   if (!record) summary.notices.emplace_back(kNotUnderTracer);
+  for (const RunOptions* side : {&options, options.baseline.get()}) {
+    if (!record && side != nullptr && side->forbid_recording) side->forbid_recording();
+  }
   summary.calibration = Describe(calibration, options.answer_ms);
   context.patience = calibration.patience;
   context.record = record;

@@ -70,6 +70,8 @@ struct RunOptions {
   // Does the work that some exhaustive tests share, for the calls of `examine` that follow in this
   // process and its forks. The tests have the same depth. Both may be empty.
   std::function<void(const std::vector<const scenario::Scenario*>&)> prepare_group;
+  // The run calls it before any test, if the target does not start under a tracer.
+  std::function<void()> forbid_recording;
   std::function<size_t(const std::string& test)> depth_of;
   bool confirms_alone = false;  // New failures are tried again alone (decide/policy/attempts.h).
   // If it is set, a scenario with a new failure also runs under these options, for comparison.

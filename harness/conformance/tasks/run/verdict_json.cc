@@ -37,8 +37,10 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(HistoryGroup, summary, history, 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(StepCounts, effect, taken, effective, unconfirmed)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Effects, effective, unconfirmed, idle_histories,
                                    unconfirmed_histories, steps, left_out, why_left_out)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(UncoveredPairs, count, names)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Pairs, histories, covered, values, uncovered)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Enumeration, depth, histories, tried, groups,
-                                                seconds, effects)
+                                                seconds, effects, pairs)
 
 }  // namespace atrest::verdict
 

@@ -26,6 +26,14 @@ bool IsOneOf(const std::vector<JetstreamMode>& modes, const stores::Secret& key)
 
 }  // namespace
 
+stores::NamedKeys NamedKeysOf(const std::map<std::string, std::string>& keys) {
+  stores::NamedKeys named;
+  for (const auto& [name, key] : keys) {
+    if (!key.empty()) named.push_back({"key " + name, stores::Secret(AsBytes(key)), true});
+  }
+  return named;
+}
+
 stores::Digest32 JetstreamKeyFile::Keystream() const {
   return opened ? stores::Sha256({opened->seed.key.view(), opened->seed.nonce})
                 : stores::Sha256({bytes});

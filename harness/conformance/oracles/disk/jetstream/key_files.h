@@ -30,6 +30,9 @@ struct JetstreamKeyFile {
   stores::Digest32 Keystream() const;
 };
 
+// The keys of a scenario, without an empty one.
+stores::NamedKeys NamedKeysOf(const std::map<std::string, std::string>& keys);
+
 class JetstreamKeyFiles {
  public:
   // KEYS of the run, borrowed.

@@ -7,16 +7,12 @@
 #include "harness/conformance/oracles/disk/jetstream/clear_check.h"
 #include "harness/scenario/verdict/own_users.h"
 #include "harness/stores/jetstream/streams.h"
-#include "harness/stores/source.h"
 #include "reference/base/assign.h"
 
 namespace atrest::disktruth {
 namespace {
 
 using stores::jetstream::StreamFolder;
-
-// A server begins a new block at 8 MiB, and takes no message above 64 MiB.
-constexpr uint64_t kBlockMax = 128 << 20;
 
 class RecordsOf : public stores::MessageVisitor {
  public:
@@ -48,14 +44,6 @@ class ListedTree : public stores::Tree {
   stores::Tree& tree_;
   const std::vector<stores::TreeEntry>& entries_;
 };
-
-stores::NamedKeys Named(const std::map<std::string, std::string>& keys) {
-  stores::NamedKeys named;
-  for (const auto& [name, key] : keys) {
-    if (!key.empty()) named.push_back({"key " + name, stores::Secret(AsBytes(key)), true});
-  }
-  return named;
-}
 
 // Raft groups are named anew in each run: "S-R3F-gsJEuFEP" is shown as "S-R3F-*".
 std::string WithoutChance(std::string path) {
@@ -119,7 +107,7 @@ void NoteClosedBlocks(const std::vector<StreamFolder>& folders, Findings& findin
 }  // namespace
 
 JetstreamTruth::JetstreamTruth(const std::map<std::string, std::string>& keys)
-    : keys_(Named(keys)),
+    : keys_(NamedKeysOf(keys)),
       watch_(keys),
       search_(watch_.canaries(), keys),
       audit_(keys_, search_),
@@ -203,7 +191,7 @@ Result<Findings> JetstreamTruth::Look(stores::Tree& tree, const std::string& ste
   const Folders folders = has_own_format_ ? Folders() : stores::jetstream::FoldersOf(store);
   for (const StreamFolder& folder : folders) must_seal_.try_emplace(folder.path, IsSealing());
   ATREST_TRY(key_files_.Read(tree, folders));
-  ATREST_TRY(CheckKeystreams(tree, folders, findings));
+  ATREST_TRY(keystreams_.Look(tree, folders, key_files_, findings));
   if (target == Target::kStopped) {
     ATREST_TRY(CheckStopped(store, folders, findings));
     modes_.clear();
@@ -234,45 +222,6 @@ Status JetstreamTruth::Adopt(stores::Tree& tree) {
   audit_.Adopt();
   ATREST_TRY(Look(tree, "", Target::kRunning).status());  // nothing of it is the server's doing
   key_files_.Adopt();
-  return {};
-}
-
-Status JetstreamTruth::CheckKeystreams(stores::Tree& tree, const Folders& folders,
-                                       Findings& findings) {
-  for (const StreamFolder& folder : folders) {
-    for (const uint64_t number : folder.blocks) {
-      const std::string name = folder.path + "msgs/" + std::to_string(number);
-      for (const char* kind : {".blk", ".idx"}) {
-        const auto* entry = folder.Find("msgs/" + std::to_string(number) + kind);
-        if (entry != nullptr) ATREST_TRY(CheckKeystream(tree, *entry, name + ".key", findings));
-      }
-    }
-  }
-  return {};
-}
-
-Status JetstreamTruth::CheckKeystream(stores::Tree& tree, const stores::TreeEntry& entry,
-                                      const std::string& key_path, Findings& findings) {
-  const JetstreamKeyFile* key = key_files_.Find(key_path);
-  if (key == nullptr) return {};
-  uint64_t& stamp = seen_stamps_[entry.path];
-  if (entry.stamp != 0 && entry.stamp == stamp) return {};
-  stamp = entry.stamp;
-  // An index is encrypted with seed and nonce of its block, by a cipher that begins elsewhere.
-  const bool is_index = entry.path.ends_with(".idx");
-  const auto keystream = key->Keystream();
-  // A running server may replace the file meanwhile, so it is read at once.
-  stores::TreeEntry part = entry;
-  part.size = std::min(entry.size, kBlockMax);
-  ATREST_ASSIGN(const auto bytes, tree.Read(part, 0));
-  stores::MemorySource file(bytes);
-  const auto differs =
-      keystreams_.See(is_index ? stores::Sha256({keystream, AsBytes("index")}) : keystream, file);
-  if (differs) {
-    findings.push_back({Check::kNonces, "H-js-keystream", verdict::Level::kShould, entry.path,
-                        *differs, "nothing encrypted twice with one key and nonce",
-                        "other contents than before under the same", ""});
-  }
   return {};
 }
 

@@ -28,9 +28,9 @@
 #include "harness/conformance/oracles/disk/disk_finding.h"
 #include "harness/conformance/oracles/disk/disk_truth.h"
 #include "harness/conformance/oracles/disk/jetstream/audit.h"
+#include "harness/conformance/oracles/disk/jetstream/block_keystreams.h"
 #include "harness/conformance/oracles/disk/jetstream/history.h"
 #include "harness/conformance/oracles/disk/jetstream/key_files.h"
-#include "harness/conformance/oracles/disk/jetstream/keystreams.h"
 #include "harness/conformance/oracles/disk/jetstream/mode.h"
 #include "harness/conformance/oracles/disk/jetstream/secret_search.h"
 #include "harness/conformance/oracles/disk/text_search.h"
@@ -91,9 +91,6 @@ class JetstreamTruth {
   Status CheckOutput(stores::Tree& tree, const stores::TreeEntry& entry, Target target,
                      Findings& findings);
   Status CheckUnconverted(stores::Tree& tree, const std::string& step, Findings& findings);
-  Status CheckKeystreams(stores::Tree& tree, const Folders& folders, Findings& findings);
-  Status CheckKeystream(stores::Tree& tree, const stores::TreeEntry& entry,
-                        const std::string& key_path, Findings& findings);
   Status CheckStopped(const stores::StoreToRead& store, const Folders& folders, Findings& findings);
   Status CheckUnknownFiles(const stores::StoreToRead& store, const Folders& folders,
                            Findings& findings) const;
@@ -103,7 +100,7 @@ class JetstreamTruth {
   ClearWatch watch_;
   SecretSearch search_;
   JetstreamAudit audit_;
-  Keystreams keystreams_;
+  BlockKeystreams keystreams_;
   JetstreamKeyFiles key_files_;
   JetstreamHistory history_;
   std::vector<JetstreamMode> modes_;  // since the last look at a stopped server
@@ -117,7 +114,6 @@ class JetstreamTruth {
   uint64_t output_searched_ = 0;
   uint64_t output_at_stop_ = 0;  // The size of the output when the server was last stopped.
   std::map<std::string, bool> must_seal_;        // by folder: it was made under encryption
-  std::map<std::string, uint64_t> seen_stamps_;  // of encrypted files, by path
   std::set<std::string> subjects_;               // that were published to
   TextSearch names_;                             // those of them that may not stand in clear
   std::set<std::string> said_;
