@@ -30,6 +30,9 @@ class RecordingFollower {
   std::vector<std::string> Observe(const scenario::Step& step, const verdict::Observation& seen,
                                    const Secrets& secrets, disktruth::Findings& findings);
 
+  // Another process has written the store, so a run that only reads it is no sign of a container.
+  void AssumeWrittenStore() { are_files_explained_ = true; }
+
  private:
   bool HasStoredFiles() const;
 

@@ -92,6 +92,7 @@ struct ShortHistory {
   std::vector<ValuePair> owed = {};  // No other history is meant to cover these.
 
   bool is_paired() const { return !values.empty(); }
+  bool MeetsOnlyChange() const { return !owed.empty() && owed[0].first == owed[0].second; }
   // Phase 0 comes before the change, 1 is the first start that is read, and 2 is the second.
   size_t EndOfPhase(size_t phase) const {
     return phase < phase_ends.size() ? std::min(phase_ends[phase], steps.size()) : steps.size();

@@ -85,7 +85,7 @@ void AddServerWays(const driver::TargetInfo& target, bool is_cluster, Vocabulary
                             .put_in_way = std::move(put_in_way)});
   };
   const bool has_two = target.ciphers.size() > 1 || target.observables().knows_key_rules;
-  add("other cipher", has_two ? "" : "the target names no second cipher",
+  add(kOtherCipher, has_two ? "" : "the target names no second cipher",
       InEachStart(UseOtherCipher));
   const bool is_jetstream = can(scenario::kNeedsJetstream);
   const scenario::Scenario sample = SampleOfStarts(is_jetstream, is_cluster);

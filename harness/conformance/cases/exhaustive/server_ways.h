@@ -7,6 +7,8 @@
 
 namespace atrest::enumeration {
 
+inline constexpr char kOtherCipher[] = "other cipher";
+
 void AddServerWays(const driver::TargetInfo& target, bool is_cluster, Vocabulary& words);
 
 }  // namespace atrest::enumeration

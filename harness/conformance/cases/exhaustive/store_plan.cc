@@ -270,7 +270,7 @@ OwnedSteps Visits::Through(const Course& course) const {
 std::string StoreKeyOf(const ShortHistory& history, const Vocabulary& words) {
   const ShortKind& kind = words.kinds[history.kind];
   std::string key = kind.settings == scenario::Settings() ? "" : kind.name;
-  if (history.is_paired()) key = "paired";
+  if (history.is_paired()) key = history.MeetsOnlyChange() ? "values" : "pairs";
   if (const FactorValue* way = words.ValueIn(history, Factor::kWay)) key += ' ' + way->name;
   // Plain restarts that come first do nothing to a history that begins after them.
   bool is_leading = true;

@@ -26,7 +26,7 @@ std::span<const StreamScript::Form> StreamScript::Forms() {
   constexpr Traits kInstructs = kStoresMessages | kSendsInstructions;
   constexpr Traits kAges = kExpiresMessages | kUpdatesStream;
   constexpr Traits kRemakes = kReplacesStream | kLeavesStateUnderKey;
-  constexpr Traits kCopies = kCopiesStream | kLeavesStateUnderKey;
+  constexpr Traits kCopies = kCopiesStream | kStoresMessages | kLeavesStateUnderKey;
   constexpr Traits kAnyChange =
       kStoresMessages | kDeletesMessages | kPurgesMessages | kUpdatesStream | kReplacesStream;
   constexpr bool kTimed = true;
@@ -79,8 +79,8 @@ std::span<const StreamScript::Form> StreamScript::Forms() {
       {"seal", kAny, kIsAccepted, &S::Seal, kUpdatesStream, kAnyChange},
       {"compress", kAny, kIsAccepted, &S::Compress, kUpdatesStream | kStoresMessages, 0, 10},
       {"look_up", kNeeds, kDelivers, &S::LookUp},
-      {"mirror", kNeeds, kIsAccepted, &S::AddMirror, kCopies, kReplacesStream, 9, nullptr, kTimed},
-      {"source", kNeeds, kIsAccepted, &S::AddSource, kCopies, kReplacesStream, 9, nullptr, kTimed},
+      {"mirror", kWrites, kIsAccepted, &S::AddMirror, kCopies, kReplacesStream},
+      {"source", kWrites, kIsAccepted, &S::AddSource, kCopies, kReplacesStream},
       {"put_object", kAny, kIsAccepted, &S::PutObject, kLeavesStateUnderKey},
       {"del_object", kAny, kIsAccepted, &S::RemoveObject, kLeavesStateUnderKey},
       {"step_down", kAny, kIsAccepted, &S::StepDown, kMovesLeader | kNeedsCluster}};

@@ -43,13 +43,11 @@ scenario::Publish StreamScript::MessagesTo(const char* subject, uint64_t size, u
   return {subjects_ + subject, scenario::PayloadsOf({text_, count, size, first})};
 }
 
-// A counter has no payload of its own, so a header carries it. A copy takes each message before the
-// next step can remove it.
+// A counter has no payload of its own, so a header carries it.
 void StreamScript::Send(scenario::Publish publish) {
   if (config_.allow_counters)
     publish.headers = {{"Nats-Incr", "+1"}, {"Note", std::exchange(publish.payloads.front(), "")}};
   Add(std::move(publish));
-  for (const std::string& copy : copies_) Add(scenario::AwaitStream{copy});
 }
 
 void StreamScript::PublishWith(const char* subject, std::map<std::string, std::string> headers) {
@@ -162,6 +160,12 @@ void StreamScript::EndExpiry() {
   Update();
 }
 
+// A server need not keep a consumer that is ephemeral or in memory.
+void StreamScript::Restarted() {
+  if (consumer_.memory || consumer_.ephemeral) has_consumer_ = is_paused_ = false;
+  EndExpiry();
+}
+
 void StreamScript::AddConsumer() {
   has_consumer_ = true;
   Add(consumer_);
@@ -245,14 +249,15 @@ void StreamScript::LookUp() {
                        .direct = config_.allow_direct});
 }
 
-void StreamScript::AddMirror() {
-  AddCopy({.stream = "", .mirror = scenario::StreamSource{config_.stream}});
-}
-void StreamScript::AddSource() { AddCopy({.stream = "", .sources = {{config_.stream}}}); }
-
-void StreamScript::AddCopy(scenario::MakeStream copy) {
-  copy.stream = name_ + "_copy" + std::to_string(copies_.size() + 1);
-  copy.replicas = config_.replicas;
+// After a restart, a copy may be slow to find its origin. It therefore takes only the messages of
+// this step, which have their own subject.
+void StreamScript::AddCopy(bool is_mirror) {
+  const std::string number = std::to_string(copies_.size() + 1);
+  scenario::MakeStream copy{.stream = name_ + "_copy" + number, .replicas = config_.replicas};
+  const scenario::StreamSource origin{config_.stream, subjects_ + ".e" + number + ".>"};
+  if (is_mirror) copy.mirror = origin;
+  if (!is_mirror) copy.sources = {origin};
+  for (const char* last : {".0", ".1"}) PublishTo((".e" + number + last).c_str(), kSmallPayload);
   copies_.push_back(copy.stream);
   Add(std::move(copy));
   Add(scenario::AwaitStream{copies_.back()});

@@ -49,7 +49,7 @@ class StreamScript : public HistoryScript {
   Actions Take(size_t step) override { return StepsOf(Forms()[step].write); }
   Actions Gauge() override { return {scenario::ListStream{config_.stream}}; }
   Actions BeforeEnd() override { return {}; }
-  Actions AfterStart() override { return StepsOf(&StreamScript::EndExpiry); }
+  Actions AfterStart() override { return StepsOf(&StreamScript::Restarted); }
   Actions Read() override { return StepsOf(&StreamScript::ReadAll); }
   Actions Write() override { return StepsOf(&StreamScript::PublishOne); }
   Actions Consume() override { return has_consumer_ ? StepsOf(&StreamScript::AckOne) : Actions(); }
@@ -59,6 +59,7 @@ class StreamScript : public HistoryScript {
   void Add(scenario::Action action) { actions_.push_back(std::move(action)); }
   void Update() { Add(scenario::UpdateStream{config_}); }
   void ReadAll();
+  void Restarted();
 
   // These store messages.
   scenario::Publish MessagesTo(const char* subject, uint64_t size, uint64_t count = 1);
@@ -118,9 +119,9 @@ class StreamScript : public HistoryScript {
   void Seal();
   void Compress();
   void LookUp();
-  void AddMirror();
-  void AddSource();
-  void AddCopy(scenario::MakeStream copy);
+  void AddMirror() { AddCopy(/*is_mirror=*/true); }
+  void AddSource() { AddCopy(/*is_mirror=*/false); }
+  void AddCopy(bool is_mirror);
   void PutObject();
   void RemoveObject();
   void StepDown() { Add(scenario::StepDown{config_.stream}); }

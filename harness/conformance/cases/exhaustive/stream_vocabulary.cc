@@ -70,7 +70,7 @@ std::unique_ptr<HistoryScript> ScriptOfStream(const ShortHistory& history,
     ConsumerValues()[setting->index].set(consumer);
   return std::make_unique<StreamScript>(
       history.name, config, consumer,
-      history.values.size() == 1 ? kPlaintextBlockBytes : kEncryptedBlockBytes);
+      history.MeetsOnlyChange() ? kPlaintextBlockBytes : kEncryptedBlockBytes);
 }
 
 class StreamVocabularyMaker {

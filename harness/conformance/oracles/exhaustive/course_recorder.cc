@@ -67,7 +67,7 @@ Status CourseRecorder::Resume(const CourseRecord& earlier) {
     if (!step->seen.empty() && !scenario::Is<scenario::Fetch>(step->step->action))
       arguments_.Learn(step->step->action, step->seen.front());
   }
-  return HasKey(course_.before) ? leaks_.LookForReuse().status() : Status();
+  return leaks_.Adopt();
 }
 
 Status CourseRecorder::RecordUntil(size_t end, CourseRecord& record) {

@@ -161,6 +161,11 @@ Result<std::vector<Leak>> LeakWatch::LookForReuse() {
   return leaks;
 }
 
+Status LeakWatch::Adopt() {
+  writes_.AssumeWrittenStore();
+  return HasKey(course_.before) ? LookForReuse().status() : Status();
+}
+
 void AddKnownPlaintext(scenario::Scenario& scenario) {
   constexpr size_t kSmallPayloadMax = 100;
   for (scenario::Step& step : scenario.steps) {

@@ -50,8 +50,9 @@ class LeakWatch {
   // Each file has at most one leak of each history from before the change, and one from after it.
   // In a course without any key, all payloads count, which makes it the control of the search.
   Result<std::vector<Leak>> Look();
-  // The first call only learns what the files hold.
   Result<std::vector<Leak>> LookForReuse();
+  // Learns the store that an earlier run has left.
+  Status Adopt();
 
  private:
   disktruth::ClearWatch NewWatch() const;

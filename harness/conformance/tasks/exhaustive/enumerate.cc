@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "harness/base/machine.h"
+#include "harness/conformance/cases/exhaustive/server_ways.h"
 #include "harness/conformance/cases/rounds/round.h"
 #include "harness/conformance/oracles/exhaustive/effects.h"
 #include "harness/conformance/oracles/exhaustive/store_runs.h"
@@ -85,9 +86,10 @@ size_t DepthOf(const ExhaustiveTest& test, const EnumerationOptions& options) {
   return test.head.cluster ? 0 : options.depth;
 }
 
-Breadth BreadthOf(const EnumerationOptions& options) {
+Breadth BreadthOf(const ExhaustiveTest& test, const EnumerationOptions& options) {
   if (options.is_quick || options.depth == 0) return Breadth::kNone;
-  return options.is_gate || options.depth == 1 ? Breadth::kEachValue : Breadth::kEachPair;
+  if (!options.is_gate && options.depth > 1) return Breadth::kEachPair;
+  return test.is_after_kill ? Breadth::kNone : Breadth::kEachValue;
 }
 
 // Takes the stores of one test, one after another.
@@ -107,10 +109,10 @@ class ExhaustiveTestRun {
     while (status.ok() && !waiting_.empty() && !tally_.ending) {
       const auto [next, patience, is_side_by_side] = std::move(waiting_.back());
       waiting_.pop_back();
-      StoreRuns own(
-          {bench_, clock_, words_, next, patience, is_side_by_side, options_.records_writes});
+      if (next.empty()) continue;
+      StoreRuns own({bench_, clock_, words_, next, patience, is_side_by_side, RecordsWrites(next)});
       JudgedControls own_controls;
-      if (!next.empty()) status = Try(next, own, own_controls);
+      status = Try(next, own, own_controls);
       Charge(own);
     }
     if (!status.ok()) tally_.End(verdict::Kind::kHarnessError, status.message());
@@ -120,6 +122,17 @@ class ExhaustiveTestRun {
   // Whether the next store is likely to need the control and the change. Any thread may ask.
   bool wants_courses() const { return wants_courses_; }
   const ExhaustiveTest& test() const { return test_; }
+
+  // A recording nearly doubles the cost of a store. Where a test has pairs, the stores in which the
+  // values meet the change stand for the others.
+  bool RecordsWrites(const Histories& histories) const {
+    const ShortHistory& first = histories.front();
+    const FactorValue* const way = words_.ValueIn(first, Factor::kWay);
+    const bool stands_for_others =
+        first.MeetsOnlyChange() && (way == nullptr || way->name == kOtherCipher);
+    return options_.records_writes &&
+           (stands_for_others || BreadthOf(test_, options_) == Breadth::kNone);
+  }
 
   void Charge(const StoreRuns& runs) {
     runs.Charge(test_, time_);
@@ -395,6 +408,7 @@ void TryStores(std::span<const Histories> stores, const StoreBench& bench, bool 
     std::promise<void> done = std::move(judged[index]);
     StoreBench own = bench;
     own.histories = stores[index];
+    own.records_writes = tests.front().RecordsWrites(stores[index]);
     StoreRuns runs(own);
     std::vector<const ExhaustiveTest*> expected;
     for (const ExhaustiveTestRun& test : tests) {
@@ -429,7 +443,7 @@ void TryAllStores(const EnumerationOptions& options, const StoreBench& bench, bo
     return true;
   };
   ForEachHistory(words, DepthOf(tests.front().test(), options), add);
-  PairPlan plan = PlanPairs(words, tests.front().test(), BreadthOf(options));
+  PairPlan plan = PlanPairs(words, tests.front().test(), BreadthOf(tests.front().test(), options));
   for (ExhaustiveTestRun& test : tests) test.Expect(plan);
   for (ShortHistory& history : plan.histories) add(std::move(history));
   for (const auto& [key, store] : stores) {
@@ -456,10 +470,8 @@ std::vector<verdict::Verdict> Enumerate(const std::vector<ExhaustiveTest>& tests
   // The client libraries of the databases are not prepared for threads.
   const bool uses_threads = options.may_use_threads && runner::PiecesAtOnce() > 1 &&
                             !std::ranges::contains(target.capabilities, "sql");
-  TryAllStores(
-      options,
-      {bench, clock, words, {}, /*patience=*/1, /*is_side_by_side=*/true, options.records_writes},
-      uses_threads, runs);
+  TryAllStores(options, {bench, clock, words, {}, /*patience=*/1, /*is_side_by_side=*/true},
+               uses_threads, runs);
   std::vector<verdict::Verdict> verdicts;
   for (const ExhaustiveTestRun& run : runs) {
     verdicts.push_back(run.tally().Conclude({.depth = depth, .seconds = run.time().Seconds()},
