@@ -44,9 +44,6 @@ class ChannelScript : public HistoryScript {
   void Large() { Publish(1, 70'000); }
   // They exceed the buffers for writing and for reading, which have 2 MiB.
   void Fill() { Publish(8, 300'000); }
-  void ExplicitlyEmpty() {
-    actions_.emplace_back(scenario::Publish{channel_, {""}, "", /*explicit_empty=*/true});
-  }
   void Empty() { actions_.emplace_back(scenario::Publish{channel_, {""}}); }
   void ReadAll() { actions_.emplace_back(scenario::Read{channel_}); }
   void Acknowledge() { Add(scenario::CloseSubscription{Subscribe(kDurable, /*acks=*/true)}); }
@@ -113,7 +110,6 @@ struct ChannelStep {
   ChannelScript::Move move;
   const char* need = nullptr;
   Restart restart = Restart::kNone;
-  bool is_enumerated = true;
 };
 constexpr ChannelStep kChannelSteps[] = {
     {"one", StepRole::kWrites, StepEffect::kStores, &ChannelScript::One},
@@ -129,9 +125,7 @@ constexpr ChannelStep kChannelSteps[] = {
     {"restart", StepRole::kAny, StepEffect::kRestarts, nullptr, nullptr, Restart::kPlain},
     {"limit", StepRole::kNeeds, StepEffect::kEvicts, nullptr, nullptr, Restart::kWithLimit},
     {"expire", StepRole::kNeeds, StepEffect::kEvicts, nullptr, nullptr, Restart::kWithExpiry},
-    {"fill", StepRole::kPrepares, StepEffect::kStores, &ChannelScript::Fill},
-    {"explicit_empty", StepRole::kWrites, StepEffect::kStores, &ChannelScript::ExplicitlyEmpty,
-     "explicit_empty", Restart::kNone, /*is_enumerated=*/false}};
+    {"fill", StepRole::kPrepares, StepEffect::kStores, &ChannelScript::Fill}};
 
 HistoryScript::Actions ChannelScript::Take(size_t step) { return After(kChannelSteps[step].move); }
 
@@ -204,7 +198,7 @@ Vocabulary ChannelVocabulary(const driver::TargetInfo& target, bool is_cluster) 
     Traits uses = step.move == &ChannelScript::ReadAll ? Traits{0} : kLeavesStateUnderKey;
     if (step.effect == StepEffect::kEvicts) uses |= kChangesLimits;
     words.steps.push_back({step.name, step.role, step.effect, step.restart, /*is_timed=*/false,
-                           step.is_enumerated, uses, 0,
+                           /*is_enumerated=*/true, uses, 0,
                            can(step.need) ? "" : WhyLacking(step.need)});
   }
   const std::vector<size_t> prelude = words.StepsNamed({"many", "acked", "one", "unacked"});

@@ -25,7 +25,7 @@ driver::TargetInfo JetstreamOf(const std::string& release) {
 driver::TargetInfo StreamingServer() {
   return {"stan",
           "0.25.6",
-          {"file", "kill", "client", "nodes", "program", "modes", "partitioning", "explicit_empty",
+          {"file", "kill", "client", "nodes", "program", "modes", "partitioning",
            "format:stan-file-1"}};
 }
 

@@ -31,7 +31,6 @@ void SetDistantLimits(Settings& settings) {
 void SetOtherChecksums(Settings& settings) {
   constexpr uint32_t kCastagnoli = 0x82f63b78;
   settings.crc_polynomial = kCastagnoli;
-  settings.truncate_bad_eof = true;
 }
 
 struct StoreOption {

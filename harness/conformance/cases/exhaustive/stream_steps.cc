@@ -43,10 +43,12 @@ scenario::Publish StreamScript::MessagesTo(const char* subject, uint64_t size, u
   return {subjects_ + subject, scenario::PayloadsOf({text_, count, size, first})};
 }
 
-// A counter has no payload of its own, so a header carries it.
+// A counter has no payload of its own, so a header carries it. That must not end in a space.
 void StreamScript::Send(scenario::Publish publish) {
-  if (config_.allow_counters)
-    publish.headers = {{"Nats-Incr", "+1"}, {"Note", std::exchange(publish.payloads.front(), "")}};
+  if (config_.allow_counters) {
+    const std::string note = std::exchange(publish.payloads.front(), "") + '.';
+    publish.headers = {{"Nats-Incr", "+1"}, {"Note", note}};
+  }
   Add(std::move(publish));
 }
 

@@ -8,6 +8,7 @@
 #include <string_view>
 #include <utility>
 
+#include "harness/conformance/cases/rounds/round.h"
 #include "harness/drivers/process/interruption.h"
 #include "harness/drivers/process/setup_error.h"
 #include "harness/scenario/kinds.h"
@@ -165,7 +166,7 @@ Status CourseRecorder::Follow(size_t index, std::vector<verdict::Observation> se
   }
   now.seen.front().recording.reset();
   if (now.owner.is_gauge && !EndsEveryHistory(outcome)) {
-    now.gauge = gauges_.Read(store_.histories[now.owner.history].name, now.seen.front());
+    now.gauge = gauges_.Read(compare::StreamOfStep(now.step->action), now.seen.front());
     record.steps.pop_back();
     record.gauges.push_back(&now);
     return {};
