@@ -14,7 +14,7 @@ set(ATREST_FIRST_SCRIPTS
 set(ATREST_ONE_SERVER_SCRIPTS
   every_command short_histories_jetstream two_builds two_builds_steady_harm two_builds_rare_harm
   two_builds_faulty_baseline baseline_jetstream harm_table foreign_server demo_program
-  properties_jetstream ci_examples exit_codes stored_formats gating_unmeasured)
+  properties_jetstream ci_examples exit_codes stored_formats gating_unmeasured block_effects)
 
 # Only the scripts compile some examples and headers. They use g++, which must accept every file.
 set(gnu_compiler ${CMAKE_CXX_COMPILER})
@@ -307,6 +307,8 @@ atrest_python_test(overlap SCRIPT harness/tests/conformance/overlap_test.py
 atrest_python_test(node_faults SCRIPT harness/tests/conformance/node_faults_test.py
   ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(own_format SCRIPT harness/tests/conformance/own_format_test.py
+  ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
+atrest_python_test(block_effects SCRIPT harness/tests/conformance/block_effects_test.py
   ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
 atrest_python_test(jetstream_over_the_wire SCRIPT harness/tests/conformance/jetstream_test.py
   ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)

@@ -135,9 +135,10 @@ class Page:
         """The subsections for the kinds of step, or for the operations on files."""
         kinds = {choice["$ref"].rpartition("/")[2]: self.target(choice) for choice in node["oneOf"]}
         if node["title"] == "Steps":
-            shared = kinds["step_start"]["properties"]
+            shared = kinds["step_start"]["properties"] | kinds["step_publish"]["properties"]
+            names = ("as", "node", "reaches", "fills")
             yield from self.member_table(
-                {"properties": {name: shared[name] for name in ("as", "node")}}, "Steps")
+                {"properties": {name: shared[name] for name in names}}, "Steps")
         for key in sorted(kinds):
             group, _, name = key.partition("_")
             if group == "step":

@@ -4,8 +4,9 @@ atrest_library(harness_scenario
           settings_json.cc sql.cc step_order.cc jetstream/buckets.cc jetstream/describe.cc
           jetstream/members.cc partition.cc library_wording.cc history_facts.cc
           jetstream/old_stores.cc absence.cc overlap.cc
-          jetstream/neutral_options.cc
+          jetstream/neutral_options.cc jetstream/block_members.cc jetstream/blocks.cc
           observables.cc
   TESTS documents_test.cc known_store_test.cc loader_test.cc print_test.cc
         jetstream/members_test.cc library_wording_test.cc jetstream/old_stores_test.cc
+        jetstream/block_members_test.cc
   DEPS harness_base harness_scenario_verdict reference_base nlohmann_json::nlohmann_json)

@@ -62,8 +62,10 @@ TEST(DocumentsTest, TheSchemaHasEachStepAndItsMembers) {
     Form around;
     const bool of_nodes = kind->on == StepKind::On::kNode || kind->on == StepKind::On::kNodes;
     const bool needs_node = of_nodes && std::string(kind->need).starts_with("node");
-    ExpectMembers(step, around, name, of_nodes ? Names{"as", "node", name} : Names{"as", name},
-                  needs_node ? Names{"node", name} : Names{name});
+    Names beside = {"as", "reaches", name};
+    if (of_nodes) beside.insert("node");
+    if (name == "publish") beside.insert("fills");
+    ExpectMembers(step, around, name, beside, needs_node ? Names{"node", name} : Names{name});
     Action action = kind->make();
     Form form;
     Members(action, form);

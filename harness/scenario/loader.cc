@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "harness/scenario/expectations.h"
+#include "harness/scenario/jetstream/block_members.h"
 #include "harness/scenario/jetstream/old_stores.h"
 #include "harness/scenario/json_cursor.h"
 #include "harness/scenario/kinds.h"
@@ -126,7 +127,8 @@ std::vector<const StepKind*> KindsToTry(const JsonCursor& step) {
   return only == kAll.end() ? kAll : std::vector{*only};
 }
 
-Step ParseStep(JsonCursor cursor, const Keys& keys) {
+Step ParseStep(JsonCursor cursor, const Scenario& earlier) {
+  const Keys& keys = earlier.keys;
   Step step;
   if (const auto label = cursor.Find("as")) step.label = label->Text();
   if (const auto node = cursor.Find("node")) step.node = node->Text();
@@ -142,6 +144,8 @@ Step ParseStep(JsonCursor cursor, const Keys& keys) {
     Members(step.action, form);
     if (body->is_object()) body->Finish();
   }
+  Form beside(cursor, keys);
+  EffectMembers(step, earlier, beside);
   cursor.Finish();
   if (found == nullptr)
     cursor.Fail("a step is expected: golden, start, publish, read, stop, kill, wait, ...");
@@ -152,7 +156,7 @@ void ParseSteps(const JsonCursor& cursor, Scenario& scenario) {
   const std::vector<JsonCursor> items = cursor.Items();
   scenario.steps.reserve(items.size());
   for (const JsonCursor& item : items) {
-    Step step = ParseStep(item, scenario.keys);
+    Step step = ParseStep(item, scenario);
     const bool taken =
         !step.label.empty() &&
         std::ranges::find(scenario.steps, step.label, &Step::label) != scenario.steps.end();

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "harness/scenario/jetstream/block_members.h"
 #include "harness/scenario/jetstream/members.h"
 #include "harness/scenario/overlap.h"
 #include "harness/scenario/settings.h"
@@ -41,7 +42,7 @@ constexpr const char* kDatabaseActions[] = {"execute", "stop", "kill", "freeze",
 
 // A path below the store and nowhere else.
 void SayPath(const char* member, std::string& path, Form& form) {
-  form.Need(member, path, kText);
+  form.Need(member, path, kFileName);
   const bool leaves =
       path.empty() || path.front() == '/' || ("/" + path + "/").find("/../") != std::string::npos;
   form.Refuse(leaves, member, "a path below the store is expected");
@@ -128,7 +129,7 @@ void Say(Interrupt& s, Form& form) {
   form.Refuse(writes && !is_full, "writes", "only a full disk has room again");
   form.Refuse(writes == 0, "writes", "at least one write fails");
   s.writes = writes.value_or(0);
-  form.May("file", s.file, kText);
+  form.May("file", s.file, kFileName);
 }
 
 void Say(Tamper& s, Form& form) {

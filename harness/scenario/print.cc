@@ -4,6 +4,7 @@
 
 #include "harness/base/print_json.h"
 #include "harness/scenario/expectations.h"
+#include "harness/scenario/jetstream/block_members.h"
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/members.h"
 
@@ -12,14 +13,17 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 
-Json StepJson(const Step& step) {
-  Action action = step.action;  // a form can read as well, so what it is told of can be changed
+// A form can read as well, so what it is told of can be changed.
+Json StepJson(Step step, const Scenario& scenario) {
+  Action& action = step.action;
   Json body = Json::object();
   Form form(body);
   Members(action, form);
   Json json = {{KindOf(action).name, std::move(body)}};
   if (!step.node.empty()) json["node"] = step.node;
   if (!step.label.empty()) json["as"] = step.label;
+  Form beside(json);
+  EffectMembers(step, scenario, beside);
   return json;
 }
 
@@ -44,7 +48,7 @@ std::string PrintScenario(const Scenario& scenario) {
   if (scenario.cluster) json["cluster"] = ClusterJson(*scenario.cluster);
   if (scenario.attempts > 1) json["attempts"] = scenario.attempts;
   json["steps"] = Json::array();
-  for (const Step& step : scenario.steps) json["steps"].push_back(StepJson(step));
+  for (const Step& step : scenario.steps) json["steps"].push_back(StepJson(step, scenario));
   json["expect"] = ExpectJson(scenario);
   return JsonText(json, 2) + "\n";
 }

@@ -16,6 +16,10 @@ Scenario& Scenario::operator=(const Scenario& other) = default;
 Scenario& Scenario::operator=(Scenario&& other) noexcept = default;
 Scenario::~Scenario() = default;
 
+void ForgetEffects(Scenario& scenario) {
+  for (Step& step : scenario.steps) step.reaches.reset();
+}
+
 const char* NameOf(From from) {
   switch (from) {
     case From::kNew:

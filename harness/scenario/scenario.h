@@ -330,11 +330,22 @@ struct Action : ActionVariant {
   ~Action();
 };
 
+// What a step is written to bring about in the files of JetStream, before the server next ends.
+struct BlockEffect {
+  enum class Kind { kClosed, kShrunk, kRemoved, kRaftCut };
+  Kind kind = Kind::kClosed;
+  std::string stream = {};  // It is empty for kRaftCut, which may happen in any Raft log.
+  uint64_t blocks = 1;      // At least so many blocks of one node are concerned.
+
+  bool operator==(const BlockEffect&) const = default;
+};
+
 struct Step {
   std::string label;  // "" for none
   Action action;
   // Of a cluster, for a step that is done to nodes: "a" and so on, or one of kRoles; else "".
   std::string node = {};
+  std::optional<BlockEffect> reaches = {};
 };
 
 // The target is so many nodes of one cluster.
@@ -448,6 +459,9 @@ inline constexpr const char* kRoles[] = {
 
 // "publish foo: 3 payloads": one line for traces. Names of keys, never keys.
 std::string Describe(const Action& action);
+
+// For a scenario that is derived from another one, and whose steps may well have other effects.
+void ForgetEffects(Scenario& scenario);
 
 // The oracle that judges a scenario of SUITE without expectations, as "expect" names it.
 const char* OracleOf(verdict::Suite suite);

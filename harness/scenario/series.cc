@@ -29,15 +29,20 @@ std::string SeriesPayload(const Series& series, uint64_t index) {
   std::string number = std::to_string(series.first + index);
   number.insert(0, kSeriesDigits - std::min(kSeriesDigits, number.size()), '0');
   std::string payload = series.text + "#" + number;
-  if (series.size <= payload.size()) return payload;
-  payload.reserve(series.size);
-  payload += ' ';
-  if (series.noise) AppendNoise(series.first + index, series.size, payload);
-  while (payload.size() < series.size) payload.append(payload, 0, series.size - payload.size());
+  if (series.noise && payload.size() < series.size)
+    AppendNoise(series.first + index, series.size, payload += ' ');
+  RepeatToSize(series.size, payload);
   return payload;
 }
 
 }  // namespace
+
+void RepeatToSize(uint64_t size, std::string& payload) {
+  if (size <= payload.size()) return;
+  payload.reserve(size);
+  payload += ' ';
+  while (payload.size() < size) payload.append(payload, 0, size - payload.size());
+}
 
 std::vector<std::string> PayloadsOf(const Series& series) {
   std::vector<std::string> payloads;

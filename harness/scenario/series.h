@@ -19,6 +19,9 @@ struct Series {
 // Returns "TEXT#000001", "TEXT#000002" and so on.
 std::vector<std::string> PayloadsOf(const Series& series);
 
+// Repeats a shorter payload, after a space, up to this size.
+void RepeatToSize(uint64_t size, std::string& payload);
+
 // Returns the longest series with which `payloads` continue at `at`. Its count is 0 if there is
 // none.
 Series SeriesAt(const std::vector<std::string>& payloads, size_t at);

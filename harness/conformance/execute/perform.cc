@@ -90,12 +90,43 @@ Result<std::vector<Observation>> Performer::Act(const Nodes& nodes,
     ATREST_TRY(add_each(*tamper));
   } else if (const auto* inspect = std::get_if<scenario::Inspect>(&action)) {
     ATREST_TRY(add_each(*inspect));
+  } else if (const auto* interrupt = std::get_if<scenario::Interrupt>(&action);
+             interrupt != nullptr && scenario::NamedBlockIn(interrupt->file)) {
+    return InterruptAtBlock(nodes, *interrupt);
   } else if (nodes.front().empty()) {
     ATREST_TRY(add(driver::Do(driver_, action, scenario_.keys)));
   } else {
     return driver_.ActOn(nodes, action, scenario_.keys);
   }
   return all;
+}
+
+Status Performer::FindFile(const std::string& node, std::string& file) {
+  file = StoredPathOf(driver_, node, file);
+  const auto block = scenario::NamedBlockIn(file);
+  if (!block) return {};
+  ATREST_ASSIGN(file, FindBlock(*block, driver_.DirectoryOf(node), scenario_.keys));
+  return {};
+}
+
+// A server may write a temporary copy in place of the block.
+Result<std::vector<Observation>> Performer::InterruptAtBlock(const Nodes& nodes,
+                                                             scenario::Interrupt interrupt) {
+  const Status found = FindFile(nodes.front(), interrupt.file);
+  if (!found.ok())
+    return std::vector(nodes.size(), Observation{verdict::Undecided{found.message()}, {}});
+  interrupt.file += "*";
+  return driver_.ActOn(nodes, interrupt, scenario_.keys);
+}
+
+// All blocks are found first, since damage may hide what they hold.
+Status Performer::Apply(const std::string& node, scenario::Tamper tamper) {
+  for (scenario::TamperOperation& operation : tamper.operations) {
+    ATREST_TRY(std::visit([&](auto& one) { return FindFile(node, one.file); }, operation));
+    if (auto* rename = std::get_if<scenario::RenameFile>(&operation))
+      ATREST_TRY(FindFile(node, rename->to));
+  }
+  return tamper::Apply(tamper.operations, driver_.DirectoryOf(node), driver_.files());
 }
 
 Result<Observation> Performer::ActOnFiles(const std::string& node,
@@ -111,8 +142,7 @@ Result<Observation> Performer::ActOnFiles(const std::string& node, const scenari
   const auto stopped = node.empty() ? Nodes{node} : driver_.NodesOf("stopped");
   if (!stopped.ok() || std::ranges::find(stopped.value(), node) == stopped.value().end())
     return Status(Code::kInvalid, "files are changed only while node " + node + " is stopped");
-  const Status applied = tamper::Apply(WithStoredPaths(driver_, node, tamper).operations,
-                                       driver_.DirectoryOf(node), driver_.files());
+  const Status applied = Apply(node, tamper);
   const bool not_there = applied.code() == Code::kNotFound || applied.code() == Code::kInvalid;
   if (not_there) return Observation{verdict::Undecided{applied.message()}, {}};
   ATREST_TRY(applied);

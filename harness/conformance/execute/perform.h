@@ -35,6 +35,11 @@ class Performer {
   using Nodes = std::vector<std::string>;
 
   Result<std::vector<verdict::Observation>> Act(const Nodes& nodes, const scenario::Action& action);
+  // Replaces what a scenario names, which may be a block, with the path in the node's store.
+  Status FindFile(const std::string& node, std::string& file);
+  Result<std::vector<verdict::Observation>> InterruptAtBlock(const Nodes& nodes,
+                                                             scenario::Interrupt interrupt);
+  Status Apply(const std::string& node, scenario::Tamper tamper);
   bool HasSqlStore();
   Status ShowRowsAfter(const scenario::Step& step, const verdict::Observation& seen);
   // What is for the files is done node after node.

@@ -13,6 +13,7 @@
 #include "harness/conformance/oracles/stan/missing_messages.h"
 #include "harness/nats/release.h"
 #include "harness/scenario/absence.h"
+#include "harness/scenario/jetstream/blocks.h"
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/needs.h"
 #include "harness/scenario/sql.h"
@@ -39,7 +40,10 @@ std::string WithoutExtension(const std::string& path) { return path.substr(0, pa
 bool BlamesDamagedKey(const oracle::Finding& finding, const std::vector<std::string>& damaged) {
   return finding.requirement == "J-key-files" &&
          std::ranges::any_of(damaged, [&](const std::string& path) {
-           return WithoutExtension(finding.file).ends_with(path);
+           // Of a named block, only the directory is known here.
+           const auto block = scenario::NamedBlockIn(path);
+           return block ? finding.file.contains(block->directory + "/")
+                        : WithoutExtension(finding.file).ends_with(WithoutExtension(path));
          });
 }
 
@@ -321,7 +325,7 @@ Status Oracles::AskDisk(size_t index, const scenario::Step& step,
     for (const scenario::TamperOperation& operation : tamper->operations) {
       const std::string file = std::visit([](const auto& one) { return one.file; }, operation);
       if (file != "." && !std::holds_alternative<scenario::SaveCopy>(operation))
-        damaged_files_.push_back(WithoutExtension(file));
+        damaged_files_.push_back(file);
     }
   }
   for (oracle::Finding& finding : on_disk) {

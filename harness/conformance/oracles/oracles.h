@@ -110,7 +110,7 @@ class Oracles {
   std::optional<NodesFollower> nodes_;
   std::optional<ReferenceFollower> reference_;
   bool tampered_ = false;
-  std::vector<std::string> damaged_files_;  // Their paths, without the extension.
+  std::vector<std::string> damaged_files_;
   bool is_lost_ = false;  // nodes are no longer alike
   bool has_damaged_node_ = false;  // The model of JetStream may still follow the other streams.
   bool has_missed_ = false;

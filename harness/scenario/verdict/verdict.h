@@ -38,6 +38,7 @@ enum class Obstacle {
   kSetup,           // It is not the server's doing: tracing is forbidden, or a hook cannot run.
   kUnjudged,        // It has passed, but the model promises nothing about one of its last reads.
   kOwnFault,        // The process of atrest that ran it has died.
+  kUnreached,       // It has run without a failure, but a step has not had its stated effect.
 };
 
 struct CrashTimeline;  // See crash.h.

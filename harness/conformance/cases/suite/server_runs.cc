@@ -107,6 +107,7 @@ std::optional<scenario::Scenario> AsHistory(scenario::Scenario scenario) {
   if (scenario.suite != verdict::Suite::kConformance || scenario.cluster ||
       !std::ranges::all_of(scenario.steps, IsStepOfHistory))
     return std::nullopt;
+  scenario::ForgetEffects(scenario);
   if (scenario.expectations.empty()) return scenario;
   // The model of NATS Streaming knows only a part of the language.
   if (!scenario::IsOfJetstream(scenario) || std::ranges::any_of(scenario.steps, HasFreeOptions) ||

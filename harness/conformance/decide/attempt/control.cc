@@ -49,6 +49,7 @@ std::optional<scenario::Scenario> ControlOf(scenario::Scenario scenario) {
     return has_changed;
   };
   if (starts.empty() || (!give_all(*starts.front()) && !give_all({}))) return std::nullopt;
+  scenario::ForgetEffects(scenario);
   scenario.expectations.clear();
   scenario.suite = verdict::Suite::kConformance;
   scenario.requirements = {"J-kept"};

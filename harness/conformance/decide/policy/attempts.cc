@@ -269,6 +269,11 @@ Retry NextAttempt(std::span<const Attempt> attempts, const AttemptRules& rules) 
                              made(Retry::kMorePatiently) > 0;
     return is_believed ? Retry::kNone : Retry::kMorePatiently;
   }
+  if (last.obstacle == verdict::Obstacle::kUnreached) {
+    const bool may_yet_reach = made(Retry::kForEffect) + 1 < kEffectAttemptsMax &&
+                               ResultOfAttempt(last, rules.mode) == AttemptResult::kClean;
+    return may_yet_reach ? Retry::kForEffect : Retry::kNone;
+  }
   const bool may_yet_show = made(Retry::kForRace) + 1 < rules.race_attempts &&
                             verdict::IsPass(last) &&
                             ResultOfAttempt(last, rules.mode) == AttemptResult::kClean;

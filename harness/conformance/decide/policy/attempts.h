@@ -22,12 +22,14 @@ enum class Retry {
   kAfterElection,
   kAfterDisturbance,
   kMorePatiently,
+  kForEffect,
   kForRace,
   kAlone,
   kOnBaseline
 };
 
 inline constexpr size_t kRaceAttemptsMax = 3;
+inline constexpr size_t kEffectAttemptsMax = 3;  // For a step that has missed its stated effect.
 inline constexpr char kUnconfirmedLoss[] =
     "A disturbed attempt lacked data that may only have been late, so it was repeated.";
 

@@ -79,6 +79,8 @@ TEST_F(AttemptsTest, TheLastAttemptAndThoseItReplacedDecideTheNext) {
   const auto disturbed = [](verdict::Verdict verdict, Retry reason = kNone) {
     return Attempt{std::move(verdict), reason, false, "an election"};
   };
+  verdict::Verdict missed = Of(Kind::kSkipped);
+  missed.obstacle = verdict::Obstacle::kUnreached;
   verdict::Verdict exact = Fail();
   exact.suite = verdict::Suite::kCompatibility;
   const Attempt election{exact, kAfterElection, true};
@@ -107,6 +109,9 @@ TEST_F(AttemptsTest, TheLastAttemptAndThoseItReplacedDecideTheNext) {
       {"a known timeout", {{Known(Timeout())}}, {}, kNone},
       {"a trusted timeout", {{Timeout()}}, {.trusts_timeouts = true}, kNone},
       {"a timeout after a loss", {{With(Timeout(), "J-acked-stored")}}, {}, kNone},
+      {"a missed effect", {{missed}, {missed, kForEffect}}, {}, kForEffect},
+      {"three missed effects", {{missed}, {missed, kForEffect}, {missed, kForEffect}}, {}, kNone},
+      {"a missed effect with a leak", {{With(missed, "H-key-on-disk")}}, {}, kNone},
       {"a race that was won", {{Pass()}, {Pass(), kForRace}}, {.race_attempts = 3}, kForRace},
       {"a race that was lost", {{Fail()}}, {.race_attempts = 3}, kNone},
       {"three races",

@@ -130,9 +130,12 @@ Conclusion AnswerOf(const verdict::RunSummary& summary) {
   if (lost != summary.verdicts.end() && conclusion.failures.empty() && conclusion.error.empty())
     conclusion.error = lost->primary.message;
   if (counts.skipped < summary.verdicts.size() || summary.interrupted != 0) return conclusion;
-  const char* const why = summary.verdicts.empty()
-                              ? "no scenario was selected"
-                              : "each scenario needs something that the target lacks";
+  const char* why = summary.verdicts.empty()
+                        ? "no scenario was selected"
+                        : "each scenario needs something that the target lacks";
+  if (std::ranges::contains(summary.verdicts, verdict::Obstacle::kUnreached,
+                            &verdict::Verdict::obstacle))
+    why = "a step did not have the effect that its scenario is written for";
   (summary.is_question ? conclusion.doubts.emplace_back() : conclusion.nothing) = why;
   return conclusion;
 }

@@ -134,7 +134,8 @@ Status KnownFailures::Add(ListEntry entry) {
 
 bool KnownFailures::IsUnasked(const verdict::Verdict& verdict) {
   return verdict.kind == verdict::Kind::kSkipped &&
-         (verdict.needs_older_server || verdict.obstacle == verdict::Obstacle::kSetup);
+         (verdict.needs_older_server || verdict.obstacle == verdict::Obstacle::kSetup ||
+          verdict.obstacle == verdict::Obstacle::kUnreached);
 }
 
 bool KnownFailures::Matches(const ListEntry& entry, const Failure& failure) const {

@@ -107,7 +107,8 @@ class KnownFailures {
     std::string reason;  // its lines, without the signs of a comment
   };
 
-  // Whether it was skipped for lack of an older server, or of something else in the user's set-up.
+  // Whether it was skipped for lack of an older server, or of something else in the user's set-up,
+  // or because a step has missed its effect.
   static bool IsUnasked(const verdict::Verdict& verdict);
 
   Status Add(ListEntry entry);

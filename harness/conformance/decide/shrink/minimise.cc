@@ -39,7 +39,9 @@ void NameAfter(Scenario& scenario, const Fingerprint& failure) {
 Minimum Minimise(const Scenario& scenario, const Fingerprint& failure, const Run& run,
                  const Limits& limits, const std::function<void(const Minimum&)>& on_better) {
   Search search(failure, run, limits, on_better);
-  if (!search.Begin(scenario)) return search.Finish();
+  Scenario original = scenario;
+  scenario::ForgetEffects(original);
+  if (!search.Begin(original)) return search.Finish();
   search.Try([&](Scenario& changed) { NameAfter(changed, failure); });
   if (scenario::HasOnlyAbsences(scenario)) SimplifyAbsences(search);
   const bool is_jetstream = scenario::IsOfJetstream(scenario);

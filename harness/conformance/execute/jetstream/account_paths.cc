@@ -1,7 +1,6 @@
 #include "harness/conformance/execute/jetstream/account_paths.h"
 
 #include <algorithm>
-#include <variant>
 
 #include "harness/scenario/verdict/own_users.h"
 
@@ -25,19 +24,12 @@ void UseStoredAccount(env::FileSystem& files, const std::string& store, const st
 
 }  // namespace
 
-scenario::Tamper WithStoredPaths(driver::Driver& driver, const std::string& node,
-                                 scenario::Tamper tamper) {
-  if (!driver.Info().lacks.contains(verdict::kOwnAccounts)) return tamper;
-  const auto translate = [&driver, store = driver.DirectoryOf(node)](std::string& path) {
-    path = verdict::WithDefaultAccounts(path);
-    UseStoredAccount(driver.files(), store, "$G", "streams", path);
-    UseStoredAccount(driver.files(), store, "$SYS", "_js_", path);
-  };
-  for (scenario::TamperOperation& operation : tamper.operations) {
-    std::visit([&](auto& one) { translate(one.file); }, operation);
-    if (auto* rename = std::get_if<scenario::RenameFile>(&operation)) translate(rename->to);
-  }
-  return tamper;
+std::string StoredPathOf(driver::Driver& driver, const std::string& node, std::string path) {
+  if (!driver.Info().lacks.contains(verdict::kOwnAccounts)) return path;
+  path = verdict::WithDefaultAccounts(path);
+  UseStoredAccount(driver.files(), driver.DirectoryOf(node), "$G", "streams", path);
+  UseStoredAccount(driver.files(), driver.DirectoryOf(node), "$SYS", "_js_", path);
+  return path;
 }
 
 verdict::Disk WithScenarioPaths(const driver::Driver& driver, verdict::Disk disk) {

@@ -9,8 +9,7 @@
 
 namespace atrest::runner {
 
-scenario::Tamper WithStoredPaths(driver::Driver& driver, const std::string& node,
-                                 scenario::Tamper tamper);
+std::string StoredPathOf(driver::Driver& driver, const std::string& node, std::string path);
 verdict::Disk WithScenarioPaths(const driver::Driver& driver, verdict::Disk disk);
 
 }  // namespace atrest::runner

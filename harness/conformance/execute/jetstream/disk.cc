@@ -1,5 +1,8 @@
 #include "harness/conformance/execute/jetstream/disk.h"
 
+#include <cstdlib>
+#include <set>
+
 #include "harness/conformance/execute/workspace.h"
 #include "harness/stores/jetstream/sealed_file.h"
 #include "harness/stores/jetstream/streams.h"
@@ -41,7 +44,50 @@ class DiskMessages : public stores::MessageVisitor {
   std::map<std::string, uint64_t> sizes_;
 };
 
+// Collects the numbers of the blocks that are candidates for a named one.
+class BlockCandidates : public stores::MessageVisitor {
+ public:
+  explicit BlockCandidates(const scenario::NamedBlock& block) : block_(block) {}
+
+  void Add(const std::string& path) {
+    const std::string prefix = block_.directory + "/";
+    if (path.starts_with(prefix) && path.ends_with(".blk"))
+      numbers_.insert(std::strtoull(path.c_str() + prefix.size(), nullptr, 10));
+  }
+  Status See(const stores::FoundMessage& found) override {
+    if (found.kind == stores::FoundKind::kMessage && found.sequence == block_.sequence)
+      Add(found.file);
+    return {};
+  }
+  Status See(const stores::Unread&) override { return {}; }
+
+  const std::set<uint64_t>& numbers() const { return numbers_; }
+
+ private:
+  const scenario::NamedBlock& block_;
+  std::set<uint64_t> numbers_;
+};
+
 }  // namespace
+
+Result<std::string> FindBlock(const scenario::NamedBlock& block, const std::string& directory,
+                              const std::map<std::string, std::string>& keys) {
+  using enum scenario::NamedBlock::Choice;
+  stores::PosixTree tree(directory);
+  ATREST_ASSIGN(auto listed, tree.List());
+  stores::StoreToRead store{tree, std::move(listed)};
+  for (const auto& [name, key] : keys)
+    store.keys.push_back({name, stores::Secret(AsBytes(key)), true});
+  BlockCandidates candidates(block);
+  if (block.choice == kHolding) {
+    ATREST_TRY(stores::jetstream::ReadStore(store, candidates));
+  } else {
+    for (const stores::TreeEntry& file : store.files) candidates.Add(file.path);
+  }
+  const std::set<uint64_t>& numbers = candidates.numbers();
+  if (numbers.empty()) return Status(Code::kNotFound, "there is no block " + block.Placeholder());
+  return block.PathOf(block.choice == kFirst ? *numbers.begin() : *numbers.rbegin());
+}
 
 Result<verdict::Disk> LookAtJetstream(env::FileSystem& files, const std::string& directory,
                                       const std::vector<std::string>& key_names,

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/scenario/jetstream/blocks.h"
 #include "harness/scenario/verdict/observation.h"
 #include "reference/base/status.h"
 #include "reference/env/env.h"
@@ -18,5 +19,9 @@ Result<verdict::Disk> LookAtJetstream(env::FileSystem& files, const std::string&
                                       const std::vector<std::string>& key_names,
                                       const std::map<std::string, std::string>& keys,
                                       const std::vector<std::string>& texts);
+
+// The path of the file that `block` names now. It is kNotFound if there is no such block.
+Result<std::string> FindBlock(const scenario::NamedBlock& block, const std::string& directory,
+                              const std::map<std::string, std::string>& keys);
 
 }  // namespace atrest::runner

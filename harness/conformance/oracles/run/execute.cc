@@ -6,6 +6,7 @@
 #include "harness/conformance/oracles/model/expectation.h"
 #include "harness/conformance/execute/evidence_notes.h"
 #include "harness/conformance/execute/key_mask.h"
+#include "harness/conformance/oracles/run/effect_watch.h"
 #include "harness/conformance/oracles/run/loss_watch.h"
 #include "harness/conformance/oracles/run/opaque/adaptation.h"
 #include "harness/conformance/oracles/run/opaque/cipher_switch.h"
@@ -53,6 +54,7 @@ class Execution {
         performer_(scenario, driver, suite, fixtures),
         cipher_switch_(scenario, driver.Info()),
         snapshots_(scenario, driver),
+        effects_(scenario, driver),
         losses_(scenario, driver),
         mask_(scenario.keys, options.is_users_file),
         judge_(scenario, driver, options, OnReference(fixtures)) {}
@@ -69,6 +71,7 @@ class Execution {
     Executed executed = judge_.Conclude();
     snapshots_.Conclude(executed.verdict);
     cipher_switch_.Conclude(executed);
+    effects_.Conclude(executed.verdict);
     notes_.Conclude(executed.verdict);
     mask_.Hide(executed.verdict);
     for (judge::Found& found : executed.findings) mask_.Hide(found.finding);
@@ -168,9 +171,11 @@ class Execution {
 
   Result<bool> Do(size_t index, const scenario::Step& planned) {
     if (options_.observer != nullptr) ATREST_TRY(options_.observer->Before(index, driver_));
+    effects_.Before(index);
     std::optional<scenario::Step> replacement;
     ATREST_ASSIGN(auto seen, Perform(planned, replacement));
     ATREST_TRY(driver::SetupError());
+    effects_.After(index, seen.front().recording.get());
     for (verdict::Observation& one : seen) {
       if (options_.is_users_file) TakePanicForCrash(scenario_, planned, one.outcome);
     }
@@ -241,6 +246,7 @@ class Execution {
   Performer performer_;
   CipherSwitch cipher_switch_;
   SnapshotWatch snapshots_;
+  EffectWatch effects_;
   LossWatch losses_;
   KeyMask mask_;
   EvidenceNotes notes_;

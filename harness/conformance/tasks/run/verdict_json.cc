@@ -103,7 +103,8 @@ constexpr verdict::Named<verdict::Obstacle> kObstacleNames[] = {
     {verdict::Obstacle::kUnimplemented, "unimplemented"},
     {verdict::Obstacle::kSetup, "setup"},
     {verdict::Obstacle::kUnjudged, "unjudged"},
-    {verdict::Obstacle::kOwnFault, "own-fault"}};
+    {verdict::Obstacle::kOwnFault, "own-fault"},
+    {verdict::Obstacle::kUnreached, "unreached"}};
 
 Json ToJson(const verdict::Impact& impact) {
   Json json = impact;
