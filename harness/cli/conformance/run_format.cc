@@ -45,6 +45,7 @@ runner::Recognition SettleFormat(const std::vector<scenario::Scenario>& scenario
         options.make_driver, is_stan ? scenario::kNeedsStanFiles : kJetstreamFiles,
         scenario::kOwnFormat);
   }
+  if (recognition == runner::Recognition::kOtherKey) options.configuration["other_key"] = "yes";
   return recognition;
 }
 

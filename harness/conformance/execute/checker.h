@@ -14,7 +14,14 @@
 namespace atrest::cluster {
 
 // What a violation means where its requirement does not say so.
-enum class Nature { kAsRequired, kExposure, kOtherCipher, kUnparsedRecords, kUnparsedFile };
+enum class Nature {
+  kAsRequired,
+  kExposure,
+  kOtherCipher,
+  kOtherKey,
+  kUnparsedRecords,
+  kUnparsedFile
+};
 
 struct Violation {
   std::string checker;

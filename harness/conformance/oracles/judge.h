@@ -152,7 +152,7 @@ class Judge {
   bool SetsAside(Found& found);
   bool SetsAsideLayout(Found& found);
   void ConcludeLayout();
-  void NoteUnparsedRecords(const std::string& place);
+  void NoteUnparsedRecords(const std::string& place, bool are_intact = false);
   void NoteOtherLayout(verdict::Finding finding);
   bool EndsByOtherLayout(const scenario::Step& step, const verdict::Observation& seen);
   void ConcludeUnparsedRecords();

@@ -83,8 +83,9 @@ bool Judge::SetsAside(Found& found) {
   if (finding.is_layout) return SetsAsideLayout(found);
   finding.is_harmless = oracles_.kept() != nullptr && ShowsOnlyLayout(finding);
   if (!IsOtherBuild() || finding.level == verdict::Level::kInfo) return false;
-  if (finding.unparsed == verdict::Unparsed::kRecords) {
-    NoteUnparsedRecords(finding.place);
+  const bool are_intact = finding.unparsed == verdict::Unparsed::kCiphertexts;
+  if (are_intact || finding.unparsed == verdict::Unparsed::kRecords) {
+    NoteUnparsedRecords(finding.place, are_intact);
     return true;
   }
   if (unparsed_records_ && IsAboutRecord(finding)) return true;
@@ -99,10 +100,10 @@ bool Judge::SetsAside(Found& found) {
   return true;
 }
 
-void Judge::NoteUnparsedRecords(const std::string& place) {
-  NoteUnchecked(kRecordsNotParsed);
+void Judge::NoteUnparsedRecords(const std::string& place, bool are_intact) {
+  if (!are_intact) NoteUnchecked(kRecordsNotParsed);
   if (unparsed_records_) return;
-  unparsed_records_ = verdict::OtherFormatAt(place);
+  unparsed_records_ = are_intact ? verdict::OtherKeyAt(place) : verdict::OtherFormatAt(place);
   unparsed_records_->step = now_;
 }
 

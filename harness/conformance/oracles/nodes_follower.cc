@@ -29,6 +29,7 @@ oracle::Finding FindingOf(const cluster::Violation& violation) {
       .message = TextOf(violation),
       .symptom = violation.checker};
   if (nature == Nature::kExposure) finding.harm = verdict::Harm::kExposure;
+  if (nature == Nature::kOtherKey) finding.unparsed = verdict::Unparsed::kCiphertexts;
   if (nature == Nature::kUnparsedRecords) finding.unparsed = verdict::Unparsed::kRecords;
   if (nature == Nature::kUnparsedFile) finding.unparsed = verdict::Unparsed::kFile;
   return finding;

@@ -105,7 +105,7 @@ class CausePrinter {
     Head(cause.example, PlacesOf(cause, summary_));
     if (!verdict.title.empty()) Line("about", verdict.title);
     if (!finding.defect.empty())
-      Line("defect", finding.defect + " in the list of known server defects");
+      Line("defect", "on record as " + verdict::DefectLabel(finding));
     const auto claim = summary_.claims.find(finding.requirement);
     if (!finding.requirement.empty()) {
       Line("required",
@@ -143,10 +143,11 @@ class CausePrinter {
   void InALine(const Cause& cause) const {
     const verdict::Finding& finding = cause.example.finding();
     const size_t more = cause.members.size() - 1;
+    const std::string label = verdict::DefectLabel(finding);
     Head(cause.example, cause.example.verdict().scenario +
                             (more > 0 ? " and " + std::to_string(more) + " more" : "") +
-                            (finding.defect.empty() ? "" : " (" + finding.defect + ")") + ": " +
-                            Printable(verdict::Summary(finding)));
+                            (label.empty() ? "" : " (" + label + ")") +
+                            ": " + Printable(verdict::Summary(finding)));
   }
 
  private:

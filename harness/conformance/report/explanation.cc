@@ -170,7 +170,11 @@ std::string CircumstancesOfRun(const RunSummary& summary) {
   std::map<std::string, std::string> settings = summary.configuration;
   if (settings["seed"] == "1") settings["seed"].clear();
   std::vector<std::string> parts;
-  if (summary.has_own_format) parts.emplace_back("which has an opaque file format");
+  if (summary.has_own_format) {
+    parts.emplace_back(settings.contains("other_key")
+                           ? "whose records do not open with the configured key"
+                           : "which has an opaque file format");
+  }
   if (settings.contains("ci"))
     parts.emplace_back(settings.contains("gate") ? "as a gate" : "as a CI job");
   if (summary.strict) parts.emplace_back("with --strict");
@@ -256,9 +260,9 @@ std::vector<std::string> NoticesOf(const RunSummary& summary) {
   return notices;
 }
 
-std::string RecordNote(const std::string& defect) {
-  return "This failure is the known defect " + defect +
-         ", but no list of expected failures in use has it.";
+std::string RecordNote(const verdict::Finding& finding) {
+  return "This failure is on record as " + verdict::DefectLabel(finding) +
+         ". No list of expected failures in use has it.";
 }
 
 std::string LineOf(const verdict::Finding& finding) {

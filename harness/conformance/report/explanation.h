@@ -48,7 +48,7 @@ std::vector<std::string> NoticesOf(const verdict::RunSummary& summary);
 using policy::Applicable;
 
 // A sentence about a failure that is on record as this defect, but not on the list in use.
-std::string RecordNote(const std::string& defect);
+std::string RecordNote(const verdict::Finding& finding);
 
 // A finding with its place, in one line for people.
 std::string LineOf(const verdict::Finding& finding);

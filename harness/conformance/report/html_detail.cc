@@ -157,7 +157,7 @@ void AddDetail(pugi::xml_node parent, const policy::Failure& failure, const RunS
   AddElement(parent, "p", "title", verdict.title);
   if (!failure.is_new()) AddElement(parent, "p", "known", "Known defect: " + shown.known);
   if (failure.is_new() && !shown.defect.empty())
-    AddElement(parent, "p", "known", RecordNote(shown.defect));
+    AddElement(parent, "p", "known", RecordNote(shown));
   if (failure.is_primary() && verdict::PassedDespiteRace(verdict))
     AddElement(parent, "p", "known", verdict::ShownMessage(verdict));
   if (failure.kind() == verdict::Kind::kDisputed)

@@ -112,7 +112,7 @@ void AddOutcome(pugi::xml_node test, const policy::Failure& failure, Element ele
   if (failure.kind() == Kind::kDisputed) about += " (" + failure.verdict().dispute + ")";
   if (!failure.is_new()) about += " (" + finding.known + ")";
   if (failure.is_new() && !finding.defect.empty())
-    about += " (on record as " + finding.defect + ")";
+    about += " (on record as " + verdict::DefectLabel(finding) + ")";
   // JUnit has no word for what was run and fails nothing.
   const bool was_run = element == Element::kSkipped && failure.kind() != Kind::kSkipped;
   const std::string text = finding.seen.empty() ? MessageOf(failure) : LineOf(finding);

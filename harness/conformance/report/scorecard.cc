@@ -226,6 +226,7 @@ Scorecard ScorecardOf(const RunSummary& summary, const ScorecardRules& rules) {
                     .suite = cause.example.suite(),
                     .fails_run = cause.fails_run,
                     .defect = finding.defect,
+                    .defect_label = verdict::DefectLabel(finding),
                     .on_baseline = finding.on_baseline});
     for (const size_t member : cause.members)
       list.back().scenarios.push_back(summary.verdicts[member].scenario);
@@ -296,7 +297,7 @@ std::string PlaceText(const ScoredFailure& failure) {
   text += "in " + failure.scenarios.front();
   if (failure.scenarios.size() > 1)
     text += " and " + std::to_string(failure.scenarios.size() - 1) + " more";
-  if (!failure.defect.empty()) text += "; known defect " + failure.defect;
+  if (!failure.defect.empty()) text += "; known defect " + failure.defect_label;
   return text;
 }
 

@@ -39,7 +39,8 @@ struct ScoredFailure {
   verdict::Suite suite = verdict::Suite::kConformance;
   bool fails_run = true;
   std::vector<std::string> scenarios = {};  // Never empty.
-  std::string defect = {};  // Its id, if it is on record although the list in use lacks it.
+  std::string defect = {};        // Its id, if it is on record although the list in use lacks it.
+  std::string defect_label = {};  // The same for people.
   std::string on_baseline = {};
 };
 

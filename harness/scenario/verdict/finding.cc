@@ -56,6 +56,23 @@ Finding OtherFormatAt(const std::string& place) {
   return finding;
 }
 
+Finding OtherKeyAt(const std::string& place) {
+  Finding finding = Contrast(Oracle::kDisk, kConfiguredKeyRequirement, "",
+                             "records that open with the configured key",
+                             "intact records that do not open with the configured key");
+  finding.check = Check::kFiles;
+  finding.place = place;
+  finding.cause = "the records are encrypted with another key";
+  finding.suite = Suite::kConformance;
+  return finding;
+}
+
+std::string DefectLabel(const Finding& finding) {
+  if (!finding.is_of_other_releases) return finding.defect;
+  return finding.defect + ", which this release should not have: it has returned, or a new fault " +
+         "looks like it";
+}
+
 // The message of a crash is terse, so people get a sentence instead.
 const std::string& SeenOf(const Finding& finding) {
   if (finding.crash && !finding.crash->summary.empty()) return finding.crash->summary;

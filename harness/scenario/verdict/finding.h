@@ -39,7 +39,8 @@ enum class Oracle {
 enum class Harm { kNone, kLoss, kExposure };
 
 // What a finding on disk rests on, if that is only that atrest cannot parse something.
-enum class Unparsed { kNothing, kRecords, kFile };  // Records are what holds the payloads.
+// Records are what holds the payloads. Of kCiphertexts, all is intact, but no known key opens them.
+enum class Unparsed { kNothing, kRecords, kFile, kCiphertexts };
 
 struct CrashExample;  // See crash.h.
 struct FailedCase;    // See failed_case.h.
@@ -95,7 +96,8 @@ struct Finding {
   // The policy sets the members of this group.
   std::string known = {};   // The reason for which it is accepted; empty if it is new.
   std::string defect = {};  // Its id in the register of defects, whether or not it is listed.
-  Rule accepted_by = Rule::kListed;  // The rule that has given that reason.
+  bool is_of_other_releases = false;  // The register does not give it for the server's release.
+  Rule accepted_by = Rule::kListed;   // The rule that has given that reason.
   Recurrence recurrence = {};
   // What else was harmed, if only that differs from the baseline.
   std::string beyond_baseline = {};
@@ -107,6 +109,7 @@ inline constexpr char kNonceCounterCause[] = "the nonces are counted differently
 inline constexpr char kNonceReuseSymptom[] = "a nonce was used twice";
 inline constexpr char kPlaintextSymptom[] = "is stored in plaintext";
 inline constexpr char kKnownFormatRequirement[] = "A-known-format";
+inline constexpr char kConfiguredKeyRequirement[] = "A-configured-key";
 inline constexpr char kRecordingGapSymptom[] = "a gap in the recording";
 
 // A finding with the message "PLACE: expected EXPECTED, seen SEEN".
@@ -115,12 +118,17 @@ Finding Contrast(Oracle oracle, const std::string& requirement, const std::strin
 
 // The one finding about a server whose stored messages do not parse. `place` may be empty.
 Finding OtherFormatAt(const std::string& place);
+// The one finding about a server whose intact records do not open with the configured key.
+Finding OtherKeyAt(const std::string& place);
 
 // What was seen, or else the message.
 const std::string& SeenOf(const Finding& finding);
 
 // The finding in one line for people, without its place.
 std::string Summary(const Finding& finding);
+
+// Names the finding's defect for people, and says so if the server's release should not have it.
+std::string DefectLabel(const Finding& finding);
 
 // A loss follows from the effects. Besides, the oracles that read files name the requirement that
 // their evidence violates, so they have its harm. The others may cite that of their scenario.

@@ -72,16 +72,25 @@ class DifferenceTest(BuildTest):
 
 
 class FormatTest(BuildTest):
+    def fails_once(self, fault, requirement, *scenarios):
+        code, text = self.run_on(fault, "--strict", "crypto/round_trip/chacha_restart", *scenarios)
+        self.assertEqual((code, [one["requirement"] for one in self.card["failures"]]),
+                         (1, [requirement]), text)
+        self.assertNotRegex(text, "no record of it|not stored sealed")
+        return text
+
     def test_records_that_do_not_parse_are_one_cause_and_no_loss(self):
-        # The trial before the run sees the first format, and only a scenario sees the second.
-        for fault in ("sealing/length-inside", "key/reversed-for-chacha"):
+        text = self.fails_once("sealing/length-inside", "A-known-format", SWITCH)
+        self.assertIn('"format": "own"', text)
+
+    def test_intact_records_under_another_key_are_no_other_format(self):
+        # The trial before the run sees the first fault, and only a scenario sees the second.
+        for fault in ("key/second-half-zero", "key/reversed-for-chacha"):
             with self.subTest(fault):
-                code, text = self.run_on(fault, "--strict", "crypto/round_trip/chacha_restart",
-                                         SWITCH)
-                self.assertEqual((code, [one["requirement"] for one in self.card["failures"]]),
-                                 (1, ["A-known-format"]), text)
-                self.assertIn('"format": "own"', text)
-                self.assertNotRegex(text, "no record of it|not stored sealed")
+                text = " ".join(self.fails_once(fault, "A-configured-key").split())
+                self.assertIn("intact records that do not open with the configured key", text)
+                self.assertNotRegex(text, '"format"|opaque')
+                self.assertEqual(self.rows["payloads"]["result"], "fails")
 
     def test_an_own_format_inherits_the_defect_of_a_missing_key(self):
         code, text = self.run_on("sealing/twice", "--ci", "crypto/wrong_key/own_none_is_noticed",

@@ -52,11 +52,17 @@ class OwnFormatTest(program.ProgramTest):
         result = self.run_on("nats-server", self.renamed, ENCRYPTED, "jetstream/later/messages")
         self.assertEqual(result[:3], (0, [], 1))
 
-    def test_undeclared_blocks_that_do_not_open_give_one_failure(self):
+    def test_key_files_that_do_not_open_give_one_failure_and_no_hint(self):
         other = self.wrapped(jetstream_client.SERVER, 's/^\\( *key: "\\)/\\1salt/')
         # A recording would find the key in the temporary file of sed.
         result = self.run_on("nats-server", other, ENCRYPTED, "jetstream/restart/three_starts",
                              "--no-recording")
+        self.assertEqual(result[:3], (1, ["A-configured-key"], 0))
+
+    def test_undeclared_blocks_that_cannot_be_read_give_one_failure(self):
+        original = pathlib.Path(jetstream_client.SERVER).read_bytes()
+        self.renamed.write_bytes(original.replace(b"%d.key", b"%d.kez"))
+        result = self.run_on("nats-server", self.renamed, "jetstream/restart/three_starts")
         self.assertEqual(result[:3], (1, ["J-key-files"], 1))
 
     def test_another_format_is_refused(self):

@@ -233,6 +233,8 @@ class Scorer {
     // The probe of the format belongs to no scenario, whose category it therefore leaves alone.
     const bool is_exhaustive =
         mode_.has_own_format && finding.requirement == verdict::kKnownFormatRequirement;
+    if (mode_.has_own_format && finding.requirement == verdict::kConfiguredKeyRequirement)
+      own.reset();
     if (!rules_.rows.empty() && (IsHarmlessDifference(failure) || is_exhaustive ||
                                  IsDefectOfControl(finding) || IsOfOtherBehaviour(failure)))
       own = subject = rules_.rows.size() - 1;

@@ -191,6 +191,7 @@ const suite::Defect* DefectRecord::ExpectedBy(const std::string& scenario) const
 void DefectRecord::Name(Verdict& verdict) const {
   if (!verdict::IsFailure(verdict) && verdict.findings.empty()) return;
   NameFromLists(verdict);
+  MarkOtherReleases(verdict);
   if (!verdict.history) return;
   Assessment assessment({rules_.defects, releases_}, verdict);
   assessment.NameFindings();
@@ -242,6 +243,16 @@ void DefectRecord::NameFromLists(Verdict& verdict) const {
     for (const KnownFailures& list : lists_) {
       if (finding->defect.empty()) finding->defect = list.ListingOf({verdict, *finding}).defect;
     }
+  }
+}
+
+// Only a list can name such a defect, since a signature applies to the releases of its defect.
+void DefectRecord::MarkOtherReleases(Verdict& verdict) const {
+  if (releases_.empty() || !suite::ReleaseIn(releases_.front())) return;
+  const std::vector<const suite::Defect*> present = Present();
+  for (Finding* finding : ReportedBy(verdict)) {
+    const suite::Defect* const defect = Find(finding->defect);
+    finding->is_of_other_releases = defect != nullptr && !std::ranges::contains(present, defect);
   }
 }
 

@@ -57,6 +57,7 @@ class DefectRecord {
 
  private:
   void NameFromLists(verdict::Verdict& verdict) const;
+  void MarkOtherReleases(verdict::Verdict& verdict) const;
   // Returns the ids of the doubtful defects that the release has inherited.
   std::set<std::string> ExtendRangesTo(const std::string& release,
                                        const std::set<std::string>* only);

@@ -11,16 +11,18 @@ namespace {
 
 class DefectRecordTest : public testing::Test {
  protected:
-  static DefectRecord RecordOf(const std::vector<std::string>& texts) {
+  static DefectRecord RecordOf(const std::vector<std::string>& texts,
+                               const std::string& release = "") {
     suite::ScorecardRules rules;
     rules.defects = {{.id = "js-1"}, {.id = "js-2"}};
+    rules.defects.front().releases = {suite::ReleaseRange::Parse("2.10.0..2.11.5").value()};
     std::vector<KnownFailures> lists;
     for (const std::string& text : texts) {
       lists.push_back(KnownFailures::Parse("list", text).value());
       lists.back().set_origin(KnownFailures::Origin::kOtherRelease);
       lists.back().ResolveDefects(rules);
     }
-    return {rules, lists};
+    return {rules, lists, release};
   }
 
   static verdict::Verdict Named(const DefectRecord& record, const std::string& scenario,
@@ -61,6 +63,16 @@ TEST_F(DefectRecordTest, AnotherScenarioOrSymptomHasNoName) {
   const DefectRecord record = RecordOf({first_ + "a - lost must-fail\n"});
   EXPECT_EQ(Named(record, "b", "lost").primary.defect, "");
   EXPECT_EQ(Named(record, "a", "changed").primary.defect, "");
+}
+
+TEST_F(DefectRecordTest, ADefectOfOtherReleasesIsLabelledAsReturned) {
+  const auto label = [&](const std::string& release) {
+    const DefectRecord record = RecordOf({first_ + "a - lost must-fail\n"}, release);
+    return verdict::DefectLabel(Named(record, "a", "lost").primary);
+  };
+  EXPECT_EQ(label("2.11.5"), "js-1");
+  EXPECT_EQ(label(""), "js-1");
+  EXPECT_TRUE(label("2.14.5").starts_with("js-1, which this release should not have"));
 }
 
 TEST_F(DefectRecordTest, KnowsWhichScenariosDependOnARace) {

@@ -93,7 +93,7 @@ void OwnKeyCheck::JudgeUnopened(size_t node, const Seal& seal, const std::string
   for (const auto& [channel, messages] : view_.node(node).channels) channels.push_back(channel);
   const std::string way = view_.keys().WrongWay(seal.plain, seal.place, channels);
   Say(node, kRequirement, where + ": opens under " + (way.empty() ? "no key of the run" : way),
-      Nature::kUnparsedRecords);
+      way.empty() ? Nature::kOtherKey : Nature::kUnparsedRecords);
 }
 
 }  // namespace atrest::cluster

@@ -81,7 +81,11 @@ void CheckRecordKey(const SeenRecord& record, const KeyRing& keys, Findings& fin
       looks_sealed ? "it opens under no key of the run"
                    : std::to_string(record.data.size()) + " bytes that are not sealed"));
   const bool is_as_published = record.publication != nullptr && !record.by_order;
-  if (!is_as_published) findings.back().unparsed = verdict::Unparsed::kRecords;
+  if (is_as_published) return;
+  const bool is_intact = looks_sealed && record.publication != nullptr &&
+                         record.data.size() == record.publication->size + stores::kOverheadBytes;
+  findings.back().unparsed =
+      is_intact ? verdict::Unparsed::kCiphertexts : verdict::Unparsed::kRecords;
 }
 
 }  // namespace atrest::disktruth

@@ -10,6 +10,8 @@
 #include "harness/conformance/execute/disk.h"
 #include "harness/conformance/execute/jetstream/disk.h"
 #include "harness/conformance/oracles/disk/disk_finding.h"
+#include "harness/stores/jetstream/sealed_file.h"
+#include "harness/stores/sealing.h"
 
 namespace atrest::runner {
 namespace {
@@ -72,6 +74,16 @@ class FormatProbe {
       {kProbeKey, "the key of the probe, 32 bytes.."}};
 };
 
+// Each key file has the size that its cipher gives it, and nothing but their key is amiss.
+bool HasOnlyLockedKeyFiles(const verdict::Disk& disk) {
+  const auto has_wrong_size = [](const auto& file) {
+    return file.first.ends_with(".key") && !stores::jetstream::CipherOfKeyFile(file.second);
+  };
+  const auto is_locked = [](const verdict::DiskDamage& damage) { return damage.kind == "locked"; };
+  return !disk.damage.empty() && std::ranges::all_of(disk.damage, is_locked) &&
+         std::ranges::none_of(disk.sizes, has_wrong_size);
+}
+
 }  // namespace
 
 Recognition RecogniseJetstreamFiles(driver::Driver& empty) {
@@ -83,7 +95,9 @@ Recognition RecogniseJetstreamFiles(driver::Driver& empty) {
     return Recognition::kRecognised;
   const bool has_blocks = std::ranges::any_of(
       disk.value().sizes, [](const auto& file) { return file.first.ends_with(".blk"); });
-  return has_blocks ? Recognition::kUnreadableBlocks : Recognition::kOtherFiles;
+  if (!has_blocks) return Recognition::kOtherFiles;
+  return HasOnlyLockedKeyFiles(disk.value()) ? Recognition::kOtherKey
+                                             : Recognition::kUnreadableBlocks;
 }
 
 Recognition RecogniseStanFiles(driver::Driver& empty) {
@@ -102,16 +116,26 @@ Recognition RecogniseStanFiles(driver::Driver& empty) {
   const bool is_other = !std::ranges::all_of(payloads, is_parsed) &&
                         std::ranges::none_of(disk.value().hits, is_readable) &&
                         probe.DeliversMessages();
-  return is_other ? Recognition::kOtherRecords : Recognition::kRecognised;
+  if (!is_other) return Recognition::kRecognised;
+  const auto is_intact = [&](const std::string& payload) {
+    return std::ranges::any_of(disk.value().messages, [&](const verdict::DiskMessage& stored) {
+      return !stored.cipher.empty() && stored.data_size == payload.size() + stores::kOverheadBytes;
+    });
+  };
+  return std::ranges::all_of(payloads, is_intact) ? Recognition::kOtherKey
+                                                  : Recognition::kOtherRecords;
 }
 
 void ReportRecognition(Recognition recognition, verdict::RunSummary& summary) {
   if (recognition == Recognition::kRecognised) return;
   const auto first =
       std::ranges::find(summary.verdicts, false, &verdict::Verdict::is_for_other_server);
-  if (recognition == Recognition::kOtherRecords) {
+  if (recognition == Recognition::kOtherRecords || recognition == Recognition::kOtherKey) {
     if (first == summary.verdicts.end()) return;
-    first->findings.push_back(verdict::OtherFormatAt("a trial before the first scenario"));
+    constexpr char kPlace[] = "a trial before the first scenario";
+    first->findings.push_back(recognition == Recognition::kOtherKey
+                                  ? verdict::OtherKeyAt(kPlace)
+                                  : verdict::OtherFormatAt(kPlace));
     first->findings.back().oracle = verdict::Oracle::kExperiment;
     return;
   }

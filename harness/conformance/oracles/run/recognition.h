@@ -11,7 +11,8 @@ namespace atrest::runner {
 enum class Recognition {
   kRecognised,
   kOtherFiles,        // A JetStream server keeps a message, but writes no block of nats-server.
-  kUnreadableBlocks,  // It writes blocks, but the configured key does not open them.
+  kUnreadableBlocks,  // It writes blocks, but atrest cannot read them.
+  kOtherKey,          // Either server writes intact records that the configured key does not open.
   kOtherRecords,      // NATS Streaming keeps its messages without plaintext, in unknown records.
 };
 
@@ -20,7 +21,8 @@ Recognition RecogniseJetstreamFiles(driver::Driver& empty);
 Recognition RecogniseStanFiles(driver::Driver& empty);
 
 // Gives the one hint for a run that was judged by behaviour because of `recognition`. Unreadable
-// blocks and unknown records may as well be a defect, so they also fail the run.
+// blocks and unknown records may as well be a defect, so they also fail the run. Another key fails
+// it without that hint.
 void ReportRecognition(Recognition recognition, verdict::RunSummary& summary);
 
 }  // namespace atrest::runner

@@ -157,6 +157,7 @@ Json CommonMembersOf(const verdict::Finding& finding) {
   if (!finding.beyond_defect.empty()) json["beyond_defect"] = finding.beyond_defect;
   if (finding.is_disputed) json["is_disputed"] = true;
   if (finding.is_harmless) json["is_harmless"] = true;
+  if (finding.is_of_other_releases) json["is_of_other_releases"] = true;
   if (finding.is_layout) json["is_layout"] = true;
   if (finding.is_without_change) json["is_without_change"] = true;
   if (!finding.on_baseline.empty()) json["on_baseline"] = finding.on_baseline;
@@ -186,6 +187,7 @@ bool ReadCommonMembers(const Json& json, verdict::Finding& finding) {
   finding.beyond_defect = json.value("beyond_defect", "");
   finding.is_disputed = json.value("is_disputed", false);
   finding.is_harmless = json.value("is_harmless", false);
+  finding.is_of_other_releases = json.value("is_of_other_releases", false);
   finding.is_layout = json.value("is_layout", false);
   finding.is_without_change = json.value("is_without_change", false);
   finding.on_baseline = json.value("on_baseline", "");
