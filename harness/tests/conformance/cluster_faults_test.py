@@ -35,9 +35,9 @@ class ClusterFaultsTest(ProgramTest):
                 self.assertEqual(verdict["requirement"], requirement, verdict["message"])
                 self.assertIn(text, verdict["message"])
 
-    def test_a_log_under_another_derived_key_is_another_format(self):
+    def test_a_log_under_another_derived_key_is_reported_as_that(self):
         verdict = self.verdict(CATCHES_UP, "--fault", "raftlog/key-is-channel-key")
-        self.assertEqual([one["requirement"] for one in verdict["findings"]], ["A-known-format"])
+        self.assertEqual([one["requirement"] for one in verdict["findings"]], ["A-configured-key"])
 
     def test_a_fault_that_depends_on_the_time_is_noticed_on_the_simulated_clock(self):
         # It shows only if two nodes start in the same second, which processes need not do.

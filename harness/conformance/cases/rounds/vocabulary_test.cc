@@ -35,7 +35,7 @@ constexpr NeverInRounds kNeverInRounds[] = {
      "tamper.copyData* tamper.fillData* tamper.removeRecord* tamper.emptyBucket* tamper.sql*"},
     {"Only a cluster or the simulator has them.",
      "elect await await.* pause resume check_replicas* step_down* remove_peer* move_stream* "
-     "*.replicas interrupt.file tamper.restore.node kill.power start.tuning=snapshots"},
+     "*.replicas interrupt.file* tamper.restore.node kill.power start.tuning=snapshots"},
     {"A round begins with an empty store, and its two servers are the releases that it compares.",
      "golden start.server"},
     {"They are free text. The options that they could give are held against the server in "
@@ -43,6 +43,8 @@ constexpr NeverInRounds kNeverInRounds[] = {
      "start.arguments start.config"},
     {"The server does not start, which would end the round.",
      "start.key_source=missing_environment"},
+    {"They describe blocks for a written scenario, and ask nothing new of the server.",
+     "fills* reaches* tamper.*.file.* tamper.rename.to.*"},
     {"The server would log every payload.", "start.log=trace"},
     {"A reload changes nothing in the store, so rounds change only the log level. The scenarios "
      "jetstream/config/reload_* try the others.",
