@@ -32,7 +32,8 @@ Result<std::vector<verdict::Observation>> JetstreamClusterDriver::ActSideBySide(
 std::vector<verdict::Observation> JetstreamClusterDriver::AllAtRest(
     std::span<const ClientAction> steps) {
   AwaitLeader();
-  const bool was_at_rest = Settle();
+  // The last poll still holds if it has found the cluster at rest, because each start polls too.
+  const bool was_at_rest = (state_.is_answered && Leader() && Unsettled().empty()) || Settle();
   const ClusterState before = state_;
   const auto perform = [&](std::span<const ClientAction> some) {
     if (const Member* member = FirstRunning()) clients_.Meet(member->node->server().endpoint());

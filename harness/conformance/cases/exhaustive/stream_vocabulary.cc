@@ -104,6 +104,8 @@ class StreamVocabularyMaker {
     if (IsOlderThan(minor)) return "it needs nats-server 2." + std::to_string(minor);
     if ((uses & kNeedsOneServer) != 0 && is_cluster())
       return "what is in memory does not survive a restart of all nodes";
+    if ((uses & kExpiresMessages) != 0 && is_cluster())
+      return "what expires in a cluster depends on how long its elections take";
     return (uses & kNeedsCluster) != 0 && !is_cluster() ? "it needs a cluster" : "";
   }
 

@@ -2,33 +2,17 @@
 
 #include <charconv>
 
-#include "harness/conformance/oracles/disk/jetstream/file_kinds.h"
+#include "harness/conformance/oracles/run/stored_blocks.h"
 #include "harness/nats/json_members.h"
-#include "reference/env/folders.h"
 
 namespace atrest::enumeration {
 
 GaugeReader::BlocksByStream GaugeReader::ListBlocks() const {
-  // A running server may remove a directory while it is listed.
-  constexpr int kListingsMax = 3;
   BlocksByStream all;
-  if (!server_.Info().observables().knows_layout) return all;
-  auto paths = env::ListFiles(server_.files(), server_.directory());
-  for (int i = 1; i < kListingsMax && !paths.ok(); ++i)
-    paths = env::ListFiles(server_.files(), server_.directory());
-  if (!paths.ok()) return all;
-  for (const std::string& path : paths.value()) {
-    if (!path.ends_with(".blk")) continue;
-    const disktruth::StoreFile file = disktruth::ClassifyFile(path);
-    if (file.group != disktruth::StoreFile::Group::kStream || !file.IsPermanent() || !file.block)
-      continue;
-    const auto opened =
-        server_.files().Open(server_.directory() + "/" + path, env::FileSystem::Mode::kRead);
-    const Result<uint64_t> size = opened.ok() ? opened.value()->Size() : opened.status();
-    if (!size.ok()) continue;
-    Gauge::Blocks& blocks = all[file.name][file.node];
-    ++blocks.count;
-    if (*file.block > blocks.newest) blocks = {blocks.count, *file.block, size.value()};
+  const auto stored = runner::ListStoredBlocks(server_).value_or(runner::StoredBlocks());
+  for (const auto& [stream, nodes] : stored) {
+    for (const auto& [node, sizes] : nodes)
+      all[stream][node] = {sizes.size(), sizes.rbegin()->first, sizes.rbegin()->second};
   }
   return all;
 }

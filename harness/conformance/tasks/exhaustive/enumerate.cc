@@ -124,12 +124,12 @@ class ExhaustiveTestRun {
   const ExhaustiveTest& test() const { return test_; }
 
   // A recording nearly doubles the cost of a store. Where a test has pairs, the stores in which the
-  // values meet the change stand for the others.
+  // values meet the change on one server stand for the others.
   bool RecordsWrites(const Histories& histories) const {
     const ShortHistory& first = histories.front();
     const FactorValue* const way = words_.ValueIn(first, Factor::kWay);
-    const bool stands_for_others =
-        first.MeetsOnlyChange() && (way == nullptr || way->name == kOtherCipher);
+    const bool stands_for_others = !test_.head.cluster && first.MeetsOnlyChange() &&
+                                   (way == nullptr || way->name == kOtherCipher);
     return options_.records_writes &&
            (stands_for_others || BreadthOf(test_, options_) == Breadth::kNone);
   }
