@@ -164,7 +164,7 @@ TEST(PairsTest, AnOlderBaselineHasTheSameHistoryUnderEachName) {
     }
     return all;
   };
-  const auto newer = histories_of("2.15.1");
+  const auto newer = histories_of("2.14.5");
   const auto older = histories_of("2.10.29");
   EXPECT_LT(older.size(), newer.size());
   for (const auto& [name, values] : older)

@@ -80,6 +80,8 @@ class StreamVocabularyMaker {
     words_.replicas = replicas;
     words_.settling_ms = scenario::kFlushMs;
     words_.script_of = ScriptOfStream;
+    // In older series, pairs of values reach defects that are not on record.
+    if (IsOlderThan(14)) words_.depth_of_pairs = 3;
   }
 
   Vocabulary Make() && {
@@ -92,6 +94,11 @@ class StreamVocabularyMaker {
     AddSizes();
     AddServerWays(target_, is_cluster(), words_);
     AddValuesOfSteps(words_);
+    // Its signature cannot see a conversion that has come before the copy was created.
+    if (release_ && release_->minor == 15 && !is_cluster()) {
+      std::ranges::find(words_.values, "source during the change", &FactorValue::name)
+          ->why_lacking = "js-67 makes such a stream copy its source twice";
+    }
     NoteUnpaired();
     return std::move(words_);
   }

@@ -7,6 +7,7 @@
 #include "harness/conformance/cases/exhaustive/store_plan.h"
 #include "harness/conformance/cases/rounds/round.h"
 #include "harness/conformance/oracles/disk/jetstream/file_kinds.h"
+#include "harness/conformance/oracles/disk/jetstream/truth.h"
 #include "harness/scenario/needs.h"
 #include "harness/scenario/verdict/weight.h"
 #include "harness/stores/content_digest.h"
@@ -39,6 +40,7 @@ disktruth::Finding ExposureOf(const Leak& leak, const ExhaustiveTest& test, bool
                            "no plaintext",
                            "a payload that was published under a key",
                            ""};
+  found.impact = leak.found.impact;
   const bool is_key = leak.history.empty();
   const bool is_old = leak.is_from_before && !HasKey(test.changed.before);
   if (is_key || leak.is_in_output()) {
@@ -77,6 +79,7 @@ LeakWatch::LeakWatch(std::span<const ShortHistory> histories, const Course& cour
       course_(course),
       keys_(scenario.keys),
       is_jetstream_(scenario::IsOfJetstream(scenario)),
+      knows_blocks_(is_jetstream_ && server.Info().observables().knows_layout),
       server_(server),
       tree_(std::in_place, server),
       writes_(server),
@@ -103,7 +106,7 @@ disktruth::ClearWatch LeakWatch::NewWatch() const {
   return watch;
 }
 
-Leak LeakWatch::LeakOfSecret(disktruth::Finding found) const {
+Leak LeakWatch::LeakOfSecret(disktruth::Finding found) {
   if (found.secret == kKeySecret) return {"", false, std::move(found)};
   return {found.secret.substr(1), found.secret.front() == kBeforeChange, std::move(found)};
 }
@@ -122,6 +125,13 @@ Result<std::vector<Leak>> LeakWatch::Look() {
   disktruth::ClearWatch watch = NewWatch();
   judge::DiskTree& tree = *tree_;
   ATREST_ASSIGN(disktruth::Findings found, watch.Look(tree, ""));
+  if (!found.empty() && knows_blocks_) {
+    for (disktruth::Finding& one : found) {
+      if (one.requirement == "D-01") one.requirement = "J-encrypted";
+    }
+    ATREST_ASSIGN(const Folders folders, FoldersOfStreams(tree));
+    disktruth::NoteClosedBlocks(folders, found);
+  }
   ATREST_ASSIGN(const disktruth::Findings old, watch.LookForUnconverted(tree, ""));
   found.append_range(old);
   std::vector<Leak> leaks;
@@ -133,24 +143,24 @@ Result<std::vector<Leak>> LeakWatch::Look() {
   return leaks;
 }
 
-Status LeakWatch::LookAtBlocks(disktruth::Findings& found) {
-  judge::DiskTree tree(server_);
+// Raft logs are left out, because elections rewrite them by chance.
+Result<LeakWatch::Folders> LeakWatch::FoldersOfStreams(stores::Tree& tree) const {
   ATREST_ASSIGN(std::vector<stores::TreeEntry> files, tree.List());
-  // Those of Raft logs are rewritten at elections, which are chance.
   std::erase_if(files, [](const stores::TreeEntry& entry) {
     const disktruth::StoreFile file = disktruth::ClassifyFile(entry.path);
     return file.group != disktruth::StoreFile::Group::kStream || !file.IsPermanent();
   });
-  const auto folders = stores::jetstream::FoldersOf({tree, std::move(files), "", named_keys_});
-  ATREST_TRY(key_files_.Read(tree, folders));
-  return blocks_.Look(tree, folders, key_files_, found);
+  return stores::jetstream::FoldersOf({tree, std::move(files), "", named_keys_});
 }
 
 Result<std::vector<Leak>> LeakWatch::LookForReuse() {
   disktruth::Findings found;
-  if (is_jetstream_ && server_.Info().observables().knows_layout) ATREST_TRY(LookAtBlocks(found));
-  if (!is_jetstream_ && histories_.front().is_paired()) {
-    judge::DiskTree tree(server_);
+  judge::DiskTree tree(server_);
+  if (knows_blocks_) {
+    ATREST_ASSIGN(const Folders folders, FoldersOfStreams(tree));
+    ATREST_TRY(key_files_.Read(tree, folders));
+    ATREST_TRY(blocks_.Look(tree, folders, key_files_, found));
+  } else if (!is_jetstream_ && histories_.front().is_paired()) {
     ATREST_TRY(masks_.Look(tree, found));
   }
   std::vector<Leak> leaks;

@@ -55,14 +55,17 @@ class LeakWatch {
   Status Adopt();
 
  private:
+  using Folders = std::vector<stores::jetstream::StreamFolder>;
+
   disktruth::ClearWatch NewWatch() const;
-  Leak LeakOfSecret(disktruth::Finding found) const;
-  Status LookAtBlocks(disktruth::Findings& found);
+  static Leak LeakOfSecret(disktruth::Finding found);
+  Result<Folders> FoldersOfStreams(stores::Tree& tree) const;
 
   std::span<const ShortHistory> histories_;
   const Course& course_;
   const std::map<std::string, std::string>& keys_;
   const bool is_jetstream_;  // NATS Streaming never converts its old messages, but JetStream does.
+  const bool knows_blocks_;
   driver::Driver& server_;
   std::optional<judge::DiskTree> tree_;  // Each look gets a new one.
   const disktruth::ClearWatch secrets_ = NewWatch();

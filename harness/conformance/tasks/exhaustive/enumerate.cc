@@ -86,9 +86,10 @@ size_t DepthOf(const ExhaustiveTest& test, const EnumerationOptions& options) {
   return test.head.cluster ? 0 : options.depth;
 }
 
-Breadth BreadthOf(const ExhaustiveTest& test, const EnumerationOptions& options) {
+Breadth BreadthOf(const ExhaustiveTest& test, const Vocabulary& words,
+                  const EnumerationOptions& options) {
   if (options.is_quick || options.depth == 0) return Breadth::kNone;
-  if (!options.is_gate && options.depth > 1) return Breadth::kEachPair;
+  if (!options.is_gate && options.depth >= words.depth_of_pairs) return Breadth::kEachPair;
   return test.is_after_kill ? Breadth::kNone : Breadth::kEachValue;
 }
 
@@ -131,7 +132,7 @@ class ExhaustiveTestRun {
     const bool stands_for_others = !test_.head.cluster && first.MeetsOnlyChange() &&
                                    (way == nullptr || way->name == kOtherCipher);
     return options_.records_writes &&
-           (stands_for_others || BreadthOf(test_, options_) == Breadth::kNone);
+           (stands_for_others || BreadthOf(test_, words_, options_) == Breadth::kNone);
   }
 
   void Charge(const StoreRuns& runs) {
@@ -443,7 +444,10 @@ void TryAllStores(const EnumerationOptions& options, const StoreBench& bench, bo
     return true;
   };
   ForEachHistory(words, DepthOf(tests.front().test(), options), add);
-  PairPlan plan = PlanPairs(words, tests.front().test(), BreadthOf(tests.front().test(), options));
+  PairPlan plan =
+      PlanPairs(words, tests.front().test(), BreadthOf(tests.front().test(), words, options));
+  if (options.depth >= kDefaultDepth && options.depth < words.depth_of_pairs)
+    plan.omitted.push_back({"each pair of two values", "on this release, they need --depth 3"});
   for (ExhaustiveTestRun& test : tests) test.Expect(plan);
   for (ShortHistory& history : plan.histories) add(std::move(history));
   for (const auto& [key, store] : stores) {

@@ -85,8 +85,8 @@ std::set<std::string> WithExposedEnd(const std::vector<StreamFolder>& folders,
   return streams;
 }
 
-// A known defect leaves only closed blocks in plaintext. Reports fold the findings of all blocks
-// into one, so none of them has this fact unless the whole stream is within that bound.
+}  // namespace
+
 void NoteClosedBlocks(const std::vector<StreamFolder>& folders, Findings& findings) {
   const auto is_in_block = [](const Finding& finding) {
     return finding.check == Check::kCanary && finding.requirement == "J-encrypted" &&
@@ -103,8 +103,6 @@ void NoteClosedBlocks(const std::vector<StreamFolder>& folders, Findings& findin
                       .facts = {"closed_blocks"}};
   }
 }
-
-}  // namespace
 
 JetstreamTruth::JetstreamTruth(const std::map<std::string, std::string>& keys)
     : keys_(NamedKeysOf(keys)),

@@ -40,6 +40,11 @@
 
 namespace atrest::disktruth {
 
+// A known defect leaves only closed blocks in plaintext. Reports fold the findings of all blocks
+// into one, so none of them has this fact unless the whole stream is within that bound.
+void NoteClosedBlocks(const std::vector<stores::jetstream::StreamFolder>& folders,
+                      Findings& findings);
+
 class JetstreamTruth {
  public:
   // KEYS of the run, by name, wrong ones too.
