@@ -456,6 +456,7 @@ void AddSelectionOptions(options::Verb verb, RunArguments& arguments) {
           "--depth", arguments.depth,
           "The bound of exhaustive testing: try every operation sequence of up to N steps with "
           "each change of encryption. The default is 2, or 1 with --quick and for most of --gate. "
+          "--gate and a depth from 2 on also pair each setting and operation with the change. "
           "Each further step takes about 15 times as long")
       .Within(0, enumeration::kDepthMax);
   verb.Flag("--slow", arguments.slow,

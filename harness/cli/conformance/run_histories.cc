@@ -50,7 +50,9 @@ class ExhaustiveTestExaminer {
   void Report(verdict::Verdict& verdict) const {
     enumeration::SavingOptions saving = saving_;
     saving.command = "atrest run " + verdict.scenario;
-    if (const size_t depth = depth_(verdict.scenario); depth != enumeration::kDefaultDepth)
+    if (options_.is_gate && !options_.is_quick) saving.command += " --gate";
+    const size_t depth = depth_(verdict.scenario);
+    if (depth != enumeration::kDefaultDepth || options_.is_gate)
       saving.command += " --depth " + std::to_string(depth);
     enumeration::ReportCases(saving, bench_.fixtures, verdict);
   }

@@ -84,7 +84,8 @@ class Table(ProgramTest):
         report = build.with_suffix(".json")
         # The gate has these tests too, and judges them as --ci does.
         done = atrest("run", "--gate", test, "--server", build, "--json-file", report,
-                      *(() if harm == "returning message" else ("--depth", 0)))
+                      *(("--quick",) if harm == "returning message" and not is_cluster
+                        else ("--depth", 0)))
         rows = json.loads(report.read_text())["scorecard"]["rows"]
         return done, {row["id"] for row in rows if row["result"] == "fails"}
 

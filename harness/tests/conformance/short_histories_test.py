@@ -23,7 +23,17 @@ atrest_adapter.Adapter.wait = refuse
 del sys.argv[0]
 runpy.run_path(sys.argv[0], run_name="__main__")
 """
-
+# It never answers a read of the channel of "plain: no step".
+HANGING = """import runpy, sys, threading, atrest_adapter
+read = atrest_adapter.Adapter.read
+def hang(adapter, request):
+    if request["channel"] == "S1":
+        threading.Event().wait()
+    return read(adapter, request)
+atrest_adapter.Adapter.read = hang
+del sys.argv[0]
+runpy.run_path(sys.argv[0], run_name="__main__")
+"""
 
 IN_USE = ("used", "used_queue", "used_interest", "unread")
 
@@ -133,6 +143,20 @@ class AdapterTest(ProgramTest):
         self.ended(0, *job, *known, "--update")
         self.ended(0, *job, *known)
 
+    def test_a_hang_hides_no_loss_and_is_worse_than_a_baseline_that_answers(self):
+        adapter = self.write("hanging.py", HANGING)
+
+        def hanging(*traits):
+            return "--target", store(*traits)[1].replace("-BS ", f"-BS {adapter} ")
+
+        job = ("run", "short/wrong_key/after_kill", "--depth", 1, "--answer-ms", 500)
+        code, report = self.report(*job, *hanging("discards-on-key"))
+        self.assertEqual((code, report["scenarios"][0]["verdict"]), (1, "timeout"))
+        self.assertIn("plain: one", [found[0] for found in harm_in(report)])
+        code, report = self.report(*job, *hanging(), "--baseline", store()[1])
+        self.assertEqual((code, harm_in(report)), (1, [("plain: no step", 1, "")]))
+        self.assertIn("does not answer read", report["scenarios"][0]["message"])
+
 
 class ReportTest(ProgramTest):
     def test_a_row_states_its_bound_in_every_report(self):
@@ -197,6 +221,7 @@ exec "{SERVER}" "$@"
                                 "--server", SERVER)
         bound = row_of(report, "payloads")["bound"]
         manual = (ROOT / "docs/reference/short-histories.md").read_text().split("| step |")[1]
+        manual = manual.split("\n\n")[0]
         names = re.findall(r"`(\w+)`", " ".join(re.findall(r"(?m)^\|([^|]*)\|", manual)))
         self.assertEqual({name for name, step in bound["steps"].items() if step["effective"]},
                          {*names, "del_middle"})
@@ -308,6 +333,39 @@ exec "{SERVER}" "$@"
         self.assertEqual(len(new), 1)
         bound = row_of(report, "cipher-switch")["bound"]
         self.assertEqual(bound["tried"], bound["histories"])
+
+
+@unittest.skipUnless(SERVER, "there is no nats-server")
+class ValuesTest(ProgramTest):
+    build = JetstreamTest.build
+
+    def new_harm(self, test, build, *more):
+        code, report = self.report("run", test, "--gate", "--server", build, *more)
+        self.assertEqual(code, 1)
+        return report, {found[0] for found in harm_in(report) if not found[2]}
+
+    def test_each_value_meets_the_change_and_a_large_block_is_named_when_it_is_cut(self):
+        build = self.build("[ -e S1/meta.key ] || find . -name '*.blk' -size +4M -delete", HAS_KEY)
+        report, new = self.new_harm("short/first_key/after_stop", build,
+                                    "--keep", self.folder / "kept")
+        self.assertEqual(new, {"full blocks"})
+        found = report["scenarios"][0]["enumeration"]
+        [saved] = {it["file"] for it in found["differences"] if it["shortest"] == "full blocks"}
+        self.ended(1, "replay", saved, "--exit-code", "--server", build)
+        self.ended(0, "replay", saved, "--exit-code", "--server", SERVER)
+        self.assertGreater(set(found["pairs"]["values"]), {
+            "stream.retention=workqueue", "consumer.ack_policy=none", "key.include", "other cipher",
+            "restore before the change", "consumer during the change", "compact after the change"})
+        accidents = ("it had no effect", "it was rejected", "the target hides its effect",
+                     "its operation sequence was not tried")
+        self.assertEqual([it for it in found["pairs"]["uncovered"] if it["reason"] in accidents], [])
+
+    def test_a_key_in_a_file_that_is_removed_at_once_is_found(self):
+        build = self.build('cp "$conf" ../../../settings; rm ../../../settings', HAS_KEY)
+        code, report = self.report("run", "--ci", "short/encrypted/after_stop", "--depth", 0,
+                                   "--server", build)
+        [failure] = report["scorecard"]["failures"]
+        self.assertEqual((code, failure["requirement"]), (1, "H-key-on-disk"))
 
 
 if __name__ == "__main__":

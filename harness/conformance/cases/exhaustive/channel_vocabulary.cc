@@ -202,7 +202,7 @@ Vocabulary ChannelVocabulary(const driver::TargetInfo& target, bool is_cluster) 
                            can(step.need) ? "" : WhyLacking(step.need)});
   }
   const std::vector<size_t> prelude = words.StepsNamed({"many", "acked", "one", "unacked"});
-  words.kinds.push_back({"used", {}, prelude});
+  words.kinds.push_back({"used", {}, prelude, is_cluster ? 0 : SIZE_MAX});
   words.kinds.push_back({"unread", {}, prelude, /*steps_max=*/0, /*is_unread=*/true});
   if (can("client")) words.after_start = {scenario::ClientStep(scenario::Connect{kHistoryClient})};
   // A restarted cluster may refuse the id of a client that has not said goodbye.

@@ -133,6 +133,7 @@ class StreamVocabularyMaker {
         continue;
       ShortKind& added =
           words_.kinds.emplace_back(ShortKind{.name = kind.name, .is_unread = kind.is_unread});
+      if (is_cluster()) added.steps_max = 0;
       // Beside a deleted message, js-162 harms any replica by chance, and would hide other harm.
       const bool has_gap = !is_cluster() || !release_ || release_->minor != 10;
       if (kind.is_in_use) {

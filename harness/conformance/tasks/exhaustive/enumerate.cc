@@ -82,15 +82,19 @@ bool HasReadBack(const CourseRecord& record, size_t depth) {
   });
 }
 
-size_t DepthOf(const ExhaustiveTest& test, const EnumerationOptions& options) {
-  return test.head.cluster ? 0 : options.depth;
-}
-
 Breadth BreadthOf(const ExhaustiveTest& test, const Vocabulary& words,
                   const EnumerationOptions& options) {
-  if (options.is_quick || options.depth == 0) return Breadth::kNone;
+  if (options.is_quick || options.depth < (options.is_gate ? 1 : kDefaultDepth))
+    return Breadth::kNone;
   if (!options.is_gate && options.depth >= words.depth_of_pairs) return Breadth::kEachPair;
   return test.is_after_kill ? Breadth::kNone : Breadth::kEachValue;
+}
+
+// A cluster takes at most one step. If it has pairs, they take that step.
+size_t DepthOf(const ExhaustiveTest& test, const Vocabulary& words,
+               const EnumerationOptions& options) {
+  if (!test.head.cluster) return options.depth;
+  return BreadthOf(test, words, options) == Breadth::kNone ? std::min<size_t>(options.depth, 1) : 0;
 }
 
 // Takes the stores of one test, one after another.
@@ -124,15 +128,14 @@ class ExhaustiveTestRun {
   bool wants_courses() const { return wants_courses_; }
   const ExhaustiveTest& test() const { return test_; }
 
-  // A recording nearly doubles the cost of a store. Where a test has pairs, the stores in which the
+  // A recording nearly doubles the cost of a store. Beyond depth 0, the stores in which the
   // values meet the change on one server stand for the others.
   bool RecordsWrites(const Histories& histories) const {
     const ShortHistory& first = histories.front();
     const FactorValue* const way = words_.ValueIn(first, Factor::kWay);
     const bool stands_for_others = !test_.head.cluster && first.MeetsOnlyChange() &&
                                    (way == nullptr || way->name == kOtherCipher);
-    return options_.records_writes &&
-           (stands_for_others || BreadthOf(test_, words_, options_) == Breadth::kNone);
+    return options_.records_writes && (stands_for_others || options_.depth == 0);
   }
 
   void Charge(const StoreRuns& runs) {
@@ -214,8 +217,8 @@ class ExhaustiveTestRun {
     tally_.unrecorded.insert_range(store.changed.unrecorded);
     tally_.has_control = tally_.has_control || store.control.shows_payloads;
     tally_.has_read_back = tally_.has_read_back ||
-                           HasReadBack(store.control, DepthOf(test_, options_)) ||
-                           HasReadBack(store.changed, DepthOf(test_, options_));
+                           HasReadBack(store.control, DepthOf(test_, words_, options_)) ||
+                           HasReadBack(store.changed, DepthOf(test_, words_, options_));
   }
 
   // Its parts may not fail, so all the harm that the store has shown is recorded first.
@@ -443,10 +446,10 @@ void TryAllStores(const EnumerationOptions& options, const StoreBench& bench, bo
     if (store.size() == words.histories_per_store) try_store(std::exchange(store, {}));
     return true;
   };
-  ForEachHistory(words, DepthOf(tests.front().test(), options), add);
+  ForEachHistory(words, DepthOf(tests.front().test(), words, options), add);
   PairPlan plan =
       PlanPairs(words, tests.front().test(), BreadthOf(tests.front().test(), words, options));
-  if (options.depth >= kDefaultDepth && options.depth < words.depth_of_pairs)
+  if (!options.is_gate && options.depth >= kDefaultDepth && options.depth < words.depth_of_pairs)
     plan.omitted.push_back({"each pair of two values", "on this release, they need --depth 3"});
   for (ExhaustiveTestRun& test : tests) test.Expect(plan);
   for (ShortHistory& history : plan.histories) add(std::move(history));
@@ -462,13 +465,13 @@ std::vector<verdict::Verdict> Enumerate(const std::vector<ExhaustiveTest>& tests
                                         const shrink::Bench& bench, env::Clock& clock,
                                         const EnumerationOptions& options) {
   const std::optional<scenario::Cluster>& cluster = tests.front().head.cluster;
-  const size_t depth = DepthOf(tests.front(), options);
   auto probe = bench.make_driver({});
   const driver::TargetInfo target = probe.ok() ? probe.value()->Info() : driver::TargetInfo();
   if (probe.ok()) probe.value().reset();
   const Vocabulary words = scenario::IsOfJetstream(tests.front().head)
                                ? StreamVocabulary(target, cluster ? cluster->nodes : 1)
                                : ChannelVocabulary(target, cluster.has_value());
+  const size_t depth = DepthOf(tests.front(), words, options);
   std::deque<ExhaustiveTestRun> runs;
   for (const ExhaustiveTest& test : tests) runs.emplace_back(test, bench, clock, words, options);
   // The client libraries of the databases are not prepared for threads.

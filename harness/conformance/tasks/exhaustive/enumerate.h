@@ -21,7 +21,7 @@ inline constexpr size_t kDefaultDepth = 2;
 inline constexpr size_t kDepthMax = 6;
 
 struct EnumerationOptions {
-  size_t depth = kDefaultDepth;  // In a cluster, only the pairs take steps.
+  size_t depth = kDefaultDepth;  // A cluster takes at most one step.
   bool is_quick = false;         // It has no pairs.
   bool is_gate = false;          // Each value meets only the change, and no other value.
   bool has_baseline = false;     // A hang is then a finding, which the baseline may share.
