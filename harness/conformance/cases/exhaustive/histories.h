@@ -129,7 +129,6 @@ struct Vocabulary {
   std::vector<size_t> refilling;  // They precede a step that may find no message otherwise.
   std::unique_ptr<HistoryScript> (*script_of)(const ShortHistory&, const Vocabulary&) = nullptr;
   uint64_t replicas = 1;
-  size_t depth_of_pairs = 2;  // From this depth on, each value also meets every other.
   // A start costs more than in proportion to the streams, and large payloads are held in memory.
   size_t histories_per_store = 180;
   // These two are done once for all histories.

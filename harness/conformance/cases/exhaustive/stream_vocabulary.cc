@@ -80,8 +80,6 @@ class StreamVocabularyMaker {
     words_.replicas = replicas;
     words_.settling_ms = scenario::kFlushMs;
     words_.script_of = ScriptOfStream;
-    // In older series, pairs of values reach defects that are not on record.
-    if (IsOlderThan(14)) words_.depth_of_pairs = 3;
   }
 
   Vocabulary Make() && {

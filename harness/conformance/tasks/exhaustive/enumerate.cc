@@ -31,6 +31,8 @@ using Histories = std::vector<ShortHistory>;
 constexpr size_t kSearchingStoresMax = 40;
 // Each hang costs a timeout and another store, so a test gives up a store after so many.
 constexpr size_t kHangsMax = 6;
+// From this depth on, each value also meets every other.
+constexpr size_t kDepthOfPairs = 3;
 
 // Each keeps all its answers and files in memory until it has been judged.
 size_t StoresAtOnce() { return 2 + 2 * Processors(); }
@@ -82,19 +84,17 @@ bool HasReadBack(const CourseRecord& record, size_t depth) {
   });
 }
 
-Breadth BreadthOf(const ExhaustiveTest& test, const Vocabulary& words,
-                  const EnumerationOptions& options) {
+Breadth BreadthOf(const ExhaustiveTest& test, const EnumerationOptions& options) {
   if (options.is_quick || options.depth < (options.is_gate ? 1 : kDefaultDepth))
     return Breadth::kNone;
-  if (!options.is_gate && options.depth >= words.depth_of_pairs) return Breadth::kEachPair;
+  if (!options.is_gate && options.depth >= kDepthOfPairs) return Breadth::kEachPair;
   return test.is_after_kill ? Breadth::kNone : Breadth::kEachValue;
 }
 
 // A cluster takes at most one step. If it has pairs, they take that step.
-size_t DepthOf(const ExhaustiveTest& test, const Vocabulary& words,
-               const EnumerationOptions& options) {
+size_t DepthOf(const ExhaustiveTest& test, const EnumerationOptions& options) {
   if (!test.head.cluster) return options.depth;
-  return BreadthOf(test, words, options) == Breadth::kNone ? std::min<size_t>(options.depth, 1) : 0;
+  return BreadthOf(test, options) == Breadth::kNone ? std::min<size_t>(options.depth, 1) : 0;
 }
 
 // Takes the stores of one test, one after another.
@@ -217,8 +217,8 @@ class ExhaustiveTestRun {
     tally_.unrecorded.insert_range(store.changed.unrecorded);
     tally_.has_control = tally_.has_control || store.control.shows_payloads;
     tally_.has_read_back = tally_.has_read_back ||
-                           HasReadBack(store.control, DepthOf(test_, words_, options_)) ||
-                           HasReadBack(store.changed, DepthOf(test_, words_, options_));
+                           HasReadBack(store.control, DepthOf(test_, options_)) ||
+                           HasReadBack(store.changed, DepthOf(test_, options_));
   }
 
   // Its parts may not fail, so all the harm that the store has shown is recorded first.
@@ -446,11 +446,11 @@ void TryAllStores(const EnumerationOptions& options, const StoreBench& bench, bo
     if (store.size() == words.histories_per_store) try_store(std::exchange(store, {}));
     return true;
   };
-  ForEachHistory(words, DepthOf(tests.front().test(), words, options), add);
-  PairPlan plan =
-      PlanPairs(words, tests.front().test(), BreadthOf(tests.front().test(), words, options));
-  if (!options.is_gate && options.depth >= kDefaultDepth && options.depth < words.depth_of_pairs)
-    plan.omitted.push_back({"each pair of two values", "on this release, they need --depth 3"});
+  ForEachHistory(words, DepthOf(tests.front().test(), options), add);
+  const Breadth breadth = BreadthOf(tests.front().test(), options);
+  PairPlan plan = PlanPairs(words, tests.front().test(), breadth);
+  if (breadth == Breadth::kEachValue)
+    plan.omitted.push_back({"each pair of two values", "they need --depth 3, without --gate"});
   for (ExhaustiveTestRun& test : tests) test.Expect(plan);
   for (ShortHistory& history : plan.histories) add(std::move(history));
   for (const auto& [key, store] : stores) {
@@ -471,7 +471,7 @@ std::vector<verdict::Verdict> Enumerate(const std::vector<ExhaustiveTest>& tests
   const Vocabulary words = scenario::IsOfJetstream(tests.front().head)
                                ? StreamVocabulary(target, cluster ? cluster->nodes : 1)
                                : ChannelVocabulary(target, cluster.has_value());
-  const size_t depth = DepthOf(tests.front(), words, options);
+  const size_t depth = DepthOf(tests.front(), options);
   std::deque<ExhaustiveTestRun> runs;
   for (const ExhaustiveTest& test : tests) runs.emplace_back(test, bench, clock, words, options);
   // The client libraries of the databases are not prepared for threads.
