@@ -24,6 +24,7 @@ struct ExhaustiveBounds {
   TrialDepth depth;
   bool is_quick = false;
   bool is_gate = false;
+  bool is_baseline = false;
 };
 
 // Makes `options` examine the exhaustive tests too. `suite` and `files` must outlive the run.

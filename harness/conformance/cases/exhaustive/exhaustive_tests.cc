@@ -89,6 +89,9 @@ class ExhaustiveTestMaker {
     const auto settings = [&](Keying keying) { return SettingsOf(keying, switches); };
     ExhaustiveTest test;
     test.is_after_kill = is_after_kill;
+    const auto release = nats::ServerReleaseIn(target_.version);
+    test.has_frail_cluster =
+        change.is_in_cluster && is_jetstream_ && release && release->minor < 14;
     test.may_be_refused = !knows_key_rules_ && (switches || change.before == K::kNone);
     const scenario::Settings control = settings(change.control);
     test.control = {control, {}, {control, control}};

@@ -88,7 +88,10 @@ Breadth BreadthOf(const ExhaustiveTest& test, const EnumerationOptions& options)
   if (options.is_quick || options.depth < (options.is_gate ? 1 : kDefaultDepth))
     return Breadth::kNone;
   if (!options.is_gate && options.depth >= kDepthOfPairs) return Breadth::kEachPair;
-  return test.is_after_kill ? Breadth::kNone : Breadth::kEachValue;
+  // A baseline must be able to try whatever the target has failed.
+  return test.is_after_kill || (test.has_frail_cluster && !options.is_baseline)
+             ? Breadth::kNone
+             : Breadth::kEachValue;
 }
 
 // A cluster takes at most one step. If it has pairs, they take that step.

@@ -25,6 +25,7 @@ struct EnumerationOptions {
   bool is_quick = false;         // It has no pairs.
   bool is_gate = false;          // Each value meets only the change, and no other value.
   bool has_baseline = false;     // A hang is then a finding, which the baseline may share.
+  bool is_baseline = false;
   bool records_writes = true;
   JudgingRules rules = {};
   bool saves = false;  // Each finding can write its store as a scenario.
