@@ -311,7 +311,8 @@ Target AddBaseline(const RunArguments& arguments, const Target& target, const su
   other.keep.clear();
   SettleFormat(scenarios, baseline.target, other);
   if (arguments.ci) AddCiWorkloads(arguments, baseline.target, suite, files, other, scenarios);
-  ExamineTrials({depths, arguments.quick, arguments.gate, /*is_baseline=*/true}, suite, files, other);
+  ExamineTrials({depths, arguments.quick, arguments.gate, /*is_baseline=*/true}, suite, files,
+                other);
   options.baseline = std::make_shared<const runner::RunOptions>(std::move(other));
   options.configuration["baseline"] = baseline.release;
   return baseline.target;

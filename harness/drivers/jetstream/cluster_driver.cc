@@ -406,7 +406,8 @@ void JetstreamClusterDriver::AwaitPlacement(const std::function<bool()>& is_plac
 }
 
 void JetstreamClusterDriver::NoteAnswer(const JetstreamClients::Answer& answer) {
-  if (IsTransient(answer.error)) NoteDisturbance("the cluster answered: " + ErrorIn(answer.outcome));
+  if (IsTransient(answer.error))
+    NoteDisturbance("the cluster answered: " + ErrorIn(answer.outcome));
 }
 
 // If that happens to two nodes, there is no majority.

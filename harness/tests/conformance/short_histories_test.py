@@ -358,7 +358,8 @@ class ValuesTest(ProgramTest):
             "restore before the change", "consumer during the change", "compact after the change"})
         accidents = ("it had no effect", "it was rejected", "the target hides its effect",
                      "its operation sequence was not tried")
-        self.assertEqual([it for it in found["pairs"]["uncovered"] if it["reason"] in accidents], [])
+        uncovered = found["pairs"]["uncovered"]
+        self.assertEqual([it for it in uncovered if it["reason"] in accidents], [])
 
     def test_a_key_in_a_file_that_is_removed_at_once_is_found(self):
         build = self.build('cp "$conf" ../../../settings; rm ../../../settings', HAS_KEY)
