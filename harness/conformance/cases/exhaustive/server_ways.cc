@@ -76,11 +76,11 @@ void AddServerWays(const driver::TargetInfo& target, bool is_cluster, Vocabulary
   const auto can = [&](const std::string& need) {
     return std::ranges::contains(target.capabilities, need);
   };
-  const auto add = [&](std::string name, std::string why_lacking, auto put_in_way) {
+  const auto add = [&](const std::string& name, std::string why_lacking, auto put_in_way) {
     if (is_cluster && name != kOtherCipher && name != "mode.synced")
       why_lacking = "it would need a cluster of its own, so the variants of scenarios have it";
     words.values.push_back({.factor = Factor::kWay,
-                            .name = std::move(name),
+                            .name = name,
                             .forbids = kChangesLimits,  // Each such pair would need its own store.
                             .why_lacking = std::move(why_lacking),
                             .put_in_way = std::move(put_in_way)});
