@@ -94,10 +94,11 @@ Breadth BreadthOf(const ExhaustiveTest& test, const EnumerationOptions& options)
              : Breadth::kEachValue;
 }
 
-// A cluster takes at most one step. If it has pairs, they take that step.
+// A cluster takes at most one step. If it has pairs, they take that step, except on a baseline.
 size_t DepthOf(const ExhaustiveTest& test, const EnumerationOptions& options) {
   if (!test.head.cluster) return options.depth;
-  return BreadthOf(test, options) == Breadth::kNone ? std::min<size_t>(options.depth, 1) : 0;
+  const bool is_enumerated = options.is_baseline || BreadthOf(test, options) == Breadth::kNone;
+  return is_enumerated ? std::min<size_t>(options.depth, 1) : 0;
 }
 
 // Takes the stores of one test, one after another.

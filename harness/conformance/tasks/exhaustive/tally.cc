@@ -164,11 +164,11 @@ verdict::Verdict ExhaustiveTestTally::Conclude(verdict::Enumeration enumeration,
   enumeration.effects = effects;
   enumeration.effects.why_left_out = why_unsupported;
   enumeration.pairs = pairs.Conclude();
-  verdict.unchecked.append_range(unrecorded);
   if (has_read_back && !has_control && !HasKey(test_.control.before)) {
     verdict.unchecked.emplace_back(HasKey(test_.changed.before) ? verdict::kSearchIsBlind
                                                                 : verdict::kCopiesAreHidden);
   }
+  verdict.unchecked.append_range(unrecorded);
   for (const auto& [phase, seconds] : enumeration.seconds) verdict.seconds += seconds;
   std::vector<Group> groups = groups_;
   std::ranges::stable_sort(groups, {}, [](const Group& it) { return RankOf(it.harm); });
