@@ -17,13 +17,18 @@ RoundDamage::RoundDamage(uint64_t seed, const scenario::Settings& settings,
 
 RoundDamage::History::Actions RoundDamage::Inflict(History& history, bool converts) {
   History::Actions actions;
-  for (const auto& [stream, consumer] : history.StoredStreams()) {
+  for (const auto& [stream, consumer, has_schedules] : history.StoredStreams()) {
     const std::string folder = streams_ + stream;
     // The records of an object store have random names and times.
     if (stream.starts_with("OBJ_")) continue;
     if (const auto saved = saved_.extract(stream)) {
       // A file or a folder from before the last run returns.
       actions.emplace_back(scenario::Tamper{{scenario::RestoreCopy{saved.mapped(), stream}}});
+    } else if (has_schedules && OneIn(2)) {
+      // The cut leaves the number of schedules, and less than the first of them.
+      constexpr uint64_t kHeaderBytes = 17;
+      actions.emplace_back(scenario::Tamper{
+          {scenario::Truncate{folder + "/msgs/sched.db", kHeaderBytes + random_.Below(3), {}}}});
     } else if (OneIn(12)) {
       constexpr const char* kParts[] = {"/msgs/index.db", "/msgs/index.db", "/msgs", "/obs", ""};
       saved_[stream] = folder + kParts[random_.Below(std::size(kParts))];

@@ -69,6 +69,7 @@ void OutwaitTimer(Draft& draft);
 
 // lookup_actions.cc
 void LookUpMessages(Draft& draft, StreamState& stream);
+void LookUpBeforeGap(Draft& draft, StreamState& stream, uint64_t gap);
 void ListState(Draft& draft, StreamState& stream);
 // Reads through a consumer with filters, which is removed again.
 void Browse(Draft& draft, StreamState& stream);

@@ -1,4 +1,5 @@
 // Actions that let the server search a stream: by subject, by time, and through filters.
+#include <iterator>
 #include <set>
 #include <string>
 #include <utility>
@@ -60,6 +61,15 @@ void LookUpMessages(Draft& draft, StreamState& stream) {
   step.by_time = step.start_sequence + step.before != 0 && draft.IsAtLeast(11) &&
                  !stream.is_approximate && draft.Chance(40);
   draft.AddFor(stream, std::move(step));
+}
+
+// A search by time divides a block, so a gap can hide the messages before it.
+void LookUpBeforeGap(Draft& draft, StreamState& stream, uint64_t gap) {
+  const auto after = stream.messages.lower_bound(gap);
+  if (!draft.IsAtLeast(11) || stream.is_approximate || after == stream.messages.begin()) return;
+  draft.AddFor(stream, LookUp{.stream = stream.config.stream,
+                              .start_sequence = std::prev(after)->first,
+                              .by_time = true});
 }
 
 void ListState(Draft& draft, StreamState& stream) {

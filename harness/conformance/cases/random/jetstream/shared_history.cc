@@ -59,11 +59,14 @@ struct SharedHistory::State {
     (stream->objects.empty() ? history::Write : on_objects)(draft, *stream);
   }
 
-  // Most faults of a removal show only in the numbers of the stream.
+  // Most faults of a removal show only in the numbers of the stream, or in a search.
   void ListAfterRemoval() {
     const scenario::Action& last = draft.steps.back().action;
     if (const auto* removal = scenario::As<scenario::RemoveMessages>(last)) {
-      draft.Add(scenario::ListStream{removal->stream});
+      const scenario::RemoveMessages removed = *removal;
+      draft.Add(scenario::ListStream{removed.stream});
+      if (StreamState* stream = draft.Find(draft.account, removed.stream))
+        history::LookUpBeforeGap(draft, *stream, removed.sequences.front());
     } else if (const auto* purge = scenario::As<scenario::Purge>(last)) {
       draft.Add(scenario::ListStream{purge->stream});
     } else if (const auto* restore = scenario::As<scenario::RestoreStream>(last)) {
@@ -182,8 +185,9 @@ std::vector<SharedHistory::StoredStream> SharedHistory::StoredStreams() const {
   std::vector<StoredStream> stored;
   for (const StreamState& stream : state_->draft.streams) {
     if (stream.config.memory) continue;
-    stored.push_back(
-        {stream.config.stream, stream.consumers.empty() ? "" : stream.consumers.begin()->first});
+    stored.push_back({stream.config.stream,
+                      stream.consumers.empty() ? "" : stream.consumers.begin()->first,
+                      stream.config.allow_schedules});
   }
   return stored;
 }

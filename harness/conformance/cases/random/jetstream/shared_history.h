@@ -34,6 +34,7 @@ class SharedHistory {
   struct StoredStream {
     std::string name;
     std::string consumer;  // One of its consumers, or "".
+    bool has_schedules = false;
   };
 
   // REQUIRES: the name has only capital letters and digits.
