@@ -76,6 +76,13 @@ std::string PathOfMember(const std::string& path, const std::string& member) {
   return path.empty() ? member : path + "." + member;
 }
 
+scenario::Scenario RoundOfNewestSeries(uint64_t seed, size_t histories) {
+  generate::GenerateOptions options{
+      30, {"file", "jetstream", "format:jetstream", "kill", "interrupt", "overlap"}};
+  options.history.server.minor = 15;
+  return MakeRound(seed, histories, options).scenario;
+}
+
 class RoundVocabularyTest : public testing::Test {
  protected:
   void AddSayable(const nlohmann::json& schema, std::string path) {
@@ -137,10 +144,7 @@ class RoundVocabularyTest : public testing::Test {
   }
 
   void AddRound(uint64_t seed, size_t histories) {
-    generate::GenerateOptions options{
-        30, {"file", "jetstream", "format:jetstream", "kill", "interrupt", "overlap"}};
-    options.history.server.minor = 15;
-    scenario::Scenario round = MakeRound(seed, histories, options).scenario;
+    scenario::Scenario round = RoundOfNewestSeries(seed, histories);
     for (scenario::Step& step : round.steps) {
       if (auto* publish = std::get_if<scenario::Publish>(&step.action)) publish->payloads = {"x"};
     }
@@ -179,6 +183,22 @@ TEST_F(RoundVocabularyTest, EachNameIsSaidOrHasAReason) {
     EXPECT_FALSE(said_.contains(name)) << name << " is said, although it has a reason";
   RecordProperty("said", std::to_string(sayable_.size() - excused.size()));
   RecordProperty("never_said", std::to_string(excused.size()));
+}
+
+// Upstream's e46dc71d5 and 67816eb2a need these often, and not only at some time.
+TEST(RoundStepsTest, ARoundSearchesByTimeAfterRemovalsAndCutsSchedules) {
+  const std::vector<scenario::Step> steps = RoundOfNewestSeries(1, 40).steps;
+  const auto by_time = std::ranges::count_if(steps, [](const scenario::Step& step) {
+    const auto* lookup = scenario::As<scenario::LookUp>(step.action);
+    return lookup != nullptr && lookup->by_time;
+  });
+  EXPECT_GE(by_time, 40);
+  EXPECT_TRUE(std::ranges::any_of(steps, [](const scenario::Step& step) {
+    const auto* tamper = scenario::As<scenario::Tamper>(step.action);
+    const auto* cut =
+        tamper == nullptr ? nullptr : std::get_if<scenario::Truncate>(&tamper->operations.front());
+    return cut != nullptr && cut->file.ends_with("/sched.db");
+  }));
 }
 
 }  // namespace
