@@ -25,7 +25,7 @@ constexpr size_t kConfirmedMax = 8;
 // Further findings are not executed again, so that repetitions cannot add new ones for ever.
 constexpr size_t kExaminedMax = 64;
 constexpr size_t kTriesAlone = 2;
-// These suffice to find one companion among all the streams of a store.
+// The search for several companions ends after so many executions.
 constexpr size_t kShrinkingExecutionsMax = 16;
 
 // The target refuses the change or cannot make it, which is an answer too.
@@ -242,7 +242,21 @@ class PartSettler {
       auto smaller = Try(seen.finding, members);
       return smaller && (best = std::move(smaller));
     };
-    TryInHalves(0, others.size(), leave_out, [&] { return executions >= kShrinkingExecutionsMax; });
+    // Most cases need one companion. Keeping the half that has it makes each execution smaller.
+    size_t begin = 0;
+    size_t end = others.size();
+    while (end - begin > 1) {
+      const size_t middle = begin + ((end - begin) / 2);
+      if (leave_out(begin, middle)) {
+        begin = middle;
+      } else if (leave_out(middle, end)) {
+        end = middle;
+      } else {
+        break;
+      }
+    }
+    if (end - begin > 1)
+      TryInHalves(begin, end, leave_out, [&] { return executions >= kShrinkingExecutionsMax; });
     return best;
   }
 

@@ -106,6 +106,18 @@ TEST_F(PartsTest, HarmThatNeedsAnotherCaseKeepsExactlyThatOne) {
   EXPECT_EQ(verdict.primary.failed_case->members, (Members{"c", "g"}));
 }
 
+TEST_F(PartsTest, TheSearchForOneCompanionExecutesAtMostHalfOfTheOthers) {
+  size_t largest_part = 0;
+  const Verdict verdict = Settled([&](const Members& members) {
+    if (members != all_) largest_part = std::max(largest_part, members.size());
+    return Has(members, "c") && Has(members, "b")
+               ? std::vector{Harm(Effect::kMessagesBack, "c", members)}
+               : std::vector<Finding>();
+  });
+  EXPECT_EQ(verdict.primary.failed_case->members, (Members{"b", "c"}));
+  EXPECT_EQ(largest_part, 5U);
+}
+
 TEST_F(PartsTest, ALossThatIsSeenOnceCountsWithAllItsCases) {
   const Verdict verdict = Settled(Once(Effect::kMessagesLost));
   ASSERT_EQ(CodeOf(verdict), ExitCode::kFailed);
