@@ -7,7 +7,7 @@ from support import jetstream_client, program
 START = {"start": {"key_option": "K"}}
 STOP = {"stop": {}}
 # Each of the blocks 1 to 3 gets two messages, and block 4 gets the seventh.
-FILLED = [START, {"make_stream": {"stream": "S", "max_bytes": 120000}},
+FILLED = [{"make_stream": {"stream": "S", "max_bytes": 120000}},
           {"publish": {"channel": "S", "payloads": [{"series": "order number", "count": 7}]},
            "fills": {"stream": "S", "blocks": 3}}]
 
@@ -19,19 +19,20 @@ def removing(*sequences):
 
 @unittest.skipUnless(jetstream_client.SERVER, "there is no nats-server")
 class BlockEffectsTest(program.ProgramTest):
-    def verdict_of(self, steps, expect="model", target="nats-server"):
+    def verdict_of(self, steps, expect="model", target="nats-server", start=START):
         root = self.folder / "root" if (self.folder / "root").exists() else self.root_with()
         (root / "scenarios/own.json").write_text(json.dumps({
             "title": "Blocks", "requirement": ["J-kept"], "suite": "conformance", "level": "MUST",
             "needs": ["file", "jetstream"], "keys": {"K": "the key of today, 32 bytes long!"},
-            "steps": FILLED + steps, "expect": expect}))
+            "steps": [start, *FILLED, *steps], "expect": expect}))
         self.code, report = self.report("run", "own", "--root", root, "--target", target,
                                         "--server", jetstream_client.SERVER, "--no-recording")
         return report["scenarios"][0]
 
     def test_a_scenario_passes_only_with_its_effect(self):
         self.assertEqual(self.verdict_of([removing(1, 2), STOP])["verdict"], "pass")
-        missed = self.verdict_of([removing(1), STOP])
+        # With a key, the leaks of 2.9 would decide the exit code.
+        missed = self.verdict_of([removing(1), STOP], start={"start": {}})
         self.assertEqual((self.code, missed["verdict"]), (3, "skipped"))
         self.assertRegex(missed["message"], "^not checked: .* step 4 did not remove 1 block of S")
 
