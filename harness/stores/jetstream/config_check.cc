@@ -264,6 +264,8 @@ std::string WhySettingsConflict(const ConfigJson& config, int minor) {
        "a mirror cannot allow counters or batches"},
       {12, flag("allow_msg_schedules") && (is_mirror || has("sources")),
        "a stream with a mirror or sources cannot allow schedules"},
+      // Sealing sets this policy (js-164). Early releases of 2.12 and 2.14 still accept it.
+      {12, flag("allow_msg_schedules") && discards_new, "schedules require `discard: old`"},
       {12,
        flag("allow_msg_counter") && (discards_new || !has_limits_retention ||
                                      flag("allow_msg_ttl") || flag("allow_msg_schedules")),

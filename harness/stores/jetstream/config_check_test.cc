@@ -64,5 +64,11 @@ TEST(SubjectClaims, FindsARivalExactlyWhereTwoSubjectsOverlap) {
   }
 }
 
+TEST(ConfigCheck, ASealedStreamWithSchedulesIsRefused) {
+  const std::string sealed = R"("allow_msg_schedules":true,"sealed":true,"discard":"new")";
+  EXPECT_THAT(WhyServerRefuses(StreamWith(sealed), 14), HasSubstr("schedules require"));
+  EXPECT_EQ(WhyServerRefuses(StreamWith(R"("allow_msg_schedules":true)"), 14), "");
+}
+
 }  // namespace
 }  // namespace atrest::stores::jetstream
