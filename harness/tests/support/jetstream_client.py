@@ -69,6 +69,14 @@ class Client(raw_stan.Nats):
         return super().next(sid or self.answers)
 
     def ask(self, what: str, **request: Any) -> Any:
+        answer = self.ask_once(what, request)
+        # After the last stream is deleted, the server removes the account's folder in the
+        # background. That can fail the creation of the next stream.
+        if "error creating store" in answer.get("error", {}).get("description", ""):
+            return self.ask_once(what, request)
+        return answer
+
+    def ask_once(self, what: str, request: dict[str, Any]) -> Any:
         self.publish("$JS.API." + what, json.dumps(request).encode() if request else b"", "answer")
         return json.loads(self.next().payload)
 
