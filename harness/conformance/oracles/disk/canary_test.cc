@@ -203,6 +203,21 @@ TEST(TextSearchTest, FindsAllOfManyPatterns) {
   for (size_t number = 0; number < 500; ++number) EXPECT_EQ(found[number], number);
 }
 
+TEST(TextSearchTest, FindsTheShortestPatternAtEveryDistanceFromBothEnds) {
+  TextSearch search;
+  search.Add("q7Zv2Kx9", 0);
+  for (size_t before = 0; before < 12; ++before) {
+    for (size_t behind = 0; behind < 12; ++behind) {
+      const std::string text = std::string(before, '.') + "q7Zv2Kx9" + std::string(behind, '.');
+      for (size_t from = 0; from <= before + 1; ++from) {
+        std::vector<size_t> found;
+        search.Find(AsBytes(text), from, [&](size_t, size_t at) { found.push_back(at); });
+        EXPECT_EQ(found, std::vector<size_t>(from <= before ? 1 : 0, before)) << text << from;
+      }
+    }
+  }
+}
+
 TEST(TextSearchTest, PatternsOfOneBeginning) {
   TextSearch search;
   search.Add("beginning-a", 1);

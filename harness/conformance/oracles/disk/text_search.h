@@ -1,6 +1,6 @@
 // Searches bytes for many patterns at once, in one pass that costs about the same per byte however
-// many there are: the first eight bytes of each pattern are kept in a hash table behind a bitmap,
-// and each position of the searched bytes is looked up by its eight bytes.
+// many there are: the first eight bytes of each pattern are kept in a hash table. A bitmap of
+// their parts is consulted at every fifth position, which rules out most lookups.
 // Adding is cheap, as patterns come one by one while a run publishes.
 // Threads: none shared.
 #pragma once
@@ -42,6 +42,7 @@ class TextSearch {
 
   void Insert(uint64_t window, uint32_t pattern);
   void Grow();
+  void FindAt(ByteView bytes, size_t at, const std::function<void(size_t, size_t)>& hit) const;
 
   std::vector<Pattern> patterns_;
   std::vector<Slot> slots_;     // open addressing; a power of two, at most half full
