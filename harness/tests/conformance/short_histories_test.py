@@ -68,7 +68,9 @@ class AdapterTest(ProgramTest):
                                    "--keep", self.folder / "kept")
         self.assertEqual((code, row_of(report, "cipher-switch")["result"]), (1, "fails"))
         self.assertEqual({found[:2] for found in harm_in(report)}, {("plain: large, empty", 1)})
-        saved = report["scenarios"][0]["enumeration"]["differences"][0]["file"]
+        found = report["scenarios"][0]["enumeration"]
+        self.assertGreater(found["pairs"]["covered"], len(found["pairs"]["values"]))
+        saved = found["differences"][0]["file"]
         self.ended(1, "replay", saved, "--exit-code", *store("drops-a-pair"))
         self.ended(0, "replay", saved, "--exit-code", *store())
 

@@ -90,8 +90,7 @@ class ExhaustiveTestMaker {
     ExhaustiveTest test;
     test.is_after_kill = is_after_kill;
     const auto release = nats::ServerReleaseIn(target_.version);
-    test.has_frail_cluster =
-        change.is_in_cluster && is_jetstream_ && release && release->minor < 14;
+    test.is_frail = is_jetstream_ && release && release->minor < (change.is_in_cluster ? 14 : 12);
     test.may_be_refused = !knows_key_rules_ && (switches || change.before == K::kNone);
     const scenario::Settings control = settings(change.control);
     test.control = {control, {}, {control, control}};

@@ -39,8 +39,9 @@ struct ExhaustiveTest {
   std::string control_requirement = {};  // It says what a plain restart must keep.
   bool is_after_kill = false;
   bool may_be_refused = false;  // An opaque format need not convert a store.
-  // Before 2.14, the pairs reach defects of clusters that are not on record.
-  bool has_frail_cluster = false;
+  // On an old series of nats-server, the widest pairs of this test reach defects that are not on
+  // record.
+  bool is_frail = false;
   Course control = {};
   Course changed = {};
   PairShare share = {};

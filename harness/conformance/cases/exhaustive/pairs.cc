@@ -165,7 +165,7 @@ class PairPlanner {
       if (test_.head.cluster && !is_way) {
         cover.Owe(value, value);
       } else if (test_.head.cluster && breadth != Breadth::kEachPair) {
-        Omit({value, value}, "it would need a cluster of its own, so only --depth 3 has it");
+        Omit({value, value}, "it would need a cluster of its own, so the gate leaves it out");
       } else {
         Add('V' + std::to_string(value + 1), {{value}, {{value, value}}});
       }

@@ -131,9 +131,9 @@ std::span<const MemberValue<Consumer>> ConsumerValues() {
       {"filters=several", [](Consumer& it) { it.filters = {".a.>", ".b.0"}; }, 10},
       {"deliver=last", Set<&Consumer::deliver, Deliver::kLast>, 9, kResetsConsumer, kSkips},
       {"deliver=new", Set<&Consumer::deliver, Deliver::kNew>, 9, kResetsConsumer, kSkips},
-      // nats-server answers one pull with nothing for each of its first messages that has expired.
+      // nats-server answers one pull with nothing for each of its first messages that is gone.
       {"deliver=last_per_subject", Set<&Consumer::deliver, Deliver::kLastPerSubject>, 9,
-       kResetsConsumer | kExpiresMessages, kSkips},
+       kResetsConsumer | kExpiresMessages | kLimitsCount, kSkips},
       {"start_sequence", Set<&Consumer::start_sequence, 2U>, 9, kResetsConsumer, kSkips},
       {"ack_policy=all", Set<&Consumer::ack_policy, AckPolicy::kAll>, 9, 0, kSkips},
       {"ack_policy=none", Set<&Consumer::ack_policy, AckPolicy::kNone>, 9, kRepliesToMessage,

@@ -92,11 +92,6 @@ class StreamVocabularyMaker {
     AddSizes();
     AddServerWays(target_, is_cluster(), words_);
     AddValuesOfSteps(words_);
-    // Its signature cannot see a conversion that has come before the copy was created.
-    if (release_ && release_->minor == 15 && !is_cluster()) {
-      std::ranges::find(words_.values, "source during the change", &FactorValue::name)
-          ->why_lacking = "js-67 makes such a stream copy its source twice";
-    }
     NoteUnpaired();
     return std::move(words_);
   }

@@ -4,6 +4,7 @@
 #include <memory>
 #include <set>
 #include <utility>
+#include <variant>
 
 #include "harness/base/text.h"
 #include "harness/conformance/decide/generated/fault.h"
@@ -239,6 +240,17 @@ Deviation DeviationAt(const StepMismatch& at, const RecordedStep& changed) {
                                                             ", and the twin has " + mismatch.left};
 }
 
+// The model may have lost track of a consumer that the control still serves.
+std::vector<verdict::Impact> ImpactsOfRefusal(const scenario::Action& action) {
+  std::vector<verdict::Impact> impacts;
+  const auto note = [&](const auto& step) {
+    if constexpr (requires { step.stream + step.consumer; })
+      impacts = {{verdict::Effect::kConsumerLost, step.stream, step.consumer}};
+  };
+  if (const auto* step = std::get_if<scenario::JetstreamStep>(&action)) std::visit(note, *step);
+  return impacts;
+}
+
 // The model has nothing against either store, but it promises little after a kill, for example.
 std::optional<Deviation> HarmThatControlShows(const std::vector<StepMismatch>& mismatches,
                                               const RecordedSteps& control,
@@ -259,6 +271,7 @@ std::optional<Deviation> HarmThatControlShows(const std::vector<StepMismatch>& m
                       .harm = verdict::Harm::kNone,
                       .step = at.step,
                       .suite = verdict::Suite::kConformance};
+    deviation.harm->impacts = ImpactsOfRefusal(changed[at.step]->step->action);
     deviation.kind.insert(0, "harm: ");
     return deviation;
   }
@@ -379,6 +392,12 @@ std::vector<Deviation> Assessor::Assess(size_t history, JudgedControls& judged) 
       of_both, [](const Deviation& it) { return it.harm->oracle != verdict::Oracle::kDisk; });
   if (mismatches.empty() || is_explained) return of_both;
   auto harm = HarmThatControlShows(mismatches, control, changed, test_.head.requirements.front());
+  if (harm && !harm->harm->impacts.empty() && rules_.settle) {
+    of_copy.findings.push_back(*harm->harm);
+    rules_.settle(of_copy);
+    harm->harm = of_copy.findings.back();
+    harm->kind += ' ' + harm->harm->defect;
+  }
   of_both.push_back(harm ? WithEvidence(*std::move(harm), of_copy, changed, /*is_of_control=*/false)
                          : DeviationAt(mismatches.front(), *changed[mismatches.front().step]));
   return of_both;

@@ -135,20 +135,27 @@ Status CourseRecorder::RecordSideBySide(size_t end, CourseRecord& record) {
 }
 
 // The signature of a known defect may ask for a line of the log. A line that names some histories
-// is not for the others.
+// is for them alone, even if it comes while they take no step.
 void CourseRecorder::ShareLog(std::span<const size_t> indices,
-                              std::vector<verdict::Observation>& seen) const {
+                              std::vector<verdict::Observation>& seen) {
   std::vector<verdict::LogLine> lines;
   for (verdict::Observation& one : seen)
     std::ranges::move(std::exchange(one.log, {}), std::back_inserter(lines));
   for (const verdict::LogLine& line : lines) {
     const std::set<std::string_view> words = WordsOfLine(line.text);
-    const auto is_named = [&](const ShortHistory& it) { return words.contains(it.name); };
-    const bool is_for_all = std::ranges::none_of(store_.histories, is_named);
-    for (size_t at = 0; at < seen.size(); ++at) {
-      if (is_for_all || is_named(store_.histories[steps_[indices[at]].owner.history]))
-        seen[at].log.push_back(line);
+    bool is_for_all = true;
+    for (size_t history = 0; history < store_.histories.size(); ++history) {
+      if (!words.contains(store_.histories[history].name)) continue;
+      is_for_all = false;
+      named_lines_[history].push_back(line);
     }
+    if (!is_for_all) continue;
+    for (verdict::Observation& one : seen) one.log.push_back(line);
+  }
+  for (size_t at = 0; at < seen.size(); ++at) {
+    const StepOwner& owner = steps_[indices[at]].owner;
+    if (owner.is_gauge) continue;
+    if (auto own = named_lines_.extract(owner.history)) seen[at].log.append_range(own.mapped());
   }
 }
 

@@ -6,6 +6,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <set>
 #include <span>
@@ -84,7 +85,7 @@ class CourseRecorder {
   bool Prepare(size_t index);
   Status RecordOne(CourseRecord& record);
   Status RecordSideBySide(size_t end, CourseRecord& record);
-  void ShareLog(std::span<const size_t> indices, std::vector<verdict::Observation>& seen) const;
+  void ShareLog(std::span<const size_t> indices, std::vector<verdict::Observation>& seen);
   Status Follow(size_t index, std::vector<verdict::Observation> seen, CourseRecord& record);
   void NoteWritten(size_t index, Leak leak);
   bool HasKeyAt(const RecordedStep& step) const;
@@ -100,6 +101,8 @@ class CourseRecorder {
   GaugeReader gauges_;
   LeakWatch leaks_;
   std::vector<Leak> written_;  // No step of their history has written them.
+  // The lines of the log that wait for the next step of the history that they name.
+  std::map<size_t, std::vector<verdict::LogLine>> named_lines_;
   size_t next_ = 0;
   size_t later_starts_ = 0;  // Since the histories have ended.
   bool is_refused_ = false;

@@ -5,6 +5,7 @@
 #include <deque>
 #include <future>
 #include <map>
+#include <optional>
 #include <set>
 #include <span>
 #include <utility>
@@ -31,8 +32,8 @@ using Histories = std::vector<ShortHistory>;
 constexpr size_t kSearchingStoresMax = 40;
 // Each hang costs a timeout and another store, so a test gives up a store after so many.
 constexpr size_t kHangsMax = 6;
-// From this depth on, each value also meets every other.
-constexpr size_t kDepthOfPairs = 3;
+// From this depth on, a frail release gets all pairs too.
+constexpr size_t kDepthOfFrailPairs = 3;
 
 // Each keeps all its answers and files in memory until it has been judged.
 size_t StoresAtOnce() { return 2 + 2 * Processors(); }
@@ -84,14 +85,28 @@ bool HasReadBack(const CourseRecord& record, size_t depth) {
   });
 }
 
+bool HasPairs(const EnumerationOptions& options) {
+  return !options.is_quick && options.depth >= (options.is_gate ? 1 : kDefaultDepth);
+}
+
 Breadth BreadthOf(const ExhaustiveTest& test, const EnumerationOptions& options) {
-  if (options.is_quick || options.depth < (options.is_gate ? 1 : kDefaultDepth))
-    return Breadth::kNone;
-  if (!options.is_gate && options.depth >= kDepthOfPairs) return Breadth::kEachPair;
+  if (!HasPairs(options)) return Breadth::kNone;
   // A baseline must be able to try whatever the target has failed.
-  return test.is_after_kill || (test.has_frail_cluster && !options.is_baseline)
-             ? Breadth::kNone
-             : Breadth::kEachValue;
+  const bool is_frail = test.is_frail && !options.is_baseline;
+  if (!options.is_gate && (!is_frail || options.depth >= kDepthOfFrailPairs))
+    return Breadth::kEachPair;
+  const bool has_none = test.is_after_kill || (is_frail && test.head.cluster);
+  return has_none ? Breadth::kNone : Breadth::kEachValue;
+}
+
+// What a test leaves out as a whole, although its run has asked for pairs.
+std::optional<PairPlan::Omission> OmissionAt(Breadth breadth, const ExhaustiveTest& test,
+                                             const EnumerationOptions& options) {
+  if (breadth == Breadth::kEachPair || !HasPairs(options)) return std::nullopt;
+  const char* const name = breadth == Breadth::kNone ? "each value" : "each pair of two values";
+  return {{name, test.is_frail ? "this series has defects that are not on record, so they need "
+                                 "--depth 3, without --gate"
+                               : "the gate leaves them out"}};
 }
 
 // A cluster takes at most one step. If it has pairs, they take that step, except on a baseline.
@@ -453,8 +468,8 @@ void TryAllStores(const EnumerationOptions& options, const StoreBench& bench, bo
   ForEachHistory(words, DepthOf(tests.front().test(), options), add);
   const Breadth breadth = BreadthOf(tests.front().test(), options);
   PairPlan plan = PlanPairs(words, tests.front().test(), breadth);
-  if (breadth == Breadth::kEachValue)
-    plan.omitted.push_back({"each pair of two values", "they need --depth 3, without --gate"});
+  if (const auto omission = OmissionAt(breadth, tests.front().test(), options))
+    plan.omitted.push_back(*omission);
   for (ExhaustiveTestRun& test : tests) test.Expect(plan);
   for (ShortHistory& history : plan.histories) add(std::move(history));
   for (const auto& [key, store] : stores) {
