@@ -37,7 +37,8 @@ constexpr std::string_view kFactWords[] = {
     "one_per_subject", "compressed", "interest", "work_queue", "replicated", "total_limit",
     "subject_limit", "first_sequence", "sealed", "mirror", "sourcing", "source_start",
     "never_written", "no_index", "has_consumer", "max_deliver", "several_filters", "filtered_copy",
-    "several_blocks", "large", "max_age", "ack_all", "updated", "blank"};
+    "several_blocks", "large", "max_age", "ack_all", "updated", "blank", "origin_key_changed",
+    "origin_cipher_changed"};
 
 constexpr uint64_t kSmallestBlock = 32'000;
 constexpr uint64_t kLargeBlock = uint64_t{2} << 20;  // The next size that a server chooses.
@@ -66,6 +67,8 @@ struct StreamRecord {
   std::string key = {};  // Its bytes; empty for plaintext.
   std::string cipher = {};
   const char* obstacle = nullptr;  // Why the running server cannot read it.
+  Facts conversions = {};          // Those of the latest start,
+  Facts last_conversions = {};     // and of the one before.
   bool was_compressed = false;
   bool was_written = false;
   uint64_t records = 0;
@@ -151,6 +154,12 @@ class FactCollector {
     const std::string account = name.substr(0, name.find('/') + 1);
     const auto add = [&](const StreamSource& source) {
       event_.streams[name].insert(kOriginFact + account + source.name);
+      if (const auto origin = streams_.find(account + source.name); origin != streams_.end()) {
+        const Facts& earlier = origin->second.last_conversions;
+        if (earlier.contains("encryption") || earlier.contains("key_change"))
+          event_.streams[name].insert("origin_key_changed");
+        if (earlier.contains("cipher_change")) event_.streams[name].insert("origin_cipher_changed");
+      }
       if (!source.filter.empty()) event_.streams[account + source.name].insert("filtered_copy");
       if (source.start_sequence != 0 || !source.start_time.empty())
         event_.streams[name].insert("source_start");
@@ -240,6 +249,7 @@ class FactCollector {
       facts.insert({"conversion", "cipher_change"});
     stream.key = key_;
     stream.cipher = cipher_;
+    stream.last_conversions = std::exchange(stream.conversions, facts);
   }
 
   void ApplyDamage(const Tamper& tamper) {

@@ -7,6 +7,7 @@ import sys
 import unittest
 
 from support import ROOT
+from support.faulty_builds import meddling
 from support.jetstream_client import SERVER, server_series
 from support.program import ProgramTest
 
@@ -294,6 +295,19 @@ exec "{SERVER}" "$@"
         _, new = self.new_harm("rm -rf S*/obs/*")
         self.assertEqual(new, ["plain: consumer"])
 
+    def test_a_setting_that_the_change_alters_is_harm(self):
+        aging = meddling(self, "aging", 'api("STREAM.UPDATE.S1", '
+                         'config("STREAM.INFO.S1", max_age=240 * 10**9))')
+        build = self.build(f'exec {aging} "$@"')
+        code, report = self.report("run", "--ci", SWITCH, "--depth", 0, "--server", build,
+                                   "--keep", self.folder / "kept")
+        [found] = [group for group in report["scenarios"][0]["enumeration"]["differences"]
+                   if group["is_harm"] and not group["defect"]]
+        self.assertEqual((code, found["shortest"]), (1, "plain: no step"))
+        self.assertIn("changed its setting max_age", found["summary"])
+        self.ended(1, "replay", found["file"], "--server", build)
+        self.ended(0, "replay", found["file"], "--server", SERVER)
+
     def test_a_panic_that_no_half_of_the_store_shows_is_saved_with_the_whole_store(self):
         build = self.build(f"[ $(ls | wc -l) -lt {kinds_of_stream()} ] || kill -SEGV $$")
         code, report = self.report("run", SWITCH, "--ci", "--depth", 0, "--server", build,
@@ -361,6 +375,8 @@ class ValuesTest(ProgramTest):
         accidents = ("it had no effect", "it was rejected", "the target hides its effect",
                      "its operation sequence was not tried")
         uncovered = found["pairs"]["uncovered"]
+        [left_out] = [it for it in uncovered if it["reason"] == "the gate leaves it out"]
+        self.assertGreater(left_out["count"], found["pairs"]["covered"])
         self.assertEqual([it for it in uncovered if it["reason"] in accidents], [])
 
     def test_a_key_in_a_file_that_is_removed_at_once_is_found(self):

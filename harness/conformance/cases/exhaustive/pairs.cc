@@ -164,9 +164,7 @@ class PairPlanner {
       if (test_.is_after_kill && (is_way || factor > Factor::kBefore)) continue;
       if (test_.head.cluster && !is_way) {
         cover.Owe(value, value);
-      } else if (test_.head.cluster && breadth != Breadth::kEachPair) {
-        Omit({value, value}, "it would need a cluster of its own, so the gate leaves it out");
-      } else {
+      } else if (!test_.head.cluster || breadth == Breadth::kEachPair) {
         Add('V' + std::to_string(value + 1), {{value}, {{value, value}}});
       }
     }

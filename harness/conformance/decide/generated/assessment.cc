@@ -3,10 +3,12 @@
 #include <algorithm>
 #include <memory>
 #include <set>
+#include <string_view>
 #include <utility>
 #include <variant>
 
 #include "harness/base/text.h"
+#include "harness/conformance/cases/rounds/round.h"
 #include "harness/conformance/decide/generated/fault.h"
 #include "harness/conformance/decide/policy/same_failure.h"
 #include "harness/conformance/oracles/peer/result_facts.h"
@@ -56,6 +58,13 @@ struct StepMismatch {
   compare::Mismatch mismatch;  // The control is on the left.
 };
 
+constexpr std::string_view kSettingPrefix = "config.";
+
+bool IsOfSetting(const compare::Mismatch& mismatch) {
+  return mismatch.field.starts_with(kSettingPrefix);
+}
+
+// A changed setting comes before other details, because it is harm.
 std::optional<compare::Mismatch> MismatchOfStep(const RecordedStep& control,
                                                 const RecordedStep& changed, bool is_jetstream,
                                                 bool compares_details) {
@@ -63,10 +72,13 @@ std::optional<compare::Mismatch> MismatchOfStep(const RecordedStep& control,
   const verdict::Observation& right = changed.seen.front();
   const compare::ResultFacts results(is_jetstream, /*is_dense=*/true);
   if (auto mismatch = compare::FirstMismatch(results.Of(left), results.Of(right))) return mismatch;
-  if (!compares_details || WithoutTimes(left.answer) == WithoutTimes(right.answer))
+  if (changed.is_of_history || WithoutTimes(left.answer) == WithoutTimes(right.answer))
     return std::nullopt;
   auto [values, members] =
       compare::WholeAnswers().Compare(changed.step->action, left.answer, right.answer);
+  if (const auto setting = std::ranges::find_if(values, IsOfSetting); setting != values.end())
+    return *setting;
+  if (!compares_details) return std::nullopt;
   if (!values.empty()) return values.front();
   return members.empty() ? std::nullopt : std::optional(members.front());
 }
@@ -84,7 +96,7 @@ std::vector<StepMismatch> MismatchesOfHistory(const RecordedSteps& control,
       continue;
     // The details of a cluster say which node leads, and how far the others lag.
     if (auto mismatch = MismatchOfStep(*control[i], *changed[i], scenario::IsOfJetstream(test.head),
-                                       !test.head.cluster && !changed[i]->is_of_history))
+                                       !test.head.cluster))
       all.push_back({i, *std::move(mismatch)});
   }
   return all;
@@ -251,6 +263,25 @@ std::vector<verdict::Impact> ImpactsOfRefusal(const scenario::Action& action) {
   return impacts;
 }
 
+// Another limit deletes messages later, and a copy without its origin misses them.
+std::optional<verdict::Finding> ChangedSettingIn(const std::vector<StepMismatch>& mismatches,
+                                                 const RecordedSteps& changed,
+                                                 const std::string& requirement) {
+  const auto found = std::ranges::find_if(mismatches, IsOfSetting, &StepMismatch::mismatch);
+  if (found == mismatches.end()) return std::nullopt;
+  const auto& [field, before, after] = found->mismatch;
+  const std::string stream = compare::StreamOfStep(changed[found->step]->step->action);
+  const std::string symptom = verdict::kChangedSetting + field.substr(kSettingPrefix.size());
+  return verdict::Finding{.oracle = verdict::Oracle::kModel,
+                          .check = verdict::Check::kDefinitions,
+                          .requirement = requirement,
+                          .message = stream + ' ' + symptom + " from " + before + " to " + after,
+                          .symptom = symptom,
+                          .impacts = {{.stream = stream}},
+                          .step = found->step,
+                          .suite = verdict::Suite::kConformance};
+}
+
 // The model has nothing against either store, but it promises little after a kill, for example.
 std::optional<Deviation> HarmThatControlShows(const std::vector<StepMismatch>& mismatches,
                                               const RecordedSteps& control,
@@ -385,6 +416,8 @@ std::vector<Deviation> Assessor::Assess(size_t history, JudgedControls& judged) 
   if (mismatches.empty() && exposures.empty()) return of_both;
   verdict::Verdict of_copy = judge(/*is_control=*/false, /*has_trace=*/true);
   std::ranges::copy(exposures, std::back_inserter(of_copy.findings));
+  if (auto setting = ChangedSettingIn(mismatches, changed, test_.head.requirements.front()))
+    of_copy.findings.push_back(*std::move(setting));
   if (rules_.settle) rules_.settle(of_copy);
   const std::vector<Deviation> own = HarmIn(of_copy, changed, &of_control);
   of_both.insert(of_both.end(), own.begin(), own.end());

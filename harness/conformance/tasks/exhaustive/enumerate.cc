@@ -30,7 +30,7 @@ using Histories = std::vector<ShortHistory>;
 
 // In one test, so many further stores may search for the histories that bring a server down.
 constexpr size_t kSearchingStoresMax = 40;
-// Each hang costs a timeout and another store, so a test gives up a store after so many.
+// Each hang costs a timeout and another store, so a test divides no store after so many.
 constexpr size_t kHangsMax = 6;
 // From this depth on, a frail release gets all pairs too.
 constexpr size_t kDepthOfFrailPairs = 3;
@@ -99,14 +99,22 @@ Breadth BreadthOf(const ExhaustiveTest& test, const EnumerationOptions& options)
   return has_none ? Breadth::kNone : Breadth::kEachValue;
 }
 
-// What a test leaves out as a whole, although its run has asked for pairs.
-std::optional<PairPlan::Omission> OmissionAt(Breadth breadth, const ExhaustiveTest& test,
-                                             const EnumerationOptions& options) {
-  if (breadth == Breadth::kEachPair || !HasPairs(options)) return std::nullopt;
-  const char* const name = breadth == Breadth::kNone ? "each value" : "each pair of two values";
-  return {{name, test.is_frail ? "this series has defects that are not on record, so they need "
-                                 "--depth 3, without --gate"
-                               : "the gate leaves them out"}};
+// A narrow plan names all that the widest has beyond it.
+PairPlan PlanOf(const Vocabulary& words, const ExhaustiveTest& test,
+                const EnumerationOptions& options) {
+  const Breadth breadth = BreadthOf(test, options);
+  PairPlan plan = PlanPairs(words, test, breadth);
+  if (breadth == Breadth::kEachPair || !HasPairs(options) || !options.only.empty()) return plan;
+  const char* const why =
+      options.is_gate ? "the gate leaves it out"
+                      : "this series has defects that are not on record, so it needs --depth 3";
+  PairPlan widest = PlanPairs(words, test, Breadth::kEachPair);
+  plan.omitted = std::move(widest.omitted);
+  for (const ShortHistory& history : widest.histories) {
+    if (std::ranges::contains(plan.histories, history.name, &ShortHistory::name)) continue;
+    for (const ValuePair& pair : history.owed) plan.omitted.push_back({NameOf(pair, words), why});
+  }
+  return plan;
 }
 
 // A cluster takes at most one step. If it has pairs, they take that step, except on a baseline.
@@ -343,9 +351,10 @@ class ExhaustiveTestRun {
       TakeFailedStore(store, assessor, judged);
       const std::string end = TextOfEnd(store.changed, histories, words_);
       tally_.has_hung = true;
-      if (!options_.has_baseline) return NoteUntried(end);
-      tally_.Add(store, histories.size() == 1 ? 0 : StepOwner::kAll, assessor.Hang(owner));
-      tally_.tried += histories.size();
+      if (options_.has_baseline)
+        tally_.Add(store, histories.size() == 1 ? 0 : StepOwner::kAll, assessor.Hang(owner));
+      if (!options_.has_baseline || histories.size() > 1) return NoteUntried(end);
+      ++tally_.tried;
       tally_.unrecorded.insert("No answer came, so later steps were not checked: " + end + ".");
     }
   }
@@ -466,10 +475,7 @@ void TryAllStores(const EnumerationOptions& options, const StoreBench& bench, bo
     return true;
   };
   ForEachHistory(words, DepthOf(tests.front().test(), options), add);
-  const Breadth breadth = BreadthOf(tests.front().test(), options);
-  PairPlan plan = PlanPairs(words, tests.front().test(), breadth);
-  if (const auto omission = OmissionAt(breadth, tests.front().test(), options))
-    plan.omitted.push_back(*omission);
+  PairPlan plan = PlanOf(words, tests.front().test(), options);
   for (ExhaustiveTestRun& test : tests) test.Expect(plan);
   for (ShortHistory& history : plan.histories) add(std::move(history));
   for (const auto& [key, store] : stores) {
