@@ -9,12 +9,15 @@ set(ATREST_FIRST_SCRIPTS
   adapter_guide adapter_kit simulated_hashes server_process server_cluster compare_program
   inspect_program audit_program rescue_program reseal_program restore_program move_program)
 
-# .ci/run runs these only with the newer of its two servers. They take long, and test how atrest
+# .ci/run runs these only with the newer of its two servers. They take long, or test how atrest
 # treats a planted fault or a report, not what a release does.
 set(ATREST_ONE_SERVER_SCRIPTS
   every_command short_histories_jetstream two_builds two_builds_steady_harm two_builds_rare_harm
   two_builds_faulty_baseline baseline_jetstream harm_table foreign_server demo_program
-  properties_jetstream ci_examples exit_codes stored_formats gating_unmeasured block_effects)
+  ci_examples exit_codes stored_formats gating_unmeasured block_effects gate disk_space
+  findings_program secured_target saved_failures containers portable failing_hooks replay_answer
+  programs_as_targets noise option_spellings packaging_nats_server false_successes_jetstream
+  bench_program corpus_job register_job ci_job crosscheck)
 
 # Only the scripts compile some examples and headers. They use g++, which must accept every file.
 set(gnu_compiler ${CMAKE_CXX_COMPILER})
@@ -378,7 +381,8 @@ atrest_python_test(packaging_nats_server ${packaging_test} WithNatsServer LABELS
 atrest_python_test(properties SCRIPT harness/properties/properties_test.py
   ARGS ${CMAKE_COMMAND} ${CMAKE_BINARY_DIR} ${gnu_compiler} PropertiesTest)
 atrest_python_test(properties_jetstream SCRIPT harness/properties/properties_test.py
-  ARGS ${CMAKE_COMMAND} ${CMAKE_BINARY_DIR} ${CMAKE_CXX_COMPILER} JetstreamTest LABELS nats-server)
+  ARGS ${CMAKE_COMMAND} ${CMAKE_BINARY_DIR} ${CMAKE_CXX_COMPILER} JetstreamTest
+  LABELS long nats-server)
 atrest_python_test(properties_example SCRIPT harness/properties/example_test.py
   ARGS ${CMAKE_COMMAND} ${CMAKE_BINARY_DIR} ${CMAKE_CXX_COMPILER})
 if(TARGET portable_launcher)
@@ -413,7 +417,7 @@ set_tests_properties(two_builds two_builds_steady_harm two_builds_rare_harm
 set_tests_properties(sqlcipher planted_store baseline adapters faulty_log atrest_program stale_node
   finding_samples file_harm harm cluster_target cluster_faults node_faults ci_job
   key_setups sql_tools manual packaging fuzz_program crash_program rows_by_name demo_program
-  replay_defect other_builds properties_example properties_jetstream prove_program limits
+  replay_defect other_builds properties_example prove_program limits
   PROPERTIES COST 100 TIMEOUT ${timeout_s})
 if(TEST portable)
   set_tests_properties(portable PROPERTIES COST 100 TIMEOUT ${timeout_s})

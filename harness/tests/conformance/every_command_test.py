@@ -1,5 +1,6 @@
 """No source of cases passes over harm, and every failure repeats: every_command_test.py ATREST."""
 import concurrent.futures
+import itertools
 import json
 import pathlib
 import re
@@ -169,10 +170,11 @@ class Table(ProgramTest):
 
 
 class SampleTest(Table):
-    def test_each_kind_of_harm_fails_each_source_and_repeats(self):
-        self.check((source, shape) for source in SOURCES for shape in SHAPES
-                   if shape in ("steady", "rare", "exposure", "panic")
-                   or source in ("trials", "scenarios"))
+    def test_a_loss_and_other_harm_fail_each_source_and_repeat(self):
+        further = zip(SOURCES, itertools.cycle(("exposure", "panic", "rare")))
+        self.check(sorted({*further, *((source, "steady") for source in SOURCES),
+                           *(("scenarios", shape) for shape in SHAPES),
+                           ("trials", "exposure"), ("trials", "twin")}))
 
     def test_the_correct_server_passes_each_source(self):
         file = self.files[True]

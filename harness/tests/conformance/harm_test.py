@@ -61,13 +61,14 @@ exec {REFERENCE} {options} "$@"
                 with self.subTest(case):
                     future.result()
 
+    def check_fault(self, fault, row, scenario):
+        code, report, text = self.run_on("--fault " + fault, scenario, "--no-recording")
+        self.assertEqual((code, row_of(report, row)["result"]), (1, "fails"), text)
+
 
 class HarmTest(ServerTest):
-    def test_each_fault_fails_its_row(self):
-        def check(fault, row, scenario):
-            code, report, text = self.run_on("--fault " + fault, scenario, "--no-recording")
-            self.assertEqual((code, row_of(report, row)["result"]), (1, "fails"), text)
-        self.for_each(FAULTS, check)
+    def test_one_fault_of_each_row_fails_it(self):
+        self.for_each({fault[1]: fault for fault in reversed(FAULTS)}.values(), self.check_fault)
 
     def test_each_correct_server_passes_with_a_notice(self):
         def check(options, scenario):
@@ -112,6 +113,9 @@ fi""")
 
 
 class LongTest(ServerTest):
+    def test_each_fault_fails_its_row(self):
+        self.for_each(FAULTS, self.check_fault)
+
     def test_each_correct_server_passes_the_four_rows(self):
         for options, _ in CORRECT:
             with self.subTest(options):

@@ -43,7 +43,8 @@ def padded(text, size):
 class LimitsTest(program.ProgramTest):
     """The method for a row of the table returns a command whose input has the given size."""
     memory = MEMORY
-    largest = 16 * MIB  # Each limit above this costs many seconds.
+    largest = MIB  # Each limit above this costs many seconds, and so do these.
+    costly = {"entries_of_an_archive"}
 
     def scenario(self, payloads=("one",), size=0):
         text = json.dumps({
@@ -172,7 +173,7 @@ class LimitsTest(program.ProgramTest):
 
     def test_each_limit_from_both_sides(self):
         for name, limit in stated_limits().items():
-            if limit > self.largest:
+            if limit > self.largest or name in self.costly:
                 continue
             self.memory = MEMORY
             with self.subTest(name):
@@ -199,6 +200,7 @@ class LimitsTest(program.ProgramTest):
 
 class LongLimitsTest(LimitsTest):
     largest = sys.maxsize
+    costly = set()
 
 
 class PipeTest(program.ProgramTest):
