@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <thread>
 #include <utility>
 
 #include "harness/drivers/client/raw_nats.h"
@@ -15,11 +16,19 @@ namespace {
 
 // An active server sends a heartbeat about every second.
 constexpr std::chrono::milliseconds kGroupHeartbeatMax(1'500);
+// The standby needs a moment to take the heartbeat that atrest has just seen.
+constexpr std::chrono::milliseconds kHeartbeatDelivery(100);
 constexpr std::chrono::milliseconds kStandbySuspensionMax(5'000);
 constexpr uint64_t kStandbySeedStep = 104'729;
 constexpr char kHasNoStandbyMode[] = "the server does not stand by in a fault-tolerance group";
 
 ServerProcess& ProcessOf(Server& server) { return dynamic_cast<ServerProcess&>(server); }
+
+// A heartbeat may have waited for the suspended standby, which then takes its sender for a rival.
+// Only the suspension is to blame for that.
+bool HasHeardLateHeartbeat(const Server& server) {
+  return server.refusal() && server.RefusalText().contains("claims to be active");
+}
 
 Status CheckTargetOfGroup(const TargetFile& target, const scenario::Settings& settings) {
   if (!target.cluster || target.cluster->external.empty())
@@ -88,7 +97,9 @@ Result<std::unique_ptr<Server>> ServerGroup::Start(const TargetFile& target, con
   if (server) {
     ContinueGroup(server->process().value_or(0));
     ATREST_TRY(ProcessOf(*server).AwaitTakeover(settings));
-  } else {
+    if (HasHeardLateHeartbeat(*server)) server.reset();
+  }
+  if (!server) {
     ATREST_ASSIGN(server, StartFirst(member, place, settings, keys));
   }
   const bool has_successor = next_start_ < starts_.size() &&
@@ -155,6 +166,7 @@ void ServerGroup::HoldStandby() {
   const auto nats = RawNats::Open(hub());
   if (nats.ok() && nats.value()->Send("SUB _STAN.ft.> 1\r\n").ok())
     (void)nats.value()->ReadUntil("MSG _STAN.ft.", kGroupHeartbeatMax);
+  std::this_thread::sleep_for(kHeartbeatDelivery);
   if (standby_->End() || SuspendGroup(*process, kStandbySuspensionMax * patience_).ok()) return;
   why_no_standby_ = "it could not be suspended";
   standby_.reset();
