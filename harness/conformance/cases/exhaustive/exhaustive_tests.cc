@@ -17,8 +17,8 @@ enum class Keying { kNone, kAes, kChacha, kNewKey, kBothKeys };
 struct Change {
   const char* name;
   const char* what;
-  const char* of_streams;   // The requirements.
-  const char* of_channels;  // Null if only JetStream has the test.
+  const char* of_streams;  // The requirements.
+  const char* of_channels;
   Keying control;
   Keying before;
   std::optional<Keying> unread;
@@ -49,12 +49,14 @@ constexpr Change kChanges[] = {
      "A-kept-in-cluster", K::kNone, K::kAes, {}, {K::kAes, K::kAes}, true},
     {"cluster/aes_to_chacha", "a cipher switch in a cluster", "J-change-cipher",
      "A-kept-in-cluster", K::kAes, K::kAes, {}, {K::kChacha, K::kChacha}, true},
-    {"cluster/first_key", "the first key of a cluster", "J-encrypt-later", nullptr,
+    {"cluster/first_key", "the first key of a cluster", "J-encrypt-later", "A-kept-after-enabling",
      K::kNone, K::kNone, {}, {K::kAes, K::kAes}, true, 9},
-    {"cluster/wrong_key", "a start of a cluster with a wrong key", "J-wrong-key", nullptr,
-     K::kAes, K::kAes, K::kNewKey, {K::kAes, K::kAes}, true, 10},
-    {"cluster/no_key", "a start of a cluster without its key", "J-wrong-key", nullptr,
-     K::kAes, K::kAes, K::kNone, {K::kAes, K::kAes}, true, 9}};
+    {"cluster/rotation", "a key rotation in a cluster", "J-change-key", "A-key-rotation",
+     K::kAes, K::kAes, {}, {K::kBothKeys, K::kNewKey}, true},
+    {"cluster/wrong_key", "a start of a cluster with a wrong key", "J-wrong-key",
+     "A-kept-after-wrong-key", K::kAes, K::kAes, K::kNewKey, {K::kAes, K::kAes}, true, 10},
+    {"cluster/no_key", "a start of a cluster without its key", "J-wrong-key",
+     "A-kept-after-wrong-key", K::kAes, K::kAes, K::kNone, {K::kAes, K::kAes}, true, 9}};
 // clang-format on
 
 std::string IdOfExhaustiveTest(const Change& change, bool is_after_kill) {
@@ -77,7 +79,6 @@ class ExhaustiveTestMaker {
     const auto release = nats::ServerReleaseIn(target_.version);
     if (change.spared_minor != 0 && release && release->minor == change.spared_minor) return false;
     return Can(change.is_in_cluster ? "nodes" : "file") &&
-           (is_jetstream_ || change.of_channels != nullptr) &&
            (!is_after_kill || (Can("kill") && !change.is_in_cluster)) &&
            !(Uses(change, K::kNone) && Can(scenario::kAlwaysEncrypts)) &&
            !(Uses(change, K::kChacha) && target_.ciphers.size() == 1) &&

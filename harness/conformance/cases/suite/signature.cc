@@ -87,6 +87,7 @@ DefectForm ParseForm(JsonCursor& object) {
   for (const JsonCursor& item : ItemsOf(object, "log")) form.logs.push_back(item.Text());
   if (const auto delay = object.Find("delay")) form.delay = delay->Unsigned();
   if (const auto shrink = object.Find("shrink")) form.needs_shrinking = shrink->Bool();
+  if (const auto many = object.Find("many_streams")) form.needs_many_streams = many->Bool();
   object.Finish();
   CheckTriggerAndBound(object, form);
   return form;

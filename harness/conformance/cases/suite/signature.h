@@ -34,6 +34,7 @@ struct DefectForm {
   // One bound of each list must hold. Each effect has at least one list that applies to it.
   std::vector<std::vector<verdict::Bound>> harm = {};
   bool needs_shrinking = false;  // A long history can contain all this by chance.
+  bool needs_many_streams = false;  // It is a race among the streams of a server.
 };
 
 // Throws scenario::LoadError.

@@ -1,6 +1,6 @@
 atrest_library(harness_conformance_decide_generated
   SOURCES assessment.cc fault.cc recognition.cc
-  TESTS recognition_test.cc
+  TESTS assessment_test.cc recognition_test.cc
   DEPS harness_base harness_conformance_decide_policy harness_conformance_decide_shrink
        harness_conformance_oracles harness_conformance_oracles_exhaustive
        harness_conformance_oracles_peer harness_drivers_process harness_drivers_server

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <memory>
+#include <ranges>
 #include <set>
 #include <string_view>
 #include <utility>
@@ -15,6 +16,7 @@
 #include "harness/conformance/oracles/peer/whole_answers.h"
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/needs.h"
+#include "harness/scenario/verdict/circumstances.h"
 #include "harness/scenario/verdict/failed_case.h"
 
 namespace atrest::enumeration {
@@ -309,7 +311,30 @@ std::optional<Deviation> HarmThatControlShows(const std::vector<StepMismatch>& m
   return std::nullopt;
 }
 
+// Leaves the mismatches that none of the harm can have caused.
+void DropExplained(const std::vector<Deviation>& harm, const verdict::Verdict& verdict,
+                   const RecordedSteps& changed, std::vector<StepMismatch>& mismatches) {
+  for (const Deviation& deviation : harm) {
+    if (deviation.harm->oracle == verdict::Oracle::kDisk) continue;
+    const bool explains_reads = MayExplainMissingMessages(*deviation.harm, verdict);
+    std::erase_if(mismatches, [&](const StepMismatch& at) {
+      return explains_reads || !scenario::Is<scenario::Read>(changed[at.step]->step->action);
+    });
+  }
+}
+
 }  // namespace
+
+bool MayExplainMissingMessages(const verdict::Finding& harm, const verdict::Verdict& verdict) {
+  const auto has_queue = [](const verdict::Event& event) {
+    return std::ranges::any_of(event.streams | std::views::values, [](const verdict::Facts& facts) {
+      return facts.contains("interest") || facts.contains("work_queue");
+    });
+  };
+  return harm.impacts.empty() ||
+         std::ranges::any_of(harm.impacts, &std::string::empty, &verdict::Impact::consumer) ||
+         std::ranges::any_of(verdict.history->events, has_queue);
+}
 
 scenario::Scenario ScenarioOf(const ExhaustiveTest& test, bool is_control,
                               const RecordedSteps& steps) {
@@ -394,7 +419,7 @@ std::vector<Deviation> Assessor::Assess(size_t history, JudgedControls& judged) 
     const RecordedSteps& steps = is_control ? control : changed;
     return ModelsVerdict(ScenarioOf(test_, is_control, steps), steps, server_, has_trace);
   };
-  const std::vector<StepMismatch> mismatches = MismatchesOfHistory(control, changed, test_);
+  std::vector<StepMismatch> mismatches = MismatchesOfHistory(control, changed, test_);
   const auto is_control_harmed = [&] {
     const auto [entry, is_first] = judged.try_emplace({&control_record_, history});
     if (is_first) entry->second = HasHarm(judge(/*is_control=*/true, /*has_trace=*/false));
@@ -421,18 +446,21 @@ std::vector<Deviation> Assessor::Assess(size_t history, JudgedControls& judged) 
   if (rules_.settle) rules_.settle(of_copy);
   const std::vector<Deviation> own = HarmIn(of_copy, changed, &of_control);
   of_both.insert(of_both.end(), own.begin(), own.end());
-  const bool is_explained = std::ranges::any_of(
-      of_both, [](const Deviation& it) { return it.harm->oracle != verdict::Oracle::kDisk; });
-  if (mismatches.empty() || is_explained) return of_both;
-  auto harm = HarmThatControlShows(mismatches, control, changed, test_.head.requirements.front());
-  if (harm && !harm->harm->impacts.empty() && rules_.settle) {
-    of_copy.findings.push_back(*harm->harm);
-    rules_.settle(of_copy);
-    harm->harm = of_copy.findings.back();
-    harm->kind += ' ' + harm->harm->defect;
+  const std::string& requirement = test_.head.requirements.front();
+  const size_t differing = mismatches.size();
+  DropExplained(of_both, of_copy, changed, mismatches);
+  while (auto harm = HarmThatControlShows(mismatches, control, changed, requirement)) {
+    if (!harm->harm->impacts.empty() && rules_.settle) {
+      of_copy.findings.push_back(*harm->harm);
+      rules_.settle(of_copy);
+      harm->harm = of_copy.findings.back();
+      harm->kind += ' ' + harm->harm->defect;
+    }
+    of_both.push_back(WithEvidence(*std::move(harm), of_copy, changed, /*is_of_control=*/false));
+    DropExplained(of_both, of_copy, changed, mismatches);
   }
-  of_both.push_back(harm ? WithEvidence(*std::move(harm), of_copy, changed, /*is_of_control=*/false)
-                         : DeviationAt(mismatches.front(), *changed[mismatches.front().step]));
+  if (differing > 0 && mismatches.size() == differing)
+    of_both.push_back(DeviationAt(mismatches.front(), *changed[mismatches.front().step]));
   return of_both;
 }
 

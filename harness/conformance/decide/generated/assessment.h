@@ -67,6 +67,11 @@ class Assessor {
   std::vector<RecordedSteps> changed_;
 };
 
+// Whether the harm, which `verdict` has, can explain why a read lacks messages that the control
+// has. Harm to a consumer cannot, unless a stream keeps its messages only for its consumers.
+// REQUIRES: the verdict has a history.
+bool MayExplainMissingMessages(const verdict::Finding& harm, const verdict::Verdict& verdict);
+
 // A scenario with the head of the exhaustive test, or with that of its control.
 scenario::Scenario ScenarioOf(const ExhaustiveTest& test, bool is_control,
                               const std::vector<const RecordedStep*>& steps);

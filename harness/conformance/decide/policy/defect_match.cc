@@ -200,6 +200,7 @@ class DefectMatcher {
   // A release that has the defect has only its own forms, even if a list cites the defect.
   bool IsCandidate(const suite::Defect& defect, const DefectForm& form) const {
     if (!defect.tied.empty() && !IsCited(defect)) return false;
+    if (form.needs_many_streams && !candidates_.has_many_streams) return false;
     bool is_affected = false;
     for (const std::string& text : candidates_.releases) {
       if (!defect.Affects(text)) continue;

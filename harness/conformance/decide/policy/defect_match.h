@@ -20,6 +20,7 @@ struct DefectCandidates {
   // The ids that a list has named for this scenario. These defects count on any release, without
   // their line in the log, and even if they are tied to their scenarios.
   std::set<std::string> cited = {};
+  bool has_many_streams = false;  // The history need not have all streams of its server.
 };
 
 struct DefectMatch {

@@ -4,6 +4,7 @@
 #include <memory>
 #include <set>
 
+#include "harness/conformance/cases/suite/choose.h"
 #include "harness/conformance/cases/suite/glob.h"
 #include "harness/scenario/verdict/crash.h"
 #include "harness/scenario/verdict/identity.h"
@@ -28,6 +29,15 @@ bool StandsFor(const Finding& reported, const Finding& seen) {
   if (!reported.beyond_defect.empty()) return false;
   return seen.crash ? reported.crash && reported.crash->group == seen.crash->group
                     : IsSameHarm(reported, seen);
+}
+
+// REQUIRES: the verdict has a history.
+bool HasManyStreams(const Verdict& verdict) {
+  constexpr size_t kManyStreams = 20;
+  return suite::IsEnumeration(verdict.scenario) ||
+         std::ranges::any_of(verdict.history->events, [](const verdict::Event& event) {
+           return event.streams.size() >= kManyStreams;
+         });
 }
 
 // The primary finding comes first, if it is a failure.
@@ -193,7 +203,7 @@ void DefectRecord::Name(Verdict& verdict) const {
   NameFromLists(verdict);
   MarkOtherReleases(verdict);
   if (!verdict.history) return;
-  Assessment assessment({rules_.defects, releases_}, verdict);
+  Assessment assessment({rules_.defects, releases_, {}, HasManyStreams(verdict)}, verdict);
   assessment.NameFindings();
   for (Finding& excess : assessment.Excess(*this)) {
     const auto is_same = [&](const Finding& other) {
@@ -261,8 +271,8 @@ std::vector<std::pair<const Finding*, DefectMatch>> DefectRecord::Match(
   if (!verdict.history) return {};
   const std::vector<const Finding*> reported = ReportedBy(verdict);
   std::vector<std::pair<const Finding*, DefectMatch>> matches;
-  for (const DefectMatch& match :
-       MatchDefects({rules_.defects, releases_}, *verdict.history, reported))
+  const DefectCandidates candidates{rules_.defects, releases_, {}, HasManyStreams(verdict)};
+  for (const DefectMatch& match : MatchDefects(candidates, *verdict.history, reported))
     matches.emplace_back(reported[matches.size()], match);
   return matches;
 }

@@ -32,9 +32,10 @@ class FormExample {
         impact_.bounds.contains(Bound::kWrittenAfter) ? form.history.size() : 0;
   }
 
-  bool Matches() const {
+  bool Matches(bool has_many_streams = true) const {
     const verdict::Finding finding{.impacts = {impact_}, .step = history_.events.size() - 1};
-    return MatchDefects({defects_, {"2.0.0"}}, history_, {&finding})[0].defect != nullptr;
+    const DefectCandidates candidates{defects_, {"2.0.0"}, {}, has_many_streams};
+    return MatchDefects(candidates, history_, {&finding})[0].defect != nullptr;
   }
 
   FormExample Beyond(Bound bound) const {
@@ -84,6 +85,7 @@ void CheckLossForm(const suite::Defect& defect, const suite::DefectForm& form, E
   SCOPED_TRACE(defect.id + " " + verdict::NameIn(verdict::kEffects, effect));
   const FormExample own(defect, form, effect);
   EXPECT_TRUE(own.Matches());
+  EXPECT_NE(own.Matches(/*has_many_streams=*/false), form.needs_many_streams);
   EXPECT_FALSE(own.Beyond(Bound::kStream).Matches());
   for (const auto& bounds : form.harm) {
     const bool applies =

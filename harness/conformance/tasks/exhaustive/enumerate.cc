@@ -212,8 +212,10 @@ class ExhaustiveTestRun {
     if (has_hung) {
       TakeHang(store, assessor, judged);
     } else if (changed.is_broken && histories.size() > 1) {
-      TakeFailedStore(store, assessor, judged);
-      Divide(histories, changed, bench);
+      const std::string defect = TakeFailedStore(store, assessor, judged);
+      const bool is_fate_of_all =
+          !defect.empty() && test.head.cluster && EndOf<verdict::Started>(changed) != nullptr;
+      is_fate_of_all ? TakeClusterThatIsLost(store, defect) : Divide(histories, changed, bench);
     } else {
       TakeHistories(store, assessor, judged);
     }
@@ -248,9 +250,11 @@ class ExhaustiveTestRun {
                            HasReadBack(store.changed, DepthOf(test_, options_));
   }
 
-  // Its parts may not fail, so all the harm that the store has shown is recorded first.
-  void TakeFailedStore(const ExhaustiveTestTally::Store& store, const Assessor& assessor,
-                       JudgedControls& judged) {
+  // Its parts may not fail, so all the harm that the store has shown is recorded first. Returns
+  // the known defect that has ended it, if there is one.
+  std::string TakeFailedStore(const ExhaustiveTestTally::Store& store, const Assessor& assessor,
+                              JudgedControls& judged) {
+    std::string defect;
     const RecordedStep* const last = store.changed.steps.back();
     const size_t owner = last->owner.history == StepOwner::kAll ? 0 : last->owner.history;
     for (size_t index = 0; index < store.bench.histories.size(); ++index) {
@@ -260,9 +264,21 @@ class ExhaustiveTestRun {
           tally_.Add(store, index, deviation);
         } else if (index == owner) {
           tally_.Add(store, StepOwner::kAll, deviation);
+          if (!deviation.harm->known.empty()) defect = deviation.harm->defect;
         }
       }
     }
+    return defect;
+  }
+
+  // A defect of the Raft logs ends each part of the store too, so dividing it would show nothing.
+  void TakeClusterThatIsLost(const ExhaustiveTestTally::Store& store, const std::string& defect) {
+    const std::string why = defect + " keeps the cluster from starting";
+    for (const ShortHistory& history : store.bench.histories) tally_.pairs.LeaveOut(history, why);
+    tally_.tried += store.bench.histories.size();
+    tally_.unrecorded.insert(why + ", so later steps were not checked.");
+    tally_.has_read_back =
+        tally_.has_read_back || HasReadBack(store.control, DepthOf(test_, options_));
   }
 
   void NoteUntried(const std::string& why) {
