@@ -17,7 +17,7 @@ set(ATREST_ONE_SERVER_SCRIPTS
   ci_examples exit_codes stored_formats gating_unmeasured block_effects gate disk_space
   findings_program secured_target saved_failures containers portable failing_hooks replay_answer
   programs_as_targets noise option_spellings packaging_nats_server false_successes_jetstream
-  bench_program corpus_job register_job ci_job crosscheck)
+  bench_program corpus_job register_job ci_job crosscheck saved_regression)
 
 # Only the scripts compile some examples and headers. They use g++, which must accept every file.
 set(gnu_compiler ${CMAKE_CXX_COMPILER})
@@ -73,6 +73,8 @@ atrest_python_test(stored_formats SCRIPT harness/tests/usage/stored_formats_test
   ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
 atrest_python_test(second_opinion SCRIPT harness/tests/tools/second_opinion_test.py
   ARGS "$<TARGET_FILE:atrest>")
+atrest_python_test(saved_regression SCRIPT harness/tests/conformance/saved_regression_test.py
+  ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
 atrest_python_test(judged_runs SCRIPT harness/tests/conformance/judged_test.py
   ARGS "$<TARGET_FILE:atrest>")
 set(own_stores_test SCRIPT harness/tools/inspect/own_stores_test.py

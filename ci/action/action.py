@@ -65,6 +65,8 @@ def run_arguments(mode: str) -> list[str]:
     arguments = [f"--{mode}", "--server", checked_input("server", r".+", "the program to test")]
     if read_input("baseline"):
         arguments += ["--baseline", read_input("baseline")]
+        lines = re.findall(r"(?im)^accept-regression:(.*)", read_input("description"))
+        arguments += [f"--accept-regression={line.strip()}" for line in lines]
     try:
         return arguments + shlex.split(read_input("arguments"))
     except ValueError as error:

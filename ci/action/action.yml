@@ -17,6 +17,9 @@ inputs:
   baseline:
     description: The server program with which to compare it.
     default: ""
+  description:
+    description: The text of the pull request. Each of its lines that begins with "Accept-Regression:" accepts one.
+    default: ""
   arguments:
     description: Further arguments of "atrest run". Quotes group words, and nothing is expanded.
     default: ""
@@ -48,6 +51,7 @@ runs:
         INPUT_MODE: ${{ inputs.mode }}
         INPUT_SERVER: ${{ inputs.server }}
         INPUT_BASELINE: ${{ inputs.baseline }}
+        INPUT_DESCRIPTION: ${{ inputs.description }}
         INPUT_ARGUMENTS: ${{ inputs.arguments }}
         INPUT_DOWNLOAD_TIMEOUT: ${{ inputs.download-timeout }}
         INPUT_TIMEOUT: ${{ inputs.timeout }}

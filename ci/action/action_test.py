@@ -62,6 +62,11 @@ class ActionTest(Fixture):
         self.use(0, {"mode": "ci", "sha256": self.server.checksum().upper()})
         self.assertEqual(self.arguments(), ["run", "--ci", "--server", "./server"])
 
+    def test_a_line_of_the_description_accepts_a_regression(self):
+        text = "A change.\r\nAccept-Regression: a:stream_lost=1 # $(why)\r\nMore text."
+        self.use(0, {"baseline": "old/server", "description": text})
+        self.assertEqual(self.arguments()[6:], ["--accept-regression=a:stream_lost=1 # $(why)"])
+
     def test_install_only_puts_atrest_in_the_path(self):
         self.server.publish('echo "$@" >> "$HOME/calls"')
         self.use(0, {"mode": "install", "server": ""}, [{"run": "atrest fuzz"}])

@@ -2,7 +2,9 @@
 # .github/workflows/atrest-gate.yml and change what is marked. GitHub checks out the merge of the
 # request, and the baseline is its first parent, so the job needs no list of known defects.
 name: encryption at rest, gate
-on: pull_request
+on:
+  pull_request:
+    types: [opened, edited, reopened, synchronize]
 
 jobs:
   atrest:
@@ -21,3 +23,4 @@ jobs:
           sha256: CHECKSUM # yours
           server: ./nats-server
           baseline: .baseline/nats-server
+          description: ${{ github.event.pull_request.body }}

@@ -1,7 +1,8 @@
 # Divides the job of gitlab.yml among four runners. Copy the jobs to .gitlab-ci.yml and change what
 # is marked. The server is built once, because the shards must test the same program. Only the job
 # atrest-join decides, and it also fails if a shard is missing. An undecided shard is repeated
-# twice. If it is still undecided, retry its job, and then atrest-join.
+# twice; without "exit", a default runner would report each failure as exit code 1.
+# If it is still undecided, retry its job, and then atrest-join.
 atrest-build:
   stage: build
   image: debian:13
@@ -32,6 +33,7 @@ atrest-shard:
     - >-
       .atrest/bin/atrest run --server ./nats-streaming-server --ci
       --shard "$((CI_NODE_INDEX - 1))/$CI_NODE_TOTAL" --results "shard-$CI_NODE_INDEX.json"
+      || exit $?
   retry:
     max: 2
     exit_codes: 2

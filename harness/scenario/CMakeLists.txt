@@ -5,7 +5,7 @@ atrest_library(harness_scenario
           jetstream/members.cc partition.cc library_wording.cc history_facts.cc
           jetstream/old_stores.cc absence.cc overlap.cc
           jetstream/neutral_options.cc jetstream/block_members.cc jetstream/blocks.cc
-          observables.cc
+          observables.cc describe_tampering.cc encryption_change.cc
   TESTS documents_test.cc known_store_test.cc loader_test.cc print_test.cc
         jetstream/members_test.cc library_wording_test.cc jetstream/old_stores_test.cc
         jetstream/block_members_test.cc

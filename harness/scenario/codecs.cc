@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <string_view>
 #include <utility>
 
 #include "harness/scenario/series.h"
@@ -35,6 +36,17 @@ bool IsWorthWriting(const Series& series) {
          ReplaceBadUtf8(series.text) == series.text;
 }
 
+// The shortest text that a long payload repeats, or else the whole payload.
+std::string_view UnitOf(std::string_view bytes) {
+  constexpr size_t kLongPayload = 256;
+  constexpr size_t kUnitMax = 4096;
+  for (size_t size = 1; bytes.size() >= kLongPayload && size <= kUnitMax; ++size) {
+    if (bytes.size() % size == 0 && bytes.starts_with(bytes.substr(size)))
+      return bytes.substr(0, size);
+  }
+  return bytes;
+}
+
 }  // namespace
 
 Json PayloadJson(const std::string& bytes) {
@@ -43,8 +55,10 @@ Json PayloadJson(const std::string& bytes) {
       bytes.size() >= kRepeatMin && bytes.find_first_not_of(bytes[0]) == std::string::npos;
   if (is_one_character && static_cast<unsigned char>(bytes[0]) < 0x80)
     return {{"repeat", Json::array({bytes.substr(0, 1), bytes.size()})}};
-  if (ReplaceBadUtf8(bytes) == bytes) return bytes;
-  return {{"hex", ToHex(AsBytes(bytes))}};
+  if (ReplaceBadUtf8(bytes) != bytes) return {{"hex", ToHex(AsBytes(bytes))}};
+  const std::string_view unit = UnitOf(bytes);
+  if (unit.size() == bytes.size()) return bytes;
+  return {{"repeat", Json::array({std::string(unit), bytes.size() / unit.size()})}};
 }
 
 std::vector<std::string> ReadPayloads(const JsonCursor& cursor) {

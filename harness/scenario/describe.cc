@@ -1,5 +1,7 @@
 #include "harness/scenario/jetstream/describe.h"
 
+#include "harness/base/text.h"
+#include "harness/scenario/describe_tampering.h"
 #include "harness/scenario/overlap.h"
 #include "harness/scenario/scenario.h"
 #include "harness/scenario/settings.h"
@@ -103,7 +105,11 @@ struct Describer {
            room;
   }
   std::string operator()(const Tamper& s) const {
-    return "tamper with the files (" + std::to_string(s.operations.size()) + " changes)";
+    std::vector<std::string> changes;
+    changes.reserve(s.operations.size());
+    for (const TamperOperation& operation : s.operations)
+      changes.push_back(DescribeTampering(operation));
+    return Join(changes, "; ");
   }
   std::string operator()(const Inspect&) const { return "inspect the disk"; }
   std::string operator()(const Elect&) const { return "make lead"; }

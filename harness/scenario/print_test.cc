@@ -4,6 +4,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "harness/scenario/codecs.h"
 #include "harness/scenario/loader.h"
 #include "harness/scenario/requirements.h"
 
@@ -188,6 +189,18 @@ TEST(Print, WhatJetstreamHasIsPrintedAsItWasGiven) {
   const auto given = nlohmann::json::parse(kJetstream);
   const auto printed = nlohmann::json::parse(PrintScenario(Load(kJetstream)));
   for (const char* name : {"needs", "steps", "expect"}) EXPECT_EQ(printed[name], given[name]);
+}
+
+TEST(PrintTest, ALongPayloadThatRepeatsATextStaysShort) {
+  std::string payload;
+  for (int i = 0; i < 75'000; ++i) payload += "first order ";
+  EXPECT_EQ(PayloadJson(payload).dump(), R"({"repeat":["first order ",75000]})");
+  EXPECT_TRUE(PayloadJson(payload + '.').is_string());
+}
+
+TEST(PrintTest, ATamperStepNamesEachFileWithItsOperationAndPosition) {
+  const Tamper tamper{{RemoveFile{"a/meta.sum"}, FlipByte{"a/1.key", -2, 1}}};
+  EXPECT_EQ(Describe(tamper), "remove a/meta.sum; XOR byte 2 from the end of a/1.key with 0x01");
 }
 
 }  // namespace

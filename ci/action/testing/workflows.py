@@ -80,7 +80,8 @@ class ArchiveHandler(http.server.BaseHTTPRequestHandler):
 
 def expand(values: dict[str, Any], context: dict[str, str]) -> dict[str, str]:
     def lookup(match: re.Match[str]) -> str:
-        return context.get(match[1], "") if match[1].startswith("steps.") else context[match[1]]
+        may_be_empty = match[1].startswith(("steps.", "github.event."))
+        return context.get(match[1], "") if may_be_empty else context[match[1]]
     return {name: re.sub(r"\$\{\{ (\S+) \}\}", lookup, str(value))
             for name, value in values.items()}
 

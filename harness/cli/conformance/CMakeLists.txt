@@ -7,7 +7,7 @@ atrest_commands(harness_cli_conformance
           answer_printer.cc replay_answer.cc category_properties.cc smoke_categories.cc
           run_command.cc run_format.cc run_histories.cc run_lists.cc run_reporters.cc run_saving.cc
           run_scorecard.cc saved_reports.cc baseline_option.cc target.cc
-          target_runs.cc
+          target_runs.cc regression_folder.cc
   DEPS harness_base harness_base_options harness_cli harness_conformance_cases_crash
        harness_conformance_cases_random harness_conformance_cases_rounds
        harness_conformance_cases_suite harness_conformance_decide_generated

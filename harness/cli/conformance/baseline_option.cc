@@ -7,6 +7,7 @@
 
 #include "harness/conformance/execute/targets/registry.h"
 #include "harness/conformance/tasks/run/failure_text.h"
+#include "harness/conformance/tasks/run/summary.h"
 #include "harness/scenario/needs.h"
 
 namespace atrest::cli {
@@ -99,6 +100,33 @@ void AddBaselineOption(options::Verb verb, std::string& given, TargetArguments& 
         if (value.empty()) return Status(Code::kInvalid, "a program or a target is expected");
         return NameKeepingLogin(value, target);
       });
+}
+
+void AddIntendedOption(options::Verb verb, std::vector<std::string>& lines) {
+  verb.Take("--accept-regression", lines,
+            "Accept an intended regression, with the line that a failed run prints and your "
+            "reason: 'SCENARIO:HARM=SIZE # REASON'; may be repeated")
+      .Called("LINE")
+      .OneEach();
+}
+
+std::vector<policy::IntendedHarm> IntendedIn(const std::vector<std::string>& lines) {
+  std::vector<policy::IntendedHarm> all;
+  for (const std::string& line : lines) {
+    const auto parsed = policy::ParseIntended(line);
+    if (!parsed.ok())
+      throw CommandError{ExitCode::kUsage, "--accept-regression: " + parsed.status().message()};
+    all.append_range(parsed.value());
+  }
+  return all;
+}
+
+void AdviseOnRegressions(verdict::RunSummary& summary) {
+  const std::string line = policy::LineToAccept(summary);
+  if (line.empty()) return;
+  summary.notices.push_back(
+      "If the change is intended, give this job your reason with: --accept-regression " +
+      runner::Quoted(line + " # REASON"));
 }
 
 void AddAcceptOption(options::Verb verb, std::vector<std::string>& kinds) {

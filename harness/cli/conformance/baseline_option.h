@@ -7,11 +7,18 @@
 #include <vector>
 
 #include "harness/cli/conformance/target.h"
+#include "harness/conformance/decide/policy/intended.h"
 
 namespace atrest::cli {
 
 // `target` gets the login of a URL, which `given` then lacks.
 void AddBaselineOption(options::Verb verb, std::string& given, TargetArguments& target);
+
+// The option --accept-regression.
+void AddIntendedOption(options::Verb verb, std::vector<std::string>& lines);
+std::vector<policy::IntendedHarm> IntendedIn(const std::vector<std::string>& lines);
+// If the run has a regression, a notice says how to accept it.
+void AdviseOnRegressions(verdict::RunSummary& summary);
 
 void AddAcceptOption(options::Verb verb, std::vector<std::string>& kinds);
 

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "harness/cli/command.h"
+#include "harness/cli/conformance/baseline_option.h"
 #include "harness/cli/conformance/run_lists.h"
 #include "harness/cli/conformance/run_reporters.h"
 #include "harness/cli/conformance/run_scorecard.h"
@@ -95,8 +96,7 @@ ExitCode JudgeResults(const JudgeArguments& arguments) {
   for (const verdict::Verdict& verdict : summary.verdicts) events.ended(verdict);
   for (std::string& notice : results.list_notices) summary.notices.push_back(std::move(notice));
   if (results.needs_own_list) summary.notices.push_back(AdviceToRecordList(CommandOf(arguments)));
-  if (summary.configuration.contains("shards"))
-    AdviseOnRegressions(CommandOf(arguments), arguments.known, summary);
+  if (summary.configuration.contains("shards")) AdviseOnRegressions(summary);
   reporters.Finish(summary);
   return policy::ExitCodeOf(summary);
 }

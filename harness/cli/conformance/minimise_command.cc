@@ -5,6 +5,8 @@
 #include <memory>
 #include <optional>
 
+#include "harness/base/parse_json.h"
+#include "harness/base/print_json.h"
 #include "harness/cli/conformance/baseline_option.h"
 #include "harness/cli/conformance/run_lists.h"
 #include "harness/cli/conformance/scenario_file.h"
@@ -14,6 +16,7 @@
 #include "harness/conformance/report/reproduction/failure_folder.h"
 #include "harness/conformance/oracles/run/saved_secrets.h"
 #include "harness/conformance/execute/targets/registry.h"
+#include "harness/scenario/encryption_change.h"
 #include "harness/scenario/print.h"
 #include "harness/scenario/verdict/known_race.h"
 
@@ -71,6 +74,7 @@ class MinimiseRun {
     limits_.executions_max = arguments.executions;
     limits_.time_ms = arguments.time_s * kMsPerSecond;
     limits_.clock = &clock_;
+    limits_.adds_nothing = true;
     ParseConfirm(arguments.confirm, limits_);
     lists_.record = RecordOf(file_.suite(), ListNameOf(target.name, target.store),
                              [&] { return ValueOr(bench_.make_driver({}))->Info(); });
@@ -110,8 +114,7 @@ class MinimiseRun {
     const size_t attempts =
         policy::AttemptsToRepeat(is_harm, {.seen = 1, .attempts = limits_.confirm_of});
     minimum.scenario.attempts = std::max<uint64_t>(minimum.scenario.attempts, attempts);
-    Must(env::WriteWhole(file_.files(), output_.scenario,
-                         AsBytes(scenario::PrintScenario(minimum.scenario))),
+    Must(env::WriteWhole(file_.files(), output_.scenario, AsBytes(TextOf(minimum.scenario))),
          ExitCode::kUsage);
     Must(runner::SavedSecrets(file_.target().launcher->secrets, minimum.scenario)
              .HideInStore(file_.files(), output_.store_before),
@@ -121,6 +124,14 @@ class MinimiseRun {
   }
 
  private:
+  // It is never larger than the file, which may be written more tightly than atrest prints.
+  std::string TextOf(const scenario::Scenario& minimal) const {
+    std::string text = scenario::PrintScenario(minimal);
+    if (text.size() > file_.text().size()) text = JsonText(ParseOrderedJson(text)) + "\n";
+    const bool is_shorter = minimal.steps.size() < file_.scenario().steps.size();
+    return text.size() <= file_.text().size() || is_shorter ? text : file_.text();
+  }
+
   answer::Show ShowOn(const driver::DriverFactory& make_driver, const policy::Lists& lists) {
     runner::RunOptions options;
     options.make_driver = make_driver;
@@ -169,6 +180,8 @@ class MinimiseRun {
       std::cout << " in " << minimum.executions << " executions"
                 << (minimum.complete ? "" : " (the limit came before the end)") << '\n';
     }
+    if (scenario::UsesKey(file_.scenario()) && !scenario::UsesKey(minimum.scenario))
+      std::cout << "The failure needs no encryption.\n";
     for (const scenario::Step& step : minimum.scenario.steps)
       std::cout << "    step  " << scenario::Describe(step.action) << '\n';
     std::cout << "scenario " << output_.scenario << "\nstore    " << output_.store_before << '\n';

@@ -8,6 +8,7 @@
 #include <optional>
 
 #include "harness/base/parse_json.h"
+#include "harness/cli/conformance/regression_folder.h"
 #include "harness/cli/conformance/replay_answer.h"
 #include "harness/cli/conformance/replay_defect.h"
 #include "harness/cli/conformance/run_lists.h"
@@ -30,7 +31,9 @@ struct ReplayArguments {
   ReportArguments reports;
   runner::RunOptions options;
   std::string model;  // It is empty unless it was given.
-  std::string state;  // The folder of a saved crash state, whose workload is the file.
+  std::string state;  // The folder of a saved crash state or regression, which has the file.
+  // If the folder is that of a regression, only its finding is sought.
+  std::optional<answer::SavedRegression> regression;
 };
 
 policy::Lists KnownDefectsOf(const TargetArguments& target, const suite::Suite& suite,
@@ -82,6 +85,15 @@ verdict::RunSummary ReplayFileOn(const Target& target, const ReplayArguments& ar
   // The id becomes the name of the saved folder.
   if (scenario.id.empty() || scenario.id.starts_with('.')) scenario.id = "scenario";
   runner::RunOptions options = RunOptionsFor(target, given.root, arguments.options);
+  if (arguments.regression) {
+    options.command = "atrest replay " + runner::Quoted(arguments.state);
+    options.make_reference = ReferenceFactory(FindRoot(given.root));
+    options.keep.clear();
+    auto run = ReplayRegression(*arguments.regression, scenario, {target, options}, file.suite());
+    for (verdict::Verdict& verdict : run.verdicts)
+      verdict.primary.replay = options.command + runner::TargetArguments(options);
+    return run;
+  }
   options.jobs = 1;
   options.apart = false;
   options.is_users_file = true;
@@ -141,14 +153,18 @@ ExitCode ReplayFile(const std::vector<TargetArguments>& targets, const ReplayArg
   return ExitCodeOrSignal(runs);
 }
 
-// The folder of a saved failure stands for its crash state, or else for its scenario.
+// The folder of a saved failure stands for its regression, its crash state, or its scenario.
 void ResolveSavedFailure(ReplayArguments& arguments) {
   env::PosixFileSystem files;
   std::string& file = arguments.file.file;
   const std::filesystem::path given = file;
   const std::string folder =
       given.filename() == "state.json" ? (given.parent_path() / ".").string() : file;
-  if (files.Exists(folder + "/state.json") && files.Exists(folder + "/workload.json")) {
+  if (files.Exists(file + "/" + answer::kRegressionFile)) {
+    arguments.regression = ValueOr(answer::LoadRegression(files, file), ExitCode::kUsage);
+    arguments.state = file;
+    file += std::string("/") + arguments.regression->scenario_file();
+  } else if (files.Exists(folder + "/state.json") && files.Exists(folder + "/workload.json")) {
     arguments.state = folder;
     file = folder + "/workload.json";
   } else if (files.Exists(file + "/scenario.json")) {

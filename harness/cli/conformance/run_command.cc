@@ -1,11 +1,14 @@
 #include <algorithm>
+#include <functional>
 #include <iostream>
 #include <iterator>
 #include <memory>
 #include <optional>
 
+#include "harness/base/text.h"
 #include "harness/cli/command.h"
 #include "harness/cli/conformance/baseline_option.h"
+#include "harness/cli/conformance/regression_folder.h"
 #include "harness/cli/conformance/run_format.h"
 #include "harness/cli/conformance/run_histories.h"
 #include "harness/cli/conformance/run_lists.h"
@@ -52,6 +55,7 @@ struct RunArguments {
   std::optional<uint64_t> depth;
   std::string known;
   std::string baseline;
+  std::vector<std::string> intended;
   bool update = false;
   std::string root;
   TargetChoice choice;
@@ -108,6 +112,8 @@ void CheckUsage(const RunArguments& arguments, bool several) {
                        "--update needs a list, so --known-failures cannot be none"};
   if (arguments.update && arguments.ci && arguments.known.empty())
     throw CommandError{ExitCode::kUsage, "with --ci, --update needs --known-failures FILE"};
+  if (!arguments.intended.empty() && arguments.baseline.empty())
+    throw CommandError{ExitCode::kUsage, "--accept-regression needs a --baseline"};
   if (arguments.update && !arguments.baseline.empty())
     throw CommandError{ExitCode::kUsage, "--update lists every failure, so it takes no --baseline"};
   if (arguments.update && !IsWholeSuite(arguments) && arguments.known.empty())
@@ -315,7 +321,47 @@ Target AddBaseline(const RunArguments& arguments, const Target& target, const su
                 other);
   options.baseline = std::make_shared<const runner::RunOptions>(std::move(other));
   options.configuration["baseline"] = baseline.release;
+  options.intended = IntendedIn(arguments.intended);
   return baseline.target;
+}
+
+// Says what only a comparison with the baseline needs, and makes its saved folders.
+void ConcludeComparison(const RunArguments& arguments, const Target& target, const Target& baseline,
+                        const suite::Suite& suite, verdict::RunSummary& summary) {
+  if (target.program && baseline.program &&
+      summary.configuration["baseline"].contains(summary.target_version + " (")) {
+    summary.configuration["builds"] = "the build is " + target.program->program +
+                                      " and the baseline is " + baseline.program->program;
+  }
+  runner::RunOptions plain = arguments.options;
+  plain.keep.clear();
+  plain.attempts = 1;
+  const BuildUnderTest build{target, RunOptionsFor(target, arguments.root, plain)};
+  const std::string mode = arguments.gate ? " --gate" : arguments.ci ? " --ci" : "";
+  const std::string depth = arguments.depth ? " --depth " + std::to_string(*arguments.depth) : "";
+  OfferRegressions(build, {baseline, RunOptionsFor(baseline, arguments.root, plain)},
+                   "atrest run" + mode + depth + (plain.strict ? " --strict" : "") +
+                       runner::TargetArguments(build.options) + " --baseline " +
+                       runner::Quoted(arguments.baseline),
+                   arguments.options.keep, suite, summary);
+}
+
+// Returns a sentence on the tests that the user has named and that the gate does not have.
+std::string LeaveOutOfGate(const RunArguments& arguments, const suite::Gate& gate,
+                           Scenarios& scenarios) {
+  const auto is_unmatched = [&](const std::string& pattern) {
+    return std::ranges::none_of(scenarios,
+                                [&](const auto& each) { return SelectsVariant(pattern, each.id); });
+  };
+  std::vector<std::string> outside = arguments.given_patterns;
+  std::erase_if(outside, is_unmatched);
+  std::erase_if(scenarios, [&](const scenario::Scenario& each) {
+    return !(arguments.names_scenarios ? gate.Admits(each) : gate.Has(each));
+  });
+  std::erase_if(outside, std::not_fn(is_unmatched));
+  if (!arguments.names_scenarios || outside.empty()) return "";
+  return Join(outside) + (outside.size() > 1 ? " are" : " is") +
+         " outside the gate. Use --ci in place of --gate to run all that you have named.";
 }
 
 // The scenarios that the arguments ask for.
@@ -351,7 +397,7 @@ void Conclude(const RunArguments& arguments, const runner::RunOptions& options, 
   saving.Save(summary, own_notices);
   if (saving.is_shard()) return;
   const std::string command = "atrest run" + arguments.selection + runner::TargetArguments(options);
-  AdviseOnRegressions(command, arguments.known, summary);
+  AdviseOnRegressions(summary);
   if (!saving.results().needs_own_list) return;
   const std::string root =
       arguments.root.empty() ? "" : " --root " + runner::Quoted(arguments.root);
@@ -390,16 +436,15 @@ ExitCode RunScenarios(RunArguments arguments) {
     if (arguments.ci) AddCiWorkloads(arguments, target, suite, files, options, scenarios);
     if (HasShortHistories(arguments, rules))
       AddShortHistories(arguments, options, scenarios);
-    std::erase_if(scenarios, [&](const auto& each) {
-      return gate && !(arguments.names_scenarios ? gate->Admits(each) : gate->Has(each));
-    });
+    const std::string outside = gate ? LeaveOutOfGate(arguments, *gate, scenarios) : "";
+    if (!outside.empty() && !arguments.reports.quiet) std::cerr << "atrest: " << outside << '\n';
     RunSaving saving(arguments.saving);
     std::map<std::string, std::string>& identity = saving.results().identity;
     if (saving.is_shard()) identity["build"] = FingerprintOfBuild(target);
-    if (!arguments.baseline.empty()) {
-      const auto baseline = AddBaseline(arguments, target, suite, files, chosen, depths, options);
-      if (saving.is_shard()) identity["baseline"] = FingerprintOfBuild(baseline);
-    }
+    std::optional<Target> baseline;
+    if (!arguments.baseline.empty())
+      baseline = AddBaseline(arguments, target, suite, files, chosen, depths, options);
+    if (baseline && saving.is_shard()) identity["baseline"] = FingerprintOfBuild(*baseline);
     const auto describe = [&] { return info; };
     RunLists lists(suite, ListNameOf(target.name, target.store), describe, arguments.known,
                    arguments.update,
@@ -415,6 +460,8 @@ ExitCode RunScenarios(RunArguments arguments) {
         ValueOr(runner::Run(suite, scenarios, options, events, files, clock), ExitCode::kUsage);
     runner::ReportRecognition(recognition, summary);
     runner::AddBrokenClaims(suite, summary);
+    if (!outside.empty()) summary.notices.push_back(outside);
+    if (baseline) ConcludeComparison(arguments, target, *baseline, suite, summary);
     Conclude(arguments, options, lists, saving, summary);
     NameDefectsInReports(summary, options.keep, rules, files);
     return summary;
@@ -480,6 +527,7 @@ void AddRunCommand(options::Verb program, RunVerb& chosen) {
             "The target to assume if the program of --server does not say what it is")
       .Called("NAME");
   AddBaselineOption(verb, arguments->baseline, arguments->choice.common);
+  AddIntendedOption(verb, arguments->intended);
   AddReportOptions(verb, arguments->reports);
   verb.Take("--known-failures", arguments->known,
             "Compare the results with the list of known defects in FILE, and fail on any "

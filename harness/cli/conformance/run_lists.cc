@@ -94,17 +94,4 @@ std::string AdviceToRecordList(const std::string& command) {
          " --known-failures known.txt --update";
 }
 
-void AdviseOnRegressions(const std::string& command, const std::string& known,
-                         verdict::RunSummary& summary) {
-  const auto has_regression = [&](const verdict::Verdict& verdict) {
-    return !policy::RegressionsOf(verdict, policy::ModeOf(summary)).empty();
-  };
-  if (std::ranges::none_of(summary.verdicts, has_regression)) return;
-  const bool has_list = !known.empty() && known != "none";
-  const std::string list = " --known-failures " + (has_list ? runner::Quoted(known) : "known.txt");
-  summary.notices.push_back("If the change is intended, give this job" + list +
-                            ", and record the failures in that file with: " + command + list +
-                            " --update");
-}
-
 }  // namespace atrest::cli

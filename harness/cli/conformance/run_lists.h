@@ -58,8 +58,5 @@ policy::DefectRecord RecordOf(const suite::Suite& suite, const std::string& targ
 
 // The notice that tells how to get a list. `command` runs the scenarios, or reads their results.
 std::string AdviceToRecordList(const std::string& command);
-// If the run has a regression, a notice says how to accept it in the list `known`, or in a new one.
-void AdviseOnRegressions(const std::string& command, const std::string& known,
-                         verdict::RunSummary& summary);
 
 }  // namespace atrest::cli

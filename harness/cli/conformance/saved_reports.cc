@@ -35,11 +35,16 @@ void NameDefectsInReports(const verdict::RunSummary& summary, const std::string&
                           const suite::ScorecardRules& rules, env::FileSystem& files) {
   for (const verdict::Verdict& verdict : summary.verdicts) {
     const std::vector<policy::Failure> blamed = runner::BlamedFailures(verdict);
+    bool is_named = false;
     for (const policy::Failure& failure : blamed) {
       const verdict::Finding& finding = failure.finding();
       if (finding.crash) NameDefectInReport(finding.crash->report, finding.defect, rules, files);
+      if (finding.crash || finding.folder.empty()) continue;
+      NameDefectInReport(finding.folder + "/" + reproduction::kReportFile, finding.defect, rules,
+                         files);
+      is_named = true;
     }
-    if (keep.empty() || blamed.empty() || blamed.front().finding().crash) continue;
+    if (keep.empty() || blamed.empty() || blamed.front().finding().crash || is_named) continue;
     NameDefectInReport(keep + "/" + verdict.scenario + "/" + reproduction::kReportFile,
                        blamed.front().finding().defect, rules, files);
   }

@@ -131,13 +131,7 @@ class CausePrinter {
            Shortened(step.text, kStepColumnsMax));
     }
     for (const std::string& line : LogWorthReading(verdict, finding)) Line("log", line);
-    // Somebody copies it: never wrapped.
-    const std::string& replay = cause.example.replay();
-    if (replay.empty()) return;
-    const bool would_be_accepted =
-        replay.starts_with("atrest run ") && !finding.defect.empty() && cause.example.is_new();
-    out_ << Label("repeat") << Printable(replay)
-         << (would_be_accepted ? " --known-failures none\n" : "\n");
+    Repetition(cause.example);
   }
 
   void InALine(const Cause& cause) const {
@@ -151,9 +145,15 @@ class CausePrinter {
   }
 
  private:
-  void Crash(const policy::Failure& failure) const {
+  void Crash(const policy::Failure& failure) {
     const verdict::Finding& finding = failure.finding();
     for (const CrashSection& section : SectionsOf(*finding.crash)) {
+      const std::string_view label = section.label;
+      if (label == "report" && !finding.replay.empty()) continue;
+      if (label == "step" && !finding.replay.empty() && !workloads_.insert(section.lines).second) {
+        Line("steps", "as above");
+        continue;
+      }
       const size_t first = section.lines.size() - std::min(section.lines.size(), kStepsMax);
       if (first > 0) Line(section.label, "(" + std::to_string(first) + " before these)");
       for (size_t i = first; i < section.lines.size(); ++i)
@@ -161,7 +161,18 @@ class CausePrinter {
     }
     if (finding.crash->is_comparison) return;
     Line("message", finding.message);
-    if (!failure.replay().empty()) out_ << Label("repeat") << Printable(failure.replay()) << '\n';
+    Repetition(failure);
+  }
+  // Somebody copies these lines, so they are never wrapped.
+  void Repetition(const policy::Failure& failure) const {
+    const verdict::Finding& finding = failure.finding();
+    if (!finding.folder.empty()) out_ << Label("report") << Printable(finding.folder) << "/REPORT.md\n";
+    const std::string& replay = failure.replay();
+    if (replay.empty()) return;
+    const bool would_be_accepted = replay.starts_with("atrest run ") && finding.replay.empty() &&
+                                   !finding.defect.empty() && failure.is_new();
+    out_ << Label("repeat") << Printable(replay)
+         << (would_be_accepted ? " --known-failures none\n" : "\n");
   }
   void Head(const policy::Failure& failure, const std::string& text) const {
     const std::string kind = OutcomeOf(failure, policy::ModeOf(summary_)).Text();
@@ -182,6 +193,7 @@ class CausePrinter {
   const size_t width_;
   std::ostream& out_;
   std::set<std::pair<const Verdict*, std::string>> shown_;
+  std::set<std::vector<std::string>> workloads_;  // The steps of the regressions that are crashes.
 };
 
 void PrintList(const std::vector<std::string>& lines, size_t lines_max, std::ostream& out) {
@@ -211,7 +223,7 @@ void PrintDepartures(const RunSummary& summary, std::ostream& out) {
 void PrintNotices(const std::vector<std::string>& notices, size_t width, std::ostream& out) {
   for (const std::string& notice : notices) {
     // Somebody copies the command with which a notice may end, so that is never wrapped.
-    const size_t colon = notice.find(": atrest ");
+    const size_t colon = std::min(notice.find(": atrest "), notice.find(": --accept-regression "));
     const size_t end = colon == std::string::npos ? notice.size() : colon + 1;
     out << Paragraph("\n", Printable(notice.substr(0, end)), 0, width);
     if (end < notice.size()) out << "   " << Printable(notice.substr(end)) << '\n';

@@ -283,7 +283,8 @@ void PrintBriefScorecard(const Scorecard& card, const ScorecardRules& rules,
     if (is_used || rules.asked_rows.contains(index) || category.id == "cluster")
       printer.BriefCategory(category);
   }
-  for (const std::string& line : {TextOfFixes(card), TextOfAcceptedDefects(card, rules)}) {
+  for (const std::string& line :
+       {TextOfIntents(card), TextOfFixes(card), TextOfAcceptedDefects(card, rules)}) {
     if (!line.empty())
       out << Paragraph("", Printable(line), 0, style.is_terminal ? style.width : 0);
   }

@@ -1,6 +1,7 @@
 #include "harness/conformance/report/difference.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "harness/base/text.h"
 #include "harness/conformance/report/console_text.h"
@@ -63,6 +64,24 @@ void CompareCategory(size_t index, const std::vector<ScoredFix>& fixes,
   category.comparison = is_better ? "better" : "same";
   category.state = is_better ? "better" : "the same";
   if (!remarks.empty()) category.state += " (" + Join(remarks) + ")";
+}
+
+void NoteIntendedRegressions(const verdict::RunSummary& summary, const ScorecardRules& rules,
+                             Scorecard& card) {
+  for (const verdict::Verdict& verdict : summary.verdicts) {
+    for (const policy::Failure& failure : policy::FailuresOf(verdict)) {
+      if (failure.finding().intent.empty()) continue;
+      card.intents.insert(failure.finding().intent);
+      if (card.rows.empty()) continue;
+      ScoredRow& category = card.rows[rules.RowOfScenario(verdict.scenario, verdict.requirements)];
+      if (std::exchange(category.comparison, "worse") != "worse")
+        category.state = "worse, as intended";
+    }
+  }
+}
+
+std::string TextOfIntents(const Scorecard& card) {
+  return card.intents.empty() ? "" : "Accepted as intended: " + Join(card.intents, "; ");
 }
 
 std::string TextOfFixes(const Scorecard& card) {

@@ -22,7 +22,12 @@ std::vector<ScoredFix> FixesOf(const verdict::RunSummary& summary, const Scoreca
 void CompareCategory(size_t index, const std::vector<ScoredFix>& fixes,
                      std::vector<std::string> remarks, ScoredRow& category);
 
+// A category with an intended regression is worse, although it does not fail.
+void NoteIntendedRegressions(const verdict::RunSummary& summary, const ScorecardRules& rules,
+                             Scorecard& card);
+
 // Each of these is one line, or empty if there is nothing to say.
+std::string TextOfIntents(const Scorecard& card);
 std::string TextOfFixes(const Scorecard& card);
 std::string TextOfAcceptedDefects(const Scorecard& card, const ScorecardRules& rules);
 

@@ -183,6 +183,7 @@ std::string CircumstancesOfRun(const RunSummary& summary) {
   for (const auto& [name, words] : kWithValue) {
     if (!settings[name].empty()) parts.push_back(words + settings[name]);
   }
+  if (settings.contains("builds")) parts.push_back("where " + settings["builds"]);
   return Join(parts);
 }
 

@@ -21,6 +21,7 @@ void AddOptionalMembers(const verdict::Finding& finding, Json& json) {
   if (!finding.beyond_baseline.empty()) json["beyond_baseline"] = finding.beyond_baseline;
   if (!finding.on_baseline.empty() && finding.recurrence.baseline_seen == 0)
     json["on_baseline"] = finding.on_baseline;
+  if (!finding.folder.empty()) json["folder"] = finding.folder;
   if (finding.is_without_change) json["without_change"] = true;
   for (const verdict::Impact& impact : finding.impacts) {
     if (impact.effect == verdict::Effect::kNone) continue;

@@ -20,6 +20,7 @@ std::string VerdictLabel(const policy::Failure& failure) {
   if (failure.is_primary() && verdict::PassedDespiteRace(failure.verdict()))
     return verdict::PassedWithDefect(failure.verdict()) ? "known defect" : "pass (known race)";
   if (failure.finding().accepted_by == verdict::Rule::kBaseline) return "also in the baseline";
+  if (failure.finding().accepted_by == verdict::Rule::kIntended) return "intended regression";
   if (!failure.is_new()) return "known defect";
   const std::string kind = verdict::NameOf(failure.kind());
   if (failure.kind() != verdict::Kind::kFail || failure.suite() == verdict::Suite::kConformance)

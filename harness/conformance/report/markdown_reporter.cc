@@ -1,11 +1,15 @@
 #include "harness/conformance/report/markdown_reporter.h"
 
 #include <algorithm>
+#include <sstream>
 #include <string>
+#include <utility>
 
 #include "harness/base/markdown.h"
 #include "harness/base/printable.h"
+#include "harness/base/text.h"
 #include "harness/conformance/report/comparison.h"
+#include "harness/conformance/report/console_reporter.h"
 #include "harness/conformance/report/console_text.h"
 #include "harness/conformance/report/difference.h"
 #include "harness/conformance/report/explanation.h"
@@ -41,6 +45,18 @@ void WriteMarkdownFailures(const std::string& heading, const std::vector<ScoredF
         failure.summary + " (" + PlaceText(failure) + ")" +
         (failure.on_baseline.empty() ? "" : ". On the baseline: " + failure.on_baseline));
   WriteMarkdownList(heading, items, out);
+}
+
+// The console's explanation, as an indented block, which no contents can end.
+void WriteMarkdownRegressions(const verdict::RunSummary& summary, std::ostream& out) {
+  constexpr size_t kLineBytesMax = 1000;
+  std::stringstream causes;
+  PrintCauses(summary, {}, causes);
+  const char* heading = "\n### What is worse than in the baseline\n";
+  for (std::string line; std::getline(causes, line);) {
+    out << std::exchange(heading, "") << (line.empty() ? "" : "    ")
+        << Shortened(line, kLineBytesMax) << '\n';
+  }
 }
 
 void WriteMarkdownCategories(const std::vector<Scorecard>& cards, const ScorecardRules& rules,
@@ -118,18 +134,24 @@ void WriteMarkdown(const std::vector<verdict::RunSummary>& runs, const Scorecard
         << ShortMarkdown(cards[i].target);
     out << ". " << CountsLine(runs[i]) << ".\n";
   }
+  const bool is_comparison = runs.size() == 1 && HasBaseline(runs.front());
+  if (is_comparison) {
+    out << "\nIt ran " << ShortMarkdown(CircumstancesOfRun(runs.front())) << ".\n";
+    WriteMarkdownRegressions(runs.front(), out);
+  }
   WriteMarkdownDifferences(DifferencesOf(runs), cards, out);
   if (!rules.rows.empty()) WriteMarkdownCategories(cards, rules, out);
   for (size_t i = 0; i < runs.size(); ++i) {
-    WriteMarkdownFailures("Failures" + where(i), cards[i].failures, out);
+    if (!is_comparison) WriteMarkdownFailures("Failures" + where(i), cards[i].failures, out);
     WriteMarkdownFailures(cards[i].differences_heading + where(i), cards[i].differences, out);
     WriteMarkdownList("Results that do not match " + runs[i].known_failures,
                       OtherDepartures(runs[i]), out);
   }
-  if (runs.size() > 1 || !HasBaseline(runs.front())) {
+  if (!is_comparison) {
     WriteMarkdownDefects(cards, rules, out);
   } else if (!cards.front().defects.empty()) {
-    out << '\n' << EscapedMarkdown(Printable(TextOfAcceptedDefects(cards.front(), rules))) << '\n';
+    out << "\nThe baseline has " << Counted(cards.front().defects.size(), "known defect")
+        << " of this build too.\n";
   }
   for (size_t i = 0; i < runs.size(); ++i) {
     WriteMarkdownList("Skipped" + where(i), SkipReasons(runs[i]), out);

@@ -15,6 +15,8 @@ Outcome OutcomeOf(verdict::Rule rule) {
       return {"accepted", "known defect"};
     case kBaseline:
       return {"accepted", "also in the baseline"};
+    case kIntended:
+      return {"accepted", "an intended regression"};
     case kFlaky:
       return {"accepted", "harmless, and did not happen again"};
     case kImprovement:

@@ -216,6 +216,7 @@ Scorecard ScorecardOf(const RunSummary& summary, const ScorecardRules& rules) {
     category.name = rules.rows[index].name;
     if (HasBaseline(summary)) CompareCategory(index, card.fixes, remarks, category);
   }
+  NoteIntendedRegressions(summary, rules, card);
   for (const policy::Cause& cause : policy::CausesOf(summary)) {
     if (!cause.example.is_violation()) continue;
     const verdict::Finding& finding = cause.example.finding();
@@ -313,6 +314,7 @@ std::vector<std::string> CategoryNotes(const std::vector<Scorecard>& cards) {
   for (const Scorecard& card : cards) {
     if (!card.fixes.empty())
       notes.push_back((cards.size() > 1 ? card.target + ": " : "") + TextOfFixes(card));
+    if (!card.intents.empty()) notes.push_back(TextOfIntents(card));
   }
   for (const Scorecard& card : cards)
     AddBounds(card, cards.size() > 1 ? " of " + card.target : "", notes);

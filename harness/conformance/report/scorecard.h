@@ -65,6 +65,7 @@ struct Scorecard {
   std::vector<ScoredFailure> differences;
   std::string differences_heading;
   std::vector<ScoredFix> fixes;
+  std::set<std::string> intents;  // The reasons of the regressions that are accepted.
 };
 
 Scorecard ScorecardOf(const verdict::RunSummary& summary, const ScorecardRules& rules);

@@ -102,6 +102,11 @@ struct Finding {
   // What else was harmed, if only that differs from the baseline.
   std::string beyond_baseline = {};
   std::string on_baseline = {};  // What the baseline did instead, if it lacks the finding.
+  std::string intent = {};       // Why its pull request accepts this regression.
+
+  // A run sets these for a regression. Both tell the build from its baseline.
+  std::string replay = {};
+  std::string folder = {};
 };
 
 // Findings that several oracles report, and that other code looks for.

@@ -13,6 +13,7 @@ enum class Rule {
   kListed,
   kKnownDefect,
   kBaseline,
+  kIntended,
   kFlaky,
   kImprovement,
   kOtherRelease,

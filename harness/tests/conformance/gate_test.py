@@ -10,7 +10,7 @@ import unittest
 import harm_table_test
 from support.faulty_builds import damaging
 from support.jetstream_client import SERVER
-from support.program import ROOT, ProgramTest, shell
+from support.program import ROOT, ProgramTest
 from support.system_calls import forbid
 
 SWITCH = "jetstream/ciphers/aes_to_chacha"
@@ -109,7 +109,7 @@ class DifferenceTest(ProgramTest):
                          r"Cluster Raft logs +not shown.*\n(.*  the same.*\n)*"
                          r"Not new: js-\d+, js-.*\n3 scenarios: .*\npassed, exit 0.*\Z")
 
-    def test_a_fix_is_better_and_its_reversal_is_a_regression_that_a_list_can_accept(self):
+    def test_a_fix_is_better_and_its_reversal_is_a_regression_that_a_line_can_accept(self):
         faulty = damaging(self, "faulty", AT_SWITCH + "rm -rf ORDERS")
         lines, card = self.gate(0, SERVER, faulty)
         self.assertEqual(card["rows"]["cipher-switch"]["comparison"], "better")
@@ -120,9 +120,23 @@ class DifferenceTest(ProgramTest):
         self.assertEqual(card["rows"]["cipher-switch"]["comparison"], "worse")
         self.assertRegex(lines[0], f"^Regression in {SWITCH}: ")
         self.assertRegex("\n".join(lines), r"\n  baseline +Its step \d+ was: read ORDERS.*passed")
-        [command] = [line for line in lines if line.endswith("--update")]
-        self.assertEqual(shell(f"cd {shlex.quote(str(self.folder))} && {command}").returncode, 0)
-        self.gate(0, faulty, SERVER, SWITCH, "--known-failures", self.folder / "known.txt")
+        self.assertRegex(" ".join(lines), f"the build is {faulty} and the baseline is ")
+        [advice] = [line for line in lines if "--accept-regression" in line]
+        accepting = (SWITCH, *shlex.split(advice.replace("REASON", "It is retired.")))
+        lines, card = self.gate(0, faulty, SERVER, *accepting)
+        self.assertIn("Accepted as intended: It is retired.", lines)
+        self.assertEqual(card["rows"]["cipher-switch"]["comparison"], "worse")
+        self.gate(0, SERVER, faulty, *accepting)
+
+    def test_a_fix_of_a_listed_failure_does_not_fail(self):
+        known = self.write("known.txt", f"# It is lost: https://example.org/1\n"
+                           f"{SWITCH} * stream_lost must-fail\n")
+        self.gate(0, SERVER, SERVER, SWITCH, "--known-failures", known)
+        self.ended(1, "run", SWITCH, "--server", SERVER, "--known-failures", known)
+
+    def test_a_scenario_outside_the_gate_is_said_to_be_so(self):
+        done = self.ended(3, "run", "--gate", "jetstream/bystanders/update", "--server", SERVER)
+        self.assertIn("jetstream/bystanders/update is outside the gate", done.stderr)
 
     def test_a_fault_that_the_baseline_has_only_once_is_no_fix(self):
         racy = damaging(self, "racy", AT_SWITCH + 'mkdir "$0.seen" 2>&- && rm -rf ORDERS')

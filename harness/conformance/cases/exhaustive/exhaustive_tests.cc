@@ -77,7 +77,10 @@ class ExhaustiveTestMaker {
 
   bool IsPossible(const Change& change, bool is_after_kill) const {
     const auto release = nats::ServerReleaseIn(target_.version);
-    if (change.spared_minor != 0 && release && release->minor == change.spared_minor) return false;
+    // NATS Streaming also names the release of nats-server that it embeds.
+    if (is_jetstream_ && change.spared_minor != 0 && release &&
+        release->minor == change.spared_minor)
+      return false;
     return Can(change.is_in_cluster ? "nodes" : "file") &&
            (!is_after_kill || (Can("kill") && !change.is_in_cluster)) &&
            !(Uses(change, K::kNone) && Can(scenario::kAlwaysEncrypts)) &&

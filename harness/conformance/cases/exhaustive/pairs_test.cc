@@ -125,6 +125,21 @@ TEST(PairsTest, EachMemberAndStepOfAClientMeetsTheChangeOrHasAReason) {
   }
 }
 
+TEST(PairsTest, AClusterMeetsEachChangeThatOneServerMeets) {
+  driver::TargetInfo streaming = StreamingServer();
+  streaming.version = "nats-streaming-server version 0.25.6, nats-server: v2.9.24";
+  for (const driver::TargetInfo& target : {JetstreamOf("2.15.1"), streaming}) {
+    Names ids;
+    for (const ExhaustiveTest& test : ExhaustiveTestsFor(target)) ids.insert(test.head.id);
+    for (const std::string change :
+         {"encrypted", "first_key", "aes_to_chacha", "rotation", "wrong_key", "no_key"}) {
+      EXPECT_EQ(ids.contains("short/cluster/" + change),
+                ids.contains("short/" + change + "/after_stop"))
+          << target.version << ": " << change;
+    }
+  }
+}
+
 TEST(PairsTest, TheTestsTogetherPlanOrNameEachPairOnce) {
   for (const driver::TargetInfo& target : {JetstreamOf("2.10.29"), StreamingServer()}) {
     const std::vector<ExhaustiveTest> tests = ExhaustiveTestsFor(target);

@@ -173,13 +173,16 @@ class PartSettler {
       }
       return found;
     }
-    if (auto smaller = Shrunk(seen)) {
+    if (auto smaller = is_new ? Shrunk(seen) : Alone(seen, kTriesAlone)) {
       const std::string& subject = found.failed_case->subject;
       smaller->has_recurred = is_new && smaller->finding.failed_case->subject == subject;
       Finding counted = Counted(*smaller, is_new);
       if (counted.failed_case->subject == subject) counted.seen = found.seen;
       if (!is_new || FailsRun(counted) || parts_.is_over()) return counted;
     }
+    // A baseline refutes lesser known harm only if that shows every time, which this has not.
+    const bool is_unsteady = !found.failed_case->subject.empty() && seen.members.size() > 1;
+    if (!is_new && is_unsteady && !policy::CountsOnce(found)) return found;
     Finding counted = Counted(seen, is_new);
     if (!is_new || FailsRun(counted) || !found.failed_case->is_elsewhere_too) return counted;
     return Counted(SightingIn(whole_, found, {}), is_new);
@@ -291,11 +294,14 @@ class PartSettler {
       return without;
     };
     const auto rules = [&](const Verdict& /*latest*/) {
-      return policy::AttemptRules{.mode = rules_.mode,
-                                  .trusts_timeouts = true,
-                                  .is_alone = is_new,
-                                  .sightings = rules_.sightings,
-                                  .attempts_min = rules_.attempts_min};
+      // Once a finding fails the run, no further one can be a false alarm.
+      return policy::AttemptRules{
+          .mode = rules_.mode,
+          .trusts_timeouts = true,
+          .is_alone = is_new,
+          .sightings = rules_.sightings,
+          .attempts_min = rules_.attempts_min,
+          .has_time_for_rematch = confirmed_ == 0 ? rules_.has_time_for_rematch : nullptr};
     };
     const Verdict settled =
         Settle({make, rules, plan_.has_baseline, parts_.is_over}).value().front();

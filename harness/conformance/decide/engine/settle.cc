@@ -1,8 +1,10 @@
 #include "harness/conformance/decide/engine/settle.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "harness/conformance/decide/policy/baseline.h"
+#include "harness/conformance/decide/policy/rematch.h"
 #include "harness/drivers/process/interruption.h"
 #include "reference/base/assign.h"
 
@@ -57,6 +59,42 @@ std::vector<verdict::Verdict> Attempts::Verdicts(const policy::AttemptRules& rul
   return verdicts;
 }
 
+bool MustEnd(const Plan& plan) {
+  return runner::Interruption::Signal() != 0 || (plan.is_over && plan.is_over());
+}
+
+Status PlayRematch(const Plan& plan, const policy::AttemptRules& rules, verdict::Verdict& verdict) {
+  policy::Rematch rematch(verdict, rules.mode);
+  while (rematch.IsOpen(rules.has_time_for_rematch()) && !MustEnd(plan)) {
+    std::vector<Round> rounds = plan.make_rounds ? plan.make_rounds() : std::vector<Round>();
+    if (rounds.empty()) {
+      ATREST_ASSIGN(policy::Attempt baseline, plan.make(Retry::kOnBaseline));
+      ATREST_ASSIGN(policy::Attempt own, plan.make(Retry::kAlone));
+      rounds.push_back({std::move(own.verdict), std::move(baseline.verdict)});
+    }
+    for (const Round& round : rounds) rematch.TakeRound(round.own, round.baseline);
+  }
+  verdict = rematch.verdict();
+  return {};
+}
+
+// If the baseline has all that the deciding attempt has shown, another attempt may decide.
+Status ConfirmRegressions(const Plan& plan, const policy::AttemptRules& rules,
+                          std::vector<verdict::Verdict>& verdicts) {
+  for (verdict::Verdict& verdict : verdicts) {
+    const policy::FailureComparison comparison(verdict, verdicts.front());
+    const auto is_excused = [&](const policy::Failure& failure) {
+      return &verdict != &verdicts.front() && comparison.CoversInSize(failure);
+    };
+    if (std::ranges::all_of(policy::RegressionsOf(verdict, rules.mode), is_excused)) continue;
+    ATREST_TRY(PlayRematch(plan, rules, verdict));
+    if (policy::RegressionsOf(verdict, rules.mode).empty()) continue;
+    if (&verdict != &verdicts.front()) std::swap(verdict, verdicts.front());
+    break;
+  }
+  return {};
+}
+
 }  // namespace
 
 Result<std::vector<verdict::Verdict>> Settle(const Plan& plan) {
@@ -66,9 +104,11 @@ Result<std::vector<verdict::Verdict>> Settle(const Plan& plan) {
     attempts.Take(next, std::move(attempt));
     const policy::AttemptRules rules = plan.rules(attempts.latest());
     next = attempts.Next(rules, plan.has_baseline);
-    if (next == Retry::kNone || runner::Interruption::Signal() != 0 ||
-        (plan.is_over && plan.is_over()))
-      return attempts.Verdicts(rules, plan.has_baseline);
+    if (next != Retry::kNone && !MustEnd(plan)) continue;
+    std::vector<verdict::Verdict> verdicts = attempts.Verdicts(rules, plan.has_baseline);
+    if (plan.has_baseline && rules.is_alone && rules.has_time_for_rematch)
+      ATREST_TRY(ConfirmRegressions(plan, rules, verdicts));
+    return verdicts;
   }
 }
 

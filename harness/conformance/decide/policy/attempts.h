@@ -55,6 +55,8 @@ struct AttemptRules {
   size_t sightings = kSightingsOfViolation;  // For the failures to which CountsOnce does not apply.
   size_t attempts_min = 0;   // So many measure its rate for a baseline, if that is more than usual.
   bool seeks_fixes = false;  // The baseline is tried even if nothing has failed.
+  // If it is set, a regression that is being confirmed gets a rematch (rematch.h).
+  std::function<bool()> has_time_for_rematch = {};
 };
 
 // Whether it is a loss, an exposure or a panic, which count even if they are seen only once.

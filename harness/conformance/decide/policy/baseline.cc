@@ -7,7 +7,6 @@
 
 #include "harness/base/text.h"
 #include "harness/conformance/decide/policy/decision.h"
-#include "harness/conformance/decide/policy/same_failure.h"
 #include "harness/scenario/verdict/known_race.h"
 
 namespace atrest::policy {
@@ -22,41 +21,10 @@ constexpr size_t kAttemptsForRate = 3;
 // show it.
 constexpr size_t kBaselineAttempts[kAttemptsForRate] = {20, 10, 5};
 constexpr size_t kFlakyBaselineAttempts = 10;
-// Each of these costs a whole time limit.
-constexpr std::ptrdiff_t kBaselineTimeoutsMax = 3;
-
-// Of more attempts, the misses count first.
-size_t BaselineAttemptsFor(const verdict::Recurrence& recurrence) {
-  const size_t misses = std::min(recurrence.attempts - recurrence.seen, kAttemptsForRate - 1);
-  return kBaselineAttempts[std::clamp<size_t>(recurrence.seen, 1, kAttemptsForRate - misses) - 1];
-}
 
 // A campaign can do without one of its cases, but a run must answer each scenario.
 bool IsForBaseline(const Failure& failure, const Mode& mode) {
   return failure.is_violation() || mode.is_campaign;
-}
-
-// The finding of `copy` that corresponds to the failure.
-verdict::Finding& CopyOf(const Failure& failure, Verdict& copy) {
-  if (failure.is_primary()) return copy.primary;
-  return copy.findings[static_cast<size_t>(&failure.finding() - failure.verdict().findings.data())];
-}
-
-// A baseline that has not come as far as the loss has not lost less.
-bool HasReached(const Verdict& baseline, const verdict::Finding& loss) {
-  if (baseline.kind != verdict::Kind::kFail) return baseline.kind == verdict::Kind::kPass;
-  const verdict::Finding& end = baseline.primary;
-  // A start that was refused, or a crash, has ended all histories of its store.
-  const auto ends_store = [](const verdict::Finding& finding) {
-    const auto is_of_stream = [](const verdict::Impact& impact) { return !impact.stream.empty(); };
-    return finding.failed_case && finding.oracle != verdict::Oracle::kDisk &&
-           finding.oracle != verdict::Oracle::kControl &&
-           std::ranges::none_of(finding.impacts, is_of_stream);
-  };
-  if (!ends_store(loss) && std::ranges::any_of(FailuresOf(baseline), ends_store, &Failure::finding))
-    return false;
-  return end.crash || end.failed_case || end.oracle == verdict::Oracle::kDisk ||
-         IsHeldToEnd(end.check) || end.step >= loss.step;
 }
 
 // The violations that fail no run only on our word. A baseline must confirm them.
@@ -101,8 +69,11 @@ std::string ConductOf(const Verdict& other, const verdict::Finding& finding) {
   if (verdict::IsPass(other)) return text + "It passed.";
   if (!Failure(other).is_violation()) return text + "It gave no answer: " + other.primary.message;
   const bool has_steps = !other.primary.crash && !other.primary.failed_case;
+  const std::string& trigger = other.primary.trigger;
+  const bool names_damage = other.primary.oracle == verdict::Oracle::kExperiment;
   return text + "It failed" +
-         (has_steps ? " in step " + std::to_string(other.primary.step + 1) : "") + ": " +
+         (has_steps ? " in step " + std::to_string(other.primary.step + 1) : "") +
+         (names_damage && !trigger.empty() ? " (" + trigger + ")" : "") + ": " +
          verdict::Summary(other.primary);
 }
 
@@ -125,8 +96,9 @@ void ChallengeKnown(const Verdict& own, std::span<const Attempt> attempts,
     if (recurrence.seen < 2 && &own != &attempts.front().verdict) continue;
     std::set<std::vector<size_t>> sizes;
     for (const Verdict& other : baseline) {
-      const bool recurs =
-          ShowsKnown(own, known, other) || FailureComparison(own, other).IsAboutEarlierLoss(known);
+      const FailureComparison comparison(own, other);
+      const bool recurs = ShowsKnown(own, known, other) || comparison.IsAboutEarlierLoss(known) ||
+                          (recurrence.seen < attempts.size() && comparison.LosesAsMany(known));
       if (!recurs && !HasReached(other, known)) continue;
       ++recurrence.baseline_attempts;
       recurrence.baseline_seen += recurs ? 1 : 0;
@@ -158,7 +130,7 @@ bool HasUnconfirmed(std::span<const Attempt> compared, size_t baseline_attempts,
       if (baseline_attempts == 0) return true;
       if (counts.attempts > 0 && counts.baseline_seen == 0 &&
           counts.baseline_attempts < AttemptsToRefute(known.finding(), counts, mode) &&
-          std::cmp_less(baseline_attempts - counts.baseline_attempts, kBaselineTimeoutsMax))
+          baseline_attempts - counts.baseline_attempts < kBaselineTimeoutsMax)
         return true;
     }
   }
@@ -189,19 +161,8 @@ Verdict WithRecurrences(const Verdict& own, std::span<const Attempt> attempts,
   for (const Verdict& other : baseline) {
     const FailureComparison comparison(own, other);
     for (const Failure& failure : failures) {
-      if (!IsForBaseline(failure, mode)) continue;
-      verdict::Finding& finding = CopyOf(failure, counted);
-      ++finding.recurrence.baseline_attempts;
-      const bool is_same_race =
-          finding.recurrence.seen < attempts.size() && comparison.CoversInSize(failure);
-      if (finding.on_baseline.empty()) finding.on_baseline = ConductOf(other, finding);
-      if (!is_same_race && !comparison.Recurs(failure)) {
-        if (!comparison.IsAboutEarlierLoss(finding)) continue;
-        finding.on_baseline = kLostEarlier;
-      }
-      const std::string excess = is_same_race ? "" : comparison.ExcessOf(failure);
-      if (excess.empty()) ++finding.recurrence.baseline_seen;
-      finding.beyond_baseline = finding.recurrence.baseline_seen > 0 ? "" : excess;
+      if (IsForBaseline(failure, mode))
+        CountOnBaseline(failure, other, comparison, CopyOf(failure, counted));
     }
   }
   return Decide(counted, {}, {.kind = Question::Kind::kRepetition});
@@ -219,7 +180,7 @@ bool Lacks(const Verdict& own, const verdict::Finding& finding, const Verdict& b
   };
   // Each crash state has a store of its own, so a workload has the same effect for many reasons.
   const bool has_it = finding.crash
-                          ? FailureComparison(baseline, own).RecursInSize(finding)
+                          ? FailureComparison(baseline, own).HarmsAtSameCrash(finding)
                           : std::ranges::any_of(FailuresOf(own), is_alike, &Failure::finding) ||
                                 std::ranges::any_of(own.survey, is_alike);
   return HasReached(own, finding) && !own.unobserved && !has_it &&
@@ -247,6 +208,48 @@ std::vector<verdict::Finding> PossibleFixes(std::span<const Attempt> attempts,
 }
 
 }  // namespace
+
+// Of more attempts, the misses count first.
+size_t BaselineAttemptsFor(const verdict::Recurrence& recurrence) {
+  const size_t misses = std::min(recurrence.attempts - recurrence.seen, kAttemptsForRate - 1);
+  return kBaselineAttempts[std::clamp<size_t>(recurrence.seen, 1, kAttemptsForRate - misses) - 1];
+}
+
+verdict::Finding& CopyOf(const Failure& failure, Verdict& copy) {
+  if (failure.is_primary()) return copy.primary;
+  return copy.findings[static_cast<size_t>(&failure.finding() - failure.verdict().findings.data())];
+}
+
+bool HasReached(const Verdict& other, const verdict::Finding& loss) {
+  if (other.kind != verdict::Kind::kFail) return other.kind == verdict::Kind::kPass;
+  const verdict::Finding& end = other.primary;
+  // A start that was refused, or a crash, has ended all histories of its store.
+  const auto ends_store = [](const verdict::Finding& finding) {
+    const auto is_of_stream = [](const verdict::Impact& impact) { return !impact.stream.empty(); };
+    return finding.failed_case && finding.oracle != verdict::Oracle::kDisk &&
+           finding.oracle != verdict::Oracle::kControl &&
+           std::ranges::none_of(finding.impacts, is_of_stream);
+  };
+  if (!ends_store(loss) && std::ranges::any_of(FailuresOf(other), ends_store, &Failure::finding))
+    return false;
+  return end.crash || end.failed_case || end.oracle == verdict::Oracle::kDisk ||
+         IsHeldToEnd(end.check) || end.step >= loss.step;
+}
+
+void CountOnBaseline(const Failure& failure, const Verdict& other,
+                     const FailureComparison& comparison, verdict::Finding& finding) {
+  verdict::Recurrence& counts = finding.recurrence;
+  ++counts.baseline_attempts;
+  const bool is_same_race = counts.seen < counts.attempts && comparison.CoversInSize(failure);
+  if (finding.on_baseline.empty()) finding.on_baseline = ConductOf(other, finding);
+  if (!is_same_race && !comparison.Recurs(failure)) {
+    if (!comparison.IsAboutEarlierLoss(finding)) return;
+    finding.on_baseline = kLostEarlier;
+  }
+  const std::string excess = is_same_race ? "" : comparison.ExcessOf(failure);
+  if (excess.empty()) ++counts.baseline_seen;
+  finding.beyond_baseline = counts.baseline_seen > 0 ? "" : excess;
+}
 
 Retry NextForFixes(std::span<const Attempt> attempts, std::span<const Verdict> baseline) {
   const Verdict& first = attempts.front().verdict;
@@ -282,12 +285,13 @@ Retry NextWithBaseline(std::span<const Attempt> compared, std::span<const Verdic
   if (HasFlakyViolation(compared, rules)) wanted = std::max(wanted, kFlakyBaselineAttempts);
   for (const Failure& failure : NewFailuresOf(verdict)) {
     if (!FailsRun(failure, rules.mode) || !IsForBaseline(failure, rules.mode)) continue;
-    wanted =
-        std::max(wanted, rules.is_alone ? BaselineAttemptsFor(failure.finding().recurrence) : 1);
+    const bool is_last = rules.is_alone && !rules.has_time_for_rematch;
+    wanted = std::max(wanted, is_last ? BaselineAttemptsFor(failure.finding().recurrence) : 1);
     has_violation = has_violation || failure.is_violation();
   }
   const auto timeouts = std::ranges::count(baseline, verdict::Kind::kTimeout, &Verdict::kind);
-  if (baseline.size() >= wanted || timeouts >= kBaselineTimeoutsMax) return Retry::kNone;
+  if (baseline.size() >= wanted || std::cmp_greater_equal(timeouts, kBaselineTimeoutsMax))
+    return Retry::kNone;
   // Most failures are settled by the baseline's first attempt, and need no measure of their rate.
   const bool lacks_rate =
       has_violation && compared.size() < std::max(kAttemptsForRate, rules.attempts_min);

@@ -8,8 +8,23 @@
 #include <vector>
 
 #include "harness/conformance/decide/policy/attempts.h"
+#include "harness/conformance/decide/policy/same_failure.h"
 
 namespace atrest::policy {
+
+// Each of these costs a whole time limit.
+inline constexpr size_t kBaselineTimeoutsMax = 3;
+
+// How often the baseline must at least lack a failure that has shown so often.
+size_t BaselineAttemptsFor(const verdict::Recurrence& recurrence);
+// The finding of `copy` that corresponds to the failure.
+verdict::Finding& CopyOf(const Failure& failure, verdict::Verdict& copy);
+// A server that has not come as far as the loss has not lost less.
+bool HasReached(const verdict::Verdict& other, const verdict::Finding& loss);
+// Counts one attempt on the baseline in `finding`, which is a copy of the failure's and has the
+// counts of the target. `comparison` is that of the failure's verdict with `other`.
+void CountOnBaseline(const Failure& failure, const verdict::Verdict& other,
+                     const FailureComparison& comparison, verdict::Finding& finding);
 
 // Returns the attempts with the recurrence of each new failure, and decided again in its light.
 // What only a signature or a supplied list accepts becomes a regression if the baseline steadily
@@ -18,7 +33,8 @@ std::vector<Attempt> Compared(std::span<const Attempt> attempts,
                               std::span<const verdict::Verdict> baseline, const Mode& mode);
 
 // NextAttempt for a run that has a baseline. That gets one attempt unless `rules.is_alone`, and
-// otherwise up to 20, the more the rarer the failure is. `compared` is the result of Compared.
+// otherwise up to 20, the more the rarer the failure is, unless a rematch (rematch.h) follows.
+// `compared` is the result of Compared.
 // For an accepted failure, the baseline gets all its attempts at once.
 Retry NextWithBaseline(std::span<const Attempt> compared,
                        std::span<const verdict::Verdict> baseline, const AttemptRules& rules);

@@ -166,6 +166,29 @@ TEST_F(BaselineTest, AFixNeedsFiveAttemptsOnEachSide) {
   }
 }
 
+TEST_F(BaselineTest, AGreaterLossAtTheSameCrashIsNoFixButOneAtAnotherCrashHidesNone) {
+  const auto crash = [](Effect effect, size_t step) {
+    Finding finding = Lost({2}, "A", step);
+    finding.impacts.front().effect = effect;
+    finding.crash = std::make_shared<const verdict::CrashExample>();
+    return finding;
+  };
+  const std::vector<Verdict> baseline(5, With({crash(Effect::kMessagesLost, 5)}));
+  const auto fixes = [&](const Finding& own) {
+    return FixesOf(std::vector<Attempt>(5, {With({own})}), baseline).size();
+  };
+  EXPECT_EQ(fixes(crash(Effect::kStreamLost, 5)), 0U);
+  EXPECT_EQ(fixes(crash(Effect::kMessagesLost, 3)), 1U);
+}
+
+TEST_F(BaselineTest, ARaceThatOnlyChangesTheFormOfALossIsNoRegression) {
+  Verdict whole = loss_;
+  whole.findings[0].impacts[0].effect = Effect::kStreamLost;
+  EXPECT_TRUE(Outcome({whole, loss_}, {loss_}).starts_with("baseline"));
+  EXPECT_TRUE(Outcome({whole}, {loss_}).starts_with("regression"));
+  EXPECT_TRUE(Outcome({whole, pass_}, {With({Lost({2})})}).starts_with("regression"));
+}
+
 TEST_F(BaselineTest, ADefectThatHasReturnedIsNotProvedAgain) {
   rules_ = {};
   const Verdict known = Accepted(Lost({2}));

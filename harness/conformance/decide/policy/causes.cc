@@ -77,8 +77,11 @@ std::vector<Cause> CausesOf(const verdict::RunSummary& summary) {
   for (size_t index = 0; index < summary.verdicts.size(); ++index) {
     for (const Failure& failure : NewFailuresOf(summary.verdicts[index])) {
       // An inherited defect must not lend its name to a failure that only looks the same.
-      const auto [found, is_first] =
-          by_key.emplace(failure.finding().defect + '\n' + SharedKeyOf(failure), causes.size());
+      const verdict::Finding& finding = failure.finding();
+      // A defect that the baseline lacks is one cause, in whichever form it shows.
+      const bool has_returned = !finding.defect.empty() && !finding.beyond_baseline.empty();
+      const auto [found, is_first] = by_key.emplace(
+          finding.defect + '\n' + (has_returned ? "" : SharedKeyOf(failure)), causes.size());
       if (is_first) causes.push_back({failure});
       Cause& cause = causes[found->second];
       if (std::ranges::count(cause.members, index) == 0) cause.members.push_back(index);

@@ -55,6 +55,10 @@ std::string ReasonOfBaseline(const Failure& failure, const Grounds& /*grounds*/)
          (finding.requirement.empty() ? finding.message : "a violation of " + finding.requirement);
 }
 
+std::string ReasonOfIntent(const Failure& failure, const Grounds& /*grounds*/) {
+  return failure.finding().intent;
+}
+
 bool IsOutvoted(const Failure& failure, const Mode& /*mode*/) {
   return failure.finding().recurrence.is_outvoted;
 }
@@ -96,6 +100,7 @@ constexpr RuleRow kRuleTable[] = {
     {Rule::kListed, false, "listed", ReasonOfList, nullptr},
     {Rule::kKnownDefect, false, "known-defect", ReasonOfDefect, nullptr},
     {Rule::kBaseline, false, "baseline", ReasonOfBaseline, nullptr},
+    {Rule::kIntended, false, "intended", ReasonOfIntent, nullptr},
     {Rule::kFlaky, false, "flaky", nullptr, IsOutvoted},
     {Rule::kImprovement, false, "improvement", ReasonOfImprovement, nullptr},
     {Rule::kOtherRelease, false, "other-release", ReasonOfRelease, nullptr},
@@ -144,7 +149,7 @@ Verdict Relisted(Verdict verdict, const Lists& lists) {
   // The baseline has refuted these, and only the user's own list outranks it.
   for_each_finding([](Finding& finding) {
     const bool is_users = !finding.listing.reason.empty() && !finding.listing.is_supplied;
-    if (finding.beyond_baseline.empty() || is_users) return;
+    if (finding.beyond_baseline.empty() || is_users || !finding.intent.empty()) return;
     finding.known.clear();
     finding.listing = {};
     finding.has_signature = false;

@@ -22,6 +22,7 @@ verdict::Suite Failure::suite() const {
 }
 
 const std::string& Failure::replay() const {
+  if (!finding_->replay.empty()) return finding_->replay;
   if (finding_->failed_case) return finding_->failed_case->replay;
   return finding_->crash && !finding_->crash->replay.empty() ? finding_->crash->replay
                                                              : verdict_->replay;

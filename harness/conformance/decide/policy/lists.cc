@@ -60,8 +60,10 @@ void CompareWithLists(const Lists& lists, verdict::RunSummary& summary) {
   const KnownFailures& known = *lists.known;
   summary.known_failures = lists.name;
   // A baseline shows what was fixed, and a list only suggests it.
-  if (!summary.configuration.contains("baseline")) NoteFixedDefects(lists, summary);
-  const bool is_users = known.origin() == KnownFailures::Origin::kUser;
+  const bool has_baseline = summary.configuration.contains("baseline");
+  if (!has_baseline) NoteFixedDefects(lists, summary);
+  // Only what is worse than the baseline fails, so an entry that no longer shows does not.
+  const bool is_users = known.origin() == KnownFailures::Origin::kUser && !has_baseline;
   summary.departures.clear();
   if (lists.scenario_ids && is_users)
     summary.departures = known.UnknownScenarios(*lists.scenario_ids);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <ranges>
 #include <set>
 #include <utility>
 
@@ -78,6 +79,10 @@ size_t SizeOfHarm(const Finding& finding, const Impact& impact,
     }
   }
   return std::max(least, sequences.size());
+}
+
+bool TakesMessages(const Impact& impact) {
+  return impact.effect == Effect::kStreamLost || impact.effect == Effect::kMessagesLost;
 }
 
 // Whether reports show `reported` in the place of what the survey has `seen`.
@@ -240,9 +245,46 @@ bool FailureComparison::RecursInSize(const Finding& finding) const {
 bool FailureComparison::CoversInSize(const Failure& failure) const {
   const Finding& finding = failure.finding();
   if (!failure.is_violation() || (own_.unobserved && !other_.unobserved)) return false;
-  return RecursInSize(finding) && std::ranges::all_of(excess_, [&](const Finding* seen) {
-           return !Represents(finding, *seen) || RecursInSize(*seen);
+  const auto recurs = [&](const Finding& it) { return RecursInSize(it) || LosesAsMany(it); };
+  return recurs(finding) && std::ranges::all_of(excess_, [&](const Finding* seen) {
+           return !Represents(finding, *seen) || recurs(*seen);
          });
+}
+
+bool FailureComparison::LosesAsMany(const Finding& finding) const {
+  const auto is_matched = [&](const Impact& impact) {
+    // Where the lost messages lay does not matter, but whether they can be recovered does.
+    Impact anywhere = impact;
+    anywhere.bounds.insert(Bound::kDamagedFiles);
+    std::set<uint64_t> lost;
+    for (const auto& [other, seen] : other_parts_ | std::views::values) {
+      if (seen != nullptr && TakesMessages(*seen) && seen->stream == impact.stream &&
+          IsNoMilder(*seen, anywhere) && !NeedsWorseCrash(*other, finding) &&
+          (finding.crash ? other->step == finding.step : seen->facts == impact.facts))
+        lost.insert_range(seen->sequences);
+    }
+    return TakesMessages(impact) && !impact.sequences.empty() &&
+           lost.size() >= impact.sequences.size();
+  };
+  return !finding.impacts.empty() && std::ranges::all_of(finding.impacts, is_matched);
+}
+
+bool FailureComparison::HarmsAtSameCrash(const Finding& finding) const {
+  if (!verdict::HasEffect(finding)) return RecursInSize(finding) || IsInOther(finding);
+  return std::ranges::any_of(other_parts_ | std::views::values, [&](const Part& part) {
+    const auto is_contained = [&](const Impact& impact) {
+      return impact.stream == part.impact->stream &&
+             (impact.effect == part.impact->effect || verdict::IsLoss(*part.impact));
+    };
+    const bool is_same_moment =
+        part.finding->step == finding.step && !HasOtherCause(*part.finding, finding);
+    if (!is_same_moment && (finding.trigger.empty() || part.finding->trigger != finding.trigger))
+      return false;
+    // A server that does not start, or that crashes, serves nothing.
+    return part.impact == nullptr || part.impact->stream.empty()
+               ? verdict::HarmOf(*part.finding) != verdict::Harm::kExposure
+               : std::ranges::any_of(finding.impacts, is_contained);
+  });
 }
 
 }  // namespace atrest::policy

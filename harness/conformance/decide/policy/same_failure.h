@@ -33,6 +33,10 @@ class FailureComparison {
   // The same two for a race, whose step and sequences vary. An exposure has no size.
   bool RecursInSize(const verdict::Finding& finding) const;
   bool CoversInSize(const Failure& failure) const;
+  // Whether `other` loses as many messages of the same streams, in whichever form.
+  bool LosesAsMany(const verdict::Finding& finding) const;
+  // Whether a crash of `other` at the same call or in the same step does this harm, or a loss.
+  bool HarmsAtSameCrash(const verdict::Finding& finding) const;
 
  private:
   // One effect of a finding, or a whole finding without any.

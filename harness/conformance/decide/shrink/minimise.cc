@@ -9,6 +9,7 @@
 #include "harness/conformance/decide/shrink/overlaps.h"
 #include "harness/conformance/decide/shrink/reduce.h"
 #include "harness/conformance/decide/shrink/search.h"
+#include "harness/conformance/decide/shrink/setting_changes.h"
 #include "harness/scenario/absence.h"
 #include "harness/scenario/needs.h"
 #include "harness/scenario/print.h"
@@ -43,6 +44,7 @@ Minimum Minimise(const Scenario& scenario, const Fingerprint& failure, const Run
   scenario::ForgetEffects(original);
   if (!search.Begin(original)) return search.Finish();
   search.Try([&](Scenario& changed) { NameAfter(changed, failure); });
+  if (limits.adds_nothing) search.Try(SimplifyEncryption().front());
   if (scenario::HasOnlyAbsences(scenario)) SimplifyAbsences(search);
   const bool is_jetstream = scenario::IsOfJetstream(scenario);
   std::string before;

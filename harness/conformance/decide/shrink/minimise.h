@@ -43,6 +43,9 @@ struct Limits {
   // executions. For failures that do not come every time.
   size_t confirm_needed = 1;
   size_t confirm_of = 1;
+  // For a user's file: the key is first removed from all starts, and no candidate has a change of
+  // encryption that the file lacks, or is much larger.
+  bool adds_nothing = false;
 };
 
 struct Minimum {

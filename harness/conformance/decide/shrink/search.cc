@@ -1,11 +1,13 @@
 #include "harness/conformance/decide/shrink/search.h"
 
+#include <algorithm>
 #include <string>
 #include <utility>
 
 #include "harness/base/halves.h"
 #include "harness/conformance/decide/shrink/ingredients.h"
 #include "harness/conformance/decide/shrink/repair.h"
+#include "harness/scenario/encryption_change.h"
 #include "harness/scenario/print.h"
 
 namespace atrest::shrink {
@@ -42,6 +44,17 @@ bool Search::IsOver() {
   return is_over_;
 }
 
+// A report would blame a change of encryption that the failure does not need. A payload that is no
+// longer a repetition may take megabytes.
+bool Search::AddsToBest(const Scenario& candidate) const {
+  constexpr size_t kRenamingBytesMax = 1000;
+  return limits_.adds_nothing &&
+         (!std::ranges::includes(scenario::ChangesOfEncryption(best()),
+                                 scenario::ChangesOfEncryption(candidate)) ||
+          scenario::PrintScenario(candidate).size() >
+              scenario::PrintScenario(best()).size() + kRenamingBytesMax);
+}
+
 // Returns whether the candidate is new.
 bool Search::MarkTried(const Scenario& candidate) {
   return tried_.insert(std::hash<std::string>()(scenario::PrintScenario(candidate))).second;
@@ -76,7 +89,7 @@ bool Search::Try(Scenario candidate) {
   if (IsOver()) return false;
   Repair(candidate);
   if (!MarkTried(candidate)) return false;
-  if (!CanFail(candidate, failure_)) return false;
+  if (!CanFail(candidate, failure_) || AddsToBest(candidate)) return false;
   size_t step = 0;
   if (!Fails(candidate, step)) return false;
   Take(std::move(candidate), step);

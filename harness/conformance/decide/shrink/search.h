@@ -37,6 +37,7 @@ class Search {
 
  private:
   bool Fails(const scenario::Scenario& candidate, size_t& step);
+  bool AddsToBest(const scenario::Scenario& candidate) const;
   bool MarkTried(const scenario::Scenario& candidate);
   void Take(scenario::Scenario scenario, size_t step);
 

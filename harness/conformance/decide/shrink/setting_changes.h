@@ -12,7 +12,7 @@ namespace atrest::shrink {
 // Every setting that has nothing to do with encryption goes: a change for each, in all starts.
 std::vector<Change> DropOtherSettings();
 
-// Encryption, the cipher, the key: in all starts.
+// Encryption, the cipher, the key: in all starts. The first change removes all of them.
 std::vector<Change> SimplifyEncryption();
 
 // Each setting of the start that is step AT.

@@ -67,6 +67,11 @@ bool IsScriptable(const scenario::Action& action, const Launcher& launcher);
 Status WriteFailure(const Failure& failure, const Launcher& launcher, env::FileSystem& files,
                     const std::string& folder);
 
+// Tells the reader of the report that `atrest replay` seeks only the regression. A script that does
+// not tell the two builds apart then only performs the steps, and one that calls atrest decides.
+Status MarkAsRegression(const Launcher& launcher, bool has_right_script, env::FileSystem& files,
+                        const std::string& folder);
+
 // Whether `folder` has a script that can tell if the failure is reproduced.
 bool HasDecidingScript(env::FileSystem& files, const std::string& folder);
 

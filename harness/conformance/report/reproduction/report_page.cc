@@ -1,6 +1,7 @@
 #include "harness/conformance/report/reproduction/report_page.h"
 
 #include <algorithm>
+#include <regex>
 
 #include "harness/base/markdown.h"
 #include "harness/base/printable.h"
@@ -13,23 +14,26 @@ namespace {
 
 using report::EscapedMarkdown;
 
+constexpr size_t kAllLines = SIZE_MAX;
+constexpr char kStepsHeading[] = "\n## Steps to reproduce\n";
+
 // The last lines, as an indented block, which no contents can end.
-std::string CodeBlock(const std::vector<std::string>& lines) {
-  constexpr size_t kLinesMax = 30;
-  constexpr size_t kColumnsMax = 300;
-  const size_t first = lines.size() - std::min(lines.size(), kLinesMax);
+std::string CodeBlock(const std::vector<std::string>& lines, size_t lines_max) {
+  const size_t columns_max = lines_max == kAllLines ? 2000 : 300;
+  const size_t first = lines.size() - std::min(lines.size(), lines_max);
   std::string text = first == 0 ? "" : "    (" + std::to_string(first) + " before these)\n";
   for (size_t i = first; i < lines.size(); ++i) {
-    text += "    " + report::Printable(lines[i].substr(0, kColumnsMax)) +
-            (lines[i].size() > kColumnsMax ? "...\n" : "\n");
+    text += "    " + report::Printable(lines[i].substr(0, columns_max)) +
+            (lines[i].size() > columns_max ? "...\n" : "\n");
   }
   return text.empty() ? "" : "\n" + text;
 }
 
-std::string SectionOf(const std::string& heading, const std::vector<Passage>& passages) {
+std::string SectionOf(const std::string& heading, const std::vector<Passage>& passages,
+                      size_t lines_max = 30) {
   std::string text;
   for (const Passage& passage : passages)
-    text += "\n" + EscapedMarkdown(passage.text) + "\n" + CodeBlock(passage.lines);
+    text += "\n" + EscapedMarkdown(passage.text) + "\n" + CodeBlock(passage.lines, lines_max);
   return text.empty() ? "" : "\n## " + heading + "\n" + text;
 }
 
@@ -104,11 +108,33 @@ std::string ReportPage(const Failure& failure, const Launcher& launcher, const S
             driver::Replaced(script.request.substr(0, script.request.size() - 1), "\n", "\n    ") +
             "\n";
   }
-  page += "\n## Steps to reproduce\n" + Instructions(failure, launcher, script);
+  page += kStepsHeading + Instructions(failure, launcher, script);
   page += "\nThese are the steps, with the server's answers:\n" +
-          CodeBlock(StepLines(failure.transcript));
+          CodeBlock(StepLines(failure.transcript), kAllLines);
   if (failure.first_store != "store") page += "\n`store/` is the store at the end of the test.\n";
-  return page + SectionOf("How the store came about", failure.history);
+  return page + SectionOf("How the store came about", failure.history, kAllLines);
+}
+
+std::string PageOfRegression(std::string page, const Launcher& launcher, bool has_right_script) {
+  static const std::regex kReplay(R"(\n    atrest replay [-a-z0-9.]+( --strict)? --)");
+  const size_t steps = page.find(kStepsHeading);
+  if (steps == std::string::npos) return page;
+  std::string rest = std::regex_replace(page.substr(steps), kReplay, "\n    atrest replay . --",
+                                        std::regex_constants::format_first_only);
+  if (!has_right_script)
+    rest = driver::Replaced(rest, std::string("    bash ") + kScriptFile,
+                            std::string("    bash ") + kStepsFile);
+  page.resize(steps);
+  page +=
+      "\n## To confirm a fix\n\nThis is a regression. Run the following in the folder. It performs "
+      "the test again and seeks only this failure. It has exited with 1 on the faulty build, and "
+      "with 0 on the baseline.\n" +
+      AtrestCommand({.command = "atrest replay ."}, launcher);
+  if (launcher.program) {
+    page += std::string("\n`bash ") + kScriptFile + " /path/to/server` does the same" +
+            (has_right_script ? " without atrest.\n" : ", with atrest in PATH.\n");
+  }
+  return page + rest;
 }
 
 }  // namespace atrest::reproduction

@@ -11,4 +11,7 @@ namespace atrest::reproduction {
 
 std::string ReportPage(const Failure& failure, const Launcher& launcher, const Script& script);
 
+// The same page for a folder that has become that of a regression (MarkAsRegression).
+std::string PageOfRegression(std::string page, const Launcher& launcher, bool has_right_script);
+
 }  // namespace atrest::reproduction

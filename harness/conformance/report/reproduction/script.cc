@@ -134,7 +134,7 @@ class ScriptWriter {
              "look for what the report lists under \"Seen\" in the script's output, and in the "
              "logs and the store that it leaves. Encrypted files must be decrypted first.";
     }
-    return "The script cannot show this failure, because it cannot perform " +
+    return "The script gives no verdict, because it cannot perform " +
            Join(omitted, " or ") + ". It only repeats the later steps." + kByHand;
   }
 

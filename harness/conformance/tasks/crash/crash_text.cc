@@ -13,6 +13,10 @@ namespace {
 
 std::string FileNameOf(const std::string& path) { return path.substr(path.rfind('/') + 1); }
 
+std::string WithFolder(const std::string& path) {
+  return path.substr(path.substr(0, path.rfind('/')).rfind('/') + 1);
+}
+
 // "creates 2.blk", or "" for a call that changes nothing of interest.
 std::string ChangeBy(const verdict::FileCall& call) {
   using Kind = verdict::FileCall::Kind;
@@ -20,8 +24,9 @@ std::string ChangeBy(const verdict::FileCall& call) {
   if (text.empty() || call.kind == Kind::kSync) return "";
   const std::string verb =
       call.kind == Kind::kMakeDirectory ? "create" : text.substr(0, text.find(' '));
-  return verb + "s " + FileNameOf(call.path) +
-         (call.to.empty() ? "" : " to " + FileNameOf(call.to));
+  if (call.to.empty()) return verb + "s " + FileNameOf(call.path);
+  const auto name = FileNameOf(call.path) == FileNameOf(call.to) ? WithFolder : FileNameOf;
+  return verb + "s " + name(call.path) + " to " + name(call.to);
 }
 
 const char* EventOf(CrashModel model) {

@@ -5,29 +5,22 @@
 #include "harness/base/text.h"
 #include "harness/conformance/report/explanation.h"
 #include "harness/conformance/report/reproduction/payload_lines.h"
+#include "harness/scenario/encryption_change.h"
 #include "harness/scenario/kinds.h"
 
 namespace atrest::runner {
 namespace {
 
-const char* RestartEvent(const scenario::Settings& before, const scenario::Settings& after) {
-  const auto key_of = [](const scenario::Settings& settings) {
-    if (settings.encrypt == false) return std::string();
-    return settings.key_variable.value_or(settings.key_option.value_or(""));
-  };
-  if (key_of(before) != key_of(after)) {
-    if (key_of(after).empty()) return "a restart without the key";
-    if (key_of(before).empty()) return "a restart with encryption";
-    return after.previous_key ? "a key rotation" : "a restart with another key";
-  }
-  if (before.cipher != after.cipher) return "a change of cipher";
+std::string RestartEvent(const scenario::Settings& before, const scenario::Settings& after) {
+  if (std::string change = scenario::ChangeOfEncryption(before, after); !change.empty())
+    return change;
   return before.server != after.server ? "a change of release" : "a restart";
 }
 
 // "After a kill and a change of cipher", or "Without a restart or a fault".
 std::string CircumstancesOf(const reproduction::Transcript& transcript) {
   std::vector<std::string> events;
-  const auto add = [&](const char* event) {
+  const auto add = [&](const std::string& event) {
     if (!std::ranges::contains(events, event)) events.emplace_back(event);
   };
   const scenario::Settings* settings = nullptr;

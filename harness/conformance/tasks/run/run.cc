@@ -163,13 +163,14 @@ Status RunAll(const std::vector<Scenario>& scenarios, const RunContext& context,
 
 // The saved run keeps the first attempt, which is the evidence.
 std::optional<Verdict> ConfirmAlone(const Scenario& scenario, const Verdict& doubtful,
-                                    const RunContext& first) {
+                                    const RunContext& first, bool has_regression) {
   RunOptions options = first.options;
   options.keep.clear();
-  options.jobs = 1;
+  // A baseline has the same load as the target, so it shows what a busy machine does.
+  if (!options.baseline) options.jobs = 1;
   Lessons lessons;
   const RunContext context{first.suite, options,        first.files,  first.clock, lessons,
-                           first.mode,  first.patience, first.record, &doubtful};
+                           first.mode,  first.patience, first.record, &doubtful,   !has_regression};
   std::optional<Verdict> confirmed;
   const auto take = [&](size_t /*index*/, Verdict verdict) { confirmed = std::move(verdict); };
   if (!RunAll({scenario}, context, take).ok() || Interruption::Signal() != 0) return std::nullopt;
@@ -188,12 +189,14 @@ Status RunAndConfirm(const std::vector<Scenario>& scenarios, const RunContext& c
   ATREST_TRY(RunAll(scenarios, context, take, [&] { verdicts.Announce(""); }));
   summary.verdicts = verdicts.Take();
   if (!context.options.confirms_alone || summary.verdicts.size() < scenarios.size()) return {};
+  bool has_regression = false;
   const auto confirm = [&](size_t index) {
     verdicts.Announce("Trying " + scenarios[index].id + " again, alone.");
-    auto confirmed = ConfirmAlone(scenarios[index], summary.verdicts[index], context);
+    auto confirmed = ConfirmAlone(scenarios[index], summary.verdicts[index], context, has_regression);
     if (!confirmed) return confirmed;
     const auto regressions = policy::RegressionsOf(*confirmed, context.mode);
     if (!regressions.empty()) {
+      has_regression = true;
       verdicts.Announce("Regression in " + scenarios[index].id + ": " +
                             verdict::Summary(regressions.front().finding()),
                         /*is_result=*/true);
@@ -355,7 +358,9 @@ Result<verdict::RunSummary> Run(const Suite& suite, const std::vector<Scenario>&
     ATREST_TRY(RunAndConfirm(scenarios, context, verdicts, summary));
   }
   AddBrokenClaims(suite, summary);
-  if (options.launcher && !options.keep.empty()) NoteSavedReports(options, files, summary);
+  // With a baseline, each regression names its own report.
+  if (options.launcher && !options.keep.empty() && !options.baseline)
+    NoteSavedReports(options, files, summary);
   if (summary.verdicts.size() < scenarios.size()) summary.interrupted = Interruption::Signal();
   EndSummary(summary, began, clock);
   return summary;

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "harness/conformance/decide/engine/parts.h"
+#include "harness/conformance/decide/policy/intended.h"
 #include "harness/conformance/oracles/run/execute.h"
 #include "harness/conformance/oracles/run/profile.h"
 #include "harness/conformance/cases/suite/suite.h"
@@ -76,6 +77,9 @@ struct RunOptions {
   bool confirms_alone = false;  // New failures are tried again alone (decide/policy/attempts.h).
   // If it is set, a scenario with a new failure also runs under these options, for comparison.
   std::shared_ptr<const RunOptions> baseline;
+  std::vector<policy::IntendedHarm> intended;  // These regressions fail no run.
+  bool goes_on = false;  // No failure ends a scenario.
+  bool is_for_one_finding = false;  // `settle` leaves at most one, which is then the primary one.
   bool tries_controls = false;  // A new failure is tried without its change of encryption too.
   std::string known_failures;  // The name of the list that `settle` applies; "" for none.
   uint64_t attempts = 1;  // Each scenario passes only after so many, or after its own number.

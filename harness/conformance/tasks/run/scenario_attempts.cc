@@ -11,10 +11,12 @@
 #include "harness/conformance/cases/suite/variants.h"
 #include "harness/conformance/decide/attempt/attempt.h"
 #include "harness/conformance/decide/attempt/control.h"
+#include "harness/conformance/decide/generated/recognition.h"
 #include "harness/conformance/oracles/run/opaque/scrambled_scenario.h"
 #include "harness/conformance/oracles/run/record_evidence.h"
 #include "harness/conformance/tasks/run/failure_recorder.h"
 #include "harness/conformance/tasks/run/kept_run.h"
+#include "harness/conformance/tasks/run/paired_attempts.h"
 #include "harness/conformance/tasks/run/summary.h"
 #include "harness/drivers/process/interruption.h"
 #include "harness/scenario/needs.h"
@@ -28,6 +30,8 @@ using policy::Attempt;
 using policy::Retry;
 using scenario::Scenario;
 using verdict::Verdict;
+
+constexpr int64_t kRematchNs = 90'000'000'000;
 
 driver::DriverOptions DriverOptionsFor(const Scenario& scenario, const RunOptions& options) {
   driver::DriverOptions made;
@@ -144,14 +148,16 @@ Attempt JudgeOn(driver::Driver& driver, const Scenario& written, const RunContex
   EndsEarly observer(
       {stopwatch, keeper ? &*keeper : nullptr, another.get(), recorder ? &*recorder : nullptr});
   execute.observer = &observer;
-  execute.surveys = true;
+  execute.surveys = !options.goes_on;
+  if (options.goes_on) execute.oracles = ExecuteOptions::Oracles::kAll;
   // A file that is replayed asks about its own steps only.
-  execute.checks_finally = context.suite.TextOf(suite::OriginalOf(scenario.id)).ok();
+  execute.checks_finally = execute.surveys && context.suite.TextOf(suite::OriginalOf(scenario.id)).ok();
   EndsEarly keepers({keeper ? &*keeper : nullptr, recorder ? &*recorder : nullptr});
   execute.survey_keeper = keeper ? &keepers : nullptr;
   Checked executed =
       ExecuteChecked(scenario, driver, options.make_driver, context.suite, context.files, execute);
   Verdict& verdict = executed.verdict;
+  if (options.goes_on) verdict = campaign::VerdictOfCase(executed);
   scrambled.RestoreMessages(verdict);
   if (stopwatch != nullptr) stopwatch->Book(Profile::kJudging);
   if (another) Ask(*another, scenario, verdict);
@@ -163,7 +169,8 @@ Attempt JudgeOn(driver::Driver& driver, const Scenario& written, const RunContex
     if (!kept.ok()) return {HarnessError(scenario, kept.message())};
   }
   if (recorder) {
-    const size_t step = executed.findings.empty() ? executed.last : executed.findings.front().step;
+    size_t step = executed.findings.empty() ? executed.last : executed.findings.front().step;
+    if (options.is_for_one_finding) step = settled.primary.step;
     const Status saved =
         recorder->Save(settled, step, driver, context.files, FolderFor(scenario, context));
     if (!saved.ok()) return {HarnessError(scenario, saved.message())};
@@ -287,20 +294,24 @@ Attempt RepeatUnsaved(const Scenario& scenario, const RunContext& first, int pat
 }
 
 // Whoever examines a scenario has a patience of its own.
-policy::AttemptRules RulesFor(const Scenario& scenario, const RunContext& context) {
+policy::AttemptRules RulesFor(const Scenario& scenario, const RunContext& context, int64_t began) {
   const RunOptions& options = context.options;
   const bool seeks_race = options.seeks_race && options.seeks_race(scenario);
   policy::Mode mode = context.mode;
   mode.has_returned = [&context](const std::string& id) { return context.lessons.HasReturned(id); };
   // An exhaustive test and a cluster cost too much to be repeated on the baseline without a reason.
   const bool is_cheap = !suite::IsEnumeration(scenario.id) && !scenario.cluster;
+  std::function<bool()> has_time;
+  if (context.may_be_first_regression && options.baseline)
+    has_time = [&context, began] { return context.clock.NowNs() - began < kRematchNs; };
   return {.mode = mode,
           .trusts_timeouts = context.lessons.has_blamed || LacksCluster(scenario, context) ||
                              IsExamined(scenario, options),
           .race_attempts = std::max<size_t>(
               {options.attempts, scenario.attempts, seeks_race ? policy::kRaceAttemptsMax : 1}),
           .is_alone = context.doubtful != nullptr,
-          .seeks_fixes = options.baseline && is_cheap && context.doubtful == nullptr};
+          .seeks_fixes = options.baseline && is_cheap && context.doubtful == nullptr,
+          .has_time_for_rematch = has_time};
 }
 
 // The baseline has no lists, so those of the target name the defects that it has shown.
@@ -387,9 +398,15 @@ Verdict RunScenario(const Scenario& scenario, const RunContext& context) {
   };
   const auto rules = [&](const Verdict& latest) {
     has_failed = has_failed || !policy::NewFailuresOf(latest).empty();
-    return RulesFor(scenario, context);
+    return RulesFor(scenario, context, began);
   };
-  const engine::Plan plan{make_timed, rules, context.options.baseline != nullptr};
+  engine::Plan plan{make_timed, rules, context.options.baseline != nullptr};
+  // The other tests keep the cores busy by themselves.
+  if (!IsExamined(scenario, context.options) && context.options.jobs > 1) {
+    plan.make_rounds = [&] {
+      return RoundsSideBySide([&](Retry it) { return make(it).verdict; }, context.options.jobs);
+    };
+  }
   const bool is_exhaustive = context.options.examine_part && suite::IsEnumeration(scenario.id);
   Verdict verdict =
       is_exhaustive ? engine::SettleInParts(plan, PartsOf(scenario, context, own_seconds)).value()
@@ -398,6 +415,7 @@ Verdict RunScenario(const Scenario& scenario, const RunContext& context) {
     context.lessons.has_blamed = true;
   if (on_baseline && !verdict.fixes.empty()) NameFixes(*on_baseline, context, verdict);
   if (context.doubtful != nullptr) verdict.fixes = context.doubtful->fixes;
+  policy::AcceptIntended(context.options.intended, context.mode, verdict);
   for (const policy::Failure& failure : policy::RegressionsOf(verdict, context.mode)) {
     const verdict::Recurrence& counts = failure.finding().recurrence;
     if (counts.seen > 1 && counts.baseline_attempts >= policy::kSightingsOfDifference)

@@ -48,6 +48,7 @@ struct RunContext {
   bool record = true;
   // If it is set, the one scenario is being confirmed alone, and this is its verdict so far.
   const verdict::Verdict* doubtful = nullptr;
+  bool may_be_first_regression = false;  // It then decides whether the run is a false alarm.
 };
 
 // The verdicts of these three are settled.

@@ -163,6 +163,9 @@ Json CommonMembersOf(const verdict::Finding& finding) {
   if (finding.is_layout) json["is_layout"] = true;
   if (finding.is_without_change) json["is_without_change"] = true;
   if (!finding.on_baseline.empty()) json["on_baseline"] = finding.on_baseline;
+  if (!finding.intent.empty()) json["intent"] = finding.intent;
+  if (!finding.replay.empty()) json["regression_replay"] = finding.replay;
+  if (!finding.folder.empty()) json["folder"] = finding.folder;
   if (finding.offset) json["offset"] = *finding.offset;
   json = WithMember(std::move(json), "case", finding.failed_case);
   return WithMember(std::move(json), "crash", finding.crash);
@@ -193,6 +196,9 @@ bool ReadCommonMembers(const Json& json, verdict::Finding& finding) {
   finding.is_layout = json.value("is_layout", false);
   finding.is_without_change = json.value("is_without_change", false);
   finding.on_baseline = json.value("on_baseline", "");
+  finding.intent = json.value("intent", "");
+  finding.replay = json.value("regression_replay", "");
+  finding.folder = json.value("folder", "");
   finding.place = json.value("place", "");
   finding.expected = json.value("expected", "");
   finding.seen = json.value("seen", "");

@@ -1,0 +1,60 @@
+// How often a rematch blames a build for a race that its baseline has too.
+#include "harness/conformance/decide/policy/rematch.h"
+
+#include <gtest/gtest.h>
+
+#include <random>
+
+#include "harness/conformance/decide/policy/attempts.h"
+#include "harness/conformance/decide/policy/testing/losses.h"
+
+namespace atrest::policy {
+namespace {
+
+using verdict::Verdict;
+
+// Plays the rematch that follows one sighting, with these rates of the loss.
+Verdict AfterRematch(double own, double baseline, std::mt19937& random, bool has_time = true) {
+  const Verdict loss = VerdictThatLoses({2});
+  const auto attempt = [&](double rate) {
+    return static_cast<double>(random()) < rate * std::mt19937::max() ? loss : Verdict();
+  };
+  Rematch rematch(loss, {});
+  while (rematch.IsOpen(has_time)) {
+    const Verdict on_target = attempt(own);
+    rematch.TakeRound(on_target, attempt(baseline));
+  }
+  return rematch.verdict();
+}
+
+class RematchTest : public testing::Test {
+ protected:
+  std::seed_seq seed_ = {1};
+  std::mt19937 random_{seed_};
+};
+
+TEST_F(RematchTest, ASharedRaceOfAnyRateRarelyFailsARun) {
+  constexpr int kSightings = 200;
+  for (const double rate : {0.9, 0.5, 0.2, 0.05, 0.01}) {
+    int alarms = 0;
+    for (int i = 0; i < kSightings; ++i)
+      alarms += RegressionsOf(AfterRematch(rate, rate, random_), {}).empty() ? 0 : 1;
+    // A run has the sighting only at that rate. The margin is for the size of this sample.
+    EXPECT_LT(rate * alarms / kSightings, 0.003) << rate;
+  }
+}
+
+TEST_F(RematchTest, HarmThatOnlyTheBuildHasFailsHoweverRareItIs) {
+  const auto counts = [&](double rate, bool has_time) {
+    const Verdict verdict = AfterRematch(rate, 0, random_, has_time);
+    EXPECT_EQ(RegressionsOf(verdict, {}).size(), 1U);
+    return verdict.findings.front().recurrence;
+  };
+  EXPECT_EQ(counts(1, /*has_time=*/true).attempts, kRematchSightings);
+  EXPECT_EQ(counts(0.1, /*has_time=*/true).seen, kRematchSightings);
+  EXPECT_EQ(counts(0, /*has_time=*/true).baseline_attempts, kRematchRoundsMax);
+  EXPECT_EQ(counts(0, /*has_time=*/false).baseline_attempts, 20U);
+}
+
+}  // namespace
+}  // namespace atrest::policy
