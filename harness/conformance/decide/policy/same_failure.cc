@@ -256,15 +256,18 @@ bool FailureComparison::LosesAsMany(const Finding& finding) const {
     // Where the lost messages lay does not matter, but whether they can be recovered does.
     Impact anywhere = impact;
     anywhere.bounds.insert(Bound::kDamagedFiles);
-    std::set<uint64_t> lost;
-    for (const auto& [other, seen] : other_parts_ | std::views::values) {
-      if (seen != nullptr && TakesMessages(*seen) && seen->stream == impact.stream &&
-          IsNoMilder(*seen, anywhere) && !NeedsWorseCrash(*other, finding) &&
-          (finding.crash ? other->step == finding.step : seen->facts == impact.facts))
-        lost.insert_range(seen->sequences);
-    }
+    const auto lost_in = [&](const Parts& parts) {
+      std::set<uint64_t> lost;
+      for (const auto& [other, seen] : parts | std::views::values) {
+        if (seen != nullptr && TakesMessages(*seen) && seen->stream == impact.stream &&
+            IsNoMilder(*seen, anywhere) && !NeedsWorseCrash(*other, finding) &&
+            (finding.crash ? other->step == finding.step : seen->facts == impact.facts))
+          lost.insert_range(seen->sequences);
+      }
+      return lost.size();
+    };
     return TakesMessages(impact) && !impact.sequences.empty() &&
-           lost.size() >= impact.sequences.size();
+           lost_in(other_parts_) >= std::max(lost_in(own_parts_), impact.sequences.size());
   };
   return !finding.impacts.empty() && std::ranges::all_of(finding.impacts, is_matched);
 }
