@@ -73,8 +73,10 @@ atrest_python_test(stored_formats SCRIPT harness/tests/usage/stored_formats_test
   ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
 atrest_python_test(second_opinion SCRIPT harness/tests/tools/second_opinion_test.py
   ARGS "$<TARGET_FILE:atrest>")
-atrest_python_test(saved_regression SCRIPT harness/tests/conformance/saved_regression_test.py
-  ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
+set(regression_test SCRIPT harness/tests/conformance/saved_regression_test.py
+  ARGS "$<TARGET_FILE:atrest>")
+atrest_python_test(saved_regression ${regression_test} QuickTest LABELS nats-server)
+atrest_python_test(saved_regression_long ${regression_test} LongTest LABELS nats-server long)
 atrest_python_test(judged_runs SCRIPT harness/tests/conformance/judged_test.py
   ARGS "$<TARGET_FILE:atrest>")
 set(own_stores_test SCRIPT harness/tools/inspect/own_stores_test.py

@@ -17,7 +17,8 @@ std::string ByteAt(int64_t offset) {
 
 std::string ShownBytes(const std::string& bytes) {
   constexpr size_t kShownBytesMax = 32;
-  return Counted(bytes.size(), "byte") + " (hex " + ToHex(AsBytes(bytes.substr(0, kShownBytesMax))) +
+  return Counted(bytes.size(), "byte") + " (hex " +
+         ToHex(AsBytes(bytes.substr(0, kShownBytesMax))) +
          (bytes.size() > kShownBytesMax ? "...)" : ")");
 }
 

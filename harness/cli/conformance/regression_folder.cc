@@ -152,7 +152,8 @@ class RegressionOffer {
     BuildUnderTest saving = build_;
     saving.options.keep = keep_ + "/.regression";
     const auto run = ReplayRegression(saved, *scenario, saving, suite_);
-    const bool has_failed = !run.verdicts.empty() && policy::Failure(run.verdicts[0]).is_violation();
+    const bool has_failed =
+        !run.verdicts.empty() && policy::Failure(run.verdicts[0]).is_violation();
     if (has_failed) {
       Must(files_.RemoveAll(folder));
       Must(files_.Rename(saving.options.keep + "/" + saved.id, folder));

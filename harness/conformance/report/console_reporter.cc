@@ -166,7 +166,8 @@ class CausePrinter {
   // Somebody copies these lines, so they are never wrapped.
   void Repetition(const policy::Failure& failure) const {
     const verdict::Finding& finding = failure.finding();
-    if (!finding.folder.empty()) out_ << Label("report") << Printable(finding.folder) << "/REPORT.md\n";
+    if (!finding.folder.empty())
+      out_ << Label("report") << Printable(finding.folder) << "/REPORT.md\n";
     const std::string& replay = failure.replay();
     if (replay.empty()) return;
     const bool would_be_accepted = replay.starts_with("atrest run ") && finding.replay.empty() &&

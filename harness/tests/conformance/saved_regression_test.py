@@ -15,7 +15,7 @@ AT_SWITCH = 'grep -qi chacha "$conf" && '
 
 
 @unittest.skipUnless(SERVER, "there is no nats-server")
-class SavedRegressionTest(ProgramTest):
+class TwoBuilds(ProgramTest):
     def check(self, fault, *selection, tries_script=False):
         baseline = damaging(self, "baseline", SHARED + "true")
         faulty = damaging(self, "faulty", SHARED + fault)
@@ -41,6 +41,8 @@ class SavedRegressionTest(ProgramTest):
                 self.assertEqual(script.returncode, code, script.stdout + script.stderr)
         return folder
 
+
+class QuickTest(TwoBuilds):
     def test_a_scenario(self):
         folder = self.check(AT_SWITCH + "rm -rf ORDERS", "jetstream/ciphers/aes_to_chacha",
                             tries_script=True)
@@ -51,9 +53,12 @@ class SavedRegressionTest(ProgramTest):
     def test_an_exhaustive_test(self):
         self.check(AT_SWITCH + "rm -rf S1", "short/aes_to_chacha/after_stop", "--depth", 0)
 
+
+class LongTest(TwoBuilds):
     def test_a_crash_state(self):
-        self.check("find . -name '*.blk' -size +0 -delete", "crash/jetstream/new_stream/always",
-                   tries_script=True)
+        # Only a crash leaves a consumer without its checksum.
+        self.check("for it in */obs/*/; do [ ! -d $it -o -s $it/meta.sum ] || rm */msgs/*; done",
+                   "crash/jetstream/new_stream/always", tries_script=True)
 
     def test_a_cluster(self):
         self.check("rm -rf ./*/ ../../*/_js_/S-*", "jetstream/cluster/restart")

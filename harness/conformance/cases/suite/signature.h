@@ -33,7 +33,7 @@ struct DefectForm {
   size_t delay = 0;  // The starts, from the trigger on, after which the data may still be intact.
   // One bound of each list must hold. Each effect has at least one list that applies to it.
   std::vector<std::vector<verdict::Bound>> harm = {};
-  bool needs_shrinking = false;  // A long history can contain all this by chance.
+  bool needs_shrinking = false;     // A long history can contain all this by chance.
   bool needs_many_streams = false;  // It is a race among the streams of a server.
 };
 

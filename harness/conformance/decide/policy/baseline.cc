@@ -178,6 +178,8 @@ bool Lacks(const Verdict& own, const verdict::Finding& finding, const Verdict& b
                         0;
            });
   };
+  // A workload that fails without a crash is not taken through any.
+  if (finding.crash && verdict::IsFailure(own) && !own.primary.crash) return false;
   // Each crash state has a store of its own, so a workload has the same effect for many reasons.
   const bool has_it = finding.crash
                           ? FailureComparison(baseline, own).HarmsAtSameCrash(finding)

@@ -179,6 +179,10 @@ TEST_F(BaselineTest, AGreaterLossAtTheSameCrashIsNoFixButOneAtAnotherCrashHidesN
   };
   EXPECT_EQ(fixes(crash(Effect::kStreamLost, 5)), 0U);
   EXPECT_EQ(fixes(crash(Effect::kMessagesLost, 3)), 1U);
+  Verdict without_crash;
+  without_crash.kind = Kind::kFail;
+  without_crash.primary = Lost({1}, "A", 9);
+  EXPECT_TRUE(FixesOf(std::vector<Attempt>(5, {without_crash}), baseline).empty());
 }
 
 TEST_F(BaselineTest, ARaceThatOnlyChangesTheFormOfALossIsNoRegression) {

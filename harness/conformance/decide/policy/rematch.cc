@@ -37,11 +37,11 @@ void Rematch::TakeRound(const verdict::Verdict& own, const verdict::Verdict& bas
   timeouts_ += baseline.kind == verdict::Kind::kTimeout ? 1 : 0;
   verdict_ = Decide(counted, {}, {.kind = Question::Kind::kRepetition});
   const std::vector<Failure> regressions = RegressionsOf(verdict_, mode_);
-  verdict_.attempts = verdict_.scenario +
-                      (regressions.empty() ? " failed only as the baseline does."
-                                           : " has a failure that was " +
-                                                 CountsText(regressions[0].finding().recurrence) +
-                                                 ".");
+  verdict_.attempts =
+      verdict_.scenario +
+      (regressions.empty()
+           ? " failed only as the baseline does."
+           : " has a failure that was " + CountsText(regressions[0].finding().recurrence) + ".");
 }
 
 }  // namespace atrest::policy

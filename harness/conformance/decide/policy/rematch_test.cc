@@ -3,10 +3,9 @@
 
 #include <gtest/gtest.h>
 
-#include <random>
-
 #include "harness/conformance/decide/policy/attempts.h"
 #include "harness/conformance/decide/policy/testing/losses.h"
+#include "reference/base/random.h"
 
 namespace atrest::policy {
 namespace {
@@ -14,10 +13,10 @@ namespace {
 using verdict::Verdict;
 
 // Plays the rematch that follows one sighting, with these rates of the loss.
-Verdict AfterRematch(double own, double baseline, std::mt19937& random, bool has_time = true) {
+Verdict AfterRematch(double own, double baseline, Random& random, bool has_time = true) {
   const Verdict loss = VerdictThatLoses({2});
   const auto attempt = [&](double rate) {
-    return static_cast<double>(random()) < rate * std::mt19937::max() ? loss : Verdict();
+    return static_cast<double>(random.Below(1000)) < rate * 1000 ? loss : Verdict();
   };
   Rematch rematch(loss, {});
   while (rematch.IsOpen(has_time)) {
@@ -29,8 +28,7 @@ Verdict AfterRematch(double own, double baseline, std::mt19937& random, bool has
 
 class RematchTest : public testing::Test {
  protected:
-  std::seed_seq seed_ = {1};
-  std::mt19937 random_{seed_};
+  Random random_{1};
 };
 
 TEST_F(RematchTest, ASharedRaceOfAnyRateRarelyFailsARun) {

@@ -44,7 +44,8 @@ bool HasFinding(const Verdict& verdict, const Finding& finding, bool is_exact) {
 bool HasHadChance(const Verdict& verdict, const SoughtFinding& sought) {
   Finding reached = sought.finding;
   reached.step = sought.last_step;
-  const bool has_ended_later = verdict.kind == Kind::kCrashed && verdict.primary.step > reached.step;
+  const bool has_ended_later =
+      verdict.kind == Kind::kCrashed && verdict.primary.step > reached.step;
   const Verdict only = VerdictWithOnly(sought.finding);
   return (HasReached(verdict, reached) || has_ended_later) && !verdict.unobserved &&
          !FailureComparison(only, verdict).IsAboutEarlierLoss(sought.finding);

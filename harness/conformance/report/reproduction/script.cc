@@ -134,8 +134,8 @@ class ScriptWriter {
              "look for what the report lists under \"Seen\" in the script's output, and in the "
              "logs and the store that it leaves. Encrypted files must be decrypted first.";
     }
-    return "The script gives no verdict, because it cannot perform " +
-           Join(omitted, " or ") + ". It only repeats the later steps." + kByHand;
+    return "The script gives no verdict, because it cannot perform " + Join(omitted, " or ") +
+           ". It only repeats the later steps." + kByHand;
   }
 
   // The adapter's command is left out, because it may contain the user's secrets.

@@ -33,7 +33,8 @@ Status SaveRegression(const SavedRegression& saved, env::FileSystem& files,
                                {"is_exact", saved.sought.is_exact},
                                {"last_step", saved.sought.last_step},
                                {"finding", runner::ToJson(verdict)}};
-  return env::ReplaceWhole(files, folder + "/" + kRegressionFile, AsBytes(JsonText(json, 2) + "\n"));
+  return env::ReplaceWhole(files, folder + "/" + kRegressionFile,
+                           AsBytes(JsonText(json, 2) + "\n"));
 }
 
 Result<SavedRegression> LoadRegression(env::FileSystem& files, const std::string& folder) {

@@ -1,6 +1,7 @@
 atrest_library(harness_conformance_tasks_run
   SOURCES failure_recorder.cc failure_text.cc join_shards.cc kept_run.cc older_run.cc run.cc
-          paired_attempts.cc run_results.cc scenario_attempts.cc sharing.cc summary.cc verdict_json.cc
+          paired_attempts.cc run_results.cc scenario_attempts.cc sharing.cc summary.cc
+          verdict_json.cc
   TESTS cluster_scenarios_test.cc kept_run_test.cc kill_ladder_test.cc misbehaving_test.cc
         other_platform_test.cc own_format_test.cc retry_test.cc run_results_test.cc runner_test.cc
         sharing_test.cc

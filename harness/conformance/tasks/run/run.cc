@@ -169,8 +169,8 @@ std::optional<Verdict> ConfirmAlone(const Scenario& scenario, const Verdict& dou
   // A baseline has the same load as the target, so it shows what a busy machine does.
   if (!options.baseline) options.jobs = 1;
   Lessons lessons;
-  const RunContext context{first.suite, options,        first.files,  first.clock, lessons,
-                           first.mode,  first.patience, first.record, &doubtful,   !has_regression};
+  const RunContext context{first.suite, options, first.files, first.clock, lessons, first.mode,
+                           first.patience, first.record, &doubtful, !has_regression};
   std::optional<Verdict> confirmed;
   const auto take = [&](size_t /*index*/, Verdict verdict) { confirmed = std::move(verdict); };
   if (!RunAll({scenario}, context, take).ok() || Interruption::Signal() != 0) return std::nullopt;

@@ -151,7 +151,8 @@ Attempt JudgeOn(driver::Driver& driver, const Scenario& written, const RunContex
   execute.surveys = !options.goes_on;
   if (options.goes_on) execute.oracles = ExecuteOptions::Oracles::kAll;
   // A file that is replayed asks about its own steps only.
-  execute.checks_finally = execute.surveys && context.suite.TextOf(suite::OriginalOf(scenario.id)).ok();
+  execute.checks_finally =
+      execute.surveys && context.suite.TextOf(suite::OriginalOf(scenario.id)).ok();
   EndsEarly keepers({keeper ? &*keeper : nullptr, recorder ? &*recorder : nullptr});
   execute.survey_keeper = keeper ? &keepers : nullptr;
   Checked executed =
