@@ -19,7 +19,7 @@ class TwoBuilds(ProgramTest):
     def check(self, fault, *selection, tries_script=False):
         baseline = damaging(self, "baseline", SHARED + "true")
         faulty = damaging(self, "faulty", SHARED + fault)
-        report, summary = self.folder / "report.json", self.folder / "summary.md"
+        report, summary = self.folder / "report.json", self.folder / "summary"
         done = self.ended(1, "run", "--ci", *selection, "--server", faulty, "--baseline", baseline,
                           "--keep", self.folder / "kept", "--json-file", report,
                           "--markdown", summary)

@@ -192,7 +192,8 @@ Status RunAndConfirm(const std::vector<Scenario>& scenarios, const RunContext& c
   bool has_regression = false;
   const auto confirm = [&](size_t index) {
     verdicts.Announce("Trying " + scenarios[index].id + " again, alone.");
-    auto confirmed = ConfirmAlone(scenarios[index], summary.verdicts[index], context, has_regression);
+    auto confirmed =
+        ConfirmAlone(scenarios[index], summary.verdicts[index], context, has_regression);
     if (!confirmed) return confirmed;
     const auto regressions = policy::RegressionsOf(*confirmed, context.mode);
     if (!regressions.empty()) {
