@@ -57,10 +57,14 @@ size_t AttemptsToShow(const verdict::Recurrence& counts) {
                             kSightingsExpected, kReplayAttemptsMax);
 }
 
-std::optional<int> ExitCodeOfScript(const std::string& script, const Target& target) {
+// The script leaves its store and its logs below `scratch`.
+std::optional<int> ExitCodeOfScript(const std::string& script, const Target& target,
+                                    const std::string& scratch) {
   if (!target.program) return std::nullopt;
-  const auto child = driver::ChildProcess::Start(
-      {"bash", {script, target.program->program}, driver::EnvironmentWithout({})});
+  std::vector<std::string> environment = driver::EnvironmentWithout({"TMPDIR"});
+  environment.push_back("TMPDIR=" + scratch);
+  const auto child =
+      driver::ChildProcess::Start({"bash", {"--", script, target.program->program}, environment});
   const auto end = child.ok() ? child.value()->WaitFor(kScriptTimeMax) : std::nullopt;
   return end ? end->code : std::nullopt;
 }
@@ -150,22 +154,21 @@ class RegressionOffer {
     const auto scenario = ScenarioIn(file);
     if (!scenario || !ChooseFinding(regression, *scenario, saved)) return false;
     BuildUnderTest saving = build_;
-    saving.options.keep = keep_ + "/.regression";
+    const std::string scratch = saving.options.keep = keep_ + "/.regression";
     const auto run = ReplayRegression(saved, *scenario, saving, suite_);
     const bool has_failed =
         !run.verdicts.empty() && policy::Failure(run.verdicts[0]).is_violation();
     if (has_failed) {
       Must(files_.RemoveAll(folder));
-      Must(files_.Rename(saving.options.keep + "/" + saved.id, folder));
+      Must(files_.Rename(scratch + "/" + saved.id, folder));
+      const std::string script = folder + "/" + reproduction::kScriptFile;
+      Complete(saved, folder,
+               !scenario->cluster && files_.Exists(script) &&
+                   ExitCodeOfScript(script, build_.target, scratch) == 1 &&
+                   ExitCodeOfScript(script, baseline_.target, scratch) == 0);
     }
-    Must(files_.RemoveAll(saving.options.keep));
-    if (!has_failed) return false;
-    const std::string script = folder + "/" + reproduction::kScriptFile;
-    Complete(saved, folder,
-             !scenario->cluster && files_.Exists(script) &&
-                 ExitCodeOfScript(script, build_.target) == 1 &&
-                 ExitCodeOfScript(script, baseline_.target) == 0);
-    return true;
+    Must(files_.RemoveAll(scratch));
+    return has_failed;
   }
 
   void Complete(const SavedRegression& saved, const std::string& folder, bool has_right_script) {
