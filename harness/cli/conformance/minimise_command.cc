@@ -124,7 +124,7 @@ class MinimiseRun {
   }
 
  private:
-  // It is never larger than the file, which may be written more tightly than atrest prints.
+  // The file may be written more tightly than atrest prints. Only fewer steps justify more bytes.
   std::string TextOf(const scenario::Scenario& minimal) const {
     std::string text = scenario::PrintScenario(minimal);
     if (text.size() > file_.text().size()) text = JsonText(ParseOrderedJson(text)) + "\n";
