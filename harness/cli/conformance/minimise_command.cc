@@ -114,22 +114,28 @@ class MinimiseRun {
     const size_t attempts =
         policy::AttemptsToRepeat(is_harm, {.seen = 1, .attempts = limits_.confirm_of});
     minimum.scenario.attempts = std::max<uint64_t>(minimum.scenario.attempts, attempts);
-    Must(env::WriteWhole(file_.files(), output_.scenario, AsBytes(TextOf(minimum.scenario))),
-         ExitCode::kUsage);
+    std::string text = TextOf(minimum.scenario);
+    const bool is_larger = text.size() > file_.text().size();
+    if (is_larger) {
+      // The saved store must be that of the file's own steps.
+      limits_.executions_max = limits_.confirm_of;
+      minimum = Reduce(reduction);
+      minimum.scenario = file_.scenario();
+      text = file_.text();
+    }
+    Must(env::WriteWhole(file_.files(), output_.scenario, AsBytes(text)), ExitCode::kUsage);
     Must(runner::SavedSecrets(file_.target().launcher->secrets, minimum.scenario)
              .HideInStore(file_.files(), output_.store_before),
          ExitCode::kHarnessFailed);
-    Print(minimum, reduction.is_fixed());
+    Print(minimum, reduction.is_fixed(), is_larger);
     return ExitCode::kAsExpected;
   }
 
  private:
-  // The file may be written more tightly than atrest prints. Only fewer steps justify more bytes.
+  // The file may be written more tightly than atrest prints.
   std::string TextOf(const scenario::Scenario& minimal) const {
-    std::string text = scenario::PrintScenario(minimal);
-    if (text.size() > file_.text().size()) text = JsonText(ParseOrderedJson(text)) + "\n";
-    const bool is_shorter = minimal.steps.size() < file_.scenario().steps.size();
-    return text.size() <= file_.text().size() || is_shorter ? text : file_.text();
+    const std::string text = scenario::PrintScenario(minimal);
+    return text.size() <= file_.text().size() ? text : JsonText(ParseOrderedJson(text)) + "\n";
   }
 
   answer::Show ShowOn(const driver::DriverFactory& make_driver, const policy::Lists& lists) {
@@ -170,12 +176,14 @@ class MinimiseRun {
         ExitCode::kUsage);
   }
 
-  void Print(const shrink::Minimum& minimum, bool is_fixed) const {
+  void Print(const shrink::Minimum& minimum, bool is_fixed, bool is_larger) const {
     std::cout << file_.scenario().steps.size() << " steps became " << minimum.scenario.steps.size();
     if (is_fixed) {
       std::cout << "\nThe steps up to the failure are unchanged, because the listed expectations "
                    "may be wrong for other steps. To reduce them, name a server that passes the "
                    "scenario with --baseline.\n";
+    } else if (is_larger) {
+      std::cout << "\nThe file is copied unchanged, because its reduced form takes more bytes.\n";
     } else {
       std::cout << " in " << minimum.executions << " executions"
                 << (minimum.complete ? "" : " (the limit came before the end)") << '\n';

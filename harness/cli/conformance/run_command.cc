@@ -321,6 +321,7 @@ Target AddBaseline(const RunArguments& arguments, const Target& target, const su
                 other);
   options.baseline = std::make_shared<const runner::RunOptions>(std::move(other));
   options.configuration["baseline"] = baseline.release;
+  options.is_whole_run = arguments.given_patterns.empty();
   options.intended = IntendedIn(arguments.intended);
   return baseline.target;
 }
@@ -450,6 +451,9 @@ ExitCode RunScenarios(RunArguments arguments) {
                    arguments.update,
                    arguments.ci ? RunLists::Of::kBoth : RunLists::Of::kScenarios);
     options.settle = [&](verdict::Verdict& verdict) { lists.Settle(verdict); };
+    options.id_by_facts = [&](const verdict::Verdict& verdict, const verdict::Finding& finding) {
+      return lists.record().IdByFacts(verdict, finding);
+    };
     options.known_failures = lists.name();
     if (arguments.profile) options.profile = profile.get();
     ExamineTrials({depths, arguments.quick, arguments.gate}, suite, files, options);

@@ -27,6 +27,7 @@ class RunLists {
 
   // For runner::RunOptions::settle.
   void Settle(verdict::Verdict& verdict) const { verdict = policy::Decide(verdict, lists_); }
+  const policy::DefectRecord& record() const { return policy::RecordOfBuild(lists_); }
   // For a verdict that other lists have decided.
   void SettleAgain(verdict::Verdict& verdict) const { verdict = policy::Relisted(verdict, lists_); }
   // Whether the build is unmeasured, and the user has no list for it.

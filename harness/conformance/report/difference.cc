@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "harness/base/text.h"
+#include "harness/conformance/decide/policy/decision.h"
 #include "harness/conformance/report/console_text.h"
 
 namespace atrest::report {
@@ -18,6 +19,13 @@ bool Shows(const std::string& defect, const verdict::RunSummary& summary, const 
          std::ranges::any_of(card.defects, [&](const auto& it) { return it.defect.id == defect; });
 }
 
+bool IsWorse(const verdict::Verdict& verdict, const policy::Mode& mode) {
+  return std::ranges::any_of(policy::FailuresOf(verdict), [&](const policy::Failure& failure) {
+    const verdict::Rule rule = policy::RuleOf(failure, mode);
+    return rule == verdict::Rule::kRegression || rule == verdict::Rule::kIntended;
+  });
+}
+
 }  // namespace
 
 bool HasBaseline(const verdict::RunSummary& summary) {
@@ -27,6 +35,10 @@ bool HasBaseline(const verdict::RunSummary& summary) {
 std::vector<ScoredFix> FixesOf(const verdict::RunSummary& summary, const Scorecard& card,
                                const ScorecardRules& rules) {
   std::vector<ScoredFix> fixes;
+  // A regression can hide a defect, for example by leaving out the conversion that has it.
+  const policy::Mode mode = policy::ModeOf(summary);
+  if (std::ranges::any_of(summary.verdicts, [&](const auto& it) { return IsWorse(it, mode); }))
+    return fixes;
   for (const verdict::Verdict& verdict : summary.verdicts) {
     const bool has_named = std::ranges::any_of(
         verdict.fixes, [](const verdict::Finding& it) { return !it.defect.empty(); });

@@ -128,6 +128,19 @@ class DifferenceTest(ProgramTest):
         self.assertEqual(card["rows"]["cipher-switch"]["comparison"], "worse")
         self.gate(0, SERVER, faulty, *accepting)
 
+    def test_a_fix_that_only_an_exhaustive_test_shows_is_named(self):
+        test = "short/aes_to_chacha/after_stop"
+        faulty = damaging(self, "faulty", AT_SWITCH + "rm -rf S1")
+        _, card = self.gate(0, SERVER, faulty, test, "--depth", 0)
+        self.assertEqual([fix["scenarios"] for fix in card["fixes"]], [[test]])
+
+    def test_a_run_with_a_regression_names_no_fix(self):
+        build = damaging(self, "build", AT_SWITCH + "rm -rf S1")
+        baseline = damaging(self, "baseline", AT_SWITCH + "rm -rf ORDERS")
+        _, card = self.gate(1, build, baseline, SWITCH, "short/aes_to_chacha/after_stop",
+                            "--depth", 0)
+        self.assertNotIn("fixes", card)
+
     def test_a_fix_of_a_listed_failure_does_not_fail(self):
         known = self.write("known.txt", f"# It is lost: https://example.org/1\n"
                            f"{SWITCH} * stream_lost must-fail\n")

@@ -55,6 +55,18 @@ class CommandsTest(program.ProgramTest):
                           for path in (small, ROOT / SCENARIO)))
         self.ended(1, "replay", small, "--target", "canary:plain")
 
+    def test_a_tightly_written_file_is_not_enlarged(self):
+        steps = [{"start": {"encrypt": True, "key_option": "K"}},
+                 {"publish": {"channel": "a", "payloads": ["canary one 1"]}}]
+        tight = self.write("tight.json", json.dumps(
+            {"title": "t", "requirement": ["D-01"], "suite": "conformance", "level": "MUST",
+             "needs": ["file"], "expect": "model", "keys": {"K": "k"}, "steps": steps},
+            separators=(",", ":")))
+        small = self.folder / "small.json"
+        done = self.ended(0, "minimise", tight, "--target", "canary:plain", "--out", small)
+        self.assertEqual(small.read_text(), tight.read_text())
+        self.assertIn("2 steps became 2\nThe file is copied unchanged", done.stdout)
+
     def test_recorded_answers_and_a_captured_store_replay(self):
         recorded, root = self.folder / "recorded.json", self.folder / "captured"
         self.ended(0, "record", SCENARIO, "--target", "reference", "--out", recorded)

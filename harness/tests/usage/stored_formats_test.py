@@ -71,6 +71,11 @@ class HarnessTest(StoredTest):
             self.ended(1, "replay", run / "crypto/tampering/detect_off/scenario.json", "--target",
                        "inproc")
 
+    def test_a_saved_regression_tells_two_targets_apart(self):
+        for folder in self.files("regression.tar.xz"):
+            for code, target in ((1, "canary:plain"), (0, "inproc")):
+                self.ended(code, "replay", folder, "--target", target)
+
     def test_the_results_of_shards_are_joined(self):
         for results in self.files("results.tar.xz"):
             code, report = self.report("judge", results / "1.json", results / "0.json")

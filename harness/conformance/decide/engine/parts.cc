@@ -2,12 +2,15 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <map>
 #include <optional>
+#include <set>
 #include <utility>
 
 #include "harness/base/halves.h"
 #include "harness/conformance/decide/policy/baseline.h"
 #include "harness/drivers/process/interruption.h"
+#include "harness/scenario/verdict/enumeration.h"
 #include "harness/scenario/verdict/failed_case.h"
 #include "reference/base/assign.h"
 
@@ -59,6 +62,23 @@ std::optional<Finding> RecurrenceOf(const Finding& first, const Verdict& verdict
   return is_elsewhere ? std::nullopt : ViolationWith(first.cause, verdict);
 }
 
+Members CasesOf(const std::vector<Finding>& findings) {
+  Members members;
+  for (const Finding& finding : findings) {
+    const verdict::FailedCase& its = *finding.failed_case;
+    if (its.subject.empty()) members.append_range(its.members);
+    if (!its.subject.empty()) members.push_back(its.subject);
+  }
+  return members;
+}
+
+// A baseline may know cases that the target leaves out, or in which a step does nothing there.
+bool HasPerformed(const Verdict& verdict, const Members& members) {
+  if (!verdict.enumeration) return true;
+  const verdict::Effects& effects = verdict.enumeration->effects;
+  return effects.effective + effects.unconfirmed >= std::set(std::from_range, members).size();
+}
+
 // One execution in which a finding was seen.
 struct Sighting {
   Finding finding;
@@ -92,6 +112,7 @@ class PartSettler {
       findings_[current_] = std::move(examined);
     }
     Verdict verdict = WithViolations(std::move(whole_), std::move(findings_));
+    if (rules_.seeks_fixes && confirmed_ == 0) verdict.fixes = FixesBeside(verdict);
     if (rules_.is_alone && verdict.attempts.empty())
       verdict.attempts = verdict.scenario + " was repeated alone.";
     parts_.report(verdict);
@@ -103,7 +124,7 @@ class PartSettler {
   Status AttemptWhole() {
     const auto first_rules = [this](const Verdict& latest) {
       policy::AttemptRules rules = rules_ = plan_.rules(latest);
-      rules.is_alone = false;
+      rules.is_alone = rules.seeks_fixes = false;
       return rules;
     };
     ATREST_ASSIGN(std::vector<Verdict> first, Settle({plan_.make, first_rules}));
@@ -122,19 +143,31 @@ class PartSettler {
   // One attempt settles most findings. A known defect needs only its own case there, but a new
   // finding also stands for all further harm of its kind.
   void CompareOnce() {
-    const std::vector<Finding> findings = ViolationsOf(whole_);
-    Members members;
-    bool has_new = false;
-    for (const Finding& finding : findings) {
-      has_new = has_new || FailsRun(finding);
-      if (!WantsBaseline(finding)) continue;
-      const verdict::FailedCase& its = *finding.failed_case;
-      if (its.subject.empty()) members.append_range(its.members);
-      if (!its.subject.empty()) members.push_back(its.subject);
-    }
-    if (members.empty()) return;
-    baseline_ = {parts_.execute(has_new ? Members() : members, Retry::kOnBaseline)};
+    std::vector<Finding> findings = ViolationsOf(whole_);
+    const bool needs_all =
+        rules_.seeks_fixes || std::ranges::any_of(findings, [&](auto& it) { return FailsRun(it); });
+    std::erase_if(findings, [&](const Finding& finding) { return !WantsBaseline(finding); });
+    if (findings.empty() && !rules_.seeks_fixes) return;
+    baseline_ = {parts_.execute(needs_all ? Members() : CasesOf(findings), Retry::kOnBaseline)};
     whole_ = policy::Compared(std::vector{Attempt{whole_}}, baseline_, rules_.mode)[0].verdict;
+  }
+
+  // Only the cases that the baseline's first attempt has harmed are repeated.
+  std::vector<Finding> FixesBeside(const Verdict& verdict) const {
+    std::vector<Attempt> own = {{verdict}};
+    std::vector<Verdict> baseline = baseline_;
+    const Members members = CasesOf(policy::PossibleFixes(own, baseline));
+    for (Retry next = policy::NextForFixes(own, baseline);
+         next != Retry::kNone && runner::Interruption::Signal() == 0;
+         next = policy::NextForFixes(own, baseline)) {
+      if (next == Retry::kOnBaseline) {
+        baseline.push_back(parts_.execute(members, next));
+        continue;
+      }
+      own.push_back({parts_.execute(members, next)});
+      if (!HasPerformed(own.back().verdict, members)) return {};
+    }
+    return policy::FixesOf(own, baseline);
   }
 
   Verdict Only(Finding finding) const {
@@ -180,12 +213,23 @@ class PartSettler {
       if (counted.failed_case->subject == subject) counted.seen = found.seen;
       if (!is_new || FailsRun(counted) || parts_.is_over()) return counted;
     }
-    // A baseline refutes lesser known harm only if that shows every time, which this has not.
-    const bool is_unsteady = !found.failed_case->subject.empty() && seen.members.size() > 1;
-    if (!is_new && is_unsteady && !policy::CountsOnce(found)) return found;
+    // A baseline refutes lesser known harm only if that shows every time.
+    const bool needs_others = !found.failed_case->subject.empty() && seen.members.size() > 1;
+    if (!is_new && needs_others && !policy::CountsOnce(found) && !RecursInCompany(seen))
+      return found;
     Finding counted = Counted(seen, is_new);
     if (!is_new || FailsRun(counted) || !found.failed_case->is_elsewhere_too) return counted;
     return Counted(SightingIn(whole_, found, {}), is_new);
+  }
+
+  // One further execution of the same members answers for all of their findings.
+  bool RecursInCompany(const Sighting& seen) {
+    if (!repeated_.contains(seen.members)) {
+      if (parts_.is_over()) return true;
+      NoteFurther(repeated_[seen.members] = parts_.execute(seen.members, Retry::kAlone));
+    }
+    const Verdict& repeated = repeated_.at(seen.members);
+    return !IsAnswered(repeated) || RecurrenceOf(seen.finding, repeated);
   }
 
   // Whether an earlier finding stands for this one. One that may yet be accepted does so only for
@@ -323,6 +367,7 @@ class PartSettler {
   policy::AttemptRules rules_;
   Verdict whole_;
   std::vector<Verdict> baseline_;  // The attempt of CompareOnce, if there was one.
+  std::map<Members, Verdict> repeated_;
   std::vector<Finding> findings_;
   static constexpr size_t kNone = SIZE_MAX;
   size_t current_ = kNone;  // The index of the finding that is being examined.

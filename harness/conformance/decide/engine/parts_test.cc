@@ -11,6 +11,7 @@
 #include "harness/conformance/decide/policy/decision.h"
 #include "harness/conformance/decide/policy/difference.h"
 #include "harness/conformance/decide/policy/exit_code.h"
+#include "harness/scenario/verdict/enumeration.h"
 #include "harness/scenario/verdict/failed_case.h"
 
 namespace atrest::engine {
@@ -54,6 +55,7 @@ class PartsTest : public testing::Test {
     Verdict verdict;
     verdict.scenario = "short/encrypted/after_stop";
     verdict.kind = kind_;
+    verdict.enumeration = enumeration_;
     verdict.survey = fault(members.empty() ? all_ : members);
     std::vector<Finding> first_of_each;
     for (const Finding& seen : verdict.survey) {
@@ -72,13 +74,15 @@ class PartsTest : public testing::Test {
                     },
                 .confirms_later = baseline != nullptr};
     std::optional<Verdict> doubtful;
-    const Plan plan{
-        [&](Retry reason) {
-          const bool is_given = doubtful && reason == Retry::kNone;
-          return policy::Attempt{is_given ? *doubtful : Execute(build, {})};
-        },
-        [&](const Verdict&) { return policy::AttemptRules{.is_alone = doubtful.has_value()}; },
-        baseline != nullptr};
+    const Plan plan{[&](Retry reason) {
+                      const bool is_given = doubtful && reason == Retry::kNone;
+                      return policy::Attempt{is_given ? *doubtful : Execute(build, {})};
+                    },
+                    [&](const Verdict&) {
+                      return policy::AttemptRules{.is_alone = doubtful.has_value(),
+                                                  .seeks_fixes = seeks_fixes_ && !doubtful};
+                    },
+                    baseline != nullptr};
     doubtful = SettleInParts(plan, parts).value();
     return std::exchange(parts.confirms_later, false) ? SettleInParts(plan, parts).value()
                                                       : *doubtful;
@@ -93,6 +97,8 @@ class PartsTest : public testing::Test {
   const Members all_ = {"a", "b", "c", "d", "e", "f", "g", "h"};
   const Fault correct_ = [](const Members&) { return std::vector<Finding>(); };
   verdict::Kind kind_ = verdict::Kind::kPass;
+  bool seeks_fixes_ = false;
+  std::shared_ptr<const verdict::Enumeration> enumeration_;
   std::vector<Members> on_baseline_;
 };
 
@@ -175,6 +181,39 @@ TEST_F(PartsTest, ABaselineThatSharesTheSmallerCaseExcusesNoFurtherHarm) {
   };
   EXPECT_EQ(policy::RuleOf(Settled(losing({"c"}), losing({"c"})), {}), Rule::kBaseline);
   EXPECT_EQ(policy::RuleOf(Settled(losing({"c", "f"}), losing({"c"})), {}), Rule::kRegression);
+}
+
+TEST_F(PartsTest, KnownHarmThatAlwaysShowsBesideAnotherCaseMustShowOnTheBaselineToo) {
+  const auto known = [](const Members& members) {
+    Finding finding = Harm(Effect::kMessagesBack, "c", members);
+    finding.defect = finding.known = "js-67";
+    finding.accepted_by = Rule::kKnownDefect;
+    return Has(members, "c") && Has(members, "g") ? std::vector{finding} : std::vector<Finding>();
+  };
+  EXPECT_EQ(CodeOf(Settled(known, known)), ExitCode::kAsExpected);
+  EXPECT_EQ(policy::RuleOf(Settled(known, correct_), {}), Rule::kRegression);
+
+  on_baseline_.clear();
+  const Fault race = [&, is_first = true](const Members& members) mutable {
+    return std::exchange(is_first, false) ? known(members) : std::vector<Finding>();
+  };
+  EXPECT_EQ(CodeOf(Settled(race, correct_)), ExitCode::kAsExpected);
+  EXPECT_FALSE(std::ranges::contains(on_baseline_, all_));
+}
+
+TEST_F(PartsTest, AFixIsSteadyHarmOfTheBaselineInACaseThatTheBuildLeavesWhole) {
+  seeks_fixes_ = true;
+  const auto harming = [](Effect effect) {
+    return [effect](const Members& members) {
+      return Has(members, "c") ? std::vector{Harm(effect, "c", members)} : std::vector<Finding>();
+    };
+  };
+  EXPECT_EQ(Settled(correct_, harming(Effect::kMessagesLost)).fixes.size(), 1U);
+  EXPECT_EQ(on_baseline_, (std::vector<Members>{{}, {"c"}, {"c"}, {"c"}, {"c"}}));
+  EXPECT_TRUE(Settled(correct_, Once(Effect::kMessagesLost)).fixes.empty());
+  EXPECT_TRUE(Settled(harming(Effect::kStreamLost), harming(Effect::kMessagesLost)).fixes.empty());
+  enumeration_ = std::make_shared<const verdict::Enumeration>();  // No case has taken effect.
+  EXPECT_TRUE(Settled(correct_, harming(Effect::kMessagesLost)).fixes.empty());
 }
 
 TEST_F(PartsTest, AnUnfinishedVerdictDoesNotPassThoughAllItsHarmIsAccepted) {

@@ -7,6 +7,7 @@
 
 #include "harness/base/text.h"
 #include "harness/conformance/decide/policy/decision.h"
+#include "harness/scenario/verdict/failed_case.h"
 #include "harness/scenario/verdict/known_race.h"
 
 namespace atrest::policy {
@@ -170,7 +171,15 @@ Verdict WithRecurrences(const Verdict& own, std::span<const Attempt> attempts,
 
 // A target that has failed sooner, or that has the same kind of failure, has fixed nothing.
 bool Lacks(const Verdict& own, const verdict::Finding& finding, const Verdict& baseline) {
+  const auto subject_of = [](const verdict::Finding& it) {
+    return it.failed_case ? it.failed_case->subject : "";
+  };
   const auto is_alike = [&](const verdict::Finding& seen) {
+    // The cases of an exhaustive test are independent, but within one any harm may hide another.
+    if (!subject_of(seen).empty() && !subject_of(finding).empty()) {
+      if (subject_of(seen) != subject_of(finding)) return false;
+      if (verdict::HasEffect(seen)) return true;
+    }
     return (seen.requirement == finding.requirement && seen.symptom == finding.symptom) ||
            std::ranges::any_of(seen.impacts, [&](const verdict::Impact& impact) {
              return impact.effect != verdict::Effect::kNone &&
@@ -189,7 +198,8 @@ bool Lacks(const Verdict& own, const verdict::Finding& finding, const Verdict& b
          !FailureComparison(baseline, own).IsAboutEarlierLoss(finding);
 }
 
-// What each attempt on the baseline has shown so far, and none on the target.
+}  // namespace
+
 std::vector<verdict::Finding> PossibleFixes(std::span<const Attempt> attempts,
                                             std::span<const Verdict> baseline) {
   std::vector<verdict::Finding> fixes;
@@ -198,8 +208,8 @@ std::vector<verdict::Finding> PossibleFixes(std::span<const Attempt> attempts,
     const verdict::Finding& finding = failure.finding();
     const auto shows = [&](const Verdict& other) { return ShowsKnown(first, finding, other); };
     const auto lacks = [&](const Attempt& own) {
-      const bool fails_otherwise =
-          failure.is_primary() && !finding.crash && verdict::IsFailure(own.verdict);
+      const bool fails_otherwise = failure.is_primary() && !finding.crash && !finding.failed_case &&
+                                   verdict::IsFailure(own.verdict);
       return !fails_otherwise && Lacks(own.verdict, finding, first);
     };
     if (failure.is_violation() && !finding.is_harmless && !finding.is_layout &&
@@ -208,8 +218,6 @@ std::vector<verdict::Finding> PossibleFixes(std::span<const Attempt> attempts,
   }
   return fixes;
 }
-
-}  // namespace
 
 // Of more attempts, the misses count first.
 size_t BaselineAttemptsFor(const verdict::Recurrence& recurrence) {

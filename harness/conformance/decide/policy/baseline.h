@@ -39,6 +39,10 @@ std::vector<Attempt> Compared(std::span<const Attempt> attempts,
 Retry NextWithBaseline(std::span<const Attempt> compared,
                        std::span<const verdict::Verdict> baseline, const AttemptRules& rules);
 
+// What each attempt on the baseline has shown so far, and none on the target.
+// REQUIRES: both have made an attempt.
+std::vector<verdict::Finding> PossibleFixes(std::span<const Attempt> attempts,
+                                            std::span<const verdict::Verdict> baseline);
 // Asks for the attempts that show what the target has fixed, once its own failures are settled.
 // REQUIRES, for both: the target has made an attempt.
 Retry NextForFixes(std::span<const Attempt> attempts, std::span<const verdict::Verdict> baseline);

@@ -158,7 +158,7 @@ class DefectMatcher {
       for (const DefectForm& form : defect.signature) {
         if (!Describes(form, part) || !IsCandidate(defect, form)) continue;
         size_t trigger = 0;
-        const Fit fit = FitOf(form, part, IsCited(defect), trigger);
+        const Fit fit = FitOf(form, part, candidates_.needs_logs || !IsCited(defect), trigger);
         if (fit == Fit::kLarger) part.exceeded.insert(defect.id);
         const bool is_better = part.form == nullptr || PrecisionOf(form) > PrecisionOf(*part.form);
         if (fit != Fit::kWithin || !is_better) continue;
@@ -228,7 +228,7 @@ class DefectMatcher {
     return {is_known ? part.impact.stream : ""};
   }
 
-  Fit FitOf(const DefectForm& form, const FindingPart& part, bool is_cited,
+  Fit FitOf(const DefectForm& form, const FindingPart& part, bool needs_log,
             size_t& fitting_trigger) const {
     // Only a client's read can show that a trigger has passed without its effect.
     const bool is_seen_by_client = part.finding.file.empty() && !part.impact.stream.empty();
@@ -241,7 +241,7 @@ class DefectMatcher {
                               history.StartsSurvived(trigger) > form.delay;
         const auto is_logged = [&](const auto& text) { return history.HasLogged(trigger, text); };
         const bool lacks_log =
-            !is_cited && !form.logs.empty() && std::ranges::none_of(form.logs, is_logged);
+            needs_log && !form.logs.empty() && std::ranges::none_of(form.logs, is_logged);
         if (is_spent || lacks_log) continue;
         fitting_trigger = trigger;
         if (history.IsWithin(form.harm, trigger)) return Fit::kWithin;

@@ -21,6 +21,7 @@ struct DefectCandidates {
   // their line in the log, and even if they are tied to their scenarios.
   std::set<std::string> cited = {};
   bool has_many_streams = false;  // The history need not have all streams of its server.
+  bool needs_logs = false;        // A cited defect needs its line in the log too.
 };
 
 struct DefectMatch {

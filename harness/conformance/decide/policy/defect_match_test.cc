@@ -99,6 +99,25 @@ class DefectMatchTest : public testing::Test {
   std::vector<verdict::Finding> findings_;
 };
 
+TEST_F(DefectMatchTest, TheNameFromAListNeedsTheDefectsLineInTheLog) {
+  const auto id_after = [&](const std::string& warning) {
+    verdict::Verdict verdict;
+    verdict.kind = verdict::Kind::kFail;
+    verdict.history = std::make_shared<verdict::History>(FactsOf(scenario_, results_));
+    verdict.primary = {.oracle = verdict::Oracle::kModel,
+                       .impacts = {{.effect = Effect::kStreamLost,
+                                    .stream = "B",
+                                    .facts = {"interrupted"},
+                                    .warnings = {warning}}},
+                       .step = results_.size() - 1};
+    verdict.primary.defect = "js-1";
+    return DefectRecord(rules_, {}, "2.14.5").IdByFacts(verdict, verdict.primary);
+  };
+  EXPECT_EQ(id_after("Error recreating stream: corrupt state file (10077)"), "js-1");
+  EXPECT_EQ(id_after("Recovering stream state from index errored: corrupt state file"), "");
+  EXPECT_EQ(id_after("Error recreating stream: malformed or corrupt message"), "");
+}
+
 TEST_F(DefectMatchTest, EveryDefectIsDescribedOrSaysWhyNot) {
   for (const suite::Defect& defect : rules_.defects)
     EXPECT_TRUE(!defect.signature.empty() || !defect.tied.empty()) << defect.id;

@@ -215,6 +215,20 @@ void DefectRecord::Name(Verdict& verdict) const {
   }
 }
 
+std::string DefectRecord::IdByFacts(const Verdict& verdict, const Finding& finding) const {
+  const suite::Defect* const named = Find(finding.defect);
+  if (named == nullptr || !named->BoundsHarm() || !verdict.history || !verdict::HasEffect(finding))
+    return finding.defect;
+  // The other findings may have destroyed the stream first.
+  std::vector<const Finding*> all = ReportedBy(verdict);
+  all.push_back(&finding);
+  const DefectCandidates candidates{
+      rules_.defects, releases_, {named->id}, HasManyStreams(verdict), /*needs_logs=*/true};
+  const suite::Defect* const fitting =
+      MatchDefects(candidates, *verdict.history, all).back().defect;
+  return fitting == nullptr ? "" : fitting->id;
+}
+
 // A user's list that accepts a failure for a reason of its own promises nothing about its extent.
 bool DefectRecord::IsBounded(const Finding& finding) const {
   const suite::Defect* const defect = Find(finding.defect);

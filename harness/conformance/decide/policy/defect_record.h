@@ -39,6 +39,9 @@ class DefectRecord {
   // Sets the member `defect` of the verdict's failure and of its findings, where it is on record.
   // If the survey shows more harm than that defect does, each excess becomes a new finding.
   void Name(verdict::Verdict& verdict) const;
+  // A list names a defect by its scenario and its effect, which another bug may share. This gives
+  // the id only if the signature fits too, with its line in the log. REQUIRES: Name was called.
+  std::string IdByFacts(const verdict::Verdict& verdict, const verdict::Finding& finding) const;
   // Leaves the verdict inconclusive if all its failures are explained, but not all was observed.
   void RefuseUnobserved(verdict::Verdict& verdict) const;
   // Matches the failures of a generated history, which no list can know.

@@ -159,7 +159,7 @@ void NoteImitatedDefect(const Lists& lists, Verdict& verdict) {
 
 bool MayAcceptBySignature(const Failure& failure, const Lists& lists) {
   const std::string& defect = failure.finding().defect;
-  const DefectRecord& record = IsLeftToRegister(lists) ? lists.unmeasured->record : lists.record;
+  const DefectRecord& record = RecordOfBuild(lists);
   return lists.known && !lists.rejected.contains(defect) &&
          std::ranges::contains(record.Present(), defect, &suite::Defect::id);
 }
@@ -171,7 +171,7 @@ Verdict WithFacts(Verdict verdict, const Lists& lists, const Question& question)
   for (Finding& finding : verdict.findings) NoteListing(lists, verdict, finding);
   NoteSignatures(lists, question, verdict);
   if (is_run) NoteInheritedDefects(lists, verdict);
-  const DefectRecord& record = IsLeftToRegister(lists) ? lists.unmeasured->record : lists.record;
+  const DefectRecord& record = RecordOfBuild(lists);
   // An entry says which defect bounds the harm, so the survey comes after the entries. A generated
   // case has all of its harm among its findings already.
   const bool is_repetition = question.kind == Question::Kind::kRepetition;

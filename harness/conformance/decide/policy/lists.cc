@@ -53,6 +53,10 @@ bool IsLeftToRegister(const Lists& lists) {
   return lists.unmeasured && lists.known && lists.known->origin() != KnownFailures::Origin::kUser;
 }
 
+const DefectRecord& RecordOfBuild(const Lists& lists) {
+  return IsLeftToRegister(lists) ? lists.unmeasured->record : lists.record;
+}
+
 void CompareWithLists(const Lists& lists, verdict::RunSummary& summary) {
   summary.listed = lists.listed;
   if (!lists.notice.empty()) summary.notices.push_back(NoticeOfList(lists, summary));

@@ -46,6 +46,8 @@ struct Lists {
 
 // Whether any defect of `lists.unmeasured` accepts a failure, because the user has no list.
 bool IsLeftToRegister(const Lists& lists);
+// The record that names the defects of the build under test.
+const DefectRecord& RecordOfBuild(const Lists& lists);
 
 // Gives a run of decided verdicts the name of its list, its departures from it, and notices.
 // Under --ci, a supplied list adds nothing to what fails a category.

@@ -2,9 +2,11 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <set>
 
 #include "harness/conformance/decide/shrink/search.h"
+#include "harness/scenario/encryption_change.h"
 #include "harness/scenario/print.h"
 #include "harness/scenario/sketch.h"
 #include "reference/env/fixed_env.h"
@@ -79,6 +81,21 @@ TEST(MinimiseTest, OnlyWhatTheFailureNeedsIsLeft) {
   EXPECT_EQ(minimum.step, 1u);
   EXPECT_EQ(Described(minimum.scenario), Described(Of({scenario::Start{}, Read{"foo"}})));
   EXPECT_TRUE(minimum.scenario.keys.empty());
+}
+
+TEST(MinimiseTest, AFileLosesItsKeysFirstAndGainsNoChangeOfEncryption) {
+  const Scenario file = Of({On("right"), Publish{"a", {"one"}}, scenario::Stop{}, On("right"),
+                            Read{"a"}, scenario::Stop{}});
+  std::vector<bool> uses_key;
+  const auto run = [&](const Scenario& candidate) {
+    EXPECT_EQ(scenario::ChangesOfEncryption(candidate), std::set<std::string>());
+    if (candidate.steps.size() >= 5) uses_key.push_back(scenario::UsesKey(candidate));
+    const bool fails = scenario::UsesKey(candidate) && IndexOf<scenario::Start>(candidate, 2);
+    return fails ? IndexOf<Read>(candidate, 1) : std::nullopt;
+  };
+  EXPECT_TRUE(Minimise(file, kFailure, run, {.adds_nothing = true}, nullptr).complete);
+  // Only the file itself and its renamed copy may come before.
+  EXPECT_LE(std::ranges::find(uses_key, false) - uses_key.begin(), 2);
 }
 
 TEST(MinimiseTest, NoCandidateIsRunTwiceAndAllAreValid) {

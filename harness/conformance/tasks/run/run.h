@@ -78,6 +78,7 @@ struct RunOptions {
   // If it is set, a scenario with a new failure also runs under these options, for comparison.
   std::shared_ptr<const RunOptions> baseline;
   std::vector<policy::IntendedHarm> intended;  // These regressions fail no run.
+  bool is_whole_run = false;  // The baseline does not repeat whole exhaustive tests to find fixes.
   bool goes_on = false;  // No failure ends a scenario.
   bool is_for_one_finding = false;  // `settle` leaves at most one, which is then the primary one.
   bool tries_controls = false;  // A new failure is tried without its change of encryption too.
@@ -90,6 +91,8 @@ struct RunOptions {
   std::string command;
   // Classifies the verdict of each attempt, in the process that has made it. May be empty.
   std::function<void(verdict::Verdict&)> settle;
+  // The defect of a fix or a regression that `settle` has named. If it is empty, that name stays.
+  std::function<std::string(const verdict::Verdict&, const verdict::Finding&)> id_by_facts;
   std::map<std::string, std::string> configuration;  // more lines for the summary's
   std::set<std::string> left_out;                    // As in verdict::RunSummary.
 };

@@ -12,6 +12,7 @@
 #include "harness/conformance/decide/attempt/attempt.h"
 #include "harness/conformance/decide/attempt/control.h"
 #include "harness/conformance/decide/generated/recognition.h"
+#include "harness/conformance/decide/policy/baseline.h"
 #include "harness/conformance/oracles/run/opaque/scrambled_scenario.h"
 #include "harness/conformance/oracles/run/record_evidence.h"
 #include "harness/conformance/tasks/run/failure_recorder.h"
@@ -300,8 +301,7 @@ policy::AttemptRules RulesFor(const Scenario& scenario, const RunContext& contex
   const bool seeks_race = options.seeks_race && options.seeks_race(scenario);
   policy::Mode mode = context.mode;
   mode.has_returned = [&context](const std::string& id) { return context.lessons.HasReturned(id); };
-  // An exhaustive test and a cluster cost too much to be repeated on the baseline without a reason.
-  const bool is_cheap = !suite::IsEnumeration(scenario.id) && !scenario.cluster;
+  const bool is_costly = options.is_whole_run && suite::IsEnumeration(scenario.id);
   std::function<bool()> has_time;
   if (context.may_be_first_regression && options.baseline)
     has_time = [&context, began] { return context.clock.NowNs() - began < kRematchNs; };
@@ -311,8 +311,28 @@ policy::AttemptRules RulesFor(const Scenario& scenario, const RunContext& contex
           .race_attempts = std::max<size_t>(
               {options.attempts, scenario.attempts, seeks_race ? policy::kRaceAttemptsMax : 1}),
           .is_alone = context.doubtful != nullptr,
-          .seeks_fixes = options.baseline && is_cheap && context.doubtful == nullptr,
+          .seeks_fixes = options.baseline && !is_costly && context.doubtful == nullptr,
           .has_time_for_rematch = has_time};
+}
+
+std::string DefectOf(const policy::Failure& failure, const RunOptions& options) {
+  return options.id_by_facts ? options.id_by_facts(failure.verdict(), failure.finding())
+                             : failure.finding().defect;
+}
+
+void NameRegressions(const RunContext& context, Verdict& verdict) {
+  for (const policy::Failure& failure : policy::RegressionsOf(verdict, context.mode)) {
+    verdict::Finding& finding = policy::CopyOf(failure, verdict);
+    if (std::string defect = DefectOf(failure, context.options); defect != finding.defect) {
+      if (finding.beyond_baseline.contains(finding.defect))
+        finding.beyond_baseline = "the baseline loses less";
+      finding.defect = std::move(defect);
+      finding.is_of_other_releases = false;
+    }
+    const verdict::Recurrence& counts = finding.recurrence;
+    if (counts.seen > 1 && counts.baseline_attempts >= policy::kSightingsOfDifference)
+      context.lessons.NoteReturn(finding.defect);
+  }
 }
 
 // The baseline has no lists, so those of the target name the defects that it has shown.
@@ -320,7 +340,7 @@ void NameFixes(const Verdict& baseline, const RunContext& context, Verdict& verd
   const Verdict named = Settled(baseline, context);
   for (verdict::Finding& fix : verdict.fixes) {
     for (const policy::Failure& failure : policy::FailuresOf(named)) {
-      if (IsSameHarm(failure.finding(), fix)) fix.defect = failure.finding().defect;
+      if (IsSameHarm(failure.finding(), fix)) fix.defect = DefectOf(failure, context.options);
     }
   }
 }
@@ -339,12 +359,14 @@ void TryControl(const Scenario& scenario, const RunContext& own, Verdict& verdic
   CompareWithControl(TryOne(*control, context, own.patience).verdict, verdict);
 }
 
-// `seconds` grows by the time of each execution.
-engine::Parts PartsOf(const Scenario& test, const RunContext& context, double& seconds) {
+// `seconds` grows by the time of each execution, and `on_baseline` gets the baseline's first.
+engine::Parts PartsOf(const Scenario& test, const RunContext& context, double& seconds,
+                      std::optional<Verdict>& on_baseline) {
   const RunOptions& options = context.options;
   const auto execute = [&](const engine::Members& members, Retry reason) {
     const RunOptions& side = reason == Retry::kOnBaseline ? *options.baseline : options;
     Verdict verdict = side.examine_part(test, members);
+    if (reason == Retry::kOnBaseline && !on_baseline) on_baseline = verdict;
     seconds += verdict.seconds;
     return verdict;
   };
@@ -409,19 +431,16 @@ Verdict RunScenario(const Scenario& scenario, const RunContext& context) {
     };
   }
   const bool is_exhaustive = context.options.examine_part && suite::IsEnumeration(scenario.id);
-  Verdict verdict =
-      is_exhaustive ? engine::SettleInParts(plan, PartsOf(scenario, context, own_seconds)).value()
-                    : engine::Settle(plan).value().front();
+  Verdict verdict = is_exhaustive ? engine::SettleInParts(
+                                        plan, PartsOf(scenario, context, own_seconds, on_baseline))
+                                        .value()
+                                  : engine::Settle(plan).value().front();
   if (verdict.kind == verdict::Kind::kTimeout && patience != context.patience)
     context.lessons.has_blamed = true;
   if (on_baseline && !verdict.fixes.empty()) NameFixes(*on_baseline, context, verdict);
   if (context.doubtful != nullptr) verdict.fixes = context.doubtful->fixes;
   policy::AcceptIntended(context.options.intended, context.mode, verdict);
-  for (const policy::Failure& failure : policy::RegressionsOf(verdict, context.mode)) {
-    const verdict::Recurrence& counts = failure.finding().recurrence;
-    if (counts.seen > 1 && counts.baseline_attempts >= policy::kSightingsOfDifference)
-      context.lessons.NoteReturn(failure.finding().defect);
-  }
+  NameRegressions(context, verdict);
   TryControl(scenario, context, verdict);
   verdict.seconds = is_exhaustive ? own_seconds : SecondsOf(context.clock.NowNs() - began);
   return verdict;
