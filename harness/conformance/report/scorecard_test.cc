@@ -72,6 +72,23 @@ TEST_F(ScorecardTest, ACategoryHoldsOnlyIfAScenarioHasShownIt) {
   EXPECT_EQ(TextOf("wrong-key"), "FAILS in 1 scenario");
 }
 
+TEST_F(ScorecardTest, ATestThatADefectHasEndedDoesNotStandForItsCategory) {
+  verdict::Enumeration test{.histories = 3, .tried = 3};
+  test.pairs = {.histories = 3, .covered = 9};
+  test.effects.effective = 3;
+  Add("short/wrong_key/after_stop", "J-wrong-key").enumeration =
+      std::make_shared<const verdict::Enumeration>(test);
+  test.pairs = {.histories = 3, .covered = 1, .uncovered = {{"js-18 is fatal", {8}}}};
+  test.effects.effective = 1;
+  test.groups.emplace_back().defect = "js-18";
+  Add("short/no_key/after_stop", "J-wrong-key").enumeration =
+      std::make_shared<const verdict::Enumeration>(test);
+  EXPECT_THAT(
+      CategoryNotes({ScorecardOf(run, rules)}),
+      testing::Contains(HasSubstr("cover 9 of 9 pairs of settings, operations and the change; "
+                                  "short/no_key/after_stop ended early (js-18 is fatal).")));
+}
+
 TEST_F(ScorecardTest, ACategoryNamesWhatCouldNotHaveFailed) {
   Add("passed", "D-14");
   verdict::Enumeration test{.depth = 1, .histories = 3, .tried = 3};

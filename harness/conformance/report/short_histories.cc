@@ -1,6 +1,8 @@
 #include "harness/conformance/report/short_histories.h"
 
+#include <format>
 #include <set>
+#include <tuple>
 #include <utility>
 
 #include "harness/base/text.h"
@@ -44,6 +46,17 @@ std::string ReasonToSkip(const verdict::Verdict& verdict) {
              : message;
 }
 
+// The reason, if a known defect has cost the test most of its pairs, and otherwise "".
+std::string ReasonForEarlyEnd(const verdict::Verdict& verdict) {
+  const verdict::Pairs& pairs = verdict.enumeration->pairs;
+  for (const verdict::HistoryGroup& group : verdict.enumeration->groups) {
+    for (const auto& [reason, alike] : pairs.uncovered) {
+      if (reason.starts_with(group.defect + ' ') && alike.count > pairs.covered) return reason;
+    }
+  }
+  return "";
+}
+
 }  // namespace
 
 std::string RowBound::Text() const {
@@ -62,6 +75,8 @@ std::string RowBound::Text() const {
     text.append("; " + Join(tests)).append(tests.size() == 1 ? " was" : " were");
     text.append(" skipped (" + reason + ")");
   }
+  for (const auto& [test, reason] : ended)
+    text += std::format("; {} ended early ({})", test, reason);
   return text;
 }
 
@@ -70,6 +85,8 @@ std::optional<RowBound> BoundOfCategory(size_t category, const verdict::RunSumma
   const verdict::Enumeration* least = nullptr;
   std::map<std::string, verdict::StepCounts> steps;
   std::map<std::string, std::string> skipped;
+  std::map<std::string, std::string> ended;
+  std::tuple<bool, size_t, size_t> least_reach;
   for (const verdict::Verdict& verdict : summary.verdicts) {
     if (!suite::IsEnumeration(verdict.scenario) ||
         rules.RowOfScenario(verdict.scenario, verdict.requirements) != category)
@@ -79,9 +96,13 @@ std::optional<RowBound> BoundOfCategory(size_t category, const verdict::RunSumma
       skipped[verdict.scenario] = ReasonToSkip(verdict);
     if (!verdict.enumeration) continue;
     const verdict::Enumeration& test = *verdict.enumeration;
-    if (least == nullptr || std::pair(test.tried, test.effects.effective) <
-                                std::pair(least->tried, least->effects.effective))
+    const std::string reason = ReasonForEarlyEnd(verdict);
+    if (!reason.empty()) ended[verdict.scenario] = reason;
+    const std::tuple reach(!reason.empty(), test.tried, test.effects.effective);
+    if (least == nullptr || reach < least_reach) {
       least = &test;
+      least_reach = reach;
+    }
     for (const auto& [name, own] : test.effects.steps) {
       verdict::StepCounts& sum = steps[name];
       sum = {own.effect, sum.taken + own.taken, sum.effective + own.effective,
@@ -94,6 +115,7 @@ std::optional<RowBound> BoundOfCategory(size_t category, const verdict::RunSumma
     bound = {least->depth, least->histories, least->tried, least->effects, least->pairs};
   bound.effects.steps = std::move(steps);
   bound.skipped = std::move(skipped);
+  bound.ended = std::move(ended);
   return bound;
 }
 

@@ -15,8 +15,8 @@
 
 namespace atrest::report {
 
-// The counts of histories are those of the category's exhaustive test that has come least far.
-// Those of the steps are sums over all its exhaustive tests.
+// The counts of histories are those of the category's exhaustive test that has come least far,
+// apart from those that a known defect has ended. Those of the steps are sums over all its tests.
 struct RowBound {
   size_t depth = 0;
   size_t histories = 0;
@@ -24,6 +24,7 @@ struct RowBound {
   verdict::Effects effects = {};
   verdict::Pairs pairs = {};
   std::map<std::string, std::string> skipped = {};  // The reason for each exhaustive test.
+  std::map<std::string, std::string> ended = {};    // Likewise.
 
   // An example is "all 690 histories of up to 2 steps were tried, and 512 took effect". It goes on
   // to name the steps that never took effect, and the exhaustive tests that were skipped.

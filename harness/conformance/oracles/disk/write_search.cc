@@ -53,6 +53,7 @@ Findings WriteSearch::Follow(const verdict::Recording& recording, const CanaryCh
 
 void WriteSearch::Forget() {
   files_.clear();
+  named_.clear();
   random_names_.clear();
   held_ = 0;
 }
@@ -86,6 +87,7 @@ void WriteSearch::Apply(const FileCall& call, Pass& pass) {
       return Move(call, pass);
     case Kind::kRemove:
       if (file != nullptr) Search(*file, 0, kEndOfFile, kRemoved, pass);
+      named_.erase(call.file);
       return;
     case Kind::kSync:
     case Kind::kClose:
@@ -106,6 +108,7 @@ void WriteSearch::Write(const FileCall& call, Pass& pass) {
     held_ += sizeof file + 2 * call.path.size();
   }
   file.is_unlinked = call.is_unlinked;
+  if (!file.is_unlinked) named_.insert(call.file);
   Search(file, call.offset, end, ", which was later overwritten", pass);
 
   auto extent = file.extents.upper_bound(call.offset);
@@ -140,16 +143,19 @@ void WriteSearch::Move(const FileCall& call, Pass& pass) {
   SearchName(LastNameOf(call.to), pass);
   File* const other = call.other == call.file ? nullptr : Find(call.other);
   if (other != nullptr && is_exchange) other->path = call.path;
-  if (other != nullptr && !is_exchange)
+  if (other != nullptr && !is_exchange) {
     Search(*other, 0, kEndOfFile, ", which was later replaced", pass);
+    named_.erase(call.other);
+  }
   if (File* const file = Find(call.file)) {
     file->path = call.to;
     file->is_unlinked = false;
+    named_.insert(call.file);
     return;
   }
-  for (auto& [number, file] : files_) {
-    if (!MoveBelow(file.path, call.path, call.to) && is_exchange)
-      MoveBelow(file.path, call.to, call.path);
+  for (const uint64_t number : named_) {
+    std::string& path = files_.at(number).path;
+    if (!MoveBelow(path, call.path, call.to) && is_exchange) MoveBelow(path, call.to, call.path);
   }
 }
 
@@ -203,6 +209,7 @@ void WriteSearch::Shrink(Pass& pass) {
     File& file = (--it)->second;
     Search(file, 0, kEndOfFile, "", pass);
     if (file.extents.empty() || held_ > held_max_ / 2) {
+      named_.erase(it->first);
       it = files_.erase(it);
       continue;
     }

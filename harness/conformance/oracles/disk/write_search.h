@@ -76,6 +76,7 @@ class WriteSearch {
   const size_t held_max_;
   size_t held_ = 0;
   std::map<uint64_t, File> files_;
+  std::set<uint64_t> named_;  // Only these move with a directory. A server may remove millions.
   std::set<std::string> random_names_;                      // Paths that mkstemp or mkdtemp chose.
   std::set<std::pair<std::string, std::string>> excluded_;  // Kinds of secret and file names.
   std::set<std::pair<std::string, std::string>> reported_;  // Requirements and places.
