@@ -178,16 +178,18 @@ class MinimiseRun {
 
   void Print(const shrink::Minimum& minimum, bool is_fixed, bool is_larger) const {
     std::cout << file_.scenario().steps.size() << " steps became " << minimum.scenario.steps.size();
+    if (!is_fixed && !is_larger) {
+      std::cout << " in " << minimum.executions << " executions"
+                << (minimum.complete ? "" : " (the limit came before the end)");
+    }
+    std::cout << '\n';
     if (is_fixed) {
-      std::cout << "\nThe steps up to the failure are unchanged, because the listed expectations "
+      std::cout << "The steps up to the failure are unchanged, because the listed expectations "
                    "may be wrong for other steps. To reduce them, name a server that passes the "
                    "scenario with --baseline.\n";
-    } else if (is_larger) {
-      std::cout << "\nThe file is copied unchanged, because its reduced form takes more bytes.\n";
-    } else {
-      std::cout << " in " << minimum.executions << " executions"
-                << (minimum.complete ? "" : " (the limit came before the end)") << '\n';
     }
+    if (is_larger)
+      std::cout << "The file is copied unchanged, because its reduced form takes more bytes.\n";
     if (scenario::UsesKey(file_.scenario()) && !scenario::UsesKey(minimum.scenario))
       std::cout << "The failure needs no encryption.\n";
     for (const scenario::Step& step : minimum.scenario.steps)

@@ -12,6 +12,7 @@
 #include "harness/conformance/report/reporter.h"
 #include "harness/scenario/verdict/crash.h"
 #include "harness/scenario/verdict/missing_controls.h"
+#include "harness/scenario/verdict/skip_reasons.h"
 #include "reference/env/posix_env.h"
 
 namespace atrest::report {
@@ -78,7 +79,8 @@ TEST_F(ScorecardTest, ATestThatADefectHasEndedDoesNotStandForItsCategory) {
   test.effects.effective = 3;
   Add("short/wrong_key/after_stop", "J-wrong-key").enumeration =
       std::make_shared<const verdict::Enumeration>(test);
-  test.pairs = {.histories = 3, .covered = 1, .uncovered = {{"js-18 is fatal", {8}}}};
+  test.pairs = {.histories = 3, .covered = 1};
+  test.pairs.uncovered[verdict::KeepsClusterFromStarting("js-18")].count = 8;
   test.effects.effective = 1;
   test.groups.emplace_back().defect = "js-18";
   Add("short/no_key/after_stop", "J-wrong-key").enumeration =
@@ -86,7 +88,8 @@ TEST_F(ScorecardTest, ATestThatADefectHasEndedDoesNotStandForItsCategory) {
   EXPECT_THAT(
       CategoryNotes({ScorecardOf(run, rules)}),
       testing::Contains(HasSubstr("cover 9 of 9 pairs of settings, operations and the change; "
-                                  "short/no_key/after_stop ended early (js-18 is fatal).")));
+                                  "short/no_key/after_stop ended early (js-18 keeps the cluster "
+                                  "from starting).")));
 }
 
 TEST_F(ScorecardTest, ACategoryNamesWhatCouldNotHaveFailed) {

@@ -50,9 +50,8 @@ std::string ReasonToSkip(const verdict::Verdict& verdict) {
 std::string ReasonForEarlyEnd(const verdict::Verdict& verdict) {
   const verdict::Pairs& pairs = verdict.enumeration->pairs;
   for (const verdict::HistoryGroup& group : verdict.enumeration->groups) {
-    for (const auto& [reason, alike] : pairs.uncovered) {
-      if (reason.starts_with(group.defect + ' ') && alike.count > pairs.covered) return reason;
-    }
+    const auto lost = pairs.uncovered.find(verdict::KeepsClusterFromStarting(group.defect));
+    if (lost != pairs.uncovered.end() && lost->second.count > pairs.covered) return lost->first;
   }
   return "";
 }

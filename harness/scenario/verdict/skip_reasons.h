@@ -19,4 +19,9 @@ inline std::string LacksCapability(const std::string& need) {
   return "the target lacks the capability \"" + need + "\"";
 }
 
+// The key of the uncovered pairs that an exhaustive test has lost to this known defect.
+inline std::string KeepsClusterFromStarting(const std::string& defect) {
+  return defect + " keeps the cluster from starting";
+}
+
 }  // namespace atrest::verdict

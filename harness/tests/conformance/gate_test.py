@@ -130,7 +130,8 @@ class DifferenceTest(ProgramTest):
 
     def test_a_fix_that_only_an_exhaustive_test_shows_is_named(self):
         test = "short/aes_to_chacha/after_stop"
-        faulty = damaging(self, "faulty", AT_SWITCH + "rm -rf S1")
+        # On 2.10, js-29 harms S1 in both builds, and could hide its loss.
+        faulty = damaging(self, "faulty", AT_SWITCH + "rm -rf S3")
         _, card = self.gate(0, SERVER, faulty, test, "--depth", 0)
         self.assertEqual([fix["scenarios"] for fix in card["fixes"]], [[test]])
 

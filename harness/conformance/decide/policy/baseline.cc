@@ -119,7 +119,7 @@ void ChallengeKnown(const Verdict& own, std::span<const Attempt> attempts,
     finding.has_signature = false;
     finding.beyond_baseline =
         IsComparedBySize(known)
-            ? "the loss fits " + known.defect + ", but the baseline loses less"
+            ? "the baseline loses less"
             : "the failure is a known one of this release, but the baseline does not have it";
   }
 }

@@ -186,6 +186,16 @@ TEST_F(DefectMatchTest, MessagesBeyondTheBoundAreNew) {
   EXPECT_EQ(Matched("2.10.27"), "js-23 new new");
 }
 
+TEST_F(DefectMatchTest, AKillExplainsAWrongCountOnlyInACompressedStream) {
+  for (const char* name : {"A", "B"}) Add(scenario::Publish{name, {std::string(9'000'000, 'x')}});
+  Add(scenario::Kill{});
+  Add(scenario_.steps.front().action);
+  for (const char* name : {"A", "B"})
+    See("the count is wrong", {Effect::kWrongNumber, name, "", {}, {Bound::kMessageCount}});
+  EXPECT_EQ(Matched("2.10.27"), "js-118 new");
+  EXPECT_EQ(Matched("2.10.29"), "new new");
+}
+
 TEST_F(DefectMatchTest, AKnownLossHidesNoOtherHarmInTheSameRead) {
   Start("L", "K");
   See("acked and lost: A:1", LostMessage("A"));

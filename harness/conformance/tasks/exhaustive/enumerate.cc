@@ -273,7 +273,7 @@ class ExhaustiveTestRun {
 
   // A defect of the Raft logs ends each part of the store too, so dividing it would show nothing.
   void TakeClusterThatIsLost(const ExhaustiveTestTally::Store& store, const std::string& defect) {
-    const std::string why = defect + " keeps the cluster from starting";
+    const std::string why = verdict::KeepsClusterFromStarting(defect);
     for (const ShortHistory& history : store.bench.histories) tally_.pairs.LeaveOut(history, why);
     tally_.tried += store.bench.histories.size();
     tally_.unrecorded.insert(why + ", so later steps were not checked.");

@@ -13,6 +13,7 @@
 #include "harness/conformance/decide/attempt/control.h"
 #include "harness/conformance/decide/generated/recognition.h"
 #include "harness/conformance/decide/policy/baseline.h"
+#include "harness/conformance/decide/policy/decision.h"
 #include "harness/conformance/oracles/run/opaque/scrambled_scenario.h"
 #include "harness/conformance/oracles/run/record_evidence.h"
 #include "harness/conformance/tasks/run/failure_recorder.h"
@@ -324,8 +325,6 @@ void NameRegressions(const RunContext& context, Verdict& verdict) {
   for (const policy::Failure& failure : policy::RegressionsOf(verdict, context.mode)) {
     verdict::Finding& finding = policy::CopyOf(failure, verdict);
     if (std::string defect = DefectOf(failure, context.options); defect != finding.defect) {
-      if (finding.beyond_baseline.contains(finding.defect))
-        finding.beyond_baseline = "the baseline loses less";
       finding.defect = std::move(defect);
       finding.is_of_other_releases = false;
     }
@@ -333,6 +332,25 @@ void NameRegressions(const RunContext& context, Verdict& verdict) {
     if (counts.seen > 1 && counts.baseline_attempts >= policy::kSightingsOfDifference)
       context.lessons.NoteReturn(finding.defect);
   }
+}
+
+// A failure that the baseline shares needs no list, so it keeps only the name that its facts give.
+void NameSharedFailures(const RunOptions& options, Verdict& verdict) {
+  bool is_renamed = false;
+  for (const policy::Failure& failure : policy::FailuresOf(verdict)) {
+    verdict::Finding& finding = policy::CopyOf(failure, verdict);
+    const bool is_users = !finding.listing.reason.empty() && !finding.listing.is_supplied;
+    if (finding.recurrence.baseline_seen == 0 || is_users) continue;
+    std::string defect = DefectOf(failure, options);
+    if (defect == finding.defect) continue;
+    finding.defect = std::move(defect);
+    finding.known.clear();
+    finding.listing = {};
+    finding.has_signature = finding.is_of_other_releases = false;
+    is_renamed = true;
+  }
+  if (is_renamed)
+    verdict = policy::Decide(verdict, {}, {.kind = policy::Question::Kind::kRepetition});
 }
 
 // The baseline has no lists, so those of the target name the defects that it has shown.
@@ -441,6 +459,7 @@ Verdict RunScenario(const Scenario& scenario, const RunContext& context) {
   if (context.doubtful != nullptr) verdict.fixes = context.doubtful->fixes;
   policy::AcceptIntended(context.options.intended, context.mode, verdict);
   NameRegressions(context, verdict);
+  NameSharedFailures(context.options, verdict);
   TryControl(scenario, context, verdict);
   verdict.seconds = is_exhaustive ? own_seconds : SecondsOf(context.clock.NowNs() - began);
   return verdict;

@@ -166,5 +166,19 @@ TEST_F(JetstreamConsumerTest, TheConsumersOfAWorkQueueMayNotOverlap) {
   EXPECT_EQ(TryRead({1, 2, 3, 4}), "") << "the reply may be forgotten";
 }
 
+TEST_F(JetstreamConsumerTest, AJobThatLeavesAfterADoubtfulAckCountsAsAcknowledged) {
+  stream_.retention = scenario::MakeStream::Retention::kWorkQueue;
+  Begin();
+  EXPECT_EQ(Fetch({1, 2, 3, 4}), "");
+  KillAndStart();
+  Ack({1});
+  EXPECT_EQ(TryRead({1, 2, 3, 4}), "") << "the delivery may be forgotten";
+  EXPECT_EQ(Read({2, 3, 4}), "");
+  ASSERT_THAT(TryRead({1, 2, 3, 4}), StartsWith("removed and back: S:1"));
+  EXPECT_TRUE(findings_.at(0).impacts.at(0).bounds.contains(Bound::kDeleted));
+  KillAndStart();
+  EXPECT_EQ(TryRead({1, 2, 3, 4}), "") << "the reply may be forgotten";
+}
+
 }  // namespace
 }  // namespace atrest::oracle

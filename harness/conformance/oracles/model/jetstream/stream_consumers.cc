@@ -216,6 +216,8 @@ void JetstreamStream::Release(uint64_t sequence, bool is_new) {
     interest = std::max(interest, consumer.InterestIn(sequence, log_.Find(sequence)->subject));
   }
   if (interest == Interest::kMaybe) {
+    if (!is_new && log_.IsPresent(sequence))
+      log_.Set(sequence, Presence::kDoubtful, Removal::kAcknowledged);
     log_.Doubt(sequence, /*is_unstable=*/true);
   } else if (interest == Interest::kNo && is_new) {
     log_.Remove(sequence, Removal::kNoInterest);
