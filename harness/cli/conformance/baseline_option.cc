@@ -3,8 +3,10 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <memory>
 #include <variant>
 
+#include "harness/cli/conformance/run_lists.h"
 #include "harness/conformance/execute/targets/registry.h"
 #include "harness/conformance/tasks/run/failure_text.h"
 #include "harness/conformance/tasks/run/summary.h"
@@ -127,6 +129,17 @@ void AdviseOnRegressions(verdict::RunSummary& summary) {
   summary.notices.push_back(
       "If the change is intended, give this job your reason with: --accept-regression " +
       runner::Quoted(line + " # REASON"));
+}
+
+std::function<std::string(const verdict::Verdict&, const verdict::Finding&)> IdsOfFixes(
+    const Target& baseline, const suite::Suite& suite) {
+  const auto record = std::make_shared<const policy::DefectRecord>(
+      RecordOf(suite, ListNameOf(baseline.name, baseline.store),
+               [&] { return ValueOr(baseline.make({}))->Info(); }));
+  return [record](const verdict::Verdict& verdict, const verdict::Finding& finding) {
+    const std::string id = record->IdByFacts(verdict, finding);
+    return std::ranges::contains(record->Present(), id, &suite::Defect::id) ? id : "";
+  };
 }
 
 void AddAcceptOption(options::Verb verb, std::vector<std::string>& kinds) {

@@ -3,6 +3,7 @@
 // Threads: one.
 #pragma once
 
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -19,6 +20,10 @@ void AddIntendedOption(options::Verb verb, std::vector<std::string>& lines);
 std::vector<policy::IntendedHarm> IntendedIn(const std::vector<std::string>& lines);
 // If the run has a regression, a notice says how to accept it.
 void AdviseOnRegressions(verdict::RunSummary& summary);
+
+// For RunOptions::id_by_facts of a baseline. Only a defect of its own release can have been fixed.
+std::function<std::string(const verdict::Verdict&, const verdict::Finding&)> IdsOfFixes(
+    const Target& baseline, const suite::Suite& suite);
 
 void AddAcceptOption(options::Verb verb, std::vector<std::string>& kinds);
 

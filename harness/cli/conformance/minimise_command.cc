@@ -90,7 +90,8 @@ class MinimiseRun {
     const answer::Show target = ShowOn(bench_.make_driver, lists_);
     const answer::Showing seen = FirstFailure(
         target, file_.scenario(), std::max<size_t>(limits_.confirm_of, file_.scenario().attempts));
-    const answer::Reduction reduction(file_.scenario(), seen, target, ChooseWitness());
+    const answer::Reduction as_given(file_.scenario(), seen, target, ChooseWitness());
+    const answer::Reduction reduction = as_given.WithoutNeedlessChange();
     for (const answer::Symptom& symptom : reduction.sought()) {
       std::cout << shrink::Show(symptom.fingerprint)
                 << (symptom.defect.empty() ? "" : ", the known defect " + symptom.defect)
@@ -119,7 +120,7 @@ class MinimiseRun {
     if (is_larger) {
       // The saved store must be that of the file's own steps.
       limits_.executions_max = limits_.confirm_of;
-      minimum = Reduce(reduction);
+      minimum = Reduce(as_given);
       minimum.scenario = file_.scenario();
       text = file_.text();
     }

@@ -87,8 +87,8 @@ class RegressionOffer {
       const auto group = std::ranges::find(groups, finding.cause, &verdict::HistoryGroup::cause);
       if (group == groups.end() || group->file.empty()) return "";
       const std::string folder = group->file.substr(0, group->file.rfind(".json"));
-      return Replace(folder, group->file, {"regression", Execution::kAllSteps}, finding) ? folder
-                                                                                         : "";
+      const std::string id = folder.substr(folder.rfind('/') + 1);
+      return Replace(folder, group->file, {id, Execution::kAllSteps}, finding) ? folder : "";
     }
     const std::string folder = keep_ + "/" + verdict.scenario;
     for (const Execution execution : {Execution::kScenario, Execution::kAllSteps}) {

@@ -319,6 +319,7 @@ Target AddBaseline(const RunArguments& arguments, const Target& target, const su
   if (arguments.ci) AddCiWorkloads(arguments, baseline.target, suite, files, other, scenarios);
   ExamineTrials({depths, arguments.quick, arguments.gate, /*is_baseline=*/true}, suite, files,
                 other);
+  other.id_by_facts = IdsOfFixes(baseline.target, suite);
   options.baseline = std::make_shared<const runner::RunOptions>(std::move(other));
   options.configuration["baseline"] = baseline.release;
   options.is_whole_run = arguments.given_patterns.empty();

@@ -21,17 +21,19 @@ namespace {
 // GitHub rejects a summary of more than 1 MiB.
 constexpr size_t kMarkdownItemsMax = 50;
 constexpr size_t kMarkdownTextMax = 500;
+// A note may end with a command or an option that somebody copies.
+constexpr size_t kMarkdownNoteMax = 10'000;
 
-std::string ShortMarkdown(const std::string& text) {
-  return EscapedMarkdown(Shortened(Printable(text), kMarkdownTextMax));
+std::string ShortMarkdown(const std::string& text, size_t bytes_max = kMarkdownTextMax) {
+  return EscapedMarkdown(Shortened(Printable(text), bytes_max));
 }
 
 void WriteMarkdownList(const std::string& heading, const std::vector<std::string>& items,
-                       std::ostream& out) {
+                       std::ostream& out, size_t bytes_max = kMarkdownTextMax) {
   if (items.empty()) return;
   out << "\n### " << ShortMarkdown(heading) << "\n\n";
   for (size_t i = 0; i < std::min(items.size(), kMarkdownItemsMax); ++i)
-    out << "- " << ShortMarkdown(items[i]) << '\n';
+    out << "- " << ShortMarkdown(items[i], bytes_max) << '\n';
   if (items.size() > kMarkdownItemsMax)
     out << "- and " << items.size() - kMarkdownItemsMax << " more\n";
 }
@@ -155,7 +157,7 @@ void WriteMarkdown(const std::vector<verdict::RunSummary>& runs, const Scorecard
   }
   for (size_t i = 0; i < runs.size(); ++i) {
     WriteMarkdownList("Skipped" + where(i), SkipReasons(runs[i]), out);
-    WriteMarkdownList("Notes" + where(i), NoticesOf(runs[i]), out);
+    WriteMarkdownList("Notes" + where(i), NoticesOf(runs[i]), out, kMarkdownNoteMax);
   }
 }
 

@@ -125,18 +125,19 @@ class DifferenceTest(ProgramTest):
         accepting = (SWITCH, *shlex.split(advice.replace("REASON", "It is retired.")))
         lines, card = self.gate(0, faulty, SERVER, *accepting)
         self.assertIn("Accepted as intended: It is retired.", lines)
+        self.assertNotIn("only your list or baseline", " ".join(lines))
         self.assertEqual(card["rows"]["cipher-switch"]["comparison"], "worse")
         self.gate(0, SERVER, faulty, *accepting)
 
     def test_a_fix_that_only_an_exhaustive_test_shows_is_named(self):
         test = "short/aes_to_chacha/after_stop"
-        # On 2.10, js-29 harms S1 in both builds, and could hide its loss.
-        faulty = damaging(self, "faulty", AT_SWITCH + "rm -rf S3")
+        # Known defects lose the empty streams in both builds, and could hide a further loss.
+        faulty = damaging(self, "faulty", AT_SWITCH + "rm -rf U1")
         _, card = self.gate(0, SERVER, faulty, test, "--depth", 0)
         self.assertEqual([fix["scenarios"] for fix in card["fixes"]], [[test]])
 
     def test_a_run_with_a_regression_names_no_fix(self):
-        build = damaging(self, "build", AT_SWITCH + "rm -rf S1")
+        build = damaging(self, "build", AT_SWITCH + "rm -rf U1")
         baseline = damaging(self, "baseline", AT_SWITCH + "rm -rf ORDERS")
         _, card = self.gate(1, build, baseline, SWITCH, "short/aes_to_chacha/after_stop",
                             "--depth", 0)

@@ -7,7 +7,7 @@ import unittest
 
 from support.faulty_builds import damaging
 from support.jetstream_client import SERVER
-from support.program import ATREST, ProgramTest
+from support.program import ATREST, ROOT, ProgramTest
 
 # Both builds leave their configuration, with its key, in the store.
 SHARED = 'cp "$conf" settings; '
@@ -51,7 +51,15 @@ class QuickTest(TwoBuilds):
                       self.ended(64, "replay", folder, "--server", SERVER).stderr)
 
     def test_an_exhaustive_test(self):
-        self.check(AT_SWITCH + "rm -rf S1", "short/aes_to_chacha/after_stop", "--depth", 0)
+        self.check(AT_SWITCH + "rm -rf U1", "short/aes_to_chacha/after_stop", "--depth", 0)
+
+    def test_minimise_removes_a_key_that_the_failure_does_not_need(self):
+        faulty = damaging(self, "faulty", "rm -rf ./*")
+        out = self.folder / "minimal.json"
+        done = self.ended(0, "minimise", ROOT / "scenarios/jetstream/ciphers/aes_to_chacha.json",
+                          "--server", faulty, "--out", out, "--executions", 6)
+        self.assertIn("The failure needs no encryption.", done.stdout)
+        self.assertEqual(json.loads(out.read_text())["requirement"], ["J-kept"])
 
 
 class LongTest(TwoBuilds):

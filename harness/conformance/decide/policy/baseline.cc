@@ -58,6 +58,12 @@ bool ShowsKnown(const Verdict& own, const verdict::Finding& known, const Verdict
   return FailureComparison(own, other).RecursInSize(known);
 }
 
+bool HasAtSameChange(const Failure& race, const Verdict& other) {
+  const Verdict sooner = UpToNextChange(other, race.finding().step);
+  const FailureComparison comparison(race.verdict(), sooner);
+  return comparison.RecursInSize(race.finding()) || comparison.LosesAsMany(race.finding());
+}
+
 // What `other` did in the step of the finding, and how it ended.
 std::string ConductOf(const Verdict& other, const verdict::Finding& finding) {
   std::string text;
@@ -250,7 +256,8 @@ void CountOnBaseline(const Failure& failure, const Verdict& other,
                      const FailureComparison& comparison, verdict::Finding& finding) {
   verdict::Recurrence& counts = finding.recurrence;
   ++counts.baseline_attempts;
-  const bool is_same_race = counts.seen < counts.attempts && comparison.CoversInSize(failure);
+  const bool is_same_race = counts.seen < counts.attempts && comparison.CoversInSize(failure) &&
+                            HasAtSameChange(failure, other);
   if (finding.on_baseline.empty()) finding.on_baseline = ConductOf(other, finding);
   if (!is_same_race && !comparison.Recurs(failure)) {
     if (!comparison.IsAboutEarlierLoss(finding)) return;

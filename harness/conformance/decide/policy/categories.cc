@@ -267,6 +267,7 @@ class Scorer {
           (is_race ? verdict::ShownMessage(failure.verdict()) : verdict::Summary(finding)) +
           " (unreviewed)";
     }
+    if (!finding.intent.empty()) return key;  // It is new, and has a line of its own in reports.
     const auto [entry, is_first] = defects_.try_emplace(key);
     if (is_first) entry->second.defect = registered != nullptr ? *registered : unrated;
     entry->second.scenarios.insert(failure.verdict().scenario);

@@ -1,6 +1,7 @@
 #include "harness/conformance/decide/policy/intended.h"
 
 #include <algorithm>
+#include <iterator>
 #include <map>
 #include <ranges>
 #include <regex>
@@ -22,12 +23,27 @@ constexpr size_t kItemBytesMax = 300;
 // Harm other than a loss is accepted everywhere if so many scenarios have it.
 constexpr size_t kWidespreadMin = 5;
 
-// How many messages, consumers, streams or kinds of file have this harm in the verdict. Known
-// defects do not count, because their races would change the number.
-size_t SizeOfRegression(const Failure& failure) {
-  const std::string word = WordOfHarm(failure.finding());
-  std::set<std::tuple<std::string, std::string, uint64_t>> harmed;
+// A scenario ends at such harm, which therefore stands for all that the later reads have found.
+bool IsHarmInStep(const verdict::Finding& finding) {
+  return verdict::HasEffect(finding) && !finding.crash && !finding.failed_case;
+}
+
+// The scenario, with the step of the latest change if the harm follows from that.
+std::string PlaceOfRegression(const Failure& failure) {
+  const verdict::Verdict& verdict = failure.verdict();
+  if (!IsHarmInStep(failure.finding())) return verdict.scenario;
+  const auto next = verdict.changes.upper_bound(failure.finding().step + 1);
+  const size_t step = next == verdict.changes.begin() ? 1 : *std::prev(next);
+  return verdict.scenario + '@' + std::to_string(step);
+}
+
+// For each harm that the failure stands for, how many messages, consumers, streams or kinds of file
+// have it. Known defects do not count, because their races would change the number.
+std::map<std::string, size_t> SizesOfRegression(const Failure& failure) {
+  const verdict::Finding& own = failure.finding();
+  std::map<std::string, std::set<std::tuple<std::string, std::string, uint64_t>>> by_harm;
   const auto add = [&](const verdict::Finding& finding) {
+    auto& harmed = by_harm[WordOfHarm(finding)];
     const std::string file = verdict::MessagePattern(verdict::FileOf(finding));
     if (finding.impacts.empty()) harmed.emplace(file, "", 0);
     for (const verdict::Impact& impact : finding.impacts) {
@@ -36,12 +52,15 @@ size_t SizeOfRegression(const Failure& failure) {
         harmed.emplace(impact.stream, impact.consumer, sequence);
     }
   };
-  add(failure.finding());
+  add(own);
   for (const verdict::Finding& seen : failure.verdict().survey) {
-    const bool is_other_defect = !seen.defect.empty() && seen.defect != failure.finding().defect;
-    if (!is_other_defect && WordOfHarm(seen) == word) add(seen);
+    const bool is_other_defect = !seen.defect.empty() && seen.defect != own.defect;
+    const bool is_hidden = failure.is_primary() && !own.failed_case && IsHarmInStep(seen);
+    if (!is_other_defect && (is_hidden || WordOfHarm(seen) == WordOfHarm(own))) add(seen);
   }
-  return harmed.size();
+  std::map<std::string, size_t> sizes;
+  for (const auto& [word, harmed] : by_harm) sizes[word] = harmed.size();
+  return sizes;
 }
 
 }  // namespace
@@ -79,12 +98,18 @@ void AcceptIntended(const std::vector<IntendedHarm>& intended, const Mode& mode,
   if (intended.empty()) return;
   verdict::Verdict accepted = verdict;
   for (const Failure& failure : RegressionsOf(verdict, mode)) {
-    const size_t size = SizeOfRegression(failure);
-    for (const IntendedHarm& it : intended) {
-      if (suite::MatchesGlob(it.scenarios, verdict.scenario) &&
-          it.harm == WordOfHarm(failure.finding()) && size <= it.size)
-        CopyOf(failure, accepted).intent = it.reason;
-    }
+    std::string reason;
+    const auto is_accepted = [&](const auto& harm) {
+      const auto item = std::ranges::find_if(intended, [&](const IntendedHarm& it) {
+        return (suite::MatchesGlob(it.scenarios, verdict.scenario) ||
+                suite::MatchesGlob(it.scenarios, PlaceOfRegression(failure))) &&
+               it.harm == harm.first && harm.second <= it.size;
+      });
+      if (item != intended.end()) reason = item->reason;
+      return item != intended.end();
+    };
+    if (std::ranges::all_of(SizesOfRegression(failure), is_accepted))
+      CopyOf(failure, accepted).intent = reason;
   }
   verdict = Decide(accepted, {}, {.kind = Question::Kind::kRepetition});
 }
@@ -94,10 +119,13 @@ std::string LineToAccept(const verdict::RunSummary& summary) {
   std::set<std::string> losses;
   for (const verdict::Verdict& verdict : summary.verdicts) {
     for (const Failure& failure : RegressionsOf(verdict, ModeOf(summary))) {
-      const std::string word = WordOfHarm(failure.finding());
-      size_t& size = sizes[word][verdict.scenario];
-      size = std::max(size, SizeOfRegression(failure));
-      if (verdict::HarmOf(failure.finding()) == verdict::Harm::kLoss) losses.insert(word);
+      for (const auto& [word, size] : SizesOfRegression(failure)) {
+        size_t& largest = sizes[word][PlaceOfRegression(failure)];
+        largest = std::max(largest, size);
+        if (verdict::HarmOf(failure.finding()) == verdict::Harm::kLoss ||
+            word != WordOfHarm(failure.finding()))
+          losses.insert(word);
+      }
     }
   }
   std::vector<std::string> items;

@@ -1,9 +1,9 @@
 // The regressions that a pull request has declared as intended, each in one line:
 //
-//   SCENARIOS:HARM=SIZE ... # REASON
+//   SCENARIOS[@STEP]:HARM=SIZE ... # REASON
 //
-// A line accepts that harm up to that size. Once the baseline has it, anything worse is larger, so
-// a line that is left behind accepts nothing.
+// A line accepts that harm up to that size, after the change in that step. Once the baseline has
+// it, anything worse there is larger, so a line that is left behind accepts nothing.
 // Errors: kInvalid for a line of another form.
 // Threads: values and pure functions.
 #pragma once

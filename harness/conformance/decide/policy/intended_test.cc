@@ -3,6 +3,8 @@
 
 #include <gtest/gtest.h>
 
+#include <utility>
+
 #include "harness/conformance/decide/policy/attempts.h"
 #include "harness/conformance/decide/policy/testing/losses.h"
 
@@ -19,7 +21,7 @@ bool LineAccepts(const std::string& line, Verdict verdict) {
 TEST(IntendedTest, TheAdvisedLineAcceptsItsRegressionAndNothingWorse) {
   verdict::RunSummary run;
   run.verdicts = {VerdictThatLoses({2, 3})};
-  ASSERT_EQ(LineToAccept(run), "keys/rotation:messages_lost=2");
+  ASSERT_EQ(LineToAccept(run), "keys/rotation@1:messages_lost=2");
   const std::string line = LineToAccept(run) + " # The old key is no longer supported.\r\n";
   EXPECT_TRUE(LineAccepts(line, VerdictThatLoses({2, 3})));
   EXPECT_FALSE(LineAccepts(line, VerdictThatLoses({2, 3, 4})));
@@ -32,6 +34,28 @@ TEST(IntendedTest, TheAdvisedLineAcceptsItsRegressionAndNothingWorse) {
   other = VerdictThatLoses({2, 3});
   other.findings[0].impacts[0].effect = verdict::Effect::kStreamLost;
   EXPECT_FALSE(LineAccepts(line, other));
+}
+
+TEST(IntendedTest, ALineDoesNotAcceptTheSameHarmAfterAnotherChange) {
+  verdict::RunSummary run;
+  run.verdicts = {VerdictThatLoses({2}, "A", 9)};
+  Verdict sooner = VerdictThatLoses({2}, "A", 6);
+  run.verdicts[0].changes = sooner.changes = {6, 10};
+  ASSERT_EQ(LineToAccept(run), "keys/rotation@10:messages_lost=1");
+  EXPECT_FALSE(LineAccepts(LineToAccept(run) + " # why", sooner));
+  EXPECT_TRUE(LineAccepts("keys/*:messages_lost=1 # why", sooner));
+}
+
+TEST(IntendedTest, ALineMustNameWhatTheReadsAfterTheFailureHaveFound) {
+  verdict::RunSummary run;
+  Verdict& failed = run.verdicts.emplace_back(VerdictThatLoses({2, 3}));
+  failed.survey = std::exchange(failed.findings, {});
+  failed.kind = verdict::Kind::kFail;
+  failed.primary = failed.survey[0];
+  failed.primary.impacts = {{verdict::Effect::kConsumerLost, "A", "C"}};
+  EXPECT_FALSE(LineAccepts("keys/rotation:consumer_lost=1 # why", failed));
+  EXPECT_EQ(LineToAccept(run), "keys/rotation@1:consumer_lost=1 keys/rotation@1:messages_lost=2");
+  EXPECT_TRUE(LineAccepts(LineToAccept(run) + " # why", failed));
 }
 
 TEST(IntendedTest, ALineNeedsItsHarmAndAReason) {

@@ -3,6 +3,8 @@
 
 #include <gtest/gtest.h>
 
+#include <utility>
+
 #include "harness/conformance/decide/policy/attempts.h"
 #include "harness/conformance/decide/policy/testing/losses.h"
 #include "reference/base/random.h"
@@ -40,6 +42,32 @@ TEST_F(RematchTest, ASharedRaceOfAnyRateRarelyFailsARun) {
     // A run has the sighting only at that rate. The margin is for the size of this sample.
     EXPECT_LT(rate * alarms / kSightings, 0.003) << rate;
   }
+}
+
+TEST_F(RematchTest, ARaceIsNotSharedWithALossAfterALaterChange) {
+  const auto counts_beside = [](size_t step) {
+    Verdict baseline = VerdictThatLoses({2}, "A", step);
+    baseline.changes = {5, 10};
+    Rematch rematch(VerdictThatLoses({2}, "A", 5), {});
+    rematch.TakeRound({}, baseline);
+    return !RegressionsOf(rematch.verdict(), {}).empty();
+  };
+  EXPECT_FALSE(counts_beside(8));
+  EXPECT_TRUE(counts_beside(9));
+}
+
+TEST_F(RematchTest, ARaceMayTakeTheStreamThatTheBaselineEmpties) {
+  const auto counts_beside = [](verdict::Bounds bounds) {
+    Verdict own = VerdictThatLoses({});
+    own.findings[0].impacts[0].effect = verdict::Effect::kStreamLost;
+    Verdict baseline = VerdictThatLoses({1, 2});
+    baseline.findings[0].impacts[0].bounds = std::move(bounds);
+    Rematch rematch(own, {});
+    rematch.TakeRound(baseline, baseline);
+    return !RegressionsOf(rematch.verdict(), {}).empty();
+  };
+  EXPECT_FALSE(counts_beside({verdict::Bound::kOldest, verdict::Bound::kNewest}));
+  EXPECT_TRUE(counts_beside({verdict::Bound::kOldest, verdict::Bound::kNotNewest}));
 }
 
 TEST_F(RematchTest, HarmThatOnlyTheBuildHasFailsHoweverRareItIs) {

@@ -236,6 +236,20 @@ std::vector<size_t> SizesOfHarm(const Finding& finding, const verdict::Verdict& 
   return sizes;
 }
 
+verdict::Verdict UpToNextChange(verdict::Verdict verdict, size_t step) {
+  const auto change = verdict.changes.upper_bound(step + 1);
+  const auto is_later = [&](const Finding& finding) {
+    return change != verdict.changes.end() && !finding.crash && finding.step + 1 >= *change;
+  };
+  std::erase_if(verdict.findings, is_later);
+  std::erase_if(verdict.survey, is_later);
+  if (verdict::IsFailure(verdict) && is_later(verdict.primary)) {
+    verdict.kind = verdict::Kind::kPass;
+    verdict.primary = {};
+  }
+  return verdict;
+}
+
 bool FailureComparison::RecursInSize(const Finding& finding) const {
   return verdict::HarmOf(finding) != verdict::Harm::kExposure &&
          std::ranges::equal(SizesOfHarm(finding, own_), SizesOfHarm(finding, other_),
@@ -266,6 +280,17 @@ bool FailureComparison::LosesAsMany(const Finding& finding) const {
       }
       return lost.size();
     };
+    const auto empties_stream = [&](const Part& part) {
+      const Impact* const seen = part.impact;
+      return seen != nullptr && seen->effect == Effect::kMessagesLost &&
+             seen->stream == impact.stream && seen->facts == impact.facts &&
+             seen->bounds.contains(Bound::kOldest) && seen->bounds.contains(Bound::kNewest) &&
+             IsNoMilder(*seen, anywhere);
+    };
+    // The model does not list the messages of a lost stream.
+    if (impact.effect == Effect::kStreamLost && impact.sequences.empty())
+      return !finding.crash &&
+             std::ranges::any_of(other_parts_ | std::views::values, empties_stream);
     return TakesMessages(impact) && !impact.sequences.empty() &&
            lost_in(other_parts_) >= std::max(lost_in(own_parts_), impact.sequences.size());
   };

@@ -19,6 +19,10 @@ namespace atrest::policy {
 // in any step and at any sequences.
 std::vector<size_t> SizesOfHarm(const verdict::Finding& finding, const verdict::Verdict& verdict);
 
+// The verdict without the harm that follows its next change of encryption after `step`, its next
+// kill or its next damage. That harm has a cause of its own.
+verdict::Verdict UpToNextChange(verdict::Verdict verdict, size_t step);
+
 class FailureComparison {
  public:
   FailureComparison(const verdict::Verdict& own, const verdict::Verdict& other);

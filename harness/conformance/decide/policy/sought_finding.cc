@@ -36,9 +36,9 @@ std::vector<Finding> AllHarmOf(const Verdict& verdict) {
 
 bool HasFinding(const Verdict& verdict, const Finding& finding, bool is_exact) {
   const Verdict only = VerdictWithOnly(finding);
-  const FailureComparison comparison(only, verdict);
-  return comparison.Recurs({only, only.findings.front()}) ||
-         (!is_exact && comparison.RecursInSize(only.findings.front()));
+  if (FailureComparison(only, verdict).Recurs({only, only.findings.front()})) return true;
+  const Verdict sooner = UpToNextChange(verdict, finding.step);
+  return !is_exact && FailureComparison(only, sooner).RecursInSize(only.findings.front());
 }
 
 bool HasHadChance(const Verdict& verdict, const SoughtFinding& sought) {
@@ -71,7 +71,9 @@ std::optional<SoughtFinding> DistinguishingFinding(const Finding& regression, co
     if (HasFinding(baseline, finding, /*is_exact=*/true)) continue;
     // The steps of a survey are numbered from where the scenario has ended.
     const size_t end = own.kind == Kind::kFail ? own.primary.step : finding.step;
-    SoughtFinding sought{finding, HasFinding(baseline, finding, /*is_exact=*/false),
+    const verdict::Recurrence& counts = regression.recurrence;
+    const bool is_steady = !finding.crash && counts.seen > 1 && counts.seen == counts.attempts;
+    SoughtFinding sought{finding, is_steady || HasFinding(baseline, finding, /*is_exact=*/false),
                          std::min(finding.step, end)};
     if (HasHadChance(baseline, sought)) return sought;
   }

@@ -12,7 +12,8 @@ namespace atrest::policy {
 
 struct SoughtFinding {
   verdict::Finding finding;
-  // The baseline has as much harm of this kind elsewhere, so the step and the messages must match.
+  // The step and the messages must match, because they have never varied, or because the baseline
+  // has as much harm of this kind elsewhere.
   bool is_exact = false;
   size_t last_step = 0;  // A build that fails before it has not had its chance.
 };

@@ -27,6 +27,20 @@ TEST(SoughtFindingTest, OnlyTheFindingThatTheBaselineLacksIsSought) {
   EXPECT_FALSE(DistinguishingFinding(own.findings.front(), own, own));
 }
 
+TEST(SoughtFindingTest, TheSameLossAfterAnotherChangeIsAnotherBug) {
+  Verdict own = VerdictThatLoses({2}, "A", 6);
+  Verdict later = VerdictThatLoses({2}, "A", 10);
+  later.changes = {6, 10};
+  const auto race = DistinguishingFinding(own.findings.front(), own, {});
+  ASSERT_TRUE(race);
+  EXPECT_EQ(KindWhenSought(*race, later), verdict::Kind::kPass);
+  EXPECT_EQ(KindWhenSought(*race, VerdictThatLoses({3}, "A", 7)), verdict::Kind::kFail);
+  own.findings.front().recurrence = {.seen = 8, .attempts = 8};
+  const auto steady = DistinguishingFinding(own.findings.front(), own, {});
+  ASSERT_TRUE(steady);
+  EXPECT_NE(KindWhenSought(*steady, VerdictThatLoses({2}, "A", 3)), verdict::Kind::kFail);
+}
+
 TEST(SoughtFindingTest, ABuildThatFailsBeforeTheFindingGivesNoAnswer) {
   const Verdict own = VerdictThatLoses({2});
   const auto sought = DistinguishingFinding(own.findings.front(), own, {});

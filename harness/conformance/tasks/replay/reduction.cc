@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <memory>
+#include <ranges>
 #include <set>
 #include <tuple>
 #include <utility>
@@ -9,10 +10,12 @@
 #include "harness/conformance/decide/policy/decision.h"
 #include "harness/conformance/decide/policy/failure.h"
 #include "harness/conformance/decide/shrink/repair.h"
+#include "harness/conformance/decide/shrink/setting_changes.h"
 #include "harness/conformance/oracles/model/expectation.h"
 #include "harness/conformance/tasks/run/scenario_attempts.h"
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/needs.h"
+#include "harness/scenario/print.h"
 #include "harness/scenario/verdict/known_race.h"
 #include "harness/scenario/verdict/requirement_traits.h"
 #include "reference/env/posix_env.h"
@@ -224,6 +227,31 @@ void Reduction::TryWithModel() {
   original_ = std::move(other.original_);
   sought_ = std::move(other.sought_);
   needs_witness_ = false;
+}
+
+Reduction Reduction::WithoutNeedlessChange() const {
+  constexpr size_t kKeyAndCipher = 2;
+  const auto is_of_model = [](const Symptom& it) {
+    return it.fingerprint.oracle == Oracle::kModel;
+  };
+  if (is_fixed() || std::ranges::none_of(sought_, is_of_model)) return *this;
+  for (const auto& simplify : shrink::SimplifyEncryption() | std::views::take(kKeyAndCipher)) {
+    Reduction other = *this;
+    simplify(other.start_);
+    if (scenario::PrintScenario(other.start_) == scenario::PrintScenario(start_)) continue;
+    shrink::Repair(other.start_);
+    const Showing shown = target_(other.start_);
+    const auto seen = std::ranges::find_if(shown.symptoms, is_of_model);
+    if (seen == shown.symptoms.end()) continue;
+    for (std::vector<Symptom>* const symptoms : {&other.sought_, &other.original_}) {
+      for (Symptom& symptom : *symptoms | std::views::filter(is_of_model)) {
+        symptom.fingerprint.requirement = seen->fingerprint.requirement;
+        symptom.fingerprint.suite = seen->fingerprint.suite;
+      }
+    }
+    if (other.Accepts(other.start_, shown)) return other;
+  }
+  return *this;
 }
 
 bool Reduction::Accepts(const Scenario& candidate, const Showing& shown) const {

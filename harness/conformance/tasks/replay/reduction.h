@@ -67,6 +67,10 @@ class Reduction {
   // Whether nothing can confirm the file's expectations for another history than its own.
   bool is_fixed() const { return needs_witness_ && !witness_.show; }
 
+  // The model cites the requirement of the latest change, so a failure that needs no key, or no
+  // cipher switch, has another fingerprint without it. Returns a reduction that begins there.
+  Reduction WithoutNeedlessChange() const;
+
   // A shrink::Run: the step after which the candidate can be cut off, if it is acceptable.
   std::optional<size_t> StepOfFailure(const scenario::Scenario& candidate) const;
 

@@ -341,7 +341,7 @@ void NameSharedFailures(const RunOptions& options, Verdict& verdict) {
     verdict::Finding& finding = policy::CopyOf(failure, verdict);
     const bool is_users = !finding.listing.reason.empty() && !finding.listing.is_supplied;
     if (finding.recurrence.baseline_seen == 0 || is_users) continue;
-    std::string defect = DefectOf(failure, options);
+    std::string defect = finding.is_of_other_releases ? "" : DefectOf(failure, options);
     if (defect == finding.defect) continue;
     finding.defect = std::move(defect);
     finding.known.clear();
@@ -358,7 +358,8 @@ void NameFixes(const Verdict& baseline, const RunContext& context, Verdict& verd
   const Verdict named = Settled(baseline, context);
   for (verdict::Finding& fix : verdict.fixes) {
     for (const policy::Failure& failure : policy::FailuresOf(named)) {
-      if (IsSameHarm(failure.finding(), fix)) fix.defect = DefectOf(failure, context.options);
+      if (IsSameHarm(failure.finding(), fix))
+        fix.defect = DefectOf(failure, *context.options.baseline);
     }
   }
 }
