@@ -133,12 +133,15 @@ void AdviseOnRegressions(verdict::RunSummary& summary) {
 
 std::function<std::string(const verdict::Verdict&, const verdict::Finding&)> IdsOfFixes(
     const Target& baseline, const suite::Suite& suite) {
+  const driver::TargetInfo info = ValueOr(baseline.make({}))->Info();
   const auto record = std::make_shared<const policy::DefectRecord>(
-      RecordOf(suite, ListNameOf(baseline.name, baseline.store),
-               [&] { return ValueOr(baseline.make({}))->Info(); }));
-  return [record](const verdict::Verdict& verdict, const verdict::Finding& finding) {
+      RecordOf(suite, ListNameOf(baseline.name, baseline.store), [&] { return info; }));
+  // The number of a development build does not say which fixes of earlier series it has.
+  const auto release = suite::ReleaseIn(info.version);
+  const bool is_undated = release && release->name.contains('-');
+  return [record, is_undated](const verdict::Verdict& verdict, const verdict::Finding& finding) {
     const std::string id = record->IdByFacts(verdict, finding);
-    return std::ranges::contains(record->Present(), id, &suite::Defect::id) ? id : "";
+    return is_undated || std::ranges::contains(record->Present(), id, &suite::Defect::id) ? id : "";
   };
 }
 
