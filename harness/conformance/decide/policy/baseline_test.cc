@@ -166,6 +166,22 @@ TEST_F(BaselineTest, AFixNeedsFiveAttemptsOnEachSide) {
   }
 }
 
+TEST_F(BaselineTest, ALesserLossAtTheSameCrashIsNoRegression) {
+  const auto crash = [](Effect effect, size_t step, const std::string& call) {
+    Finding finding = Lost({2}, "A", step);
+    finding.impacts.front().effect = effect;
+    finding.trigger = call;
+    finding.crash = std::make_shared<const verdict::CrashExample>();
+    return With({finding});
+  };
+  const Verdict greater = crash(Effect::kStreamLost, 5, "unsynced *.key lost");
+  const Verdict lesser = crash(Effect::kMessagesLost, 5, "unsynced *.key lost");
+  EXPECT_TRUE(Excuses(greater, lesser));
+  EXPECT_FALSE(Excuses(lesser, greater));
+  EXPECT_FALSE(Excuses(greater, crash(Effect::kMessagesLost, 6, "unsynced *.key lost")));
+  EXPECT_FALSE(Excuses(greater, crash(Effect::kMessagesLost, 5, "rename *.blk")));
+}
+
 TEST_F(BaselineTest, AGreaterLossAtTheSameCrashIsNoFixButOneAtAnotherCrashHidesNone) {
   const auto crash = [](Effect effect, size_t step) {
     Finding finding = Lost({2}, "A", step);

@@ -104,13 +104,31 @@ bool Includes(const Impact& loss, const Impact& part) {
          std::ranges::includes(loss.sequences, part.sequences);
 }
 
+// Whether the same crash, which has cost `finding` only a part of a stream, costs `other` all of it.
+bool IsPartOfLostStream(const Finding& finding, const Impact& part, const Finding& other,
+                        const Impact& loss) {
+  return other.crash && other.step == finding.step && other.trigger == finding.trigger &&
+         !NeedsWorseCrash(other, finding) && loss.effect == Effect::kStreamLost &&
+         part.effect != Effect::kStreamLost && verdict::IsLoss(part) &&
+         loss.stream == part.stream && IsNoMilder(loss, part);
+}
+
 }  // namespace
 
 // An exposure may reach further than what was lost, unless the bound of a known defect limits it.
 bool FailureComparison::IsAboutEarlierLoss(const Finding& finding) const {
   const bool is_new_exposure =
       verdict::HarmOf(finding) == verdict::Harm::kExposure && finding.known.empty();
-  if (finding.crash || is_new_exposure || verdict::IsPanic(finding)) return false;
+  if (is_new_exposure || verdict::IsPanic(finding)) return false;
+  if (finding.crash) {
+    const auto is_in_greater = [&](const Impact& part) {
+      return std::ranges::any_of(other_parts_ | std::views::values, [&](const Part& loss) {
+        return loss.impact != nullptr &&
+               IsPartOfLostStream(finding, part, *loss.finding, *loss.impact);
+      });
+    };
+    return !finding.impacts.empty() && std::ranges::all_of(finding.impacts, is_in_greater);
+  }
   // Clients notice a loss later than the files show it, but before the next change.
   size_t last_step = finding.step;
   if (finding.oracle == verdict::Oracle::kDisk && !verdict::HasEffect(finding)) {
