@@ -104,7 +104,7 @@ bool Includes(const Impact& loss, const Impact& part) {
          std::ranges::includes(loss.sequences, part.sequences);
 }
 
-// Whether the same crash, which has cost `finding` only a part of a stream, costs `other` all of it.
+// Whether the crash that has cost `finding` only a part of a stream costs `other` all of it.
 bool IsPartOfLostStream(const Finding& finding, const Impact& part, const Finding& other,
                         const Impact& loss) {
   return other.crash && other.step == finding.step && other.trigger == finding.trigger &&
