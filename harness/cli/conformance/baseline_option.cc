@@ -107,7 +107,7 @@ void AddBaselineOption(options::Verb verb, std::string& given, TargetArguments& 
 void AddIntendedOption(options::Verb verb, std::vector<std::string>& lines) {
   verb.Take("--accept-regression", lines,
             "Accept an intended regression, with the line that a failed run prints and your "
-            "reason: 'SCENARIO:HARM=SIZE # REASON'; may be repeated")
+            "reason: 'SCENARIO@STEP:HARM=SIZE # REASON'; may be repeated")
       .Called("LINE")
       .OneEach();
 }
@@ -138,7 +138,7 @@ std::function<std::string(const verdict::Verdict&, const verdict::Finding&)> Ids
       RecordOf(suite, ListNameOf(baseline.name, baseline.store), [&] { return info; }));
   // The number of a development build does not say which fixes of earlier series it has.
   const auto release = suite::ReleaseIn(info.version);
-  const bool is_undated = release && release->name.contains('-');
+  const bool is_undated = release && suite::IsPreRelease(*release);
   return [record, is_undated](const verdict::Verdict& verdict, const verdict::Finding& finding) {
     const std::string id = record->IdByFacts(verdict, finding);
     return is_undated || std::ranges::contains(record->Present(), id, &suite::Defect::id) ? id : "";

@@ -39,7 +39,8 @@ nats::Release FirstOfSeries(const nats::Release& release) {
   return {release.major, release.minor, 0};
 }
 
-// Any other suffix, such as the name of a fork, belongs to a build of the release itself.
+}  // namespace
+
 bool IsPreRelease(const Release& build) {
   const size_t dash = build.name.find('-');
   if (dash == std::string::npos) return false;
@@ -48,8 +49,6 @@ bool IsPreRelease(const Release& build) {
   constexpr std::string_view kWords[] = {"alpha", "beta", "dev", "pre", "preview", "rc"};
   return std::ranges::contains(kWords, word);
 }
-
-}  // namespace
 
 std::optional<Release> ReleaseIn(const std::string& text) {
   const size_t begin = text.find_first_of("0123456789");

@@ -78,10 +78,11 @@ Result<std::vector<IntendedHarm>> ParseIntended(const std::string& line) {
   for (std::string item; items >> item;) {
     std::smatch parts;
     if (item.size() > kItemBytesMax || !std::regex_match(item, parts, kItem))
-      return Status(Code::kInvalid, item + " does not have the form SCENARIO:HARM=SIZE");
+      return Status(Code::kInvalid, item + " does not have the form SCENARIO[@STEP]:HARM=SIZE");
     all.push_back({parts[1], parts[2], std::stoul(parts[3]), reason});
   }
-  if (all.empty()) return Status(Code::kInvalid, "the line must begin with SCENARIO:HARM=SIZE");
+  if (all.empty())
+    return Status(Code::kInvalid, "the line must begin with SCENARIO[@STEP]:HARM=SIZE");
   return all;
 }
 

@@ -122,6 +122,24 @@ verdict::Check CheckOf(const Symptom& symptom) {
   return symptom.is_of_state() ? verdict::Check::kStateAfterCrash : verdict::Check::kCrashStates;
 }
 
+bool IsHarm(const std::vector<Symptom>& symptoms) {
+  return !symptoms.empty() && !symptoms.front().is_of_state();
+}
+
+// REQUIRES: there is a symptom.
+Violation ViolationOf(const std::vector<Symptom>& symptoms, const std::vector<Moment>& moments,
+                      size_t moment) {
+  const Symptom& gravest = symptoms.front();
+  Violation violation{.requirement = RequirementOf(gravest, moments[moment].rests_on_acks),
+                      .text = gravest.text,
+                      .moment = moment,
+                      .mark = MarkOf(gravest),
+                      .stream = gravest.stream,
+                      .check = CheckOf(gravest)};
+  for (const Symptom& symptom : symptoms) violation.impacts.push_back(symptom.impact);
+  return violation;
+}
+
 }  // namespace
 
 StateJudge::StateJudge(const StateJudgeOptions& options, const scenario::Scenario& workload,
@@ -157,6 +175,14 @@ Owed StateJudge::Unexcused(Owed owed) const {
   }
   for (const std::string& stream : excused_.streams) owed.erase(stream);
   return owed;
+}
+
+std::vector<Symptom> StateJudge::SymptomsAt(const Moment& moment, const Recovery& recovery) const {
+  std::vector<Symptom> symptoms =
+      SymptomsOf(recovery, Unexcused(moment.owed), plan_.candidates, workload_);
+  std::erase_if(symptoms,
+                [&](const Symptom& one) { return excused_.streams.contains(one.stream); });
+  return symptoms;
 }
 
 Result<StateJudge::ControlResult> StateJudge::TryControl(const Image& store, const Owed& owed) {
@@ -206,20 +232,13 @@ Result<StateVerdict> StateJudge::Judge(const Image& state, Result<Recovered> tri
   std::vector<Symptom> symptoms;
   size_t moment = 0;
   for (;; ++moment) {
-    symptoms =
-        SymptomsOf(verdict.recovery, Unexcused(moments[moment].owed), plan_.candidates, workload_);
-    std::erase_if(symptoms,
-                  [&](const Symptom& one) { return excused_.streams.contains(one.stream); });
-    const bool is_harmed = !symptoms.empty() && !symptoms.front().is_of_state();
-    if (is_harmed || moment + 1 == moments.size()) break;
+    symptoms = SymptomsAt(moments[moment], verdict.recovery);
+    if (IsHarm(symptoms) || moment + 1 == moments.size()) break;
   }
-  if (!symptoms.empty()) {
-    const Symptom& gravest = symptoms.front();
-    verdict.violations.push_back({RequirementOf(gravest, moments[moment].rests_on_acks),
-                                  gravest.text, "", moment, MarkOf(gravest), gravest.stream});
-    verdict.violations.back().check = CheckOf(gravest);
-    for (const Symptom& symptom : symptoms)
-      verdict.violations.back().impacts.push_back(symptom.impact);
+  if (!symptoms.empty()) verdict.violations.push_back(ViolationOf(symptoms, moments, moment));
+  for (size_t later = moment + 1; later < moments.size(); ++later) {
+    const std::vector<Symptom> then = SymptomsAt(moments[later], verdict.recovery);
+    if (IsHarm(then)) verdict.later.push_back(ViolationOf(then, moments, later));
   }
   if (const std::string file = excused_.plaintext ? "" : PlaintextIn(state, secrets_);
       !file.empty())

@@ -54,6 +54,8 @@ struct StateVerdict {
   std::vector<Violation> violations = {};
   Recovery recovery = {};
   Owed held = {};  // The messages and consumers to which the tools were held.
+  // The harm of the first violation at each later moment, when more may be owed.
+  std::vector<Violation> later = {};
 };
 
 struct StateJudgeOptions {
@@ -106,6 +108,7 @@ class StateJudge {
 
  private:
   Owed Unexcused(Owed owed) const;
+  std::vector<Symptom> SymptomsAt(const Moment& moment, const Recovery& recovery) const;
   Owed HeldOf(const Image& state, const ToolBench& bench, const Owed& wanted, Owed held) const;
   Status CheckInspect(const ToolBench& bench, size_t moment, StateVerdict& verdict);
   Status CheckRescue(const ToolBench& bench, size_t moment, StateVerdict& verdict);

@@ -48,6 +48,27 @@ std::vector<std::string> ToolFindingsWith(const std::string& action, const std::
   return findings;
 }
 
+TEST(CrashStateTest, ABadStateIsJudgedAtEachMomentAtWhichItCanArise) {
+  const StateJudgeOptions options{
+      [](const driver::DriverOptions& made) { return driver::MakeDriver("inproc", made); }};
+  const auto owing = [](uint64_t count) {
+    Moment moment{{{"foo", {.name = "foo", .open_subject = "foo"}}}, true};
+    for (uint64_t sequence = 1; sequence <= count; ++sequence)
+      moment.owed["foo"].messages.emplace(sequence, PayloadDigest(std::to_string(sequence)));
+    return moment;
+  };
+  const scenario::Scenario workload;
+  StateJudge judge(options, workload, {.candidates = owing(2).owed}, {});
+  const StateVerdict judged =
+      judge.Judge({}, judge.RecoverPatiently({}), {{}, owing(1), owing(2)}, {}).value();
+  ASSERT_EQ(judged.violations.size(), 1U);
+  EXPECT_EQ(judged.violations[0].moment, 1U);
+  EXPECT_EQ(judged.violations[0].impacts.at(0).sequences, (std::vector<uint64_t>{1}));
+  ASSERT_EQ(judged.later.size(), 1U);
+  EXPECT_EQ(judged.later[0].moment, 2U);
+  EXPECT_EQ(judged.later[0].impacts.at(0).sequences, (std::vector<uint64_t>{1, 2}));
+}
+
 TEST(CrashToolsTest, ToolsThatSucceedWithoutDoingAnythingAreFound) {
   const std::vector<std::string> findings = ToolFindingsWith("echo 0", "foo/subs.dat");
   ASSERT_EQ(findings.size(), 2u);

@@ -129,6 +129,7 @@ class Explorer {
     std::vector<std::string> warnings = {};
     Owed held = {};
     reproduction::Transcript transcript = {};
+    std::vector<Sighting> later = {};  // Of the same harm, if the state also arises in later steps.
   };
 
   struct TriedState {
@@ -313,13 +314,34 @@ class Explorer {
     ++point.bad;
     ++result_.timeline.bad;
     point.weakest = std::min(point.weakest, shown.model);
-    for (const Violation& violation : judged.violations) {
+    const auto sighting_of = [&](const Violation& violation) -> Sighting {
       const Crash& crash = *crashes[violation.moment];
-      sightings_.push_back({run, crash, state.front(), windows[violation.moment],
-                            points[crash.prefix], violation, judged.recovery.trace,
-                            judged.recovery.warnings, judged.held, judged.recovery.transcript});
+      return {run,
+              crash,
+              state.front(),
+              windows[violation.moment],
+              points[crash.prefix],
+              violation,
+              judged.recovery.trace,
+              judged.recovery.warnings,
+              judged.held,
+              judged.recovery.transcript};
+    };
+    const size_t first = sightings_.size();
+    for (const Violation& violation : judged.violations) {
+      const CrashModel model = sightings_.emplace_back(sighting_of(violation)).crash.model;
       const auto sought = unseen_.find(Generalised(violation.text));
-      if (sought != unseen_.end() && crash.model <= sought->second) unseen_.erase(sought);
+      if (sought != unseen_.end() && model <= sought->second) unseen_.erase(sought);
+    }
+    for (const Violation& violation : judged.later) {
+      // Many states do the same harm at a moment, and one of them stands for all.
+      const Crash& crash = *crashes[violation.moment];
+      std::vector<std::vector<verdict::Impact>>& seen =
+          later_harm_[{run, windows[violation.moment], crash.model,
+                       TriggerOf(runs_[run].trace, crash) + violation.text}];
+      if (std::ranges::contains(seen, violation.impacts)) continue;
+      seen.push_back(violation.impacts);
+      sightings_[first].later.push_back(sighting_of(violation));
     }
     return Status();
   }
@@ -364,6 +386,10 @@ class Explorer {
   std::deque<StateJudge> judges_;             // One for each run that has been explored.
   std::map<std::pair<size_t, Window>, Moment> moments_;
   std::vector<Sighting> sightings_;
+  // By run, moment, model, and trigger with symptom.
+  std::map<std::tuple<size_t, Window, CrashModel, std::string>,
+           std::vector<std::vector<verdict::Impact>>>
+      later_harm_;
   std::set<std::pair<size_t, size_t>> bad_kills_;  // By run and prefix.
   std::set<std::string> harmless_;
   Exploration result_;
@@ -381,16 +407,20 @@ void Explorer::Group() {
     const std::string key = Generalised(violation.text) + violation.fate + WarningOf(sighting) +
                             (IsRefusedForLostData(sighting) ? "+" : "");
     const auto [entry, is_new] = by_symptom.emplace(key, result_.groups.size());
-    SymptomGroup own = GroupOf(sighting);
-    own.simplest.example.group = key;
-    own.state = result_.states.size();
-    if (is_new) result_.groups.push_back(own);
-    own.simplest.example.states = 1;
-    own.simplest.example.points = {sighting.point};
-    result_.states.push_back(FindingOf(own));
-    if (options_.is_explained && !options_.is_explained(result_.states.back()) &&
-        with_unexplained.insert(entry->second).second && !is_new)
-      result_.unexplained.push_back(std::move(own));
+    const auto add = [&](const Sighting& seen, bool is_example) {
+      SymptomGroup own = GroupOf(seen);
+      own.simplest.example.group = key;
+      own.state = result_.states.size();
+      if (is_example) result_.groups.push_back(own);
+      own.simplest.example.states = 1;
+      own.simplest.example.points = {seen.point};
+      result_.states.push_back(FindingOf(own));
+      if (options_.is_explained && !options_.is_explained(result_.states.back()) &&
+          with_unexplained.insert(entry->second).second && !is_example)
+        result_.unexplained.push_back(std::move(own));
+    };
+    add(sighting, is_new);
+    for (const Sighting& later : sighting.later) add(later, /*is_example=*/false);
     verdict::CrashExample& example = result_.groups[entry->second].simplest.example;
     ++example.states;
     if (std::ranges::find(example.points, sighting.point) == example.points.end())

@@ -48,8 +48,9 @@ struct SymptomGroup {
 struct Exploration {
   verdict::Verdict verdict = {};  // A pass, unless the workload could not be explored.
   verdict::CrashTimeline timeline = {};
-  std::vector<SymptomGroup> groups = {};      // The weakest model first.
-  std::vector<verdict::Finding> states = {};  // One for each bad state, the simplest first.
+  std::vector<SymptomGroup> groups = {};  // The weakest model first.
+  // One for each bad state, the simplest first, and for its harm at each later moment.
+  std::vector<verdict::Finding> states = {};
   // The simplest state of each group that no known defect explains,
   // unless it is the group's own example.
   std::vector<SymptomGroup> unexplained = {};
