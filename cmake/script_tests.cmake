@@ -12,12 +12,14 @@ set(ATREST_FIRST_SCRIPTS
 # .ci/run runs these only with the newer of its two servers. They take long, or test how atrest
 # treats a planted fault or a report, not what a release does.
 set(ATREST_ONE_SERVER_SCRIPTS
-  every_command short_histories_jetstream two_builds two_builds_steady_harm two_builds_rare_harm
-  two_builds_faulty_baseline baseline_jetstream harm_table foreign_server demo_program
+  every_command short_histories_jetstream two_builds two_builds_steady_harm
+  baseline_jetstream harm_table foreign_server demo_program
   ci_examples exit_codes stored_formats gating_unmeasured block_effects gate disk_space
   findings_program secured_target saved_failures containers portable failing_hooks replay_answer
   programs_as_targets noise option_spellings packaging_nats_server false_successes_jetstream
-  bench_program corpus_job register_job ci_job crosscheck saved_regression)
+  bench_program corpus_job register_job ci_job crosscheck saved_regression recovered_state
+  shared_cluster rehearse_program key_setups replay_defect manual overlap own_format
+  server_partitions ways_to_run_jetstream known_defects)
 
 # Only the scripts compile some examples and headers. They use g++, which must accept every file.
 set(gnu_compiler ${CMAKE_CXX_COMPILER})
@@ -244,16 +246,18 @@ set(two_builds_test SCRIPT harness/tests/conformance/two_builds_test.py
   ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(two_builds ${two_builds_test} AnswersTest LABELS nats-server)
 atrest_python_test(two_builds_steady_harm ${two_builds_test} SteadyHarmTest LABELS nats-server)
-atrest_python_test(two_builds_rare_harm ${two_builds_test} RareHarmTest LABELS nats-server)
+atrest_python_test(two_builds_rare_harm ${two_builds_test} RareHarmTest LABELS long nats-server)
 atrest_python_test(two_builds_faulty_baseline ${two_builds_test} FaultyBaselineTest
-  LABELS nats-server)
+  LABELS long nats-server)
 atrest_python_test(recovered_state SCRIPT harness/tests/conformance/recovered_state_test.py
   ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
 set(short_histories_test SCRIPT harness/tests/conformance/short_histories_test.py
   ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(short_histories ${short_histories_test} AdapterTest ReportTest)
-atrest_python_test(short_histories_jetstream ${short_histories_test} JetstreamTest ValuesTest
+atrest_python_test(short_histories_jetstream ${short_histories_test} JetstreamTest
   LABELS nats-server)
+atrest_python_test(short_histories_values ${short_histories_test} ValuesTest
+  LABELS long nats-server)
 atrest_python_test(known_defects SCRIPT harness/tests/conformance/known_defects_test.py
   ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
 atrest_python_test(stan_bounds SCRIPT harness/tests/conformance/stan_bounds_test.py
@@ -341,7 +345,8 @@ atrest_python_test(replicated_log ${replicated_log_test} ReplicatedLog ClusterEv
 atrest_python_test(replicated_log_long ${replicated_log_test} LongComparison LABELS long)
 atrest_python_test(faulty_log SCRIPT adapters/testing/faulty_log_test.py
   ARGS "$<TARGET_FILE:atrest>")
-atrest_python_test(evidence SCRIPT adapters/testing/evidence_test.py ARGS "$<TARGET_FILE:atrest>")
+atrest_python_test(evidence SCRIPT adapters/testing/evidence_test.py ARGS "$<TARGET_FILE:atrest>"
+  LABELS long)
 atrest_python_test(evidence_page SCRIPT ci/data/evidence_page.py ARGS --check)
 set(guide_test SCRIPT adapters/testing/guide_test.py ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(adapter_guide ${guide_test} Samples)
@@ -416,7 +421,8 @@ set_tests_properties(every_command properties crosscheck PROPERTIES COST 300 TIM
 set_tests_properties(two_builds two_builds_steady_harm two_builds_rare_harm
   two_builds_faulty_baseline reference_over_the_wire run_program rehearse_program
   foreign_server recovered_state baseline_jetstream jetstream_over_the_wire
-  shared_cluster known_defects short_histories short_histories_jetstream replicated_log evidence
+  shared_cluster known_defects short_histories short_histories_jetstream short_histories_values
+  replicated_log evidence
   PROPERTIES COST 200 TIMEOUT ${timeout_s})
 set_tests_properties(sqlcipher planted_store baseline adapters faulty_log atrest_program stale_node
   finding_samples file_harm harm cluster_target cluster_faults node_faults ci_job
