@@ -64,6 +64,8 @@ void CompareCategory(size_t index, const std::vector<ScoredFix>& fixes,
   if (category.fails_run) {
     category.comparison = "worse";
     category.state = "WORSE in " + Counted(category.failing.size(), "scenario");
+    if (!category.failing_subjects.contains(index))
+      category.state += ", for a failure of another category";
     return;
   }
   const bool is_better =
@@ -121,9 +123,13 @@ std::string TextOfFixes(const Scorecard& card) {
 std::string TextOfAcceptedDefects(const Scorecard& card, const ScorecardRules& rules) {
   std::vector<std::string> parts;
   for (const ScoredDefect& scored : card.defects) {
-    if (!scored.defect.id.empty()) parts.push_back(scored.defect.id);
+    const std::string& id = scored.defect.id;
+    // A defect may be old in one place and a regression in another.
+    if (!id.empty() && !std::ranges::contains(card.failures, id, &ScoredFailure::defect))
+      parts.push_back(id);
   }
-  const size_t others = card.defects.size() - parts.size();
+  const auto others = static_cast<size_t>(std::ranges::count_if(
+      card.defects, [](const ScoredDefect& scored) { return scored.defect.id.empty(); }));
   const std::string page = parts.empty() ? "" : " (" + rules.page + ")";
   if (others > 0)
     parts.push_back(Counted(others, "failure") + " that only your list or baseline has");

@@ -9,6 +9,7 @@
 
 #include "harness/conformance/decide/policy/known_failures.h"
 #include "harness/conformance/report/console_scorecard.h"
+#include "harness/conformance/report/difference.h"
 #include "harness/conformance/report/reporter.h"
 #include "harness/scenario/verdict/crash.h"
 #include "harness/scenario/verdict/missing_controls.h"
@@ -258,6 +259,21 @@ TEST_F(ScorecardTest, PlaintextInAnyScenarioFailsThePayloads) {
   Add("rotation", "J-change-key").findings = {{verdict::Oracle::kDisk, {}, "J-encrypted"}};
   EXPECT_EQ(TextOf("payloads"), "FAILS in 1 scenario");
   EXPECT_EQ(TextOf("key-rotation"), "FAILS (see payloads)");
+}
+
+TEST_F(ScorecardTest, ARegressionHasOneCategoryAndIsNotCalledOld) {
+  run.configuration["baseline"] = "the parent";
+  Add("restore", "J-encrypted", Kind::kFail, "docs/server-defects.md#js-27");
+  Add("side_files", "H-js-names", Kind::kFail, "docs/server-defects.md#js-38");
+  Add("rotation", "J-change-key").findings = {
+      {.oracle = verdict::Oracle::kDisk, .requirement = "J-encrypted", .defect = "js-27"}};
+  const Scorecard card = ScorecardOf(run, rules);
+  const auto state_of = [&](const char* id) {
+    return card.rows.at(rules.RowNamed(id).value_or(SIZE_MAX)).state;
+  };
+  EXPECT_EQ(state_of("payloads"), "WORSE in 1 scenario");
+  EXPECT_EQ(state_of("key-rotation"), "WORSE in 1 scenario, for a failure of another category");
+  EXPECT_THAT(TextOfAcceptedDefects(card, rules), testing::StartsWith("Not new: js-38 ("));
 }
 
 TEST_F(ScorecardTest, ACategoryThatFailsBesidePassesIsExplainedAndFailsTheRun) {

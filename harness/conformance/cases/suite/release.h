@@ -21,8 +21,8 @@ struct Release {
 // The release in a text such as "nats-server: v2.13.0-RC.1"; none if the text has no number.
 std::optional<Release> ReleaseIn(const std::string& text);
 
-// Whether the name ends like "-RC.1" or "-dev". Any other suffix, such as the name of a fork, belongs
-// to a build of the release itself.
+// Whether the name ends like "-RC.1" or "-dev". Any other suffix, such as the name of a fork,
+// belongs to a build of the release itself.
 bool IsPreRelease(const Release& build);
 
 // Sorts RELEASES by their distance from OWN, the nearest first. The same minor version is nearer
