@@ -23,6 +23,16 @@ store=$(printf %b "$(sed -n 's/^ *store_dir: "\(.*\)"/\1/p' "${{conf:-/dev/null}
 {fault}
 exec {server} "$@"
 """
+# It runs $server, and then restores the key file that js-22 overwrites at a stop.
+RESTORING = r"""key=$store/jetstream/\$G/streams/ORDERS/meta.key
+[ -e "$key" ] || exec "$server" "$@"
+saved=$(base64 "$key")
+"$server" "$@" &
+trap 'kill -TERM $!' TERM INT
+while kill -0 $! 2>/dev/null; do wait $!; done
+base64 -d <<<"$saved" >"$key"
+exit
+"""
 
 
 def outcome_of(document):
@@ -128,6 +138,20 @@ class UnmeasuredTest(ProgramTest):
         scenario, last, fixed = known[server_series()]
         for code, version in ((0, last), (0, fixed + "-RC.1"), (1, fixed), (1, fixed + "-fork")):
             self.ended(code, "run", *self.build(version=version), scenario)
+
+    def test_a_fix_is_named_only_if_the_version_of_the_baseline_can_have_the_defect(self):
+        if server_series() != (2, 10):
+            self.skipTest("the test needs a server with js-22")
+        fixed = self.build(f"server={shlex.quote(str(SERVER))}\n{RESTORING}", "2.11.13")[-1]
+        fixed = fixed.rename(self.folder / "fixed")
+        for version, defect in (("2.11.11", "js-22"), ("2.11.13-dev", "js-22"),
+                                ("2.11.12", ""), ("2.11.12-fork", "")):
+            with self.subTest(version):
+                code, document = self.report("run", "jetstream/kill/before_first_index",
+                                             "--server", fixed,
+                                             "--baseline", self.build(version=version)[-1])
+                named = {fix["defect"] for fix in document["scorecard"]["fixes"]}
+                self.assertEqual((code, named), (0, {defect}))
 
     def test_more_harm_fails_and_the_printed_command_accepts_it(self):
         self.ended(0, "run", *self.build(), self.KNOWN)
