@@ -254,6 +254,7 @@ atrest_python_test(recovered_state SCRIPT harness/tests/conformance/recovered_st
 set(short_histories_test SCRIPT harness/tests/conformance/short_histories_test.py
   ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(short_histories ${short_histories_test} AdapterTest ReportTest)
+atrest_python_test(short_histories_rare_loss ${short_histories_test} RareLossTest LABELS long)
 atrest_python_test(short_histories_jetstream ${short_histories_test} JetstreamTest
   LABELS nats-server)
 atrest_python_test(short_histories_values ${short_histories_test} ValuesTest

@@ -33,6 +33,10 @@ namespace atrest::driver {
 
 class OverlapRun;
 
+// A cluster chooses one node to receive a backup. If another node wins the first election of the
+// stream, it creates an empty stream and answers in place of the chosen one.
+inline constexpr char kRestoreNotBegun[] = "the answer to a restore has no subject for the backup";
+
 struct ServerTraits {
   bool has_own_format = false;
   bool is_cluster = false;

@@ -172,6 +172,7 @@ Status JetstreamClients::Perform(const scenario::RestoreStream& step) {
                                       client::ReadAnswer(backup->second.request).body));
   ATREST_ASSIGN(client::Connection* const connection, Connection());
   const std::string subject = client::TextOf(begun, "deliver_subject");
+  if (subject.empty()) return Status(Code::kIo, kRestoreNotBegun);
   client::Duration wait_max = answer_max_;
   for (const std::string& chunk : backup->second.chunks) {
     ATREST_ASSIGN(const std::string answer,

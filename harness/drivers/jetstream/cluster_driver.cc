@@ -59,7 +59,7 @@ std::string ErrorIn(const verdict::Outcome& outcome) {
 // Whether a correct cluster returns ERROR while its leaders change.
 bool IsTransient(const Status& error) {
   return error.code() == Code::kNotFound || error.peer_code() == kLacksPeers ||
-         client::IsTemporary(error.peer_code());
+         client::IsTemporary(error.peer_code()) || error.message() == kRestoreNotBegun;
 }
 
 uint64_t ReplicasOf(const scenario::JetstreamStep& step) {

@@ -58,6 +58,18 @@ TEST(SlowServerTest, ARestoreWaitsForALateSubscriptionButNotForOneThatHasEnded) 
   EXPECT_EQ(RestoreWithUnheard({2}), "No responders available for request");
 }
 
+TEST(SlowServerTest, ARestoreThatIsAnsweredLikeACreationIsNoAnswer) {
+  const FakeNats server([](FakeNats::Client& client, const FakeNats::Message& message) {
+    client.Deliver(message.reply, R"({"config": {}, "state": {"messages": 0}})");
+    return !message.subject.ends_with("SNAPSHOT.S") ||
+           client.Deliver(nlohmann::json::parse(message.payload).at("deliver_subject"), "");
+  });
+  JetstreamClients clients(std::chrono::seconds(30), {.is_cluster = true});
+  clients.Meet({server.port()});
+  ASSERT_TRUE(clients.Do(scenario::BackUpStream{"S", "copy"}).error.ok());
+  EXPECT_EQ(clients.Do(scenario::RestoreStream{"S", "copy"}).trouble.message(), kRestoreNotBegun);
+}
+
 TEST(SlowServerTest, ACopyInAClusterGetsTheTimeThatTheServerTakesToAskItsOriginAgain) {
   // The pauses between so many polls alone exceed the time for an answer.
   constexpr int kPolls = 150;

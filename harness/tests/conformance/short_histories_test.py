@@ -35,6 +35,23 @@ atrest_adapter.Adapter.read = hang
 del sys.argv[0]
 runpy.run_path(sys.argv[0], run_name="__main__")
 """
+# It withholds the messages of "used: read" once, and its next read ends with MISHAP.
+LOSING_ONCE = """import os, runpy, sys, threading, atrest_adapter
+read = atrest_adapter.Adapter.read
+def fail(adapter, request):
+    open(__file__ + ".mishap", "w").close()
+    MISHAP
+def lose(adapter, request):
+    global read
+    answer = read(adapter, request)
+    if request["channel"] != "U7" or os.path.exists(__file__ + ".mishap"):
+        return answer
+    read = fail
+    return {"messages": []}
+atrest_adapter.Adapter.read = lose
+del sys.argv[0]
+runpy.run_path(sys.argv[0], run_name="__main__")
+"""
 
 IN_USE = ("used", "used_queue", "used_interest", "unread")
 
@@ -159,6 +176,18 @@ class AdapterTest(ProgramTest):
         code, report = self.report(*job, *hanging(), "--baseline", store()[1])
         self.assertEqual((code, harm_in(report)), (1, [("plain: no step", 1, "")]))
         self.assertIn("does not answer read", report["scenarios"][0]["message"])
+
+
+class RareLossTest(ProgramTest):
+    def test_a_rare_loss_counts_although_a_later_step_has_to_be_repeated(self):
+        for name, mishap in (("undecided", "os._exit(125)"), ("hang", "threading.Event().wait()")):
+            with self.subTest(name):
+                adapter = self.write(f"{name}.py", LOSING_ONCE.replace("MISHAP", mishap))
+                target = store()[1].replace("-BS ", f"-BS {adapter} ")
+                code, report = self.report("run", SWITCH, "--depth", 1, "--answer-ms", 2000,
+                                           "--target", target)
+                self.assertTrue(pathlib.Path(f"{adapter}.mishap").exists())
+                self.assertEqual((code, harm_in(report)), (1, [("used: read", 1, "")]))
 
 
 class ReportTest(ProgramTest):

@@ -18,6 +18,7 @@
 #include "harness/conformance/tasks/exhaustive/tally.h"
 #include "harness/conformance/tasks/run/scenario_attempts.h"
 #include "harness/drivers/process/admission.h"
+#include "harness/drivers/process/interruption.h"
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/needs.h"
 #include "harness/scenario/verdict/skip_reasons.h"
@@ -30,8 +31,8 @@ using Histories = std::vector<ShortHistory>;
 
 // In one test, so many further stores may search for the histories that bring a server down.
 constexpr size_t kSearchingStoresMax = 40;
-// Each hang costs a timeout and another store, so a test divides no store after so many.
-constexpr size_t kHangsMax = 6;
+// Each step without an answer costs another store, so a test divides no store after so many.
+constexpr size_t kUnansweredMax = 6;
 // From this depth on, a frail release gets all pairs too.
 constexpr size_t kDepthOfFrailPairs = 3;
 
@@ -199,9 +200,8 @@ class ExhaustiveTestRun {
 
   Status Judge(const ExhaustiveTest& test, const Histories& histories, const CourseRecord& control,
                const CourseRecord& changed, const StoreBench& bench, JudgedControls& judged) {
-    const bool has_hung = EndOf<verdict::TimedOut>(changed) != nullptr;
-    if (changed.is_broken && !HasFailed(changed) && !has_hung) {
-      TakeLackOfAnswer(histories, changed);
+    if (const auto* const lacking = EndOf<verdict::Unimplemented>(changed)) {
+      LeaveOut(histories, *changed.steps.back(), lacking->why);
       return {};
     }
     runner::Stopwatch stopwatch(time_, clock_);
@@ -209,8 +209,8 @@ class ExhaustiveTestRun {
     const Assessor assessor(test, bench, control, changed, options_.rules, *server);
     StorePrinter printer(test, bench);
     const ExhaustiveTestTally::Store store{bench, control, changed, printer};
-    if (has_hung) {
-      TakeHang(store, assessor, judged);
+    if (changed.is_broken && !HasFailed(changed)) {
+      TakeLackOfAnswer(store, assessor, judged);
     } else if (changed.is_broken && histories.size() > 1) {
       const std::string defect = TakeFailedStore(store, assessor, judged);
       const bool is_fate_of_all =
@@ -341,22 +341,23 @@ class ExhaustiveTestRun {
     return {};
   }
 
-  void TakeLackOfAnswer(const Histories& histories, const CourseRecord& record) {
-    const RecordedStep& last = *record.steps.back();
-    if (const auto* const lacking = EndOf<verdict::Unimplemented>(record)) {
-      LeaveOut(histories, last, lacking->why);
-    } else {
-      tally_.End(verdict::Kind::kUndecided, TextOfEnd(record, histories, words_));
-    }
+  void TakeLackOfAnswer(const ExhaustiveTestTally::Store& store, const Assessor& assessor,
+                        JudgedControls& judged) {
+    const bool has_hung = EndOf<verdict::TimedOut>(store.changed) != nullptr;
+    const bool is_undecided =
+        EndOf<verdict::Undecided>(store.changed) != nullptr && runner::Interruption::Signal() == 0;
+    if ((has_hung || is_undecided) && TryAgain(store, assessor, judged)) return;
+    if (has_hung) return TakeHang(store, assessor, judged);
+    tally_.End(verdict::Kind::kUndecided, TextOfEnd(store.changed, store.bench.histories, words_));
   }
 
   // The history that has got no answer is tried alone and with more patience, and the others
-  // without it. If that does not help, the harm up to the hang still counts.
-  void TakeHang(const ExhaustiveTestTally::Store& store, const Assessor& assessor,
+  // without it. Returns false if that has been done already.
+  bool TryAgain(const ExhaustiveTestTally::Store& store, const Assessor& assessor,
                 JudgedControls& judged) {
     Histories histories(store.bench.histories.begin(), store.bench.histories.end());
     const size_t owner = store.changed.steps.back()->owner.history;
-    if (owner != StepOwner::kAll && histories.size() > 1 && ++hangs_ <= kHangsMax) {
+    if (owner != StepOwner::kAll && histories.size() > 1 && ++unanswered_ <= kUnansweredMax) {
       Histories alone = {histories[owner]};
       histories.erase(histories.begin() + static_cast<ptrdiff_t>(owner));
       waiting_.push_back({std::move(histories), 1, /*is_side_by_side=*/true});
@@ -364,15 +365,33 @@ class ExhaustiveTestRun {
     } else if (store.bench.patience == 1 && !tally_.has_hung) {
       waiting_.push_back({std::move(histories), runner::kConfirmingPatience});
     } else {
-      TakeFailedStore(store, assessor, judged);
-      const std::string end = TextOfEnd(store.changed, histories, words_);
-      tally_.has_hung = true;
-      if (options_.has_baseline)
-        tally_.Add(store, histories.size() == 1 ? 0 : StepOwner::kAll, assessor.Hang(owner));
-      if (!options_.has_baseline || histories.size() > 1) return NoteUntried(end);
-      ++tally_.tried;
-      tally_.unrecorded.insert("No answer came, so later steps were not checked: " + end + ".");
+      return false;
     }
+    // Rare harm need not show again.
+    for (size_t index = 0; index < store.bench.histories.size(); ++index) {
+      for (const Deviation& deviation : assessor.Assess(index, judged)) {
+        const bool is_new = deviation.harm && deviation.harm->known.empty();
+        if (is_new && deviation.step != store.changed.steps.back())
+          tally_.Add(store, index, deviation);
+      }
+    }
+    return true;
+  }
+
+  // The harm up to the hang still counts.
+  void TakeHang(const ExhaustiveTestTally::Store& store, const Assessor& assessor,
+                JudgedControls& judged) {
+    const std::span<const ShortHistory> histories = store.bench.histories;
+    TakeFailedStore(store, assessor, judged);
+    const std::string end = TextOfEnd(store.changed, histories, words_);
+    tally_.has_hung = true;
+    if (options_.has_baseline) {
+      tally_.Add(store, histories.size() == 1 ? 0 : StepOwner::kAll,
+                 assessor.Hang(store.changed.steps.back()->owner.history));
+    }
+    if (!options_.has_baseline || histories.size() > 1) return NoteUntried(end);
+    ++tally_.tried;
+    tally_.unrecorded.insert("No answer came, so later steps were not checked: " + end + ".");
   }
 
   // A target need not accept every way to run it, unless a written scenario demands that way.
@@ -439,7 +458,7 @@ class ExhaustiveTestRun {
   runner::Profile time_;
   std::vector<WaitingStore> waiting_;  // The last is next.
   size_t searching_stores_ = 0;
-  size_t hangs_ = 0;
+  size_t unanswered_ = 0;
   bool lacks_change_ = false;
   std::atomic<bool> wants_courses_ = true;
 };
